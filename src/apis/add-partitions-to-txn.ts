@@ -11,6 +11,8 @@
  * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE and NOT_COORDINATOR.
  */
 
+import { allTimeSliced } from '../base/all-time-sliced.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { TransactionCoordinator } from '../coordinator/transaction/transaction-coordinator.ts';
 import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
@@ -25,6 +27,7 @@ import { onResource, perItem } from './pipeline/access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface AddPartitionsToTxnServices {
+  readonly timeBudget: SliceBudget;
   readonly transactions: Pick<TransactionCoordinator, 'addPartitions' | 'verifyPartitions'>;
   readonly metadata: MetadataView;
 }
@@ -64,7 +67,9 @@ export function addPartitionsToTxnHandler(
       }
       // All transactions are submitted before any result is awaited, so that each coordinator shard receives its
       // transactions in request order.
-      const outcomes = await Promise.all(request.transactions.map((each) => decide(services, each, context)));
+      const outcomes = await allTimeSliced(request.transactions, services.timeBudget, (each) =>
+        decide(services, each, context),
+      );
       return {
         resultsByTransaction: request.transactions.map((transaction, index) => ({
           transactionalId: transaction.transactionalId,

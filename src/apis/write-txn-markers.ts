@@ -8,7 +8,10 @@
  * TRANSACTION_COORDINATOR_FENCED or KAFKA_STORAGE_ERROR.
  */
 
+import { allTimeSliced } from '../base/all-time-sliced.ts';
+import type { SliceBudget } from '../base/steps.ts';
 import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
+import type { ValueOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { isSaturated } from '../wire/int64.ts';
 import { NO_PRODUCER_ID } from '../wire/records/record-batch.ts';
@@ -17,7 +20,10 @@ import type { Handler } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
 import { holdsOnCluster } from './shared/item-access.ts';
 
+type Marker = ValueOf<typeof writeTxnMarkersRequest>['markers'][number];
+
 export interface WriteTxnMarkersServices {
+  readonly timeBudget: SliceBudget;
   readonly markers: {
     /** Appends the marker as the partition's leader. Resolves with NONE once it is committed, and never rejects. */
     endTransaction(
@@ -59,14 +65,9 @@ export function writeTxnMarkersHandler(
       if (request.markers.some(({ producerId }) => isSaturated(producerId))) {
         throw new KafkaError('INVALID_REQUEST', 'The producer id of a marker must be below 2^53-1');
       }
-      const markers = await Promise.all(
-        request.markers.map(async ({ topics, transactionResult: committed, ...producer }) => {
-          const end = { ...producer, committed };
-          return { producerId: end.producerId, topics: await Promise.all(topics.map((topic) => endIn(topic, end))) };
-        }),
-      );
+      const ended = await allTimeSliced(request.markers, services.timeBudget, endMarker);
       // As in Kafka, a marker without partitions is omitted from the response.
-      return { markers: markers.filter(({ topics }) => topics.some(({ partitions }) => partitions.length > 0)) };
+      return { markers: ended.filter(({ topics }) => topics.some(({ partitions }) => partitions.length > 0)) };
     },
 
     failed: (request, error) => ({
@@ -80,16 +81,20 @@ export function writeTxnMarkersHandler(
     }),
   };
 
-  async function endIn(
-    { name, partitionIndexes }: { readonly name: string; readonly partitionIndexes: readonly number[] },
-    end: Parameters<WriteTxnMarkersServices['markers']['endTransaction']>[1],
-  ) {
-    const partitions = await Promise.all(
-      partitionIndexes.map(async (partitionIndex) => {
-        const error = await services.markers.endTransaction({ topic: name, partition: partitionIndex }, end);
-        return { partitionIndex, errorCode: errorCode(error) };
-      }),
+  /** Starts one partition after the other, so that a long marker yields to the event loop. */
+  async function endMarker({ topics, transactionResult: committed, ...producer }: Marker) {
+    const end = { ...producer, committed };
+    const all = topics.flatMap(({ name, partitionIndexes }) =>
+      partitionIndexes.map((partition) => ({ topic: name, partition })),
     );
-    return { name, partitions };
+    const errors = await allTimeSliced(all, services.timeBudget, async (each) =>
+      services.markers.endTransaction(each, end),
+    );
+    let next = 0;
+    const results = topics.map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode: errorCode(errors[next++]!) })),
+    }));
+    return { producerId: end.producerId, topics: results };
   }
 }

@@ -50,8 +50,7 @@ export function failure(error: ErrorName, message: string | null): ControlFailur
 export const RECORDS_PER_USER_OPERATION_MAX = 10_000;
 export const RECORDS_PER_BATCH_MAX = 10_000;
 
-export const OPERATION_TOO_LARGE =
-  'The request makes too many metadata changes at once. Split it into smaller requests.';
+export const OPERATION_TOO_LARGE = `The request makes too many metadata changes at once: the limit is ${RECORDS_PER_USER_OPERATION_MAX}. Split it into smaller requests.`;
 
 /** Reported to the client as POLICY_VIOLATION, as in Apache Kafka. */
 export class OperationTooLargeError extends Error {

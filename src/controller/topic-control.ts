@@ -146,7 +146,7 @@ export class TopicControl {
     const response: CreatableTopicResult[] = [];
     // Check the size first, so that an oversized request allocates nothing.
     if (this.#newPartitionCount(topics) > RECORDS_PER_USER_OPERATION_MAX) {
-      const errorMessage = 'The request creates too many partitions at once. Create fewer, and add the rest later.';
+      const errorMessage = `The request creates too many partitions at once: the limit is ${RECORDS_PER_USER_OPERATION_MAX}. Create fewer, and add the rest later.`;
       const refused = topics.map(({ name }) => ({ name, errorCode: errorCode('POLICY_VIOLATION'), errorMessage }));
       return { records, response: refused, append: 'atomic' };
     }

@@ -109,6 +109,7 @@ const NO_PRODUCER: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
  * failed machine expire at once, and their writes wait for the same replicas.
  */
 const TIMER_RETRY_BACKOFF_MS = 5000;
+const SIZE_WARNING_INTERVAL_MS = 10_000;
 
 export class ShardHost<Command extends { readonly kind: string }, Response, LogRecord, Reply> {
   readonly leaderEpoch: LeaderEpoch;
@@ -118,6 +119,7 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
   #queue: Event<Command, Response>[] = [];
   #drainDeferred = false;
   #closed = false;
+  #nextSizeWarningMs = Number.NEGATIVE_INFINITY;
 
   /** The end offsets of the batches that are written but not yet committed, in ascending order. */
   readonly #writtenEnds: Offset[] = [];
@@ -398,18 +400,19 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     this.#batchGuard = decision.transactionGuard;
     const sizeMax = this.#options.writer.batchSizeMax(this.#options.partition);
     if (sizeMax === 0) return 'NOT_LEADER_OR_FOLLOWER';
-    let encoded: KeyValue[];
-    try {
-      encoded = decision.records.map((record) => this.#options.codec.encode(record));
-    } catch (error) {
-      // A value from a client may not fit the record's schema, such as a name that is too long.
-      this.#options.logger.error('coordinator record cannot be encoded', { error });
-      return 'UNKNOWN_SERVER_ERROR';
+    const encoded: KeyValue[] = [];
+    const sizes: number[] = [];
+    let size = 0;
+    for (const record of decision.records) {
+      const each = this.#encode(record);
+      if (each === null) return 'UNKNOWN_SERVER_ERROR';
+      encoded.push(each);
+      sizes.push(each.key.length + (each.value?.length ?? 0) + RECORD_OVERHEAD_BYTES_MAX);
+      size += sizes.at(-1)!;
+      // Every record repeats the group id, so a small request could otherwise be encoded into gigabytes.
+      if (size + BATCH_OVERHEAD_BYTES > sizeMax && decision.divisible === undefined) return this.#tooLarge(sizeMax);
     }
-    const sizes = encoded.map((each) => each.key.length + (each.value?.length ?? 0) + RECORD_OVERHEAD_BYTES_MAX);
-    const size = sizes.reduce((sum, each) => sum + each, 0);
     const fits = size + BATCH_OVERHEAD_BYTES <= sizeMax;
-    if (!fits && decision.divisible === undefined) return 'RECORD_LIST_TOO_LARGE';
     if (this.#batchSize + size > sizeMax) {
       const flushError = this.#flush();
       if (flushError !== null) return flushError;
@@ -433,6 +436,29 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
       }
     }
     return null;
+  }
+
+  #encode(record: LogRecord): KeyValue | null {
+    try {
+      return this.#options.codec.encode(record);
+    } catch (error) {
+      // A value from a client may not fit the record's schema.
+      this.#options.logger.error('coordinator record cannot be encoded', { error });
+      return null;
+    }
+  }
+
+  /** Most responses have no message, so the log names the limit. */
+  #tooLarge(sizeMax: number): ErrorName {
+    const { clock, logger } = this.#options;
+    if (clock.monotonicMs() >= this.#nextSizeWarningMs) {
+      this.#nextSizeWarningMs = clock.monotonicMs() + SIZE_WARNING_INTERVAL_MS;
+      logger.warn(
+        "refused a request whose records exceed the internal topic's max.message.bytes; send less at once, or raise it",
+        { limit: sizeMax },
+      );
+    }
+    return 'RECORD_LIST_TOO_LARGE';
   }
 
   #dropBatch(error: ErrorName): void {

@@ -310,7 +310,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   async commitOffsets(input: OffsetCommitInput): Promise<OffsetCommitResult> {
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', topics: [] };
     const outcome = await this.#submit({ kind: 'commitOffsets', input });
-    return outcome.kind === 'done' ? outcome.value : { error: toGroupError(outcome.error), topics: [] };
+    return outcome.kind === 'done' ? outcome.value : { error: toCommitError(outcome.error), topics: [] };
   }
 
   guardTransaction(...[groupId, producer]: Parameters<GroupCoordinator['guardTransaction']>): TransactionGuard | null {
@@ -325,7 +325,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     // ran after this commit would also delete the offsets of a recreated topic with the same name.
     if (this.#deletions.size > 0) this.#removeOffsetsEarly(input.groupId);
     const outcome = await this.#submit({ kind: 'commitTransactionalOffsets', input });
-    return outcome.kind === 'done' ? outcome.value : { error: toGroupError(outcome.error), topics: [] };
+    return outcome.kind === 'done' ? outcome.value : { error: toCommitError(outcome.error), topics: [] };
   }
 
   async endTransaction(partition: number, end: TransactionEnd): Promise<ErrorName> {
@@ -533,11 +533,17 @@ export function toGroupError(error: ErrorName): ErrorName {
       return 'NOT_COORDINATOR';
     case 'MESSAGE_TOO_LARGE':
     case 'RECORD_LIST_TOO_LARGE':
+      return 'INVALID_REQUEST';
     case 'INVALID_FETCH_SIZE':
       return 'UNKNOWN_SERVER_ERROR';
     default:
       return error;
   }
+}
+
+function toCommitError(error: ErrorName): ErrorName {
+  const isTooLarge = error === 'MESSAGE_TOO_LARGE' || error === 'RECORD_LIST_TOO_LARGE';
+  return isTooLarge ? 'INVALID_COMMIT_OFFSET_SIZE' : toGroupError(error);
 }
 
 /**

@@ -375,7 +375,7 @@ export function toTransactionError(error: ErrorName): ErrorName {
       return 'NOT_COORDINATOR';
     case 'MESSAGE_TOO_LARGE':
     case 'RECORD_LIST_TOO_LARGE':
-      return 'UNKNOWN_SERVER_ERROR';
+      return 'INVALID_REQUEST';
     default:
       return error;
   }

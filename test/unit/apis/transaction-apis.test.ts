@@ -71,7 +71,11 @@ describe('AddPartitionsToTxn', () => {
 
   test('adds for a producer, which speaks the old protocol', async () => {
     const transactions = coordinator();
-    const answer = await ask(addPartitionsToTxnHandler({ transactions, metadata }), 3, old([0, 1]));
+    const answer = await ask(
+      addPartitionsToTxnHandler({ timeBudget: neverSpent, transactions, metadata }),
+      3,
+      old([0, 1]),
+    );
     expect(errorsOf(answer.resultsByTopicV3AndBelow)).toEqual(['NONE', 'NONE']);
     const partitions = [{ topic: 't', partitions: [0, 1] }];
     expect(transactions.added).toEqual([{ ...producer, partitions, clientTransactionVersion: 0 }]);
@@ -79,7 +83,11 @@ describe('AddPartitionsToTxn', () => {
 
   test('adds nothing where one partition does not exist', async () => {
     const transactions = coordinator();
-    const answer = await ask(addPartitionsToTxnHandler({ transactions, metadata }), 3, old([0, 5]));
+    const answer = await ask(
+      addPartitionsToTxnHandler({ timeBudget: neverSpent, transactions, metadata }),
+      3,
+      old([0, 5]),
+    );
     expect(errorsOf(answer.resultsByTopicV3AndBelow)).toEqual([
       'OPERATION_NOT_ATTEMPTED',
       'UNKNOWN_TOPIC_OR_PARTITION',
@@ -90,14 +98,18 @@ describe('AddPartitionsToTxn', () => {
   test('adds no partition of an internal topic for a producer', async () => {
     const transactions = coordinator();
     const internal = view([broker(1)], [topic('__consumer_offsets', topicId, [partition()])]);
-    const handler = addPartitionsToTxnHandler({ transactions, metadata: internal });
+    const handler = addPartitionsToTxnHandler({ timeBudget: neverSpent, transactions, metadata: internal });
     const answer = await ask(handler, 3, old([0], '__consumer_offsets'));
     expect(errorsOf(answer.resultsByTopicV3AndBelow)).toEqual(['TOPIC_AUTHORIZATION_FAILED']);
     expect(transactions.added).toEqual([]);
   });
 
   test('tells a fenced producer so from v2 on', async () => {
-    const handler = addPartitionsToTxnHandler({ transactions: coordinator('PRODUCER_FENCED'), metadata });
+    const handler = addPartitionsToTxnHandler({
+      timeBudget: neverSpent,
+      transactions: coordinator('PRODUCER_FENCED'),
+      metadata,
+    });
     expect(errorsOf((await ask(handler, 2, old([0]))).resultsByTopicV3AndBelow)).toEqual(['PRODUCER_FENCED']);
     expect(errorsOf((await ask(handler, 1, old([0]))).resultsByTopicV3AndBelow)).toEqual(['INVALID_PRODUCER_EPOCH']);
   });
@@ -105,7 +117,7 @@ describe('AddPartitionsToTxn', () => {
   test('verifies or adds for brokers, each transaction for itself (KIP-890)', async () => {
     const transactions = coordinator('TRANSACTION_ABORTABLE');
     const topics = [{ name: 't', partitions: [1] }];
-    const answer = await ask(addPartitionsToTxnHandler({ transactions, metadata }), 5, {
+    const answer = await ask(addPartitionsToTxnHandler({ timeBudget: neverSpent, transactions, metadata }), 5, {
       transactions: [
         { ...producer, verifyOnly: true, topics },
         { ...producer, transactionalId: 'y', verifyOnly: false, topics },
@@ -247,6 +259,7 @@ describe('TxnOffsetCommit', () => {
 
 test('WriteTxnMarkers tells the fate of each marker that names a partition', async () => {
   const handler = writeTxnMarkersHandler({
+    timeBudget: neverSpent,
     markers: { endTransaction: async ({ partition }) => (partition === 0 ? 'NONE' : 'TRANSACTION_COORDINATOR_FENCED') },
   });
   const marker = { producerId: 7, producerEpoch: 1, transactionResult: true, coordinatorEpoch: 4 };
@@ -267,7 +280,7 @@ test('WriteTxnMarkers tells the fate of each marker that names a partition', asy
 
 test.each([{ producerId: -1 }, { producerEpoch: -1 }])('WriteTxnMarkers writes no marker of %j', async (nobody) => {
   const endTransaction = vi.fn(async () => 'NONE' as const);
-  const handler = writeTxnMarkersHandler({ markers: { endTransaction } });
+  const handler = writeTxnMarkersHandler({ timeBudget: neverSpent, markers: { endTransaction } });
   const marker = { producerId: 7, producerEpoch: 1, transactionResult: false, coordinatorEpoch: 0, ...nobody };
   const { markers } = await ask(handler, 1, {
     markers: [{ ...marker, topics: [{ name: 't', partitionIndexes: [0] }] }],

@@ -98,7 +98,9 @@ test('topics with more records than the metadata log takes at once are refused, 
   const randomValues = { topicIds: topics.map(() => TOPIC_IDS[0]!), placementStart: 0 };
   const create = () =>
     controller.run('createTopics', { topics, validateOnly: true, randomValues, mutationQuota: { take } });
-  expect(create).toThrow('The request makes too many metadata changes at once. Split it into smaller requests.');
+  expect(create).toThrow(
+    'The request makes too many metadata changes at once: the limit is 10000. Split it into smaller requests.',
+  );
   // Each has a record of its own and one of its partition.
   expect(looks).toBe(5001);
 });

@@ -167,7 +167,7 @@ describe('serving', () => {
     await Promise.all([f.commit(1), f.commit(2)]);
     expect(f.log.batches.length).toBe(2);
     f.log.sizeMax = 70;
-    expect((await f.commit(3)).error).toBe('UNKNOWN_SERVER_ERROR');
+    expect((await f.commit(3)).error).toBe('INVALID_COMMIT_OFFSET_SIZE');
     expect(await f.committed()).toBe('t-0:2');
   });
 

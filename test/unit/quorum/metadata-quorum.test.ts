@@ -224,7 +224,8 @@ test('ten thousand partitions are created in one command, and gone in one', asyn
   });
   expect(tooMany).toMatchObject({
     errorCode: 44,
-    errorMessage: 'The request creates too many partitions at once. Create fewer, and add the rest later.',
+    errorMessage:
+      'The request creates too many partitions at once: the limit is 10000. Create fewer, and add the rest later.',
   });
   await running.quorum.controller.deleteTopics({ topicIds: [many!.topicId!] });
   expect(running.quorum.image.topicsByName.size).toBe(0);

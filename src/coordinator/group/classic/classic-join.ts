@@ -16,6 +16,9 @@ import { newGroupMetadataRecord } from '../group-records.ts';
 import { type ClassicGroup, type ClassicMember, sameProtocols } from './classic-group.ts';
 import type { Rebalance } from './rebalance.ts';
 
+/** A member id must fit in a protocol string, even if each character takes three bytes. */
+const MEMBER_ID_PREFIX_LENGTH_MAX = 10_000;
+
 const NO_BYTES = Buffer.alloc(0);
 
 export function joinClassicGroup(
@@ -64,7 +67,7 @@ function joinNew(
 ): void {
   const { input, client, requestId } = command;
   const { groupInstanceId } = input;
-  const newMemberId = `${groupInstanceId ?? client.clientId}-${command.newMemberIdSuffix}`;
+  const newMemberId = `${(groupInstanceId ?? client.clientId).slice(0, MEMBER_ID_PREFIX_LENGTH_MAX)}-${command.newMemberIdSuffix}`;
   if (groupInstanceId !== null) {
     const oldMemberId = group.staticMembers.get(groupInstanceId);
     if (oldMemberId === undefined) addMember(group, command, newMemberId, parts, decision);

@@ -147,7 +147,7 @@ describe('upgrade', () => {
       const refuseUpgrade = async () => {
         const { sizeMax } = f.log;
         f.log.sizeMax = 100;
-        expect((await f.beginToBeat()).error).toBe('UNKNOWN_SERVER_ERROR');
+        expect((await f.beginToBeat()).error).toBe('INVALID_REQUEST');
         f.log.sizeMax = sizeMax;
       };
       /** Sends the leader's heartbeats for 15 s. The session timeout is 10 s. */
