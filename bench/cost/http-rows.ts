@@ -103,7 +103,7 @@ function urlShapes(name: OperationName, route: Route): Shape[] {
           query,
           headers: { [header]: `${'[ '.repeat(size / 2)}:` },
         })),
-        { query, headers: Object.fromEntries(Array.from({ length: size / 8 }, (_, index) => [`h${index}`, 'v'])) },
+        { query, headers: Object.fromEntries(Array.from({ length: size / 8 }, (_, index) => [`h${index}`, 'value'])) },
       ],
     },
   ];
