@@ -1,5 +1,5 @@
 /**
- * Writes the data fixtures of a release into test/release/<name>, using the CLI of a built checkout of that release:
+ * Writes the fixtures of a release into test/release/<name>, using the CLI of a built checkout of that release:
  *
  *     npm run build && node dist/scripts/write-release-fixtures.js <checkout> <name>
  */
@@ -7,11 +7,14 @@ import { deepStrictEqual, strictEqual } from 'node:assert';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ADMIN, writeAccessRules, writeShareState, writeStreamsGroup } from '../test/release/access-and-shares.ts';
 import { packDirectory } from '../test/release/archive.ts';
 import { CliProcess, cliOf, eventually, shiftedClock } from '../test/release/cli-process.ts';
 import { ClusterClient } from '../test/release/cluster-client.ts';
+import { exportedSnapshotOf } from '../test/release/exported-snapshot.ts';
 import { type Expectation, fixtureKinds, startArguments } from '../test/release/fixture.ts';
 import { readStoredState } from '../test/release/stored-state.ts';
+import { surfaceOf } from '../test/release/surface.ts';
 import { WORKLOAD_ARGUMENTS, Workload } from '../test/release/workload.ts';
 import { repositoryPath, temporaryFolder } from '../test/support/processes.ts';
 
@@ -23,22 +26,28 @@ const SNAPSHOT_ARGUMENTS = ['--override', 'metadata.log.max.record.bytes.between
 async function writeFixture(checkout: string, target: string, brokers: number, isKilled: boolean): Promise<void> {
   const folder = temporaryFolder('release-fixture');
   const shiftMs = WRITTEN_AT_MS - Date.now();
-  const args = [...startArguments(brokers, folder.path), ...WORKLOAD_ARGUMENTS, ...SNAPSHOT_ARGUMENTS];
+  // Securing the killed brokers covers both kinds of directory without doubling the number of fixtures.
+  const isSecured = isKilled;
+  const args = [...startArguments(brokers, folder.path, isSecured), ...WORKLOAD_ARGUMENTS, ...SNAPSHOT_ARGUMENTS];
   const cli = new CliProcess(args, { checkout, env: shiftedClock(shiftMs) });
   try {
-    const client = await ClusterClient.connect(await cli.bootstrapServers(brokers));
-    const sessions = await new Workload(client, WRITTEN_AT_MS).writeEverything();
+    const client = await ClusterClient.connect(await cli.bootstrapServers(brokers), isSecured ? ADMIN : undefined);
+    const workload = new Workload(client, WRITTEN_AT_MS);
+    const sessions = await workload.writeEverything();
+    await writeShareState(client, workload);
+    await writeStreamsGroup(client);
+    if (isSecured) await writeAccessRules(client);
     // Transaction markers and metadata reach the brokers asynchronously.
     const state = await eventually(async () => {
-      const before = await readStoredState(client);
+      const before = await readStoredState(client, isSecured);
       await sleep(500);
-      deepStrictEqual(await readStoredState(client), before);
+      deepStrictEqual(await readStoredState(client, isSecured), before);
       return before;
     });
     client.close();
     if (isKilled) await cli.kill();
     else strictEqual(await cli.stop(), 0);
-    const expectation: Expectation = { brokers, endedAtMs: Date.now() + shiftMs, sessions, state };
+    const expectation: Expectation = { brokers, isSecured, endedAtMs: Date.now() + shiftMs, sessions, state };
     writeFileSync(`${target}.br`, packDirectory(folder.path, shiftMs));
     writeFileSync(`${target}.json`, `${JSON.stringify(expectation, null, 2)}\n`);
   } finally {
@@ -60,6 +69,16 @@ async function main([checkout, release]: readonly string[]): Promise<string | nu
     const isKept = existsSync(`${target}.br`);
     if (!isKept) await writeFixture(resolve(checkout), target, brokers, isKilled);
     console.log(`${target}.br ${isKept ? 'exists and is left as it is' : 'was written'}`);
+  }
+  const texts = {
+    'snapshot.json': () => exportedSnapshotOf(resolve(checkout)),
+    'surface.txt': async () => (await surfaceOf(resolve(checkout))).join('\n'),
+  };
+  for (const [name, textOf] of Object.entries(texts)) {
+    const target = join(folder, name);
+    const isKept = existsSync(target);
+    if (!isKept) writeFileSync(target, `${await textOf()}\n`);
+    console.log(`${target} ${isKept ? 'exists and is left as it is' : 'was written'}`);
   }
   return null;
 }

@@ -38,9 +38,20 @@ export class ClusterClient {
     this.#connections = connections;
   }
 
-  static async connect(bootstrapServers: string): Promise<ClusterClient> {
+  /** With a user, it logs in with SASL/PLAIN. */
+  static async connect(
+    bootstrapServers: string,
+    user?: { username: string; password: string },
+  ): Promise<ClusterClient> {
     const ports = bootstrapServers.split(',').map((address) => Number(address.split(':').at(-1)));
-    return new ClusterClient(await Promise.all(ports.map((port) => RawConnection.open({ host: '127.0.0.1', port }))));
+    const connections = await Promise.all(ports.map((port) => RawConnection.open({ host: '127.0.0.1', port })));
+    const client = new ClusterClient(connections);
+    for (let nodeId = 1; user !== undefined && nodeId <= ports.length; nodeId++) {
+      const authBytes = Buffer.from(`\0${user.username}\0${user.password}`);
+      await client.send('SaslHandshake', 1, { mechanism: 'PLAIN' }, nodeId);
+      await client.send('SaslAuthenticate', 2, { authBytes }, nodeId);
+    }
+    return client;
   }
 
   get brokerCount(): number {

@@ -1,10 +1,13 @@
 /** A fixture is a data directory that a release wrote (`<name>.br`), and what that release served from it (`<name>.json`). */
 import { readdirSync } from 'node:fs';
+import { ADMIN } from './access-and-shares.ts';
 import type { StoredState } from './stored-state.ts';
 import type { Sessions } from './workload.ts';
 
 export interface Expectation {
   readonly brokers: number;
+  /** Whether the brokers required a login and enforced ACLs. The first release could do neither. */
+  readonly isSecured?: boolean;
   /** When the brokers ended, by their own clock. */
   readonly endedAtMs: number;
   readonly sessions: Sessions;
@@ -23,7 +26,8 @@ export const fixtureKinds = [
   { name: 'three-brokers-killed', brokers: 3, isKilled: true },
 ] as const;
 
-export const startArguments = (brokers: number, dataDir: string): string[] => [
+export const startArguments = (brokers: number, dataDir: string, isSecured = false): string[] => [
   ...['--host', '127.0.0.1', '--port', '0'],
   ...['--brokers', String(brokers), '--data-dir', dataDir],
+  ...(isSecured ? ['--user', `${ADMIN.username}:${ADMIN.password}`, '--acl'] : []),
 ];

@@ -8,6 +8,8 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { isFree } from '../../src/net/free-ports.ts';
 import { temporaryFolder } from '../support/processes.ts';
+import { topicsSeenBy } from '../support/secured-client.ts';
+import { ADMIN, CAROL, shareFetch } from './access-and-shares.ts';
 import { unpackDirectory } from './archive.ts';
 import { CliProcess, eventually, shiftedClock } from './cli-process.ts';
 import { ClusterClient } from './cluster-client.ts';
@@ -78,18 +80,29 @@ describe.each(releases)('data stored by release %s', (release) => {
   test.each(fixtureKinds)('$name opens whole and accepts more', async ({ name }) => {
     const fixture = join(import.meta.dirname, release, name);
     const expectation = JSON.parse(readFileSync(`${fixture}.json`, 'utf8')) as Expectation;
-    const { brokers, endedAtMs, state } = expectation;
+    const { brokers, isSecured, endedAtMs, state } = expectation;
     const folder = temporaryFolder('release-data');
     onTestFinished(() => folder.remove());
     unpackDirectory(readFileSync(`${fixture}.br`), folder.path);
     if (brokers > 1) await reserveControllerPorts(folder.path);
 
     const nowMs = endedAtMs + DOWNTIME_MS;
-    await using cli = new CliProcess(startArguments(brokers, folder.path), { env: shiftedClock(nowMs - Date.now()) });
-    const client = await ClusterClient.connect(await cli.bootstrapServers(brokers));
+    const env = shiftedClock(nowMs - Date.now());
+    await using cli = new CliProcess(startArguments(brokers, folder.path, isSecured), { env });
+    const bootstrapServers = await cli.bootstrapServers(brokers);
+    const client = await ClusterClient.connect(bootstrapServers, isSecured ? ADMIN : undefined);
     onTestFinished(() => client.close());
     // Followers rejoin the ISR, and coordinators load, after the brokers serve. Subjects added since the release are not compared.
-    await eventually(async () => expect(await readStoredState(client)).toMatchObject(state));
+    await eventually(async () => expect(await readStoredState(client, isSecured)).toMatchObject(state));
     await writeMore(client, expectation, nowMs);
+
+    if ('log jobs-0' in state) {
+      // Acquisitions are not stored, so offset 4 starts again at its first delivery.
+      expect((await shareFetch(client, 'second')).acquired).toEqual(['2-2 delivery 2', '4-4 delivery 1']);
+    }
+    if (isSecured) {
+      const carol = { user: CAROL, mechanism: 'scram-sha-256' } as const;
+      expect(await topicsSeenBy(bootstrapServers, carol)).toEqual(['jobs']);
+    }
   });
 });

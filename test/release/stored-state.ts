@@ -6,6 +6,7 @@
  */
 import * as header from '../../src/wire/records/record-batch.ts';
 import { batches, ensureValidBatch, readRecords } from '../../src/wire/records/records.ts';
+import { aclFilter } from '../support/acls.ts';
 import type { Body } from '../support/raw-client.ts';
 import { type ClusterClient, firstIn, listIn } from './cluster-client.ts';
 
@@ -23,7 +24,7 @@ function show(body: Body, ...fields: string[]): string {
   return fields.map((field) => `${field}=${text(body[field])}`).join(' ');
 }
 
-export async function readStoredState(client: ClusterClient): Promise<StoredState> {
+export async function readStoredState(client: ClusterClient, isSecured = false): Promise<StoredState> {
   const metadata = await client.send('Metadata', 12, { topics: null, allowAutoTopicCreation: false });
   const state: StoredState = { cluster: [show(metadata, 'clusterId')], partitions: [], configs: [] };
   const topics = listIn(metadata, 'topics').sort((a, b) => (String(a['name']) < String(b['name']) ? -1 : 1));
@@ -52,6 +53,7 @@ export async function readStoredState(client: ClusterClient): Promise<StoredStat
       listIn(user, 'credentialInfos').map((info) => `${user['user']} ${show(info, 'mechanism', 'iterations')}`),
     )
     .sort();
+  if (isSecured) state['acls'] = await readAcls(client);
   return { ...state, ...(await readGroups(client)), transactions: await readTransactions(client) };
 }
 
@@ -132,6 +134,33 @@ async function readQuotas(client: ClusterClient): Promise<string[]> {
     .sort();
 }
 
+async function readAcls(client: ClusterClient): Promise<string[]> {
+  return listIn(await client.send('DescribeAcls', 3, { ...aclFilter() }), 'resources')
+    .flatMap((resource) =>
+      listIn(resource, 'acls').map(
+        (acl) =>
+          `${show(resource, 'resourceType', 'resourceName', 'patternType')} ${show(acl, 'principal', 'host', 'operation', 'permissionType')}`,
+      ),
+    )
+    .sort();
+}
+
+async function readShareOffsets(client: ClusterClient, groupId: string): Promise<string[]> {
+  const response = await client.send('DescribeShareGroupOffsets', 1, { groups: [{ groupId, topics: null }] });
+  return listIn(firstIn(response, 'groups'), 'topics').flatMap((topic) =>
+    listIn(topic, 'partitions').map(
+      (one) => `${groupId} ${topic['topicName']}-${one['partitionIndex']} ${show(one, 'startOffset', 'lag')}`,
+    ),
+  );
+}
+
+async function readTopology(client: ClusterClient, groupId: string): Promise<string[]> {
+  const group = firstIn(await client.send('StreamsGroupDescribe', 0, { groupIds: [groupId] }), 'groups');
+  return listIn(group['topology'] as Body, 'subtopologies').map(
+    (one) => `${groupId} ${show(one, 'subtopologyId', 'sourceTopics')}`,
+  );
+}
+
 /** Each broker lists only what it coordinates. */
 async function listOnAllBrokers(client: ClusterClient, api: string, version: number, field: string): Promise<Body[]> {
   const listed: Body[] = [];
@@ -159,7 +188,10 @@ async function readGroups(client: ClusterClient): Promise<StoredState> {
   for (const group of await listOnAllBrokers(client, 'ListGroups', 5, 'groups')) {
     const groupId = String(group['groupId']);
     groups.push(`${groupId} ${show(group, 'groupType', 'groupState', 'protocolType')}`);
-    offsets.push(...(await readOffsets(client, groupId)));
+    const isShare = group['groupType'] === 'share';
+    offsets.push(...(await (isShare ? readShareOffsets : readOffsets)(client, groupId)));
+    if (group['groupType'] === 'streams') groups.push(...(await readTopology(client, groupId)));
+    if (isShare || group['groupType'] === 'streams') continue;
     const isClassic = group['groupType'] === 'classic';
     const response = isClassic
       ? await client.send('DescribeGroups', 5, { groups: [groupId] })
