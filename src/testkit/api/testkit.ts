@@ -1,3 +1,4 @@
+import { withCopiedRecords } from '../records/copied-record.ts';
 import type { ConnectedClient } from './clients.ts';
 import type { ConfigChanges, ConfigEntry } from './configs.ts';
 import { TestkitError } from './errors.ts';
@@ -21,9 +22,9 @@ export abstract class Testkit {
     this.#call = backend;
   }
 
-  /** Writes records, and resolves with their positions when all in-sync replicas have them. */
+  /** Writes records, which may come from `records()`. Resolves with their positions when all in-sync replicas have them. */
   async produce(topic: string, records: readonly NewRecord[]): Promise<RecordPosition[]> {
-    return this.#call('produce', { topic, records });
+    return this.#call('produce', { topic, records: withCopiedRecords(records) });
   }
 
   /** Reads a topic's committed records from the start, without joining a group. */

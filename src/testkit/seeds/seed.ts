@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import type { NewRecord } from '../api/records.ts';
 import { checked, quoted } from '../checked-input.ts';
+import { withCopiedRecords } from '../records/copied-record.ts';
 import { type EncodedRecord, encodeRecord, newRecordsSchema } from '../records/encoded-record.ts';
 
 /** A seed is plain data, because the supervisor of a cluster sends it to the brokers' processes. */
@@ -20,10 +21,11 @@ export interface SeedFile {
 }
 
 /** Validates the `records` of a topic in the `topics` option. Throws a TestkitError. */
-export function seedOf(topic: string, records: unknown): Seed {
+export function seedOf(topic: string, given: unknown): Seed {
+  const records = withCopiedRecords(given as readonly NewRecord[]);
   const subject = `topic ${quoted(topic)}`;
   checked(subject, v.object({ records: newRecordsSchema() }), { records });
-  const encoded = (records as readonly NewRecord[]).map((record, index) => encodeRecord(record, index, subject));
+  const encoded = records.map((record, index) => encodeRecord(record, index, subject));
   return { topic, records: encoded, files: [] };
 }
 
