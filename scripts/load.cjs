@@ -57,3 +57,7 @@ if (cachedData === undefined || script.cachedDataRejected) {
 }
 
 script.runInThisContext()(exports, require, module, file, __dirname);
+
+// The bundle runs in the main context, but Jest runs this file and the test in a sandbox that has its own Error class.
+// Elsewhere this changes nothing.
+Object.setPrototypeOf(exports.OttlaError.prototype, Error.prototype);

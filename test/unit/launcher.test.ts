@@ -65,6 +65,32 @@ test('the library can be required, also where modules cannot, as by Jest', () =>
   expect(printed).toMatch(/^127\.0\.0\.1:\d+\n$/);
 });
 
+test('errors are instances of Error in a sandbox with its own globals, as Jest has', () => {
+  const program = `const { readFileSync } = require('node:fs');
+    const { createContext, runInContext } = require('node:vm');
+    const sandbox = createContext({ process });
+    const ottla = {};
+    const loader = '(exports, require, module, __dirname) => {' + readFileSync('load.cjs', 'utf8') + '}';
+    runInContext(loader, sandbox)(ottla, require, { exports: ottla }, process.cwd());
+    const describe = (error) => [error instanceof runInContext('Error', sandbox), error instanceof ottla.OttlaError, error.message];
+    (async () => {
+      const broker = await ottla.Broker.start({ port: 0, ephemeral: true });
+      const errors = [
+        await broker.topic('missing').catch(describe),
+        await ottla.Broker.start({ port: 0, ephemeral: true, config: { 'num.partitions': 'x' } }).catch(describe),
+        await ottla.Broker.start({ port: Number(broker.bootstrapServers.split(':')[1]), ephemeral: true, brokers: 2 }).catch(describe),
+      ];
+      await broker.stop();
+      console.log(JSON.stringify(errors));
+    })();`;
+  const args = ['--input-type=commonjs', '--eval', program];
+  expect(JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8', cwd: directory }))).toEqual([
+    [true, true, 'There is no topic "missing".'],
+    [true, true, expect.stringContaining('num.partitions')],
+    [true, true, expect.not.stringContaining('StartError')],
+  ]);
+});
+
 test('a code cache that V8 does not take is replaced', () => {
   version();
   const [cache] = caches();
