@@ -4,6 +4,7 @@ import type { Clock, Timer } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { Permissions } from '../security/authorization/permissions.ts';
 import { TestkitError } from './api/errors.ts';
+import { brokerInsight } from './broker-insight.ts';
 import { ClusterClient } from './client/cluster-client.ts';
 import type { Caller, ClusterLinks } from './link/cluster-links.ts';
 import { IdleProducers } from './records/idle-producers.ts';
@@ -63,6 +64,7 @@ export async function inSession<T>(
         brokers: cluster.brokersFor(caller),
         isKnownTopic: (name) => cluster.home.image().topicsByName.has(name),
         permissions,
+        insight: brokerInsight(cluster, caller),
       }),
       permissions,
     });

@@ -341,6 +341,10 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     );
   }
 
+  lastSubscription(groupId: string, committedOffset: Offset): readonly string[] | null {
+    return this.#groups.lastSubscription(groupId, committedOffset);
+  }
+
   /** Returns the streams group as of `atOffset`. If there is none, returns the message for GROUP_ID_NOT_FOUND. */
   streamsGroup(groupId: string, atOffset: Offset): StreamsGroup | string {
     const group = this.#groups.get(groupId, atOffset);

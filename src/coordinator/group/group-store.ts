@@ -9,6 +9,7 @@ import type { Offset } from '../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
 import { ConsumerGroup } from './consumer/consumer-group.ts';
 import type { ConsumerGroupRecord } from './consumer/consumer-group-records.ts';
+import { subscribedTopicsOf } from './consumer/embedded-protocol.ts';
 import type { GroupMetadataRecord, OtherGroupRecord } from './group-records.ts';
 import { ShareGroup } from './share/share-group.ts';
 import type { ShareGroupRecord } from './share/share-group-records.ts';
@@ -55,12 +56,18 @@ export class GroupStore {
   readonly #shareGroups: TimelineMap<string, ShareGroup>;
   /** The records that Ottla does not decode. The map's key is the record's key, converted to a latin1 string. */
   readonly #others: TimelineMap<string, OtherGroupRecord>;
+  /**
+   * The topics of the members that left a classic or KIP-848 group last. Kafka has no record for this, so it is lost if
+   * the shard is loaded after compaction has removed those members.
+   */
+  readonly #lastSubscriptions: TimelineMap<string, readonly string[]>;
 
   constructor(registry: SnapshotRegistry) {
     this.#registry = registry;
     this.#groups = new TimelineMap(registry);
     this.#shareGroups = new TimelineMap(registry);
     this.#others = new TimelineMap(registry);
+    this.#lastSubscriptions = new TimelineMap(registry);
   }
 
   get(groupId: string, atOffset?: Offset): PersistedGroup | undefined {
@@ -74,6 +81,10 @@ export class GroupStore {
 
   entries(atOffset?: Offset): IterableIterator<[string, PersistedGroup]> {
     return this.#groups.entries(atOffset);
+  }
+
+  lastSubscription(groupId: string, atOffset: Offset): readonly string[] | null {
+    return this.#lastSubscriptions.get(groupId, atOffset) ?? null;
   }
 
   shareGroups(): IterableIterator<ShareGroup> {
@@ -92,10 +103,18 @@ export class GroupStore {
 
   replayGroupMetadata(record: GroupMetadataRecord): void {
     const { groupId, value } = record;
+    const previous = this.#groups.get(groupId);
     if (value === null) {
       // Delete only a classic group. An upgrade to KIP-848 also writes this tombstone, before the new group's records.
-      if (this.#groups.get(groupId)?.kind === 'classic') this.#groups.delete(groupId);
+      if (previous?.kind === 'classic') this.#delete(groupId);
       return;
+    }
+    if (value.members.length === 0 && previous?.kind === 'classic' && previous.members.length > 0) {
+      const subscriptions = previous.members.map(({ subscription }) => subscription);
+      this.#setLastSubscription(
+        groupId,
+        previous.protocolType === 'consumer' ? subscribedTopicsOf(subscriptions) : null,
+      );
     }
     this.#groups.set(groupId, {
       kind: 'classic',
@@ -122,7 +141,13 @@ export class GroupStore {
   replayConsumer(record: ConsumerGroupRecord): void {
     const group = this.#groupOf(record, ConsumerGroup);
     if (group === undefined) return;
-    if (record.kind === 'consumerEpoch' && record.value === null) this.#groups.delete(record.groupId);
+    const leaving =
+      record.kind === 'consumerMember' && record.value === null ? group.member(record.memberId) : undefined;
+    if (leaving !== undefined && group.memberCount === 1) {
+      const matched = group.regexes().get(leaving.subscribedTopicRegex)?.topics ?? [];
+      this.#setLastSubscription(record.groupId, new Set([...leaving.subscribedTopicNames, ...matched]));
+    }
+    if (record.kind === 'consumerEpoch' && record.value === null) this.#delete(record.groupId);
     else group.replay(record);
   }
 
@@ -144,6 +169,16 @@ export class GroupStore {
     }
     if (this.#shareGroups.get(groupId) !== group) this.#shareGroups.set(groupId, group);
     group.replay(record);
+  }
+
+  #setLastSubscription(groupId: string, topics: ReadonlySet<string> | null): void {
+    if (topics === null || topics.size === 0) this.#lastSubscriptions.delete(groupId);
+    else this.#lastSubscriptions.set(groupId, [...topics]);
+  }
+
+  #delete(groupId: string): void {
+    this.#groups.delete(groupId);
+    this.#lastSubscriptions.delete(groupId);
   }
 
   /**

@@ -13,6 +13,7 @@ import type { ClientSession } from '../session.ts';
 import { describeClassicGroups } from './classic-group.ts';
 import { describeConsumerGroups } from './consumer-group.ts';
 import type { GroupBatch, Membership } from './group-type.ts';
+import { readTopicsOf } from './last-subscription.ts';
 import { listGroupsWithCoordinators } from './list-groups.ts';
 import { type LocatedPartition, type LogRange, locate, logRanges } from './log-offsets.ts';
 import { type LogPosition, nextRecords } from './next-record.ts';
@@ -39,6 +40,8 @@ const DESCRIBERS = new Map([
 interface DescribedGroup {
   readonly summary: GroupSummary;
   readonly membership: Membership | undefined;
+  /** The topics of which every partition counts, even without a committed offset. */
+  readonly subscribed?: ReadonlySet<string> | undefined;
   /** The progress by topic and partition. It is undefined if the coordinator did not return it. */
   readonly offsets: ReadonlyMap<string, ReadonlyMap<number, Progress>> | undefined;
 }
@@ -107,11 +110,13 @@ async function describeAll(
       );
     }
   }
-  return summaries.map((summary) => ({
-    summary,
-    membership: memberships.get(summary.id),
-    offsets: offsets.get(summary.id),
-  }));
+  const readTopics = await readTopicsOf({ client, coordinator }, [...memberships.values()]);
+  return summaries.map((summary) => {
+    const membership = memberships.get(summary.id);
+    const progress = offsets.get(summary.id);
+    const subscribed = membership && readTopics(membership, progress?.keys() ?? []);
+    return { summary, membership, subscribed, offsets: progress };
+  });
 }
 
 async function committedOffsetsOfAll({ client, coordinator, ids }: GroupBatch): Promise<Map<string, Progress[]>> {
@@ -133,8 +138,8 @@ async function committedOffsetsOfAll({ client, coordinator, ids }: GroupBatch): 
   return offsets;
 }
 
-function topicsOf({ membership, offsets }: DescribedGroup): string[] {
-  return [...new Set([...(membership?.subscribedTopics ?? []), ...(offsets?.keys() ?? [])])];
+function topicsOf({ subscribed, offsets }: DescribedGroup): string[] {
+  return [...new Set([...(subscribed ?? []), ...(offsets?.keys() ?? [])])];
 }
 
 /** Returns the partitions of the topics that exist and that the caller may describe, by topic. */
@@ -157,7 +162,7 @@ function positionsOf(
   const positions = [];
   for (const topic of topicsOf(group)) {
     const committed = group.offsets.get(topic);
-    const isSubscribed = group.membership?.subscribedTopics?.has(topic) === true;
+    const isSubscribed = group.subscribed?.has(topic) === true;
     for (const log of logs.get(topic) ?? []) {
       const progress = committed?.get(log.partition);
       if (log.range === undefined || (progress === undefined ? !isSubscribed : progress.error !== undefined)) continue;

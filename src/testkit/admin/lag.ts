@@ -4,6 +4,7 @@ import { quoted } from '../checked-input.ts';
 import { partitionError } from '../client/request-errors.ts';
 import { committedOffsets } from './committed-offsets.ts';
 import { holdersOf } from './holders.ts';
+import { readTopicsOf } from './last-subscription.ts';
 import { locate, logRanges } from './log-offsets.ts';
 import type { FoundGroup } from './membership.ts';
 import { type NextRecord, nextRecords } from './next-record.ts';
@@ -26,9 +27,13 @@ export function progressOf(group: FoundGroup): Promise<Progress[]> {
 
 export async function lagOf(group: FoundGroup): Promise<GroupLag> {
   const { client } = group;
-  const subscribed = group.subscribedTopics ?? new Set();
   // The offsets are read before the ends of the logs, so that the lag is never too low.
   const offsets = await progressOf(group);
+  const readTopics = await readTopicsOf(group, [group]);
+  const subscribed = readTopics(
+    group,
+    offsets.map(({ topic }) => topic),
+  );
   const progress = new Map(offsets.map((each) => [partitionName(each), each]));
   const { located, hiddenTopics } = await locate(client, [...subscribed, ...offsets.map(({ topic }) => topic)]);
   const relevant = located.filter((each) => subscribed.has(each.topic) || progress.has(partitionName(each)));

@@ -19,6 +19,7 @@ import { type MetadataResponse, metadataRequest, metadataResponse } from '../../
 import type { MessageSchema } from '../../wire/schema.ts';
 import { TestkitError } from '../api/errors.ts';
 import { quoted, suggestion } from '../checked-input.ts';
+import type { BrokerInsight } from './broker-insight.ts';
 import { assertSuccess, isRetriable, requestError } from './request-errors.ts';
 import { assertTopicName } from './topic-names.ts';
 import { pause, unlessAborted, type Waits } from './waiting.ts';
@@ -44,6 +45,7 @@ interface ClusterClientOptions extends Waits {
   readonly isKnownTopic?: (name: string) => boolean;
   /** Only a client inside a broker knows its permissions. */
   readonly permissions?: () => Permissions;
+  readonly insight?: BrokerInsight;
 }
 
 export type TopicMetadata = MetadataResponse['topics'][number];
@@ -59,6 +61,10 @@ export class ClusterClient {
 
   constructor(options: ClusterClientOptions) {
     this.#options = options;
+  }
+
+  get insight(): BrokerInsight | undefined {
+    return this.#options.insight;
   }
 
   /** Whether a request is known to be denied. An optional request is then omitted, because every denial is logged. */

@@ -185,3 +185,11 @@ export const numberMatch: NodeOperation<CountsOfFault, number | null> = {
     return node.service(BrokerFaults).counter.numberMatch(fault);
   },
 };
+
+/** Returns the ID of a fault that fills this broker's disk, or null. */
+export const fullDiskFault: NodeOperation<null, string | null> = {
+  name: 'faults.fullDisk',
+  run: (node) =>
+    selected(node, null).find(({ rule }) => rule.disk === 'full' && (rule.nodeId ?? node.nodeId) === node.nodeId)?.id ??
+    null,
+};

@@ -8,6 +8,7 @@ import { type Api, apiOf } from '../../apis/pipeline/dispatch.ts';
 import { NodeUnavailableError } from '../../wire/node-client.ts';
 import type { InputOf, ValueOf } from '../../wire/schema.ts';
 import { TestkitError } from '../api/errors.ts';
+import { insightNodeOperations } from '../broker-insight.ts';
 import { clientNodeOperations } from '../clients/operations.ts';
 import { clusterNodeOperations } from '../cluster/operations.ts';
 import { eventNodeOperations } from '../events/operations.ts';
@@ -27,6 +28,7 @@ const NODE_OPERATIONS: NodeOperations = [
   ...resetNodeOperations,
   ...eventNodeOperations,
   ...clientNodeOperations,
+  ...insightNodeOperations,
 ];
 
 export function linkApi(node: TestkitNode): Api {

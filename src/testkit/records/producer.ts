@@ -51,6 +51,8 @@ type PartitionResponse = ProduceResponse['responses'][number]['partitionResponse
 const REQUEST_BYTES = 8 * 1024 * 1024;
 /** This is short, so that a write to a leader that was cut off from its followers soon moves to the next leader. */
 const REPLICATION_TIMEOUT_MS = 3000;
+/** Another replica takes over from a failed disk within this time. A disk or a memory limit that is full stays full. */
+const STORAGE_RETRY_MS = 2000;
 const ACKS_ALL = -1;
 
 /** Writes records to a topic, and resolves with their positions in the order of the input. */
@@ -151,12 +153,26 @@ export class Producer {
       pending.set(queue, this.#build(queue, write));
     }
     let attempts = 0;
-    await this.#session.client.retrying(async () => {
+    const { client, clock } = this.#session;
+    const storageDeadlineMs = clock.monotonicMs() + STORAGE_RETRY_MS;
+    // An attempt returns the failure that must not be retried although its Kafka error is retriable.
+    const final = await client.retrying(async () => {
       if (attempts++ > 0) await this.#findLeaders(queues);
       const leaderIds = new Set([...pending.keys()].map(({ leaderId }) => leaderId));
       const failures = (await Promise.all([...leaderIds].map((id) => this.#sendTo(id, pending, write)))).flat();
-      if (failures.length > 0) throw failures.find((failure) => !isRetriable(failure)) ?? failures[0];
+      if (failures.length === 0) return null;
+      const storage = failures.find(isStorageError);
+      if (storage !== undefined) {
+        for (const queue of pending.keys()) {
+          if (!leaderIds.delete(queue.leaderId)) continue;
+          const fault = (await client.insight?.fullDisk(queue.leaderId)) ?? null;
+          if (fault !== null) return partitionError(actionOn(queue), 'KAFKA_STORAGE_ERROR', fault);
+        }
+        if (clock.monotonicMs() > storageDeadlineMs) return storage;
+      }
+      throw failures.find((failure) => !isRetriable(failure)) ?? failures[0];
     });
+    if (final !== null) throw final;
   }
 
   #build(queue: Queue, { identity, nowMs }: Write): Buffer {
@@ -217,6 +233,10 @@ export class Producer {
       return [];
     });
   }
+}
+
+function isStorageError(failure: unknown): failure is TestkitError {
+  return failure instanceof TestkitError && failure.kafkaError === 'KAFKA_STORAGE_ERROR';
 }
 
 function nameByIndex(index: number): string {

@@ -37,7 +37,10 @@ export async function readTopic(session: ClientSession, query: Query): Promise<R
       const isMissing = error instanceof TestkitError && error.code === 'OTTLA_NOT_FOUND';
       if (atLeast === 0 || !(isMissing || isRetriable(error))) throw error;
       // The application may create the topic, or create it again, at any time before the deadline.
-      if (remainingMs() === 0) throw timeout(query, collection.count, [(error as TestkitError).message]);
+      if (remainingMs() === 0) {
+        const sentences = [(error as TestkitError).message, ...(await failedWrites(session, query.topic))];
+        throw timeout(query, collection.count, sentences);
+      }
       await pause(session, Math.min(TOPIC_POLL_MS, remainingMs()));
     }
   }
@@ -60,7 +63,10 @@ async function collect(
     const records = await reader.poll({ waitMs: atLeast > 0 ? remainingMs() : timeoutMs, retryMs: retryMs() });
     for (const finished of collection.add(records)) reader.stopReading(finished);
     session.onResultBytes?.(collection.memoryBytes);
-    if (isLate && collection.count < atLeast) throw timeout(query, collection.count, observations(reader, collection));
+    if (isLate && collection.count < atLeast) {
+      const sentences = [...observations(reader, collection), ...(await failedWrites(session, topic))];
+      throw timeout(query, collection.count, sentences);
+    }
   }
 }
 
@@ -112,6 +118,16 @@ function observations(reader: Reader, collection: RecordCollection): string[] {
     sentences.push('Its earlier records have been deleted.');
   }
   return sentences;
+}
+
+/** Describes why the expected records may not have been written. */
+async function failedWrites({ client }: ClientSession, name: string): Promise<string[]> {
+  const { insight } = client;
+  if (insight === undefined) return [];
+  const topic = await client.topic(name).catch(() => null);
+  const leaderIds = new Set(topic?.partitions.flatMap(({ leaderId }) => (leaderId < 0 ? [] : leaderId)));
+  const causes = [insight.lastFailedWrite(name), ...Array.from(leaderIds, (id) => insight.fullDisk(id))];
+  return (await Promise.all(causes)).filter((cause) => cause !== null);
 }
 
 function timeout(query: Query, count: number, sentences: readonly string[]): TestkitError {

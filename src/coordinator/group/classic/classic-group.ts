@@ -12,13 +12,10 @@
  * member that has it. A pending request gets at most one response, because responding clears it.
  */
 import { assert } from '../../../base/assert.ts';
-import { decodeFrom } from '../../../wire/codec.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
-import { Reader } from '../../../wire/reader.ts';
-import { consumerProtocolSubscription } from '../../../wire/schema/consumer-protocol-subscription.ts';
 import type { GroupMetadataValue } from '../../../wire/schema/group-metadata-record.ts';
-import { WireError } from '../../../wire/wire-error.ts';
 import type { DecisionBuilder } from '../commands.ts';
+import { subscribedTopicsOf } from '../consumer/embedded-protocol.ts';
 import type { JoinGroupResult, SyncGroupResult } from '../group-coordinator.ts';
 import type { PersistedClassicGroup } from '../group-store.ts';
 
@@ -266,23 +263,10 @@ export class ClassicGroup {
     this.pendingSyncMembers.clear();
   }
 
-  /** Decodes every subscription as version 0, which is a prefix of all later versions. */
   computeSubscribedTopics(): ReadonlySet<string> | null {
-    if (!this.usesConsumerProtocol) return null;
-    const topics = new Set<string>();
-    if (this.members.size === 0) return topics;
-    if (this.protocolName === null) return null;
-    try {
-      for (const member of this.members.values()) {
-        const reader = new Reader(metadataOf(member, this.protocolName));
-        reader.int16();
-        for (const topic of decodeFrom(consumerProtocolSubscription, 0, reader).topics) topics.add(topic);
-      }
-      return topics;
-    } catch (error) {
-      if (!(error instanceof WireError)) throw error;
-      return null;
-    }
+    const { protocolName } = this;
+    if (!this.usesConsumerProtocol || (protocolName === null && this.members.size > 0)) return null;
+    return subscribedTopicsOf(Array.from(this.members.values(), (member) => metadataOf(member, protocolName)));
   }
 
   membersForLeader(): JoinGroupResult['members'] {

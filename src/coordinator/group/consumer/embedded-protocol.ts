@@ -15,6 +15,7 @@ import {
   type ConsumerProtocolSubscription,
   consumerProtocolSubscription,
 } from '../../../wire/schema/consumer-protocol-subscription.ts';
+import { WireError } from '../../../wire/wire-error.ts';
 import { Writer } from '../../../wire/writer.ts';
 import type { Assignment, CurrentAssignment } from './consumer-group.ts';
 
@@ -24,6 +25,25 @@ const HIGHEST_VERSION = 3;
 export function readSubscription(metadata: Buffer): ConsumerProtocolSubscription {
   const reader = new Reader(metadata);
   return decodeFrom(consumerProtocolSubscription, Math.min(reader.int16(), HIGHEST_VERSION), reader);
+}
+
+/**
+ * Returns the topics of all subscriptions, or null if one is malformed. It decodes version 0, which is a prefix of all
+ * later versions.
+ */
+export function subscribedTopicsOf(subscriptions: Iterable<Buffer>): Set<string> | null {
+  const topics = new Set<string>();
+  try {
+    for (const subscription of subscriptions) {
+      const reader = new Reader(subscription);
+      reader.int16();
+      for (const topic of decodeFrom(consumerProtocolSubscription, 0, reader).topics) topics.add(topic);
+    }
+    return topics;
+  } catch (error) {
+    if (!(error instanceof WireError)) throw error;
+    return null;
+  }
 }
 
 /**

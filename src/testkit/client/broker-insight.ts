@@ -1,0 +1,12 @@
+/**
+ * What a client inside a broker can learn beyond the Kafka protocol. A client that uses sockets, such as the CLI, has no
+ * insight, so every user of this interface must also work without it.
+ */
+export interface BrokerInsight {
+  /** Returns the topics that each group's last members subscribed to, or null where the coordinator does not know. */
+  lastSubscriptions(coordinator: number, groupIds: readonly string[]): Promise<(readonly string[] | null)[]>;
+  /** Returns sentences that name the fault which fills this broker's disk, or null if there is none. */
+  fullDisk(nodeId: number): Promise<string | null>;
+  /** Returns sentences about the last write to the topic that failed, if the caller may read the event that reports it. */
+  lastFailedWrite(topic: string): Promise<string | null>;
+}
