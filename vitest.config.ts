@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { SlowestFirst } from './test/support/sequencer.ts';
+import { filesOutside } from './test/support/shards.ts';
 import { findSuites } from './test/support/suites.ts';
 
 const suites = findSuites(import.meta.dirname);
@@ -22,7 +23,10 @@ export default defineConfig({
           setupFiles: ['test/support/case-insensitive-disks.ts'],
         },
       },
-      { extends: true, test: { name: 'compat', include: suites.compat } },
+      {
+        extends: true,
+        test: { name: 'compat', include: suites.compat, exclude: filesOutside(process.env['OTTLA_SHARD']) },
+      },
     ],
     // Ends each run with one line, and makes a skip a failure in CI.
     reporters: ['default', './test/support/summary-reporter.ts'],

@@ -12,7 +12,9 @@ async function filesRunBy(script: string) {
   const [program, command, ...args] = scripts[script].split(' ');
   expect([program, command]).toEqual(['vitest', 'run']);
   const vitest = join(repositoryPath, 'node_modules', 'vitest', 'vitest.mjs');
-  const listing = await runOrThrow(process.execPath, [vitest, 'list', ...args, '--filesOnly', '--json']);
+  const listing = await runOrThrow(process.execPath, [vitest, 'list', ...args, '--filesOnly', '--json'], {
+    env: { ...process.env, OTTLA_SHARD: 'all' },
+  });
   return (JSON.parse(listing) as { file: string; projectName: string }[]).map(({ file, projectName }) => ({
     path: relative(repositoryPath, file).replaceAll('\\', '/'),
     isSecondRun: projectName === 'case-insensitive',
