@@ -58,7 +58,7 @@ export function transactionalIdExpired(transactionalId: string, limit: number): 
   return {
     kind: 'transactional-id-expired',
     message: 'transactional id expired',
-    explanation: text`the transactional id ${transactionName(transactionalId)} expired because it was unused for ${setting} (${limit}), so a producer that still has it must be replaced`,
+    explanation: text`the transactional id ${transactionName(transactionalId)} expired because it was unused for ${setting} (${limit}), so the next transaction of a producer that still has it fails`,
     fields: { transactionalId, setting, limit },
   };
 }
