@@ -24,7 +24,7 @@ interface Scale {
 
 const tiny: Scale = { batchBytes: 100_000, batchSize: '100 KB', segments: 20, groups: 20, names: 3000 };
 const usual: Scale = { batchBytes: 8_000_000, batchSize: '8 MB', segments: 5000, groups: 10_000, names: 100_000 };
-/** A batch may inflate to 100 MiB, and an array may have a million elements. */
+/** The batch is large enough to be streamed, and an array may have a million elements. */
 const tenfold: Scale = {
   batchBytes: 99 * 1_048_576,
   batchSize: '99 MiB',

@@ -15,14 +15,14 @@
  *
  * Batches are normally appended before `handle` returns, so a connection's requests can be pipelined. The append is
  * deferred if a batch opens a transaction and must be verified by the coordinator (produce-verification.ts). It is also
- * deferred if a request with several batches uses up its time budget and yields to the event loop. In both cases, later
- * requests on the connection wait until the whole request is appended.
+ * deferred if a batch is large, or a request with several batches uses up its time budget (ordered-appends.ts). In all
+ * these cases, later requests on the connection wait until the whole request is appended.
  *
  * A request with acks=0 has no response, so an error is reported by closing the connection.
  */
 
-import { runTimeSliced, type SliceBudget, slicesInSteps } from '../base/steps.ts';
-import { type AppendEntry, type EntryResult, failedEntry } from '../replication/append-records.ts';
+import type { SliceBudget } from '../base/steps.ts';
+import { type AppendEntry, type EntryResult, failedEntry, type LargeBatch } from '../replication/append-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { InputOf } from '../wire/codec.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
@@ -34,15 +34,11 @@ import { onResource, perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
+import { type Appended, OrderedAppends } from './shared/ordered-appends.ts';
 import type { RejectedBatch } from './shared/produce-events.ts';
 import type { ProduceVerification } from './shared/produce-verification.ts';
 import { RejectedFirstBatches } from './shared/rejected-first-batches.ts';
-import {
-  type Admit,
-  rejectAllIfOneIsTooLarge,
-  rejectUnadmitted,
-  rewindsWholeRequest,
-} from './shared/whole-request-rewind.ts';
+import { type Admit, rejectUnadmitted, rewindsWholeRequest } from './shared/whole-request-rewind.ts';
 
 export interface ProduceServices {
   /** Briefly delays a request for partitions that this broker does not know yet. See new-topic-wait.ts. */
@@ -69,9 +65,6 @@ const firstVersionWithCurrentLeader = 10;
 /** The client id of Kafka's own tools, which may write to internal topics. */
 const adminClientId = '__admin_client';
 const noEntries: readonly AppendEntry[] = [];
-
-/** The results of appending some entries, in the order of the entries. */
-type Appended = EntryResult[] | Promise<EntryResult[]>;
 
 export function produceHandler(services: ProduceServices): Handler<typeof produceRequest, typeof produceResponse> {
   /** For each connection, the most recent request that has not been fully appended yet. */
@@ -167,10 +160,10 @@ function append(
 ): Appended[] | Promise<Appended[]> {
   const { connection } = context;
   const rewinds = rewindsWholeRequest(context.apiVersion);
-  const screened = rewinds ? rejectAllIfOneIsTooLarge(verified) : firstBatches.screen(connection, verified);
+  const screened = rewinds ? verified : firstBatches.screen(connection, verified);
   const admitted = services.admit === undefined ? screened : rejectUnadmitted(screened, services.admit, rewinds);
   const entries = context.injectedErrors === undefined ? admitted : withInjectedErrors(admitted, firstBatches, context);
-  const appendSome = (some: Iterable<AppendEntry>): Appended =>
+  const appendSome = (some: Iterable<AppendEntry>, onLargeBatch: (batch: LargeBatch) => void): Appended =>
     services.partitions.append({
       acks: request.acks,
       produceVersion: context.apiVersion,
@@ -178,16 +171,10 @@ function append(
       internalTopicsAllowed: context.clientId === adminClientId,
       nowMs: context.receivedAtMs,
       entries: some,
+      onLargeBatch,
       onRejected: rewinds ? undefined : (entry, error) => firstBatches.rejected(connection, entry, error),
     });
-  if (entries.length <= 1) return [appendSome(entries)];
-  // Several batches are time-sliced even if they are small, because the size of a batch does not predict how long its
-  // append takes. A batch may decompress to a thousand times its size. It may also start a new leader epoch, which
-  // requires writing files.
-  return runTimeSliced(
-    context.usage.charged(slicesInSteps(entries, services.timeBudget, appendSome)),
-    services.timeBudget,
-  );
+  return new OrderedAppends(entries, appendSome, services.timeBudget, context.usage).run();
 }
 
 /** An injected error is a rejection like any other, so a producer's second batch cannot overtake the failed one. */

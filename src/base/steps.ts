@@ -9,6 +9,9 @@ import type { TimeBudget } from './time-budget.ts';
 
 export type Steps<Result> = Generator<void, Result, void>;
 
+/** What steps yield. A generator that runs steps and also yields values has this type in its union. */
+export type Pause = ReturnType<() => void>;
+
 export type SliceBudget = Pick<TimeBudget, 'isSpent' | 'nextIteration'>;
 
 export function runToCompletion<Result>(steps: Iterator<unknown, Result, undefined>): Result {
@@ -64,30 +67,6 @@ export function* distinctInSteps<Item>(items: Iterable<Item>): Steps<Item[]> {
     if (++count % CHEAP_ITEMS_PER_STEP === 0) yield;
   }
   return distinct;
-}
-
-/**
- * Processes items in time-sliced groups. Use it if the cost of an item is unknown and handling items in groups is
- * cheaper than handling them one by one. Each step calls `handle` with an iterable that yields at least one item and
- * ends when the time budget is spent. `handle` must consume the whole iterable before it returns.
- */
-export function* slicesInSteps<Item, Result>(
-  items: readonly Item[],
-  timeBudget: SliceBudget,
-  handle: (slice: Iterable<Item>) => Result,
-): Steps<Result[]> {
-  const results: Result[] = [];
-  const cursor = { next: 0 };
-  while (cursor.next < items.length) {
-    if (cursor.next > 0) yield;
-    results.push(handle(untilSpent(items, cursor, timeBudget)));
-  }
-  return results;
-}
-
-function* untilSpent<Item>(items: readonly Item[], cursor: { next: number }, timeBudget: SliceBudget): Generator<Item> {
-  do yield items[cursor.next++]!;
-  while (cursor.next < items.length && !timeBudget.isSpent());
 }
 
 const always = (): boolean => true;

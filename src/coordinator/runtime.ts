@@ -31,7 +31,8 @@ import {
   producerEpoch,
   producerId,
 } from '../wire/records/record-batch.ts';
-import { batches, readRecords } from '../wire/records/records.ts';
+import { recordsOf } from '../wire/records/record-stream.ts';
+import { batches } from '../wire/records/records.ts';
 import { CoordinatorCounters } from './counters.ts';
 import type { PartitionWriter } from './partition-writer.ts';
 import type { CoordinatorShard, Outcome, RecordCodec, TransactionEnd } from './shard.ts';
@@ -317,12 +318,12 @@ function* replayBatch<Command, Response, LogRecord, Reply>(
   const id = producerId(batch, 0);
   const epoch = producerEpoch(batch, 0);
   let stepRecordsLeft = STEP_RECORDS;
-  for (const record of readRecords(batch)) {
-    if (stepRecordsLeft-- === 0) {
+  for (const record of recordsOf(batch, { startOffset: fromOffset })) {
+    if (record === undefined || stepRecordsLeft-- === 0) {
       yield;
       stepRecordsLeft = STEP_RECORDS;
     }
-    if (record.offset < fromOffset || record.key === null) continue;
+    if (record === undefined || record.key === null) continue;
     if (isControl(bits)) {
       const marker = readEndTransactionMarker(record);
       if (marker !== null) {

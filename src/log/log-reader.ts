@@ -2,15 +2,17 @@
 
 import type { Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
+import type { Steps } from '../base/steps.ts';
 import * as batch from '../wire/records/record-batch.ts';
-import { ensureRecordSize, isCompressed } from '../wire/records/record-size-limit.ts';
-import { checkedRecordCount, ensureMagic, openRecords } from '../wire/records/records.ts';
+import type { RecordStream } from '../wire/records/record-stream.ts';
+import { recordTimestamp } from '../wire/records/records.ts';
 import type { LogEnvironment } from './log-environment.ts';
 import type { ReadOptions } from './log-types.ts';
 import { scanBatches } from './segment/batch-scanner.ts';
 import type { LogSegment } from './segment/log-segment.ts';
 import type { OpenFiles } from './segment/open-files.ts';
 import { ReadRun } from './segment/sequential-reads.ts';
+import { CorruptFileError } from './storage-error.ts';
 
 export type ReadEnvironment = Pick<LogEnvironment, 'files' | 'clock'>;
 
@@ -57,7 +59,8 @@ export async function readSegment(
     let size = 0;
     for (; start + batch.RECORD_BATCH_OVERHEAD <= count; start += size) {
       size = batch.sizeInBytes(buffer, start);
-      if (!isBatch(buffer, start)) throw new Error(`no record batch at ${at + start} of ${segment.file.path}`);
+      if (!isBatch(buffer, start))
+        throw new CorruptFileError(`no record batch at ${at + start} of ${segment.file.path}`);
       found = batch.lastOffset(buffer, start) >= fetchOffset;
       if (found) break;
     }
@@ -128,35 +131,23 @@ export interface FoundRecord {
 export interface TimestampSearch {
   readonly timestampMs: Long;
   readonly startOffset: Offset;
-  /** The search fails if it reaches a compressed record that is larger than this. */
-  readonly maxDecompressedMessageBytes: number;
 }
 
-/** Returns the first record of `segment` at or after `startOffset` whose timestamp is at least `timestampMs`. */
-export function findTimestamp(files: OpenFiles, segment: LogSegment, search: TimestampSearch): FoundRecord | null {
+/** Returns the first batch of `segment` whose header allows that it has the record that `search` describes. */
+export function findBatch(files: OpenFiles, segment: LogSegment, search: TimestampSearch): Buffer | null {
   const { timestampMs, startOffset } = search;
   segment.checkedIndexes();
   const from = segment.offsetIndex.lookup(Math.max(segment.timeIndex.lookup(timestampMs), startOffset));
-  return scan(files, segment, from, (buffer, position) => {
-    if (batch.maxTimestamp(buffer, position) < timestampMs || batch.lastOffset(buffer, position) < startOffset) {
-      return null;
-    }
-    return findInBatch(buffer, position, search);
-  });
-}
-
-function scan(
-  files: OpenFiles,
-  segment: LogSegment,
-  from: number,
-  match: (buffer: Buffer, position: number) => FoundRecord | null,
-): FoundRecord | null {
-  let found: FoundRecord | null = null;
+  let found: Buffer | null = null;
   const handle = files.acquire(segment.file);
   try {
     scanBatches(handle, from, segment.writtenSize, (buffer, position) => {
-      found = match(buffer, position);
-      return found === null;
+      if (batch.maxTimestamp(buffer, position) < timestampMs || batch.lastOffset(buffer, position) < startOffset) {
+        return true;
+      }
+      if (batch.recordCount(buffer, position) === 0) return true;
+      found = buffer.subarray(position, position + batch.sizeInBytes(buffer, position));
+      return false;
     });
   } finally {
     files.release(segment.file);
@@ -164,26 +155,27 @@ function scan(
   return found;
 }
 
-/** Throws RecordError. */
-function findInBatch(buffer: Buffer, position: number, search: TimestampSearch): FoundRecord | null {
-  ensureMagic(buffer, position);
-  const count = checkedRecordCount(buffer, position);
-  if (count === 0) return null;
-  const cursor = openRecords(buffer, position);
-  const isLimited = isCompressed(buffer, position);
-  const baseOffset = batch.baseOffset(buffer, position);
-  const baseTimestamp = batch.baseTimestamp(buffer, position);
-  const appendTime = batch.isLogAppendTime(batch.attributes(buffer, position))
-    ? batch.maxTimestamp(buffer, position)
-    : null;
-  for (let i = 0; i < count; i++) {
-    cursor.next();
-    if (isLimited) ensureRecordSize(cursor, search.maxDecompressedMessageBytes);
-    const offset = baseOffset + cursor.offsetDelta;
-    const timestampMs = appendTime ?? batch.timestampAt(baseTimestamp, cursor.timestampDelta);
-    if (timestampMs >= search.timestampMs && offset >= search.startOffset) {
-      return { offset, timestampMs, leaderEpoch: batch.partitionLeaderEpoch(buffer, position) };
+/**
+ * Returns the first record of a batch at or after `startOffset` whose timestamp is at least `timestampMs`. `records` is
+ * the stream of that batch. Throws RecordError.
+ */
+export function* findInBatch(
+  stored: Buffer,
+  records: RecordStream,
+  search: TimestampSearch,
+): Steps<FoundRecord | null> {
+  const baseOffset = batch.baseOffset(stored, 0);
+  try {
+    for (let i = 0; i < records.count; i++) {
+      const record = records.next() ?? (yield* records.nextInSteps());
+      const offset = baseOffset + record.offsetDelta;
+      const timestampMs = recordTimestamp(stored, record.timestampDelta);
+      if (timestampMs >= search.timestampMs && offset >= search.startOffset) {
+        return { offset, timestampMs, leaderEpoch: batch.partitionLeaderEpoch(stored, 0) };
+      }
     }
+    return null;
+  } finally {
+    records.close();
   }
-  return null;
 }

@@ -7,10 +7,15 @@ import { errorMessage } from '../base/error-text.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import { PackageLoadError } from '../base/packages.ts';
+import { runToCompletion, type SliceBudget } from '../base/steps.ts';
+import { runLargeBatch } from '../wire/records/large-batch-queue.ts';
+import { nextOffset } from '../wire/records/record-batch.ts';
+import { RecordStream } from '../wire/records/record-stream.ts';
+import { findInBatch, type TimestampSearch } from './log-reader.ts';
 import type { LogState } from './log-state.ts';
 import type { FailedRead, LogReadResult, ReadOptions, TimestampOffset } from './log-types.ts';
 import type { AbortedTransaction } from './segment/transaction-index.ts';
-import { isDiskError, isShortage, StorageError } from './storage-error.ts';
+import { CorruptFileError, isDiskError, isShortage, StorageError } from './storage-error.ts';
 
 const EMPTY = Buffer.alloc(0);
 
@@ -71,17 +76,52 @@ export class LogReads {
         // The error is not a disk failure if the log was closed, deleted or truncated during the read.
         if (log.offline) return this.#check(fetchOffset)!;
         if (truncationsBefore !== log.truncations) continue;
-        return { kind: 'failed', error: 'KAFKA_STORAGE_ERROR', message: this.#failed(error, { fetchOffset }) };
+        const message = this.#failed(error, { fetchOffset });
+        // Clients retry a storage error for ever, but report corrupt data to the application.
+        return {
+          kind: 'failed',
+          error: error instanceof CorruptFileError ? 'CORRUPT_MESSAGE' : 'KAFKA_STORAGE_ERROR',
+          message,
+        };
       }
     }
   }
 
-  /** Like `PartitionLog.offsetForTimestamp`, but searches only written records at or after `startOffset`. */
-  offsetForTimestamp(timestampMs: Long, startOffset: Offset): TimestampOffset | null {
-    const { maxDecompressedMessageBytes } = this.#log.config;
-    return this.#search(() =>
-      this.#log.segments.findTimestamp({ timestampMs, startOffset, maxDecompressedMessageBytes }),
-    );
+  /**
+   * Like `PartitionLog.offsetForTimestamp`, but searches only written records at or after `startOffset()`. A large batch
+   * is searched in time slices. The search restarts if the log has changed in a way that affects its result.
+   */
+  async offsetForTimestamp(
+    timestampMs: Long,
+    startOffset: () => Offset,
+    timeBudget: SliceBudget | undefined,
+  ): Promise<TimestampOffset | null> {
+    const log = this.#log;
+    for (let from = startOffset(); ; ) {
+      const search = { timestampMs, startOffset: from };
+      const stored = this.#search(() => log.segments.findBatch(search));
+      if (stored === null) return null;
+      const { truncations } = log;
+      const searching = this.#search(() => this.#findInBatch(stored, search, timeBudget));
+      const found =
+        searching instanceof Promise ? await searching.catch((error: unknown) => this.#searchFailed(error)) : searching;
+      if (log.offline || truncations !== log.truncations) from = startOffset();
+      else if (found !== null && found.offset >= startOffset()) return found;
+      else from = Math.max(startOffset(), found === null ? nextOffset(stored, 0) : found.offset);
+      if (timeBudget?.isSpent()) await timeBudget.nextIteration();
+    }
+  }
+
+  #findInBatch(
+    stored: Buffer,
+    search: TimestampSearch,
+    timeBudget: SliceBudget | undefined,
+  ): TimestampOffset | null | Promise<TimestampOffset | null> {
+    const log = this.#log;
+    const records = new RecordStream(stored, { recordSizeMax: log.config.maxDecompressedMessageBytes });
+    const steps = findInBatch(stored, records, search);
+    if (!records.isLarge || timeBudget === undefined) return runToCompletion(steps);
+    return runLargeBatch(steps, timeBudget, () => !log.offline);
   }
 
   /** Returns the largest timestamp of all appended records, or -1 if none has a timestamp. */
@@ -100,9 +140,13 @@ export class LogReads {
     try {
       return find();
     } catch (error) {
-      if (error instanceof PackageLoadError) throw error;
-      throw new StorageError(this.#failed(error, {}), { cause: error });
+      return this.#searchFailed(error);
     }
+  }
+
+  #searchFailed(error: unknown): never {
+    if (error instanceof PackageLoadError) throw error;
+    throw new StorageError(this.#failed(error, {}), { cause: error });
   }
 
   /** Logs a failed read, reports a disk error to the log, and returns the error's message. */

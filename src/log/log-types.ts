@@ -4,7 +4,7 @@ import type { BufferPool } from '../base/buffer-pool.ts';
 import type { LeaderEpoch, Offset, ProducerEpoch } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import type { ErrorName } from '../wire/errors.ts';
-import type { AppendOrigin } from './log-validator.ts';
+import type { AppendOrigin, ValidationResult } from './log-validator.ts';
 
 export interface AppendAsLeaderOptions {
   readonly leaderEpoch: LeaderEpoch;
@@ -19,9 +19,11 @@ export interface AppendAsLeaderOptions {
   readonly transactionGuard?: TransactionGuard;
   /** For a transaction marker, the `transaction.version` of the transaction that it ends. Defaults to 0. */
   readonly transactionVersion?: number;
+  /** The result of `PartitionLog.validate` for this batch, if the caller has run it. */
+  readonly validated?: ValidationResult;
 }
 
-export type TransactionOptions = Pick<AppendAsLeaderOptions, 'transactionGuard' | 'transactionVersion'>;
+export type TransactionOptions = Pick<AppendAsLeaderOptions, 'transactionGuard' | 'transactionVersion' | 'validated'>;
 
 /** A guard is valid until its producer's transaction begins or ends in this log. Guards are compared by identity. */
 export interface TransactionGuard {
@@ -85,6 +87,8 @@ export interface FailedAppend {
     readonly setting?: string;
   }[];
   readonly logStartOffset: Offset;
+  /** The size after recompression, if that exceeded a limit. It is a lower bound if recompression stopped early. */
+  readonly rewrittenSize?: number | undefined;
   /**
    * Set together with DUPLICATE_SEQUENCE_NUMBER, which means that the batch is a duplicate of a batch older than the
    * producer's last five. The original batch lies below this offset. Producers treat this error as an acknowledgement,
@@ -106,7 +110,7 @@ export interface LogRead {
 
 export interface FailedRead {
   readonly kind: 'failed';
-  readonly error: 'OFFSET_OUT_OF_RANGE' | 'KAFKA_STORAGE_ERROR';
+  readonly error: 'OFFSET_OUT_OF_RANGE' | 'KAFKA_STORAGE_ERROR' | 'CORRUPT_MESSAGE';
   readonly message: string;
 }
 

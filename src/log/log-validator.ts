@@ -1,14 +1,19 @@
 import { addLongs, type Long, subtractLongs } from '../base/long.ts';
+import { runToCompletion, type Steps } from '../base/steps.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import { isSaturated } from '../wire/int64.ts';
+import { BatchRewriter, QUICK_SIZE_MAX } from '../wire/records/batch-rewriter.ts';
+import { pieceSize } from '../wire/records/compression.ts';
+import { LargeRecord } from '../wire/records/large-record.ts';
+import { isLargeByHeader, ordinaryRecordBytes } from '../wire/records/ordinary-batch.ts';
 import type { CompressionType, TimestampType } from '../wire/records/record-batch.ts';
 import * as header from '../wire/records/record-batch.ts';
 import { RecordCursor } from '../wire/records/record-cursor.ts';
 import { RecordError } from '../wire/records/record-error.ts';
-import { limitedRecordBytes } from '../wire/records/record-size-limit.ts';
+import { ensureRecordSizes, isCompressed } from '../wire/records/record-size-limit.ts';
+import { RecordStream, type StreamedRecord } from '../wire/records/record-stream.ts';
 import { summarizeRecords } from '../wire/records/record-summary.ts';
-import { RecordWriter } from '../wire/records/record-writer.ts';
-import { batchSizeAt, checkedRecordCount, ensureNoneRemaining } from '../wire/records/records.ts';
+import { batchSizeAt, checkedRecordCount, ensureNoneRemaining, recordTimestamp } from '../wire/records/records.ts';
 
 /**
  * Validates a batch of magic 2 before the leader appends it, and assigns its offsets and timestamps. This corresponds
@@ -17,6 +22,8 @@ import { batchSizeAt, checkedRecordCount, ensureNoneRemaining } from '../wire/re
  * A batch is normally patched in place. Its records are scanned as bytes, and its base offset and leader epoch are
  * overwritten, which leaves the CRC valid. Changing the attributes or the max timestamp requires a new CRC, so they are
  * written only if their values must change. Records are rewritten only if the topic requires a different compression.
+ *
+ * An ordinary batch is validated in one call. A large one is validated as a stream, in steps (ordinary-batch.ts).
  *
  * Three quirks match Kafka: the offset deltas of uncompressed records are not checked (old clients got them wrong),
  * unused attribute bits are accepted, and so are trailing bytes that are too short to be another batch.
@@ -89,6 +96,8 @@ export interface InvalidBatch {
   readonly recordErrors: readonly BatchRecordError[];
   /** The message for the broker's own log. */
   readonly reason: string;
+  /** The size after recompression, if that exceeded a limit. It is a lower bound if recompression stopped early. */
+  readonly rewrittenSize?: number | undefined;
 }
 
 export type ValidationResult = ValidBatch | InvalidBatch;
@@ -97,6 +106,8 @@ export type ValidationResult = ValidBatch | InvalidBatch;
 const ZSTD_PRODUCE_VERSION_MIN = 7;
 /** The maximum number of record errors that a response lists. The response's error message still counts all errors. */
 const RECORD_ERRORS_MAX = 10_000;
+/** An uncompressed batch of at most this size is ordinary, whatever the topic's compression. */
+const ALWAYS_ORDINARY_SIZE = 32 * 1024;
 const NO_RECORD_ERRORS: readonly BatchRecordError[] = [];
 
 /**
@@ -131,6 +142,17 @@ export function validateAndAssignOffsets(
   nowMs: number,
   options: ValidationOptions,
 ): ValidationResult {
+  const started = startValidation(records, baseOffset, nowMs, options);
+  return 'kind' in started ? started : runToCompletion(started);
+}
+
+/** Like `validateAndAssignOffsets`, but returns steps for a large batch, so that the caller can time-slice them. */
+export function startValidation(
+  records: Buffer,
+  baseOffset: number,
+  nowMs: number,
+  options: ValidationOptions,
+): ValidationResult | Steps<ValidationResult> {
   try {
     return validate(records, baseOffset, nowMs, options);
   } catch (error) {
@@ -138,8 +160,39 @@ export function validateAndAssignOffsets(
   }
 }
 
+/** Whether `startValidation` may return steps. `records` must have passed `validateProduceRecords`. */
+export function mayBeLarge(records: Buffer): boolean {
+  return records.length > ALWAYS_ORDINARY_SIZE || isCompressed(records, 0);
+}
+
+/** Moves a batch that was validated earlier to its final offsets and leader epoch. The CRC covers neither. */
+export function reassignOffsets(valid: ValidBatch, baseOffset: number, leaderEpoch: number): ValidBatch {
+  const { records } = valid;
+  header.setPartitionLeaderEpoch(records, 0, leaderEpoch);
+  const shift = baseOffset - valid.baseOffset;
+  if (shift === 0) return valid;
+  header.setBaseOffset(records, 0, header.baseOffset(records, 0) + shift);
+  return { ...valid, baseOffset, lastOffset: valid.lastOffset + shift };
+}
+
+/** A batch whose header is valid, and how it will be stored. */
+interface Append {
+  readonly batch: Buffer;
+  readonly baseOffset: number;
+  readonly nowMs: number;
+  readonly options: ValidationOptions;
+  readonly target: CompressionType;
+  /** Whether the batch keeps its records as they are. */
+  readonly inPlace: boolean;
+}
+
 /** Throws RecordError. */
-function validate(records: Buffer, baseOffset: number, nowMs: number, options: ValidationOptions): ValidationResult {
+function validate(
+  records: Buffer,
+  baseOffset: number,
+  nowMs: number,
+  options: ValidationOptions,
+): ValidationResult | Steps<ValidationResult> {
   const size = batchSizeAt(records, 0);
   if (size === 0) return invalidRecord('no complete record batch');
   const refused = validateHeader(records, size, options);
@@ -155,35 +208,55 @@ function validate(records: Buffer, baseOffset: number, nowMs: number, options: V
   const target = targetCompression(options, source);
   // An uncompressed control batch is never compressed, whatever the topic's compression type.
   const inPlace = source === target || (source === 'none' && header.isControl(attributes));
+  const append: Append = { batch, baseOffset, nowMs, options, target: inPlace ? source : target, inPlace };
+  const isPlain = source === 'none';
+  const validator = new RecordValidator(batch, nowMs, options, !isPlain || target !== 'none', inPlace);
 
   // Uncompressed records, the common case, are scanned in place.
-  const isPlain = source === 'none';
-  const bytes = isPlain ? batch : limitedRecordBytes(batch, 0, options.maxDecompressedMessageBytes);
-  const recordsStart = isPlain ? header.recordsPosition(0) : 0;
-  const validator = new RecordValidator(batch, nowMs, options, !isPlain || target !== 'none', inPlace);
-  const recordErrors = validator.run(bytes, recordsStart);
+  const bytes = isPlain ? batch : ordinaryRecordBytes(batch, true);
+  if (bytes === null || isLargeByHeader(batch, source)) return withRecordErrors(validateLarge(append, validator));
+  if (!isPlain) ensureRecordSizes(bytes, validator.count, options.maxDecompressedMessageBytes);
+  const recordErrors = validator.run(bytes, isPlain ? header.recordsPosition(0) : 0);
   if (recordErrors !== null) return recordErrors;
-  const lastOffset = baseOffset + validator.count - 1;
+  if (inPlace) return accepted(append, patch(append, validator.maxTimestamp), validator.maxTimestamp);
+  const isQuick = bytes.length <= Math.min(pieceSize(target, compressionLevel(append)), QUICK_SIZE_MAX);
+  const rebuilding = rebuild(append, validator.maxTimestamp, isQuick && !isPlain ? bytes : undefined);
+  return isQuick ? runToCompletion(rebuilding) : withRecordErrors(rebuilding);
+}
 
-  const stored = inPlace
-    ? patch(batch, lastOffset, validator.maxTimestamp, nowMs, options)
-    : rebuild(
-        batch,
-        bytes,
-        { recordsStart, baseOffset, lastOffset, nowMs, maxTimestamp: validator.maxTimestamp, target },
-        options,
-      );
+/** Throws RecordError. */
+function* validateLarge(append: Append, validator: RecordValidator): Steps<ValidationResult> {
+  const recordErrors = yield* validator.runInSteps();
+  if (recordErrors !== null) return recordErrors;
+  const { maxTimestamp } = validator;
+  return append.inPlace
+    ? accepted(append, patch(append, maxTimestamp), maxTimestamp)
+    : yield* rebuild(append, maxTimestamp);
+}
+
+function* withRecordErrors(steps: Steps<ValidationResult>): Steps<ValidationResult> {
+  try {
+    return yield* steps;
+  } catch (error) {
+    return recordErrorResult(error);
+  }
+}
+
+function accepted(append: Append, stored: Buffer, maxTimestamp: Long): ValidationResult {
+  const { batch, baseOffset, nowMs, options, inPlace } = append;
+  const attributes = header.attributes(batch, 0);
+  const recordCount = header.recordCount(batch, 0);
   if (!inPlace && options.origin !== 'raft-leader' && stored.length > options.maxMessageBytes) {
-    return tooLarge(stored.length, options);
+    return { ...tooLarge(stored.length, options), rewrittenSize: stored.length };
   }
   const logAppendTime = options.timestampType === 'LogAppendTime';
   return {
     kind: 'valid',
     records: stored,
     baseOffset,
-    lastOffset,
-    recordCount: validator.count,
-    maxTimestampMs: logAppendTime ? nowMs : validator.maxTimestamp,
+    lastOffset: baseOffset + recordCount - 1,
+    recordCount,
+    maxTimestampMs: logAppendTime ? nowMs : maxTimestamp,
     logAppendTimeMs: logAppendTime ? nowMs : header.NO_TIMESTAMP,
     producerId: header.producerId(stored, 0),
     producerEpoch: header.producerEpoch(stored, 0),
@@ -191,7 +264,7 @@ function validate(records: Buffer, baseOffset: number, nowMs: number, options: V
     lastSequence: header.lastSequence(stored, 0),
     transactional: header.isTransactional(attributes),
     control: header.isControl(attributes),
-    compressionType: inPlace ? source : target,
+    compressionType: append.target,
     recompressed: !inPlace,
   };
 }
@@ -264,6 +337,16 @@ class RecordValidator {
   readonly #errors: BatchRecordError[] = [];
   #errorCount = 0;
   #timestampRefused = false;
+  #deltasCount = true;
+  readonly #baseTimestamp: Long;
+  /** The timestamp of every record if the client marked the batch as LogAppendTime, and otherwise null. */
+  readonly #clientAppendTime: Long | null;
+  /**
+   * A timestamp between these two is certainly valid, so ordinary records skip the slower check with exact int64
+   * arithmetic.
+   */
+  readonly #earliestMs: number;
+  readonly #latestMs: number;
 
   constructor(batch: Buffer, nowMs: number, options: ValidationOptions, compression: boolean, inPlace: boolean) {
     this.#batch = batch;
@@ -272,54 +355,75 @@ class RecordValidator {
     this.count = header.recordCount(batch, 0);
     this.#deltasMatter = compression && inPlace;
     this.#reportsNullSize = inPlace && header.compressionType(header.attributes(batch, 0)) !== 'none';
+    this.#baseTimestamp = header.baseTimestamp(batch, 0);
+    this.#clientAppendTime = header.isLogAppendTime(header.attributes(batch, 0)) ? header.maxTimestamp(batch, 0) : null;
+    const { timestampBeforeMaxMs, timestampAfterMaxMs } = options;
+    this.#earliestMs = typeof timestampBeforeMaxMs === 'number' ? nowMs - timestampBeforeMaxMs : 0;
+    this.#latestMs = nowMs + (typeof timestampAfterMaxMs === 'number' ? Math.min(timestampAfterMaxMs, nowMs) : nowMs);
   }
 
   /** Returns the errors of individual records. Throws RecordError if `bytes` has malformed records from `start` on. */
   run(bytes: Buffer, start: number): InvalidBatch | null {
-    const { compactedTopic, timestampType, timestampBeforeMaxMs, timestampAfterMaxMs } = this.#options;
-    const nowMs = this.#nowMs;
-    const createTime = timestampType === 'CreateTime';
-    // A timestamp between `earliestMs` and `latestMs` is certainly valid, so ordinary records skip the slower check
-    // with exact int64 arithmetic.
-    const earliestMs = typeof timestampBeforeMaxMs === 'number' ? nowMs - timestampBeforeMaxMs : 0;
-    const latestMs = nowMs + (typeof timestampAfterMaxMs === 'number' ? Math.min(timestampAfterMaxMs, nowMs) : nowMs);
-    const fromClientLogAppendTime = header.isLogAppendTime(header.attributes(this.#batch, 0));
-    const baseTimestamp = header.baseTimestamp(this.#batch, 0);
-    const batchTimestamp = header.maxTimestamp(this.#batch, 0);
+    const baseTimestamp = this.#baseTimestamp;
     // Most batches are valid as a whole, which a summary shows without a check of each record.
-    const summary = fromClientLogAppendTime ? null : summarizeRecords(bytes, start, this.count);
-    if (summary !== null && typeof baseTimestamp === 'number' && !(compactedTopic && summary.hasNullKey)) {
+    const summary = this.#clientAppendTime === null ? summarizeRecords(bytes, start, this.count) : null;
+    if (
+      summary !== null &&
+      typeof baseTimestamp === 'number' &&
+      !(this.#options.compactedTopic && summary.hasNullKey)
+    ) {
       const newestMs = baseTimestamp + summary.timestampDeltaMax;
-      if (baseTimestamp + summary.timestampDeltaMin >= earliestMs && newestMs <= latestMs) {
+      if (baseTimestamp + summary.timestampDeltaMin >= this.#earliestMs && newestMs <= this.#latestMs) {
         this.maxTimestamp = Math.max(header.NO_TIMESTAMP, newestMs);
         return null;
       }
     }
     const cursor = new RecordCursor(bytes, start, bytes.length);
-    let maxTimestamp: Long = header.NO_TIMESTAMP;
-    let deltasCount = true;
     for (let i = 0; i < this.count; i++) {
       cursor.next();
-      const timestamp = fromClientLogAppendTime
-        ? batchTimestamp
-        : header.timestampAt(baseTimestamp, cursor.timestampDelta);
-      if (timestamp > maxTimestamp) maxTimestamp = timestamp;
-      if (cursor.offsetDelta !== i) deltasCount = false;
-      if (compactedTopic && cursor.keySize < 0) {
-        this.#refuseKey(i);
-      } else if (createTime && timestamp !== header.NO_TIMESTAMP) {
-        const isUnusual = timestamp < earliestMs || timestamp > latestMs;
-        if (isUnusual && isOutOfRange(timestamp, nowMs, timestampBeforeMaxMs, timestampAfterMaxMs)) {
-          this.#refuseTimestamp(i, timestamp, cursor);
-        }
-      } else if (fromClientLogAppendTime) {
-        this.#refuseTimestampType(i, timestamp, cursor);
-      }
+      this.#check(i, cursor);
     }
     ensureNoneRemaining(cursor);
-    this.maxTimestamp = maxTimestamp;
+    return this.#verdict();
+  }
+
+  /** Like `run`, for a large batch. */
+  *runInSteps(): Steps<InvalidBatch | null> {
+    const recordSizeMax = this.#options.maxDecompressedMessageBytes;
+    const records = new RecordStream(this.#batch, { recordSizeMax, isStrict: true, decompressed: null });
+    try {
+      for (let i = 0; i < this.count; i++) {
+        const record = records.next() ?? (yield* records.nextInSteps());
+        if (record instanceof LargeRecord) yield* record.inspect();
+        this.#check(i, record);
+      }
+      yield* records.ensureNoneRemaining();
+    } finally {
+      records.close();
+    }
+    return this.#verdict();
+  }
+
+  #check(batchIndex: number, record: StreamedRecord): void {
+    const { compactedTopic, timestampType, timestampBeforeMaxMs, timestampAfterMaxMs } = this.#options;
+    const timestamp = this.#clientAppendTime ?? header.timestampAt(this.#baseTimestamp, record.timestampDelta);
+    if (timestamp > this.maxTimestamp) this.maxTimestamp = timestamp;
+    if (record.offsetDelta !== batchIndex) this.#deltasCount = false;
+    if (compactedTopic && record.keySize < 0) {
+      this.#refuseKey(batchIndex);
+    } else if (timestampType === 'CreateTime' && timestamp !== header.NO_TIMESTAMP) {
+      const isUnusual = timestamp < this.#earliestMs || timestamp > this.#latestMs;
+      if (isUnusual && isOutOfRange(timestamp, this.#nowMs, timestampBeforeMaxMs, timestampAfterMaxMs)) {
+        this.#refuseTimestamp(batchIndex, timestamp, record);
+      }
+    } else if (this.#clientAppendTime !== null) {
+      this.#refuseTimestampType(batchIndex, timestamp, record);
+    }
+  }
+
+  #verdict(): InvalidBatch | null {
     if (this.#errorCount > 0) return this.#refusal();
-    if (!deltasCount && this.#deltasMatter) {
+    if (!this.#deltasCount && this.#deltasMatter) {
       const message = 'The offset deltas of compressed records must count up from 0';
       return invalid('INVALID_RECORD', message, message);
     }
@@ -327,6 +431,7 @@ class RecordValidator {
   }
 
   #refuseKey(batchIndex: number): void {
+    if (!this.#countError()) return;
     const { topic, partition } = this.#options;
     this.#refuse(
       batchIndex,
@@ -335,8 +440,9 @@ class RecordValidator {
     );
   }
 
-  #refuseTimestamp(batchIndex: number, timestamp: Long, cursor: RecordCursor): void {
+  #refuseTimestamp(batchIndex: number, timestamp: Long, cursor: StreamedRecord): void {
     this.#timestampRefused = true;
+    if (!this.#countError()) return;
     const { timestampBeforeMaxMs, timestampAfterMaxMs } = this.#options;
     const offset = header.baseOffset(this.#batch, 0) + cursor.offsetDelta;
     const earliest = subtractLongs(this.#nowMs, timestampBeforeMaxMs);
@@ -349,8 +455,9 @@ class RecordValidator {
     );
   }
 
-  #refuseTimestampType(batchIndex: number, timestamp: Long, cursor: RecordCursor): void {
+  #refuseTimestampType(batchIndex: number, timestamp: Long, cursor: StreamedRecord): void {
     this.#timestampRefused = true;
+    if (!this.#countError()) return;
     const offset = header.baseOffset(this.#batch, 0) + cursor.offsetDelta;
     const keySize = this.#reportsNullSize ? cursor.keySize : Math.max(0, cursor.keySize);
     const valueSize = this.#reportsNullSize ? cursor.valueSize : Math.max(0, cursor.valueSize);
@@ -361,8 +468,12 @@ class RecordValidator {
     );
   }
 
+  /** Returns whether the response lists this error. */
+  #countError(): boolean {
+    return this.#errorCount++ < RECORD_ERRORS_MAX;
+  }
+
   #refuse(batchIndex: number, message: string, setting?: RecordSetting): void {
-    if (this.#errorCount++ >= RECORD_ERRORS_MAX) return;
     this.#errors.push({ batchIndex, message, ...(setting === undefined ? {} : { setting }) });
   }
 
@@ -377,13 +488,8 @@ class RecordValidator {
   }
 }
 
-function patch(
-  batch: Buffer,
-  lastOffset: number,
-  recordsMaxTimestamp: Long,
-  nowMs: number,
-  options: ValidationOptions,
-): Buffer {
+function patch({ batch, baseOffset, nowMs, options }: Append, recordsMaxTimestamp: Long): Buffer {
+  const lastOffset = baseOffset + header.recordCount(batch, 0) - 1;
   header.setBaseOffset(batch, 0, lastOffset - header.lastOffsetDelta(batch, 0));
   header.setPartitionLeaderEpoch(batch, 0, options.partitionLeaderEpoch);
   const logAppendTime = options.timestampType === 'LogAppendTime';
@@ -398,18 +504,16 @@ function patch(
   return batch;
 }
 
-interface Rebuild {
-  /** The position of the first record in the uncompressed bytes. */
-  readonly recordsStart: number;
-  readonly baseOffset: number;
-  readonly lastOffset: number;
-  readonly nowMs: number;
-  readonly maxTimestamp: Long;
-  readonly target: CompressionType;
+function compressionLevel({ target, options }: Append): number | null {
+  return target === 'none' || target === 'snappy' ? null : options.compressionLevels[target];
 }
 
-/** Rewrites the records with the topic's compression. Throws RecordError where Kafka's batch builder would fail. */
-function rebuild(batch: Buffer, bytes: Buffer, to: Rebuild, options: ValidationOptions): Buffer {
+/**
+ * Rewrites the records with the topic's compression. `decompressed` saves decompressing them again, if the steps run
+ * without a pause. Throws RecordError where Kafka's batch builder would fail.
+ */
+function* rebuild(append: Append, maxTimestamp: Long, decompressed?: Buffer): Steps<ValidationResult> {
+  const { batch, baseOffset, nowMs, options } = append;
   const attributes = header.attributes(batch, 0);
   const transactional = header.isTransactional(attributes);
   const producerId = header.producerId(batch, 0);
@@ -422,30 +526,30 @@ function rebuild(batch: Buffer, bytes: Buffer, to: Rebuild, options: ValidationO
     if (header.baseSequence(batch, 0) < 0) throw refusedByBuilder('a producer id without sequence');
   }
 
-  const sourceBase = header.baseTimestamp(batch, 0);
-  const fromClientLogAppendTime = header.isLogAppendTime(attributes);
-  const batchTimestamp = header.maxTimestamp(batch, 0);
-  const count = header.recordCount(batch, 0);
-  const writer = new RecordWriter(bytes.length + 16 * Math.min(count, bytes.length));
-  const cursor = new RecordCursor(bytes, to.recordsStart, bytes.length);
+  const records = new RecordStream(batch, { decompressed });
+  const compression = { compressionType: append.target, compressionLevel: compressionLevel(append) };
+  const sizeMax = options.origin === 'raft-leader' ? Number.POSITIVE_INFINITY : options.maxMessageBytes;
+  const writer = new BatchRewriter(records, compression, sizeMax);
   let baseTimestamp: Long = 0;
-  for (let i = 0; i < count; i++) {
-    cursor.next();
-    const timestamp = fromClientLogAppendTime ? batchTimestamp : header.timestampAt(sourceBase, cursor.timestampDelta);
-    if (timestamp < 0 && timestamp !== header.NO_TIMESTAMP) throw refusedByBuilder(`negative timestamp ${timestamp}`);
-    if (i === 0) baseTimestamp = timestamp;
-    writer.appendEncoded(subtractLongs(timestamp, baseTimestamp), i, bytes, cursor.keyLengthPosition, cursor.end);
+  try {
+    for (let i = 0; i < records.count; i++) {
+      const record = records.next() ?? (yield* records.nextInSteps());
+      const timestamp = recordTimestamp(batch, record.timestampDelta);
+      if (timestamp < 0 && timestamp !== header.NO_TIMESTAMP) throw refusedByBuilder(`negative timestamp ${timestamp}`);
+      if (i === 0) baseTimestamp = timestamp;
+      const appending = writer.append(record, subtractLongs(timestamp, baseTimestamp), i);
+      if (appending !== undefined) yield* appending;
+    }
+  } finally {
+    records.close();
   }
-  const level = to.target === 'none' || to.target === 'snappy' ? null : options.compressionLevels[to.target];
-  return writer.close({
-    baseOffset: to.baseOffset,
-    lastOffset: to.lastOffset,
+  const stored = yield* writer.close({
+    baseOffset,
+    lastOffset: baseOffset + records.count - 1,
     partitionLeaderEpoch: options.partitionLeaderEpoch,
-    compressionType: to.target,
-    compressionLevel: level,
     timestampType: options.timestampType,
     baseTimestamp,
-    maxTimestamp: options.timestampType === 'LogAppendTime' ? to.nowMs : to.maxTimestamp,
+    maxTimestamp: options.timestampType === 'LogAppendTime' ? nowMs : maxTimestamp,
     producerId,
     producerEpoch,
     baseSequence: header.baseSequence(batch, 0),
@@ -453,6 +557,7 @@ function rebuild(batch: Buffer, bytes: Buffer, to: Rebuild, options: ValidationO
     control: false,
     hasDeleteHorizon: false,
   });
+  return accepted(append, stored, maxTimestamp);
 }
 
 function refusedByBuilder(reason: string): RecordError {
@@ -499,10 +604,9 @@ function recordErrorResult(error: unknown): InvalidBatch {
       return invalid('INVALID_RECORD', error.message, error.message);
     case 'unknown-compression':
       return invalid('UNSUPPORTED_COMPRESSION_TYPE', error.message, error.message);
-    // Java producers react to this error by splitting the batch. Apache Kafka has no such limit; see
-    // docs/deviations.md.
+    // Only rewriting a batch with the topic's compression has a size limit, which is `max.message.bytes`.
     case 'too-large':
-      return invalid('MESSAGE_TOO_LARGE', error.message, error.message);
+      return { ...invalid('MESSAGE_TOO_LARGE', null, error.message), rewrittenSize: error.size };
     default:
       return error.kind satisfies never;
   }

@@ -41,7 +41,14 @@ import type {
   TransactionGuard,
   VerifiedProducer,
 } from './log-types.ts';
-import { type AppendOrigin, type ValidationOptions, validateAndAssignOffsets } from './log-validator.ts';
+import {
+  type AppendOrigin,
+  reassignOffsets,
+  startValidation,
+  type ValidationOptions,
+  type ValidationResult,
+  validateAndAssignOffsets,
+} from './log-validator.ts';
 import { checkReadyBatches } from './ready-batches.ts';
 import {
   deleteSegmentsBefore,
@@ -152,6 +159,14 @@ export class PartitionLog {
   // ---- appending
 
   /**
+   * Validates a client's batch before `appendAsLeader`, which takes the result. Returns steps if the batch is large. The
+   * log may change while they run, because offsets and producer state are only considered by the append.
+   */
+  validate(records: Buffer, leaderEpoch: LeaderEpoch, nowMs: number): ValidationResult | Steps<ValidationResult> {
+    return startValidation(records, this.#state.logEndOffset, nowMs, this.#validation(leaderEpoch, 'client'));
+  }
+
+  /**
    * Appends one batch. If the origin is `raft-leader`, it instead appends any number of batches that already have their
    * offsets and epoch. `records` is patched in place, and the caller must not change it afterwards.
    */
@@ -160,22 +175,28 @@ export class PartitionLog {
     if (this.#state.writer.held !== null) return this.#heldBack(this.#state.writer.held);
     if (options.origin === 'raft-leader') return this.#appendReady(records, options.leaderEpoch, 'raft-leader');
     const nowMs = options.nowMs ?? this.#state.environment.clock.nowMs();
-    const validated = validateAndAssignOffsets(
+    const { logEndOffset } = this.#state;
+    let { validated } = options;
+    if (validated?.kind === 'valid') validated = reassignOffsets(validated, logEndOffset, options.leaderEpoch);
+    validated ??= validateAndAssignOffsets(
       records,
-      this.#state.logEndOffset,
+      logEndOffset,
       nowMs,
       this.#validation(options.leaderEpoch, options.origin),
     );
     if (validated.kind === 'invalid') {
-      return this.#failed(validated.error, validated.message, validated.recordErrors);
+      const { error, message, recordErrors, rewrittenSize } = validated;
+      const failed = this.#failed(error, message, recordErrors);
+      return rewrittenSize === undefined ? failed : { ...failed, rewrittenSize };
     }
     const bytes = validated.records;
     if (bytes.length > this.#state.config.segmentBytes) {
-      return this.#failed(
+      const failed = this.#failed(
         'RECORD_LIST_TOO_LARGE',
         `A batch of ${bytes.length} bytes does not fit into a segment of ${this.#state.name}, which holds ` +
           `${this.#state.config.segmentBytes} bytes. Send smaller batches, or raise segment.bytes.`,
       );
+      return validated.recompressed ? { ...failed, rewrittenSize: bytes.length } : failed;
     }
     if (validated.producerId >= 0) {
       const check = this.#state.producerState.check(bytes, 0, options);
@@ -447,7 +468,9 @@ export class PartitionLog {
    * StorageError. A caller that searches many logs at once passes its time-slicing budget.
    */
   async offsetForTimestamp(timestampMs: Long, timeBudget?: SliceBudget): Promise<TimestampOffset | null> {
-    return this.#search(timeBudget, () => this.#reader().offsetForTimestamp(timestampMs, this.logStartOffset));
+    return this.#search(timeBudget, () =>
+      this.#reader().offsetForTimestamp(timestampMs, () => this.logStartOffset, timeBudget),
+    );
   }
 
   /**
@@ -458,7 +481,9 @@ export class PartitionLog {
     // Read the largest timestamp before `#search` waits for pending writes. A value read after the wait could belong to
     // a record that is not in the file yet, and the search would not find that record.
     const timestampMs = this.#reader().maxTimestampMs();
-    return this.#search(timeBudget, () => (timestampMs < 0 ? null : this.#reader().offsetForTimestamp(timestampMs, 0)));
+    return this.#search(timeBudget, () =>
+      timestampMs < 0 ? null : this.#reader().offsetForTimestamp(timestampMs, () => 0, timeBudget),
+    );
   }
 
   /**
@@ -467,7 +492,7 @@ export class PartitionLog {
    */
   async #search(
     timeBudget: SliceBudget | undefined,
-    find: () => TimestampOffset | null,
+    find: () => Promise<TimestampOffset | null> | null,
   ): Promise<TimestampOffset | null> {
     await this.#state.writer.settled();
     if (timeBudget?.isSpent()) await timeBudget.nextIteration();

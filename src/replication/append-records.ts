@@ -14,9 +14,10 @@ import type { Timer } from '../base/clock.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import { PackageLoadError } from '../base/packages.ts';
+import type { Steps } from '../base/steps.ts';
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { Uuid } from '../base/uuid.ts';
-import { validateProduceRecords } from '../log/log-validator.ts';
+import { mayBeLarge, type ValidationResult, validateProduceRecords } from '../log/log-validator.ts';
 import { isDiskError, isShortage, StorageError } from '../log/storage-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import { OffsetWaits } from './offset-waits.ts';
@@ -38,6 +39,15 @@ export interface AppendEntry {
    * an error of the partition takes precedence over this error.
    */
   readonly rejection?: { readonly error: ErrorName; readonly message: string } | undefined;
+  /** The result of the entry's `LargeBatch.validation`. */
+  readonly validated?: ValidationResult;
+}
+
+/** A batch that takes too long to validate in one step. */
+export interface LargeBatch {
+  readonly validation: Steps<ValidationResult>;
+  /** Returns false once the append is certain to fail, so that the validation can be abandoned. */
+  readonly isWanted: () => boolean;
 }
 
 /**
@@ -65,6 +75,11 @@ export interface AppendRequest {
    * entries.
    */
   readonly onRejected?: ((entry: AppendEntry, error: ErrorName) => void) | undefined;
+  /**
+   * Called for a large batch. The append then ends before that entry, and has no result for it. The caller runs the
+   * validation, and appends the entry again with `validated`. Without this function, the validation blocks.
+   */
+  readonly onLargeBatch?: (batch: LargeBatch) => void;
 }
 
 /** The result for one entry. Results are in the order of the entries. */
@@ -76,6 +91,8 @@ export interface EntryResult {
     readonly message: string | null;
     readonly setting?: string;
   }[];
+  /** The size after recompression, if that exceeded a limit. It is a lower bound if recompression stopped early. */
+  readonly rewrittenSize?: number | undefined;
   /** -1 if nothing was appended. */
   readonly baseOffset: Offset;
   readonly logAppendTimeMs: Long;
@@ -111,10 +128,9 @@ export function appendRecords(
       continue;
     }
     const { partition, records } = admitted;
+    const appended = appendToLog(services, request, { partition, records }, entry);
+    if (appended === null) break;
     partition.metrics.produceRequested();
-    const { verification } = entry;
-    const transaction = verification?.kind === 'verified' ? { transactionGuard: verification.guard } : undefined;
-    const appended = appendToLog(services, partition, records, request.nowMs, transaction);
     results.push(appended.result);
     if (appended.result.error !== 'NONE') countFailure(partition, appended.result.error, records);
     if (appended.endOffset === null) request.onRejected?.(entry, appended.result.error);
@@ -198,15 +214,31 @@ const withoutMessage: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'UNKNOWN_PRODUCER_ID',
 ]);
 
+/** Returns null if the batch was passed to `onLargeBatch`. */
 function appendToLog(
   services: AppendServices,
-  partition: Partition,
-  records: Buffer,
-  nowMs: number,
-  transaction: TransactionOptions | undefined,
-): { readonly result: EntryResult; readonly endOffset: Offset | null } {
+  { nowMs, onLargeBatch }: AppendRequest,
+  { partition, records }: { readonly partition: Partition; readonly records: Buffer },
+  entry: AppendEntry,
+): { readonly result: EntryResult; readonly endOffset: Offset | null } | null {
   try {
-    const appended = partition.append(records, 'client', nowMs, transaction);
+    const { verification } = entry;
+    let { validated } = entry;
+    const { log, leaderEpoch } = partition;
+    if (validated === undefined && onLargeBatch !== undefined && mayBeLarge(records) && !log.offline) {
+      const started = log.validate(records, leaderEpoch, nowMs);
+      if (!('kind' in started)) {
+        onLargeBatch({
+          validation: withPackageErrors(started),
+          isWanted: () => partition.isLeader && !partition.log.offline,
+        });
+        return null;
+      }
+      validated = started;
+    }
+    let options: TransactionOptions | undefined = validated === undefined ? undefined : { validated };
+    if (verification?.kind === 'verified') options = { ...options, transactionGuard: verification.guard };
+    const appended = partition.append(records, 'client', nowMs, options);
     switch (appended.kind) {
       case 'appended':
       case 'duplicate':
@@ -222,13 +254,14 @@ function appendToLog(
           endOffset: appended.lastOffset + 1,
         };
       case 'failed': {
-        const { error, recordErrors } = appended;
+        const { error, recordErrors, rewrittenSize } = appended;
         const logStartOffset = withoutLogStartOffset.has(error) ? -1 : appended.logStartOffset;
         return {
           result: {
             error,
             message: withoutMessage.has(error) ? null : appended.message,
             recordErrors,
+            ...(rewrittenSize === undefined ? {} : { rewrittenSize }),
             baseOffset: -1,
             logAppendTimeMs: -1,
             logStartOffset,
@@ -244,6 +277,17 @@ function appendToLog(
     if (!isStorageFailure(error)) throw error;
     services.storageFailed(error);
     return { result: failedEntry('KAFKA_STORAGE_ERROR'), endOffset: null };
+  }
+}
+
+/** A missing codec fails only this entry, as it does for an ordinary batch. */
+function* withPackageErrors(validation: Steps<ValidationResult>): Steps<ValidationResult> {
+  try {
+    return yield* validation;
+  } catch (error) {
+    if (!(error instanceof PackageLoadError)) throw error;
+    const { message } = error;
+    return { kind: 'invalid', error: 'UNKNOWN_SERVER_ERROR', message, recordErrors: [], reason: message };
   }
 }
 

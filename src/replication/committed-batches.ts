@@ -1,9 +1,12 @@
 /** Copies a partition's committed records, for the control API's snapshots. */
 import type { Offset } from '../base/flavor.ts';
-import type { SliceBudget } from '../base/steps.ts';
+import { type Long, subtractLongs } from '../base/long.ts';
+import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
 import type { ErrorName } from '../wire/errors.ts';
+import { BatchRewriter, rewrittenSizeMax } from '../wire/records/batch-rewriter.ts';
 import * as batch from '../wire/records/record-batch.ts';
-import { buildBatch, readRecords } from '../wire/records/records.ts';
+import { RecordStream } from '../wire/records/record-stream.ts';
+import { checkedCompressionType, recordTimestamp } from '../wire/records/records.ts';
 import type { Partition } from './partition.ts';
 import { openTransactions } from './partition-reset.ts';
 
@@ -37,7 +40,10 @@ export async function committedBatches(
     for (let position = 0; position < records.length; position += batch.sizeInBytes(records, position)) {
       const stored = records.subarray(position, position + batch.sizeInBytes(records, position));
       if (batch.isControl(batch.attributes(stored, 0)) || uncommitted.includes(stored)) continue;
-      const copy = batch.baseOffset(stored, 0) < startOffset ? recordsFrom(stored, startOffset) : anonymous(stored);
+      const copy =
+        batch.baseOffset(stored, 0) < startOffset
+          ? await runTimeSliced(recordsFrom(stored, startOffset), timeBudget)
+          : anonymous(stored);
       if (batch.recordCount(copy, 0) === 0) continue;
       count(copy.length);
       copies.push(copy);
@@ -87,14 +93,42 @@ function anonymous(stored: Buffer): Buffer {
 }
 
 /** DeleteRecords can move the log start offset into the middle of a batch. */
-function recordsFrom(stored: Buffer, startOffset: Offset): Buffer {
-  const attributes = batch.attributes(stored, 0);
-  return buildBatch({
+function* recordsFrom(stored: Buffer, startOffset: Offset): Steps<Buffer> {
+  const skippedOffsets = startOffset - batch.baseOffset(stored, 0);
+  const records = new RecordStream(stored);
+  const compression = { compressionType: checkedCompressionType(stored), compressionLevel: null };
+  const writer = new BatchRewriter(records, compression, rewrittenSizeMax(stored));
+  let baseTimestamp: Long | null = null;
+  let maxTimestamp: Long = batch.NO_TIMESTAMP;
+  try {
+    for (let i = 0; i < records.count; i++) {
+      const record = records.next() ?? (yield* records.nextInSteps());
+      if (record.offsetDelta < skippedOffsets) continue;
+      const timestamp = recordTimestamp(stored, record.timestampDelta);
+      baseTimestamp ??= timestamp;
+      if (timestamp > maxTimestamp) maxTimestamp = timestamp;
+      const appending = writer.append(
+        record,
+        subtractLongs(timestamp, baseTimestamp),
+        record.offsetDelta - skippedOffsets,
+      );
+      if (appending !== undefined) yield* appending;
+    }
+  } finally {
+    records.close();
+  }
+  return yield* writer.close({
     baseOffset: startOffset,
     lastOffset: batch.lastOffset(stored, 0),
-    compressionType: batch.compressionType(attributes) ?? 'none',
-    timestampType: batch.timestampType(attributes),
-    nowMs: Number(batch.maxTimestamp(stored, 0)),
-    records: readRecords(stored).filter(({ offset }) => offset >= startOffset),
+    partitionLeaderEpoch: batch.NO_PARTITION_LEADER_EPOCH,
+    timestampType: batch.timestampType(batch.attributes(stored, 0)),
+    baseTimestamp: baseTimestamp ?? batch.NO_TIMESTAMP,
+    maxTimestamp,
+    producerId: batch.NO_PRODUCER_ID,
+    producerEpoch: batch.NO_PRODUCER_EPOCH,
+    baseSequence: batch.NO_SEQUENCE,
+    transactional: false,
+    control: false,
+    hasDeleteHorizon: false,
   });
 }

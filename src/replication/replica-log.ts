@@ -30,6 +30,7 @@ export type ReplicaLog = Pick<
   | 'writtenEndOffset'
   | 'isLagging'
   | 'latestEpoch'
+  | 'validate'
   | 'appendAsLeader'
   | 'appendAsFollower'
   | 'truncateTo'

@@ -194,7 +194,7 @@ export class ClientTelemetry {
     const { clientInstanceId } = push;
     try {
       const compressionType = COMPRESSION_TYPES[push.compressionType]!;
-      const points = decodeOtlpMetrics(decompress(compressionType, push.metrics, this.maxBytes));
+      const points = decodeOtlpMetrics(decompress(compressionType, push.metrics, this.maxBytes, { limitsParts: true }));
       this.#pushed.push({ clientInstanceId, clientId: client.clientId }, points, expiryMs(instance));
       this.#exported++;
       return 'NONE';

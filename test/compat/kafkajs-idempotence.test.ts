@@ -5,10 +5,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs, { type Admin, type Producer } from 'kafkajs';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { DECOMPRESSED_SIZE_MAX } from '../../src/wire/records/compression.ts';
 import { sizeInBytes } from '../../src/wire/records/record-batch.ts';
 import { readRecords } from '../../src/wire/records/records.ts';
-import { selfTest } from '../support/brokers.ts';
 import { type EmbeddedBroker, startEmbedded } from '../support/embedded.ts';
 import { type Body, RawConnection } from '../support/raw-client.ts';
 
@@ -138,7 +136,7 @@ test('no record is lost after a request with a batch that decompresses to more t
   await createTopic(topic, 2);
   const messages = [
     { partition: 0, value: 'o1' },
-    { partition: 1, value: Buffer.alloc(DECOMPRESSED_SIZE_MAX + 1) },
+    { partition: 1, value: Buffer.alloc(101 * 1024 * 1024) },
   ];
   const outcome = await producer.send({ topic, messages, compression: CompressionTypes.GZIP }).then(
     () => 'accepted',
@@ -146,6 +144,6 @@ test('no record is lost after a request with a batch that decompresses to more t
   );
   await producer.send({ topic, messages: [{ partition: 0, value: 'o2' }] });
 
-  expect(outcome).toBe(selfTest ? 'accepted' : 'MESSAGE_TOO_LARGE');
-  expect(await storedValues(topic, 0)).toEqual(selfTest ? ['o1', 'o2'] : ['o2']);
+  expect(outcome).toBe('accepted');
+  expect(await storedValues(topic, 0)).toEqual(['o1', 'o2']);
 });

@@ -7,27 +7,14 @@
  * never be sent to kafkajs, or fail the whole request before anything is appended.
  */
 import type { AppendEntry } from '../../replication/append-records.ts';
-import { DECOMPRESSED_SIZE_MAX } from '../../wire/records/compression.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 
 /** The highest Produce version that kafkajs sends. */
 const LAST_REWINDING_VERSION = 7;
-const GZIP_TRAILER_SIZE = 8;
-
-const TOO_LARGE: AppendEntry['rejection'] = {
-  error: 'MESSAGE_TOO_LARGE',
-  message: `A batch of the request takes more than ${DECOMPRESSED_SIZE_MAX} bytes uncompressed.`,
-};
 
 /** Whether the client may be kafkajs, which rewinds the sequence numbers of the whole request after an error. */
 export function rewindsWholeRequest(produceVersion: number): boolean {
   return produceVersion <= LAST_REWINDING_VERSION;
-}
-
-/** Rejects all entries if any of them is an idempotent batch that will exceed the limit on decompressed size. */
-export function rejectAllIfOneIsTooLarge(entries: readonly AppendEntry[]): readonly AppendEntry[] {
-  if (entries.length <= 1 || !entries.some(announcesTooLargeSize)) return entries;
-  return entries.map((entry) => ({ ...entry, rejection: TOO_LARGE }));
 }
 
 /**
@@ -52,16 +39,6 @@ export function rejectUnadmitted(
     const message = reasons[index] ?? shared;
     return message === null ? entry : { ...entry, rejection: { error: 'KAFKA_STORAGE_ERROR', message } };
   });
-}
-
-/**
- * Whether the trailer of a gzip batch declares a decompressed size above the limit. Only gzip is checked, because it is
- * the only codec that kafkajs ships. If the trailer is wrong, batch validation still enforces the limit.
- */
-function announcesTooLargeSize({ records }: AppendEntry): boolean {
-  if (!isIdempotentBatch(records) || batch.compressionType(batch.attributes(records, 0)) !== 'gzip') return false;
-  if (records.length < batch.recordsPosition(0) + GZIP_TRAILER_SIZE) return false;
-  return records.readUInt32LE(records.length - 4) > DECOMPRESSED_SIZE_MAX;
 }
 
 /** Reads only the header, and is safe on bytes that have not been validated. */

@@ -7,11 +7,18 @@
  * the horizon has passed. Every consumer that lags by no more than `delete.retention.ms` therefore sees the record.
  */
 import { addLongs, type Long, subtractLongs } from '../../base/long.ts';
+import type { Steps } from '../../base/steps.ts';
+import { BatchRewriter, rewrittenSizeMax } from '../../wire/records/batch-rewriter.ts';
 import * as batch from '../../wire/records/record-batch.ts';
-import { RecordCursor } from '../../wire/records/record-cursor.ts';
-import { limitedRecordBytes } from '../../wire/records/record-size-limit.ts';
+import { type Pace, RecordStream } from '../../wire/records/record-stream.ts';
 import { RecordWriter } from '../../wire/records/record-writer.ts';
-import { checkedRecordCount, ensureNoneRemaining, ensureValidBatch } from '../../wire/records/records.ts';
+import {
+  checkedCompressionType,
+  checkedRecordCount,
+  ensureValidBatch,
+  recordTimestamp,
+} from '../../wire/records/records.ts';
+import { type KeyedRecord, keyedRecord } from './keyed-record.ts';
 
 export interface BatchRule {
   /** Whether all records of the batch are removed. */
@@ -26,52 +33,57 @@ export interface RecordRule {
   readonly nowMs: number;
   readonly deleteRetentionMs: Long;
   readonly maxDecompressedMessageBytes: number;
+  readonly pace: Pace;
+  /** The secret of `keyedRecord`. */
+  readonly hashKey: Uint8Array;
   /** Returns whether a record of a data batch is the latest for its key. `compactBatch` handles tombstone expiry. */
-  readonly isLatest: (records: Buffer, cursor: RecordCursor, offset: number) => 'latest' | 'superseded' | 'unmapped';
+  readonly isLatest: (bytes: Buffer, record: KeyedRecord, offset: number) => 'latest' | 'superseded' | 'unmapped';
 }
 
 const EMPTY = Buffer.alloc(0);
 
 /**
- * Returns what remains of the batch at `position`: a view of `buffer` if it is unchanged, and an empty buffer if it is
- * removed. Throws RecordError.
+ * Returns what remains of a batch: `stored` itself if it is unchanged, and an empty buffer if it is removed. Throws
+ * RecordError.
  */
-export function compactBatch(buffer: Buffer, position: number, batchRule: BatchRule, rule: RecordRule): Buffer {
-  const attributes = batch.attributes(buffer, position);
-  const deleteHorizonMs = batch.deleteHorizonMs(buffer, position);
-  const recordCount = batchRule.discardRecords ? 0 : checkedRecordCount(buffer, position);
-  if (recordCount === 0) return batchRule.keepEmpty ? emptied(buffer, position) : EMPTY;
+export function* compactBatch(stored: Buffer, batchRule: BatchRule, rule: RecordRule): Steps<Buffer> {
+  const deleteHorizonMs = batch.deleteHorizonMs(stored, 0);
+  const recordCount = batchRule.discardRecords ? 0 : checkedRecordCount(stored, 0);
+  if (recordCount === 0) return batchRule.keepEmpty ? emptied(stored) : EMPTY;
 
-  const records = limitedRecordBytes(buffer, position, rule.maxDecompressedMessageBytes);
-  const cursor = new RecordCursor(records, 0, records.length);
-  const baseOffset = batch.baseOffset(buffer, position);
-  const isControl = batch.isControl(attributes);
+  const { pace } = rule;
+  const records = new RecordStream(stored, { recordSizeMax: rule.maxDecompressedMessageBytes, pace });
+  const baseOffset = batch.baseOffset(stored, 0);
+  const isControl = batch.isControl(batch.attributes(stored, 0));
   const tombstonesExpired = deleteHorizonMs !== null && rule.nowMs >= deleteHorizonMs;
-  const kept = new Uint8Array(recordCount);
+  const kept = new Uint8Array(Math.ceil(recordCount / 8));
   let keptCount = 0;
   let hasTombstone = false;
-  for (let i = 0; i < recordCount; i++) {
-    cursor.next();
-    const isTombstone = cursor.valueSize < 0;
-    let stays = isControl;
-    if (!isControl) {
-      const found = rule.isLatest(records, cursor, baseOffset + cursor.offsetDelta);
-      stays = found === 'unmapped' || (found === 'latest' && !(isTombstone && tombstonesExpired));
+  try {
+    for (let i = 0; i < recordCount; i++) {
+      const record: KeyedRecord = records.next() ?? (yield* keyedRecord(records, rule.hashKey));
+      const isTombstone = record.valueSize < 0;
+      let stays = isControl;
+      if (!isControl) {
+        const found = rule.isLatest(record.keyBytes ?? records.bytes, record, baseOffset + record.offsetDelta);
+        stays = found === 'unmapped' || (found === 'latest' && !(isTombstone && tombstonesExpired));
+      }
+      if (!stays) continue;
+      kept[i >>> 3]! |= 1 << (i & 7);
+      keptCount++;
+      hasTombstone ||= isTombstone;
     }
-    if (!stays) continue;
-    kept[i] = 1;
-    keptCount++;
-    hasTombstone ||= isTombstone;
+    yield* records.ensureNoneRemaining();
+  } finally {
+    records.close();
   }
-  ensureNoneRemaining(cursor);
 
-  if (keptCount === 0) return batchRule.keepEmpty ? emptied(buffer, position) : EMPTY;
+  if (keptCount === 0) return batchRule.keepEmpty ? emptied(stored) : EMPTY;
   const needsHorizon = deleteHorizonMs === null && (hasTombstone || batchRule.isMarkerObsolete);
   const horizonMs = needsHorizon ? newDeleteHorizon(rule) : deleteHorizonMs;
-  if (keptCount === recordCount && horizonMs === deleteHorizonMs) {
-    return buffer.subarray(position, position + batch.sizeInBytes(buffer, position));
-  }
-  return rebuilt(buffer, position, records, kept, horizonMs);
+  if (keptCount === recordCount && horizonMs === deleteHorizonMs) return stored;
+  const again = new RecordStream(stored, { pace, decompressed: records.isLarge ? null : records.bytes });
+  return yield* rebuilt(stored, again, kept, horizonMs);
 }
 
 /**
@@ -84,65 +96,63 @@ function newDeleteHorizon({ nowMs, deleteRetentionMs }: RecordRule): Long | null
 }
 
 /**
- * Builds a batch of the `kept` records. The records are copied unchanged, except that their timestamp deltas are
- * recomputed for the new batch's base timestamp.
+ * Builds a batch of the records whose bit is set in `kept`. The records are copied unchanged, except that their
+ * timestamp deltas are recomputed for the new batch's base timestamp.
  */
-function rebuilt(
-  buffer: Buffer,
-  position: number,
-  records: Buffer,
+function* rebuilt(
+  stored: Buffer,
+  records: RecordStream,
   kept: Uint8Array,
   deleteHorizonMs: Long | null,
-): Buffer {
+): Steps<Buffer> {
   // Verify the original batch first. Otherwise a corrupt batch would get a new, valid checksum.
-  ensureValidBatch(buffer, position);
-  const attributes = batch.attributes(buffer, position);
-  const isLogAppendTime = batch.isLogAppendTime(attributes);
-  const oldBaseTimestamp = batch.baseTimestamp(buffer, position);
-  const oldMaxTimestamp = batch.maxTimestamp(buffer, position);
-  const cursor = new RecordCursor(records, 0, records.length);
-  const writer = new RecordWriter(records.length + 16);
+  ensureValidBatch(stored, 0);
+  const compression = { compressionType: checkedCompressionType(stored), compressionLevel: null };
+  const writer = new BatchRewriter(records, compression, rewrittenSizeMax(stored));
   let baseTimestamp = deleteHorizonMs;
   let maxTimestamp: Long = batch.NO_TIMESTAMP;
-  for (let i = 0; i < kept.length; i++) {
-    cursor.next();
-    if (kept[i] === 0) continue;
-    const timestamp = isLogAppendTime ? oldMaxTimestamp : batch.timestampAt(oldBaseTimestamp, cursor.timestampDelta);
-    baseTimestamp ??= timestamp;
-    if (timestamp > maxTimestamp) maxTimestamp = timestamp;
-    const timestampDelta = subtractLongs(timestamp, baseTimestamp);
-    writer.appendEncoded(timestampDelta, cursor.offsetDelta, records, cursor.keyLengthPosition, cursor.end);
+  try {
+    for (let i = 0; i < records.count; i++) {
+      const record = records.next() ?? (yield* records.nextInSteps());
+      if ((kept[i >>> 3]! & (1 << (i & 7))) === 0) continue;
+      const timestamp = recordTimestamp(stored, record.timestampDelta);
+      baseTimestamp ??= timestamp;
+      if (timestamp > maxTimestamp) maxTimestamp = timestamp;
+      const appending = writer.append(record, subtractLongs(timestamp, baseTimestamp), record.offsetDelta);
+      if (appending !== undefined) yield* appending;
+    }
+  } finally {
+    records.close();
   }
-  return writer.close({
-    ...keptHeader(buffer, position),
-    compressionType: batch.compressionType(attributes) ?? 'none',
+  return yield* writer.close({
+    ...keptHeader(stored),
     baseTimestamp: baseTimestamp ?? batch.NO_TIMESTAMP,
-    maxTimestamp: isLogAppendTime ? oldMaxTimestamp : maxTimestamp,
+    maxTimestamp: batch.isLogAppendTime(batch.attributes(stored, 0)) ? batch.maxTimestamp(stored, 0) : maxTimestamp,
     hasDeleteHorizon: deleteHorizonMs !== null,
   });
 }
 
-function emptied(buffer: Buffer, position: number): Buffer {
+function emptied(stored: Buffer): Buffer {
   return new RecordWriter(0).close({
-    ...keptHeader(buffer, position),
+    ...keptHeader(stored),
     compressionType: 'none',
+    compressionLevel: null,
     baseTimestamp: batch.NO_TIMESTAMP,
-    maxTimestamp: batch.maxTimestamp(buffer, position),
+    maxTimestamp: batch.maxTimestamp(stored, 0),
     hasDeleteHorizon: false,
   });
 }
 
-function keptHeader(buffer: Buffer, position: number) {
-  const attributes = batch.attributes(buffer, position);
+function keptHeader(stored: Buffer) {
+  const attributes = batch.attributes(stored, 0);
   return {
-    baseOffset: batch.baseOffset(buffer, position),
-    lastOffset: batch.lastOffset(buffer, position),
-    partitionLeaderEpoch: batch.partitionLeaderEpoch(buffer, position),
-    compressionLevel: null,
+    baseOffset: batch.baseOffset(stored, 0),
+    lastOffset: batch.lastOffset(stored, 0),
+    partitionLeaderEpoch: batch.partitionLeaderEpoch(stored, 0),
     timestampType: batch.timestampType(attributes),
-    producerId: batch.exactProducerId(buffer, position),
-    producerEpoch: batch.producerEpoch(buffer, position),
-    baseSequence: batch.baseSequence(buffer, position),
+    producerId: batch.exactProducerId(stored, 0),
+    producerEpoch: batch.producerEpoch(stored, 0),
+    baseSequence: batch.baseSequence(stored, 0),
     transactional: batch.isTransactional(attributes),
     control: batch.isControl(attributes),
   };

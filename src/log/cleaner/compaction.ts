@@ -8,16 +8,16 @@
  *        latest for its key, or if its offset is beyond the range that the map covers.
  *     3. The log swaps in each finished group (segment-swap.ts). This file never modifies a live segment.
  *
- * Offsets do not change. The generator yields after each group and after each chunk of I/O, so that the caller can
- * abort or throttle it.
+ * Offsets do not change. The generator yields after each group, after each chunk of I/O and inside large batches, so
+ * that the caller can abort or throttle it.
  */
 
 import type { Offset } from '../../base/flavor.ts';
 import type { Long } from '../../base/long.ts';
+import type { Pause, Steps } from '../../base/steps.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import * as batch from '../../wire/records/record-batch.ts';
-import { RecordCursor } from '../../wire/records/record-cursor.ts';
-import { limitedRecordBytes } from '../../wire/records/record-size-limit.ts';
+import { type Pace, RecordStream } from '../../wire/records/record-stream.ts';
 import { COMPACTION_RESERVE_FRACTION, DiskSpaceGuard } from '../directory/reserved-space.ts';
 import { CLEANED_SUFFIX, LOG_SUFFIX, segmentFileName } from '../log-files.ts';
 import { scanBatches } from '../segment/batch-scanner.ts';
@@ -28,6 +28,7 @@ import { CorruptFileError } from '../storage-error.ts';
 import { type BatchRule, compactBatch, type RecordRule } from './batch-compaction.ts';
 import { CleanedTransactions } from './cleaned-transactions.ts';
 import { KeyOffsetMap, slotsIn } from './key-offset-map.ts';
+import { type KeyedRecord, keyedRecord } from './keyed-record.ts';
 
 export interface CompactionSegment {
   readonly baseOffset: Offset;
@@ -92,9 +93,22 @@ export interface CompactionResult {
 export type Compaction = Generator<CompactionStep, CompactionResult, void>;
 
 /** Throws file system errors, and RecordError or CorruptFileError if a segment contains invalid batches. */
-export function compact(fileSystem: FileSystem, job: CompactionJob): Compaction {
-  return new CompactionRun(fileSystem, job).run();
+export function* compact(fileSystem: FileSystem, job: CompactionJob): Compaction {
+  const run = new CompactionRun(fileSystem, job).run();
+  try {
+    for (;;) {
+      const step = run.next();
+      if (step.done === true) return step.value;
+      yield step.value ?? { kind: 'io', bytes: 0 };
+    }
+  } finally {
+    // This closes the files of an aborted run. The return value is discarded, so the cast is safe.
+    run.return(undefined as never);
+  }
 }
+
+/** A step without a value is a pause between records. */
+type Work<Result> = Generator<CompactionStep | Pause, Result, void>;
 
 class CompactionRun {
   readonly #fileSystem: FileSystem;
@@ -105,6 +119,7 @@ class CompactionRun {
   /** The last offset (inclusive) whose key has been put into the map. */
   #latestOffset: Offset = -1;
   readonly #producers: ReadonlyMap<number, ProducerLastBatch>;
+  readonly #pace: Pace = { work: 0 };
   #bytesRead = 0;
   #bytesWritten = 0;
 
@@ -120,7 +135,7 @@ class CompactionRun {
     this.#producers = new Map(job.producers.map((producer) => [producer.producerId, producer]));
   }
 
-  *run(): Compaction {
+  *run(): Work<CompactionResult> {
     yield* this.#readKeys();
     const endOffset = this.#latestOffset + 1;
     const segments = this.#job.segments.filter(({ baseOffset }) => baseOffset < endOffset);
@@ -159,7 +174,7 @@ class CompactionRun {
     };
   }
 
-  *#readKeys(): Generator<CompactionStep, void, void> {
+  *#readKeys(): Work<void> {
     const { segments, firstDirtyOffset, firstUncleanableOffset, abortedTransactions } = this.#job;
     const transactions = new CleanedTransactions(
       abortedTransactions.filter(({ lastOffset }) => lastOffset >= firstDirtyOffset),
@@ -175,84 +190,81 @@ class CompactionRun {
   }
 
   /** Adds the keys of a segment to the map. Returns true if the map is full. */
-  *#readKeysOf(
-    segment: CompactionSegment,
-    transactions: CleanedTransactions,
-  ): Generator<CompactionStep, boolean, void> {
-    let full = false;
+  *#readKeysOf(segment: CompactionSegment, transactions: CleanedTransactions): Work<boolean> {
     const sizeMax = Math.max(
       1,
       Math.min(Math.floor(this.#map.slotCount * this.#job.dedupeBufferLoadFactor), this.#map.slotCount - 1),
     );
-    const scan = this.#scan(segment, (buffer, position) => {
-      if (batch.lastOffset(buffer, position) < this.#job.firstDirtyOffset) return true;
-      const discarded = transactions.mayDiscard(buffer, position);
-      const isControl = batch.isControl(batch.attributes(buffer, position));
-      if (!isControl && !discarded && !this.#putKeys(buffer, position, sizeMax)) {
-        full = true;
-        return false;
+    for (const { batches, size } of this.#scan(segment)) {
+      for (const stored of batches) {
+        if (batch.lastOffset(stored, 0) < this.#job.firstDirtyOffset) continue;
+        const discarded = transactions.mayDiscard(stored, 0);
+        const isControl = batch.isControl(batch.attributes(stored, 0));
+        if (!isControl && !discarded && !(yield* this.#putKeys(stored, sizeMax))) {
+          yield { kind: 'io', bytes: size };
+          return true;
+        }
+        this.#latestOffset = Math.max(this.#latestOffset, batch.lastOffset(stored, 0));
       }
-      this.#latestOffset = Math.max(this.#latestOffset, batch.lastOffset(buffer, position));
-      return true;
-    });
-    for (const bytes of scan) {
-      yield { kind: 'io', bytes };
-      if (full) return true;
+      yield { kind: 'io', bytes: size };
     }
-    return full;
+    return false;
   }
 
   /** Adds the keys of a batch to the map. Returns false if the map fills up before the end of the batch. */
-  #putKeys(buffer: Buffer, position: number, sizeMax: number): boolean {
-    const count = batch.recordCount(buffer, position);
-    if (count === 0) return true;
-    const baseOffset = batch.baseOffset(buffer, position);
-    const records = limitedRecordBytes(buffer, position, this.#job.maxDecompressedMessageBytes);
-    const cursor = new RecordCursor(records, 0, records.length);
-    for (let i = 0; i < count; i++) {
-      cursor.next();
-      const offset = baseOffset + cursor.offsetDelta;
-      const { keySize } = cursor;
-      if (keySize < 0 || offset < this.#job.firstDirtyOffset) continue;
-      if (this.#map.size >= sizeMax) return false;
-      this.#map.put(records, cursor.keyPosition, keySize, offset);
-      this.#latestOffset = offset;
+  *#putKeys(stored: Buffer, sizeMax: number): Steps<boolean> {
+    const baseOffset = batch.baseOffset(stored, 0);
+    const records = new RecordStream(stored, {
+      recordSizeMax: this.#job.maxDecompressedMessageBytes,
+      pace: this.#pace,
+    });
+    try {
+      for (let i = 0; i < records.count; i++) {
+        const record: KeyedRecord = records.next() ?? (yield* keyedRecord(records, this.#job.hashKey));
+        const offset = baseOffset + record.offsetDelta;
+        if (record.keySize < 0 || offset < this.#job.firstDirtyOffset) continue;
+        if (this.#map.size >= sizeMax) return false;
+        this.#map.put(record.keyBytes ?? records.bytes, record.keyPosition, record.keySize, offset);
+        this.#latestOffset = offset;
+      }
+      return true;
+    } finally {
+      records.close();
     }
-    return true;
   }
 
-  *#cleanInto(
-    target: LogSegment,
-    segment: CompactionSegment,
-    transactions: CleanedTransactions,
-  ): Generator<CompactionStep, void, void> {
-    const { indexIntervalBytes, nowMs, deleteRetentionMs, maxDecompressedMessageBytes } = this.#job;
+  *#cleanInto(target: LogSegment, segment: CompactionSegment, transactions: CleanedTransactions): Work<void> {
+    const { indexIntervalBytes, nowMs, deleteRetentionMs, maxDecompressedMessageBytes, hashKey } = this.#job;
     const rule: RecordRule = {
       nowMs,
       deleteRetentionMs,
       maxDecompressedMessageBytes,
+      hashKey,
+      pace: this.#pace,
       isLatest: (records, cursor, offset) => {
         if (offset > this.#latestOffset) return 'unmapped';
         if (cursor.keySize < 0) return 'superseded';
         return offset >= this.#map.get(records, cursor.keyPosition, cursor.keySize) ? 'latest' : 'superseded';
       },
     };
-    let output: Buffer[] = [];
-    let outputSize = 0;
-    const scan = this.#scan(segment, (buffer, position) => {
-      const bytes = compactBatch(buffer, position, this.#batchRule(buffer, position, transactions), rule);
-      if (bytes.length > 0) {
+    for (const { batches, size } of this.#scan(segment)) {
+      let output: Buffer[] = [];
+      let outputSize = 0;
+      for (const stored of batches) {
+        const bytes = yield* compactBatch(stored, this.#batchRule(stored, 0, transactions), rule);
+        if (bytes.length === 0) continue;
         target.enter(bytes, 0, indexIntervalBytes);
         output.push(bytes);
         outputSize += bytes.length;
+        // Rewritten batches can be larger than the chunk that they came from.
+        if (outputSize <= 2 * size) continue;
+        this.#write(target, output, outputSize);
+        yield { kind: 'io', bytes: outputSize };
+        output = [];
+        outputSize = 0;
       }
-      return true;
-    });
-    for (const bytes of scan) {
       this.#write(target, output, outputSize);
-      yield { kind: 'io', bytes: bytes + outputSize };
-      output = [];
-      outputSize = 0;
+      yield { kind: 'io', bytes: size + outputSize };
     }
   }
 
@@ -301,26 +313,19 @@ class CompactionRun {
     for (const path of target.persistIndexes()) this.#files.sync(path);
   }
 
-  /** Calls `visit` for each batch of a segment until it returns false. Yields the size of each chunk that it read. */
-  *#scan(
-    segment: CompactionSegment,
-    visit: (buffer: Buffer, position: number) => boolean,
-  ): Generator<number, void, void> {
+  /** Reads a segment in chunks, and yields the batches and the size of each. */
+  *#scan(segment: CompactionSegment): Generator<{ readonly batches: Buffer[]; readonly size: number }, void, void> {
     const path = `${this.#job.directory}/${segmentFileName(segment.baseOffset, LOG_SUFFIX)}`;
     const handle = this.#fileSystem.open(path, 'read');
     try {
       let stepSize = this.#job.ioStepSize;
       for (let from = 0; from < segment.sizeInBytes; ) {
         const to = Math.min(from + stepSize, segment.sizeInBytes);
-        let stopped = false;
+        const batches: Buffer[] = [];
         const end = scanBatches(handle, from, to, (buffer, position) => {
-          stopped = !visit(buffer, position);
-          return !stopped;
+          batches.push(buffer.subarray(position, position + batch.sizeInBytes(buffer, position)));
+          return true;
         });
-        if (stopped) {
-          yield end - from;
-          return;
-        }
         if (end === from) {
           // Either the next batch is larger than the chunk, or there is no valid batch here.
           if (to === segment.sizeInBytes) throw new CorruptFileError(`${path}: no record batch at position ${from}`);
@@ -328,7 +333,7 @@ class CompactionRun {
           continue;
         }
         this.#bytesRead += end - from;
-        yield end - from;
+        yield { batches, size: end - from };
         from = end;
         stepSize = this.#job.ioStepSize;
       }

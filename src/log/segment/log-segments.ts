@@ -3,14 +3,8 @@
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Long } from '../../base/long.ts';
-import {
-  type FileRead,
-  findTimestamp,
-  type ReadEnvironment,
-  readSegment,
-  type TimestampSearch,
-} from '../log-reader.ts';
-import type { InactiveSegment, ReadOptions, TimestampOffset } from '../log-types.ts';
+import { type FileRead, findBatch, type ReadEnvironment, readSegment, type TimestampSearch } from '../log-reader.ts';
+import type { InactiveSegment, ReadOptions } from '../log-types.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { AbortedTransaction } from './transaction-index.ts';
 
@@ -136,11 +130,11 @@ export class LogSegments {
     return null;
   }
 
-  /** Returns the first record at or after `startOffset` whose timestamp is at least `timestampMs`. */
-  findTimestamp(search: TimestampSearch): TimestampOffset | null {
+  /** Returns the first batch that may have a record at or after `startOffset` with at least `timestampMs`. */
+  findBatch(search: TimestampSearch): Buffer | null {
     for (const segment of this.#segments) {
       if (segment.maxTimestampMs < search.timestampMs) continue;
-      const found = findTimestamp(this.#environment.files, segment, search);
+      const found = findBatch(this.#environment.files, segment, search);
       if (found !== null) return found;
     }
     return null;

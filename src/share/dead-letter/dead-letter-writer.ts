@@ -129,7 +129,7 @@ export class DeadLetterWriter implements DeadLetters {
 
   async #drain(key: string, backlog: Pending[]): Promise<void> {
     this.#backlogs.set(key, backlog);
-    const originals = new OriginalRecords(this.#options.partitions);
+    const originals = new OriginalRecords(this.#options.partitions, this.#options.timeBudget);
     // The other ranges of the same acknowledgement join the first batch.
     await Promise.resolve();
     while (backlog.length > 0) {

@@ -1,8 +1,11 @@
 /** Reads the keys and values that dead letters copy from a partition's log. */
 import type { Offset } from '../../base/flavor.ts';
+import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
 import type { PartitionLookup } from '../../replication/partition-lookup.ts';
+import { runLargeBatch } from '../../wire/records/large-batch-queue.ts';
 import { attributes, isControl, lastOffset } from '../../wire/records/record-batch.ts';
-import { batchSizeAt, readRecords } from '../../wire/records/records.ts';
+import { loadedSize, RecordStream, recordsOf } from '../../wire/records/record-stream.ts';
+import { batchSizeAt } from '../../wire/records/records.ts';
 import type { DeadLetterRange } from '../dead-letters.ts';
 
 export interface Payload {
@@ -11,18 +14,23 @@ export interface Payload {
 }
 
 interface DecodedBatch {
-  /** The offset that was read. The log has no record between it and the batch. */
+  /** The offset that was read. The log has no record between it and `lastOffset` that `payloads` lacks. */
   readonly firstOffset: Offset;
-  readonly lastOffset: Offset;
-  readonly payloads: ReadonlyMap<Offset, Payload>;
+  lastOffset: Offset;
+  readonly payloads: Map<Offset, Payload>;
 }
 
-/** Holds one decoded batch, because the offsets of a batch are often dead-lettered one by one. */
+/** A batch is decoded in parts of about this size. */
+const DECODED_BYTES_MAX = 32 * 1024 * 1024;
+
+/** Holds the decoded records that follow an offset in its batch, because they are often dead-lettered one by one. */
 export class OriginalRecords {
   readonly #partitions: PartitionLookup;
+  readonly #timeBudget: SliceBudget;
   #batch: DecodedBatch | null = null;
 
-  constructor(partitions: PartitionLookup) {
+  constructor(partitions: PartitionLookup, timeBudget: SliceBudget) {
+    this.#timeBudget = timeBudget;
     this.#partitions = partitions;
   }
 
@@ -39,20 +47,36 @@ export class OriginalRecords {
   async #read({ topic, topicId, partition }: DeadLetterRange, offset: Offset): Promise<DecodedBatch | null> {
     const log = this.#partitions.find(topic, partition);
     if (typeof log === 'string' || log.topicId !== topicId) return null;
-    const payloads = new Map<Offset, Payload>();
-    let batchLastOffset: Offset = offset;
+    const decoded: DecodedBatch = { firstOffset: offset, lastOffset: offset, payloads: new Map() };
     try {
       const read = await log.read(offset, 1, { minOneBatch: true, endOffset: log.log.logEndOffset });
       if (read.kind === 'failed' || batchSizeAt(read.records, 0) === 0) return null;
-      batchLastOffset = lastOffset(read.records, 0);
-      if (!isControl(attributes(read.records, 0))) {
-        for (const record of readRecords(read.records)) payloads.set(record.offset, record);
-      }
+      if (isControl(attributes(read.records, 0))) return { ...decoded, lastOffset: lastOffset(read.records, 0) };
+      const records = new RecordStream(read.records);
+      const steps = decodeInto(decoded, read.records, records);
+      if (records.isLarge) await runLargeBatch(steps, this.#timeBudget, () => !log.log.offline);
+      else await runTimeSliced(steps, this.#timeBudget);
     } catch {
       // A batch that cannot be decoded may be the very reason for the dead letter, which is then written without it.
     }
-    return { firstOffset: offset, lastOffset: batchLastOffset, payloads };
+    return decoded;
   }
+}
+
+/** Throws RecordError, and leaves the records before the error in `decoded`. */
+function* decodeInto(decoded: DecodedBatch, batch: Buffer, records: RecordStream): Steps<void> {
+  let bytes = 0;
+  for (const record of recordsOf(batch, { startOffset: decoded.firstOffset }, records)) {
+    if (record === undefined) {
+      yield;
+      continue;
+    }
+    decoded.payloads.set(record.offset, { key: record.key, value: record.value });
+    decoded.lastOffset = record.offset;
+    bytes += loadedSize(record);
+    if (bytes >= DECODED_BYTES_MAX) return;
+  }
+  decoded.lastOffset = lastOffset(batch, 0);
 }
 
 function copyOf(bytes: Buffer | null): Buffer | null {

@@ -1,8 +1,10 @@
 /** Picks records from the end of a batch, without building an object for the others. */
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../../base/steps.ts';
+import { LOADED_HEADERS_MAX } from '../../wire/records/large-record.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { RecordCursor } from '../../wire/records/record-cursor.ts';
-import { checkedRecordCount, ensureValidBatch, type Record, recordBytes } from '../../wire/records/records.ts';
+import { loadedSize, RecordStream, recordsOf } from '../../wire/records/record-stream.ts';
+import { ensureValidBatch, type Record, recordAt } from '../../wire/records/records.ts';
 import type { TextSearch } from './text-search.ts';
 
 export interface Selection {
@@ -16,22 +18,31 @@ export interface Selection {
 export interface Selected {
   /** Newest first. */
   readonly records: Record[];
-  /** The size of the decompressed batch, which the records keep in memory. */
+  /** The memory that the records keep. */
   readonly bytes: number;
+  /** Whether the batch may have more matches before these records. */
+  readonly hasMore: boolean;
 }
 
-/** Returns the last `count` matching records of a data batch. Throws RecordError. */
-export function* lastRecordsOf(batch: Buffer, { startOffset, endOffset, search, count }: Selection): Steps<Selected> {
-  const records: Record[] = [];
+/** The matches of a large batch are returned in parts of about this size. */
+const SELECTED_BYTES_MAX = 32 * 1024 * 1024;
+
+/** Returns the last `count` matching records of a data batch, or fewer if they are very large. Throws RecordError. */
+export function* lastRecordsOf(batch: Buffer, selection: Selection): Steps<Selected> {
   ensureValidBatch(batch, 0);
-  const recordCount = checkedRecordCount(batch, 0);
-  if (recordCount === 0) return { records, bytes: 0 };
-  const bytes = recordBytes(batch, 0);
+  const stream = new RecordStream(batch);
+  return yield* stream.isLarge ? lastOfLarge(batch, stream, selection) : lastOfOrdinary(batch, stream, selection);
+}
+
+function* lastOfOrdinary(batch: Buffer, stream: RecordStream, selection: Selection): Steps<Selected> {
+  const { startOffset, endOffset, search, count } = selection;
+  const { bytes, count: recordCount } = stream;
+  const records: Record[] = [];
   // Most batches of a search do not contain the text anywhere, and one pass over all their bytes shows that.
-  if (search !== null && !(yield* search.isIn(bytes))) return { records, bytes: 0 };
+  if (search !== null && !(yield* search.isIn(bytes))) return { records, bytes: 0, hasMore: false };
 
   const baseOffset = header.baseOffset(batch, 0);
-  const cursor = new RecordCursor(bytes, 0, bytes.length);
+  const cursor = new RecordCursor(bytes, 0, bytes.length, LOADED_HEADERS_MAX);
   const positions: number[] = [];
   for (let index = 1; index <= recordCount; index++) {
     cursor.next();
@@ -41,24 +52,36 @@ export function* lastRecordsOf(batch: Buffer, { startOffset, endOffset, search, 
     if (index % CHEAP_ITEMS_PER_STEP === 0) yield;
   }
   while (positions.length > 0 && records.length < count) {
-    const record = recordAt(batch, new RecordCursor(bytes, positions.pop()!, bytes.length));
+    const found = new RecordCursor(bytes, positions.pop()!, bytes.length);
+    found.next();
+    const record = recordAt(batch, found);
     if (search === null || (yield* matches(record, search))) records.push(record);
     yield;
   }
-  return { records, bytes: bytes.length };
+  return { records, bytes: bytes.length, hasMore: records.length === count };
 }
 
-function recordAt(batch: Buffer, cursor: RecordCursor): Record {
-  cursor.next();
-  return {
-    offset: header.baseOffset(batch, 0) + cursor.offsetDelta,
-    timestamp: header.isLogAppendTime(header.attributes(batch, 0))
-      ? header.maxTimestamp(batch, 0)
-      : header.timestampAt(header.baseTimestamp(batch, 0), cursor.timestampDelta),
-    key: cursor.key,
-    value: cursor.value,
-    headers: cursor.headers(),
-  };
+/** A large batch can only be read forwards, so each match displaces the oldest one that is not needed any more. */
+function* lastOfLarge(batch: Buffer, stream: RecordStream, selection: Selection): Steps<Selected> {
+  const { endOffset, search, count } = selection;
+  // Without a search or gaps from compaction, the offsets of the result are known, and no other record is loaded.
+  const isKnown = search === null && stream.count > header.lastOffsetDelta(batch, 0);
+  const knownOffset = Math.min(endOffset, header.nextOffset(batch, 0)) - count;
+  const startOffset = isKnown ? Math.max(selection.startOffset, knownOffset) : selection.startOffset;
+  const records: Record[] = [];
+  let bytes = 0;
+  let isCut = false;
+  for (const record of recordsOf(batch, { startOffset, endOffset }, stream)) {
+    if (record === undefined) yield;
+    if (record === undefined || (search !== null && !(yield* matches(record, search)))) continue;
+    records.push(record);
+    bytes += loadedSize(record);
+    while (records.length > count || (bytes > SELECTED_BYTES_MAX && records.length > 1)) {
+      bytes -= loadedSize(records.shift()!);
+      isCut = true;
+    }
+  }
+  return { records: records.reverse(), bytes, hasMore: isCut || records.length === count };
 }
 
 function* matches({ key, value, headers }: Record, search: TextSearch): Steps<boolean> {

@@ -192,11 +192,11 @@ export class PartitionScan {
       if (header.isControl(header.attributes(batch, 0))) this.#noteMarker(batch);
       else {
         const selection = { startOffset: this.#startOffset, endOffset: this.#examinedOffset, search, count };
-        const { records, bytes } = yield* lastRecordsOf(batch, selection);
+        const { records, bytes, hasMore } = yield* lastRecordsOf(batch, selection);
         this.#records = records;
         this.heldBytes = this.#windowBytes + bytes;
-        // The page is full once it has taken these, and the rest of the batch belongs to the next page.
-        if (records.length === count) examinedOffset = records.at(-1)!.offset;
+        // The rest of the batch is decoded again if the page needs it.
+        if (hasMore) examinedOffset = records.at(-1)!.offset;
       }
       this.#examinedOffset = Math.max(this.#startOffset, examinedOffset);
       this.#timestamp = Number(header.maxTimestamp(batch, 0));

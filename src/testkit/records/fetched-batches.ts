@@ -1,6 +1,8 @@
 /** Reads the batches of a Fetch response, and finds out which of them belong to aborted transactions. */
+import type { Steps } from '../../base/steps.ts';
 import { controlRecordType } from '../../wire/records/control-batch.ts';
 import * as header from '../../wire/records/record-batch.ts';
+import { type LoadedRecords, loadedSize, recordsOf } from '../../wire/records/record-stream.ts';
 import { batches, ensureValidBatch, readRecords } from '../../wire/records/records.ts';
 import type { RecordData } from '../api/records.ts';
 import { NO_HEADERS } from './encoded-record.ts';
@@ -39,27 +41,62 @@ export function abortedBatchTest({ abortedTransactions }: FetchedPartition): (ba
 export interface BatchSource {
   readonly topic: string;
   readonly partition: number;
-  /** A batch may begin before the offset that was fetched. The records before this offset are omitted. */
-  readonly startOffset: number;
-  readonly endOffset: number;
   readonly transaction: RecordData['transaction'];
 }
 
-/** Appends the batch's records to `records`, and returns their size. Throws RecordError. */
-export function decodeBatch(batch: Buffer, source: BatchSource, records: RecordData[]): number {
-  const { topic, partition, transaction } = source;
-  let bytes = 0;
-  ensureValidBatch(batch, 0);
-  for (const { offset, timestamp, key, value, headers } of readRecords(batch)) {
-    if (offset < source.startOffset || offset >= source.endOffset) continue;
-    const rawHeaders = headers.length === 0 ? NO_HEADERS : headers.map((item) => [item.key, item.value] as const);
-    let record: RecordData = { topic, partition, offset, timestamp: Number(timestamp), key, value, rawHeaders };
-    if (typeof timestamp === 'bigint') record = { ...record, exactTimestamp: timestamp };
-    if (transaction !== undefined) record = { ...record, transaction };
-    records.push(record);
-    bytes += recordSize(record);
+export interface OffsetRange {
+  /** A batch may begin before the offset that was fetched. The records before this offset are omitted. */
+  readonly startOffset: number;
+  readonly endOffset: number;
+}
+
+/** Decodes a batch in parts, because a compressed batch may expand to more than fits into memory. */
+export class BatchDecoder {
+  /** The offset after the records that have been decoded. */
+  nextOffset: number;
+  isDone = false;
+  readonly #batch: Buffer;
+  readonly #records: LoadedRecords;
+
+  /** Throws RecordError. */
+  constructor(batch: Buffer, range: OffsetRange) {
+    ensureValidBatch(batch, 0);
+    this.#batch = batch;
+    this.#records = recordsOf(batch, range);
+    this.nextOffset = range.startOffset;
   }
-  return bytes;
+
+  /** Whether the next part is what a new decoder of `batch` would return from `offset` on. */
+  continues(batch: Buffer, offset: number): boolean {
+    return offset === this.nextOffset && batch.equals(this.#batch);
+  }
+
+  /** Appends records until they take `bytesMax` of memory, and returns how much they take. Throws RecordError. */
+  *decode({ topic, partition, transaction }: BatchSource, records: RecordData[], bytesMax: number): Steps<number> {
+    let bytes = 0;
+    while (bytes < bytesMax) {
+      const step = this.#records.next();
+      if (step.done === true) {
+        this.isDone = true;
+        this.nextOffset = Math.max(this.nextOffset, header.nextOffset(this.#batch, 0));
+        break;
+      }
+      if (step.value === undefined) {
+        yield;
+        continue;
+      }
+      const { offset, timestamp, key, value, headers } = step.value;
+      const rawHeaders = headers.length === 0 ? NO_HEADERS : headers.map((item) => [item.key, item.value] as const);
+      let record: RecordData = { topic, partition, offset, timestamp: Number(timestamp), key, value, rawHeaders };
+      if (typeof timestamp === 'bigint') record = { ...record, exactTimestamp: timestamp };
+      if (transaction !== undefined) record = { ...record, transaction };
+      records.push(record);
+      bytes += loadedSize(step.value);
+      // The offset deltas of an uncompressed batch need not increase.
+      this.nextOffset = Math.max(this.nextOffset, Math.min(offset + 1, header.nextOffset(this.#batch, 0)));
+    }
+    return bytes;
+  }
 }
 
 /** The size of a record's key, value and headers. */

@@ -4,7 +4,7 @@
  */
 
 import { groupedBy } from '../../base/grouped-by.ts';
-import type { SliceBudget } from '../../base/steps.ts';
+import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
 import { errorName } from '../../wire/errors.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { RecordError } from '../../wire/records/record-error.ts';
@@ -16,7 +16,7 @@ import type { TopicMetadata } from '../client/cluster-client.ts';
 import { timeSlices } from '../client/time-slices.ts';
 import { assertTopicName } from '../client/topic-names.ts';
 import type { ClientSession } from '../session.ts';
-import { abortedBatchTest, batchesOf, decodeBatch } from './fetched-batches.ts';
+import { abortedBatchTest, BatchDecoder, type BatchSource, batchesOf } from './fetched-batches.ts';
 import {
   type FetchedPartition,
   fetchPartitions,
@@ -63,6 +63,8 @@ type Cursor = { -readonly [Field in keyof PartitionProgress]: PartitionProgress[
   isStopped: boolean;
   isFetching: boolean;
   outcomes: TransactionOutcomes;
+  /** The decoder of a batch that the last poll did not finish. */
+  unfinished: BatchDecoder | null;
 };
 
 interface Fetched {
@@ -172,7 +174,7 @@ export class Reader {
   }
 
   #add(partition: number, offset: number, endOffset: number): void {
-    const state = { openTransactionOffset: null, isStopped: false, isFetching: false };
+    const state = { openTransactionOffset: null, isStopped: false, isFetching: false, unfinished: null };
     this.#cursors.set(partition, { partition, offset, endOffset, ...state, outcomes: new TransactionOutcomes() });
   }
 
@@ -252,19 +254,46 @@ export class Reader {
     let bytes = 0;
     for (const batch of batchesOf(fetched)) {
       const transaction = isCommitted ? undefined : await cursor.outcomes.of(batch, highWatermark, fetchFrom);
-      if (isCommitted && isAborted(batch)) this.abortedCount += header.recordCount(batch, 0);
-      else if (!header.isControl(header.attributes(batch, 0))) {
-        const source = { topic: this.#options.topic, partition, startOffset: cursor.offset, endOffset, transaction };
-        bytes += decodeBatch(batch, source, records);
+      const isSkipped = isCommitted && isAborted(batch);
+      if (isSkipped) this.abortedCount += header.recordCount(batch, 0);
+      if (isSkipped || header.isControl(header.attributes(batch, 0))) {
+        cursor.offset = Math.max(cursor.offset, header.nextOffset(batch, 0));
+      } else {
+        const source = { topic: this.#options.topic, partition, transaction };
+        const decoding = this.#decode(cursor, batch, { source, endOffset, bytesMax: POLL_BYTES - bytes }, records);
+        const decoded = runTimeSliced(decoding, this.#budget);
+        bytes += decoded instanceof Promise ? await decoded : decoded;
       }
-      cursor.offset = Math.max(cursor.offset, header.nextOffset(batch, 0));
       if (bytes >= POLL_BYTES || cursor.offset >= endOffset) break;
       if (this.#budget.isSpent()) await this.#budget.nextIteration();
     }
     // An unclean leader election can shorten the log. A reader that waited for the old end would never finish.
     if (cursor.offset === fetchOffset) await this.#checkEnd(cursor);
-    else if (this.#cursors.delete(partition)) this.#cursors.set(partition, cursor);
+    // A partition keeps its place until its batch is finished, so that only few decoders are held at a time.
+    else if (cursor.unfinished === null && this.#cursors.delete(partition)) this.#cursors.set(partition, cursor);
     return bytes;
+  }
+
+  /** Decodes the batch or its next part into `records`, advances the cursor, and returns the decoded size. */
+  *#decode(
+    cursor: Cursor,
+    batch: Buffer,
+    { source, endOffset, bytesMax }: { source: BatchSource; endOffset: number; bytesMax: number },
+    records: RecordData[],
+  ): Steps<number> {
+    const { unfinished, offset: startOffset } = cursor;
+    cursor.unfinished = null;
+    const decoder = unfinished?.continues(batch, startOffset)
+      ? unfinished
+      : new BatchDecoder(batch, { startOffset, endOffset });
+    try {
+      const bytes = yield* decoder.decode(source, records, bytesMax);
+      if (!decoder.isDone && decoder.nextOffset < header.nextOffset(batch, 0)) cursor.unfinished = decoder;
+      return bytes;
+    } finally {
+      // The records before an error are returned too.
+      cursor.offset = decoder.nextOffset;
+    }
   }
 
   async #checkEnd(cursor: Cursor): Promise<void> {

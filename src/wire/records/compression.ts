@@ -1,29 +1,21 @@
-import { errorMessage } from '../../base/error-text.ts';
-import { compressLz4, decompressLz4 } from './lz4.ts';
+/**
+ * The compression codecs of record batches. All are synchronous, so that an ordinary append is validated without an
+ * `await`. A large batch is handled in chunks and pieces, between which the caller yields. Each library, including
+ * Node's zlib, is loaded on first use.
+ */
+import { CHUNK_SIZE, type Chunks, type DecompressionRules, type PieceCompressor } from './codec-types.ts';
+import { compressGzip, decompressGzip, gzipChunks, gzipPieceCompressor } from './gzip.ts';
+import { compressLz4, DEFAULT_LZ4_LEVEL, decompressLz4, lz4Chunks, lz4PieceCompressor } from './lz4.ts';
 import type { CompressionType } from './record-batch.ts';
 import { RecordError } from './record-error.ts';
-import { owned, REUSED_SIZE } from './reused-memory.ts';
-import { compressSnappy, decompressSnappy } from './snappy.ts';
-import { compressZstd, decompressZstd } from './zstd.ts';
-
-/**
- * The compression codecs of record batches. All are synchronous, so that an append is validated without an `await`.
- * Each library, including Node's zlib, is loaded on first use.
- */
-const zlib = () => process.getBuiltinModule('node:zlib');
-
-/**
- * The limit on the decompressed size of one batch. It equals the default of `socket.request.max.bytes`, which limits
- * the size of an uncompressed batch. Apache Kafka decompresses as a stream and has no such limit. docs/deviations.md
- * lists this difference.
- */
-export const DECOMPRESSED_SIZE_MAX = 100 * 1024 * 1024;
+import { owned } from './reused-memory.ts';
+import { compressSnappy, decompressSnappy, snappyChunks, snappyPieceCompressor } from './snappy.ts';
+import { compressZstd, decompressZstd, zstdPieceCompressor } from './zstd.ts';
+import { zstdChunks } from './zstd-stream.ts';
 
 const DEFAULT_ZSTD_LEVEL = 3;
-/** The default size of zlib's output buffer. */
-const GZIP_CHUNK_SIZE_MIN = 16 * 1024;
-/** Deflate cannot compress by more than this factor. */
-const GZIP_RATIO_MAX = 1032;
+const DEFAULT_GZIP_LEVEL = 6;
+const KIB = 1024;
 
 /** `level` has the meaning of Kafka's `compression.<codec>.level`. Null selects the codec's default. */
 export function compress(type: CompressionType, level: number | null, bytes: Buffer): Buffer {
@@ -31,7 +23,7 @@ export function compress(type: CompressionType, level: number | null, bytes: Buf
     case 'none':
       return bytes;
     case 'gzip':
-      return zlib().gzipSync(bytes, level === null ? {} : { level });
+      return compressGzip(bytes, level);
     case 'snappy':
       return compressSnappy(bytes);
     case 'lz4':
@@ -39,7 +31,44 @@ export function compress(type: CompressionType, level: number | null, bytes: Buf
     case 'zstd':
       return compressZstd(bytes, level ?? DEFAULT_ZSTD_LEVEL);
     default:
-      throw new RecordError('unknown-compression', `Unknown compression type ${type satisfies never}`);
+      throw unknown(type);
+  }
+}
+
+/** Returns the most bytes that can be compressed in one call without blocking the event loop for long. */
+export function pieceSize(type: CompressionType, level: number | null): number {
+  switch (type) {
+    case 'none':
+      return 8192 * KIB;
+    case 'gzip':
+      return (level ?? DEFAULT_GZIP_LEVEL) <= DEFAULT_GZIP_LEVEL ? 256 * KIB : 32 * KIB;
+    case 'snappy':
+      return 2048 * KIB;
+    case 'lz4':
+      return (level ?? DEFAULT_LZ4_LEVEL) === DEFAULT_LZ4_LEVEL ? 2048 * KIB : 64 * KIB;
+    case 'zstd':
+      // Each piece becomes a frame, so the codec lowers its level for a large piece instead.
+      return 8192 * KIB;
+    default:
+      throw unknown(type);
+  }
+}
+
+/** `compress` must be called at least once before `end`, and no piece may be empty. */
+export function pieceCompressor(type: CompressionType, level: number | null): PieceCompressor {
+  switch (type) {
+    case 'none':
+      return { compress: (piece) => Buffer.from(piece), end: () => Buffer.alloc(0) };
+    case 'gzip':
+      return gzipPieceCompressor(level);
+    case 'snappy':
+      return snappyPieceCompressor();
+    case 'lz4':
+      return lz4PieceCompressor(level);
+    case 'zstd':
+      return zstdPieceCompressor(level ?? DEFAULT_ZSTD_LEVEL);
+    default:
+      throw unknown(type);
   }
 }
 
@@ -47,45 +76,55 @@ export function compress(type: CompressionType, level: number | null, bytes: Buf
  * Throws a RecordError of kind 'broken-compression' for corrupt data, or of kind 'too-large' if the result would exceed
  * `maxSize` bytes.
  */
-export function decompress(type: CompressionType, bytes: Buffer, maxSize: number): Buffer {
-  return owned(decompressTransiently(type, bytes, maxSize));
+export function decompress(type: CompressionType, bytes: Buffer, maxSize: number, rules?: DecompressionRules): Buffer {
+  return owned(decompressTransiently(type, bytes, maxSize, rules));
 }
 
-/** Like `decompress`, but saves a copy. The result is valid only until the next call of any function in this file. */
-export function decompressTransiently(type: CompressionType, bytes: Buffer, maxSize: number): Buffer {
+/** Like `decompress`, but saves a copy. The result is valid only until anything else is compressed or decompressed. */
+export function decompressTransiently(
+  type: CompressionType,
+  bytes: Buffer,
+  maxSize: number,
+  rules?: DecompressionRules,
+): Buffer {
   switch (type) {
     case 'none':
       return bytes;
     case 'gzip':
-      return decompressGzip(bytes, maxSize);
+      return decompressGzip(bytes, maxSize, rules?.limitsParts === true);
     case 'snappy':
-      return decompressSnappy(bytes, maxSize);
+      return decompressSnappy(bytes, maxSize, rules?.limitsParts === true);
     case 'lz4':
-      return decompressLz4(bytes, maxSize);
+      return decompressLz4(bytes, maxSize, rules);
     case 'zstd':
-      return decompressZstd(bytes, maxSize);
+      return decompressZstd(bytes, maxSize, rules?.limitsParts === true);
     default:
-      throw new RecordError('unknown-compression', `Unknown compression type ${type satisfies never}`);
+      throw unknown(type);
   }
 }
 
-/**
- * Returns the size of zlib's output buffer, so that the result usually fits one buffer and is not concatenated. A gzip
- * member ends with its decompressed size. That size is only a hint, because it comes from the client.
- */
-function gzipChunkSize(bytes: Buffer, maxSize: number): number {
-  const declared = bytes.length < 4 ? 0 : bytes.readUInt32LE(bytes.length - 4);
-  // zlib allocates another buffer if the output fills the first one exactly.
-  return Math.max(GZIP_CHUNK_SIZE_MIN, Math.min(declared, bytes.length * GZIP_RATIO_MAX, maxSize, REUSED_SIZE) + 1);
+/** Decompresses data of any size in bounded memory. */
+export function decompressedChunks(type: CompressionType, bytes: Buffer, isStrict = false): Chunks {
+  switch (type) {
+    case 'none':
+      return plainChunks(bytes);
+    case 'gzip':
+      return gzipChunks(bytes);
+    case 'snappy':
+      return snappyChunks(bytes);
+    case 'lz4':
+      return lz4Chunks(bytes, isStrict);
+    case 'zstd':
+      return zstdChunks(bytes);
+    default:
+      throw unknown(type);
+  }
 }
 
-function decompressGzip(bytes: Buffer, maxSize: number): Buffer {
-  try {
-    return zlib().gunzipSync(bytes, { maxOutputLength: maxSize, chunkSize: gzipChunkSize(bytes, maxSize) });
-  } catch (error) {
-    if ((error as { code?: unknown }).code === 'ERR_BUFFER_TOO_LARGE') {
-      throw new RecordError('too-large', `The decompressed records exceed ${maxSize} bytes`);
-    }
-    throw new RecordError('broken-compression', `Corrupt gzip data: ${errorMessage(error)}`);
-  }
+function* plainChunks(bytes: Buffer): Chunks {
+  for (let start = 0; start < bytes.length; start += CHUNK_SIZE) yield bytes.subarray(start, start + CHUNK_SIZE);
+}
+
+function unknown(type: never): RecordError {
+  return new RecordError('unknown-compression', `Unknown compression type ${type}`);
 }

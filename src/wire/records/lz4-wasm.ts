@@ -14,6 +14,10 @@ import { compileWasm, hasRoomForOptionalWasm } from './wasm-module.ts';
 /** Declares independent blocks of up to 4 MiB, without checksums. */
 const FRAME_HEADER = Buffer.from([0x04, 0x22, 0x4d, 0x18, 0x60, 0x70, 0x73]);
 const BLOCK_SIZE_MAX = 4 * 1024 * 1024;
+const BLOCK_SIZE_ID_MAX = 7;
+/** The position of the block size id in the header, and the header checksums for the ids 4 to 7. */
+const DESCRIPTOR_POSITION = 5;
+const HEADER_CHECKSUMS = [0x82, 0xfb, 0x51, 0x73];
 const WORD_SIZE = 4;
 /** For a smaller block, the library saves too little time to be worth loading. */
 const BLOCK_SIZE_MIN = 512;
@@ -33,7 +37,7 @@ interface Exports {
 }
 
 /** Returns null if the library rejects the block. */
-type BlockDecoder = (source: Buffer, start: number, end: number) => Buffer | null;
+type BlockDecoder = (source: Buffer, start: number, end: number, blockSizeId: number) => Buffer | null;
 
 export const wasmLz4 = new OptionalPackage(
   { name: '@foxglove/wasm-lz4', consequence: 'lz4 batches are decompressed in JavaScript, which is slower' },
@@ -42,11 +46,18 @@ export const wasmLz4 = new OptionalPackage(
 
 /**
  * Returns the content of a block in reused memory, or null if the caller must use the JavaScript decoder. That includes
- * a block that is corrupt or decompresses to more than `sizeMax` bytes.
+ * a block that is corrupt or decompresses to more than `sizeMax` bytes. `blockSizeId` is that of the block's frame,
+ * because the library checks the end of a block against the frame's block size.
  */
-export function decompressBlockInWasm(source: Buffer, start: number, end: number, sizeMax: number): Buffer | null {
+export function decompressBlockInWasm(
+  source: Buffer,
+  start: number,
+  end: number,
+  sizeMax: number,
+  blockSizeId = BLOCK_SIZE_ID_MAX,
+): Buffer | null {
   if (end - start < BLOCK_SIZE_MIN || end - start > BLOCK_SIZE_MAX) return null;
-  const block = wasmLz4.get()?.(source, start, end) ?? null;
+  const block = wasmLz4.get()?.(source, start, end, blockSizeId) ?? null;
   return block !== null && block.length <= sizeMax ? block : null;
 }
 
@@ -76,7 +87,9 @@ function load(): BlockDecoder | null {
   }
   const readyContext = Buffer.from(heap.subarray(context, frame));
 
-  return (source, start, end) => {
+  return (source, start, end, blockSizeId) => {
+    heap[frame + DESCRIPTOR_POSITION] = blockSizeId << 4;
+    heap[frame + DESCRIPTOR_POSITION + 1] = HEADER_CHECKSUMS[blockSizeId - 4]!;
     heap.writeUInt32LE(end - start, sizePosition);
     const frameEnd = heap.writeUInt32LE(0, blockPosition + source.copy(heap, blockPosition, start, end));
     const size = decompressFrame(context, output, BLOCK_SIZE_MAX, frame, frameEnd - frame);

@@ -1,3 +1,10 @@
+import {
+  CHUNK_INPUT_SIZE,
+  CHUNK_SIZE,
+  type Chunks,
+  type DecompressionRules,
+  type PieceCompressor,
+} from './codec-types.ts';
 import { compressBlock, compressBlockThoroughly } from './lz4-block.ts';
 import { decompressBlock } from './lz4-block-decoder.ts';
 import { compressBlockNatively } from './lz4-native.ts';
@@ -23,81 +30,162 @@ const BLOCK_SIZE = 1 << 16;
 /** The FLG byte of written frames, which selects format version 1 and independent blocks. */
 const FLG = 0x60;
 const HEADER_SIZE = 7;
+const END_MARK_SIZE = 4;
+/** The number of blocks that `limitsParts` allows. Java clients write 128 blocks for 8 MiB. */
+const BLOCKS_MAX = 2048;
 /**
  * The default compression level. Kafka uses LZ4's fast compressor at this level, and LZ4's high-compression mode at
  * every other level (KIP-390).
  */
-const DEFAULT_LEVEL = 9;
+export const DEFAULT_LZ4_LEVEL = 9;
 /**
  * The maximum number of earlier positions that the compressor tries when it searches for a match. Trying more barely
  * improves the compression, and blocks the event loop for longer.
  */
 const SEARCH_DEPTH_MAX = 256;
 
-/** The result may be in reused memory. */
-export function decompressLz4(source: Buffer, maxSize: number): Buffer {
-  if (source.length < HEADER_SIZE) throw corrupt('the frame header is truncated');
-  if (source.readUInt32LE(0) !== MAGIC) throw corrupt('not an LZ4 frame');
-  const flags = source[4]!;
-  const descriptor = source[5]!;
-  // Apache Kafka also rejects linked blocks, a dictionary, reserved bits and other versions.
-  if (flags >>> 6 !== 1 || (flags & 0x20) === 0 || (flags & 0x03) !== 0)
-    throw corrupt(`unsupported frame flags ${flags}`);
-  const blockSizeId = descriptor >>> 4;
-  if ((descriptor & 0x8f) !== 0 || blockSizeId < 4) throw corrupt(`unsupported block descriptor ${descriptor}`);
-  const blockSizeMax = 1 << (2 * blockSizeId + 8);
-  const blockChecksum = (flags & 0x10) !== 0;
-  const headerEnd = 6 + ((flags & 0x08) !== 0 ? 8 : 0);
-  if (source.length <= headerEnd) throw corrupt('the frame header is truncated');
-  if (source[headerEnd] !== ((xxHash32(source, 4, headerEnd) >>> 8) & 0xff)) throw corrupt('wrong header checksum');
+/** Iterates over the blocks of a frame. Throws RecordError. */
+class FrameReader {
+  readonly blockSizeMax: number;
+  readonly #source: Buffer;
+  readonly #isStrict: boolean;
+  readonly #blockSizeId: number;
+  readonly #hasBlockChecksums: boolean;
+  /** The bounds of the current block's bytes, and the position of the next block. */
+  #start = 0;
+  #end = 0;
+  #next: number;
+  #isStored = false;
 
-  let position = headerEnd + 1;
-  let target = reusedOutput();
-  let written = 0;
-  for (;;) {
-    if (position + 4 > source.length) throw corrupt('the stream is truncated');
-    const word = source.readUInt32LE(position);
-    position += 4;
-    if (word === 0) break;
-    const stored = word >= INCOMPRESSIBLE;
-    const size = stored ? word - INCOMPRESSIBLE : word;
-    if (size > blockSizeMax) throw corrupt(`block of ${size} bytes, the frame allows ${blockSizeMax}`);
-    const end = position + size;
-    const next = end + (blockChecksum ? 4 : 0);
+  constructor(source: Buffer, isStrict: boolean) {
+    if (source.length < HEADER_SIZE) throw corrupt('the frame header is truncated');
+    if (source.readUInt32LE(0) !== MAGIC) throw corrupt('not an LZ4 frame');
+    const flags = source[4]!;
+    const descriptor = source[5]!;
+    // Apache Kafka also rejects linked blocks, a dictionary, reserved bits and other versions.
+    if (flags >>> 6 !== 1 || (flags & 0x20) === 0 || (flags & 0x03) !== 0)
+      throw corrupt(`unsupported frame flags ${flags}`);
+    this.#blockSizeId = descriptor >>> 4;
+    if ((descriptor & 0x8f) !== 0 || this.#blockSizeId < 4) throw corrupt(`unsupported block descriptor ${descriptor}`);
+    const headerEnd = 6 + ((flags & 0x08) !== 0 ? 8 : 0);
+    if (source.length <= headerEnd) throw corrupt('the frame header is truncated');
+    if (source[headerEnd] !== ((xxHash32(source, 4, headerEnd) >>> 8) & 0xff)) throw corrupt('wrong header checksum');
+    this.blockSizeMax = 1 << (2 * this.#blockSizeId + 8);
+    this.#source = source;
+    this.#isStrict = isStrict;
+    this.#hasBlockChecksums = (flags & 0x10) !== 0;
+    this.#next = headerEnd + 1;
+    if (this.#next + END_MARK_SIZE > source.length) throw corrupt('the stream is truncated');
+  }
+
+  /** The position after the current block. */
+  get position(): number {
+    return this.#next;
+  }
+
+  get hasNext(): boolean {
+    return this.#source.readUInt32LE(this.#next) !== 0;
+  }
+
+  /** The most that the current block can decompress to. A compressed block expands by a factor of 255 at most. */
+  get contentSizeMax(): number {
+    const size = this.#end - this.#start;
+    return this.#isStored ? size : Math.min(this.blockSizeMax, size * 255);
+  }
+
+  next(): void {
+    const source = this.#source;
+    const word = source.readUInt32LE(this.#next);
+    this.#isStored = word >= INCOMPRESSIBLE;
+    const size = this.#isStored ? word - INCOMPRESSIBLE : word;
+    if (size > this.blockSizeMax) throw corrupt(`block of ${size} bytes, the frame allows ${this.blockSizeMax}`);
+    this.#start = this.#next + 4;
+    this.#end = this.#start + size;
+    this.#next = this.#end + (this.#hasBlockChecksums ? 4 : 0);
     // Every block is followed by another block or by the end mark.
-    if (next + 4 > source.length) throw corrupt('the stream is truncated');
-    if (blockChecksum && xxHash32(source, position, end) !== source.readUInt32LE(end)) {
+    if (this.#next + END_MARK_SIZE > source.length) throw corrupt('the stream is truncated');
+    if (this.#hasBlockChecksums && xxHash32(source, this.#start, this.#end) !== source.readUInt32LE(this.#end)) {
       throw corrupt('wrong block checksum');
     }
-    // A block of n bytes decompresses to at most 255 * n bytes.
-    const needed = stored ? size : Math.min(blockSizeMax, size * 255);
-    target = withCapacity(target, written + needed, written, maxSize);
-    if (stored) {
-      if (written + size > maxSize) throw tooLarge(maxSize);
-      written += source.copy(target, written, position, end);
-    } else {
-      const limit = Math.min(maxSize, target.length, written + blockSizeMax);
-      const block = decompressBlockInWasm(source, position, end, limit - written);
-      // The only block of a frame needs no copy.
-      if (block !== null && written === 0 && source.readUInt32LE(next) === 0) return block;
-      // The JavaScript decoder has the last word on a block that the library rejects. It also accepts a block with fewer
-      // than five literals after its last match, which a stored batch may contain.
-      const after =
-        block === null
-          ? decompressBlock(source, position, end, target, written, limit)
-          : written + block.copy(target, written);
-      if (after === -1) throw corrupt('a block cannot be decoded');
-      if (after === -2) throw limit === maxSize ? tooLarge(maxSize) : corrupt('a block is too long');
-      written = after;
+  }
+
+  /** Returns the content of the current block in reused memory, or null if the caller must use `decodeInto`. */
+  decodeInWasm(sizeMax: number): Buffer | null {
+    if (this.#isStored) return null;
+    return decompressBlockInWasm(this.#source, this.#start, this.#end, sizeMax, this.#blockSizeId);
+  }
+
+  /**
+   * Writes the content of the current block at `position`, and returns the next position, which is `maxSize` at most.
+   * This decoder has the last word on a block that the library rejects.
+   */
+  decodeInto(target: Buffer, position: number, maxSize: number): number {
+    if (this.#isStored) {
+      if (position + this.contentSizeMax > maxSize) throw tooLarge(maxSize);
+      return position + this.#source.copy(target, position, this.#start, this.#end);
     }
-    position = next;
+    const limit = Math.min(maxSize, target.length, position + this.blockSizeMax);
+    const strictSize = this.#isStrict ? this.blockSizeMax : null;
+    const after = decompressBlock(this.#source, this.#start, this.#end, target, position, limit, strictSize);
+    if (after === -1) throw corrupt('a block cannot be decoded');
+    if (after === -2) throw limit === maxSize ? tooLarge(maxSize) : corrupt('a block is too long');
+    return after;
+  }
+}
+
+/** The result may be in reused memory. */
+export function decompressLz4(source: Buffer, maxSize: number, rules: DecompressionRules | undefined): Buffer {
+  const frame = new FrameReader(source, rules?.isStrict === true);
+  let target = reusedOutput();
+  let written = 0;
+  for (let count = 1; frame.hasNext; count++) {
+    if (count > BLOCKS_MAX && rules?.limitsParts === true) {
+      throw new RecordError('too-large', `The lz4 data has more than ${BLOCKS_MAX} blocks`);
+    }
+    frame.next();
+    const block = frame.decodeInWasm(Math.min(maxSize - written, frame.blockSizeMax));
+    // The only block of a frame needs no copy.
+    if (block !== null && written === 0 && !frame.hasNext) return block;
+    target = withCapacity(target, written + frame.contentSizeMax, written, maxSize);
+    written = block === null ? frame.decodeInto(target, written, maxSize) : written + block.copy(target, written);
   }
   return target.subarray(0, written);
 }
 
+export function* lz4Chunks(source: Buffer, isStrict: boolean): Chunks {
+  const frame = new FrameReader(source, isStrict);
+  const target = Buffer.allocUnsafeSlow(CHUNK_SIZE + frame.blockSizeMax);
+  while (frame.hasNext) {
+    const inputEnd = frame.position + CHUNK_INPUT_SIZE;
+    let written = 0;
+    while (frame.hasNext && written < CHUNK_SIZE && frame.position < inputEnd) {
+      frame.next();
+      const block = frame.decodeInWasm(frame.blockSizeMax);
+      written =
+        block === null
+          ? frame.decodeInto(target, written, Number.POSITIVE_INFINITY)
+          : written + block.copy(target, written);
+    }
+    yield target.subarray(0, written);
+  }
+}
+
+export function lz4PieceCompressor(level: number | null): PieceCompressor {
+  let isFirst = true;
+  return {
+    compress(piece) {
+      const start = isFirst ? 0 : HEADER_SIZE;
+      isFirst = false;
+      // The copy releases the frame's buffer, which is as large as the piece.
+      return Buffer.from(compressLz4(piece, level).subarray(start, -END_MARK_SIZE));
+    },
+    end: () => Buffer.alloc(END_MARK_SIZE),
+  };
+}
+
 /** `level` is Kafka's `compression.lz4.level`, from 1 to 17. Null selects the default. */
 export function compressLz4(source: Buffer, level: number | null = null): Buffer {
-  const depth = level === null || level === DEFAULT_LEVEL ? 0 : Math.min(SEARCH_DEPTH_MAX, 2 ** (level - 1));
+  const depth = level === null || level === DEFAULT_LZ4_LEVEL ? 0 : Math.min(SEARCH_DEPTH_MAX, 2 ** (level - 1));
   const blocks = Math.ceil(source.length / BLOCK_SIZE);
   // This size is always enough, because a block that compression does not shrink is stored uncompressed.
   const target = Buffer.allocUnsafe(HEADER_SIZE + blocks * 4 + source.length + 4);

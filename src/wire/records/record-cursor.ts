@@ -1,6 +1,9 @@
 import { type Long, toLong } from '../../base/long.ts';
 import { RecordError } from './record-error.ts';
 
+/** More headers than this do not fit into a record. */
+const HEADER_COUNT_MAX = 2 ** 30 - 1;
+
 /**
  * Iterates over the decompressed records of one batch without allocating an object per record: `next` stores the
  * current record's properties in the cursor's fields. Every length is checked against the available bytes before it is
@@ -33,8 +36,10 @@ export class RecordCursor {
   readonly #limit: number;
   /** The position of the next varint to read. */
   #at = 0;
+  readonly #headerCountMax: number;
 
-  constructor(buffer: Buffer, position: number, limit: number) {
+  constructor(buffer: Buffer, position: number, limit: number, headerCountMax = HEADER_COUNT_MAX) {
+    this.#headerCountMax = headerCountMax;
     this.#buffer = buffer;
     this.end = position;
     this.#limit = limit;
@@ -54,7 +59,8 @@ export class RecordCursor {
     const end = this.#at + size;
     // A record has at least 6 bytes: one each for the attributes, timestamp delta, offset delta, key length, value
     // length and header count.
-    if (size < 6 || end > this.#limit) throw invalid(`its size is ${size}, with ${this.#limit - this.#at} bytes left`);
+    if (size < 6 || end > this.#limit)
+      throw invalidRecord(`its size is ${size}, with ${this.#limit - this.#at} bytes left`);
     this.end = end;
     this.#at++;
     const first = buffer[this.#at]!;
@@ -77,17 +83,37 @@ export class RecordCursor {
     const headerCount = this.#varint(end);
     // A header takes two bytes at least.
     if (headerCount < 0 || headerCount > end - this.#at)
-      throw invalid(`the header count ${headerCount} is out of range`);
+      throw invalidRecord(`the header count ${headerCount} is out of range`);
+    if (headerCount > this.#headerCountMax) {
+      throw new RecordError(
+        'too-large',
+        `A record has ${headerCount} headers, but at most ${this.#headerCountMax} can be read`,
+      );
+    }
     this.headerCount = headerCount;
     this.headersPosition = this.#at;
     for (let i = 0; i < headerCount; i++) {
       const keySize = this.#varint(end);
-      if (keySize < 0) throw invalid('a header has a null key');
+      if (keySize < 0) throw invalidRecord('a header has a null key');
       this.#skip(keySize, end);
       const valueSize = this.#varint(end);
       if (valueSize > 0) this.#skip(valueSize, end);
     }
-    if (this.#at !== end) throw invalid(`${end - this.#at} trailing bytes after the headers`);
+    if (this.#at !== end) throw invalidRecord(`${end - this.#at} trailing bytes after the headers`);
+  }
+
+  /**
+   * Reads the fields of the next record up to `keyLengthPosition`, for a record that may extend beyond the limit. Sets
+   * `end` to where the record would end. Throws RecordError.
+   */
+  nextHead(): void {
+    this.start = this.end;
+    this.#at = this.end;
+    const size = this.#varint(this.#limit);
+    this.end = this.#at++ + size;
+    this.timestampDelta = this.#varlong(this.#limit);
+    this.offsetDelta = this.#varint(this.#limit);
+    this.keyLengthPosition = this.#at;
   }
 
   get key(): Buffer | null {
@@ -122,13 +148,13 @@ export class RecordCursor {
 
   #skip(size: number, end: number): void {
     this.#at += size;
-    if (this.#at > end) throw invalid('a field is longer than its record');
+    if (this.#at > end) throw invalidRecord('a field is longer than its record');
   }
 
   #varint(end: number): number {
     const buffer = this.#buffer;
     let at = this.#at;
-    if (at >= end) throw invalid('the record is truncated');
+    if (at >= end) throw invalidRecord('the record is truncated');
     let byte = buffer[at++]!;
     if (byte < 0x80) {
       this.#at = at;
@@ -136,7 +162,7 @@ export class RecordCursor {
     }
     let value = byte & 0x7f;
     for (let shift = 7; shift < 35; shift += 7) {
-      if (at >= end) throw invalid('the record is truncated');
+      if (at >= end) throw invalidRecord('the record is truncated');
       byte = buffer[at++]!;
       value |= (byte & 0x7f) << shift;
       if (byte < 0x80) {
@@ -144,7 +170,7 @@ export class RecordCursor {
         return (value >>> 1) ^ -(value & 1);
       }
     }
-    throw invalid('a varint is longer than 5 bytes');
+    throw invalidRecord('a varint is longer than 5 bytes');
   }
 
   #varlong(end: number): Long {
@@ -153,7 +179,7 @@ export class RecordCursor {
     let value = 0;
     let scale = 1;
     for (let count = 1; count <= 7; count++) {
-      if (at >= end) throw invalid('the record is truncated');
+      if (at >= end) throw invalidRecord('the record is truncated');
       const byte = buffer[at++]!;
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) {
@@ -169,7 +195,7 @@ export class RecordCursor {
   #longVarlong(end: number): Long {
     let value = 0n;
     for (let count = 0n; count < 10n; count++) {
-      if (this.#at >= end) throw invalid('the record is truncated');
+      if (this.#at >= end) throw invalidRecord('the record is truncated');
       const byte = this.#buffer[this.#at++]!;
       value |= BigInt(byte & 0x7f) << (7n * count);
       if (byte < 0x80) {
@@ -177,10 +203,10 @@ export class RecordCursor {
         return toLong(bits & 1n ? -(bits >> 1n) - 1n : bits >> 1n);
       }
     }
-    throw invalid('a varlong is longer than 10 bytes');
+    throw invalidRecord('a varlong is longer than 10 bytes');
   }
 }
 
-function invalid(reason: string): RecordError {
+export function invalidRecord(reason: string): RecordError {
   return new RecordError('invalid-record', `Invalid record: ${reason}`);
 }

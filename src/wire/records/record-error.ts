@@ -10,16 +10,19 @@ export type RecordErrorKind =
   | 'unknown-compression'
   /** A compressed record exceeds `max.decompressed.message.bytes` (Kafka's InvalidRecordException). */
   | 'oversized-record'
-  /** The decompressed batch exceeds the size limit. */
+  /** The batch or one of its records is too large for the caller to hold in memory. */
   | 'too-large';
 
 /** The only error that is thrown for a malformed record batch. */
 export class RecordError extends Error {
   override name = 'RecordError';
   readonly kind: RecordErrorKind;
+  /** The size that a rewritten batch had reached, if that made it too large. */
+  readonly size: number | undefined;
 
-  constructor(kind: RecordErrorKind, message: string) {
+  constructor(kind: RecordErrorKind, message: string, size?: number) {
     super(message);
     this.kind = kind;
+    this.size = size;
   }
 }

@@ -73,18 +73,49 @@ export class RecordWriter {
     this.#position += end - start;
   }
 
+  /** Starts a record whose encoded key, value and headers have `encodedSize` bytes. `appendPart` adds those bytes. */
+  beginEncoded(timestampDelta: Long, offsetDelta: number, encodedSize: number): void {
+    const headSize = 1 + varlongSize(timestampDelta) + varintSize(offsetDelta);
+    this.#begin(headSize + encodedSize, timestampDelta, offsetDelta, headSize);
+  }
+
+  appendPart(part: Buffer): void {
+    this.#reserve(part.length);
+    this.#position += part.copy(this.#buffer, this.#position);
+  }
+
+  /** The uncompressed bytes that have been appended and not dropped. */
+  get pending(): Buffer {
+    return this.#buffer.subarray(header.RECORD_BATCH_OVERHEAD, this.#position);
+  }
+
+  get pendingSize(): number {
+    return this.#position - header.RECORD_BATCH_OVERHEAD;
+  }
+
+  /** Drops the first `size` pending bytes, which the caller has compressed itself. It must then use `closeWith`. */
+  drop(size: number): void {
+    this.#buffer.copyWithin(header.RECORD_BATCH_OVERHEAD, header.RECORD_BATCH_OVERHEAD + size, this.#position);
+    this.#position -= size;
+  }
+
   /** Returns the finished batch with its CRC. The writer must not be used afterwards. */
   close(fields: BatchHeader): Buffer {
-    let batch = this.#buffer.subarray(0, this.#position);
-    if (fields.compressionType !== 'none' && this.recordCount > 0) {
-      const records = compress(
-        fields.compressionType,
-        fields.compressionLevel,
-        batch.subarray(header.RECORD_BATCH_OVERHEAD),
-      );
-      batch = Buffer.allocUnsafe(header.RECORD_BATCH_OVERHEAD + records.length);
-      records.copy(batch, header.RECORD_BATCH_OVERHEAD);
+    if (fields.compressionType === 'none' || this.recordCount === 0) {
+      return this.#withHeader(this.#buffer.subarray(0, this.#position), fields);
     }
+    return this.closeWith(fields, [compress(fields.compressionType, fields.compressionLevel, this.pending)]);
+  }
+
+  /** Like `close`, for records that the caller has compressed. */
+  closeWith(fields: BatchHeader, compressed: readonly Buffer[]): Buffer {
+    return this.#withHeader(
+      Buffer.concat([this.#buffer.subarray(0, header.RECORD_BATCH_OVERHEAD), ...compressed]),
+      fields,
+    );
+  }
+
+  #withHeader(batch: Buffer, fields: BatchHeader): Buffer {
     const attributes =
       (this.recordCount > 0 ? header.compressionId(fields.compressionType) : 0) |
       (fields.timestampType === 'LogAppendTime' ? header.LOG_APPEND_TIME_FLAG : 0) |
@@ -107,13 +138,16 @@ export class RecordWriter {
     return batch;
   }
 
-  #begin(size: number, timestampDelta: Long, offsetDelta: number): void {
-    const needed = this.#position + varintSize(size) + size;
-    if (needed > this.#buffer.length) {
-      const grown = Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2));
-      this.#buffer.copy(grown, 0, 0, this.#position);
-      this.#buffer = grown;
-    }
+  #reserve(size: number): void {
+    const needed = this.#position + size;
+    if (needed <= this.#buffer.length) return;
+    const grown = Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2));
+    this.#buffer.copy(grown, 0, 0, this.#position);
+    this.#buffer = grown;
+  }
+
+  #begin(size: number, timestampDelta: Long, offsetDelta: number, reservedSize = size): void {
+    this.#reserve(varintSize(size) + reservedSize);
     this.recordCount++;
     this.#varint(size);
     // The record's attributes byte is always 0, because no record attributes are defined.

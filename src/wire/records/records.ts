@@ -1,11 +1,10 @@
 import { type Long, subtractLongs } from '../../base/long.ts';
 import type { Steps } from '../../base/steps.ts';
-import { DECOMPRESSED_SIZE_MAX, decompressTransiently } from './compression.ts';
+import { decompress } from './compression.ts';
 import * as header from './record-batch.ts';
 import { RecordCursor } from './record-cursor.ts';
 import { RecordError } from './record-error.ts';
 import { RecordWriter } from './record-writer.ts';
-import { owned } from './reused-memory.ts';
 
 /**
  * Locates batches in a buffer, reads their records and builds batches. Only compaction, the coordinators, the metadata
@@ -35,6 +34,11 @@ export interface BatchPosition {
  */
 const RECORD_OVERHEAD_MAGIC_0 = 14;
 const HEADER_SIZE_UP_TO_MAGIC = 17;
+/**
+ * The limit of the functions that decompress a whole batch at once. They are for the batches that brokers write, such
+ * as metadata and markers. Batches from clients are read with record-stream.ts, which has no limit.
+ */
+const WHOLE_BATCH_SIZE_MAX = 100 * 1024 * 1024;
 const NO_HEADERS: readonly RecordHeader[] = [];
 
 /**
@@ -103,20 +107,8 @@ export function ensureMagic(buffer: Buffer, position: number): void {
   }
 }
 
-/**
- * Returns the decompressed records of the complete batch at `position`, as a view if the batch is uncompressed. Throws
- * RecordError.
- */
-export function recordBytes(buffer: Buffer, position: number, maxSize?: number): Buffer {
-  return owned(transientRecordBytes(buffer, position, maxSize));
-}
-
-/** Like `recordBytes`, but saves a copy. The result is valid only until anything else is compressed or decompressed. */
-export function transientRecordBytes(
-  buffer: Buffer,
-  position: number,
-  maxSize: number = DECOMPRESSED_SIZE_MAX,
-): Buffer {
+/** Returns the codec of the batch at `position`. Throws RecordError. */
+export function checkedCompressionType(buffer: Buffer, position = 0): header.CompressionType {
   const attributes = header.attributes(buffer, position);
   const type = header.compressionType(attributes);
   if (type === null) {
@@ -125,8 +117,20 @@ export function transientRecordBytes(
       `The batch uses compression id ${attributes & header.COMPRESSION_MASK}, which is not a known codec`,
     );
   }
-  const end = position + header.sizeInBytes(buffer, position);
-  return decompressTransiently(type, buffer.subarray(header.recordsPosition(position), end), maxSize);
+  return type;
+}
+
+/** Returns the records of the complete batch at `position` as they are stored, which may be compressed. */
+export function storedRecordBytes(buffer: Buffer, position = 0): Buffer {
+  return buffer.subarray(header.recordsPosition(position), position + header.sizeInBytes(buffer, position));
+}
+
+/**
+ * Returns the decompressed records of the complete batch at `position`, as a view if the batch is uncompressed. Throws
+ * RecordError.
+ */
+export function recordBytes(buffer: Buffer, position: number, maxSize = WHOLE_BATCH_SIZE_MAX): Buffer {
+  return decompress(checkedCompressionType(buffer, position), storedRecordBytes(buffer, position), maxSize);
 }
 
 /**
@@ -147,9 +151,29 @@ export function checkedRecordCount(buffer: Buffer, position: number): number {
 
 /** Throws RecordError if bytes remain. Call it after the last record. */
 export function ensureNoneRemaining(cursor: RecordCursor): void {
-  if (cursor.hasRemaining) {
-    throw new RecordError('invalid-record', 'The batch has trailing bytes after its last declared record');
-  }
+  if (cursor.hasRemaining) throw trailingBytes();
+}
+
+export function trailingBytes(): RecordError {
+  return new RecordError('invalid-record', 'The batch has trailing bytes after its last declared record');
+}
+
+/** Returns the timestamp of a record of the batch at the start of the buffer. */
+export function recordTimestamp(batch: Buffer, timestampDelta: Long): Long {
+  return header.isLogAppendTime(header.attributes(batch, 0))
+    ? header.maxTimestamp(batch, 0)
+    : header.timestampAt(header.baseTimestamp(batch, 0), timestampDelta);
+}
+
+/** Returns the cursor's current record. Its key, value and header values are views of the cursor's buffer. */
+export function recordAt(batch: Buffer, cursor: RecordCursor): Record {
+  return {
+    offset: header.baseOffset(batch, 0) + cursor.offsetDelta,
+    timestamp: recordTimestamp(batch, cursor.timestampDelta),
+    key: cursor.key,
+    value: cursor.value,
+    headers: cursor.headerCount === 0 ? NO_HEADERS : cursor.headers(),
+  };
 }
 
 /**

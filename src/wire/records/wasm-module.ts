@@ -16,6 +16,16 @@ export function compileWasm(require: NodeJS.Require, specifier: string): (import
   return (imports) => new WebAssembly.Instance(module, imports);
 }
 
+/** Like `compileWasm`, for a JavaScript file that contains the module as a base64 string. */
+export function compileEmbeddedWasm(require: NodeJS.Require, specifier: string): (imports: object) => WasmInstance {
+  const text = readFile(require, require.resolve(specifier)).toString();
+  // Every module begins with the same magic number and version.
+  const base64 = /AGFzbQEAAAA[A-Za-z0-9+/]+/.exec(text)?.[0];
+  if (base64 === undefined) throw new Error(`${specifier} contains no WebAssembly module`);
+  const module = new WebAssembly.Module(Buffer.from(base64, 'base64'));
+  return (imports) => new WebAssembly.Instance(module, imports);
+}
+
 /**
  * Whether a module that only saves time should be loaded. V8 reserves 10 GiB of address space for each instance. If the
  * address space is limited, that could leave too little for a module without a fallback, or for a worker thread.

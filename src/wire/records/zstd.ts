@@ -1,6 +1,7 @@
 import { errorMessage } from '../../base/error-text.ts';
 import { loadPackage } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
+import type { PieceCompressor } from './codec-types.ts';
 import { RecordError } from './record-error.ts';
 import { markReused, owned, REUSED_SIZE } from './reused-memory.ts';
 import { compileWasm } from './wasm-module.ts';
@@ -29,6 +30,9 @@ const DST_SIZE_TOO_SMALL = -70;
 const CHUNK_SIZE_MIN = 64;
 /** Limits the output buffer to this multiple of the frame size, because a tiny frame can have a huge upper bound. */
 const CHUNK_RATIO_MAX = 64;
+/** The limits of `limitsParts`. Clients write one frame, with 64 blocks for 8 MiB unless they split their blocks. */
+const FRAMES_MAX = 8;
+const BLOCKS_MAX = 1024;
 
 interface Zstd {
   compress(source: Buffer, level: number): Buffer;
@@ -39,15 +43,30 @@ let loaded: Zstd | undefined;
 
 export function compressZstd(source: Buffer, level: number): Buffer {
   loaded ??= load();
-  return loaded.compress(source, level);
+  return loaded.compress(source, Math.min(level, levelMax(source.length)));
+}
+
+/** A frame is compressed in one call, which would block the event loop for seconds at a high level. */
+function levelMax(size: number): number {
+  if (size <= BLOCK_SIZE_MAX) return Number.POSITIVE_INFINITY;
+  if (size <= 1024 * 1024) return 9;
+  return size <= 4 * 1024 * 1024 ? 3 : 1;
+}
+
+/** Writes one frame per piece, because none of the libraries can continue a frame in a later call. */
+export function zstdPieceCompressor(level: number): PieceCompressor {
+  return { compress: (piece) => Buffer.from(compressZstd(piece, level)), end: () => Buffer.alloc(0) };
 }
 
 /** The result may be in reused memory. */
-export function decompressZstd(source: Buffer, maxSize: number): Buffer {
+export function decompressZstd(source: Buffer, maxSize: number, limitsParts: boolean): Buffer {
   const parts: Buffer[] = [];
   let written = 0;
-  for (let position = 0; position < source.length; ) {
-    const frame = readFrame(source, position);
+  let blocksLeft = limitsParts ? BLOCKS_MAX : Number.POSITIVE_INFINITY;
+  for (let position = 0, count = 1; position < source.length; count++) {
+    if (limitsParts && count > FRAMES_MAX) throw tooManyParts();
+    const frame = readFrame(source, position, blocksLeft);
+    blocksLeft -= frame.blockCount;
     if (!frame.skippable) {
       if (frame.sizeMin > maxSize - written) throw tooLarge(maxSize);
       // Allow one byte more than the maximum, so that oversized output can be distinguished from output of exactly the
@@ -91,14 +110,15 @@ interface Frame {
   readonly sizeMax: number;
   /** An upper bound that does not trust the declared content size. */
   readonly blocksSizeMax: number;
+  readonly blockCount: number;
 }
 
-function readFrame(source: Buffer, start: number): Frame {
+function readFrame(source: Buffer, start: number, blocksMax: number): Frame {
   const magic = integer(source, start, 4);
   if (magic >>> 4 === SKIPPABLE_MAGIC >>> 4) {
     const end = start + 8 + integer(source, start + 4, 4);
     if (end > source.length) throw corrupt('the stream is truncated');
-    return { skippable: true, end, sizeMin: 0, sizeMax: 0, blocksSizeMax: 0 };
+    return { skippable: true, end, sizeMin: 0, sizeMax: 0, blocksSizeMax: 0, blockCount: 0 };
   }
   if (magic !== FRAME_MAGIC) throw corrupt('not a zstd frame');
   const descriptor = integer(source, start + 4, 1);
@@ -113,7 +133,9 @@ function readFrame(source: Buffer, start: number): Frame {
   }
   let sizeMin = 0;
   let sizeMax = 0;
+  let blockCount = 0;
   for (let last = false; !last; ) {
+    if (++blockCount > blocksMax) throw tooManyParts();
     const header = integer(source, position, 3);
     position += 3;
     last = (header & 1) !== 0;
@@ -128,8 +150,15 @@ function readFrame(source: Buffer, start: number): Frame {
   if (position > source.length) throw corrupt('the stream is truncated');
   if (contentSize > sizeMax) throw corrupt('the content is shorter than the frame header declares');
   return contentSize >= 0
-    ? { skippable: false, end: position, sizeMin: contentSize, sizeMax: contentSize, blocksSizeMax: sizeMax }
-    : { skippable: false, end: position, sizeMin, sizeMax, blocksSizeMax: sizeMax };
+    ? {
+        skippable: false,
+        end: position,
+        sizeMin: contentSize,
+        sizeMax: contentSize,
+        blocksSizeMax: sizeMax,
+        blockCount,
+      }
+    : { skippable: false, end: position, sizeMin, sizeMax, blocksSizeMax: sizeMax, blockCount };
 }
 
 /**
@@ -253,6 +282,10 @@ function loadWasm(): Zstd {
 
 function corrupt(reason: string): RecordError {
   return new RecordError('broken-compression', `Corrupt zstd data: ${reason}`);
+}
+
+function tooManyParts(): RecordError {
+  return new RecordError('too-large', `The zstd data has more than ${FRAMES_MAX} frames or ${BLOCKS_MAX} blocks`);
 }
 
 function tooLarge(maxSize: number): RecordError {

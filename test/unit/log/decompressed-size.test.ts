@@ -2,7 +2,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import type { CompressionType } from '../../../src/wire/records/record-batch.ts';
-import { limitedRecordBytes } from '../../../src/wire/records/record-size-limit.ts';
+import { RecordStream, recordsOf } from '../../../src/wire/records/record-stream.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
 import { errorOf, first, PlainClient, until } from '../../support/plain-client.ts';
 
@@ -20,13 +20,17 @@ function batchOf(compressionType: CompressionType, sizes: readonly number[], now
   return buildBatch({ nowMs, compressionType, records });
 }
 
+function readLimited(batch: Buffer, recordSizeMax: number) {
+  return [...recordsOf(batch, { startOffset: 0 }, new RecordStream(batch, { recordSizeMax }))].filter(Boolean);
+}
+
 describe.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('a %s batch', (codec) => {
   test('may be larger than the limit if none of its records is', () => {
-    expect(limitedRecordBytes(batchOf(codec, [500, 500, 500]), 0, 500)).toHaveLength(3 * 502);
+    expect(readLimited(batchOf(codec, [500, 500, 500]), 500)).toHaveLength(3);
   });
 
-  test.each([[[501]], [[100, 100, 501]], [[100, 5_000_000]]])('is rejected with records of %j bytes', (sizes) => {
-    expect(() => limitedRecordBytes(batchOf(codec, sizes), 0, 500)).toThrow(`${LIMIT} (500)`);
+  test.each([[[501]], [[100, 100, 501]], [[100, 9_000_000]]])('is rejected with records of %j bytes', (sizes) => {
+    expect(() => readLimited(batchOf(codec, sizes), 500)).toThrow(`${LIMIT} (500)`);
   });
 });
 

@@ -2,11 +2,13 @@
  * Time that moves when a test says so, and logs in memory whose writes finish when a test says so. The fake log knows
  * batches, offsets and epochs; what records may hold is the log's own subject and tested there.
  */
+
 import type { Clock, Timer, TimerHandle } from '../../../src/base/clock.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import type { Steps } from '../../../src/base/steps.ts';
 import type { Uuid } from '../../../src/base/uuid.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
+import type { ValidationResult } from '../../../src/log/log-validator.ts';
 import { HostedPartitions, type HostedPartitionsOptions } from '../../../src/replication/hosted-partitions.ts';
 import type { Partition, PartitionState } from '../../../src/replication/partition.ts';
 import type {
@@ -157,6 +159,11 @@ export class FakeLog implements ReplicaLog {
 
   updateConfig(config: LogConfig): void {
     this.config = config;
+  }
+
+  /** The fake accepts every batch when it is appended, so nothing reads this result. */
+  validate() {
+    return { kind: 'valid' } as ValidationResult;
   }
 
   appendAsLeader(records: Buffer, options: { leaderEpoch: number }): AppendResult {
