@@ -5,7 +5,7 @@
  * A successful result means that the replica is in the requested directory or is being moved there. DescribeLogDirs
  * reports the progress of a move. Version 2 is flexible (KIP-482).
  * Errors: A partition can fail with LOG_DIR_NOT_FOUND, KAFKA_STORAGE_ERROR, REPLICA_NOT_AVAILABLE,
- * UNKNOWN_TOPIC_OR_PARTITION or INVALID_TOPIC_EXCEPTION.
+ * UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION or, for a cordoned directory, INVALID_REPLICA_ASSIGNMENT.
  */
 
 import type { ReplicaMoves } from '../replication/replica-moves.ts';

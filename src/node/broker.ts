@@ -18,6 +18,7 @@ import type { CompactionRunner } from '../log/cleaner/log-cleaner.ts';
 import type { LogDirectories, WantedLog } from '../log/directory/log-directories.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { isIsrEligible, unfencedBrokerEpoch } from '../metadata/broker-states.ts';
+import { METADATA_VERSION } from '../metadata/features.ts';
 import type { MetadataChanges } from '../metadata/metadata-delta.ts';
 import { emptyImage, type MetadataImage } from '../metadata/metadata-image.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
@@ -425,6 +426,7 @@ export class BrokerParts {
       partitions: this.#partitions,
       timer,
       logger: logger.child('replication'),
+      metadataVersion: () => this.#image.features.get(METADATA_VERSION) ?? 0,
       throttle: this.#throttles.forMoves(),
       assign: (replica) => directoryReports.assign(replica),
     });

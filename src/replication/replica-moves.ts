@@ -24,6 +24,7 @@ import type { LogDirectory } from '../log/directory/log-directory.ts';
 import { copyReserve } from '../log/directory/reserved-space.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { isPostponed } from '../log/storage-error.ts';
+import { allows } from '../metadata/features.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import { baseOffset } from '../wire/records/record-batch.ts';
 import type { HostedPartitions } from './hosted-partitions.ts';
@@ -35,6 +36,7 @@ export interface ReplicaMovesOptions {
   readonly partitions: HostedPartitions;
   readonly timer: Timer;
   readonly logger: Logger;
+  readonly metadataVersion: () => number;
   /** Enforces `replica.alter.log.dirs.io.max.bytes.per.second` across all moves. */
   readonly throttle: Pick<ReplicationThrottle, 'isOverLimit' | 'copied'>;
   /** Reports the replica's current or future directory to the controller. Resolves to true if that succeeds. */
@@ -113,6 +115,7 @@ export class ReplicaMoves {
     if (!directories.paths.includes(path)) return 'LOG_DIR_NOT_FOUND';
     const target = directories.directory(path);
     if (target === undefined) return 'KAFKA_STORAGE_ERROR';
+    if (directories.isCordoned(path)) return 'INVALID_REPLICA_ASSIGNMENT';
     const found = partitions.find(topic, partition);
     if (found === 'KAFKA_STORAGE_ERROR') return found;
     const finishing = this.#finishing(topic, partition);
@@ -193,7 +196,9 @@ export class ReplicaMoves {
           logs.push({ topic, partition, sizeInBytes: log.sizeInBytes, offsetLag, isFuture });
         }
       }
-      described.push({ path, error: null, ...volume, isCordoned: directories.isCordoned(path), logs });
+      // Before the metadata.version supports cordons, the controller still places replicas in the directory.
+      const isCordoned = directories.isCordoned(path) && allows.cordonedLogDirs(this.#options.metadataVersion());
+      described.push({ path, error: null, ...volume, isCordoned, logs });
     }
     return described;
   }
