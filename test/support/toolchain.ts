@@ -133,8 +133,8 @@ export function javaArguments(
 }
 
 /** Returns the class path of a Maven project's dependencies. */
-async function downloadJars(name: string, pomName: string): Promise<string> {
-  const pomPath = join(javaFolder, pomName);
+async function downloadJars(name: string, pomName: string, folder = javaFolder): Promise<string> {
+  const pomPath = join(folder, pomName);
   const jars = await cached(name, [readFileSync(pomPath, 'utf8')], async (path) => {
     await runOrThrow('mvn', ['-q', '-B', '-f', pomPath, 'dependency:copy-dependencies', `-DoutputDirectory=${path}`], {
       timeoutMs: 300_000,
@@ -147,12 +147,14 @@ async function downloadJars(name: string, pomName: string): Promise<string> {
     .join(':');
 }
 
+const JAVA_REQUIREMENTS = [
+  { what: 'java', command: 'javac', args: ['-version'] },
+  { what: 'maven', command: 'mvn', args: ['-v'] },
+];
+
 /** Apache Kafka 4.4.0, the reference, with the tool host and our programs compiled against it. */
 export async function prepareJava(): Promise<Toolchain<JavaToolchain>> {
-  const what = await firstMissing([
-    { what: 'java', command: 'javac', args: ['-version'] },
-    { what: 'maven', command: 'mvn', args: ['-v'] },
-  ]);
+  const what = await firstMissing(JAVA_REQUIREMENTS);
   if (what !== null) return { kind: 'missing', what };
   const pom = readFileSync(join(javaFolder, 'pom.xml'), 'utf8');
   const classPath = await downloadJars('kafka-jars', 'pom.xml');
@@ -176,6 +178,34 @@ export async function prepareJava(): Promise<Toolchain<JavaToolchain>> {
  */
 export async function previousRelease(java: JavaToolchain): Promise<JavaToolchain> {
   return { ...java, classPath: await downloadJars('kafka-previous-jars', 'pom-previous.xml') };
+}
+
+export interface KafkaTestsToolchain {
+  /** Apache Kafka's published tests, their dependencies and our runner. The tests start Apache Kafka. */
+  readonly classPath: string;
+  /** The server classes that make the tests start Ottla, if they come first on the class path. */
+  readonly patchedClassPath: string;
+}
+
+/** Apache Kafka's own integration tests. They run only in a network namespace, so that is required too. */
+export async function prepareKafkaTests(): Promise<Toolchain<KafkaTestsToolchain>> {
+  const what = await firstMissing(JAVA_REQUIREMENTS);
+  if (what !== null) return { kind: 'missing', what };
+  const namespaces = await prepareNamespaces();
+  if (namespaces.kind === 'missing') return namespaces;
+  const folder = join(repositoryPath, 'test', 'kafka');
+  const jars = await downloadJars('kafka-test-jars', 'pom.xml', folder);
+  const sources = readdirSync(join(folder, 'java'))
+    .sort()
+    .map((name) => join(folder, 'java', name));
+  const inputs = [join(folder, 'pom.xml'), ...sources].map((path) => readFileSync(path, 'utf8'));
+  const built = await cached('kafka-test-runner', inputs, async (path) => {
+    const classes = join(path, 'classes');
+    await runOrThrow('javac', ['-proc:none', '-d', classes, '-cp', jars, ...sources], { timeoutMs: 300_000 });
+    await runOrThrow('java', ['-cp', `${classes}:${jars}`, 'PatchServer', join(path, 'patched')]);
+  });
+  const tools = { classPath: `${join(built, 'classes')}:${jars}`, patchedClassPath: join(built, 'patched') };
+  return { kind: 'ready', tools };
 }
 
 // ---- Python: kafka-python and confluent-kafka ----------------------------------------------------------------------------------

@@ -1,0 +1,128 @@
+// The tests of Apache Kafka that fail on Ottla for a known reason. A test may be in several entries, one for each kind of error that it reports.
+
+import type { ExpectedFailure } from './verdicts.ts';
+
+export const expectedFailures: readonly ExpectedFailure[] = [
+  {
+    kind: 'wording',
+    reason: 'The test compares an error message, and everything else in the comparison is equal.',
+    error: /^\[wording\]/,
+    tests: {
+      BootstrapControllersIntegrationTest: ['testPutBrokersInBootstrapControllersConfig'],
+      DescribeUserScramCredentialsRequestTest: ['testDescribeSameUserTwice', 'testUnknownUser'],
+      FeatureCommandTest: ['testUpgradeWithReleaseVersion'],
+      ProduceRequestTest: ['testProduceWithTimestampTooNew', 'testProduceWithTimestampTooOld'],
+      StreamsGroupTopologyDescriptionNoPluginRequestTest: [
+        'testStreamsGroupTopologyDescriptionUpdateReturnsUnsupportedVersionWhenNoPluginConfigured',
+      ],
+      StreamsGroupTopologyDescriptionRequestTest: ['testStreamsGroupTopologyDescriptionUpdateValidationErrors'],
+    },
+  },
+  {
+    kind: 'wording',
+    reason: "The test searches a list of errors for Kafka's message.",
+    error: /Failed to find expected error ApiError\(error=INVALID_CONFIG, message=Unknown topic config/,
+    tests: {
+      KRaftClusterTest: ['testIncrementalAlterConfigs'],
+    },
+  },
+  {
+    kind: 'wording',
+    reason: "The test looks for a part of Kafka's message.",
+    error: /expected message to end with 'does not support this feature'/,
+    tests: {
+      BootstrapControllersIntegrationTest: ['testUpdateFeatures', 'testUpdateFeaturesByControllers'],
+    },
+  },
+  {
+    kind: 'inspects the JVM',
+    reason: 'The test calls a method of an object inside the broker.',
+    error: /UnsupportedOperationException: JVM only/,
+    tests: {
+      BootstrapControllersIntegrationTest: [
+        'testIncrementalAlterConfigs',
+        'testIncrementalAlterConfigsByAllControllersWithDynamicQuorum',
+        'testIncrementalAlterConfigsByControllers',
+        'testIncrementalAlterConfigsBySingleControllerWithDynamicQuorum',
+      ],
+      DescribeLogDirsRequestTest: ['testDescribeLogDirsRequest'],
+      GroupCoordinatorIntegrationTest: [
+        'testCoordinatorFailoverAfterCompactingPartitionWithConsumerGroupDeleted',
+        'testCoordinatorFailoverAfterCompactingPartitionWithConsumerGroupMemberJoiningAndLeaving',
+        'testCoordinatorFailoverAfterCompactingPartitionWithStreamsGroupDeleted',
+        'testCoordinatorFailoverAfterCompactingPartitionWithStreamsGroupMemberJoiningAndLeaving',
+        'testCoordinatorFailoverAfterCompactingPartitionWithUpgradedConsumerGroup',
+        'testCoordinatorFailoverAfterCompactingPartitionWithUpgradedConsumerGroupAndTombstoneRemoved',
+        'testCoordinatorFailoverAfterCompactingPartitionWithUpgradedSimpleConsumerGroup',
+        'testCoordinatorFailoverAfterCompactingPartitionWithUpgradedSimpleStreamsGroup',
+        'testCoordinatorFailoverAfterCompactingPartitionWithUpgradedStreamsGroup',
+        'testCoordinatorFailoverAfterCompactingPartitionWithUpgradedStreamsGroupAndTombstoneRemoved',
+        'testCoordinatorFailoverCompactingPartitionWithManualOffsetCommitsAndConsumerGroupMemberUnsubscribingAndResubscribing',
+        'testCoordinatorFailoverCompactingPartitionWithStreamsGroupMemberLeavingAndRejoining',
+        'testGroupCoordinatorPropagatesOffsetsTopicCompressionCodec',
+      ],
+      LeaderEpochIntegrationTest: ['shouldAddCurrentLeaderEpochToMessagesAsTheyAreWrittenToLeader'],
+    },
+  },
+  {
+    kind: 'inspects the JVM',
+    reason: "The test uses an object that exists only inside Apache Kafka's broker.",
+    error: /NullPointerException: .* because the return value of "kafka\.server\.\w+\.\w+\(\)" is null/,
+    tests: {
+      KRaftClusterTest: ['testSnapshotCount'],
+      TransactionsTest: ['testRecoveryFromEpochOverflow'],
+    },
+  },
+  {
+    kind: 'inspects the JVM',
+    reason: 'After the response has passed its checks, the test reads a JMX metric.',
+    error: /ProduceRequestTest\.java:191 /,
+    tests: {
+      ProduceRequestTest: ['testCorruptLz4ProduceRequest'],
+    },
+  },
+  {
+    kind: 'inspects the JVM',
+    reason: "The test waits for a dynamic setting to appear in the broker's KafkaConfig object.",
+    error: /Timeout waiting for topic config propagating to broker/,
+    tests: {
+      ConfigCommandIntegrationTest: ['testUpdateBrokerConfigNotAffectedByInvalidConfig'],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason: 'Not implemented: custom Java classes.',
+    error: /Ottla did not start: .* Java class/,
+    tests: {
+      KRaftClusterTest: ['testAuthorizerFailureFoundInControllerStartup', 'testReconfigureControllerAuthorizer'],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason: 'Not implemented: two-phase commit. The test enables unstable APIs, and expects InitProducerId v6.',
+    error: /API key 22\. ==> expected: <6> but was: <5>|InitProducerId\(22\): 0 to 6/,
+    tests: {
+      ClusterToolTest: ['testApiVersionsCommandOutputUsingBrokerServer'],
+      SaslApiVersionsRequestTest: [
+        'testApiVersionsRequestBeforeSaslHandshakeRequest',
+        'testApiVersionsRequestWithUnsupportedVersion',
+      ],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason: 'Settings: with --bootstrap-controller, Ottla accepts any value for cordoned.log.dirs.',
+    error: /CordonedLogDirsIntegrationTest\.java:316 /,
+    tests: {
+      CordonedLogDirsIntegrationTest: ['testUpdateCordonedDirsViaController'],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason: "Settings: logger names are Ottla's own.",
+    error: /Invalid broker logger/,
+    tests: {
+      ConfigCommandIntegrationTest: ['testBrokerLoggerConfigUpdate'],
+    },
+  },
+];

@@ -1,0 +1,144 @@
+// The command behind `npm run test:kafka`.
+
+import { mkdirSync, rmSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { cachePath } from '../support/processes.ts';
+import { prepareKafkaTests, toolsOf } from '../support/toolchain.ts';
+import { classes, listProblems } from './classes.ts';
+import { expectedFailures } from './expected-failures.ts';
+import { ResultsFile } from './results.ts';
+import { builtOttla, type JvmOptions, listCandidates, TestJvm } from './test-jvm.ts';
+import { type ExpectedFailure, judge, problemsOf, simpleName, staleEntriesOf } from './verdicts.ts';
+
+const USAGE = `Usage: npm run test:kafka -- [options] [Class | Class#methods ...]
+
+Runs Apache Kafka's integration tests on Ottla. The default is every class in test/kafka/classes.ts.
+A class needs no package, and "methods" is a regular expression.
+
+  --jobs <n>        Run this many classes at a time. The default is 2.
+  --results <file>  Write the results here, and the logs beside it. The default is in .cache/kafka-tests/.
+  --resume          Keep the results, and run only the methods that are missing or ended unexpectedly.
+  --report          Run nothing, and judge the results that the file has.
+  --ottla <file>    Test this main.cjs instead of the one in dist/bundle/.
+  --kafka           Run the tests on Apache Kafka, for comparison.
+  --keep-going      Continue a test after any failed comparison. This breaks the retry loops of some tests.`;
+
+interface Selection {
+  readonly className: string;
+  readonly methods: string | undefined;
+}
+
+interface Suite extends JvmOptions {
+  readonly results: ResultsFile;
+  readonly expected: readonly ExpectedFailure[];
+  readonly logs: string;
+}
+
+function select(argument: string): Selection {
+  const [name = '', methods] = argument.split('#');
+  const className = name.includes('.') ? name : classes.find((listed) => simpleName(listed) === name);
+  if (className === undefined) throw new Error(`test/kafka/classes.ts has no class ${name}. Give its package too.`);
+  return { className, methods };
+}
+
+/** Runs the methods that have no result yet, or an unexpected one. */
+async function runMissing(jvm: TestJvm, suite: Suite, { className, methods }: Selection): Promise<void> {
+  const { results, expected } = suite;
+  const known = results.methodsOf(className);
+  const settled = known.filter((result) => problemsOf(className, result, expected).length === 0);
+  if (results.isComplete(className) && settled.length === known.length) return;
+  const skippedMethods = settled.map(({ method }) => method);
+  await jvm.run(
+    { className, methods: methods ?? '.*', skippedMethods, logs: join(suite.logs, className) },
+    (result) => {
+      results.add(className, result);
+      const isExpected = problemsOf(className, result, expected).length === 0;
+      console.info(`${isExpected ? 'ok        ' : 'UNEXPECTED'} ${simpleName(className)} ${result.method}`);
+    },
+  );
+  if (methods === undefined) results.markComplete(className);
+}
+
+/** Returns the errors in the list of classes, and those of the JVMs that did not finish. */
+async function runAll(suite: Suite, selections: readonly Selection[], jobs: number): Promise<string[]> {
+  const tools = toolsOf(await prepareKafkaTests());
+  const isWholeSuite = selections.length >= classes.length;
+  const problems = isWholeSuite ? listProblems(await listCandidates(tools)) : [];
+  const queue = selections.values();
+  const work = async (): Promise<void> => {
+    const jvm = new TestJvm(tools, suite);
+    for (const selection of queue) await runMissing(jvm, suite, selection).catch((error) => problems.push(`${error}`));
+    await jvm.close();
+  };
+  await Promise.all(Array.from({ length: jobs }, work));
+  return problems;
+}
+
+function problemsOfSelection({ results, expected }: Suite, { className, methods }: Selection): string[] {
+  const known = results.methodsOf(className);
+  const problems = known.flatMap((result) => problemsOf(className, result, expected));
+  if (results.isComplete(className)) problems.push(...staleEntriesOf(className, known, expected));
+  else if (methods === undefined) problems.push(`${className} has not been run to its end`);
+  if (known.length === 0 && (methods !== undefined || results.isComplete(className))) {
+    problems.push(`No test of ${className} was found`);
+  }
+  return problems;
+}
+
+function printTotals({ results, expected }: Suite, selections: readonly Selection[]): void {
+  const classNames = new Set(selections.map(({ className }) => className));
+  const totals = new Map<string, number>();
+  for (const className of classNames) {
+    for (const result of results.methodsOf(className).flatMap(({ cases }) => cases)) {
+      const verdict = judge(className, result, expected);
+      const label = verdict.outcome === 'expected failure' ? `expected failure: ${verdict.kind}` : verdict.outcome;
+      totals.set(label, (totals.get(label) ?? 0) + 1);
+    }
+  }
+  console.info(`\nCases of ${classNames.size} classes:`);
+  for (const [label, count] of [...totals].sort()) console.info(`${String(count).padStart(6)} ${label}`);
+}
+
+/** Returns the exit code. */
+export async function main(args: string[]): Promise<number> {
+  const flag = { type: 'boolean', default: false } as const;
+  const { values, positionals } = parseArgs({
+    args,
+    allowPositionals: true,
+    options: {
+      jobs: { type: 'string', default: '2' },
+      results: { type: 'string' },
+      ottla: { type: 'string', default: builtOttla },
+      resume: flag,
+      report: flag,
+      kafka: flag,
+      'keep-going': flag,
+      help: flag,
+    },
+  });
+  if (values.help) {
+    console.info(USAGE);
+    return 0;
+  }
+  const jobs = Number(values.jobs);
+  if (!Number.isInteger(jobs) || jobs < 1) throw new Error(`--jobs needs a positive integer, not "${values.jobs}".`);
+  const selections = (positionals.length > 0 ? positionals : classes).map(select);
+  const path = resolve(values.results ?? join(cachePath, 'kafka-tests', values.kafka ? 'kafka.jsonl' : 'ottla.jsonl'));
+  mkdirSync(dirname(path), { recursive: true });
+  if (!values.resume && !values.report) rmSync(path, { force: true });
+  const suite: Suite = {
+    results: new ResultsFile(path),
+    expected: values.kafka ? [] : expectedFailures,
+    logs: `${path}.logs`,
+    ottla: values.kafka ? null : resolve(values.ottla),
+    keepGoing: values['keep-going'],
+  };
+
+  const problems = values.report ? [] : await runAll(suite, selections, jobs);
+  problems.push(...selections.flatMap((selection) => problemsOfSelection(suite, selection)));
+  for (const problem of problems) console.error(`\n${problem}`);
+  printTotals(suite, selections);
+  console.info(`The results are in ${path}, and the logs in ${suite.logs}.`);
+  return problems.length === 0 ? 0 : 1;
+}

@@ -1,0 +1,71 @@
+// The rules by which `npm run test:kafka` judges and resumes a run.
+
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { classes, leftOut, listProblems } from '../kafka/classes.ts';
+import { expectedFailures } from '../kafka/expected-failures.ts';
+import { type CaseResult, ResultsFile } from '../kafka/results.ts';
+import { type ExpectedFailure, judge, simpleName, staleEntriesOf } from '../kafka/verdicts.ts';
+import { temporaryFolder } from '../support/processes.ts';
+
+const CLASS = 'kafka.server.SomeTest';
+const expected: ExpectedFailure[] = [
+  { kind: 'wording', reason: 'A message.', error: /other words/, tests: { SomeTest: ['testAll', 'testOne-2'] } },
+  { kind: 'hash order', reason: 'An order.', error: /order/, isIntermittent: true, tests: { SomeTest: ['testOrder'] } },
+];
+
+function result(name: string, ...errors: string[]): CaseResult {
+  return { name, status: errors.length > 0 ? 'failed' : 'passed', seconds: 0, errors };
+}
+
+describe("the runner of Apache Kafka's tests", () => {
+  it.each([
+    ['an unlisted pass', result('testOther'), 'passed'],
+    ['an unlisted failure', result('testOther', 'other words'), 'unexpected'],
+    ['a listed failure', result('testAll-3', 'other words'), 'expected failure'],
+    ['a listed test that passes', result('testAll-3'), 'unexpected'],
+    ['a listed test with another error', result('testAll-3', 'a lost record'), 'unexpected'],
+    ['a listed test with a further error', result('testAll-3', 'a lost record', 'other words'), 'unexpected'],
+    ['a listed case', result('testOne-2', 'other words'), 'expected failure'],
+    ['another case of that method', result('testOne-1', 'other words'), 'unexpected'],
+    ['an intermittent test that passes', result('testOrder'), 'passed'],
+  ])('judges %s', (_, one, outcome) => {
+    expect(judge(CLASS, one, expected).outcome).toBe(outcome);
+  });
+
+  it('reports an expected failure of a test that does not exist', () => {
+    const results = [
+      { method: 'testAll', cases: [result('testAll-1')] },
+      { method: 'testOne', cases: [result('testOne-1')] },
+      { method: 'testOrder', cases: [result('testOrder')] },
+    ];
+    expect(staleEntriesOf(CLASS, results, expected)).toEqual([expect.stringContaining('testOne-2')]);
+  });
+
+  it('resumes with the latest result of each method', () => {
+    const folder = temporaryFolder('kafka-results');
+    onTestFinished(folder.remove);
+    const path = join(folder.path, 'results.jsonl');
+    new ResultsFile(path).add(CLASS, { method: 'testOne', cases: [result('testOne', 'a timeout')] });
+    const second = new ResultsFile(path);
+    expect(second.isComplete(CLASS)).toBe(false);
+    second.add(CLASS, { method: 'testOne', cases: [result('testOne')] });
+    second.markComplete(CLASS);
+    const third = new ResultsFile(path);
+    expect(third.isComplete(CLASS)).toBe(true);
+    expect(third.methodsOf(CLASS)).toMatchObject([{ cases: [{ status: 'passed' }] }]);
+  });
+
+  it('reports a published class that is in no list, and a listed class that is not published', () => {
+    const [gone, ...others] = [...classes, ...leftOut.flatMap((group) => group.classes)];
+    expect(listProblems([...others, CLASS])).toEqual([expect.stringContaining(CLASS), expect.stringContaining(gone)]);
+  });
+
+  it('lists expected failures only for classes that run, whose simple names are unique', () => {
+    const names = classes.map(simpleName);
+    expect(new Set(names).size).toBe(names.length);
+    expect(expectedFailures.flatMap(({ tests }) => Object.keys(tests)).filter((name) => !names.includes(name))).toEqual(
+      [],
+    );
+  });
+});
