@@ -74,22 +74,26 @@ function explainUnknownProducer(services: ProducerEventServices, producer: Produ
 }
 
 function explain({ result, records }: RejectedBatch, partition: Partition | null): Explanation {
-  const { error, recordErrors } = result;
+  const { error, recordErrors, rewrittenSize } = result;
   const config = partition?.log.config;
-  const oversized = (message: string, setting: string, limit: number | undefined): Explanation => ({
-    message,
-    why: plain(` because its batch of ${records?.length} bytes exceeds ${setting} (${limit})`),
-    details: { bytes: records?.length, setting, limit },
-  });
+  const oversized = (message: string, setting: string, limit: number | undefined): Explanation => {
+    const size =
+      rewrittenSize === undefined
+        ? `of ${records?.length} bytes`
+        : `has at least ${rewrittenSize} bytes once it is rewritten for the topic's compression.type, which`;
+    return {
+      message,
+      why: plain(` because its batch ${size} exceeds ${setting} (${limit})`),
+      details: { bytes: rewrittenSize ?? records?.length, setting, limit },
+    };
+  };
   // A batch can have both keyless records and invalid timestamps. The error code then refers to the timestamps.
   const cause =
     recordErrors.find(({ setting }) => (setting === 'cleanup.policy') !== (error === 'INVALID_TIMESTAMP')) ??
     recordErrors[0];
   const reason = cause?.message ?? result.message;
   const setting = cause?.setting;
-  // MESSAGE_TOO_LARGE has two causes. If `reason` is null, the batch exceeded `max.message.bytes`. Otherwise the batch
-  // exceeded the limit on decompressed size, which no setting can change.
-  if (error === 'MESSAGE_TOO_LARGE' && reason === null) {
+  if (error === 'MESSAGE_TOO_LARGE') {
     return oversized('records rejected: the batch is too large', 'max.message.bytes', config?.maxMessageBytes);
   }
   if (error === 'RECORD_LIST_TOO_LARGE') {

@@ -2,6 +2,8 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { memberLeft } from '../../../../src/coordinator/group/group-events.ts';
 import { reportLeaderChanges } from '../../../../src/replication/leader-events.ts';
+import { batchOf } from '../../../support/logs.ts';
+import { errorOf } from '../../../support/plain-client.ts';
 import { ShareClient } from '../../../support/share-client.ts';
 import { alterShareOffsets, ShareMember } from '../../../support/share-member.ts';
 import { startTestkit, type TestkitOptions } from '../../../support/testkit.ts';
@@ -84,4 +86,17 @@ it('does not blame unclean.leader.election.enable for an election that an admini
     );
   }
   expect(settings).toEqual(['unclean.leader.election.enable', null]);
+});
+
+it('gives the size of a batch that is too large only after the broker has decompressed it', async () => {
+  const configs = { 'compression.type': 'uncompressed', 'max.message.bytes': 1000 };
+  const { kafka, client } = await start({ topics: [{ name: 'orders', configs }] });
+  const values = ['x'.repeat(5000)];
+  const sent = batchOf(values, { nowMs: Date.now(), compressionType: 'gzip' });
+  expect(errorOf(await client.produce('orders', sent))).toBe('MESSAGE_TOO_LARGE');
+  const [event] = await kafka.events({ kind: 'record-rejected' });
+  expect([sent.length < 1000, event!.details['limit']]).toEqual([true, 1000]);
+  expect(event!.details['bytes']).toBeGreaterThan(1000);
+  expect(event!.details['bytes']).toBeLessThanOrEqual(batchOf(values).length);
+  expect(event!.message).toContain('compression.type');
 });
