@@ -46,7 +46,10 @@ export async function readSegment(
   let found = false;
   for (;;) {
     const length = Math.min(wanted, limit - at);
-    if (length < batch.RECORD_BATCH_OVERHEAD) return null;
+    if (length < batch.RECORD_BATCH_OVERHEAD) {
+      ensureCleanEnd(files, segment, at);
+      return null;
+    }
     const buffer = buffers?.take(length) ?? Buffer.allocUnsafeSlow(length);
     const handle = files.acquire(segment.file);
     let count: number;
@@ -59,8 +62,7 @@ export async function readSegment(
     let size = 0;
     for (; start + batch.RECORD_BATCH_OVERHEAD <= count; start += size) {
       size = batch.sizeInBytes(buffer, start);
-      if (!isBatch(buffer, start))
-        throw new CorruptFileError(`no record batch at ${at + start} of ${segment.file.path}`);
+      if (!isBatch(buffer, start)) throw noBatch(segment, at + start);
       found = batch.lastOffset(buffer, start) >= fetchOffset;
       if (found) break;
     }
@@ -95,6 +97,26 @@ function isBatch(buffer: Buffer, position: number): boolean {
     batch.sizeInBytes(buffer, position) >= batch.RECORD_BATCH_OVERHEAD &&
     batch.magic(buffer, position) === batch.CURRENT_MAGIC
   );
+}
+
+/**
+ * Checks the bytes at which a scan found no complete batch. As in Kafka, a batch that is merely cut off ends the segment,
+ * but an invalid header is an error. Throws CorruptFileError.
+ */
+function ensureCleanEnd(files: OpenFiles, segment: LogSegment, position: number): void {
+  if (segment.writtenSize - position <= batch.MAGIC_POSITION) return;
+  const head = Buffer.alloc(batch.MAGIC_POSITION + 1);
+  const handle = files.acquire(segment.file);
+  try {
+    const count = handle.readSync(head, 0, head.length, position);
+    if (count === head.length && !isBatch(head, 0)) throw noBatch(segment, position);
+  } finally {
+    files.release(segment.file);
+  }
+}
+
+function noBatch(segment: LogSegment, position: number): CorruptFileError {
+  return new CorruptFileError(`no record batch at ${position} of ${segment.file.path}`);
 }
 
 /** The minimum size of a file read. Without it, a small fetch would need a separate read for each batch header. */
@@ -141,7 +163,7 @@ export function findBatch(files: OpenFiles, segment: LogSegment, search: Timesta
   let found: Buffer | null = null;
   const handle = files.acquire(segment.file);
   try {
-    scanBatches(handle, from, segment.writtenSize, (buffer, position) => {
+    const end = scanBatches(handle, from, segment.writtenSize, (buffer, position) => {
       if (batch.maxTimestamp(buffer, position) < timestampMs || batch.lastOffset(buffer, position) < startOffset) {
         return true;
       }
@@ -149,6 +171,7 @@ export function findBatch(files: OpenFiles, segment: LogSegment, search: Timesta
       found = buffer.subarray(position, position + batch.sizeInBytes(buffer, position));
       return false;
     });
+    if (found === null) ensureCleanEnd(files, segment, end);
   } finally {
     files.release(segment.file);
   }

@@ -7,11 +7,11 @@ import { errorMessage } from '../base/error-text.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import { PackageLoadError } from '../base/packages.ts';
-import { runToCompletion, type SliceBudget } from '../base/steps.ts';
+import { runToCompletion, type SliceBudget, type Steps } from '../base/steps.ts';
 import { runLargeBatch } from '../wire/records/large-batch-queue.ts';
 import { nextOffset } from '../wire/records/record-batch.ts';
 import { RecordStream } from '../wire/records/record-stream.ts';
-import { findInBatch, type TimestampSearch } from './log-reader.ts';
+import { findInBatch } from './log-reader.ts';
 import type { LogState } from './log-state.ts';
 import type { FailedRead, LogReadResult, ReadOptions, TimestampOffset } from './log-types.ts';
 import type { AbortedTransaction } from './segment/transaction-index.ts';
@@ -88,8 +88,8 @@ export class LogReads {
   }
 
   /**
-   * Like `PartitionLog.offsetForTimestamp`, but searches only written records at or after `startOffset()`. A large batch
-   * is searched in time slices. The search restarts if the log has changed in a way that affects its result.
+   * Like `PartitionLog.offsetForTimestamp`, but searches only written records at or after `startOffset()`. A search that
+   * reaches a large batch starts again in time slices, so it holds no batch while it waits for its turn.
    */
   async offsetForTimestamp(
     timestampMs: Long,
@@ -97,31 +97,35 @@ export class LogReads {
     timeBudget: SliceBudget | undefined,
   ): Promise<TimestampOffset | null> {
     const log = this.#log;
-    for (let from = startOffset(); ; ) {
-      const search = { timestampMs, startOffset: from };
-      const stored = this.#search(() => log.segments.findBatch(search));
-      if (stored === null) return null;
-      const { truncations } = log;
-      const searching = this.#search(() => this.#findInBatch(stored, search, timeBudget));
-      const found =
-        searching instanceof Promise ? await searching.catch((error: unknown) => this.#searchFailed(error)) : searching;
-      if (log.offline || truncations !== log.truncations) from = startOffset();
-      else if (found !== null && found.offset >= startOffset()) return found;
-      else from = Math.max(startOffset(), found === null ? nextOffset(stored, 0) : found.offset);
-      if (timeBudget?.isSpent()) await timeBudget.nextIteration();
+    const search = (readsLarge: boolean) => this.#findRecord(timestampMs, startOffset, readsLarge);
+    let found = this.#search(() => runToCompletion(search(timeBudget === undefined)));
+    if (found === 'large' && timeBudget !== undefined) {
+      found = await runLargeBatch(search(true), timeBudget, () => !log.offline).catch((error: unknown) =>
+        this.#searchFailed(error),
+      );
     }
+    return this.#search(() => (found === 'large' ? null : found));
   }
 
-  #findInBatch(
-    stored: Buffer,
-    search: TimestampSearch,
-    timeBudget: SliceBudget | undefined,
-  ): TimestampOffset | null | Promise<TimestampOffset | null> {
+  /** The search restarts if the log changes during a pause in a way that affects its result. */
+  *#findRecord(
+    timestampMs: Long,
+    startOffset: () => Offset,
+    readsLarge: boolean,
+  ): Steps<TimestampOffset | null | 'large'> {
     const log = this.#log;
-    const records = new RecordStream(stored, { recordSizeMax: log.config.maxDecompressedMessageBytes });
-    const steps = findInBatch(stored, records, search);
-    if (!records.isLarge || timeBudget === undefined) return runToCompletion(steps);
-    return runLargeBatch(steps, timeBudget, () => !log.offline);
+    for (let from = startOffset(); ; ) {
+      const search = { timestampMs, startOffset: from };
+      const stored = log.segments.findBatch(search);
+      if (stored === null) return null;
+      const records = new RecordStream(stored, { recordSizeMax: log.config.maxDecompressedMessageBytes });
+      if (records.isLarge && !readsLarge) return 'large';
+      const { truncations } = log;
+      const found = yield* findInBatch(stored, records, search);
+      if (truncations !== log.truncations) from = startOffset();
+      else if (found !== null && found.offset >= startOffset()) return found;
+      else from = Math.max(startOffset(), found === null ? nextOffset(stored, 0) : found.offset);
+    }
   }
 
   /** Returns the largest timestamp of all appended records, or -1 if none has a timestamp. */

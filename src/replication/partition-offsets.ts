@@ -3,7 +3,7 @@
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import type { SliceBudget } from '../base/steps.ts';
-import { StorageError } from '../log/storage-error.ts';
+import { CorruptFileError, StorageError } from '../log/storage-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import { RecordError } from '../wire/records/record-error.ts';
 import type { Partition } from './partition.ts';
@@ -113,8 +113,11 @@ async function findRecord(
     // If the log was moved to another directory during the search, repeat the search on the new log.
     if (log !== partition.log) return findRecord(partition, timestamp, timeBudget);
     if (!(error instanceof StorageError)) throw error;
-    const isOversized = error.cause instanceof RecordError && error.cause.kind === 'oversized-record';
-    return isOversized ? 'INVALID_RECORD' : 'KAFKA_STORAGE_ERROR';
+    const { cause } = error;
+    if (cause instanceof RecordError && cause.kind === 'oversized-record') return 'INVALID_RECORD';
+    return cause instanceof RecordError || cause instanceof CorruptFileError
+      ? 'CORRUPT_MESSAGE'
+      : 'KAFKA_STORAGE_ERROR';
   }
 }
 

@@ -4,8 +4,9 @@
  * end of the log and such a commit never reaches 0, so lag is counted from the next record instead.
  */
 import { groupedBy } from '../../base/grouped-by.ts';
+import { runTimeSliced, type Steps } from '../../base/steps.ts';
 import * as header from '../../wire/records/record-batch.ts';
-import { readRecords } from '../../wire/records/records.ts';
+import { RecordStream } from '../../wire/records/record-stream.ts';
 import { fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
 import { abortedBatchTest, batchesOf } from '../records/fetched-batches.ts';
@@ -52,6 +53,7 @@ export async function nextRecords(
 
 async function scanAt(client: ClusterClient, leader: number, scans: readonly Scan[]): Promise<void> {
   const unfinished = new Map(scans.map((scan) => [partitionName(scan), scan]));
+  const budget = client.timeSlices();
   let partitionMaxBytes = FIRST_PARTITION_BYTES;
   for (let scannedBytes = 0; unfinished.size > 0 && scannedBytes < SCANNED_BYTES_MAX; ) {
     const topics = [...groupedBy(unfinished.values(), ({ topic }) => topic)].map(([topic, ofTopic]) => ({
@@ -71,7 +73,8 @@ async function scanAt(client: ClusterClient, leader: number, scans: readonly Sca
         if (scan === undefined) continue;
         const from = scan.offset;
         // After an error, such as a missing Read permission, the remaining offsets count as records.
-        const isFinished = fetched.errorCode !== 0 || advance(scan, fetched);
+        const isFinished = fetched.errorCode !== 0 || (await runTimeSliced(advance(scan, fetched), budget));
+        if (budget.isSpent()) await budget.nextIteration();
         if (isFinished) unfinished.delete(name);
         hasProgressed ||= isFinished || scan.offset > from;
         scannedBytes += fetched.records?.length ?? 0;
@@ -83,13 +86,13 @@ async function scanAt(client: ClusterClient, leader: number, scans: readonly Sca
 }
 
 /** Moves the scan past the batches that a consumer would skip. Returns whether the scan is finished. */
-function advance(scan: Scan, fetched: FetchedPartition): boolean {
+function* advance(scan: Scan, fetched: FetchedPartition): Steps<boolean> {
   const { lastStableOffset } = fetched;
   const isAborted = abortedBatchTest(fetched);
   for (const batch of batchesOf(fetched)) {
     if (header.magic(batch, 0) !== header.CURRENT_MAGIC) return true;
     if (!isAborted(batch) && !header.isControl(header.attributes(batch, 0))) {
-      const offset = firstRecordFrom(batch, scan.offset);
+      const offset = yield* firstRecordFrom(batch, scan.offset);
       if (offset !== null) {
         scan.offset = Math.min(offset, scan.endOffset);
         return true;
@@ -102,9 +105,19 @@ function advance(scan: Scan, fetched: FetchedPartition): boolean {
 }
 
 /** Only a batch from which compaction has removed records needs to be opened. */
-function firstRecordFrom(batch: Buffer, offset: number): number | null {
-  if (header.recordCount(batch, 0) <= header.lastOffsetDelta(batch, 0)) {
-    return readRecords(batch).find((record) => record.offset >= offset)?.offset ?? null;
+function* firstRecordFrom(batch: Buffer, offset: number): Steps<number | null> {
+  const baseOffset = header.baseOffset(batch, 0);
+  if (header.recordCount(batch, 0) > header.lastOffsetDelta(batch, 0)) {
+    return offset <= header.lastOffset(batch, 0) ? Math.max(offset, baseOffset) : null;
   }
-  return offset <= header.lastOffset(batch, 0) ? Math.max(offset, header.baseOffset(batch, 0)) : null;
+  const records = new RecordStream(batch);
+  try {
+    for (let i = 0; i < records.count; i++) {
+      const { offsetDelta } = records.next() ?? (yield* records.nextInSteps());
+      if (baseOffset + offsetDelta >= offset) return baseOffset + offsetDelta;
+    }
+    return null;
+  } finally {
+    records.close();
+  }
 }

@@ -39,6 +39,8 @@ const HEADER_SIZE_UP_TO_MAGIC = 17;
  * as metadata and markers. Batches from clients are read with record-stream.ts, which has no limit.
  */
 const WHOLE_BATCH_SIZE_MAX = 100 * 1024 * 1024;
+/** A broker writes a few small records into a control batch, but an imported snapshot may contain anything. */
+const CONTROL_SIZE_MAX = 1024 * 1024;
 const NO_HEADERS: readonly RecordHeader[] = [];
 
 /**
@@ -186,7 +188,7 @@ export function readRecords(batch: Buffer): Record[] {
   const records: Record[] = [];
   // A batch that compaction has emptied is not decompressed, whatever its codec. Apache Kafka does the same.
   if (count === 0) return records;
-  const cursor = openRecords(batch, 0);
+  const cursor = openRecords(batch, 0, header.isControl(header.attributes(batch, 0)) ? CONTROL_SIZE_MAX : undefined);
   const baseOffset = header.baseOffset(batch, 0);
   const baseTimestamp = header.baseTimestamp(batch, 0);
   const logAppendTime = header.isLogAppendTime(header.attributes(batch, 0));

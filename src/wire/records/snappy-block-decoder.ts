@@ -79,7 +79,7 @@ class BlockDecoder {
     this.#distance = type === 1 ? ((tag >>> 5) << 8) | this.#integer(1) : this.#integer(type === 2 ? 2 : 4);
     if (this.#distance === 0 || this.#distance > this.written) throw corrupt('a copy has an invalid distance');
     if (this.#distance > this.#window.length) {
-      throw new RecordError('too-large', `A snappy copy reaches back more than ${WINDOW_SIZE_MAX} bytes`);
+      throw corrupt(`a copy reaches back more than ${WINDOW_SIZE_MAX} bytes`);
     }
   }
 

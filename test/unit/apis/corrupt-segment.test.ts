@@ -7,7 +7,7 @@ import { setBatchLength } from '../../../src/wire/records/record-batch.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
 import { errorOf, first, PlainClient } from '../../support/plain-client.ts';
 
-test('a fetch from a closed segment that starts with a batch of length zero gets CORRUPT_MESSAGE', async () => {
+test.each([69, 20])('a closed segment of %i bytes that starts with a batch of length zero is corrupt', async (size) => {
   const dataDir = mkdtempSync(join(tmpdir(), 'ottla-corrupt-'));
   onTestFinished(() => rmSync(dataDir, { recursive: true, force: true }));
   async function withBroker(use: (client: PlainClient) => Promise<void>): Promise<void> {
@@ -29,7 +29,7 @@ test('a fetch from a closed segment that starts with a batch of length zero gets
   const path = join(dataDir, files.find((name) => /t-0.0{20}\.log$/.test(name))!);
   const segment = readFileSync(path);
   setBatchLength(segment, 0, 0);
-  writeFileSync(path, segment);
+  writeFileSync(path, segment.subarray(0, size));
 
   await withBroker(async (client) => {
     const fetchError = async (fetchOffset: number) => {
@@ -37,5 +37,6 @@ test('a fetch from a closed segment that starts with a batch of length zero gets
       return errorOf(first(await client.send('Fetch', 12, { topics }), 'responses', 'partitions'));
     };
     expect([await fetchError(0), await fetchError(1)]).toEqual(['CORRUPT_MESSAGE', 'NONE']);
+    await expect(client.listOffset('t', 500)).rejects.toThrow('CORRUPT_MESSAGE');
   });
 });

@@ -146,6 +146,19 @@ test('the control API reads a batch that is larger than one poll, and pages thro
   expect(found.map(({ offset }) => offset)).toEqual([129, 128, 127, 126, 125, 124, 123, 122, 121, 120, 12]);
 });
 
+test('the lag of a group is counted inside a compacted batch of more than 100 MiB', async () => {
+  const { broker, client } = await start({ 'cleanup.policy': 'compact' });
+  await client.produce('t', batchOf('zstd', [101 * MIB, 1, 1], ['a', 'b', 'b']));
+  await client.produce('t', buildBatch({ nowMs: Date.now(), records: [{ key: Buffer.from('z'), value: null }] }));
+  await until(
+    () => storedBatch(client, 0),
+    (batch) => header.recordCount(batch, 0) === 2,
+  );
+  await client.findCoordinator('group', 'g');
+  await client.commitOffset('g', 't', 1);
+  expect((await broker.group('g')).lag).toBe(2);
+});
+
 describe('an LZ4 block with one literal after its last match', () => {
   const plain = buildBatch({ nowMs: 1000, records: [{ key: null, value: Buffer.alloc(12, 'a') }] });
   const bytes = storedRecordBytes(plain);
