@@ -66,7 +66,8 @@ async function measureRow(
 }
 
 /** A command has no other clients that it could stall. */
-const servesClients = ({ costCase }: Measured): boolean => costCase.row.broker !== undefined;
+const servesClients = ({ costCase }: Measured): boolean =>
+  costCase.row.broker !== undefined && !costTable['files']!.includes(costCase.row);
 
 function lineOf(measured: Measured): string {
   const { cpuMs, stallMs, memoryMegabytes, growth } = measured;

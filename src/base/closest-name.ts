@@ -1,3 +1,6 @@
+/** No real name is longer, and the comparison takes time in proportion to the length. */
+const COMPARED_LENGTH_MAX = 100;
+
 /**
  * Returns the candidate that is most similar to a mistyped name, ignoring case. Returns null if no candidate is close.
  */
@@ -6,8 +9,7 @@ export function closestName(name: string, candidates: Iterable<string>): string 
   let best: string | null = null;
   let bestDistance = Math.min(3, Math.max(1, Math.floor(typed.length / 4))) + 1;
   for (const candidate of candidates) {
-    if (Math.abs(candidate.length - typed.length) >= bestDistance) continue;
-    const distance = editDistance(typed, candidate.toLowerCase());
+    const distance = editDistance(typed, candidate.toLowerCase(), bestDistance);
     if (distance < bestDistance) [best, bestDistance] = [candidate, distance];
   }
   return best;
@@ -18,21 +20,37 @@ export function closestName(name: string, candidates: Iterable<string>): string 
  * candidates.
  */
 export function nearestName(name: string, candidates: readonly string[]): string | null {
-  const distances = candidates.map((candidate) => editDistance(name, candidate));
-  return candidates[distances.indexOf(Math.min(...distances))] ?? null;
+  const typed = name.slice(0, COMPARED_LENGTH_MAX);
+  let best: string | null = null;
+  let bestDistance = Number.POSITIVE_INFINITY;
+  for (const candidate of candidates) {
+    const distance = editDistance(typed, candidate, bestDistance);
+    if (distance < bestDistance) [best, bestDistance] = [candidate, distance];
+  }
+  return best;
 }
 
-/** An insertion, a deletion, a substitution and a swap of two adjacent characters each count as one edit. */
-function editDistance(a: string, b: string): number {
-  const rows: number[][] = [Array.from({ length: b.length + 1 }, (_, j) => j)];
+/**
+ * An insertion, a deletion, a substitution and a swap of two adjacent characters each count as one edit. Returns `bound`
+ * as soon as it is certain that the distance is not smaller.
+ */
+function editDistance(a: string, b: string, bound: number): number {
+  if (Math.abs(a.length - b.length) >= bound) return bound;
+  let above: number[] = [];
+  let row: number[] = [];
+  for (let j = 0; j <= b.length; j++) row.push(j);
   for (let i = 1; i <= a.length; i++) {
-    const [row, above] = [[i], rows[i - 1]!];
+    const twoAbove = above;
+    above = row;
+    row = [i];
+    let least = i;
     for (let j = 1; j <= b.length; j++) {
       const isSwap = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
       const substitution = above[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
-      row[j] = Math.min(above[j]! + 1, row[j - 1]! + 1, substitution, isSwap ? rows[i - 2]![j - 2]! + 1 : substitution);
+      row[j] = Math.min(above[j]! + 1, row[j - 1]! + 1, substitution, isSwap ? twoAbove[j - 2]! + 1 : substitution);
+      least = Math.min(least, row[j]!);
     }
-    rows.push(row);
+    if (least >= bound) return bound;
   }
-  return rows[a.length]![b.length]!;
+  return row[b.length]!;
 }

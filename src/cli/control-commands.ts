@@ -2,13 +2,12 @@
  * Implements `ottla status` and `ottla stop`. They send signals only to processes that have published an instance
  * record (see running-brokers.ts).
  */
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { printable } from '../base/printable.ts';
 import { sleep } from '../base/sleep.ts';
 import { systemClock, systemTimer } from '../base/system.ts';
 import { formatEndpoint } from '../config/listeners.ts';
-import { refusalOf } from '../io/lock-holder.ts';
+import { readLockFile, refusalOf } from '../io/lock-holder.ts';
 import { isRunning } from '../io/process-identity.ts';
 import { LOCK_FILE } from '../log/log-files.ts';
 import { waitUntilServing } from '../net/wait-until-serving.ts';
@@ -132,7 +131,7 @@ async function occupantOf(selector: Selector): Promise<string | null> {
   const directory = resolve(selector.kind === 'dataDir' ? selector.path : DEFAULT_DATA_DIR);
   const lockPath = `${directory}/${LOCK_FILE}`;
   try {
-    const refusal = refusalOf(lockPath, readFileSync(lockPath, 'utf8'));
+    const refusal = refusalOf(lockPath, readLockFile(lockPath));
     return refusal === null ? null : `${directory} ${refusal.isCertain ? 'is' : 'may be'} in use by ${refusal.holder}`;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

@@ -1,11 +1,12 @@
 /** Parses `--seed topic=file`, and reads the files. */
-import { closeSync, openSync, readSync } from 'node:fs';
 import { InvalidArgumentError } from 'commander';
 import { topicNameProblem } from '../base/topic-name.ts';
 import type { TopicSpec } from '../config/topic-spec.ts';
+import { isTooLarge, readLimited } from '../io/limited-read.ts';
 import { StartError } from '../node/public-errors.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
-import { RECORDS_MAX } from '../testkit/records/encoded-record.ts';
+import { type EncodedRecord, RECORDS_MAX } from '../testkit/records/encoded-record.ts';
+import { HEADERS_MAX } from '../testkit/records/record-json.ts';
 import type { Seed } from '../testkit/seeds/seed.ts';
 import { parseSeedFile } from '../testkit/seeds/seed-file.ts';
 
@@ -16,7 +17,6 @@ export interface SeedArgument {
 
 /** Every broker keeps the seeds in memory for `reset`. */
 const SEED_BYTES_MAX = 64 * 1024 * 1024;
-const CHUNK_BYTES = 256 * 1024;
 const LARGER_DATA = 'Load larger data with "ottla produce" after the start.';
 
 export function collectSeed(text: string, seeds: readonly SeedArgument[] = []): SeedArgument[] {
@@ -35,18 +35,23 @@ export function collectSeed(text: string, seeds: readonly SeedArgument[] = []): 
 export function readSeeds(seedArguments: readonly SeedArgument[]): Seed[] {
   const seeds = new Map<string, Seed>();
   let remainingBytes = SEED_BYTES_MAX;
+  let headerCount = 0;
   for (const { topic, path } of seedArguments) {
     const bytes = readFile(path, remainingBytes);
     remainingBytes -= bytes.length;
     const earlier = seeds.get(topic) ?? { records: [], files: [] };
+    let recordCount = earlier.records.length;
+    const count = ({ headers }: EncodedRecord): void => {
+      headerCount += headers.length;
+      if (++recordCount > RECORDS_MAX) throw excess(path, `the seed of a topic is limited to ${RECORDS_MAX} records.`);
+      if (headerCount > HEADERS_MAX.array)
+        throw excess(path, `the seeds are limited to ${HEADERS_MAX.array} headers in total.`);
+    };
     try {
-      const { records, file } = parseSeedFile(path, bytes);
+      const { records, file } = parseSeedFile(path, bytes, count);
       seeds.set(topic, { topic, records: [...earlier.records, ...records], files: [...earlier.files, file] });
     } catch (error) {
       rejectSeeds(error);
-    }
-    if (seeds.get(topic)!.records.length > RECORDS_MAX) {
-      throw new StartError(`${path}: the seed of a topic is limited to ${RECORDS_MAX} records. ${LARGER_DATA}`);
     }
   }
   return [...seeds.values()];
@@ -59,28 +64,18 @@ export function withSeedTopics(topics: readonly TopicSpec[], seeds: readonly See
   return [...topics, ...unlisted.map(({ topic }) => ({ name: topic, ...defaults }))];
 }
 
-/** Reads until the end of the file, because it may be a pipe, whose size is not known in advance. */
+function excess(path: string, limit: string): StartError {
+  return new StartError(`${path}: ${limit} ${LARGER_DATA}`);
+}
+
 function readFile(path: string, bytesMax: number): Buffer {
-  const chunks: Buffer[] = [];
-  let size = 0;
   try {
-    const file = openSync(path, 'r');
-    try {
-      const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
-      for (let count = 1; count > 0 && size <= bytesMax; size += count) {
-        count = readSync(file, buffer);
-        chunks.push(Buffer.from(buffer.subarray(0, count)));
-      }
-    } finally {
-      closeSync(file);
-    }
+    return readLimited(path, bytesMax);
   } catch (error) {
+    if (isTooLarge(error))
+      throw excess(path, `the seed files are limited to ${SEED_BYTES_MAX / 2 ** 20} MiB in total.`);
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = code === 'ENOENT' ? `there is no such file in ${process.cwd()}` : message;
     throw new StartError(`cannot read the seed file ${path}: ${code === 'EISDIR' ? 'it is a directory' : reason}`);
   }
-  if (size <= bytesMax) return Buffer.concat(chunks);
-  throw new StartError(
-    `${path}: the seed files are limited to ${SEED_BYTES_MAX / 2 ** 20} MiB in total. ${LARGER_DATA}`,
-  );
 }

@@ -1,16 +1,15 @@
 /** Builds a node's configuration from the command line, the environment and the properties file. */
-import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { ConfigError } from '../config/config-key.ts';
 import { type BoundListener, loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../config/node-config.ts';
-import type { PropertiesFile } from '../config/properties-file.ts';
+import { PROPERTIES_BYTES_MAX, type PropertiesFile } from '../config/properties-file.ts';
 import type { TopicSpec } from '../config/topic-spec.ts';
+import { readLimited } from '../io/limited-read.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { LocalSecurity, placeOfNode } from '../local/local-security.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
 import { CLUSTER_FILE } from '../quorum/directory-contents.ts';
 import type { StartCommand } from './command-line.ts';
-
-const PROPERTIES_BYTES_MAX = 1024 * 1024;
 
 export function isFormatted(path: string): boolean {
   return existsSync(`${path}/${META_PROPERTIES}`) || existsSync(`${path}/${CLUSTER_FILE}`);
@@ -73,25 +72,13 @@ export function startTopics({ topics }: StartCommand, config: NodeConfig): Topic
   return [...new Map([...config.topics, ...topics].map((topic) => [topic.name, topic])).values()];
 }
 
-/** Reads the file in a loop until its end, because it may be a pipe, whose size is not known in advance. */
 function readPropertiesFile(path: string): PropertiesFile {
-  const buffer = Buffer.allocUnsafe(PROPERTIES_BYTES_MAX + 1);
-  let size = 0;
   try {
-    const file = openSync(path, 'r');
-    try {
-      for (let count = 1; count > 0 && size < buffer.length; size += count) {
-        count = readSync(file, buffer, size, buffer.length - size, null);
-      }
-    } finally {
-      closeSync(file);
-    }
+    return { path, bytes: readLimited(path, PROPERTIES_BYTES_MAX) };
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    throw new ConfigError(
-      `cannot read ${path}: ${code === 'ENOENT' ? `there is no such file in ${process.cwd()}` : message}`,
-    );
+    const reason =
+      code === 'ENOENT' ? `there is no such file in ${process.cwd()}` : message.replace(`${path} is`, 'it is');
+    throw new ConfigError(`cannot read ${path}: ${reason}`);
   }
-  if (size > PROPERTIES_BYTES_MAX) throw new ConfigError(`cannot read ${path}: it is larger than the limit of 1 MiB`);
-  return { path, bytes: buffer.subarray(0, size) };
 }

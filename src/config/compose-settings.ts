@@ -14,7 +14,13 @@ import { applyImageSecurity, checkPlaintextAllowed } from './image-security.ts';
 import { readImageVariables, type StartTopic } from './image-variables.ts';
 import { dropObsolete, dropZooKeeper, fitToOneBroker, translateAddresses } from './legacy-settings.ts';
 import { applyListenerFlags, type ListenerFlags } from './listener-flags.ts';
-import { checkEncoding, givenInFile, type PropertiesFile, refuseVariablesInFile } from './properties-file.ts';
+import {
+  checkEncoding,
+  givenInFile,
+  type PropertiesFile,
+  refuseUnrelatedFile,
+  refuseVariablesInFile,
+} from './properties-file.ts';
 import { type ConfigProviders, resolveGiven } from './providers/config-providers.ts';
 import type { ProvidedValues } from './providers/provided-values.ts';
 import type { ProviderAccess } from './providers/provider.ts';
@@ -68,6 +74,7 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
   for (const [name, text] of sources.flags ?? []) given.set(name, { text, source: 'flag', typed: name, place: null });
   for (const [name, text] of sources.overrides ?? [])
     given.set(name, { text, source: 'override', typed: name, place: null });
+  refuseUnrelatedFile(given);
   const findings = new ConfigFindings(given);
   warnOfOverriddenVariables(environment, variables, findings);
   const resolved = resolveGiven(given, sources.providerAccess, findings);

@@ -12,9 +12,10 @@ import { baseName, likelySetting, unknownNames } from './setting-names.ts';
 
 /** Returns a "did you mean" warning for an unknown name, or null if no setting is similar. */
 export function suggestionFor(given: GivenSettings, name: string): string | null {
-  const [setting, likely] = [given.get(name)!, likelySetting(name)];
   // `checkSecurityNames` reports a misspelled security setting.
-  if (likely === null || securityCorrection(name) !== null) return null;
+  if (securityCorrection(name) !== null) return null;
+  const [setting, likely] = [given.get(name)!, likelySetting(name)];
+  if (likely === null) return null;
   return `${setting.typed} is not a broker setting and is ignored; did you mean ${spelledLike(setting, likely)}?`;
 }
 

@@ -6,12 +6,15 @@ import { DIRECTORY_SETTINGS, type IsFormatted } from './directory-settings.ts';
 import type { ConfigFindings, GivenSettings } from './given-settings.ts';
 import { parseProperties, propertyEntries } from './properties.ts';
 import { decodeProperties } from './properties-encoding.ts';
+import { unknownNames } from './setting-names.ts';
 
 export interface PropertiesFile {
   /** The path as the user typed it. */
   readonly path: string;
   readonly bytes: Buffer;
 }
+
+export const PROPERTIES_BYTES_MAX = 1024 * 1024;
 
 /** Accepts a file, or text that is already decoded. Throws ConfigError. */
 export function givenInFile(file: PropertiesFile | string): GivenSettings {
@@ -97,5 +100,22 @@ export function refuseVariablesInFile(given: GivenSettings, findings: ConfigFind
   findings.problem(
     'This is an environment variable, not a setting. Export the variables and start Ottla without the file.',
     [found[0]],
+  );
+}
+
+/** Each unknown name is compared with every setting to suggest a correction, and is then logged. */
+const UNKNOWN_SETTINGS_MAX = 1000;
+
+/** Throws ConfigError if the file has so many unknown names that it cannot be meant as a broker's configuration. */
+export function refuseUnrelatedFile(given: GivenSettings): void {
+  if (given.size <= UNKNOWN_SETTINGS_MAX) return;
+  const unknown = unknownNames(given.keys())
+    .map((name) => given.get(name)!)
+    .filter(({ source }) => source === 'file');
+  const excess = unknown[UNKNOWN_SETTINGS_MAX];
+  if (excess === undefined) return;
+  throw new ConfigError(
+    `${excess.place ?? 'The configuration'}: there are more than ${UNKNOWN_SETTINGS_MAX} unknown settings, which is the ` +
+      "limit. Check that this is the broker's properties file.",
   );
 }

@@ -25,21 +25,23 @@ const whiteSpace = ' \t\f';
 
 /** Joins continued lines and drops comments and blank lines. A comment is never continued. */
 function* logicalLines(text: string): Generator<[line: number, content: string]> {
-  let joined: string | null = null;
+  /** The earlier parts of a line that is continued. */
+  let parts: string[] = [];
   let first = 0;
   for (const [index, natural] of text.split(/\r\n|\r|\n/).entries()) {
-    if (joined === null) first = index + 1;
+    if (parts.length === 0) first = index + 1;
     const line = natural.replace(/^[ \t\f]+/, '');
-    if (joined === null && (line === '' || line.startsWith('#') || line.startsWith('!'))) continue;
-    const whole: string = (joined ?? '') + line;
+    if (parts.length === 0 && (line === '' || line.startsWith('#') || line.startsWith('!'))) continue;
     if (endsInOddBackslashes(line)) {
-      joined = whole.slice(0, -1);
-    } else {
-      joined = null;
-      if (whole !== '') yield [first, whole];
+      parts.push(line.slice(0, -1));
+      continue;
     }
+    const whole = parts.join('') + line;
+    parts = [];
+    if (whole !== '') yield [first, whole];
   }
-  if (joined !== null && joined !== '') yield [first, joined];
+  const rest = parts.join('');
+  if (rest !== '') yield [first, rest];
 }
 
 function endsInOddBackslashes(line: string): boolean {

@@ -1,6 +1,6 @@
 /** Explains in one sentence why a file that a setting names could not be read. */
 export function readFailure(error: unknown): string {
-  const code = (error as NodeJS.ErrnoException | null)?.code;
+  const { code, limit } = (error ?? {}) as { code?: string; limit?: string };
   switch (code) {
     case 'ENOENT':
     case 'ENOTDIR':
@@ -10,7 +10,7 @@ export function readFailure(error: unknown): string {
     case 'EFTYPE':
       return 'It is not a regular file.';
     case 'EFBIG':
-      return 'The file is too large.';
+      return `The file is too large${limit === undefined ? '' : `: the limit is ${limit}`}.`;
     case 'EACCES':
     case 'EPERM':
       return "The broker's user has no permission to read the file.";

@@ -9,6 +9,8 @@ import { assertKnownClass, classValuedNames } from './known-classes.ts';
 import { parseBootstrapServers, parseVoters, splitListener } from './listeners.ts';
 import { ottlaConfigs } from './ottla-configs.ts';
 
+const PROTOCOL_STRING_BYTES_MAX = 32_767;
+
 /**
  * Reports missing required settings, and fills in likely values so that validation can continue. Returns true if any
  * required setting was missing.
@@ -38,6 +40,9 @@ export function removeInvalid(settings: Map<string, string>, findings: ConfigFin
 function checkValue(name: string, text: string): void {
   const configKey = findKey(brokerConfigs, name) ?? findKey(ottlaConfigs, name);
   if (configKey === undefined) return;
+  if (name === 'broker.rack' && Buffer.byteLength(text.trim()) > PROTOCOL_STRING_BYTES_MAX) {
+    throw new ConfigError(`${name} is longer than the protocol's limit of ${PROTOCOL_STRING_BYTES_MAX} bytes.`);
+  }
   const advice = syntaxAdvice(text);
   try {
     parseConfig(name, configKey, text);

@@ -13,7 +13,7 @@
 import * as fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type FileLock, HELD_BY_THIS_PROCESS, type LockRefusal } from './file-system.ts';
-import { parseLockHolder, refusalOf, thisProcess } from './lock-holder.ts';
+import { parseLockHolder, readLockFile, refusalOf, thisProcess } from './lock-holder.ts';
 import { listenAt, removeClosedSockets } from './lock-socket.ts';
 import { removeFile } from './remove-file.ts';
 
@@ -134,7 +134,7 @@ function linkExclusively(draft: string, name: string): boolean {
 
 function readOrNull(name: string): string | null {
   try {
-    return fs.readFileSync(name, 'utf8');
+    return readLockFile(name);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw error;

@@ -13,6 +13,7 @@ import * as fs from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { LockRefusal } from './file-system.ts';
+import { readStart } from './limited-read.ts';
 import { probe } from './lock-socket.ts';
 import { bootId, isRunning, pidNamespace, posixLockHolder, startTimeOf } from './process-identity.ts';
 
@@ -73,6 +74,14 @@ function isLocal(directory: string): boolean {
   }
 }
 
+/** A holder's record is much shorter. */
+const LOCK_BYTES_MAX = 4096;
+
+/** Returns a lock file's content, or its start if it is too long to be a broker's. */
+export function readLockFile(path: string): string {
+  return readStart(path, LOCK_BYTES_MAX).toString();
+}
+
 /** Returns null for content that Ottla did not write, such as Apache Kafka's empty lock file. */
 export function parseLockHolder(text: string): LockHolder | null {
   let value: Partial<Record<keyof LockHolder, unknown>> | null;
@@ -107,7 +116,9 @@ export function refusalOf(path: string, text: string): LockRefusal | null {
   if (holder === null) {
     // Apache Kafka leaves the file empty, and a power loss can leave a part of Ottla's record or zeros.
     const isFromBroker = text.trim() === '' || text.includes('\0') || '{"pid":'.startsWith(text.slice(0, 7));
-    return isFromBroker ? null : { holder: 'a program other than Ottla or Apache Kafka', isCertain: false };
+    return isFromBroker && text.length < LOCK_BYTES_MAX
+      ? null
+      : { holder: 'a program other than Ottla or Apache Kafka', isCertain: false };
   }
   const here = thisPlace(dirname(path));
   const state = stateOf(holder, path, here);

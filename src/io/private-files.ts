@@ -5,19 +5,27 @@
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { readLimited } from './limited-read.ts';
 import { removeFile } from './remove-file.ts';
 
 export const OWNER_ONLY = 0o600;
 export const WORLD_READABLE = 0o644;
 
-/** Returns null if there is no such file. */
+const TEXT_BYTES_MAX = 1024 * 1024;
+
+/** Returns null if there is no such file. Throws an error with the code EFBIG if it is too large. */
 export function readTextIfPresent(path: string): string | null {
   try {
-    return fs.existsSync(path) ? fs.readFileSync(path, 'utf8') : null;
+    return fs.existsSync(path) ? readLimited(path, TEXT_BYTES_MAX).toString() : null;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw error;
   }
+}
+
+/** Whether anything has this name, even a broken link. */
+export function isPresent(path: string): boolean {
+  return fs.lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 }
 
 /**

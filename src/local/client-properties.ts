@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { loginModuleText } from '../config/login-module-text.ts';
 import { protocolOf, type SecurityFlags } from '../config/security-flags.ts';
-import { OWNER_ONLY, readTextIfPresent, replaceFileWithMode } from '../io/private-files.ts';
+import { isPresent, OWNER_ONLY, readTextIfPresent, replaceFileWithMode } from '../io/private-files.ts';
 import { removeFile } from '../io/remove-file.ts';
 import { CLIENT_PROPERTIES_FILES } from '../quorum/directory-contents.ts';
 
@@ -42,7 +42,7 @@ function escaped(value: string): string {
 export function writeClientProperties(directory: string, flags: SecurityFlags): string {
   const [usual, second] = CLIENT_PROPERTIES_FILES;
   removeClientProperties(directory);
-  const path = join(directory, readTextIfPresent(join(directory, usual)) === null ? usual : second);
+  const path = join(directory, isPresent(join(directory, usual)) ? second : usual);
   replaceFileWithMode(path, clientProperties(flags), OWNER_ONLY);
   return path;
 }

@@ -15,7 +15,8 @@ import { isUuid, randomUuid, type Uuid } from '../base/uuid.ts';
 import { type Endpoint, formatEndpoint } from '../config/listeners.ts';
 import { atomicWriteFile } from '../io/atomic-write.ts';
 import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusalMessage } from '../io/file-system.ts';
-import { META_PROPERTIES, readMetaProperties } from '../log/directory/directory-files.ts';
+import { META_PROPERTIES, readMetaProperties, readOwnFile } from '../log/directory/directory-files.ts';
+import { CorruptFileError } from '../log/storage-error.ts';
 import { ClusterError } from '../node/public-errors.ts';
 import { CLUSTER_FILE, warnOfForeignEntries } from '../quorum/directory-contents.ts';
 import { FirstStart } from '../quorum/first-start.ts';
@@ -224,7 +225,7 @@ export class ClusterDirectory {
     }
     try {
       const file = `${path}/${CLUSTER_FILE}`;
-      const known = fileSystem.exists(file) ? parseCluster(file, fileSystem.readFile(file).toString('utf8')) : null;
+      const known = fileSystem.exists(file) ? readCluster(fileSystem, file) : null;
       // The cluster cannot grow until all initial controllers are formatted. Otherwise the controllers could be
       // formatted with different sets of initial voters.
       if (known !== null && (brokers < known.brokers || (brokers > known.brokers && !known.isFormed))) {
@@ -380,16 +381,17 @@ async function clusterOf(options: ClusterDirectoryOptions, known: StoredCluster 
   };
 }
 
-function parseCluster(file: string, text: string): StoredCluster {
+function readCluster(fileSystem: FileSystem, file: string): StoredCluster {
   const unreadable = new ClusterError(
     `${file} is corrupt. It holds the ports and IDs of the cluster's controllers; restore it, or start with an empty ` +
       'directory.',
   );
   let parsed: unknown;
   try {
-    parsed = JSON.parse(text);
-  } catch {
-    throw unreadable;
+    parsed = JSON.parse(readOwnFile(fileSystem, file));
+  } catch (error) {
+    if (error instanceof CorruptFileError) throw new ClusterError(error.message);
+    throw error instanceof SyntaxError ? unreadable : error;
   }
   if (!isStoredCluster(parsed)) throw unreadable;
   const { clusterId, brokers, controllers, isFormed } = parsed;

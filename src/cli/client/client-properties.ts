@@ -1,13 +1,13 @@
 /** Reads the TLS and SASL settings from the properties file of a Java client. Its other settings are ignored. */
-import { readFileSync } from 'node:fs';
 import { closestName } from '../../base/closest-name.ts';
 import { systemClock, systemRandom } from '../../base/system.ts';
 import { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { usesSasl, usesTls } from '../../config/listener-protocols.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
-import { givenInFile } from '../../config/properties-file.ts';
+import { givenInFile, PROPERTIES_BYTES_MAX } from '../../config/properties-file.ts';
 import { readFailure } from '../../config/read-failure.ts';
+import { readLimited } from '../../io/limited-read.ts';
 import { httpPoster } from '../../net/http-post.ts';
 import { type ClientTls, newTlsContext, tlsErrorText } from '../../net/tls-context.ts';
 import { readSettingFile } from '../../node/security/setting-files.ts';
@@ -52,7 +52,7 @@ export async function loadClientProperties(path: string | null): Promise<ClientP
 
 function readFile(path: string): Buffer {
   try {
-    return readFileSync(path);
+    return readLimited(path, PROPERTIES_BYTES_MAX);
   } catch (error) {
     throw new ConfigError(readFailure(error).replace("The broker's user", 'This user'));
   }

@@ -1,12 +1,12 @@
 /** Splits the input of `ottla produce --json` into records. Like a seed file, it has one per line or is one array. */
 import { TestkitError } from '../../testkit/api/errors.ts';
 import { peek } from './input-encoding.ts';
-import { PIECE_BYTES_MAX, textLines } from './split-input.ts';
+import { PIECE_BYTES_MAX, splitInput } from './split-input.ts';
 
 /** Input that begins with more whitespace than this is read line by line. */
 const LEADING_WHITESPACE_MAX = 64 * 1024;
 const [QUOTE, BACKSLASH, COMMA, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = Buffer.from('"\\,[]{}');
-const [CARRIAGE_RETURN, DOS_END_OF_FILE] = [0x0d, 0x1a];
+const [LINE_FEED, CARRIAGE_RETURN, DOS_END_OF_FILE] = [0x0a, 0x0d, 0x1a];
 
 export interface JsonInput {
   readonly isArray: boolean;
@@ -21,24 +21,32 @@ export async function splitJson(input: AsyncIterable<Buffer>): Promise<JsonInput
 }
 
 function isBlank(byte: number): boolean {
-  return byte === 0x20 || byte === 0x0a || byte === CARRIAGE_RETURN || byte === 0x09 || byte === DOS_END_OF_FILE;
+  return byte === 0x20 || byte === LINE_FEED || byte === CARRIAGE_RETURN || byte === 0x09 || byte === DOS_END_OF_FILE;
 }
 
-/** A carriage return cannot be part of a JSON string, so it ends a line too. */
 async function* jsonLines(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer[]> {
-  for await (const lines of textLines(input)) {
-    const pieces: Buffer[] = [];
-    for (const line of lines) {
-      let end = line.length;
-      while (line[end - 1] === CARRIAGE_RETURN || line[end - 1] === DOS_END_OF_FILE) end--;
-      let start = 0;
-      for (let at = line.indexOf(CARRIAGE_RETURN); at >= 0 && at < end; at = line.indexOf(CARRIAGE_RETURN, start)) {
-        pieces.push(line.subarray(start, at));
-        start = at + 1;
-      }
-      pieces.push(line.subarray(start, end));
+  for await (const lines of splitInput(withLineFeeds(input), Buffer.of(LINE_FEED))) {
+    yield lines.map((line) => (line.at(-1) === DOS_END_OF_FILE ? line.subarray(0, -1) : line));
+  }
+}
+
+/** Turns each CR and CRLF into an LF. This is safe, because a JSON string cannot contain a raw carriage return. */
+async function* withLineFeeds(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let previous = 0;
+  for await (const chunk of input) {
+    if (previous !== CARRIAGE_RETURN && !chunk.includes(CARRIAGE_RETURN)) {
+      yield chunk;
+      continue;
     }
-    yield pieces;
+    const converted = Buffer.allocUnsafe(chunk.length);
+    let size = 0;
+    for (let at = 0; at < chunk.length; at++) {
+      const byte = chunk[at]!;
+      if (byte !== LINE_FEED || previous !== CARRIAGE_RETURN)
+        converted[size++] = byte === CARRIAGE_RETURN ? LINE_FEED : byte;
+      previous = byte;
+    }
+    yield converted.subarray(0, size);
   }
 }
 

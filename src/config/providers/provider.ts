@@ -114,6 +114,8 @@ function fileProvider(
     const file = resolve(isDirectory ? join(path, key) : path);
     return realPath(file) ?? file;
   };
+  // Parsing takes much longer than reading, and many references usually name the same file.
+  let parsed: { readonly bytes: Buffer; readonly properties: ReadonlyMap<string, string> } | null = null;
   return {
     limit: paths.length === 0 ? null : limit,
     targetOf: (lookup) => ({ file: fileOf(lookup) }),
@@ -126,7 +128,11 @@ function fileProvider(
       } catch (error) {
         throw new ConfigError(readFailure(error));
       }
-      return isDirectory ? bytes.toString('utf8').replace(/^\ufeff/, '') : propertyOf(bytes, lookup.key);
+      if (isDirectory) return bytes.toString('utf8').replace(/^\ufeff/, '');
+      if (parsed?.bytes.equals(bytes) !== true) parsed = { bytes, properties: propertiesOf(bytes) };
+      const value = parsed.properties.get(lookup.key);
+      if (value === undefined) throw new ConfigError('The file has no such key.');
+      return value;
     },
   };
 }
@@ -136,14 +142,11 @@ function contains(root: string, file: string): boolean {
   return !isAbsolute(path) && path.split(sep)[0] !== '..';
 }
 
-function propertyOf(bytes: Buffer, key: string): string {
-  let value: string | undefined;
+function propertiesOf(bytes: Buffer): Map<string, string> {
   try {
-    value = parseProperties(decodeProperties(bytes)).get(key);
+    return parseProperties(decodeProperties(bytes));
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     throw new ConfigError('The file is not a valid properties file.');
   }
-  if (value === undefined) throw new ConfigError('The file has no such key.');
-  return value;
 }

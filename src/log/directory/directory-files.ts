@@ -3,6 +3,7 @@ import type { Uuid } from '../../base/uuid.ts';
 import { isUuid } from '../../base/uuid.ts';
 import { atomicWriteFile } from '../../io/atomic-write.ts';
 import type { FileSystem } from '../../io/file-system.ts';
+import { isTooLarge, readSmallFile } from '../../io/limited-read.ts';
 import { CLEAN_SHUTDOWN_MARKER, PARTITION_METADATA } from '../log-files.ts';
 import { CorruptFileError } from '../storage-error.ts';
 
@@ -17,11 +18,21 @@ export interface MetaProperties {
   readonly directoryId: Uuid | null;
 }
 
+/** Reads a small file that a broker writes. Throws CorruptFileError if it is so large that it must be something else. */
+export function readOwnFile(fileSystem: FileSystem, path: string): string {
+  try {
+    return readSmallFile(fileSystem, path);
+  } catch (error) {
+    if (!isTooLarge(error)) throw error;
+    throw new CorruptFileError(`${error.message}, so no broker wrote it. Choose another data directory.`);
+  }
+}
+
 /** Null when the folder is not formatted. */
 export function readMetaProperties(fileSystem: FileSystem, directory: string): MetaProperties | null {
   const path = `${directory}/${META_PROPERTIES}`;
   if (!fileSystem.exists(path)) return null;
-  const properties = parseProperties(fileSystem.readFile(path).toString('utf8'));
+  const properties = parseProperties(readOwnFile(fileSystem, path));
   const version = properties.get('version');
   if (version === '0') {
     throw new CorruptFileError(
@@ -54,7 +65,7 @@ export function writeMetaProperties(fileSystem: FileSystem, directory: string, p
 function parseProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>();
   for (const line of text.split(/\r?\n/)) {
-    const match = /^\s*([^#!\s=:][^=:\s]*)\s*[=:]?\s*(.*)$/.exec(line);
+    const match = /^\s*([^#!\s=:][^=:\s]*)\s*[=:]?\s*(.*)/.exec(line);
     if (match) properties.set(match[1]!, match[2]!.replace(/\\(.)/g, '$1'));
   }
   return properties;

@@ -63,8 +63,12 @@ export function newRecordFromJson(text: string, subject: string, { keepsPartitio
 }
 
 /** Parses a JSON array of records to produce. */
-export function newRecordsFromJson(text: string, subject: string): EncodedRecord[] {
-  return runToCompletion(newRecordsInSteps(Buffer.from(text), subject));
+export function newRecordsFromJson(
+  text: string,
+  subject: string,
+  onRecord?: (record: EncodedRecord) => void,
+): EncodedRecord[] {
+  return runToCompletion(newRecordsInSteps(Buffer.from(text), subject, onRecord));
 }
 
 /** Like `newRecordsFromJson`, for valid UTF-8. `onRecord` may throw to end the parsing. */

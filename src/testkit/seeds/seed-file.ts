@@ -8,41 +8,69 @@ import type { SeedFile } from './seed.ts';
 
 const DOS_END_OF_FILE = '\x1a';
 
-/** Throws a TestkitError that names the file and the line of the first problem. */
-export function parseSeedFile(path: string, bytes: Buffer): { records: EncodedRecord[]; file: SeedFile } {
+/**
+ * Throws a TestkitError that names the file and the line of the first problem. `onRecord` may throw to end the parsing.
+ */
+export function parseSeedFile(
+  path: string,
+  bytes: Buffer,
+  onRecord?: (record: EncodedRecord) => void,
+): { records: EncodedRecord[]; file: SeedFile } {
   const decoded = decode(path, bytes).trimEnd();
   const text = decoded.endsWith(DOS_END_OF_FILE) ? decoded.slice(0, -1) : decoded;
   if (/^\s*\[\s*[{\]]/.test(text)) {
-    const records = newRecordsFromJson(text.trim(), path);
+    const records = newRecordsFromJson(text.trim(), path, onRecord);
     return { records, file: { path, recordCount: records.length, lines: null } };
   }
   const records: EncodedRecord[] = [];
   const lines: number[] = [];
-  for (const [index, untrimmed] of linesOf(text).entries()) {
+  for (const [index, untrimmed] of linesOf(text)) {
     // This also removes a byte order mark, which is at the start of a later line if files were concatenated.
     const line = untrimmed.trim();
     if (line === '') continue;
     if (line === '{') throw invalid(path, index, 'a record must be on one line. "jq -c ." converts such a file.');
-    records.push(newRecordFromJson(line, placeOf(path, index)));
+    const record = newRecordFromJson(line, placeOf(path, index));
+    onRecord?.(record);
+    records.push(record);
     lines.push(index + 1);
   }
   return { records, file: { path, recordCount: records.length, lines } };
 }
 
 function decode(path: string, bytes: Buffer): string {
-  const text = decodeUtf16(bytes) ?? (isUtf8(bytes) ? bytes.toString() : null);
-  if (text !== null) return text;
-  // The bytes do not say which legacy encoding they use, and a wrong guess would silently change the records.
-  const index = linesOf(bytes.toString('latin1')).findIndex((line) => !isUtf8(Buffer.from(line, 'latin1')));
-  throw invalid(
-    path,
-    index,
-    'this is not UTF-8 or UTF-16. Save the file as UTF-8, and put binary data in "valueBase64".',
-  );
+  const utf16 = decodeUtf16(bytes);
+  if (utf16 !== null) return utf16;
+  if (!isUtf8(bytes)) {
+    // The bytes do not say which legacy encoding they use, and a wrong guess would silently change the records.
+    for (const [index, line] of linesOf(bytes.toString('latin1'))) {
+      if (!/[\x80-\xff]/.test(line) || isUtf8(Buffer.from(line, 'latin1'))) continue;
+      throw invalid(
+        path,
+        index,
+        'this is not UTF-8 or UTF-16. Save the file as UTF-8, and put binary data in "valueBase64".',
+      );
+    }
+  }
+  return bytes.toString();
 }
 
-function linesOf(text: string): string[] {
-  return text.split(/\r*\n|\r/);
+/** Yields the lines that are not empty, one by one. A line ends with any number of CRs and an LF, or with one CR. */
+function* linesOf(text: string): Generator<[index: number, line: string]> {
+  let index = 0;
+  let end = 0;
+  for (const { 0: line, index: start } of text.matchAll(/[^\r\n]+/g)) {
+    let returns = 0;
+    for (let at = end; at < start; at++) {
+      if (text[at] === '\r') returns++;
+      else {
+        index++;
+        returns = 0;
+      }
+    }
+    index += returns;
+    end = start + line.length;
+    yield [index, line];
+  }
 }
 
 function placeOf(path: string, index: number): string {

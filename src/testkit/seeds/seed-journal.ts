@@ -5,7 +5,12 @@
 import * as v from 'valibot';
 import { atomicWriteFile } from '../../io/atomic-write.ts';
 import type { FileSystem } from '../../io/file-system.ts';
+import { isTooLarge, readSmallFile } from '../../io/limited-read.ts';
+import { isDiskError } from '../../log/storage-error.ts';
 import { TestkitError } from '../api/errors.ts';
+
+/** This is enough for 100,000 topics. */
+const JOURNAL_BYTES_MAX = 16 * 1024 * 1024;
 
 /** What is needed to create the topic again. */
 export interface JournalEntry {
@@ -33,7 +38,6 @@ export class SeedJournal {
 
   read(): JournalEntry[] {
     if (!this.exists) return [];
-    const text = this.#fileSystem.readFile(this.path).toString();
     const entry = v.object({
       name: v.string(),
       id: v.string(),
@@ -42,9 +46,12 @@ export class SeedJournal {
       configs: v.record(v.string(), v.string()),
     });
     try {
+      const text = readSmallFile(this.#fileSystem, this.path, JOURNAL_BYTES_MAX);
       return v.parse(v.object({ topics: v.array(entry) }), JSON.parse(text)).topics;
     } catch (cause) {
-      const message = `${this.path} is corrupt. Delete it, and then delete any topic that has only a part of its seed.`;
+      if (isDiskError(cause)) throw cause;
+      const problem = isTooLarge(cause) ? cause.message : `${this.path} is corrupt`;
+      const message = `${problem}. Delete it, and then delete any topic that has only a part of its seed.`;
       throw new TestkitError('OTTLA_START_FAILED', message, { cause });
     }
   }
