@@ -25,6 +25,7 @@ import {
   type LoginModule,
   SASL_MECHANISMS,
 } from '../../security/sasl/jaas.ts';
+import { SaslError } from '../../security/sasl/sasl-error.ts';
 import { loadKeyMaterial } from '../../security/tls/key-material.ts';
 import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
 import type { Platform } from '../platform.ts';
@@ -126,12 +127,29 @@ export class NodePeers {
     try {
       const module = findLoginModules(settings, mechanism, jaasFile)[0]!;
       const postTo = (url: URL) => this.#tokenPoster(url, module, settings);
-      const login = await configuredLogin({ mechanism, module, settings, postTo, ...platform });
+      const onlyValidatesTokens =
+        mechanism === 'OAUTHBEARER' &&
+        module.options.size === 0 &&
+        settings.textOrNull('sasl.login.callback.handler.class') === null;
+      const login =
+        listener === 'interBroker' && onlyValidatesTokens
+          ? this.#loginWithoutToken(module)
+          : await configuredLogin({ mechanism, module, settings, postTo, ...platform });
       this.#logins.set(listener, { login, source: module.source });
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       throw new ConfigError(`This node logs in to other nodes with ${mechanism} (${setting}). ${error.message}`);
     }
+  }
+
+  /** As in Kafka, a broker starts without a token for the inter-broker listener, because a single broker needs none. */
+  #loginWithoutToken({ source }: LoginModule): SaslLogin {
+    const problem = `${source} has no options, so this broker has no token to log in to other brokers with`;
+    this.#options.logger.warn(
+      `${problem}. If the cluster has several brokers, get tokens from sasl.oauthbearer.token.endpoint.url with ` +
+        'OAuthBearerLoginCallbackHandler, or set inter.broker.listener.name to another listener.',
+    );
+    return { mechanism: 'OAUTHBEARER', authenticate: () => Promise.reject(new SaslError(problem)) };
   }
 
   /**

@@ -222,3 +222,14 @@ test.each<[string, Settings, RegExp]>([
 ])('a broker with %s does not start', async (_name, settings, expected) => {
   await expect(startBroker({ bootstrapServers: '127.0.0.1:1' }, settings)).rejects.toThrow(expected);
 });
+
+test('a broker whose inter-broker listener only validates tokens starts with a warning', async () => {
+  const warnings: string[] = [];
+  const settings = {
+    'sasl.mechanism.inter.broker.protocol': 'OAUTHBEARER',
+    'listener.name.plaintext.sasl.enabled.mechanisms': 'OAUTHBEARER',
+    'listener.name.plaintext.oauthbearer.sasl.jaas.config': `${OAUTH}.OAuthBearerLoginModule required;`,
+  };
+  await startBroker(await startController(), settings, warnings);
+  expect(warnings).toContainEqual(expect.stringMatching(/oauthbearer\.sasl\.jaas\.config has no options.*no token/));
+});
