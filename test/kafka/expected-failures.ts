@@ -11,6 +11,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
       BootstrapControllersIntegrationTest: ['testPutBrokersInBootstrapControllersConfig'],
       DescribeUserScramCredentialsRequestTest: ['testDescribeSameUserTwice', 'testUnknownUser'],
       FeatureCommandTest: ['testUpgradeWithReleaseVersion'],
+      KRaftClusterTest: ['testOverlyLargeCreateTopics', 'testUnregisterControllerError'],
       ProduceRequestTest: ['testProduceWithTimestampTooNew', 'testProduceWithTimestampTooOld'],
       StreamsGroupTopologyDescriptionNoPluginRequestTest: [
         'testStreamsGroupTopologyDescriptionUpdateReturnsUnsupportedVersionWhenNoPluginConfigured',
@@ -35,6 +36,33 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     },
   },
   {
+    kind: 'wording',
+    reason: "The test looks for a part of Kafka's message.",
+    error: /Expected message .*InvalidRequestException: .* to contain/,
+    tests: {
+      ClientQuotasRequestTest: [
+        'testAlterClientQuotasBadIp',
+        'testAlterClientQuotasInvalidEntityCombination',
+        'testDescribeClientQuotasInvalidFilterCombination',
+      ],
+    },
+  },
+  {
+    kind: 'wording',
+    reason: "The tool reports the refusal, and the test searches its output for Kafka's message.",
+    error: /ConfigCommandIntegrationTest\.java:(322|406|441|478|353) |These settings need a restart/,
+    tests: {
+      ConfigCommandIntegrationTest: [
+        'testAlterStreamsGroupHeartbeatInterval',
+        'testAlterStreamsGroupNumOfStandbyReplicas',
+        'testAlterStreamsGroupNumWarmupReplicas',
+        'testAlterStreamsGroupSessionTimeout',
+        'testAlterStreamsGroupTaskOffsetInterval',
+        'testExitWithNonZeroStatusOnUpdatingUnallowedConfig',
+      ],
+    },
+  },
+  {
     kind: 'inspects the JVM',
     reason: 'The test calls a method of an object inside the broker.',
     error: /UnsupportedOperationException: JVM only/,
@@ -45,6 +73,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testIncrementalAlterConfigsByControllers',
         'testIncrementalAlterConfigsBySingleControllerWithDynamicQuorum',
       ],
+      ClientQuotasRequestTest: ['testAlterIpQuotasRequest'],
       DescribeLogDirsRequestTest: ['testDescribeLogDirsRequest'],
       GroupCoordinatorIntegrationTest: [
         'testCoordinatorFailoverAfterCompactingPartitionWithConsumerGroupDeleted',
@@ -61,7 +90,16 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testCoordinatorFailoverCompactingPartitionWithStreamsGroupMemberLeavingAndRejoining',
         'testGroupCoordinatorPropagatesOffsetsTopicCompressionCodec',
       ],
+      KRaftClusterTest: ['testAbandonedFutureReplicaRecovered_mainReplicaInOfflineLogDir'],
       LeaderEpochIntegrationTest: ['shouldAddCurrentLeaderEpochToMessagesAsTheyAreWrittenToLeader'],
+      LogOffsetTest: [
+        'testFetchOffsetByTimestampForMaxTimestampAfterTruncate',
+        'testFetchOffsetByTimestampForMaxTimestampWithEmptyLog',
+        'testFetchOffsetByTimestampForMaxTimestampWithUnorderedTimestamps',
+        'testGetOffsetsAfterDeleteRecords',
+        'testGetOffsetsBeforeEarliestTime',
+        'testGetOffsetsBeforeLatestTime',
+      ],
     },
   },
   {
@@ -69,7 +107,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     reason: "The test uses an object that exists only inside Apache Kafka's broker.",
     error: /NullPointerException: .* because the return value of "kafka\.server\.\w+\.\w+\(\)" is null/,
     tests: {
-      KRaftClusterTest: ['testSnapshotCount'],
+      KRaftClusterTest: ['testRegisteredControllerEndpoints', 'testSnapshotCount'],
       TransactionsTest: ['testRecoveryFromEpochOverflow'],
     },
   },
@@ -90,11 +128,23 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     },
   },
   {
+    kind: 'inspects the JVM',
+    reason: "The test casts the controller to Apache Kafka's implementation.",
+    error: /cannot be cast to class org\.apache\.kafka\.controller\.QuorumController/,
+    tests: {
+      KRaftClusterTest: ['testControllerFailover', 'testTimedOutHeartbeats'],
+    },
+  },
+  {
     kind: 'deviation',
     reason: 'Not implemented: custom Java classes.',
     error: /Ottla did not start: .* Java class/,
     tests: {
-      KRaftClusterTest: ['testAuthorizerFailureFoundInControllerStartup', 'testReconfigureControllerAuthorizer'],
+      KRaftClusterTest: [
+        'testAuthorizerFailureFoundInControllerStartup',
+        'testReconfigureControllerAuthorizer',
+        'testReconfigureControllerClientQuotas',
+      ],
     },
   },
   {
@@ -102,6 +152,10 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     reason: 'Not implemented: two-phase commit. The test enables unstable APIs, and expects InitProducerId v6.',
     error: /API key 22\. ==> expected: <6> but was: <5>|InitProducerId\(22\): 0 to 6/,
     tests: {
+      ApiVersionsRequestTest: [
+        'testApiVersionsRequestIncludesUnreleasedApis',
+        'testApiVersionsRequestMetadataClusterCheckPass',
+      ],
       ClusterToolTest: ['testApiVersionsCommandOutputUsingBrokerServer'],
       SaslApiVersionsRequestTest: [
         'testApiVersionsRequestBeforeSaslHandshakeRequest',
@@ -123,6 +177,14 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /Invalid broker logger/,
     tests: {
       ConfigCommandIntegrationTest: ['testBrokerLoggerConfigUpdate'],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason: "Settings: logger names are Ottla's own.",
+    error: /Failed to find expected error ApiError\(error=NONE/,
+    tests: {
+      KRaftClusterTest: ['testSetLog4jConfigurations'],
     },
   },
 ];

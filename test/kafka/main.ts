@@ -7,7 +7,7 @@ import { cachePath } from '../support/processes.ts';
 import { prepareKafkaTests, toolsOf } from '../support/toolchain.ts';
 import { classes, listProblems } from './classes.ts';
 import { expectedFailures } from './expected-failures.ts';
-import { ResultsFile } from './results.ts';
+import { ResultsFile, WHOLE_CLASS } from './results.ts';
 import { builtOttla, type JvmOptions, listCandidates, TestJvm } from './test-jvm.ts';
 import { type ExpectedFailure, judge, problemsOf, simpleName, staleEntriesOf } from './verdicts.ts';
 
@@ -48,6 +48,8 @@ async function runMissing(jvm: TestJvm, suite: Suite, { className, methods }: Se
   const known = results.methodsOf(className);
   const settled = known.filter((result) => problemsOf(className, result, expected).length === 0);
   if (results.isComplete(className) && settled.length === known.length) return;
+  // Nothing is reported under this name if the class now runs, so an earlier failure is cleared here.
+  results.add(className, { method: WHOLE_CLASS, cases: [] });
   const skippedMethods = settled.map(({ method }) => method);
   await jvm.run(
     { className, methods: methods ?? '.*', skippedMethods, logs: join(suite.logs, className) },
@@ -57,7 +59,8 @@ async function runMissing(jvm: TestJvm, suite: Suite, { className, methods }: Se
       console.info(`${isExpected ? 'ok        ' : 'UNEXPECTED'} ${simpleName(className)} ${result.method}`);
     },
   );
-  if (methods === undefined) results.markComplete(className);
+  const hasFailedAsAWhole = results.methodsOf(className).some(({ method }) => method === WHOLE_CLASS);
+  if (methods === undefined && !hasFailedAsAWhole) results.markComplete(className);
 }
 
 /** Returns the errors in the list of classes, and those of the JVMs that did not finish. */

@@ -16,6 +16,9 @@ export interface MethodResult {
   readonly cases: readonly CaseResult[];
 }
 
+/** Stands for the method when a class cannot be loaded, or its set-up or tear-down fails. */
+export const WHOLE_CLASS = '(class)';
+
 type Line = { readonly className: string } & (MethodResult | { readonly isComplete: true });
 
 /** A file with one line of JSON for each method. A later line for the same method replaces the earlier one. */
@@ -44,7 +47,7 @@ export class ResultsFile {
   }
 
   methodsOf(className: string): MethodResult[] {
-    return [...(this.#methods.get(className)?.values() ?? [])];
+    return [...(this.#methods.get(className)?.values() ?? [])].filter(({ cases }) => cases.length > 0);
   }
 
   #append(line: Line): void {
