@@ -117,6 +117,10 @@ function applySasl(context: ImageContext, protocols: ReadonlyMap<string, string>
   // If the image's JAAS file exists, it is used instead of the variables for users and passwords.
   const imageFile = findFile(context, JAAS_FILE);
   setDefault(context, JAAS_FILE_SETTING, imageFile);
+  // The image copies the mounted files into its own configuration folder, so KAFKA_OPTS often names the copy.
+  if (imageFile !== undefined && setting(JAAS_FILE_SETTING) === `${CONFIG_DIRECTORY}/${JAAS_FILE}`) {
+    settings.set(JAAS_FILE_SETTING, imageFile);
+  }
   const clients = clientLogins(context);
   // The image requires an inter-broker login only if the user has explicitly named an inter-broker listener.
   const hasInterBrokerLogin =

@@ -24,6 +24,7 @@ import {
 } from './providers/dynamic-references.ts';
 import { ProvidedValues } from './providers/provided-values.ts';
 import { baseName, isProviderSetting } from './setting-names.ts';
+import { assertNotStartupOnly } from './unused-security.ts';
 
 export interface DynamicConfigs {
   readonly broker: ReadonlyMap<string, string>;
@@ -104,7 +105,9 @@ export class DynamicBrokerConfig {
    */
   validate(configs: ReadonlyMap<string, string>, scope: Scope): BrokerSettings {
     for (const [name, text] of configs) {
-      if (this.#written[scope].get(name) !== text) assertLowerCasePrefix(name, this.node.securityProtocols);
+      if (this.#written[scope].get(name) === text) continue;
+      assertLowerCasePrefix(name, this.node.securityProtocols);
+      assertNotStartupOnly(name);
     }
     const requested = resolveRequested(configs, this.#resolver({ ...this.#written, [scope]: configs }));
     concealing(requested.provided, () => assertDynamic(requested.configs, scope === 'broker'));

@@ -1,5 +1,6 @@
 /** Types and functions shared by the code that translates the container images' security variables into settings. */
 import type { ListenerContext } from './listener-flags.ts';
+import { decodeUtf16 } from './properties-encoding.ts';
 import type { ProviderAccess } from './providers/provider.ts';
 import { readFailure } from './read-failure.ts';
 
@@ -16,7 +17,9 @@ export interface ImageContext extends ListenerContext {
 /** Returns null if there is no such file, and throws if it cannot be read. */
 export function readText({ access }: ImageContext, path: string): string | null {
   try {
-    return access?.readFile(path, FILE_BYTES_MAX).toString('utf8') ?? null;
+    const bytes = access?.readFile(path, FILE_BYTES_MAX);
+    // Windows tools add a byte order mark, and may save UTF-16.
+    return bytes === undefined ? null : (decodeUtf16(bytes) ?? bytes.toString('utf8')).replace(/^\ufeff/, '');
   } catch (error) {
     if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return null;
     throw error;

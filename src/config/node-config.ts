@@ -34,6 +34,7 @@ import type { ConfigProviders } from './providers/config-providers.ts';
 import { checkSecurityNames } from './security-names.ts';
 import { completeRequired, refuseUnenforced, removeInvalid } from './setting-checks.ts';
 import { baseName, unknownNames } from './setting-names.ts';
+import { adviseOnUnusedSecurity } from './unused-security.ts';
 
 export type { NodeConfigSources };
 export type ProcessRole = 'broker' | 'controller';
@@ -208,6 +209,7 @@ export class NodeConfig extends BrokerSettings {
     adviseOnValues(given, findings);
     adviseOnShareBounds(this, findings);
     adviseOnExposure(this, findings);
+    adviseOnUnusedSecurity(this.settings, given, findings);
     if (this.isBroker && (clusterSize > 1 || isWholeCluster)) adviseOnReplicas(this, given, clusterSize, findings);
   }
 

@@ -30,11 +30,13 @@ export function isProviderSetting(name: string): boolean {
 
 /** Whether Kafka's brokers have the setting. */
 export function isKnown(name: string): boolean {
-  // Every OAUTHBEARER setting of a listener may also have the prefix of that mechanism.
-  const key = baseName(name.replace(/^(listener\.name\.[^.]*\.)oauthbearer\.(?=sasl\.)/, '$1'));
+  const key = baseName(name);
+  // The OAUTHBEARER settings of a listener may also have the prefix of that mechanism.
+  const bearerKey = key === name ? key : key.replace(/^oauthbearer\.(?=sasl\.)/, '');
   return (
     findKey(brokerConfigs, key) !== undefined ||
-    key === URLENCODE_SETTING ||
+    findKey(brokerConfigs, bearerKey)?.acts === true ||
+    bearerKey === URLENCODE_SETTING ||
     AUTHORIZER_SETTING_NAMES.includes(name) ||
     isProviderSetting(name)
   );

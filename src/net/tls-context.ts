@@ -20,6 +20,8 @@ export interface TlsContext extends SecureContext {
 export interface TlsPolicy extends TlsOffer {
   /** Omitted by a caller that has no such setting. */
   readonly allowsWeakCertificates?: boolean;
+  /** Whether this is a server that verifies client certificates. */
+  readonly verifiesClients?: boolean;
 }
 
 /** OpenSSL refuses a key or a signature in the key store. The message names the certificate. */
@@ -61,6 +63,7 @@ export function httpsClientTls(stores: KeyMaterial, allowsWeakCertificates: bool
 
 function newSecureContext({ keyPem, chainPem, trustedPem }: KeyMaterial, policy: TlsPolicy): SecureContext {
   const ciphers = cipherListOf(policy);
+  const { SSL_OP_NO_RENEGOTIATION, SSL_OP_NO_TICKET } = process.getBuiltinModule('node:crypto').constants;
   return process.getBuiltinModule('node:tls').createSecureContext({
     ...(keyPem === null ? {} : { key: keyPem, cert: chainPem.join('\n') }),
     // Java trusts every certificate in a trust store, whether or not it is a self-signed root.
@@ -71,7 +74,8 @@ function newSecureContext({ keyPem, chainPem, trustedPem }: KeyMaterial, policy:
     honorCipherOrder: true,
     dhparam: 'auto',
     // Renegotiation is disabled, as in Kafka, because it would let a client change its certificate after verification.
-    secureOptions: process.getBuiltinModule('node:crypto').constants.SSL_OP_NO_RENEGOTIATION,
+    // A resumed session skips the verification and gets a new ticket, so an expired client certificate would work for ever.
+    secureOptions: SSL_OP_NO_RENEGOTIATION | (policy.verifiesClients === true ? SSL_OP_NO_TICKET : 0),
     // Without a session id context, OpenSSL fails any handshake that resumes a session with a client certificate.
     sessionIdContext: 'ottla',
   });

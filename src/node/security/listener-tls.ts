@@ -6,6 +6,7 @@ import {
   type ClientTls,
   newTlsContext,
   type ServerTls,
+  type TlsPolicy,
   tlsErrorText,
   WeakCertificateError,
 } from '../../net/tls-context.ts';
@@ -14,7 +15,7 @@ import { describeKey, quotedSubject } from '../../security/tls/certificate-fault
 import { type KeyMaterial, loadKeyMaterial } from '../../security/tls/key-material.ts';
 import { StoreCertificates } from '../../security/tls/store-certificates.ts';
 import { assertReplaceable } from '../../security/tls/store-changes.ts';
-import { type ClientAuth, type TlsOffer, tlsSettingsOf, WEAK_CERTIFICATES } from '../../security/tls/tls-settings.ts';
+import { type ClientAuth, tlsSettingsOf, WEAK_CERTIFICATES } from '../../security/tls/tls-settings.ts';
 
 export interface TlsListener {
   readonly name: string;
@@ -51,7 +52,7 @@ export async function loadListenerTls(
         'or ssl.keystore.key and ssl.keystore.certificate.chain.',
     );
   }
-  const contextFor = (offer: TlsOffer) => {
+  const contextFor = (offer: TlsPolicy) => {
     try {
       return newTlsContext(material, { ...offer, allowsWeakCertificates: listener.allowsWeakCertificates });
     } catch (error) {
@@ -61,7 +62,11 @@ export async function loadListenerTls(
       throw unusable(settings, material, tlsErrorText(error as Error)); // node:tls throws nothing but errors
     }
   };
-  const server = { context: contextFor(incoming), clientAuth, mapPrincipal };
+  const server = {
+    context: contextFor({ ...incoming, verifiesClients: clientAuth !== 'none' }),
+    clientAuth,
+    mapPrincipal,
+  };
   const client = { context: contextFor(outgoing), verifiesHostName };
   if (listener.isBound) {
     // A trial handshake detects cipher suites that do not fit the type of the key.

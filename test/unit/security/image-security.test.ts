@@ -6,7 +6,7 @@ import { parseJaas } from '../../../src/security/sasl/jaas.ts';
 
 type Texts = Record<string, string>;
 
-function settingsOf(environment: Texts, files: Texts = {}): Texts {
+function settingsOf(environment: Texts, files: Record<string, string | Buffer> = {}): Texts {
   const readFile = (path: string): Buffer => {
     if (files[path] === undefined) throw Object.assign(new Error(path), { code: 'ENOENT' });
     return Buffer.from(files[path]);
@@ -32,6 +32,17 @@ describe('apache/kafka and Confluent', () => {
   test('name files in the secrets folder, which win over a location', () => {
     expect(settingsOf({ ...environment, KAFKA_SSL_KEYSTORE_LOCATION: '/other' }, files)).toMatchObject({
       'ssl.keystore.location': '/etc/kafka/secrets/k.jks',
+      'ssl.keystore.password': 'one',
+      'ssl.key.password': 'two',
+    });
+  });
+
+  test('read a password file as Windows saves it', () => {
+    const saved = {
+      '/etc/kafka/secrets/store': '\ufeffone\r\n',
+      '/etc/kafka/secrets/key': Buffer.from('\ufefftwo\r\n', 'utf16le'),
+    };
+    expect(settingsOf(environment, { ...files, ...saved })).toMatchObject({
       'ssl.keystore.password': 'one',
       'ssl.key.password': 'two',
     });
@@ -118,6 +129,12 @@ describe('Bitnami', () => {
       user_controller_user: 'c',
     });
     expect(settings['listener.name.controller.sasl.enabled.mechanisms']).toBe('PLAIN');
+  });
+
+  test("finds the mounted JAAS file when KAFKA_OPTS names the image's copy of it", () => {
+    const KAFKA_OPTS = '-Djava.security.auth.login.config=/opt/bitnami/kafka/config/kafka_jaas.conf';
+    const mounted = '/bitnami/kafka/config/kafka_jaas.conf';
+    expect(settingsOf({ ...sasl, KAFKA_OPTS }, { [mounted]: '' })['ottla.sasl.jaas.file']).toBe(mounted);
   });
 
   test('needs no inter-broker password for a single listener', () => {

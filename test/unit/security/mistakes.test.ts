@@ -126,3 +126,30 @@ test.each([{}, { brokers: 2 }])('an authorizer function that throws causes a pro
   await ask('Heartbeat', 4, { groupId: 'g', generationId: 1, memberId: 'm' });
   expect((await warned)[0].message).toContain('the authorizer function threw');
 });
+
+describe('a security setting that protects nothing', () => {
+  const LISTENERS =
+    'listeners=A://localhost:1,B://localhost:2\ninter.broker.listener.name=A\nlistener.security.protocol.map=A:PLAINTEXT,CONTROLLER:PLAINTEXT,B:';
+  const notes = (protocol: string, line: string): string =>
+    JSON.stringify(loadNodeConfig({ file: `${LISTENERS}${protocol}\n${line}` }).notes);
+
+  test.each([
+    ['PLAINTEXT', 'ssl.client.auth=required'],
+    ['SSL', 'listener.name.a.ssl.client.auth=required'],
+    ['SSL', 'sasl.enabled.mechanisms=PLAIN'],
+    ['SSL', 'ottla.sasl.jaas.file=jaas.conf'],
+    ['SASL_SSL', 'listener.name.a.scram-sha-256.sasl.jaas.config=M required;'],
+    ['SASL_SSL', 'listener.name.b.oauthbearer.sasl.oauthbearer.assertion.file=token'],
+    ['SASL_SSL', 'allow.everyone.if.no.acl.found=false'],
+  ])('causes a warning beside a %s listener: %s', (protocol, line) => {
+    expect(notes(protocol, line)).toContain(line.split('=')[0]);
+  });
+
+  test.each([
+    ['PLAINTEXT', 'ssl.client.auth=none'],
+    ['SSL', 'ssl.client.auth=required'],
+    ['SASL_SSL', 'listener.name.b.plain.sasl.jaas.config=M required;'],
+  ])('is not confused with a %s listener and %s', (protocol, line) => {
+    expect(notes(protocol, line)).not.toContain(line.split('=')[0]);
+  });
+});

@@ -291,6 +291,9 @@ describe('settings', () => {
     expect(await refusalOf(moduleSetting('PLAIN', 'user_a="a-secret'))).toMatch(/^(?!.*secret).*line 1, column/);
     expect(await refusalOf({ 'sasl.jaas.config': 'A required;' })).toMatch(/no effect on a broker/);
     expect(await refusalOf({ 'listener.name.clients.plain.connections.max.reauth.ms': '1' })).toMatch(/restart/);
+    for (const name of ['super.users', 'allow.everyone.if.no.acl.found', 'ottla.ssl.allow.weak.certificates']) {
+      expect(await refusalOf({ [name]: 'false' })).toMatch(/restart/);
+    }
 
     const accepted = await set({
       'listener.name.clients.sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',

@@ -119,6 +119,20 @@ describe('a broker with an SSL listener', () => {
     });
   });
 
+  it.each([
+    ['required', false],
+    ['none', true],
+  ])('with ssl.client.auth=%s, resumes a session: %s', async (clientAuth, isResumed) => {
+    await using broker = await start({ 'ssl.client.auth': clientAuth });
+    const address = { ...ssl, host: '127.0.0.1', port: Number(broker.bootstrapServers.split(':')[1]) };
+    const earlier = connect(address).resume();
+    const [session] = await once(earlier, 'session');
+    const later = connect({ ...address, session });
+    await once(later, 'secureConnect');
+    expect(later.isSessionReused()).toBe(isResumed);
+    for (const socket of [earlier, later]) socket.destroy();
+  });
+
   it('warns once about its expired certificate', async () => {
     const warnings: string[] = [];
     const old = store('old.pem', await issue({ nowMs: nowMs - 1e9, validityDays: 1 }));
