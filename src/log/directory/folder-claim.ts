@@ -30,8 +30,6 @@ export function checkFolder(
 ): 'missing' | Exclude<FolderContent, 'unusable'> {
   const path = `${directory}/${name}`;
   if (!fileSystem.exists(path)) return 'missing';
-  const content = folderContent(fileSystem, path);
-  if (content === 'foreign') return content;
   const names = fileSystem.list(directory);
   if (!names.includes(name)) {
     // The existing folder's name differs from `name` only in letter case. The folder cannot be used, because the next
@@ -42,6 +40,7 @@ export function checkFolder(
         'Delete one of the two topics, or use a case-sensitive file system.',
     );
   }
+  const content = folderContent(fileSystem, path);
   if (content === 'unusable') {
     throw new FolderTakenError(
       fileSystem.stat(path).isDirectory
