@@ -68,6 +68,8 @@ interface Instance extends EffectiveSubscription {
 }
 
 const INSTANCES_MAX = 16_384;
+/** The limit on the attributes of all instances, in characters. Three attributes can have 32,767 each. */
+const ATTRIBUTES_LENGTH_MAX = 2 ** 24;
 const EXPIRY_MS_MIN = 60_000;
 const EXPIRY_INTERVALS = 3;
 const COMPRESSION_TYPES: readonly CompressionType[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
@@ -83,6 +85,7 @@ export class ClientTelemetry {
   /** Least recently used first. */
   readonly #instances = new Map<Uuid, Instance>();
   readonly #instanceByConnection = new Map<string, Uuid>();
+  #attributesLength = 0;
   #subscriptionVersion = 0;
   #unknownSubscriptions = 0;
   #throttled = 0;
@@ -151,6 +154,7 @@ export class ClientTelemetry {
   close(): void {
     for (const instance of this.#instances.values()) instance.expiry?.cancel();
     this.#instances.clear();
+    this.#attributesLength = 0;
     this.#instanceByConnection.clear();
   }
 
@@ -223,9 +227,9 @@ export class ClientTelemetry {
       this.#instanceByConnection.set(client.connectionId, clientInstanceId);
     }
     // Reinserting the instance marks it as the most recently used.
-    this.#instances.delete(clientInstanceId);
+    if (!this.#instances.delete(clientInstanceId)) this.#attributesLength += lengthOf(instance.attributes);
     this.#instances.set(clientInstanceId, instance);
-    if (this.#instances.size > INSTANCES_MAX) this.#forgetOldest();
+    while (this.#instances.size > INSTANCES_MAX || this.#attributesLength > ATTRIBUTES_LENGTH_MAX) this.#forgetOldest();
     instance.expiry?.cancel();
     instance.expiry = this.#options.timer.schedule(expiryMs(instance), () => {
       this.#instanceByConnection.delete(client.connectionId);
@@ -248,7 +252,10 @@ export class ClientTelemetry {
   }
 
   #forget(clientInstanceId: Uuid): void {
-    this.#instances.get(clientInstanceId)?.expiry?.cancel();
+    const instance = this.#instances.get(clientInstanceId);
+    if (instance === undefined) return;
+    instance.expiry?.cancel();
+    this.#attributesLength -= lengthOf(instance.attributes);
     this.#instances.delete(clientInstanceId);
   }
 
@@ -258,6 +265,11 @@ export class ClientTelemetry {
       return;
     }
   }
+}
+
+function lengthOf(attributes: ClientAttributes): number {
+  const { client_id: id, client_software_name: name, client_software_version: version } = attributes;
+  return (id?.length ?? 0) + (name?.length ?? 0) + (version?.length ?? 0);
 }
 
 function expiryMs({ pushIntervalMs }: EffectiveSubscription): number {

@@ -173,6 +173,7 @@ function structDecoder(file: SourceFile, name: string, fields: Fields, version: 
     const shapes = shapesOf(fields, version, flexible);
     const lines: string[] = [];
     const tagged: string[] = [];
+    const hasArray = shapes.some(({ field, present }) => present && field.type.kind === 'array');
     shapes.forEach((shape, index) => {
       const local = `v${index}`;
       if (!shape.present || shape.tag !== undefined) {
@@ -187,8 +188,13 @@ function structDecoder(file: SourceFile, name: string, fields: Fields, version: 
         lines.push(...arrayDecoder(file, shape, local, version));
       } else {
         lines.push(`const ${local} = ${readSource(file, shape, version)};`);
+        if (hasArray && isId(shape)) lines.push(`r.weighId(${local});`);
       }
     });
+    if (hasArray && shapes.some(isId)) {
+      lines.unshift('const weight = r.weight;');
+      lines.push('r.weight = weight;');
+    }
     const object = shapes.map((shape, index) => `${shape.name}: v${index}`).join(', ');
     if (!flexible) return `${file.parameters('r')} {\n${lines.join('\n')}\nreturn { ${object} };\n}`;
     return `${file.parameters('r')} {
@@ -207,6 +213,11 @@ for (let n = r.taggedFieldCount(); n > 0; n--) {
 return unknown === undefined ? { ${object} } : { ${object === '' ? '' : `${object}, `}unknownTaggedFields: unknown };
 }`;
   });
+}
+
+function isId({ name, field, present }: FieldShape): boolean {
+  const namesEntity = field.options.entityType !== undefined || ['groupId', 'resourceName', 'path'].includes(name);
+  return present && field.type.kind === 'string' && namesEntity;
 }
 
 /** Returns the source of an expression that reads one value. */

@@ -11,6 +11,15 @@ export const MAX_COLLECTION_ELEMENTS = 1_000_000;
 export const MAX_TAGGED_FIELDS = 10_000;
 const MAX_STRING_BYTES = 0x7fff;
 
+/**
+ * V8 hashes a longer string by its length alone, so a set of such strings takes quadratic time to build. Their number in
+ * a request is therefore limited.
+ */
+const HASHED_LENGTH_MAX = 16_383;
+export const LONG_STRINGS_MAX = 250;
+/** An element counts once more for every so many characters of the longest id that it belongs to. */
+const ID_LENGTH_PER_WEIGHT = 256;
+
 /** The largest integer that V8 stores without allocating. No frame has this many elements. */
 const UNLIMITED = 2 ** 30 - 1;
 
@@ -35,6 +44,9 @@ export class Reader {
   readonly end: number;
   #elementsMax = UNLIMITED;
   #elementCount = 0;
+  #longStringCount = 0;
+  /** What an element counts towards the limit. A decoder restores it at the end of each struct. */
+  weight = 1;
 
   constructor(buffer: Buffer, position = 0, end = buffer.length) {
     this.buffer = buffer;
@@ -50,6 +62,12 @@ export class Reader {
   limitElements(elementsMax: number): this {
     this.#elementsMax = elementsMax;
     return this;
+  }
+
+  /** A handler may copy an id into a key or a record for each element below it, so a long id makes them weigh more. */
+  weighId(id: string | null): void {
+    if (id === null || id.length <= ID_LENGTH_PER_WEIGHT || this.#elementsMax === UNLIMITED) return;
+    this.weight = Math.max(this.weight, Math.ceil(id.length / ID_LENGTH_PER_WEIGHT));
   }
 
   /** Advances by `size` bytes and returns the previous position. */
@@ -125,6 +143,9 @@ export class Reader {
   #text(length: number): string {
     if (length > MAX_STRING_BYTES) {
       throw new WireError(`string of ${length} bytes is too long: the limit is ${MAX_STRING_BYTES}`);
+    }
+    if (length > HASHED_LENGTH_MAX && this.#elementsMax !== UNLIMITED && ++this.#longStringCount > LONG_STRINGS_MAX) {
+      throw new ElementLimitError(`the limit is ${LONG_STRINGS_MAX} strings of more than ${HASHED_LENGTH_MAX} bytes`);
     }
     const p = this.#take(length);
     const text = this.buffer.toString('utf8', p, p + length);
@@ -211,9 +232,10 @@ export class Reader {
   }
 
   #countElements(count: number): void {
-    this.#elementCount += count;
+    this.#elementCount += count * this.weight;
     if (this.#elementCount <= this.#elementsMax) return;
-    throw new ElementLimitError(`the arrays exceed the limit of ${this.#elementsMax} elements in total`);
+    const weighing = this.weight === 1 ? '' : `, and each counts ${this.weight} times because it has a very long id`;
+    throw new ElementLimitError(`the arrays exceed the limit of ${this.#elementsMax} elements in total${weighing}`);
   }
 
   taggedFieldCount(): number {

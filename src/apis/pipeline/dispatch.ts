@@ -39,7 +39,7 @@ import type { TimeQuota } from './client-quotas.ts';
 import { Interception, ReplacedResponse } from './interception.ts';
 import { isLargeRequest, isLargeResponse, mayBeTimeSliced } from './large-messages.ts';
 import { loggableMessage } from './loggable-message.ts';
-import { elementLimitOf, REQUEST_ELEMENTS_MAX } from './request-limits.ts';
+import { elementLimitOf, LongListQueue, SMALL_REQUEST_BYTES } from './request-limits.ts';
 import type { RequestMonitor } from './request-monitor.ts';
 import { RequestUsage } from './request-usage.ts';
 import { errorCodesOf } from './response-errors.ts';
@@ -134,6 +134,7 @@ export function createDispatch(
       if (error instanceof AssertionError) options.onBrokenInvariant?.(error);
     },
   };
+  const longLists = new LongListQueue();
   return (frame, connection) => {
     if (monitor !== null) connection.requestTimes = null;
     if (frame.length < HEADER_START_BYTES) {
@@ -182,12 +183,16 @@ export function createDispatch(
     } catch (error) {
       return { close: `${api.name} request (version ${apiVersion}) with an unreadable header: ${errorMessage(error)}` };
     }
-    // Every element takes at least one byte, so a smaller request cannot reach any limit.
-    if (frame.length > REQUEST_ELEMENTS_MAX) {
+    if (frame.length > SMALL_REQUEST_BYTES) {
       const isBroker = () => context.permissions.allowsSilently('CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE_NAME);
       reader.limitElements(elementLimitOf({ apiName: api.name, isBroker, partitionCount: partitionCount() }));
     }
-    return api.serve(reader, context, dependencies);
+    if (!LongListQueue.applies(api.name, frame.length)) return api.serve(reader, context, dependencies);
+    context.usage.pause();
+    return longLists.add(() => {
+      context.usage.resume();
+      return api.serve(reader, context, dependencies);
+    });
   };
 }
 

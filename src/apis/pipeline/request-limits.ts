@@ -5,11 +5,15 @@
  * Most handlers do not yield, so their limit is low. It grows with the cluster, so that a client can always name every
  * partition that exists.
  */
+import type { Reply } from '../../wire/connection-context.ts';
 import { MAX_COLLECTION_ELEMENTS } from '../../wire/reader.ts';
 
 export const REQUEST_ELEMENTS_MAX = 50_000;
 /** A partition can take an element of its own, one for its topic, and one for each replica. */
 export const ELEMENTS_PER_PARTITION = 8;
+
+/** A request of this size cannot reach the limit, even with an id that makes its elements weigh more. */
+export const SMALL_REQUEST_BYTES = 4096;
 
 /** The APIs that may have a million elements, however small the cluster is. */
 const LONG_LIST_APIS: ReadonlySet<string> = new Set([
@@ -39,4 +43,26 @@ export interface ElementLimitInputs {
 export function elementLimitOf({ apiName, isBroker, partitionCount }: ElementLimitInputs): number {
   const isLongList = LONG_LIST_APIS.has(apiName) || (BROKER_BATCH_APIS.has(apiName) && isBroker());
   return (isLongList ? MAX_COLLECTION_ELEMENTS : REQUEST_ELEMENTS_MAX) + ELEMENTS_PER_PARTITION * partitionCount;
+}
+
+const QUEUED_REQUEST_BYTES = 256 * 1024;
+
+/**
+ * Serves requests with long lists one at a time. They are time-sliced and take hundreds of bytes of heap for each
+ * element, so a few of them at once would exhaust the heap.
+ */
+export class LongListQueue {
+  #last: Promise<unknown> = Promise.resolve();
+
+  static applies(apiName: string, requestBytes: number): boolean {
+    return requestBytes >= QUEUED_REQUEST_BYTES && LONG_LIST_APIS.has(apiName);
+  }
+
+  /** `serve` must neither throw nor reject. */
+  add(serve: () => Reply | Promise<Reply>): Promise<Reply> {
+    const reply = this.#last.then(serve);
+    // The queue must not keep the last response alive.
+    this.#last = reply.then(() => {});
+    return reply;
+  }
 }

@@ -13,16 +13,15 @@ import type { MessageSchema } from '../../../src/wire/schema.ts';
 import { type Body, decodeResponse, encodeRequest, schemaOf } from '../../support/raw-client.ts';
 import { connection, noQuotas } from './api-fakes.ts';
 
-/** Sends a request to a handler that returns `response`. Returns the response, or the reason for closing. */
-async function send(api: string, version: number, body: Body, { partitionCount = 0, response = {} } = {}) {
+function dispatchOf(api: string, handle: () => Body | Promise<Body>, partitionCount = 0) {
   const handler: Handler<MessageSchema, MessageSchema> = {
     request: schemaOf(`${api}Request`),
     response: schemaOf(`${api}Response`),
     access: [],
-    handle: () => response,
+    handle,
     failed: () => null,
   };
-  const dispatch = createDispatch({
+  return createDispatch({
     table: apiTableOf([apiOf(handler)]),
     authorizer: NO_AUTHORIZER,
     clock: { nowMs: () => 0, monotonicMs: () => 0 },
@@ -30,6 +29,11 @@ async function send(api: string, version: number, body: Body, { partitionCount =
     logger: silentLogger,
     partitionCount: () => partitionCount,
   });
+}
+
+/** Sends a request to a handler that returns `response`. Returns the response, or the reason for closing. */
+async function send(api: string, version: number, body: Body, { partitionCount = 0, response = {} } = {}) {
+  const dispatch = dispatchOf(api, () => response, partitionCount);
   const request = { api, version, body };
   const reply = await dispatch(encodeRequest(request, 1).subarray(4), { ...connection });
   return Array.isArray(reply) ? decodeResponse(request, Buffer.concat(reply).subarray(4)) : (reply as Body);
@@ -52,6 +56,32 @@ test('a response with a message of its own names the limit, and acknowledgement 
   expect(await acknowledging(4 * REQUEST_ELEMENTS_MAX)).toMatchObject({ errorCode: 0 });
   const { errorCode, errorMessage } = await acknowledging(8 * REQUEST_ELEMENTS_MAX);
   expect([errorName(errorCode as number), errorMessage]).toEqual(['INVALID_REQUEST', expect.stringContaining('50000')]);
+});
+
+test('a very long name makes only the elements below it weigh more', async () => {
+  const partitionIndexes = new Array(1000).fill(0);
+  const long = { name: 'x'.repeat(30_000), partitionIndexes: [0] };
+  expect(await send('DescribeProducers', 0, { topics: [long, { name: 't', partitionIndexes }] })).toHaveProperty(
+    'topics',
+  );
+  const refused = await send('DescribeProducers', 0, { topics: [{ ...long, partitionIndexes }] });
+  expect(refused['close']).toContain('each counts 118 times');
+});
+
+test('requests with long lists are served one at a time, and short ones pass them', async () => {
+  const pending: ((response: Body) => void)[] = [];
+  const dispatch = dispatchOf('DescribeGroups', () => new Promise((resolve) => pending.push(resolve)));
+  const describe = async (count: number) => {
+    const body = { groups: new Array(count).fill('x'.repeat(100)) };
+    await dispatch(encodeRequest({ api: 'DescribeGroups', version: 6, body }, 1).subarray(4), { ...connection });
+  };
+  const replies = [describe(3000), describe(3000), describe(1)];
+  await new Promise(setImmediate);
+  expect(pending).toHaveLength(2);
+  for (const respond of pending) respond({});
+  await new Promise(setImmediate);
+  pending[2]!({});
+  await Promise.all(replies);
 });
 
 test('only a broker may send a large batch of transaction markers', () => {

@@ -389,6 +389,15 @@ describe('instances', () => {
     expect(heapBytes() - before).toBeLessThan(16 * 2 ** 20);
   });
 
+  test('clients with very long ids are forgotten before they fill the memory', () => {
+    const first = ask().clientInstanceId;
+    expect(() => ask(first)).toThrow('THROTTLING_QUOTA_EXCEEDED');
+    const clientId = 'x'.repeat(32_000);
+    for (let count = 0; count < 600; count++) ask(`${count}A`.padStart(22, 'x'), { ...client, clientId });
+    // A client that has been forgotten may ask again at once.
+    expect(ask(first).clientInstanceId).toBe(first);
+  });
+
   test('the oldest of too many clients goes', () => {
     const from = (index: number) =>
       Buffer.alloc(16, 1)

@@ -20,10 +20,17 @@ import { Writer } from '../../../wire/writer.ts';
 import type { Assignment, CurrentAssignment } from './consumer-group.ts';
 
 const HIGHEST_VERSION = 3;
+/** A subscription or an assignment with more topics and partitions would not fit in a group's record of 1 MB. */
+const ELEMENTS_MAX = 250_000;
+
+/** The request's own limit does not cover these messages, because they are opaque bytes in the request. */
+export function embeddedReader(bytes: Buffer): Reader {
+  return new Reader(bytes).limitElements(ELEMENTS_MAX);
+}
 
 /** Throws WireError if the bytes are malformed. */
 export function readSubscription(metadata: Buffer): ConsumerProtocolSubscription {
-  const reader = new Reader(metadata);
+  const reader = embeddedReader(metadata);
   return decodeFrom(consumerProtocolSubscription, Math.min(reader.int16(), HIGHEST_VERSION), reader);
 }
 
@@ -35,7 +42,7 @@ export function subscribedTopicsOf(subscriptions: Iterable<Buffer>): Set<string>
   const topics = new Set<string>();
   try {
     for (const subscription of subscriptions) {
-      const reader = new Reader(subscription);
+      const reader = embeddedReader(subscription);
       reader.int16();
       for (const topic of decodeFrom(consumerProtocolSubscription, 0, reader).topics) topics.add(topic);
     }
@@ -66,7 +73,7 @@ export function hasUserData(assignment: Buffer): boolean {
 /** Returns null for a member without an assignment. Throws WireError if the bytes are malformed. */
 export function decodeAssignment(bytes: Buffer): ConsumerProtocolAssignment | null {
   if (bytes.length === 0) return null;
-  const reader = new Reader(bytes);
+  const reader = embeddedReader(bytes);
   return decodeFrom(consumerProtocolAssignment, Math.min(reader.int16(), HIGHEST_VERSION), reader);
 }
 
