@@ -83,6 +83,14 @@ export const deviations: readonly Deviation[] = [
     documented: 'a malformed streams topology',
   },
   {
+    script: /^streams-(unusable-topologies|group-input)$/,
+    step: /@malformed-|a negative topology epoch|a tag twice/,
+    path: /^errorCode$/,
+    apache: UNKNOWN_SERVER_ERROR,
+    ottla: INVALID_REQUEST,
+    documented: 'a malformed streams topology',
+  },
+  {
     script: /^fake-follower$/,
     step: /follower: has /,
     path: /(highWatermark|lastStableOffset)$/,

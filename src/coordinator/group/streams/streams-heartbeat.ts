@@ -115,7 +115,7 @@ function updateMember({ group, input, client, before, replacedId }: Heartbeat, d
   const clientTags = input.clientTags && new Map(input.clientTags.map(({ key, value }) => [key, value]));
   // No Kafka Streams client sends such tags, and Kafka has no specific error code for them.
   if (clientTags?.size !== input.clientTags?.length) {
-    throw new KafkaError('UNKNOWN_SERVER_ERROR', 'ClientTags lists a key twice. Send each tag once.');
+    throw new KafkaError('INVALID_REQUEST', 'ClientTags lists a key twice. Send each tag once.');
   }
   const endpoint = input.userEndpoint && { host: input.userEndpoint.host, port: input.userEndpoint.port };
   const updated: StreamsMember = {
@@ -156,7 +156,7 @@ function topologyOf({ group, input }: Heartbeat, decision: DecisionBuilder): Top
   }
   if (sent === null || sent.epoch < stored.epoch || isSameTopology(sent, stored)) {
     if (sent === null || sent.epoch >= 0) return stored;
-    throw new KafkaError('UNKNOWN_SERVER_ERROR', 'The topology is malformed: its epoch is negative.');
+    throw new KafkaError('INVALID_REQUEST', 'The topology is malformed: its epoch is negative.');
   }
   throw new KafkaError(
     'INVALID_REQUEST',

@@ -45,7 +45,7 @@ export function configureTopology(
 ): ConfiguredTopology | TopologyError {
   const defect = structuralDefect(topology);
   // No Kafka Streams client sends such a topology, and Kafka has no specific error code for it.
-  if (defect !== null) return { error: 'UNKNOWN_SERVER_ERROR', message: `The topology is malformed: ${defect}.` };
+  if (defect !== null) return { error: 'INVALID_REQUEST', message: `The topology is malformed: ${defect}.` };
 
   const existing: ExistingCount = (topic) => image.topicsByName.get(topic)?.partitions.size;
   const sources = new Set(topology.subtopologies.flatMap(({ sourceTopics }) => sourceTopics));

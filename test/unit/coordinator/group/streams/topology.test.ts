@@ -175,7 +175,7 @@ describe('an unusable topology', () => {
     ],
   ])('is malformed: %s', (text, topology) => {
     expect(configureTopology(topology, imageOf({ in: 1 }))).toEqual({
-      error: 'UNKNOWN_SERVER_ERROR',
+      error: 'INVALID_REQUEST',
       message: expect.stringContaining(text),
     });
   });
