@@ -21,6 +21,7 @@
  * A request with acks=0 has no response, so an error is reported by closing the connection.
  */
 
+import { mayReportItem } from '../base/event-allowance.ts';
 import type { SliceBudget } from '../base/steps.ts';
 import { type AppendEntry, type EntryResult, failedEntry, type LargeBatch } from '../replication/append-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
@@ -115,6 +116,7 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
           for (let i = 0; i < known.length; i++) {
             const result = known[i]!;
             if (result.error === 'NONE' || isInjected(entries.known[i]!, result, context)) continue;
+            if (!mayReportItem(context)) break;
             const { transactionalId } = request;
             services.onBatchRejected?.({ ...entries.known[i]!, result, transactionalId }, context);
           }

@@ -15,6 +15,8 @@ import {
   type ControlResult,
   failure,
   newControlRecord,
+  OperationTooLargeError,
+  RECORDS_PER_USER_OPERATION_MAX,
   succeeded,
 } from './control-record.ts';
 import type { FeatureControl } from './feature-control.ts';
@@ -46,6 +48,7 @@ export class ScramControl {
       const altered = alteration();
       if ('error' in altered) results.set(userName, altered);
       else records.set(userName, altered);
+      if (records.size > RECORDS_PER_USER_OPERATION_MAX) throw new OperationTooLargeError();
     };
     for (const { name, mechanism } of deletions) alter(name, () => this.#deletion(name, mechanism));
     for (const upsertion of upsertions) alter(upsertion.name, () => this.#upsertion(upsertion));

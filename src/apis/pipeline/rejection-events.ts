@@ -3,6 +3,7 @@
  * setting. Errors that are part of normal protocol operation, such as MEMBER_ID_REQUIRED or NOT_COORDINATOR, are not
  * logged.
  */
+import { mayReportItem } from '../../base/event-allowance.ts';
 import { type EventText, groupName, joined, plain, resourceName, text, unchecked } from '../../base/event-text.ts';
 import { firstSentence } from '../../base/phrases.ts';
 import { configResourceType } from '../../config/config-resource.ts';
@@ -111,6 +112,7 @@ export function rejectionObservers(services: RejectionServices): (readonly [numb
     for (const { resourceName: resource = '', resourceType: type, errorCode = 0, errorMessage: reason } of responses) {
       const error = errorName(errorCode);
       if (error !== 'INVALID_CONFIG' && error !== 'INVALID_REQUEST' && error !== 'POLICY_VIOLATION') continue;
+      if (!mayReportItem(client)) return;
       const message = 'configuration change rejected';
       const resourceType =
         type === configResourceType.TOPIC ? 'TOPIC' : type === configResourceType.GROUP ? 'GROUP' : null;

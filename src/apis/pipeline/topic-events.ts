@@ -1,5 +1,6 @@
 /** Reports topics that were created or deleted, and requests about topics that were rejected. */
 
+import { mayReportItem } from '../../base/event-allowance.ts';
 import type { EventSink } from '../../base/event-log.ts';
 import { type EventText, joined, plain, text, topicName } from '../../base/event-text.ts';
 import { counted } from '../../base/phrases.ts';
@@ -64,7 +65,7 @@ export function topicObservers(services: TopicEventServices): (readonly [number,
             explanation: text`${clientName(client)} deleted topic ${topicName(topic)}`,
             fields: { topic, ...clientFields(client) },
           });
-        } else if (!routineErrors.has(error)) {
+        } else if (!routineErrors.has(error) && mayReportItem(client)) {
           const setting = error === 'TOPIC_DELETION_DISABLED' ? 'delete.topic.enable' : null;
           const predicate = text`could not delete topic ${topicName(topic)}${setting === null ? failureClause(error, reason) : text` because ${setting} is false`}`;
           const details = { reason, setting };
@@ -78,7 +79,7 @@ export function topicObservers(services: TopicEventServices): (readonly [number,
       if (request.validateOnly) return;
       for (const { name: topic = '', errorCode = 0, errorMessage: reason } of results) {
         const error = errorName(errorCode);
-        if (error === 'NONE' || routineErrors.has(error)) continue;
+        if (error === 'NONE' || routineErrors.has(error) || !mayReportItem(client)) continue;
         const message = 'partitions not added';
         const predicate = text`could not add partitions to topic ${topicName(topic)}${failureClause(error, reason)}`;
         events.report(rejectionEvent({ message, predicate, error, subject: { topic }, details: { reason } }, client));
@@ -142,7 +143,7 @@ export function reportCreation(
       // Other errors are not reported here. If a topic that is listed in the configuration cannot be created, startup
       // fails with a separate error message.
       if (error === 'INVALID_REPLICATION_FACTOR') reportTooFewBrokers(services, topic, factors.get(topic) ?? 0);
-    } else if (!routineErrors.has(error)) {
+    } else if (!routineErrors.has(error) && mayReportItem(origin.client)) {
       const usesDefault = error === 'INVALID_REPLICATION_FACTOR' && factors.get(topic) === BROKER_DEFAULT;
       const details = { reason, setting: usesDefault ? 'default.replication.factor' : null };
       const predicate = text`could not create topic ${topicName(topic)}${failureClause(error, reason)}`;

@@ -3,6 +3,7 @@
  * would allow the operation.
  */
 
+import { mayReportItem } from '../../base/event-allowance.ts';
 import type { EventSink } from '../../base/event-log.ts';
 import { type EventText, plain, resourceName, text, unchecked } from '../../base/event-text.ts';
 import { type AclBinding, ALL_OPERATIONS, PATTERN_TYPES } from '../../metadata/acl-binding.ts';
@@ -51,6 +52,10 @@ export class Denials {
 
   /** `denying` is the Deny ACL that matched, or undefined if an Allow ACL is missing. */
   byAcls(caller: Caller, action: Action, denying: AclBinding | undefined): void {
+    if (!mayReportItem(caller)) {
+      this.#count(action);
+      return;
+    }
     const command = denying === undefined ? addCommand(caller, action) : removeCommand(denying, action);
     const fix = command.length <= COMMAND_LENGTH_MAX ? command : null;
     // A caller that needs ClusterAction is usually a node, so the log line also suggests `super.users`. Nodes should be
@@ -71,8 +76,7 @@ export class Denials {
     details: object = {},
     level?: 'error',
   ): void {
-    const counts = entryOf(this.#counts, type, () => new Map<Operation, number>());
-    counts.set(operation, (counts.get(operation) ?? 0) + 1);
+    this.#count({ operation, type });
     this.#events.report({
       kind: 'access-denied',
       ...(level === undefined ? {} : { level }),
@@ -89,6 +93,11 @@ export class Denials {
       },
       repeatKey: `${operation} ${type} ${caller.clientAddress} ${caller.principal} ${name}`,
     });
+  }
+
+  #count({ operation, type }: Pick<Action, 'operation' | 'type'>): void {
+    const counts = entryOf(this.#counts, type, () => new Map<Operation, number>());
+    counts.set(operation, (counts.get(operation) ?? 0) + 1);
   }
 
   beforeLoading(caller: Caller): void {

@@ -108,7 +108,7 @@ export const holdClients: NodeOperation<string, number> = {
       throw notReady(`Broker ${node.nodeId} has client requests that do not complete. Check that all replicas are up.`);
     }
     await untilClear(node, async () => {
-      const filters = { states: ['PrepareCommit', 'PrepareAbort'], producerIds: [], durationMs: -1, matches: null };
+      const filters = { states: ['PrepareCommit', 'PrepareAbort'], producerIds: [], durationMs: -1 };
       const { error, transactions } = await node.transactions.listTransactions(filters);
       if (error === 'NONE' && transactions.length === 0) return null;
       return `Broker ${node.nodeId} has transactions that do not complete. Check that all replicas are up.`;

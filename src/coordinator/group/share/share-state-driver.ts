@@ -181,7 +181,7 @@ export class ShareStateDriver {
       for (const partition of topic.partitions) {
         const pending = call({ groupId, topicId, partition }, topic);
         inFlight.push(pending.then((result) => results.get(topicId)!.set(partition, result)));
-        if (inFlight.length < CALLS_IN_FLIGHT_MAX) continue;
+        if (inFlight.length < CALLS_IN_FLIGHT_MAX && !timeBudget.isSpent()) continue;
         await Promise.all(inFlight);
         inFlight = [];
         if (timeBudget.isSpent()) await timeBudget.nextIteration();
