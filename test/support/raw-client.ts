@@ -71,6 +71,8 @@ export class RawConnection {
   readonly #socket: Socket;
   readonly #waiting = new Map<number, Waiting>();
   #received: Buffer = Buffer.alloc(0);
+  readonly #chunks: Buffer[] = [];
+  #missingBytes = 0;
   #correlationId = 0;
   #closed = false;
 
@@ -128,11 +130,16 @@ export class RawConnection {
   }
 
   #receive(data: Buffer): void {
-    this.#received = this.#received.length === 0 ? data : Buffer.concat([this.#received, data]);
+    // The chunks of a large response are joined only once, when it is complete.
+    this.#chunks.push(data);
+    this.#missingBytes -= data.length;
+    if (this.#missingBytes > 0) return;
+    this.#received = Buffer.concat([this.#received, ...this.#chunks.splice(0)]);
     for (;;) {
       if (this.#received.length < 4) return;
       const end = 4 + this.#received.readInt32BE(0);
-      if (this.#received.length < end) return;
+      this.#missingBytes = end - this.#received.length;
+      if (this.#missingBytes > 0) return;
       this.#answer(this.#received.subarray(4, end));
       this.#received = this.#received.subarray(end);
     }

@@ -1,0 +1,25 @@
+import { expect, test } from 'vitest';
+import { apiInputs } from '../../bench/cost/kafka/api-inputs.ts';
+import { pathsOf } from '../../bench/cost/kafka/generated-body.ts';
+import { kafkaRows } from '../../bench/cost/kafka-rows.ts';
+import { versionsOf } from '../support/raw-client.ts';
+import { allSchemas } from '../support/schemas.ts';
+
+const requests = [...(await allSchemas()).values()]
+  .filter(({ kind }) => kind === 'request')
+  .map((schema) => ({ api: schema.name.replace(/Request$/, ''), schema }));
+
+test('every Kafka API is in the cost table', () => {
+  expect(Object.keys(apiInputs).sort()).toEqual(requests.map(({ api }) => api).sort());
+});
+
+test('every array in the newest version of a request has a row', () => {
+  const shapes = new Set(kafkaRows.map(({ entry, shape }) => `${entry} ${shape}`));
+  const expected = requests.flatMap(({ api, schema }) => {
+    const version = versionsOf(api).at(-1)!;
+    const arrays = pathsOf(schema.fields, version).filter(({ field }) => field.type.kind === 'array');
+    return arrays.map(({ path }) => `${api} v${version} ${path}, unknown`);
+  });
+  expect(expected.length).toBeGreaterThan(100);
+  expect(expected.filter((shape) => !shapes.has(shape))).toEqual([]);
+});
