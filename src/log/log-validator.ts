@@ -210,18 +210,52 @@ function validate(
   const inPlace = source === target || (source === 'none' && header.isControl(attributes));
   const append: Append = { batch, baseOffset, nowMs, options, target: inPlace ? source : target, inPlace };
   const isPlain = source === 'none';
-  const validator = new RecordValidator(batch, nowMs, options, !isPlain || target !== 'none', inPlace);
 
   // Uncompressed records, the common case, are scanned in place.
   const bytes = isPlain ? batch : ordinaryRecordBytes(batch, true);
-  if (bytes === null || isLargeByHeader(batch, source)) return withRecordErrors(validateLarge(append, validator));
-  if (!isPlain) ensureRecordSizes(bytes, validator.count, options.maxDecompressedMessageBytes);
-  const recordErrors = validator.run(bytes, isPlain ? header.recordsPosition(0) : 0);
-  if (recordErrors !== null) return recordErrors;
-  if (inPlace) return accepted(append, patch(append, validator.maxTimestamp), validator.maxTimestamp);
+  if (bytes === null || isLargeByHeader(batch, source))
+    return withRecordErrors(validateLarge(append, validatorOf(append, source, target)));
+  if (!isPlain) ensureRecordSizes(bytes, header.recordCount(batch, 0), options.maxDecompressedMessageBytes);
+  const start = isPlain ? header.recordsPosition(0) : 0;
+  let maxTimestamp: Long | null = maxTimestampIfValid(append, bytes, start);
+  if (maxTimestamp === null) {
+    const validator = validatorOf(append, source, target);
+    const recordErrors = validator.run(bytes, start);
+    if (recordErrors !== null) return recordErrors;
+    maxTimestamp = validator.maxTimestamp;
+  }
+  if (inPlace) return accepted(append, patch(append, maxTimestamp), maxTimestamp);
   const isQuick = bytes.length <= Math.min(pieceSize(target, compressionLevel(append)), QUICK_SIZE_MAX);
-  const rebuilding = rebuild(append, validator.maxTimestamp, isQuick && !isPlain ? bytes : undefined);
+  const rebuilding = rebuild(append, maxTimestamp, isQuick && !isPlain ? bytes : undefined);
   return isQuick ? runToCompletion(rebuilding) : withRecordErrors(rebuilding);
+}
+
+/**
+ * Most batches are valid as a whole, which a summary shows without a check of each record. Returns null if the records
+ * must be checked one by one.
+ */
+function maxTimestampIfValid({ batch, nowMs, options }: Append, bytes: Buffer, start: number): number | null {
+  const baseTimestamp = header.baseTimestamp(batch, 0);
+  if (typeof baseTimestamp !== 'number' || header.isLogAppendTime(header.attributes(batch, 0))) return null;
+  const summary = summarizeRecords(bytes, start, header.recordCount(batch, 0));
+  if (summary === null || (options.compactedTopic && summary.hasNullKey)) return null;
+  const newestMs = baseTimestamp + summary.timestampDeltaMax;
+  const isInRange =
+    baseTimestamp + summary.timestampDeltaMin >= earliestMs(nowMs, options) && newestMs <= latestMs(nowMs, options);
+  return isInRange ? Math.max(header.NO_TIMESTAMP, newestMs) : null;
+}
+
+/** A timestamp from `earliestMs` to `latestMs` is certainly valid, and skips the slower check with exact int64 arithmetic. */
+function earliestMs(nowMs: number, { timestampBeforeMaxMs }: ValidationOptions): number {
+  return typeof timestampBeforeMaxMs === 'number' ? nowMs - timestampBeforeMaxMs : 0;
+}
+
+function latestMs(nowMs: number, { timestampAfterMaxMs }: ValidationOptions): number {
+  return nowMs + (typeof timestampAfterMaxMs === 'number' ? Math.min(timestampAfterMaxMs, nowMs) : nowMs);
+}
+
+function validatorOf({ batch, nowMs, options, inPlace }: Append, source: CompressionType, target: CompressionType) {
+  return new RecordValidator(batch, nowMs, options, source !== 'none' || target !== 'none', inPlace);
 }
 
 /** Throws RecordError. */
@@ -341,10 +375,6 @@ class RecordValidator {
   readonly #baseTimestamp: Long;
   /** The timestamp of every record if the client marked the batch as LogAppendTime, and otherwise null. */
   readonly #clientAppendTime: Long | null;
-  /**
-   * A timestamp between these two is certainly valid, so ordinary records skip the slower check with exact int64
-   * arithmetic.
-   */
   readonly #earliestMs: number;
   readonly #latestMs: number;
 
@@ -357,27 +387,12 @@ class RecordValidator {
     this.#reportsNullSize = inPlace && header.compressionType(header.attributes(batch, 0)) !== 'none';
     this.#baseTimestamp = header.baseTimestamp(batch, 0);
     this.#clientAppendTime = header.isLogAppendTime(header.attributes(batch, 0)) ? header.maxTimestamp(batch, 0) : null;
-    const { timestampBeforeMaxMs, timestampAfterMaxMs } = options;
-    this.#earliestMs = typeof timestampBeforeMaxMs === 'number' ? nowMs - timestampBeforeMaxMs : 0;
-    this.#latestMs = nowMs + (typeof timestampAfterMaxMs === 'number' ? Math.min(timestampAfterMaxMs, nowMs) : nowMs);
+    this.#earliestMs = earliestMs(nowMs, options);
+    this.#latestMs = latestMs(nowMs, options);
   }
 
   /** Returns the errors of individual records. Throws RecordError if `bytes` has malformed records from `start` on. */
   run(bytes: Buffer, start: number): InvalidBatch | null {
-    const baseTimestamp = this.#baseTimestamp;
-    // Most batches are valid as a whole, which a summary shows without a check of each record.
-    const summary = this.#clientAppendTime === null ? summarizeRecords(bytes, start, this.count) : null;
-    if (
-      summary !== null &&
-      typeof baseTimestamp === 'number' &&
-      !(this.#options.compactedTopic && summary.hasNullKey)
-    ) {
-      const newestMs = baseTimestamp + summary.timestampDeltaMax;
-      if (baseTimestamp + summary.timestampDeltaMin >= this.#earliestMs && newestMs <= this.#latestMs) {
-        this.maxTimestamp = Math.max(header.NO_TIMESTAMP, newestMs);
-        return null;
-      }
-    }
     const cursor = new RecordCursor(bytes, start, bytes.length);
     for (let i = 0; i < this.count; i++) {
       cursor.next();

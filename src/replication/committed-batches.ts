@@ -4,6 +4,7 @@ import { type Long, subtractLongs } from '../base/long.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import { BatchRewriter, rewrittenSizeMax } from '../wire/records/batch-rewriter.ts';
+import { inLargeBatchQueue } from '../wire/records/large-batch-queue.ts';
 import * as batch from '../wire/records/record-batch.ts';
 import { RecordStream } from '../wire/records/record-stream.ts';
 import { checkedCompressionType, recordTimestamp } from '../wire/records/records.ts';
@@ -42,7 +43,7 @@ export async function committedBatches(
       if (batch.isControl(batch.attributes(stored, 0)) || uncommitted.includes(stored)) continue;
       const copy =
         batch.baseOffset(stored, 0) < startOffset
-          ? await runTimeSliced(recordsFrom(stored, startOffset), timeBudget)
+          ? await inLargeBatchQueue(timeBudget, async () => runTimeSliced(recordsFrom(stored, startOffset), timeBudget))
           : anonymous(stored);
       if (batch.recordCount(copy, 0) === 0) continue;
       count(copy.length);

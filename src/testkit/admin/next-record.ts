@@ -4,11 +4,12 @@
  * end of the log and such a commit never reaches 0, so lag is counted from the next record instead.
  */
 import { groupedBy } from '../../base/grouped-by.ts';
-import { runTimeSliced, type Steps } from '../../base/steps.ts';
+import { runToCompletion, type Steps } from '../../base/steps.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { RecordStream } from '../../wire/records/record-stream.ts';
 import { fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
 import type { ClusterClient } from '../client/cluster-client.ts';
+import { readLargeBatch, timeSlices } from '../client/time-slices.ts';
 import { abortedBatchTest, batchesOf } from '../records/fetched-batches.ts';
 import type { FetchedPartition } from '../records/partition-requests.ts';
 import type { LocatedPartition } from './log-offsets.ts';
@@ -53,7 +54,7 @@ export async function nextRecords(
 
 async function scanAt(client: ClusterClient, leader: number, scans: readonly Scan[]): Promise<void> {
   const unfinished = new Map(scans.map((scan) => [partitionName(scan), scan]));
-  const budget = client.timeSlices();
+  const budget = timeSlices(client.waits);
   let partitionMaxBytes = FIRST_PARTITION_BYTES;
   for (let scannedBytes = 0; unfinished.size > 0 && scannedBytes < SCANNED_BYTES_MAX; ) {
     const topics = [...groupedBy(unfinished.values(), ({ topic }) => topic)].map(([topic, ofTopic]) => ({
@@ -73,7 +74,7 @@ async function scanAt(client: ClusterClient, leader: number, scans: readonly Sca
         if (scan === undefined) continue;
         const from = scan.offset;
         // After an error, such as a missing Read permission, the remaining offsets count as records.
-        const isFinished = fetched.errorCode !== 0 || (await runTimeSliced(advance(scan, fetched), budget));
+        const isFinished = fetched.errorCode !== 0 || (await advance(client, scan, fetched));
         if (budget.isSpent()) await budget.nextIteration();
         if (isFinished) unfinished.delete(name);
         hasProgressed ||= isFinished || scan.offset > from;
@@ -86,13 +87,13 @@ async function scanAt(client: ClusterClient, leader: number, scans: readonly Sca
 }
 
 /** Moves the scan past the batches that a consumer would skip. Returns whether the scan is finished. */
-function* advance(scan: Scan, fetched: FetchedPartition): Steps<boolean> {
+async function advance(client: ClusterClient, scan: Scan, fetched: FetchedPartition): Promise<boolean> {
   const { lastStableOffset } = fetched;
   const isAborted = abortedBatchTest(fetched);
   for (const batch of batchesOf(fetched)) {
     if (header.magic(batch, 0) !== header.CURRENT_MAGIC) return true;
     if (!isAborted(batch) && !header.isControl(header.attributes(batch, 0))) {
-      const offset = yield* firstRecordFrom(batch, scan.offset);
+      const offset = await firstRecordFrom(client, batch, scan.offset);
       if (offset !== null) {
         scan.offset = Math.min(offset, scan.endOffset);
         return true;
@@ -105,12 +106,24 @@ function* advance(scan: Scan, fetched: FetchedPartition): Steps<boolean> {
 }
 
 /** Only a batch from which compaction has removed records needs to be opened. */
-function* firstRecordFrom(batch: Buffer, offset: number): Steps<number | null> {
+function firstRecordFrom(
+  { waits }: ClusterClient,
+  batch: Buffer,
+  offset: number,
+): number | null | Promise<number | null> {
   const baseOffset = header.baseOffset(batch, 0);
   if (header.recordCount(batch, 0) > header.lastOffsetDelta(batch, 0)) {
     return offset <= header.lastOffset(batch, 0) ? Math.max(offset, baseOffset) : null;
   }
   const records = new RecordStream(batch);
+  const steps = firstOffsetIn(records, { baseOffset, offset });
+  return records.isLarge ? readLargeBatch(waits, steps, timeSlices(waits)) : runToCompletion(steps);
+}
+
+function* firstOffsetIn(
+  records: RecordStream,
+  { baseOffset, offset }: { readonly baseOffset: number; readonly offset: number },
+): Steps<number | null> {
   try {
     for (let i = 0; i < records.count; i++) {
       const { offsetDelta } = records.next() ?? (yield* records.nextInSteps());

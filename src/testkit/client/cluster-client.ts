@@ -3,7 +3,6 @@
  * metadata from before the previous call. The brokers are reached through sockets or, inside a broker, through links.
  */
 import type { Clock } from '../../base/clock.ts';
-import type { SliceBudget } from '../../base/steps.ts';
 import type { Operation, ResourceType } from '../../security/authorization/acl-types.ts';
 import type { Permissions } from '../../security/authorization/permissions.ts';
 import { errorName } from '../../wire/errors.ts';
@@ -22,7 +21,6 @@ import { TestkitError } from '../api/errors.ts';
 import { quoted, suggestion } from '../checked-input.ts';
 import type { BrokerInsight } from './broker-insight.ts';
 import { assertSuccess, isRetriable, requestError } from './request-errors.ts';
-import { timeSlices } from './time-slices.ts';
 import { assertTopicName } from './topic-names.ts';
 import { pause, unlessAborted, type Waits } from './waiting.ts';
 
@@ -74,9 +72,9 @@ export class ClusterClient {
     return this.#options.permissions?.().allowsSilently(operation, type, name) === false;
   }
 
-  /** Returns a time budget for decoding responses. */
-  timeSlices(): SliceBudget {
-    return timeSlices(this.#options);
+  /** What time-sliced work on the responses needs. */
+  get waits(): Waits & { readonly clock: Clock } {
+    return this.#options;
   }
 
   /** Sends a request to a broker that an earlier call of `metadata` or `coordinator` has named. */

@@ -13,6 +13,8 @@ export class ByteWindow {
   end: number;
   /** Whether `fill` overwrites `bytes`. */
   readonly isTransient: boolean;
+  /** The memory that the decoder held when it returned its latest chunk. */
+  decoderSize = 0;
   /** Null once all bytes have entered the window. */
   #chunks: Chunks | null;
   /** The part of the latest chunk that has not entered the window. */
@@ -53,6 +55,7 @@ export class ByteWindow {
       if (this.#pending === null) {
         yield;
         const chunk = this.#chunks.next();
+        this.decoderSize = chunk.value?.buffer.byteLength ?? 0;
         if (chunk.done === true) this.#chunks = null;
         else this.#pending = chunk.value;
       } else {
@@ -85,7 +88,8 @@ export class ByteWindow {
       left -= taken;
       const steps = receive?.(this.bytes.subarray(this.position - taken, this.position));
       if (steps !== undefined) yield* steps;
-      if (left > 0) yield;
+      // A transient window yields whenever it is refilled.
+      if (left > 0 && !this.isTransient) yield;
     }
   }
 

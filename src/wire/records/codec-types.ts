@@ -12,7 +12,8 @@ export interface DecompressionRules {
 
 /**
  * The decompressed data in order. Each call of `next` does a bounded amount of work, so a chunk may be empty. A chunk is
- * valid until the next call, whatever else is decompressed in between. Throws RecordError.
+ * valid until the next call, whatever else is decompressed in between. It is a view of the decoder's memory, so the
+ * size of its ArrayBuffer shows how much the decoder holds. Throws RecordError.
  */
 export type Chunks = Generator<Buffer, void, void>;
 

@@ -11,22 +11,31 @@ interface Queue {
   readonly waiting: (() => void)[];
 }
 
-/** A broker's requests share one time budget, which therefore identifies the broker. */
-const queues = new WeakMap<SliceBudget, Queue>();
+const queues = new WeakMap<object, Queue>();
 
-/** Like `runTimeSliced`, but first waits until fewer than `RUNNING_MAX` others run under the same budget. */
-export async function runLargeBatch<Result>(
+/**
+ * Like `runTimeSliced`, but waits in the queue of the budget. A broker's requests share one time budget, and therefore
+ * one queue.
+ */
+export function runLargeBatch<Result>(
   steps: Steps<Result>,
   timeBudget: SliceBudget,
   isWanted: () => boolean,
 ): Promise<Result | null> {
-  const queue = queues.get(timeBudget) ?? { running: 0, waiting: [] };
-  queues.set(timeBudget, queue);
+  return inLargeBatchQueue(timeBudget, async () => {
+    if (timeBudget.isSpent()) await timeBudget.nextIteration();
+    return runTimeSliced(steps, timeBudget, isWanted);
+  });
+}
+
+/** Calls `run` once fewer than `RUNNING_MAX` others are running for the same `owner`. */
+export async function inLargeBatchQueue<Result>(owner: object, run: () => Promise<Result>): Promise<Result> {
+  const queue = queues.get(owner) ?? { running: 0, waiting: [] };
+  queues.set(owner, queue);
   if (queue.running < RUNNING_MAX) queue.running++;
   else await new Promise<void>((resolve) => queue.waiting.push(resolve));
   try {
-    if (timeBudget.isSpent()) await timeBudget.nextIteration();
-    return await runTimeSliced(steps, timeBudget, isWanted);
+    return await run();
   } finally {
     const next = queue.waiting.shift();
     if (next === undefined) queue.running--;

@@ -89,6 +89,11 @@ export class RecordStream {
     return this.#window.bytes;
   }
 
+  /** The memory that the decoder of a large batch holds. */
+  get decoderSize(): number {
+    return this.#window.decoderSize;
+  }
+
   /** Returns the next record, or null if the caller must use `nextInSteps`. It saves a generator for most records. */
   next(): RecordCursor | null {
     const window = this.#window;

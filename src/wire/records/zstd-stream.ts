@@ -5,11 +5,14 @@
  *
  * The decoder keeps the window that a frame declares. Like Apache Kafka's, it rejects a window above 128 MiB.
  */
-import { loadPackage } from '../../base/packages.ts';
+import { errorMessage } from '../../base/error-text.ts';
+import { loadPackage, PackageLoadError } from '../../base/packages.ts';
 import { requireFrom } from '../../base/require.ts';
 import { CHUNK_INPUT_SIZE, CHUNK_SIZE, type Chunks } from './codec-types.ts';
 import { RecordError } from './record-error.ts';
+import { owned } from './reused-memory.ts';
 import { compileEmbeddedWasm } from './wasm-module.ts';
+import { decompressZstd } from './zstd.ts';
 
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer };
@@ -27,18 +30,36 @@ const DESCRIPTOR_SIZE = 12;
 /** An instance's memory never shrinks, so an instance that has grown beyond this is not reused. */
 const IDLE_MEMORY_MAX = 32 * 1024 * 1024;
 const WINDOW_TOO_LARGE = -16;
+const FALLBACK_SIZE_MAX = 100 * 1024 * 1024;
 
 let instantiate: ((imports: object) => { readonly exports: object }) | undefined;
 let idle: Decoder | null = null;
 
 /** Each stream has an instance to itself, so an abandoned stream leaks nothing. */
 export function* zstdChunks(source: Buffer): Chunks {
-  const decoder = idle ?? new Decoder();
+  let decoder: Decoder;
+  try {
+    decoder = idle ?? new Decoder();
+  } catch (cause) {
+    return yield wholeContent(source, cause);
+  }
   idle = null;
   try {
     yield* decoder.chunks(source);
   } finally {
     if (decoder.memorySize <= IDLE_MEMORY_MAX) idle = decoder;
+  }
+}
+
+/** Serves a process that cannot create an instance, because it lacks WebAssembly or its address space is limited. */
+function wholeContent(source: Buffer, cause: unknown): Buffer {
+  try {
+    return owned(decompressZstd(source, FALLBACK_SIZE_MAX, false));
+  } catch (error) {
+    if (!(error instanceof RecordError) || error.kind !== 'too-large') throw error;
+    throw new PackageLoadError(
+      `A zstd batch expands to more than 100 MiB, and the streaming decoder is unavailable: ${errorMessage(cause)}`,
+    );
   }
 }
 
@@ -50,8 +71,13 @@ class Decoder {
   readonly #output: number;
 
   constructor() {
-    instantiate ??= loadPackage({ name: 'zstddec', consequence: 'large zstd batches cannot be decompressed' }, () =>
-      compileEmbeddedWasm(requireFrom(import.meta.url), 'zstddec/stream'),
+    instantiate ??= loadPackage(
+      {
+        name: 'zstddec',
+        consequence: 'large zstd batches are decompressed in one step, up to 100 MiB',
+        hasFallback: true,
+      },
+      () => compileEmbeddedWasm(requireFrom(import.meta.url), 'zstddec/stream'),
     );
     const renewHeap = (): void => {
       this.#heap = Buffer.from(this.#wasm.memory.buffer);

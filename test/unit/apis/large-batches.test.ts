@@ -1,11 +1,11 @@
 /** Batches that expand far beyond their size, or have very many frames, through a broker's sockets. */
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { compress } from '../../../src/wire/records/compression.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import { buildBatch, readRecords, storedRecordBytes } from '../../../src/wire/records/records.ts';
 import { codecs, lz4Frame, withManyParts, withStoredRecords } from '../../support/large-batches.ts';
-import { errorOf, first, PlainClient, until } from '../../support/plain-client.ts';
+import { errorOf, first, PlainClient } from '../../support/plain-client.ts';
 import { browser } from '../testkit/browse/browser.ts';
 
 const MIB = 1024 * 1024;
@@ -46,6 +46,15 @@ async function storedBatch(client: PlainClient, fetchOffset: number): Promise<Bu
   return fetched['records'] as Buffer;
 }
 
+function compactedBatch(client: PlainClient, recordCount: number): Promise<Buffer> {
+  const check = async () => {
+    const batch = await storedBatch(client, 0);
+    expect(header.recordCount(batch, 0)).toBe(recordCount);
+    return batch;
+  };
+  return vi.waitFor(check, { timeout: 100_000 });
+}
+
 const summaryOf = (batch: Buffer) =>
   readRecords(batch).map(({ offset, timestamp, value }) => [offset, timestamp, value?.length, value?.at(-1)]);
 
@@ -76,10 +85,7 @@ describe.each(codecs)('with %s', (codec) => {
     await client.produce('t', batchOf(codec, [MIB, 10, 10, 9 * MIB, 10, 10, 10], keys));
     // The recent timestamp rolls the segment.
     await client.produce('t', buildBatch({ nowMs: Date.now(), records: [{ key: Buffer.from('z'), value: null }] }));
-    const compacted = await until(
-      () => storedBatch(client, 0),
-      (batch) => header.recordCount(batch, 0) < keys.length,
-    );
+    const compacted = await compactedBatch(client, 4);
     expect(summaryOf(compacted)).toEqual([
       [1, 1001, 10, 1],
       [3, 1003, 9 * MIB, 3],
@@ -150,13 +156,25 @@ test('the lag of a group is counted inside a compacted batch of more than 100 Mi
   const { broker, client } = await start({ 'cleanup.policy': 'compact' });
   await client.produce('t', batchOf('zstd', [101 * MIB, 1, 1], ['a', 'b', 'b']));
   await client.produce('t', buildBatch({ nowMs: Date.now(), records: [{ key: Buffer.from('z'), value: null }] }));
-  await until(
-    () => storedBatch(client, 0),
-    (batch) => header.recordCount(batch, 0) === 2,
-  );
+  await compactedBatch(client, 2);
   await client.findCoordinator('group', 'g');
   await client.commitOffset('g', 't', 1);
   expect((await broker.group('g')).lag).toBe(2);
+});
+
+test('a snapshot keeps the part of a large batch that is above the log start offset', async () => {
+  const { broker, client } = await start();
+  await client.produce('t', batchOf('zstd', [101 * MIB, 9 * MIB, 3]));
+  await client.send('DeleteRecords', 2, {
+    timeoutMs: 10_000,
+    topics: [{ name: 't', partitions: [{ partitionIndex: 0, offset: 1 }] }],
+  });
+  await broker.reset(await broker.snapshot());
+  const records = await broker.records('t');
+  expect(records.map(({ key, timestamp, value }) => [String(key), timestamp, value?.length])).toEqual([
+    ['k1', 1001, 9 * MIB],
+    ['k2', 1002, 3],
+  ]);
 });
 
 describe('an LZ4 block with one literal after its last match', () => {

@@ -83,6 +83,13 @@ test('letters are split by the size limit, and one that cannot fit loses only it
   expect(await failureOf('sizes')).toMatchObject({ setting: 'max.message.bytes', details: { offset: 2 } });
 });
 
+test('a payload is copied from a batch that expands to more than 100 MiB', async () => {
+  await shared.createTopic('dlq.large', { configs: DEAD_LETTER_TOPIC });
+  const member = await holding('large', ['a'.repeat(101 * 1024 * 1024), 'b'], queueConfigs('dlq.large'));
+  await member.acknowledge([[0, 1, 'accept', 'reject']]);
+  expect(await lettersIn(member.plain, 'dlq.large', 1)).toMatchObject([{ value: 'b' }]);
+});
+
 test('a missing topic is created if the broker allows it', async () => {
   const setting = 'errors.deadletterqueue.auto.create.topics.enable';
   await shared.setBrokerConfigs('all', { [setting]: true });

@@ -123,7 +123,12 @@ describe('a wait', () => {
 describe('the next record', () => {
   const nextFrom = async (offset: number, fetched: object) => {
     const partitions = [{ partitionIndex: 0, errorCode: 0, lastStableOffset: 10, records: null, ...fetched }];
-    const client = { isDenied: () => false, send: async () => ({ body: { responses: [{ topic: 't', partitions }] } }) };
+    const waits = { clock: systemClock, timer: systemTimer, signal: new AbortController().signal };
+    const client = {
+      waits,
+      isDenied: () => false,
+      send: async () => ({ body: { responses: [{ topic: 't', partitions }] } }),
+    };
     const next = await nextRecords(client, [{ topic: 't', partition: 0, leader: 1, offset, endOffset: 10 }]);
     return next.get('t-0').offset;
   };

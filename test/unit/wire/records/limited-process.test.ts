@@ -11,11 +11,12 @@ const roundTrips = (...codecs: string[]) => [
   '--input-type=module',
   '--eval',
   `import { logPackageFailures } from ${urlOf('base/packages.js')};
-   import { compress, decompress } from ${urlOf('wire/records/compression.js')};
+   import { compress, decompress, decompressedChunks } from ${urlOf('wire/records/compression.js')};
    logPackageFailures({ warn: console.log, error: console.log });
    const input = Buffer.from(Array.from({ length: 5000 }, (_, i) => i * i).join());
    for (const codec of ${JSON.stringify(codecs)})
-     console.log(codec, decompress(codec, compress(codec, null, input), 1e6).equals(input));`,
+     console.log(codec, decompress(codec, compress(codec, null, input), 1e6).equals(input) &&
+       decompressedChunks(codec, compress(codec, null, input)).next().value.equals(input));`,
 ];
 
 test('lz4 works without WebAssembly, and does not ask for a new installation', async () => {

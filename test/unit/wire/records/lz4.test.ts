@@ -97,6 +97,39 @@ test.each([4, 7, 8, 17, 18, 19, 100, 273])(
   },
 );
 
+// The verdicts are those of lz4-java 1.11.2 with a buffer of 64 KiB, as Apache Kafka 4.4.0 uses it.
+test.each([
+  { literals: 5, lastLiterals: 1, isFull: false, isAccepted: false },
+  { literals: 5, lastLiterals: 4, isFull: false, isAccepted: false },
+  { literals: 5, lastLiterals: 5, isFull: false, isAccepted: true },
+  { literals: 12, lastLiterals: 4, isFull: false, isAccepted: true },
+  { literals: 12, lastLiterals: 4, isFull: true, isAccepted: false },
+  { literals: 5, lastLiterals: 5, isFull: true, isAccepted: false },
+  { literals: 5, lastLiterals: 8, isFull: true, isAccepted: true },
+])('the end of a produced block is checked as in Kafka: %j', ({ literals, lastLiterals, isFull, isAccepted }) => {
+  const more = (length: number) =>
+    length < 15 ? [] : [...Array(Math.floor((length - 15) / 255)).fill(255), (length - 15) % 255];
+  const sequence = (count: number, match: number) => [
+    (Math.min(count, 15) << 4) | Math.min(match - 4, 15),
+    ...more(count),
+    ...json.subarray(0, count),
+    ...[1, 0, ...more(match - 4)],
+  ];
+  const size = isFull ? 65_536 : 1000;
+  const start = sequence(600, size - 600 - literals - 4 - lastLiterals);
+  const frame = frameOf(
+    4,
+    Buffer.from([...start, ...sequence(literals, 4), lastLiterals << 4, ...json.subarray(0, lastLiterals)]),
+  );
+  expect(outcome(frame)).toHaveLength(size);
+  for (const isUsed of [true, false]) {
+    wasmLz4.use(isUsed);
+    const produce = () => decompress('lz4', frame, MAX, { isStrict: true });
+    if (isAccepted) expect(produce()).toHaveLength(size);
+    else expect(produce).toThrow('Corrupt lz4 data');
+  }
+});
+
 test('damaged blocks get the same verdict from both decoders', () => {
   const block = blockOf(json.subarray(0, 4000));
   const verdicts = new Set<boolean>();
