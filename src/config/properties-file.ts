@@ -21,9 +21,10 @@ export function givenInFile(file: PropertiesFile | string): GivenSettings {
   try {
     const entries = propertyEntries(typeof file === 'string' ? file : decodeProperties(file.bytes));
     return new Map(
-      entries.map(({ name, value, line }) => {
+      entries.map(({ name, value, line }, index) => {
         const place = typeof file === 'string' ? null : `${file.path} line ${line}`;
-        const typed = isBase64Line(name, value) ? (place ?? `line ${line}`) : name;
+        const isSecret = isBase64Line(name, value) || (value === '' && awaitsSecret(entries[index - 1]));
+        const typed = isSecret ? (place ?? `line ${line}`) : name;
         return [typed, { text: value, source: 'file', typed, place }];
       }),
     );
@@ -40,6 +41,12 @@ export function givenInFile(file: PropertiesFile | string): GivenSettings {
  */
 function isBase64Line(name: string, value: string): boolean {
   return /^[A-Za-z0-9+/]+$/.test(name) && /[^a-z]/.test(name) && /^=?\s*$/.test(value);
+}
+
+/** Whether the entry is a secret without its value, which a wrapped line has turned into the next entry's name. */
+function awaitsSecret(entry: { readonly name: string; readonly value: string } | undefined): boolean {
+  if (entry === undefined || !/(^|=)\s*$/.test(entry.value)) return false;
+  return /(password|secret|\.key|jaas\.config)$|^user_/i.test(entry.name);
 }
 
 /** Warns if Apache Kafka or an earlier Ottla release would decode a directory setting to a different path. */

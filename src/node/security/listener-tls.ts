@@ -57,7 +57,7 @@ export async function loadListenerTls(
       return newTlsContext(material, { ...offer, allowsWeakCertificates: listener.allowsWeakCertificates });
     } catch (error) {
       if (error instanceof WeakCertificateError) {
-        throw new ConfigError(`Listener ${listener.name} cannot use its key store, because ${error.message}.`);
+        throw new ConfigError(`In the key store of listener ${listener.name}, ${error.message}.`);
       }
       throw unusable(settings, material, tlsErrorText(error as Error)); // node:tls throws nothing but errors
     }

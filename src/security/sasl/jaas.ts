@@ -6,6 +6,7 @@
  */
 import { ConfigError } from '../../config/config-key.ts';
 import type { ListenerSettings } from '../../config/listener-settings.ts';
+import { decodeUtf16 } from '../../config/properties-encoding.ts';
 import { type JaasToken, JaasTokens } from './jaas-tokens.ts';
 
 export const SASL_MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
@@ -170,13 +171,9 @@ function isText({ kind }: JaasToken): boolean {
   return kind === 'word' || kind === 'string';
 }
 
-/** Windows tools save UTF-16 with a byte order mark. Everything else is read as UTF-8. */
+/** Windows tools save UTF-16. Everything else is read as UTF-8. */
 function decodeFile(bytes: Buffer, path: string): string {
-  if (bytes.length % 2 === 0 && bytes.length > 0) {
-    if (bytes.readUInt16LE(0) === 0xfeff) return bytes.toString('utf16le', 2);
-    if (bytes.readUInt16BE(0) === 0xfeff) return Buffer.from(bytes).swap16().toString('utf16le', 2);
-  }
-  const text = bytes.toString('utf8').replace(/^\ufeff/, '');
+  const text = (decodeUtf16(bytes) ?? bytes.toString('utf8')).replace(/^\ufeff/, '');
   if (text.includes('\0')) throw new ConfigError(`The JAAS file ${path} is not UTF-8 text. Save it as UTF-8.`);
   return text;
 }

@@ -208,6 +208,11 @@ test('the notes and errors about a properties file quote no secret', () => {
     'ssl.keystore.key=-----BEGIN PRIVATE KEY-----',
     output.secret('MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQg+Zm9vYmFyYmF6/xyz'),
     `${output.secret('c2hvcnQx')}==`,
+    // An editor has wrapped these lines.
+    'delegation.token.secret.key=',
+    output.secret('on-the-next-line'),
+    'user_alice=',
+    `"${output.secret('quoted-on-the-next-line')}";`,
   ];
   const load = (more: string[]) =>
     loadNodeConfig({ file: { path: 'server.properties', bytes: Buffer.from([...lines, ...more].join('\n')) } });

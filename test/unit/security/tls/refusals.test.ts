@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, createSecureContext } from 'node:tls';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock } from '../../../../src/base/system.ts';
 import { loadClientProperties } from '../../../../src/cli/client/client-properties.ts';
@@ -23,6 +23,18 @@ const PAST = [-9, -2] as const;
 const root = certify('root', { isCa: true });
 const good = certify('localhost', { issuer: root });
 const sha1 = certify('localhost', { issuer: root, digest: 'sha1' });
+
+const small = certify('localhost', { issuer: root, rsaBits: 768 });
+
+/** Recent releases of OpenSSL load such a certificate, and leave it to the peer to refuse it. */
+function loadsSha1Certificates(): boolean {
+  try {
+    createSecureContext({ key: sha1.keyPem, cert: sha1.pem });
+    return true;
+  } catch {
+    return false;
+  }
+}
 
 const storesOf = (chain: readonly Issued[], trusted: readonly Issued[]) => ({
   keyPem: chain[0]?.keyPem ?? null,
@@ -156,7 +168,11 @@ describe('a broker', () => {
     return { lines, port: Number(broker.bootstrapServers.split(':').at(-1)) };
   }
 
-  test('names the weak certificate of its key store, and the setting', async () => {
+  test('names the small key of its key store, and the setting', async () => {
+    await expect(start([small, root])).rejects.toThrow(/"CN=localhost" .* a 768-bit RSA key.*weak\.certificates=true/);
+  });
+
+  test.skipIf(loadsSha1Certificates())('names the SHA-1 certificate of its key store, and the setting', async () => {
     await expect(start([sha1, root])).rejects.toThrow(
       `"CN=localhost" cannot be used: the certificate is signed with SHA-1, which is too weak; reissue it, or set ${SETTING}=true`,
     );
@@ -207,7 +223,7 @@ test('the properties of a client command take the setting', async () => {
   const folder = temporaryFolder('tls');
   onTestFinished(folder.remove);
   const [store, path] = [join(folder.path, 'store.pem'), join(folder.path, 'client.properties')];
-  writeFileSync(store, sha1.keyPem + sha1.pem);
+  writeFileSync(store, small.keyPem + small.pem);
   const text = `security.protocol=SSL\nssl.keystore.type=PEM\nssl.keystore.location=${store.replaceAll('\\', '/')}\n`;
   writeFileSync(path, text);
   await expect(loadClientProperties(path)).rejects.toThrow(`${SETTING}=true`);
