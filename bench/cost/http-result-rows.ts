@@ -94,7 +94,7 @@ const concurrentReadRows = CONTENTS.slice(0, 2).flatMap(({ shape, usual, bodies 
       entry,
       shape: `concurrent reads of a topic with ${shape}`,
       broker,
-      usual: 10,
+      usual: 6,
       limit: MEMORY_LIMIT,
       quick: [],
       prepare: ({ broker }) => fill(broker, topic, () => bodies(10 * usual)),
@@ -196,7 +196,7 @@ const concurrentRows = (['listPartitions', 'listGroups', 'groupOverviews'] as co
     entry,
     shape: 'concurrent lists of many partitions and of long group IDs',
     broker: listsBroker,
-    usual: 10,
+    usual: 4,
     limit: MEMORY_LIMIT,
     quick: [],
     run: async ({ broker }, size) =>

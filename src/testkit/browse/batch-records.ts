@@ -26,6 +26,9 @@ export interface Selected {
 
 /** The matches of a large batch are returned in parts of about this size. */
 const SELECTED_BYTES_MAX = 32 * 1024 * 1024;
+/** A loaded header takes far more memory than a stored one, so the matches of any batch may come in parts. */
+const HEADER_BYTES = 200;
+const SELECTED_HEADER_BYTES_MAX = 1024 * 1024;
 
 /** Returns the last `count` matching records of a data batch, or fewer if they are very large. Throws RecordError. */
 export function* lastRecordsOf(batch: Buffer, selection: Selection): Steps<Selected> {
@@ -51,14 +54,19 @@ function* lastOfOrdinary(batch: Buffer, stream: RecordStream, selection: Selecti
     if (offset >= startOffset) positions.push(cursor.start);
     if (index % CHEAP_ITEMS_PER_STEP === 0) yield;
   }
+  let headerBytes = 0;
   while (positions.length > 0 && records.length < count) {
     const found = new RecordCursor(bytes, positions.pop()!, bytes.length);
     found.next();
     const record = recordAt(batch, found);
-    if (search === null || (yield* matches(record, search))) records.push(record);
+    if (search === null || (yield* matches(record, search))) {
+      records.push(record);
+      headerBytes += record.headers.length * HEADER_BYTES;
+      if (headerBytes > SELECTED_HEADER_BYTES_MAX) return { records, bytes: bytes.length + headerBytes, hasMore: true };
+    }
     yield;
   }
-  return { records, bytes: bytes.length, hasMore: records.length === count };
+  return { records, bytes: bytes.length + headerBytes, hasMore: records.length === count };
 }
 
 /** A large batch can only be read forwards, so each match displaces the oldest one that is not needed any more. */

@@ -76,7 +76,12 @@ interface Fetched {
 const FETCH_WAIT_MS = 250;
 const METADATA_AGE_MAX_MS = 500;
 /** A poll stops decoding at this size, so that highly compressed batches do not exhaust the memory. */
-const POLL_BYTES = 16 * 1024 * 1024;
+const POLL_BYTES_MAX = 16 * 1024 * 1024;
+/**
+ * A session counts its memory only between polls, and hundreds of sessions may be in the middle of one. Its polls
+ * therefore start at this size, and then stay a fraction of what it has read.
+ */
+const COUNTED_POLL = { bytesMin: 128 * 1024, fraction: 1 / 4 } as const;
 
 /**
  * Yields records as they arrive, in offset order within each partition. It never yields an empty list. To end it early,
@@ -103,6 +108,7 @@ export class Reader {
   readonly #fetches = new Map<number, Promise<Fetched>>();
   #topic: TopicMetadata;
   #refreshAtMs: number;
+  #decodedBytes = 0;
 
   private constructor(session: ClientSession, options: ReadOptions, topic: TopicMetadata) {
     this.#session = session;
@@ -155,6 +161,11 @@ export class Reader {
       }
     }, retryMs);
     return records;
+  }
+
+  get #pollBytes(): number {
+    if (this.#session.onResultBytes === undefined) return POLL_BYTES_MAX;
+    return Math.min(POLL_BYTES_MAX, Math.max(COUNTED_POLL.bytesMin, this.#decodedBytes * COUNTED_POLL.fraction));
   }
 
   async #seek(): Promise<void> {
@@ -217,12 +228,13 @@ export class Reader {
       let bytes = 0;
       for (const fetched of result.value) {
         const cursor = this.#cursors.get(fetched.partitionIndex)!;
-        if (cursor.isStopped || bytes >= POLL_BYTES) continue;
+        if (cursor.isStopped || bytes >= this.#pollBytes) continue;
         bytes += await this.#read(cursor, fetched, records).catch((error: unknown) => {
           failures.push(error instanceof RecordError ? this.#unreadable(cursor, error) : error);
           return 0;
         });
       }
+      this.#decodedBytes += bytes;
     }
     if (failures.length > 0) throw failures[0];
   }
@@ -260,11 +272,11 @@ export class Reader {
         cursor.offset = Math.max(cursor.offset, header.nextOffset(batch, 0));
       } else {
         const source = { topic: this.#options.topic, partition, transaction };
-        const decoding = this.#decode(cursor, batch, { source, endOffset, bytesMax: POLL_BYTES - bytes }, records);
+        const decoding = this.#decode(cursor, batch, { source, endOffset, bytesMax: this.#pollBytes - bytes }, records);
         const decoded = runTimeSliced(decoding, this.#budget);
         bytes += decoded instanceof Promise ? await decoded : decoded;
       }
-      if (bytes >= POLL_BYTES || cursor.offset >= endOffset) break;
+      if (bytes >= this.#pollBytes || cursor.offset >= endOffset) break;
       if (this.#budget.isSpent()) await this.#budget.nextIteration();
     }
     // An unclean leader election can shorten the log. A reader that waited for the old end would never finish.
