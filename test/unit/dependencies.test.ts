@@ -22,7 +22,10 @@ function admitsEverySupportedNode(range: string): boolean {
 }
 
 test('every runtime dependency supports Node.js 20.19 and later', () => {
-  const refusing = installed.filter(([, { engines }]) => !admitsEverySupportedNode(engines?.node ?? '>=0'));
+  // The entry with the empty path is Ottla itself.
+  const refusing = installed.filter(
+    ([path, { engines }]) => path !== '' && !admitsEverySupportedNode(engines?.node ?? '>=0'),
+  );
   expect(refusing.map(([path, { engines }]) => `${path} ${engines?.node}`)).toEqual([]);
 });
 
