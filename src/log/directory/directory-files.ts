@@ -72,6 +72,8 @@ function parseProperties(text: string): Map<string, string> {
 }
 
 const PARTITION_METADATA_START = 'version: 0\ntopic_id: ';
+/** A torn write leaves no data beyond the length of a complete file. */
+const PARTITION_METADATA_LENGTH = PARTITION_METADATA_START.length + 22;
 
 /**
  * Returns the topic id of a partition folder, or null if `partition.metadata` is missing or torn. Kafka did not write
@@ -84,7 +86,7 @@ export function readPartitionMetadata(fileSystem: FileSystem, directory: string)
   const text = fileSystem.readFile(path).toString('utf8');
   const match = /^version: 0\s*\r?\ntopic_id: (\S+)\s*$/.exec(text);
   const isTorn =
-    text.includes('\0') ||
+    (text.includes('\0') && /^\0*$/.test(text.slice(PARTITION_METADATA_LENGTH))) ||
     PARTITION_METADATA_START.startsWith(text) ||
     (text.startsWith(PARTITION_METADATA_START) && /^[\w-]{0,21}$/.test(text.slice(PARTITION_METADATA_START.length)));
   if (isTorn) return null;
