@@ -2,9 +2,11 @@
  * DescribeCluster on a controller listener, key 60, versions 0-2: lists controllers instead of brokers (KIP-919).
  *
  * Errors: The request can fail with UNSUPPORTED_ENDPOINT_TYPE or MISMATCHED_ENDPOINT_TYPE. Version 0 cannot ask for
- * controllers, so it always fails with INVALID_REQUEST.
+ * controllers, so it always fails with INVALID_REQUEST. Before metadata.version 3.7-IV0, controllers do not register,
+ * and the request fails with UNSUPPORTED_VERSION.
  */
 
+import { allows, METADATA_VERSION } from '../metadata/features.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { errorCode } from '../wire/errors.ts';
 import { describeClusterRequest, describeClusterResponse } from '../wire/schema/describe-cluster.ts';
@@ -33,6 +35,15 @@ export function describeControllersHandler(services: {
     response: describeClusterResponse,
     access: [onCluster('ALTER')],
     handle(request, context) {
+      // An empty list of controllers would make the client retry until it times out.
+      const metadataVersion = controllers.image.features.get(METADATA_VERSION);
+      if (metadataVersion !== undefined && !allows.controllerRegistration(metadataVersion)) {
+        return {
+          errorCode: errorCode('UNSUPPORTED_VERSION'),
+          errorMessage:
+            'Clients can connect to a controller only from metadata.version 3.7-IV0 on. Use bootstrap.servers instead.',
+        };
+      }
       if (request.endpointType !== CONTROLLER_ENDPOINT) {
         const isBroker = request.endpointType === BROKER_ENDPOINT;
         const error = isBroker ? 'MISMATCHED_ENDPOINT_TYPE' : 'UNSUPPORTED_ENDPOINT_TYPE';
