@@ -10,10 +10,27 @@ import { prepareKafkaTests, suiteTitle, toolsOf } from '../support/toolchain.ts'
 
 const toolchain = await prepareKafkaTests();
 
-/** Methods by class. They cover both of Kafka's harnesses, and every defect that the whole suite has found. */
+/** Methods by class. They use each of Kafka's harnesses, and include tests that have found defects in Ottla. */
 const SAMPLE = {
+  ApiVersionsRequestTest: ['testApiVersionsRequest', 'testApiVersionsRequestThroughControllerListener'],
+  EdgeCaseRequestTest: ['testMalformedHeaderRequest', 'testProduceRequestWithNullClientId', 'testHeaderOnlyRequest'],
+  ProduceRequestTest: ['testZSTDProduceRequest', 'testProduceToNonReplica'],
+  ConsumerGroupDescribeRequestTest: ['testConsumerGroupDescribeWhenFeatureFlagNotEnabled'],
+  OffsetDeleteRequestTest: ['testOffsetDeleteWithNewConsumerGroupProtocol'],
+  ConsumerProtocolMigrationTest: ['testUpgradeFromEmptyClassicToConsumerGroupWithUpgradePolicy'],
+  TransactionsTest: [
+    'testBasicTransactions',
+    'testFencingOnCommit',
+    'testReadCommittedConsumerShouldNotSeeUndecidedData',
+  ],
+  AddPartitionsToTxnRequestServerTest: ['testVerifyOnly'],
+  LeaderEpochIntegrationTest: ['shouldIncreaseLeaderEpochBetweenLeaderRestarts'],
+  ReconfigurableQuorumIntegrationTest: ['testRemoveAndAddSameController'],
   CordonedLogDirsIntegrationTest: ['testAlterReplicaWithCordonedLogDirs'],
-  DescribeUserScramCredentialsRequestTest: ['testUnknownUser'],
+  ClientQuotasRequestTest: ['testDescribeClientQuotasMatchExact'],
+  DescribeUserScramCredentialsRequestTest: ['testDescribeNothing', 'testUnknownUser'],
+  ClientOAuthIntegrationTest: ['testBasicClientCredentials'],
+  PlaintextAdminIntegrationTest: ['testCreateDeleteTopics'],
 };
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle("Apache Kafka's own tests", toolchain), () => {

@@ -79,7 +79,6 @@ export const classes: readonly string[] = [
     'WriteTxnMarkersRequestTest',
   ]),
   ...inPackage('kafka.server.epoch', ['LeaderEpochIntegrationTest']),
-  ...inPackage('org.apache.kafka.api', ['EndToEndClusterIdTest']),
   ...inPackage('org.apache.kafka.server', [
     'BootstrapControllersIntegrationTest',
     'BrokerRegistrationRequestTest',
@@ -180,6 +179,7 @@ export const leftOut: readonly { readonly reason: string; readonly classes: read
         'KafkaMetricReporterExceptionHandlingTest',
         'KafkaMetricsReporterTest',
       ]),
+      ...inPackage('org.apache.kafka.api', ['EndToEndClusterIdTest']),
       ...inPackage('org.apache.kafka.server', ['MonitorablePluginsIntegrationTest']),
     ],
   },

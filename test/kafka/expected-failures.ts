@@ -9,8 +9,9 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /^\[wording\]/,
     tests: {
       BootstrapControllersIntegrationTest: ['testPutBrokersInBootstrapControllersConfig'],
+      DescribeGroupsRequestTest: ['testDescribeGroupsWithOldConsumerGroupProtocol'],
       DescribeUserScramCredentialsRequestTest: ['testDescribeSameUserTwice', 'testUnknownUser'],
-      FeatureCommandTest: ['testUpgradeWithReleaseVersion'],
+      FeatureCommandTest: ['testDowngradeMetadataVersionWithKRaft', 'testUpgradeWithReleaseVersion'],
       KRaftClusterTest: ['testOverlyLargeCreateTopics', 'testUnregisterControllerError'],
       ProduceRequestTest: ['testProduceWithTimestampTooNew', 'testProduceWithTimestampTooOld'],
       StreamsGroupTopologyDescriptionNoPluginRequestTest: [
@@ -63,6 +64,22 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     },
   },
   {
+    kind: 'wording',
+    reason: "The tool reports the refusal, and the test searches its output for Kafka's message.",
+    error: /FeatureCommandTest\.java:(350|390) /,
+    tests: {
+      FeatureCommandTest: ['testDowngradeMetadataVersionWithKRaft', 'testDowngradeWithReleaseVersion'],
+    },
+  },
+  {
+    kind: 'hash order',
+    reason: 'The test expects the same members, topics or partitions in the order of a Java hash map.',
+    error: /^\[order\] /,
+    tests: {
+      ConsumerGroupDescribeRequestTest: ['testConsumerGroupDescribeWithNewGroupCoordinator'],
+    },
+  },
+  {
     kind: 'inspects the JVM',
     reason: 'The test calls a method of an object inside the broker.',
     error: /UnsupportedOperationException: JVM only/,
@@ -90,8 +107,17 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testCoordinatorFailoverCompactingPartitionWithStreamsGroupMemberLeavingAndRejoining',
         'testGroupCoordinatorPropagatesOffsetsTopicCompressionCodec',
       ],
-      KRaftClusterTest: ['testAbandonedFutureReplicaRecovered_mainReplicaInOfflineLogDir'],
+      KRaftClusterTest: [
+        'testAbandonedFutureReplicaRecovered_mainReplicaInOfflineLogDir',
+        'testAbandonedFutureReplicaRecovered_mainReplicaInOnlineLogDir',
+        'testCreateClusterAndPerformReassignment',
+        'testDescribeQuorumRequestToControllers',
+      ],
       LeaderEpochIntegrationTest: ['shouldAddCurrentLeaderEpochToMessagesAsTheyAreWrittenToLeader'],
+      LogManagerIntegrationTest: [
+        'testIOExceptionOnLogSegmentCloseResultsInRecovery',
+        'testRestartBrokerNoErrorIfMissingPartitionMetadata',
+      ],
       LogOffsetTest: [
         'testFetchOffsetByTimestampForMaxTimestampAfterTruncate',
         'testFetchOffsetByTimestampForMaxTimestampWithEmptyLog',
@@ -100,6 +126,8 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testGetOffsetsBeforeEarliestTime',
         'testGetOffsetsBeforeLatestTime',
       ],
+      MinInSyncReplicasConfigTest: ['testDefaultKafkaConfig'],
+      RaftClusterSnapshotTest: ['testSnapshotsGenerated'],
     },
   },
   {
@@ -136,6 +164,37 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     },
   },
   {
+    kind: 'inspects the JVM',
+    reason: 'The test compares a JMX metric, and passes its other checks.',
+    error: /^\[metric\] /,
+    tests: {
+      UncleanLeaderElectionTest: [
+        'testTopicUncleanLeaderElectionEnableWithAlterTopicConfigsClassic',
+        'testUncleanLeaderElectionDisabledByTopicOverrideClassic',
+        'testUncleanLeaderElectionDisabledClassic',
+        'testUncleanLeaderElectionEnabledByTopicOverrideClassic',
+        'testUncleanLeaderElectionEnabledClassic',
+        'testUncleanLeaderElectionEnabledConsumer',
+      ],
+    },
+  },
+  {
+    kind: 'inspects the JVM',
+    reason: 'The test waits for the thread pool of a controller object.',
+    error: /KRaftClusterTest\.java:1500 /,
+    tests: {
+      KRaftClusterTest: ['testStartupWithNonDefaultKControllerDynamicConfiguration'],
+    },
+  },
+  {
+    kind: 'inspects the JVM',
+    reason: 'The start fails as it should, but the test expects a Java exception or a call of Exit.halt.',
+    error: /Ottla did not start: .*(no controller|No controller|malformed content)/,
+    tests: {
+      ServerShutdownTest: ['testCleanShutdownAfterFailedStartup'],
+    },
+  },
+  {
     kind: 'deviation',
     reason: 'Not implemented: custom Java classes.',
     error: /Ottla did not start: .* Java class/,
@@ -156,6 +215,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testApiVersionsRequestIncludesUnreleasedApis',
         'testApiVersionsRequestMetadataClusterCheckPass',
       ],
+      BrokerApiVersionsCommandTest: ['testBrokerApiVersionsCommandOutput'],
       ClusterToolTest: ['testApiVersionsCommandOutputUsingBrokerServer'],
       SaslApiVersionsRequestTest: [
         'testApiVersionsRequestBeforeSaslHandshakeRequest',
@@ -185,6 +245,24 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /Failed to find expected error ApiError\(error=NONE/,
     tests: {
       KRaftClusterTest: ['testSetLog4jConfigurations'],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason: 'Not implemented: unstable versions. The test expects the unreleased metadata.version 34.',
+    error: /expected: <FinalizedVersionRange\[min_version_level:34/,
+    tests: {
+      BootstrapControllersIntegrationTest: ['testDescribeFeatures', 'testDescribeFeaturesByControllers'],
+    },
+  },
+  {
+    kind: 'race in the test',
+    reason:
+      "The test asks any broker for the leader as soon as the election has responded. The controller's log shows the election.",
+    error: /LeaderElectionCommandTest\.java:451 .*expected: <1> but was: <2>/,
+    isIntermittent: true,
+    tests: {
+      LeaderElectionCommandTest: ['testPreferredReplicaElection'],
     },
   },
 ];

@@ -39,7 +39,7 @@ const JVM_OPTIONS = [
 export interface JvmOptions {
   /** The path of Ottla's `main.cjs`, or null to run the tests on Apache Kafka. */
   readonly ottla: string | null;
-  /** Whether a test continues after any failed comparison, and not only after a difference in wording. */
+  /** Whether a test continues after any failed comparison, and not only after those that java/DeferredFailures.java recognizes. */
   readonly keepGoing?: boolean;
 }
 

@@ -2,7 +2,7 @@
 
 import type { CaseResult, MethodResult } from './results.ts';
 
-export type FailureKind = 'wording' | 'hash order' | 'inspects the JVM' | 'deviation';
+export type FailureKind = 'wording' | 'hash order' | 'inspects the JVM' | 'deviation' | 'race in the test';
 
 export interface ExpectedFailure {
   readonly kind: FailureKind;

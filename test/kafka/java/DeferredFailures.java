@@ -1,13 +1,17 @@
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.opentest4j.AssertionFailedError;
 
 /**
- * Lets a test continue after it compared a message that Ottla words differently, so that the message does not hide the checks that follow
- * it. The test still fails, with every failure that it met.
+ * Lets a test continue after a comparison that failed only because of wording, order or a JMX metric, so that this does not hide the checks
+ * that follow. The test still fails, with every failure that it met.
  */
 public class DeferredFailures {
+  /** Stands for the value of a JMX metric, which Ottla does not have. */
+  public static final long MISSING_METRIC = Long.MIN_VALUE;
+
   private static final int FAILURES_MAX = 200;
   /** Defers every failed assertEquals and assertTrue. This helps to diagnose a test, but breaks the retry loops of some. */
   private static final boolean KEEP_GOING = Boolean.getBoolean("ottla.keepGoing");
@@ -18,7 +22,7 @@ public class DeferredFailures {
     if (FAILURES.size() >= FAILURES_MAX) return false;
     // A retry loop relies on the exception.
     if (hasFrame(error, "(?i).*kafka.*[.$](retry|waitFor|waitUntil|tryUntil).*")) return false;
-    boolean isDeferred = differsInWording(error) || KEEP_GOING && hasFrame(error, ".*Assertions\\.assert(Equals|True)\\(.*");
+    boolean isDeferred = differenceOf(error) != null || KEEP_GOING && hasFrame(error, ".*Assertions\\.assert(Equals|True)\\(.*");
     if (isDeferred) FAILURES.add(error);
     return isDeferred;
   }
@@ -29,16 +33,23 @@ public class DeferredFailures {
     return failures;
   }
 
-  /** Returns true for two sentences, and for two responses that are equal except for their error messages. */
-  static boolean differsInWording(Throwable failure) {
-    if (!(failure instanceof AssertionFailedError error) || !error.isExpectedDefined() || !error.isActualDefined()) return false;
-    if (error.getExpected().getEphemeralValue() instanceof String expected && error.getActual().getEphemeralValue() instanceof String actual) {
-      boolean differsOnlyInNumbers = expected.replaceAll("\\d+", "").equals(actual.replaceAll("\\d+", ""));
-      return isSentence(expected) && isSentence(actual) && !differsOnlyInNumbers;
-    }
+  /** Returns the only way in which the two sides of a failed comparison differ, or null if they differ in substance. */
+  static String differenceOf(Throwable failure) {
+    if (!(failure instanceof AssertionFailedError error) || !error.isExpectedDefined() || !error.isActualDefined()) return null;
+    if (Objects.equals(error.getActual().getEphemeralValue(), MISSING_METRIC)) return "metric";
     String expected = error.getExpected().getStringRepresentation();
     String actual = error.getActual().getStringRepresentation();
-    return !expected.equals(actual) && withoutMessages(expected).equals(withoutMessages(actual));
+    if (error.getExpected().getEphemeralValue() instanceof String && error.getActual().getEphemeralValue() instanceof String) {
+      boolean differsOnlyInNumbers = expected.replaceAll("\\d+", "").equals(actual.replaceAll("\\d+", ""));
+      return isSentence(expected) && isSentence(actual) && !differsOnlyInNumbers ? "wording" : null;
+    }
+    if (expected.equals(actual)) return null;
+    if (withoutMessages(expected).equals(withoutMessages(actual))) return "wording";
+    return sortedWords(expected).equals(sortedWords(actual)) ? "order" : null;
+  }
+
+  private static List<String> sortedWords(String text) {
+    return Arrays.stream(text.split("[^\\w=-]+")).sorted().toList();
   }
 
   private static boolean isSentence(String text) {

@@ -13,10 +13,10 @@ public class PatchServer {
   private static final ClassPool POOL = ClassPool.getDefault();
 
   public static void main(String[] args) throws Exception {
-    for (CtClass patched : List.of(broker(), controller(), sharedServer(), raftClient(), cluster(), formatter(), metadataVersion(), endToEndTest(),
-        toolOutput(), assertions())) {
-      patched.writeFile(args[0]);
-    }
+    List<CtClass> server = List.of(broker(), controller(), sharedServer(), raftClient(), formatter(), metadataVersion());
+    List<CtClass> harness = List.of(cluster(), groupRequestTest(), endToEndTest(), uncleanElectionTest(), toolOutput(), assertions());
+    for (CtClass patched : server) patched.writeFile(args[0]);
+    for (CtClass patched : harness) patched.writeFile(args[0]);
   }
 
   private static CtClass broker() throws Exception {
@@ -74,10 +74,23 @@ public class PatchServer {
     return version;
   }
 
+  /** Ottla offers no unstable API versions, so these tests must choose among the stable ones. */
+  private static CtClass groupRequestTest() throws Exception {
+    CtClass test = POOL.get("kafka.server.GroupCoordinatorBaseRequestTest");
+    replace(test, "isUnstableApiEnabled", "return false;");
+    return test;
+  }
+
   /** Most tests of this class end with a shared check of two JMX metrics, which Ottla does not have. That check is left out. */
   private static CtClass endToEndTest() throws Exception {
     CtClass test = POOL.get("kafka.api.EndToEndAuthorizationTest");
     replace(test, "confirmReauthenticationMetrics", "");
+    return test;
+  }
+
+  private static CtClass uncleanElectionTest() throws Exception {
+    CtClass test = POOL.get("org.apache.kafka.server.UncleanLeaderElectionTest");
+    replace(test, "getLeaderElectionCount", "return DeferredFailures.MISSING_METRIC;");
     return test;
   }
 

@@ -143,7 +143,8 @@ public class RunClasses implements TestExecutionListener {
 
   /** Returns the place in the test, the error and its causes, on one line. */
   private static String describe(Throwable failure) {
-    StringBuilder text = new StringBuilder(DeferredFailures.differsInWording(failure) ? "[wording] " : "");
+    String difference = DeferredFailures.differenceOf(failure);
+    StringBuilder text = new StringBuilder(difference == null ? "" : "[" + difference + "] ");
     Arrays.stream(failure.getStackTrace())
         .filter(frame -> frame.getClassName().matches(".*kafka.*Test(\\$.*)?"))
         .findFirst()
