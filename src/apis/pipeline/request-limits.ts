@@ -11,6 +11,9 @@ import { MAX_COLLECTION_ELEMENTS } from '../../wire/reader.ts';
 export const REQUEST_ELEMENTS_MAX = 50_000;
 /** A partition can take an element of its own, one for its topic, and one for each replica. */
 export const ELEMENTS_PER_PARTITION = 8;
+/** MirrorMaker lists every config of every topic in one request, and a topic may have only one partition. */
+const CONFIG_ELEMENTS_PER_PARTITION = 48;
+const CONFIG_APIS: ReadonlySet<string> = new Set(['AlterConfigs', 'IncrementalAlterConfigs']);
 
 /** A request of this size cannot reach the limit, even with an id that makes its elements weigh more. */
 export const SMALL_REQUEST_BYTES = 4096;
@@ -42,7 +45,8 @@ export interface ElementLimitInputs {
 
 export function elementLimitOf({ apiName, isBroker, partitionCount }: ElementLimitInputs): number {
   const isLongList = LONG_LIST_APIS.has(apiName) || (BROKER_BATCH_APIS.has(apiName) && isBroker());
-  return (isLongList ? MAX_COLLECTION_ELEMENTS : REQUEST_ELEMENTS_MAX) + ELEMENTS_PER_PARTITION * partitionCount;
+  const perPartition = CONFIG_APIS.has(apiName) ? CONFIG_ELEMENTS_PER_PARTITION : ELEMENTS_PER_PARTITION;
+  return (isLongList ? MAX_COLLECTION_ELEMENTS : REQUEST_ELEMENTS_MAX) + perPartition * partitionCount;
 }
 
 const QUEUED_REQUEST_BYTES = 256 * 1024;

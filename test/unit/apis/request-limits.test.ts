@@ -48,6 +48,14 @@ test('the limit counts the elements of all arrays, and grows with the cluster', 
   expect(await send('DescribeProducers', 0, large, { partitionCount: 1 })).toHaveProperty('topics');
 });
 
+// MirrorMaker sends every config of every mirrored topic in one request, with a DELETE for each default value.
+test.each(['IncrementalAlterConfigs', 'AlterConfigs'])('%s can list every config of every topic', async (api) => {
+  const configs = new Array(40).fill({ name: 'retention.ms' });
+  const body = { resources: new Array(2000).fill({ resourceType: 2, resourceName: 'mirrored', configs }) };
+  expect(await send(api, 1, body, { partitionCount: 2000 })).toHaveProperty('responses');
+  expect((await send(api, 1, body))['close']).toContain('limit of 50000 elements in total');
+});
+
 test('a response with a message of its own names the limit, and acknowledgement types count less', async () => {
   const acknowledging = (count: number) => {
     const acknowledgementBatches = [{ acknowledgeTypes: new Array(count).fill(1) }];
