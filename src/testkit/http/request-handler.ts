@@ -22,6 +22,7 @@ import { produceRecords } from '../records/producer.ts';
 import { sizeOf } from '../reset/stored-snapshot.ts';
 import { inSession, type Session } from '../session.ts';
 import { BasicLogin } from './basic-login.ts';
+import { CallQueue } from './call-queue.ts';
 import { Capacity, type Share } from './capacity.ts';
 import { newDocuments } from './documents.ts';
 import { streamEvents, wantsEventStream } from './event-stream.ts';
@@ -58,6 +59,9 @@ interface Call extends Exchange {
 export const CALLS_MAX = 512;
 export const WAITS_MAX = 256;
 export const EVENT_STREAMS_MAX = 32;
+/** These routes load all topics or all groups, and their memory can be counted only when they have finished. */
+const LISTS = ['listTopics', 'listPartitions', 'topicStatistics', 'listGroups', 'groupOverviews'] as const;
+const CONCURRENT_LISTS = 4;
 export const RECORDS_BODY_BYTES_MAX = 32 * MIB;
 export const OTHER_BODY_BYTES_MAX = MIB;
 
@@ -79,6 +83,7 @@ export class RequestHandler {
   readonly #calls = new Capacity(CALLS_MAX, `${CALLS_MAX} concurrent HTTP calls`);
   readonly #waits = new Capacity(WAITS_MAX, `${WAITS_MAX} concurrent reads and waits over HTTP`);
   readonly #streams = new Capacity(EVENT_STREAMS_MAX, `${EVENT_STREAMS_MAX} event streams`);
+  readonly #lists = new Map<string, CallQueue>(LISTS.map((name) => [name, new CallQueue(CONCURRENT_LISTS)]));
   readonly #bodies = memoryCapacity({ mibMax: 256, heapShare: 1 / 4 }, 'request bodies');
   readonly #results = memoryCapacity({ mibMax: 512, heapShare: 1 / 2 }, 'records and responses in HTTP calls');
 
@@ -196,7 +201,10 @@ export class RequestHandler {
     const { timer } = this.#node;
     if (route.method === 'POST') assertNoQuery(query);
     const ofQuery = inputOfQuery(match, query);
-    if (route.method === 'GET') return this.#inSession(call, (session) => runOperation(session, name, ofQuery));
+    if (route.method === 'GET') {
+      const read = () => this.#inSession(call, (session) => runOperation(session, name, ofQuery));
+      return this.#lists.get(name)?.run(read) ?? read();
+    }
     // A DELETE also waits for its body, so that a client knows that nothing has changed before "100 Continue".
     const bytesMax = name === 'produce' ? RECORDS_BODY_BYTES_MAX : OTHER_BODY_BYTES_MAX;
     const bytes = await readBody({ request, response, bytesMax, reserve, timer, signal: interrupted });

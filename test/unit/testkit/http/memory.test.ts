@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { CallQueue } from '../../../../src/testkit/http/call-queue.ts';
 import { Capacity } from '../../../../src/testkit/http/capacity.ts';
 import { startTestkit } from '../../../support/testkit.ts';
 import { call, open } from './http-client.ts';
@@ -32,6 +33,22 @@ it('slow downloads of a snapshot hold no copies of it, and outlast its deletion'
   expect(usedBytes() - before).toBeLessThan(7 * expected.length);
   await broker.deleteSnapshot(snapshot);
   expect(Buffer.concat(await downloads[0]!.toArray()).toString() === `${expected}\n`).toBe(true);
+});
+
+it('a queue runs its calls in order and within its limit, also after failures', async () => {
+  const queue = new CallQueue(2);
+  const runningAtStart: [number, number][] = [];
+  let running = 0;
+  const fail = (index: number) =>
+    queue.run(async () => {
+      runningAtStart.push([index, ++running]);
+      await new Promise(setImmediate);
+      running--;
+      throw new Error('failed');
+    });
+  await Promise.allSettled([0, 1, 2, 3].map(fail));
+  await Promise.allSettled([4, 5].map(fail));
+  expect(runningAtStart.join(' ')).toBe('0,1 1,2 2,2 3,2 4,1 5,2');
 });
 
 it('a capacity counts a common resource once, until its last holder has finished', async () => {
