@@ -3,8 +3,8 @@ import { CHEAP_ITEMS_PER_STEP, type Steps } from '../../base/steps.ts';
 import { LOADED_HEADERS_MAX } from '../../wire/records/large-record.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { RecordCursor } from '../../wire/records/record-cursor.ts';
-import { loadedSize, RecordStream, recordsOf } from '../../wire/records/record-stream.ts';
-import { ensureValidBatch, type Record, recordAt } from '../../wire/records/records.ts';
+import { loadedSize, type RecordStream, recordsOf } from '../../wire/records/record-stream.ts';
+import { type Record, recordAt } from '../../wire/records/records.ts';
 import type { TextSearch } from './text-search.ts';
 
 export interface Selection {
@@ -30,10 +30,11 @@ const SELECTED_BYTES_MAX = 32 * 1024 * 1024;
 const HEADER_BYTES = 200;
 const SELECTED_HEADER_BYTES_MAX = 1024 * 1024;
 
-/** Returns the last `count` matching records of a data batch, or fewer if they are very large. Throws RecordError. */
-export function* lastRecordsOf(batch: Buffer, selection: Selection): Steps<Selected> {
-  ensureValidBatch(batch, 0);
-  const stream = new RecordStream(batch);
+/**
+ * Returns the last `count` matching records of a data batch, or fewer if they are very large. `stream` is the stream of
+ * that batch. Throws RecordError.
+ */
+export function* lastRecordsOf(batch: Buffer, stream: RecordStream, selection: Selection): Steps<Selected> {
   return yield* stream.isLarge ? lastOfLarge(batch, stream, selection) : lastOfOrdinary(batch, stream, selection);
 }
 

@@ -6,10 +6,12 @@
 import { runTimeSliced, type Steps } from '../../base/steps.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { RecordError } from '../../wire/records/record-error.ts';
-import type { Record } from '../../wire/records/records.ts';
+import { RecordStream } from '../../wire/records/record-stream.ts';
+import { ensureValidBatch, type Record } from '../../wire/records/records.ts';
 import { TestkitError } from '../api/errors.ts';
 import type { RecordData } from '../api/records.ts';
 import { quoted } from '../checked-input.ts';
+import { readLargeBatch } from '../client/time-slices.ts';
 import { batchesOf, markerIn } from '../records/fetched-batches.ts';
 import type { FetchedPartition } from '../records/partition-requests.ts';
 import { lastRecordsOf } from './batch-records.ts';
@@ -168,7 +170,9 @@ export class PartitionScan {
   }
 
   async #decode({ search, count }: { search: TextSearch | null; count: number }): Promise<void> {
-    const batch = await runTimeSliced(this.#findRecords(search, count), this.#log.budget);
+    const { budget, session } = this.#log;
+    let batch = await runTimeSliced(this.#findRecords(search, count, false), budget);
+    while (batch === 'large') batch = await readLargeBatch(session, this.#findRecords(search, count, true), budget);
     this.#estimateTimestamp();
     this.#outcome = 'committed';
     if (batch === null || !header.isTransactional(header.attributes(batch, 0))) return;
@@ -184,15 +188,24 @@ export class PartitionScan {
     }
   }
 
-  /** Examines batches until one has a match, and returns that batch. Returns null at the start of the window. */
-  *#findRecords(search: TextSearch | null, count: number): Steps<Buffer | null> {
+  /**
+   * Examines batches until one has a match, and returns that batch. Returns null at the start of the window. Unless
+   * `readsLarge` is set, it stops before a large batch.
+   */
+  *#findRecords(search: TextSearch | null, count: number, readsLarge: boolean): Steps<Buffer | null | 'large'> {
     for (let batch = this.#batches.pop(); batch !== undefined; batch = this.#batches.pop()) {
       let examinedOffset = header.baseOffset(batch, 0);
       if (this.#batches.length === 0) examinedOffset = Math.min(examinedOffset, this.#windowOffset);
       if (header.isControl(header.attributes(batch, 0))) this.#noteMarker(batch);
       else {
+        ensureValidBatch(batch, 0);
+        const stream = new RecordStream(batch);
+        if (stream.isLarge && !readsLarge) {
+          this.#batches.push(batch);
+          return 'large';
+        }
         const selection = { startOffset: this.#startOffset, endOffset: this.#examinedOffset, search, count };
-        const { records, bytes, hasMore } = yield* lastRecordsOf(batch, selection);
+        const { records, bytes, hasMore } = yield* lastRecordsOf(batch, stream, selection);
         this.#records = records;
         this.heldBytes = this.#windowBytes + bytes;
         // The rest of the batch is decoded again if the page needs it.

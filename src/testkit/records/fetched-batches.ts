@@ -2,11 +2,13 @@
 import type { Steps } from '../../base/steps.ts';
 import { controlRecordType } from '../../wire/records/control-batch.ts';
 import * as header from '../../wire/records/record-batch.ts';
-import { type LoadedRecords, loadedSize, recordsOf } from '../../wire/records/record-stream.ts';
+import { type LoadedRecords, loadedSize, RecordStream, recordsOf } from '../../wire/records/record-stream.ts';
 import { batches, ensureValidBatch, readRecords } from '../../wire/records/records.ts';
 import type { RecordData } from '../api/records.ts';
 import { NO_HEADERS } from './encoded-record.ts';
 import type { FetchedPartition } from './partition-requests.ts';
+
+const KEPT_DECODER_SIZE_MAX = 32 * 1024 * 1024;
 
 /** Yields the complete batches. A response may end with part of a batch. */
 export function* batchesOf({ records }: FetchedPartition): Generator<Buffer> {
@@ -54,16 +56,30 @@ export interface OffsetRange {
 export class BatchDecoder {
   /** The offset after the records that have been decoded. */
   nextOffset: number;
-  isDone = false;
   readonly #batch: Buffer;
+  readonly #stream: RecordStream;
   readonly #records: LoadedRecords;
 
   /** Throws RecordError. */
   constructor(batch: Buffer, range: OffsetRange) {
     ensureValidBatch(batch, 0);
     this.#batch = batch;
-    this.#records = recordsOf(batch, range);
+    this.#stream = new RecordStream(batch);
+    this.#records = recordsOf(batch, range, this.#stream);
     this.nextOffset = range.startOffset;
+  }
+
+  get isDone(): boolean {
+    return this.nextOffset >= header.nextOffset(this.#batch, 0);
+  }
+
+  get isLarge(): boolean {
+    return this.#stream.isLarge;
+  }
+
+  /** Whether the decoder takes so much memory that an idle reader should decode the batch again instead of keeping it. */
+  get isHeavy(): boolean {
+    return this.#stream.decoderSize > KEPT_DECODER_SIZE_MAX;
   }
 
   /** Whether the next part is what a new decoder of `batch` would return from `offset` on. */
@@ -74,10 +90,10 @@ export class BatchDecoder {
   /** Appends records until they take `bytesMax` of memory, and returns how much they take. Throws RecordError. */
   *decode({ topic, partition, transaction }: BatchSource, records: RecordData[], bytesMax: number): Steps<number> {
     let bytes = 0;
-    while (bytes < bytesMax) {
+    // With wrong offset deltas, more records may follow the last offset, and no later poll would reach them.
+    while (bytes < bytesMax || (this.isDone && !this.isLarge)) {
       const step = this.#records.next();
       if (step.done === true) {
-        this.isDone = true;
         this.nextOffset = Math.max(this.nextOffset, header.nextOffset(this.#batch, 0));
         break;
       }

@@ -13,7 +13,7 @@ import { TestkitError } from '../api/errors.ts';
 import type { RecordData } from '../api/records.ts';
 import { quoted } from '../checked-input.ts';
 import type { TopicMetadata } from '../client/cluster-client.ts';
-import { timeSlices } from '../client/time-slices.ts';
+import { readLargeBatch, timeSlices } from '../client/time-slices.ts';
 import { assertTopicName } from '../client/topic-names.ts';
 import type { ClientSession } from '../session.ts';
 import { abortedBatchTest, BatchDecoder, type BatchSource, batchesOf } from './fetched-batches.ts';
@@ -272,8 +272,11 @@ export class Reader {
         cursor.offset = Math.max(cursor.offset, header.nextOffset(batch, 0));
       } else {
         const source = { topic: this.#options.topic, partition, transaction };
-        const decoding = this.#decode(cursor, batch, { source, endOffset, bytesMax: this.#pollBytes - bytes }, records);
-        const decoded = runTimeSliced(decoding, this.#budget);
+        const decoder = this.#decoderOf(cursor, batch, endOffset);
+        const steps = this.#decode(cursor, decoder, { source, bytesMax: this.#pollBytes - bytes }, records);
+        const decoded = decoder.isLarge
+          ? readLargeBatch(this.#session, steps, this.#budget)
+          : runTimeSliced(steps, this.#budget);
         bytes += decoded instanceof Promise ? await decoded : decoded;
       }
       if (bytes >= this.#pollBytes || cursor.offset >= endOffset) break;
@@ -286,21 +289,22 @@ export class Reader {
     return bytes;
   }
 
-  /** Decodes the batch or its next part into `records`, advances the cursor, and returns the decoded size. */
-  *#decode(
-    cursor: Cursor,
-    batch: Buffer,
-    { source, endOffset, bytesMax }: { source: BatchSource; endOffset: number; bytesMax: number },
-    records: RecordData[],
-  ): Steps<number> {
+  #decoderOf(cursor: Cursor, batch: Buffer, endOffset: number): BatchDecoder {
     const { unfinished, offset: startOffset } = cursor;
     cursor.unfinished = null;
-    const decoder = unfinished?.continues(batch, startOffset)
-      ? unfinished
-      : new BatchDecoder(batch, { startOffset, endOffset });
+    return unfinished?.continues(batch, startOffset) ? unfinished : new BatchDecoder(batch, { startOffset, endOffset });
+  }
+
+  /** Decodes a batch or its next part into `records`, advances the cursor, and returns the decoded size. */
+  *#decode(
+    cursor: Cursor,
+    decoder: BatchDecoder,
+    { source, bytesMax }: { source: BatchSource; bytesMax: number },
+    records: RecordData[],
+  ): Steps<number> {
     try {
       const bytes = yield* decoder.decode(source, records, bytesMax);
-      if (!decoder.isDone && decoder.nextOffset < header.nextOffset(batch, 0)) cursor.unfinished = decoder;
+      if (!decoder.isDone && !decoder.isHeavy) cursor.unfinished = decoder;
       return bytes;
     } finally {
       // The records before an error are returned too.
