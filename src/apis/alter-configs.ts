@@ -5,6 +5,7 @@
  * Errors: A resource can fail with INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION or POLICY_VIOLATION.
  */
 
+import type { SliceBudget } from '../base/steps.ts';
 import { configResourceType } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { Permissions } from '../security/authorization/permissions.ts';
@@ -38,6 +39,7 @@ export interface AlterConfigsController {
 }
 
 export interface AlterConfigsServices {
+  readonly timeBudget: SliceBudget;
   readonly controller: AlterConfigsController;
   readonly brokerConfig: DynamicBrokerConfig;
 }
@@ -54,6 +56,7 @@ export function alterConfigsHandler(
       const repeated = repeatedResources(resources);
       const refused = new Map<Resource, Problem>();
       for (const resource of resources) {
+        if (resources.length > 1 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
         const problem = repeated.has(resource)
           ? repeatedResourceProblem
           : await resourceProblem(services, resource, context.permissions);

@@ -6,6 +6,7 @@
  * Errors: A resource can fail with INVALID_REQUEST, INVALID_CONFIG, UNKNOWN_TOPIC_OR_PARTITION or POLICY_VIOLATION.
  */
 
+import type { SliceBudget } from '../base/steps.ts';
 import { configResourceType } from '../config/config-resource.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import { applyBrokerChanges, configOperation } from '../config/incremental-configs.ts';
@@ -45,6 +46,7 @@ export interface IncrementalAlterConfigsController {
 }
 
 export interface IncrementalAlterConfigsServices {
+  readonly timeBudget: SliceBudget;
   readonly controller: IncrementalAlterConfigsController;
   readonly brokerConfig: DynamicBrokerConfig;
   readonly loggers: LoggerLevels;
@@ -63,6 +65,7 @@ export function incrementalAlterConfigsHandler(
       // A null value means that this broker has applied the resource's changes, so they are not sent to the controller.
       const localResults = new Map<Resource, Problem | null>();
       for (const resource of resources) {
+        if (resources.length > 1 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
         const isLogger = resource.resourceType === configResourceType.BROKER_LOGGER;
         const problem = repeated.has(resource)
           ? repeatedResourceProblem

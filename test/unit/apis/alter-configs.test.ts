@@ -9,6 +9,7 @@ import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsResponse,
 } from '../../../src/wire/schema/incremental-alter-configs.ts';
+import { neverSpent } from '../../support/budgets.ts';
 import { testBrokerConfig } from '../config/fixture.ts';
 import { contextOf } from './api-fakes.ts';
 
@@ -54,7 +55,12 @@ type IncrementalResource = IncrementalAlterConfigsRequest['resources'][number];
 async function incremental(resources: readonly IncrementalResource[], validateOnly = false) {
   const controller = new RecordingController();
   const loggers = new Levels();
-  const handler = incrementalAlterConfigsHandler({ controller, loggers, brokerConfig: testBrokerConfig() });
+  const handler = incrementalAlterConfigsHandler({
+    timeBudget: neverSpent,
+    controller,
+    loggers,
+    brokerConfig: testBrokerConfig(),
+  });
   const request = decode(
     incrementalAlterConfigsRequest,
     1,
@@ -167,7 +173,7 @@ test.each([
 
 test('the older API replaces all configs, and knows no loggers', async () => {
   const controller = new RecordingController();
-  const handler = alterConfigsHandler({ controller, brokerConfig: testBrokerConfig() });
+  const handler = alterConfigsHandler({ timeBudget: neverSpent, controller, brokerConfig: testBrokerConfig() });
   const request = decode(
     alterConfigsRequest,
     2,
