@@ -9,11 +9,13 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /^\[wording\]/,
     tests: {
       BootstrapControllersIntegrationTest: ['testPutBrokersInBootstrapControllersConfig'],
+      ConsumerGroupHeartbeatRequestTest: ['testEmptyConsumerGroupId'],
       DescribeGroupsRequestTest: ['testDescribeGroupsWithOldConsumerGroupProtocol'],
       DescribeUserScramCredentialsRequestTest: ['testDescribeSameUserTwice', 'testUnknownUser'],
       FeatureCommandTest: ['testDowngradeMetadataVersionWithKRaft', 'testUpgradeWithReleaseVersion'],
       KRaftClusterTest: ['testOverlyLargeCreateTopics', 'testUnregisterControllerError'],
       ProduceRequestTest: ['testProduceWithTimestampTooNew', 'testProduceWithTimestampTooOld'],
+      ShareGroupDescribeRequestTest: ['testShareGroupDescribeIsInAccessibleWhenConfigsDisabled'],
       StreamsGroupTopologyDescriptionNoPluginRequestTest: [
         'testStreamsGroupTopologyDescriptionUpdateReturnsUnsupportedVersionWhenNoPluginConfigured',
       ],
@@ -72,6 +74,14 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     },
   },
   {
+    kind: 'wording',
+    reason: 'The test compares the messages that the tool prints.',
+    error: /but was: <Error reassigning partition\(s\): bar-0: The partition has a replication factor/,
+    tests: {
+      ReassignPartitionsCommandTest: ['testDisallowReplicationFactorChange'],
+    },
+  },
+  {
     kind: 'hash order',
     reason: 'The test expects the same members, topics or partitions in the order of a Java hash map.',
     error: /^\[order\] /,
@@ -92,6 +102,12 @@ export const expectedFailures: readonly ExpectedFailure[] = [
       ],
       ClientQuotasRequestTest: ['testAlterIpQuotasRequest'],
       DescribeLogDirsRequestTest: ['testDescribeLogDirsRequest'],
+      DynamicConnectionQuotaTest: [
+        'testDynamicConnectionQuota',
+        'testDynamicIpConnectionRateQuota',
+        'testDynamicListenerConnectionCreationRateQuota',
+        'testDynamicListenerConnectionQuota',
+      ],
       GroupCoordinatorIntegrationTest: [
         'testCoordinatorFailoverAfterCompactingPartitionWithConsumerGroupDeleted',
         'testCoordinatorFailoverAfterCompactingPartitionWithConsumerGroupMemberJoiningAndLeaving',
@@ -135,6 +151,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     reason: "The test uses an object that exists only inside Apache Kafka's broker.",
     error: /NullPointerException: .* because the return value of "kafka\.server\.\w+\.\w+\(\)" is null/,
     tests: {
+      AlterReplicaLogDirsRequestTest: ['testAlterReplicaLogDirsRequestErrorCode'],
       KRaftClusterTest: ['testRegisteredControllerEndpoints', 'testSnapshotCount'],
       TransactionsTest: ['testRecoveryFromEpochOverflow'],
     },
@@ -170,9 +187,13 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     tests: {
       UncleanLeaderElectionTest: [
         'testTopicUncleanLeaderElectionEnableWithAlterTopicConfigsClassic',
+        'testTopicUncleanLeaderElectionEnableWithAlterTopicConfigsConsumer',
         'testUncleanLeaderElectionDisabledByTopicOverrideClassic',
+        'testUncleanLeaderElectionDisabledByTopicOverrideConsumer',
         'testUncleanLeaderElectionDisabledClassic',
+        'testUncleanLeaderElectionDisabledConsumer',
         'testUncleanLeaderElectionEnabledByTopicOverrideClassic',
+        'testUncleanLeaderElectionEnabledByTopicOverrideConsumer',
         'testUncleanLeaderElectionEnabledClassic',
         'testUncleanLeaderElectionEnabledConsumer',
       ],
@@ -191,7 +212,10 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     reason: 'The start fails as it should, but the test expects a Java exception or a call of Exit.halt.',
     error: /Ottla did not start: .*(no controller|No controller|malformed content)/,
     tests: {
-      ServerShutdownTest: ['testCleanShutdownAfterFailedStartup'],
+      ServerShutdownTest: [
+        'testCleanShutdownAfterFailedStartup',
+        'testNoCleanShutdownAfterFailedStartupDueToCorruptLogs',
+      ],
     },
   },
   {
@@ -253,6 +277,33 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /expected: <FinalizedVersionRange\[min_version_level:34/,
     tests: {
       BootstrapControllersIntegrationTest: ['testDescribeFeatures', 'testDescribeFeaturesByControllers'],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason: 'Not implemented: tiered storage.',
+    error: /Ottla has no tiered storage/,
+    tests: {
+      KRaftClusterTest: [
+        'testCreateClusterAndCreateTopicWithRemoteLogManagerInstantiation',
+        'testRemoteLogManagerInstantiation',
+      ],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason: 'Startup, topics and connections: Metadata that creates a topic waits for it and returns it.',
+    error: /expected: <UNKNOWN_TOPIC_OR_PARTITION> but was: <(NONE|null)>/,
+    tests: {
+      MetadataRequestTest: ['testAutoCreateTopicWithInvalidReplicationFactor', 'testAutoTopicCreation'],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason: 'Produce and fetch: a response ends before a batch that does not fit, and not with a part of it.',
+    error: /FetchRequestTest\.scala:598 .*expected: <190>/,
+    tests: {
+      FetchRequestTest: ['testBrokerRespectsPartitionsOrderAndSizeLimits'],
     },
   },
   {

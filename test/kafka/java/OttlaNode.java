@@ -176,6 +176,11 @@ public class OttlaNode {
     ports.forEach((name, port) -> settings.computeIfPresent("advertised.listeners", (key, value) -> withPort(value, name, "0", port)));
     // QuorumTestHarness formats only the metadata directory of a controller.
     if (!settings.containsKey("log.dir")) settings.putIfAbsent("log.dirs", config.metadataLogDir());
+    // Some share tests switch off Kafka's persister. Ottla always stores share state, so its topic must fit a single broker.
+    if (!settings.getProperty("group.share.persister.class.name", "DefaultStatePersister").endsWith("DefaultStatePersister")) {
+      settings.putIfAbsent("share.coordinator.state.topic.replication.factor", "1");
+      settings.putIfAbsent("share.coordinator.state.topic.min.isr", "1");
+    }
     String jaasFile = System.getProperty("java.security.auth.login.config");
     if (jaasFile != null) settings.put("ottla.sasl.jaas.file", jaasFile);
     return settings;
