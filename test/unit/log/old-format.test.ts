@@ -71,7 +71,7 @@ describe.each([0, 1] as const)('a log with records of magic %i', (magic) => {
     const { log } = await openLog(disk);
     const options = { minOneBatch: true, endOffset: log.logEndOffset };
     expect(await log.read(0, 1_000_000, options)).toMatchObject({ kind: 'records', nextOffset: 1 });
-    expect(await log.read(1, 1_000_000, options)).toMatchObject({ kind: 'failed', error: 'KAFKA_STORAGE_ERROR' });
+    expect(await log.read(1, 1_000_000, options)).toMatchObject({ kind: 'failed', error: 'CORRUPT_MESSAGE' });
     expect(await log.read(3, 1_000_000, options)).toMatchObject({ kind: 'records', nextOffset: 4 });
   });
 
