@@ -191,6 +191,7 @@ export class LogDirectory {
       path: options.path,
       volumeSize: () => this.volumeSize(),
       bytesInFlight: () => writes.bytesInFlight,
+      isSimulated: () => this.simulatesFullDisk,
       clock: options.clock,
       logger: options.logger,
     });

@@ -38,6 +38,8 @@ export interface AppendAdmissionOptions {
   readonly volumeSize: () => VolumeSize | null;
   /** Returns the size of the writes in flight, which the disk's free space may not reflect yet. */
   readonly bytesInFlight: () => number;
+  /** Whether a test has made the disk full. The fault has an event of its own, so nothing is logged then. */
+  readonly isSimulated: () => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -67,6 +69,7 @@ export class AppendAdmission {
       this.#admissibleBytes -= bytes;
       return null;
     }
+    if (this.#options.isSimulated()) return 'ENOSPC: a fault has filled the disk. Remove the fault to write again.';
     if (this.#rejectedMs === null) {
       logger.error('the disk is full: rejecting Produce requests until space is freed', {
         directory: path,

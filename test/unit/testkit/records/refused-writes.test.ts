@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Broker, connect } from '../../../../src/index.ts';
+import { clientCli } from '../../../support/client-cli.ts';
 import { startTestkit } from '../../../support/testkit.ts';
 import { wireClient } from '../faults/wire-client.ts';
 
@@ -18,6 +19,8 @@ describe.each(['broker', 'processes'] as const)('on a %s with a full disk', (kin
     });
     expect(await full.hits()).toBe(1);
     await expect(kafka.records('orders', awaited)).rejects.toThrow(cause);
+    const { stderr } = await clientCli('--bootstrap', kafka.bootstrapServers)('produce orders refused');
+    expect(stderr).toContain('a fault has filled the disk');
     await full.remove();
     await kafka.produce('orders', [{ value: 'accepted' }]);
     expect((await kafka.records('orders')).map((record) => record.text())).toEqual(['accepted']);
