@@ -1,9 +1,10 @@
 /** Connects a client command to the cluster and the standard streams, and turns its outcome into an exit code. */
 import { setMaxListeners } from 'node:events';
 import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
-import type { Endpoint } from '../../config/listeners.ts';
+import { type Endpoint, isLoopback } from '../../config/listeners.ts';
 import { adminOperations } from '../../testkit/admin/operations.ts';
 import { TestkitError } from '../../testkit/api/errors.ts';
+import type { Backend } from '../../testkit/api/operations.ts';
 import { checkedInput } from '../../testkit/checked-input.ts';
 import { ClusterClient } from '../../testkit/client/cluster-client.ts';
 import { type ClientCommand, DEFAULT_ADDRESS } from './client-command.ts';
@@ -12,6 +13,7 @@ import type { Context } from './context.ts';
 import { exitCodeOf } from './exit-codes.ts';
 import { addresses } from './flag-values.ts';
 import { httpBackend } from './http-backend.ts';
+import { httpInsight } from './http-insight.ts';
 import { Output, OutputClosedError, type OutputStream } from './output.ts';
 import { SocketBrokers } from './socket-brokers.ts';
 
@@ -37,14 +39,18 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
       onFatal: (error) => ended.abort(error),
     });
     const waits = { clock: systemClock, timer: systemTimer, signal: ended.signal };
-    const session = { ...waits, random: systemRandom, client: new ClusterClient({ ...waits, brokers }) };
+    // The HTTP API is normally on only on loopback, and a remote broker is more likely to be Apache Kafka.
+    const isLocal = bootstrap.every(({ host }) => isLoopback(host));
+    const insight = isLocal ? { insight: httpInsight((name, input) => http(name, input)) } : {};
+    const session = { ...waits, random: systemRandom, client: new ClusterClient({ ...waits, brokers, ...insight }) };
+    const http: Backend = httpBackend({ bootstrap, properties, session });
     await command.run({
       bootstrap,
       properties,
       session,
       kafka: async (name, input) =>
         adminOperations[name].run(session, checkedInput<typeof name>(adminOperations[name], input)),
-      http: httpBackend({ bootstrap, properties, session }),
+      http,
       output,
       input: () => streams.stdin,
     });

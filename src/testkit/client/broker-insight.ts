@@ -1,6 +1,6 @@
 /**
- * What a client inside a broker can learn beyond the Kafka protocol. A client that uses sockets, such as the CLI, has no
- * insight, so every user of this interface must also work without it.
+ * What a client can learn from Ottla beyond the Kafka protocol. Apache Kafka offers none of it, so every user of this
+ * interface must also work without it.
  */
 export interface BrokerInsight {
   /** Returns the topics that each group's last members subscribed to, or null where the coordinator does not know. */

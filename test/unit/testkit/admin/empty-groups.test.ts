@@ -1,6 +1,7 @@
 import kafkajs from 'kafkajs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
+import { clientCli } from '../../../support/client-cli.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
 import { RawConnection } from '../../../support/raw-client.ts';
 import { startTestkit } from '../../../support/testkit.ts';
@@ -34,8 +35,22 @@ describe('a group whose last member has left', () => {
       'The lag is 2: 1 on orders-1 (nothing committed, end 1), 1 on refunds-0 (nothing committed, end 1). The group is Empty',
     );
     expect((await kafka.group('billing')).lag).toBe(2);
+    const cli = clientCli('--bootstrap', kafka.bootstrapServers);
+    expect(JSON.parse((await cli('groups describe billing --json')).stdout)).toMatchObject({ lag: 2 });
+    expect(await cli('wait --group billing --lag 1 --timeout 0.1')).toMatchObject({ exitCode: 4 });
     const overviews = await fetch(`http://${kafka.bootstrapServers.split(',')[0]}/api/v1/group-overviews`);
     expect(await overviews.json()).toMatchObject([{ id: 'billing', lag: 2, topics: ['orders', 'refunds'] }]);
+  });
+
+  it('has lag in every partition of its committed topics for a CLI that finds no HTTP API', async () => {
+    const kafka = await startTestkit('broker', { topics, config: { 'ottla.http.enable': false } });
+    await kafka.produce(
+      'orders',
+      [0, 1].map((partition) => ({ value: 'v', partition })),
+    );
+    await commitAndDie(kafka, ['orders']);
+    const { stdout } = await clientCli('--bootstrap', kafka.bootstrapServers)('groups describe billing --json');
+    expect(JSON.parse(stdout)).toMatchObject({ lag: 1 });
   });
 
   it('keeps its subscription across a restart, and loses it when the group is deleted', async () => {
