@@ -1,5 +1,6 @@
 import type { Bytes } from './bytes.ts';
 import { TestkitError } from './errors.ts';
+import { rememberPartition } from './read-partitions.ts';
 
 /** A record to produce. A key, value or header value is a string, bytes or `null`; anything else is written as JSON. */
 export interface NewRecord {
@@ -71,7 +72,8 @@ export class KafkaRecord implements RecordData {
     this.timestamp = data.timestamp;
     this.key = data.key;
     this.value = data.value;
-    this.rawHeaders = data.rawHeaders;
+    this.rawHeaders = [...data.rawHeaders];
+    rememberPartition(this);
     this.headers = Object.fromEntries(data.rawHeaders.map(([name, value]) => [name, value?.toString() ?? null]));
     if (data.exactTimestamp !== undefined) this.exactTimestamp = data.exactTimestamp;
     if (data.transaction !== undefined) this.transaction = data.transaction;

@@ -1,4 +1,5 @@
 /** Lets a record that `records()` returned be written again, as it is or after a spread that changes some fields. */
+import { hasChangedPartition } from '../api/read-partitions.ts';
 import type { KafkaRecord, NewRecord } from '../api/records.ts';
 
 /** Converts the records that were read from a topic, and leaves anything else for validation. */
@@ -11,18 +12,25 @@ function wasRead(record: unknown): record is KafkaRecord {
   return Array.isArray(Object(record).rawHeaders);
 }
 
-/** The target topic may have other partitions, so the key chooses the partition, as for a record in the JSON form. */
+/**
+ * The target topic may have other partitions, so the key chooses the partition, unless the caller has changed it. As in
+ * the JSON form, a record without an offset keeps its partition.
+ */
 function copyOf(record: KafkaRecord): NewRecord {
   const { topic, partition, offset, transaction, rawHeaders, headers, timestamp, exactTimestamp, ...rest } = record;
   return {
     ...rest,
+    key: revived(record.key),
+    value: revived(record.value),
+    ...(offset === undefined || hasChangedPartition(record) ? { partition } : {}),
     headers: headersOf(record),
     timestamp: exactTimestamp !== undefined && Number(exactTimestamp) === timestamp ? exactTimestamp : timestamp,
   };
 }
 
 /** `headers` is a lossy view of `rawHeaders`, so the bytes and repetitions of every name that is unchanged are kept. */
-function headersOf({ headers, rawHeaders }: KafkaRecord): NonNullable<NewRecord['headers']> {
+function headersOf({ headers, ...record }: KafkaRecord): NonNullable<NewRecord['headers']> {
+  const rawHeaders = record.rawHeaders.map(([name, value]) => [name, revived(value)] as const);
   if (Object.prototype.toString.call(headers) !== '[object Object]') return headers;
   const read = new Map(rawHeaders.map(([name, value]) => [name, value?.toString() ?? null]));
   const isUnchanged = (name: string): boolean => Object.hasOwn(headers, name) && headers[name] === read.get(name);
@@ -30,4 +38,10 @@ function headersOf({ headers, rawHeaders }: KafkaRecord): NonNullable<NewRecord[
     ...rawHeaders.filter(([name]) => isUnchanged(name)),
     ...Object.entries(headers).filter(([name]) => !isUnchanged(name)),
   ];
+}
+
+/** Records that were saved with JSON.stringify have an object in place of each Buffer. */
+function revived<Content>(content: Content): Content | Buffer {
+  const { type, data } = Object(content);
+  return type === 'Buffer' && Array.isArray(data) ? Buffer.from(data) : content;
 }

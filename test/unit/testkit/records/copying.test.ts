@@ -66,6 +66,20 @@ describe.each(['broker', 'remote broker'] as const)('records that were read from
     ]);
   });
 
+  it('go to a partition that was changed, or that they keep without their offset', async () => {
+    const { kafka, read } = await start();
+    const keyless = read[1];
+    const copies = [keyless, { ...keyless }, { ...keyless, partition: 1 }, { ...keyless, offset: undefined }];
+    expect((await kafka.produce('orders.dlq', copies)).map(({ partition }) => partition)).toEqual([0, 0, 1, 2]);
+    await expect(kafka.produce('orders', [{ ...keyless, partition: 99 }])).rejects.toThrow('99');
+  });
+
+  it('are copied after a round trip through JSON', async () => {
+    const { kafka, read } = await start();
+    await kafka.produce('orders', JSON.parse(JSON.stringify([read[0]])));
+    expect(contentOf(await kafka.records('orders'))).toEqual(contentOf([read[0]]));
+  });
+
   it('can seed a new broker', async () => {
     const { read } = await start();
     const copy = await startTestkit('broker', { topics: [{ name: 'orders', configs: anyTime, records: read }] });
