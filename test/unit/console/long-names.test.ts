@@ -11,7 +11,8 @@ it('links to a name that was truncated inside a character', async () => {
   vi.stubGlobal('addEventListener', () => undefined);
   onTestFinished(() => void vi.unstubAllGlobals());
   const { href } = await import('../../../src/console/shell/route.ts');
-  expect(decodeURIComponent(href(['groups', fieldText(GROUP)]))).toBe(`#/groups/${PREFIX}\ufffd…`);
+  expect(decodeURIComponent(href(['groups', fieldText(GROUP)]))).toBe(`#/groups/${PREFIX}…`);
+  expect(decodeURIComponent(href(['groups', GROUP.slice(0, TEXT_LENGTH_MAX)]))).toBe(`#/groups/${PREFIX}\ufffd`);
   expect(decodeURIComponent(href(['groups', GROUP]))).toBe(`#/groups/${GROUP}`);
 });
 
