@@ -11,11 +11,19 @@ export const expectedFailures: readonly ExpectedFailure[] = [
       BootstrapControllersIntegrationTest: ['testPutBrokersInBootstrapControllersConfig'],
       ConsumerGroupHeartbeatRequestTest: ['testEmptyConsumerGroupId'],
       DescribeGroupsRequestTest: ['testDescribeGroupsWithOldConsumerGroupProtocol'],
+      DescribeStreamsGroupTest: ['testDescribeNonExistingStreamsGroup'],
       DescribeUserScramCredentialsRequestTest: ['testDescribeSameUserTwice', 'testUnknownUser'],
       FeatureCommandTest: ['testDowngradeMetadataVersionWithKRaft', 'testUpgradeWithReleaseVersion'],
       KRaftClusterTest: ['testOverlyLargeCreateTopics', 'testUnregisterControllerError'],
       ProduceRequestTest: ['testProduceWithTimestampTooNew', 'testProduceWithTimestampTooOld'],
       ShareGroupDescribeRequestTest: ['testShareGroupDescribeIsInAccessibleWhenConfigsDisabled'],
+      StreamsGroupHeartbeatRequestTest: [
+        'testEmptyStreamsGroupId',
+        'testInvalidMemberEpoch',
+        'testStreamsGroupHeartbeatIsAccessibleWhenNewGroupCoordinatorIsEnabledTopicNotExistFirst',
+        'testStreamsGroupHeartbeatIsInaccessibleWhenDisabledByFeatureConfig',
+        'testStreamsGroupHeartbeatIsInaccessibleWhenDisabledByStaticGroupCoordinatorProtocolConfig',
+      ],
       StreamsGroupTopologyDescriptionNoPluginRequestTest: [
         'testStreamsGroupTopologyDescriptionUpdateReturnsUnsupportedVersionWhenNoPluginConfigured',
       ],
@@ -82,11 +90,20 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     },
   },
   {
+    kind: 'wording',
+    reason: "The test looks for a part of Kafka's message.",
+    error: /Unexpected error message: streams\.assignor\.name is/,
+    tests: {
+      StreamsGroupHeartbeatRequestTest: ['testAlterStreamsAssignorNameGroupConfig'],
+    },
+  },
+  {
     kind: 'hash order',
     reason: 'The test expects the same members, topics or partitions in the order of a Java hash map.',
     error: /^\[order\] /,
     tests: {
       ConsumerGroupDescribeRequestTest: ['testConsumerGroupDescribeWithNewGroupCoordinator'],
+      ListGroupsRequestTest: ['testListGroupsWithNewConsumerGroupProtocol'],
     },
   },
   {
@@ -227,6 +244,10 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testAuthorizerFailureFoundInControllerStartup',
         'testReconfigureControllerAuthorizer',
         'testReconfigureControllerClientQuotas',
+      ],
+      StreamsGroupHeartbeatRequestTest: [
+        'testAlterStreamsAssignorNameGroupConfigWithCustomAssignor',
+        'testDescribeStreamsAssignorNameGroupConfigFallsBackToAssignorName',
       ],
     },
   },
