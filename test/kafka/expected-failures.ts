@@ -10,6 +10,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     tests: {
       BootstrapControllersIntegrationTest: ['testPutBrokersInBootstrapControllersConfig'],
       ConsumerGroupHeartbeatRequestTest: ['testEmptyConsumerGroupId'],
+      DeleteGroupsRequestTest: ['testDeleteGroupsWithOldConsumerGroupProtocol'],
       DescribeGroupsRequestTest: ['testDescribeGroupsWithOldConsumerGroupProtocol'],
       DescribeStreamsGroupTest: ['testDescribeNonExistingStreamsGroup'],
       DescribeUserScramCredentialsRequestTest: ['testDescribeSameUserTwice', 'testUnknownUser'],
@@ -95,6 +96,14 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /Unexpected error message: streams\.assignor\.name is/,
     tests: {
       StreamsGroupHeartbeatRequestTest: ['testAlterStreamsAssignorNameGroupConfig'],
+    },
+  },
+  {
+    kind: 'wording',
+    reason: "The member expires, but the test waits for Kafka's text in the UNKNOWN_MEMBER_ID response.",
+    error: /Member should have been expired because of the timeout/,
+    tests: {
+      StreamsGroupHeartbeatRequestTest: ['testMemberJoiningAndExpiring'],
     },
   },
   {
