@@ -46,6 +46,7 @@ export const SLOWEST_FILES = [
   'test/compat/readme/readme.test.ts',
   'test/compat/tools/tools.test.ts',
   'test/chaos/sim/sim.test.ts',
+  'test/compat/kafka-suite.test.ts',
   'test/compat/java/mixed-cluster.test.ts',
   'test/compat/install/npm.test.ts',
   'test/compat/differential/differential.test.ts',
@@ -56,6 +57,7 @@ export const SLOWEST_FILES = [
   'test/compat/security/authorization.test.ts',
   'test/compat/clients/python.test.ts',
   'test/chaos/process/transactional-copy.test.ts',
+  'test/cost/cost.test.ts',
 ];
 
 /** Only `npm run test:crash` runs these a second time on disks that ignore case. */
