@@ -123,7 +123,7 @@ function resourceEntry(
     readOnly: false,
     sensitive,
     synonyms,
-    documentation: configKey?.documentation ?? null,
+    documentation: documentationOf(configKey),
   };
 }
 
@@ -138,8 +138,13 @@ function brokerEntry(name: string, text: string | null, synonyms: readonly Confi
     readOnly: findKey(dynamicOnlyConfigs, name) === undefined && isReadOnly(findKey(brokerConfigs, name)),
     sensitive,
     synonyms,
-    documentation: configKey?.documentation ?? null,
+    documentation: documentationOf(configKey),
   };
+}
+
+/** Clients expect a text for every setting that they are shown, but the tables describe only the settings that Ottla acts on. */
+function documentationOf(configKey: ConfigKey | undefined): string | null {
+  return configKey?.documentation ?? (configKey?.acts === false ? 'Ottla does not act on this setting.' : null);
 }
 
 function isReadOnly(configKey: ConfigKey | undefined): boolean {

@@ -172,6 +172,15 @@ test('only the keys that were asked for, and synonyms and documentation only whe
   expect(silent!.configs[0]!.documentation).toBeNull();
 });
 
+test('every config of a topic has documentation, including those that Ottla does not act on', async () => {
+  const [result] = await ask({ topics: { t: none } }, [{ resourceType: 2, resourceName: 't' }], {
+    includeDocumentation: true,
+  });
+  const documentation = new Map(result!.configs.map((config) => [config.name, config.documentation]));
+  expect(documentation.get('local.retention.ms')).toBe('Ottla does not act on this setting.');
+  expect([...documentation.values()]).not.toContain(null);
+});
+
 test('the synonyms of a topic key tell where its broker value comes from', async () => {
   const broker = testBrokerConfig('log.retention.ms=5\nlog.retention.hours=1');
   broker.update({ broker: new Map([['log.retention.ms', '7']]), clusterDefault: new Map([['log.retention.ms', '6']]) });
