@@ -8,16 +8,35 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     reason: 'The test compares an error message, and everything else in the comparison is equal.',
     error: /^\[wording\]/,
     tests: {
+      AuthorizerIntegrationTest: [
+        'testStreamsGroupHeartbeatWithInternalTopicCreateAcl',
+        'testStreamsGroupHeartbeatWithoutInternalTopicCreateAcl',
+      ],
       BootstrapControllersIntegrationTest: ['testPutBrokersInBootstrapControllersConfig'],
       ConsumerGroupHeartbeatRequestTest: ['testEmptyConsumerGroupId'],
+      ConsumerProtocolMigrationTest: ['testOnlineMigrationWithNonEmptyUserDataInAssignment'],
       DeleteGroupsRequestTest: ['testDeleteGroupsWithOldConsumerGroupProtocol'],
+      DescribeConsumerGroupTest: ['testDescribeNonExistingGroup'],
       DescribeGroupsRequestTest: ['testDescribeGroupsWithOldConsumerGroupProtocol'],
       DescribeStreamsGroupTest: ['testDescribeNonExistingStreamsGroup'],
       DescribeUserScramCredentialsRequestTest: ['testDescribeSameUserTwice', 'testUnknownUser'],
       FeatureCommandTest: ['testDowngradeMetadataVersionWithKRaft', 'testUpgradeWithReleaseVersion'],
       KRaftClusterTest: ['testOverlyLargeCreateTopics', 'testUnregisterControllerError'],
+      PlaintextAdminIntegrationTest: [
+        'testConsumerGroupsDeprecatedConsumerGroupState',
+        'testCreatePartitions',
+        'testDescribeGroups',
+        'testElectPreferredLeaders',
+        'testIncrementalAlterAndDescribeGroupConfigs',
+        'testInvalidAlterPartitionReassignments',
+        'testInvalidIncrementalAlterConfigs',
+        'testNullConfigs',
+        'testShareGroups',
+        'testValidIncrementalAlterConfigs',
+      ],
       ProduceRequestTest: ['testProduceWithTimestampTooNew', 'testProduceWithTimestampTooOld'],
       ShareGroupDescribeRequestTest: ['testShareGroupDescribeIsInAccessibleWhenConfigsDisabled'],
+      ShareGroupHeartbeatRequestTest: ['testShareGroupHeartbeatIsInAccessibleWhenConfigsDisabled'],
       StreamsGroupHeartbeatRequestTest: [
         'testEmptyStreamsGroupId',
         'testInvalidMemberEpoch',
@@ -107,6 +126,14 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     },
   },
   {
+    kind: 'wording',
+    reason: "The test looks for a part of Kafka's message.",
+    error: /Unexpected message: The preferred replica is offline/,
+    tests: {
+      PlaintextAdminIntegrationTest: ['testElectPreferredLeaders'],
+    },
+  },
+  {
     kind: 'hash order',
     reason: 'The test expects the same members, topics or partitions in the order of a Java hash map.',
     error: /^\[order\] /,
@@ -128,6 +155,20 @@ export const expectedFailures: readonly ExpectedFailure[] = [
       ],
       ClientQuotasRequestTest: ['testAlterIpQuotasRequest'],
       DescribeLogDirsRequestTest: ['testDescribeLogDirsRequest'],
+      DynamicConfigChangeTest: [
+        'testClientIdQuotaConfigChange',
+        'testConfigChange',
+        'testDefaultClientIdQuotaConfigChange',
+        'testDefaultUserClientIdQuotaConfigChange',
+        'testDefaultUserQuotaConfigChange',
+        'testDynamicGroupConfigChange',
+        'testDynamicShareGroupConfigChange',
+        'testDynamicTopicConfigChange',
+        'testIpQuotaConfigChange',
+        'testIpQuotaInitialization',
+        'testUserClientIdQuotaChange',
+        'testUserQuotaConfigChange',
+      ],
       DynamicConnectionQuotaTest: [
         'testDynamicConnectionQuota',
         'testDynamicIpConnectionRateQuota',
@@ -178,7 +219,13 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /NullPointerException: .* because the return value of "kafka\.server\.\w+\.\w+\(\)" is null/,
     tests: {
       AlterReplicaLogDirsRequestTest: ['testAlterReplicaLogDirsRequestErrorCode'],
+      DynamicConfigChangeTest: [
+        'testBrokerIdConfigChangeAndDelete',
+        'testDefaultAndBrokerIdConfigChange',
+        'testDefaultBrokerIdConfigChangeAndDelete',
+      ],
       KRaftClusterTest: ['testRegisteredControllerEndpoints', 'testSnapshotCount'],
+      PlaintextAdminIntegrationTest: ['testGroupConfigEvaluatedAfterBrokerRestart'],
       TransactionsTest: ['testRecoveryFromEpochOverflow'],
     },
   },
@@ -242,6 +289,16 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testCleanShutdownAfterFailedStartup',
         'testNoCleanShutdownAfterFailedStartupDueToCorruptLogs',
       ],
+    },
+  },
+  {
+    kind: 'inspects the JVM',
+    reason: "The test waits for a dynamic setting to appear in the broker's KafkaConfig object.",
+    error:
+      /Timed out waiting for change to log\.cleaner\.delete\.retention\.ms|DynamicConfigChangeTest\.scala:(482|506) .*expected: <2097152> but was: <1048588>/,
+    tests: {
+      DynamicConfigChangeTest: ['testDynamicGroupCoordinatorConfigChange', 'testDynamicShareCoordinatorConfigChange'],
+      PlaintextAdminIntegrationTest: ['testCreateTopicsReturnsConfigs'],
     },
   },
   {
@@ -334,6 +391,29 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /FetchRequestTest\.scala:598 .*expected: <190>/,
     tests: {
       FetchRequestTest: ['testBrokerRespectsPartitionsOrderAndSizeLimits'],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason: "Settings: logger names are Ottla's own.",
+    error:
+      /PlaintextAdminIntegrationTest\.scala:(3789|3806) .*Config\.get\(String\)" is null|PlaintextAdminIntegrationTest\.scala:3945 .*InvalidConfigurationException|There is no logger named kafka/,
+    tests: {
+      PlaintextAdminIntegrationTest: [
+        'testDescribeConfigsForLog4jLogLevels',
+        'testIncrementalAlterConfigsForLog4jLogLevels',
+        'testIncrementalAlterConfigsForLog4jLogLevelsCanResetLoggerToCurrentRoot',
+        'testIncrementalAlterConfigsForLog4jLogLevelsDoesNotWorkWithInvalidConfigs',
+      ],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason:
+      'Produce and fetch: recent records are served from memory, so a fetch does not meet the damage that the test has done to their file.',
+    error: /PlaintextAdminIntegrationTest\.scala:1514 .*nothing was thrown/,
+    tests: {
+      PlaintextAdminIntegrationTest: ['testDeleteRecordsAfterCorruptRecords'],
     },
   },
   {
