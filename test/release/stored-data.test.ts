@@ -77,7 +77,7 @@ async function writeMore(client: ClusterClient, { sessions, state }: Expectation
 }
 
 describe.each(releases)('data stored by release %s', (release) => {
-  test.each(fixtureKinds)('$name opens whole and accepts more', async ({ name }) => {
+  test.each(fixtureKinds)('$name opens whole and accepts more', async ({ name, isKilled }) => {
     const fixture = join(import.meta.dirname, release, name);
     const expectation = JSON.parse(readFileSync(`${fixture}.json`, 'utf8')) as Expectation;
     const { brokers, isSecured, endedAtMs, state } = expectation;
@@ -97,8 +97,11 @@ describe.each(releases)('data stored by release %s', (release) => {
     await writeMore(client, expectation, nowMs);
 
     if ('log jobs-0' in state) {
-      // Acquisitions are not stored, so offset 4 starts again at its first delivery.
-      expect((await shareFetch(client, 'second')).acquired).toEqual(['2-2 delivery 2', '4-4 delivery 1']);
+      // An acquisition is not stored, so the first delivery of offset 4 counts only if a clean stop has released it.
+      expect((await shareFetch(client, 'second')).acquired).toEqual([
+        '2-2 delivery 2',
+        `4-4 delivery ${isKilled ? 1 : 2}`,
+      ]);
     }
     if (isSecured) {
       const carol = { user: CAROL, mechanism: 'scram-sha-256' } as const;

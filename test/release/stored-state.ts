@@ -145,11 +145,12 @@ async function readAcls(client: ClusterClient): Promise<string[]> {
     .sort();
 }
 
+/** The stored start offset is left out, because it trails the acknowledgements until a session closes. */
 async function readShareOffsets(client: ClusterClient, groupId: string): Promise<string[]> {
   const response = await client.send('DescribeShareGroupOffsets', 1, { groups: [{ groupId, topics: null }] });
   return listIn(firstIn(response, 'groups'), 'topics').flatMap((topic) =>
     listIn(topic, 'partitions').map(
-      (one) => `${groupId} ${topic['topicName']}-${one['partitionIndex']} ${show(one, 'startOffset', 'lag')}`,
+      (one) => `${groupId} ${topic['topicName']}-${one['partitionIndex']} ${show(one, 'lag')}`,
     ),
   );
 }
