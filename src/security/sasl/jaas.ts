@@ -72,12 +72,13 @@ export function parseJaasFile(bytes: Buffer, path: string): JaasFile {
  * Returns the login modules for a mechanism, of which there is at least one. They come from
  * `listener.name.<listener>.<mechanism>.sasl.jaas.config`, or else from the section `<listener>.KafkaServer` or
  * `KafkaServer` of the file. As in Kafka, a `sasl.jaas.config` without both prefixes does not count, and the file is
- * read only if it is needed. Throws ConfigError.
+ * read only if it is needed. With `mayBeAbsent`, a section that has only other modules yields none. Throws ConfigError.
  */
 export function findLoginModules(
   { listenerName, settings }: Pick<ListenerSettings, 'listenerName' | 'settings'>,
   mechanism: SaslMechanismName,
   readFile: () => JaasFile | null,
+  { mayBeAbsent = false } = {},
 ): readonly LoginModule[] {
   const className = LOGIN_MODULE_CLASSES[mechanism];
   const name = jaasSettingName(listenerName, mechanism);
@@ -104,7 +105,7 @@ export function findLoginModules(
   for (const module of section) assertSupported(module);
   const matching = section.filter((module) => module.className === className);
   for (const module of matching) assertNoPlaceholder(module);
-  if (matching.length > 0) return matching;
+  if (matching.length > 0 || mayBeAbsent) return matching;
   throw new ConfigError(
     `${section[0]!.source} has no login module for ${mechanism}, which listener ${listenerName} enables. ` +
       `Add ${className}, or remove ${mechanism} from sasl.enabled.mechanisms.`,

@@ -95,13 +95,14 @@ function serverOf(
   name: SaslMechanismName,
   sources: MechanismSources,
 ): Pick<ServerMechanism, 'begin' | 'checkPassword'> {
-  const modules = findLoginModules(settings, name, sources.jaasFile);
+  const scram = scramMechanisms.find((mechanism) => mechanism.name === name);
+  // SCRAM checks logins against the stored credentials, and Kafka starts without its module too.
+  const modules = findLoginModules(settings, name, sources.jaasFile, { mayBeAbsent: scram !== undefined });
   if (name === 'OAUTHBEARER') {
     const validate = tokenValidator(settings, modules, sources);
     return { begin: () => oauthBearerExchange(validate) };
   }
   const passwords = passwordsOf(modules);
-  const scram = scramMechanisms.find((mechanism) => mechanism.name === name);
   if (scram !== undefined) {
     const accounts = new ScramAccounts(scram, passwords, sources);
     return {

@@ -359,6 +359,22 @@ describe('settings', () => {
     expect(broker.lines.filter((line) => line.includes('Krb5LoginModule'))).toHaveLength(1);
   });
 
+  test('SCRAM uses only the stored credentials if the JAAS section has no module for it', async () => {
+    const folder = temporaryFolder('sasl');
+    onTestFinished(folder.remove);
+    const path = join(folder.path, 'jaas.conf');
+    writeFileSync(path, `KafkaServer { ${LOGIN_MODULE_CLASSES.PLAIN} required user_alice="alice-secret"; };`);
+    const mechanisms = { 'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256' };
+    const broker = await startSaslBroker({ ...mechanisms, 'ottla.sasl.jaas.file': path });
+    onTestFinished(() => broker.broker.stop());
+    const salt = Buffer.from('salt');
+    const saltedPassword = pbkdf2Sync('dave-secret', salt, 4096, 32, 'sha256');
+    const body = { upsertions: [{ name: 'dave', mechanism: 1, iterations: 4096, salt, saltedPassword }] };
+    await (await loggedIn(broker)).send({ api: 'AlterUserScramCredentials', version: 0, body });
+    expect(await (await broker.connect()).scram(256, 'dave', 'dave-secret')).toMatchObject(SUCCESS);
+    expect(await (await broker.connect()).scram(256, 'alice', 'alice-secret')).toMatchObject(WRONG);
+  });
+
   const handler = (mechanism: string, className: string): Settings => ({
     [`listener.name.clients.${mechanism}.sasl.server.callback.handler.class`]: className,
   });
