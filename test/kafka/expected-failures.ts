@@ -134,6 +134,14 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     },
   },
   {
+    kind: 'wording',
+    reason: "The test looks for a part of Kafka's message.",
+    error: /PlaintextConsumerAssignorsTest\.scala:260 /,
+    tests: {
+      PlaintextConsumerAssignorsTest: ['testRemoteAssignorInvalid'],
+    },
+  },
+  {
     kind: 'hash order',
     reason: 'The test expects the same members, topics or partitions in the order of a Java hash map.',
     error: /^\[order\] /,
@@ -197,6 +205,12 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testDescribeQuorumRequestToControllers',
       ],
       LeaderEpochIntegrationTest: ['shouldAddCurrentLeaderEpochToMessagesAsTheyAreWrittenToLeader'],
+      LogDirFailureTest: [
+        'testIOExceptionDuringCheckpoint',
+        'testLogDirNotificationTimeout',
+        'testProduceErrorFromFailureOnCheckpoint',
+        'testReplicaFetcherThreadAfterLogDirFailureOnFollower',
+      ],
       LogManagerIntegrationTest: [
         'testIOExceptionOnLogSegmentCloseResultsInRecovery',
         'testRestartBrokerNoErrorIfMissingPartitionMetadata',
@@ -209,8 +223,19 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testGetOffsetsBeforeEarliestTime',
         'testGetOffsetsBeforeLatestTime',
       ],
+      LogRecoveryTest: [
+        'testHWCheckpointNoFailuresMultipleLogSegments',
+        'testHWCheckpointNoFailuresSingleLogSegment',
+        'testHWCheckpointWithFailuresMultipleLogSegments',
+        'testHWCheckpointWithFailuresSingleLogSegment',
+      ],
       MinInSyncReplicasConfigTest: ['testDefaultKafkaConfig'],
       RaftClusterSnapshotTest: ['testSnapshotsGenerated'],
+      ReplicationQuotasTest: [
+        'shouldBootstrapTwoBrokersWithFollowerThrottle',
+        'shouldBootstrapTwoBrokersWithLeaderThrottle',
+        'shouldThrottleOldSegments',
+      ],
     },
   },
   {
@@ -302,6 +327,14 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     },
   },
   {
+    kind: 'inspects the JVM',
+    reason: 'The test replaces a log directory with a file, and then calls roll() on a log object inside the broker.',
+    error: /LogDirFailureTest\.scala:228 .*None\.get/,
+    tests: {
+      LogDirFailureTest: ['testIOExceptionDuringLogRoll', 'testProduceErrorFromFailureOnLogRoll'],
+    },
+  },
+  {
     kind: 'deviation',
     reason: 'Not implemented: custom Java classes.',
     error: /Ottla did not start: .* Java class/,
@@ -371,6 +404,11 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     reason: 'Not implemented: tiered storage.',
     error: /Ottla has no tiered storage/,
     tests: {
+      GetOffsetShellTest: [
+        'testGetOffsetsByEarliestLocalSpec',
+        'testGetOffsetsByEarliestTieredSpec',
+        'testGetOffsetsByLatestTieredSpec',
+      ],
       KRaftClusterTest: [
         'testCreateClusterAndCreateTopicWithRemoteLogManagerInstantiation',
         'testRemoteLogManagerInstantiation',
@@ -414,6 +452,14 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /PlaintextAdminIntegrationTest\.scala:1514 .*nothing was thrown/,
     tests: {
       PlaintextAdminIntegrationTest: ['testDeleteRecordsAfterCorruptRecords'],
+    },
+  },
+  {
+    kind: 'deviation',
+    reason: 'Not implemented: Kerberos. The test leaves sasl.mechanism.inter.broker.protocol at its default, GSSAPI.',
+    error: /sasl\.mechanism\.inter\.broker\.protocol is not set, and its default is GSSAPI/,
+    tests: {
+      ConsumerGroupCommandAuthorizationTest: ['testDescribeGroupCliWithGroupDescribe'],
     },
   },
   {
