@@ -96,7 +96,7 @@ const concurrentReadRows = CONTENTS.slice(0, 2).flatMap(({ shape, usual, bodies 
       broker,
       usual: 6,
       limit: MEMORY_LIMIT,
-      quick: [],
+      quick: entry === 'exportRecords' && index === 1 ? ['tenfold'] : [],
       prepare: ({ broker }) => fill(broker, topic, () => bodies(10 * usual)),
       run: ({ broker }, size) => downloadSlowly(size, () => open(broker, entry, { ...call, fields: { topic } })),
     };

@@ -12,8 +12,11 @@ import type { TopicLog } from './topic-log.ts';
 export interface ScanOptions {
   readonly search?: string | undefined;
   readonly limit?: number | undefined;
-  /** Receives each record, newest first, and returns the size of the result so far. */
-  readonly onRecord: (record: RecordData) => number | Promise<number>;
+  /**
+   * Receives each record, newest first, and returns the size of the result so far. `scanBytes` is the memory that the scans
+   * hold meanwhile.
+   */
+  readonly onRecord: (record: RecordData, scanBytes: number) => number | Promise<number>;
 }
 
 const LIMIT_DEFAULT = 50;
@@ -48,6 +51,7 @@ export async function scanBackwards(
     return new PartitionScan(log, range, continuesSearch ? SEARCH_WINDOW_OFFSETS : share);
   });
   await fetchFirstWindows(log, scans, maxBytes);
+  let heldBytes = limitMemory(scans, null);
 
   let count = 0;
   let resultBytes = 0;
@@ -58,13 +62,13 @@ export async function scanBackwards(
     if (scan === undefined) break;
     const { offset } = scan;
     if (scan.hasRecord) {
-      resultBytes = await onRecord(scan.take());
+      resultBytes = await onRecord(scan.take(), heldBytes);
       count++;
     } else {
       // However slow the broker is, a call moves the cursor, so that a sequence of calls ends.
       if (hasMoved && clock.monotonicMs() >= deadlineMs) break;
       await scan.advance({ search, count: limit - count, maxBytes });
-      const heldBytes = limitMemory(scans, scan);
+      heldBytes = limitMemory(scans, scan);
       onResultBytes?.(resultBytes + heldBytes);
     }
     hasMoved ||= scan.offset < offset;

@@ -43,8 +43,8 @@ export async function exportRecords(session: Session, options: PageOptions): Pro
   const budget = timeSlices(session);
   const lines: string[] = [];
   let bytes = 0;
-  const { progress } = await readPage(session, options, async (record) => {
-    const line = await runTimeSliced(lineOf(session, record, bytes), budget);
+  const { progress } = await readPage(session, options, async (record, scanBytes) => {
+    const line = await runTimeSliced(lineOf(session, record, bytes + scanBytes), budget);
     lines.push(line);
     bytes += line.length;
     return bytes;
@@ -55,16 +55,20 @@ export async function exportRecords(session: Session, options: PageOptions): Pro
 /** Escapes can make a line six times as long as its record, so the line is measured while it grows. */
 function* lineOf(session: Session, record: RecordData, heldBytes: number): Steps<string> {
   const output: JsonOutput = { text: '' };
+  let line = '';
   for (const _step of writeRecord(record, output)) {
-    if (output.text.length > RESULT_BYTES_MAX) {
+    // A concatenated string keeps each of its pieces on the heap, at many times their length. The copy has no pieces.
+    line += Buffer.from(output.text).toString();
+    output.text = '';
+    if (line.length > RESULT_BYTES_MAX) {
       const place = `The record at offset ${record.offset} in partition ${record.partition}`;
       const message = `${place} takes more than ${RESULT_BYTES_MAX / 2 ** 20} MiB as JSON, which is the limit of one call.`;
       throw new TestkitError('OTTLA_LIMIT_EXCEEDED', `${message} Read it with a Kafka consumer.`);
     }
-    session.onResultBytes?.(heldBytes + output.text.length);
+    session.onResultBytes?.(heldBytes + line.length);
     yield;
   }
-  return `${output.text}\n`;
+  return `${line}${output.text}\n`;
 }
 
 export async function tailRecords(session: Session, options: TailOptions): Promise<RecordTail> {
