@@ -14,7 +14,11 @@ export const expectedFailures: readonly ExpectedFailure[] = [
       ],
       BootstrapControllersIntegrationTest: ['testPutBrokersInBootstrapControllersConfig'],
       ConsumerGroupHeartbeatRequestTest: ['testEmptyConsumerGroupId'],
+      ConsumerGroupHeartbeatRequestTest$WithAssignmentBatchingDisabledTest: ['testEmptyConsumerGroupId'],
       ConsumerProtocolMigrationTest: ['testOnlineMigrationWithNonEmptyUserDataInAssignment'],
+      ConsumerProtocolMigrationTest$WithAssignmentBatchingDisabledTest: [
+        'testOnlineMigrationWithNonEmptyUserDataInAssignment',
+      ],
       DeleteGroupsRequestTest: ['testDeleteGroupsWithOldConsumerGroupProtocol'],
       DescribeConsumerGroupTest: ['testDescribeNonExistingGroup'],
       DescribeGroupsRequestTest: ['testDescribeGroupsWithOldConsumerGroupProtocol'],
@@ -37,7 +41,17 @@ export const expectedFailures: readonly ExpectedFailure[] = [
       ProduceRequestTest: ['testProduceWithTimestampTooNew', 'testProduceWithTimestampTooOld'],
       ShareGroupDescribeRequestTest: ['testShareGroupDescribeIsInAccessibleWhenConfigsDisabled'],
       ShareGroupHeartbeatRequestTest: ['testShareGroupHeartbeatIsInAccessibleWhenConfigsDisabled'],
+      ShareGroupHeartbeatRequestTest$WithAssignmentBatchingDisabledTest: [
+        'testShareGroupHeartbeatIsInAccessibleWhenConfigsDisabled',
+      ],
       StreamsGroupHeartbeatRequestTest: [
+        'testEmptyStreamsGroupId',
+        'testInvalidMemberEpoch',
+        'testStreamsGroupHeartbeatIsAccessibleWhenNewGroupCoordinatorIsEnabledTopicNotExistFirst',
+        'testStreamsGroupHeartbeatIsInaccessibleWhenDisabledByFeatureConfig',
+        'testStreamsGroupHeartbeatIsInaccessibleWhenDisabledByStaticGroupCoordinatorProtocolConfig',
+      ],
+      StreamsGroupHeartbeatRequestTest$WithAssignmentBatchingDisabledTest: [
         'testEmptyStreamsGroupId',
         'testInvalidMemberEpoch',
         'testStreamsGroupHeartbeatIsAccessibleWhenNewGroupCoordinatorIsEnabledTopicNotExistFirst',
@@ -115,6 +129,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /Unexpected error message: streams\.assignor\.name is/,
     tests: {
       StreamsGroupHeartbeatRequestTest: ['testAlterStreamsAssignorNameGroupConfig'],
+      StreamsGroupHeartbeatRequestTest$WithAssignmentBatchingDisabledTest: ['testAlterStreamsAssignorNameGroupConfig'],
     },
   },
   {
@@ -123,6 +138,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /Member should have been expired because of the timeout/,
     tests: {
       StreamsGroupHeartbeatRequestTest: ['testMemberJoiningAndExpiring'],
+      StreamsGroupHeartbeatRequestTest$WithAssignmentBatchingDisabledTest: ['testMemberJoiningAndExpiring'],
     },
   },
   {
@@ -335,6 +351,14 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     },
   },
   {
+    kind: 'inspects the JVM',
+    reason: 'The test reads the JMX metrics that count logins.',
+    error: /No successful authentications/,
+    tests: {
+      SaslScramSslEndToEndAuthorizationTest: ['testAuthentications'],
+    },
+  },
+  {
     kind: 'deviation',
     reason: 'Not implemented: custom Java classes.',
     error: /Ottla did not start: .* Java class/,
@@ -345,6 +369,10 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testReconfigureControllerClientQuotas',
       ],
       StreamsGroupHeartbeatRequestTest: [
+        'testAlterStreamsAssignorNameGroupConfigWithCustomAssignor',
+        'testDescribeStreamsAssignorNameGroupConfigFallsBackToAssignorName',
+      ],
+      StreamsGroupHeartbeatRequestTest$WithAssignmentBatchingDisabledTest: [
         'testAlterStreamsAssignorNameGroupConfigWithCustomAssignor',
         'testDescribeStreamsAssignorNameGroupConfigFallsBackToAssignorName',
       ],
