@@ -78,8 +78,11 @@ public class OttlaNode {
   /** Ottla cannot stop one role of a combined node, so such a node restarts as a controller. */
   public synchronized void stopBroker() throws Exception {
     if (!isBrokerRunning()) return;
+    boolean staysController = !isClusterClosing && settings.getProperty("process.roles").contains("controller");
+    boolean wasActive = staysController && views.controller().isActive();
     stop();
-    if (isClusterClosing || !settings.getProperty("process.roles").contains("controller")) return;
+    if (!staysController) return;
+    int endedEpoch = wasActive ? metadataEpoch() : -1;
     List<String> listeners = server.brokerConfig().controllerListenerNames();
     settings.put("process.roles", "controller");
     for (String name : List.of("listeners", "advertised.listeners")) {
@@ -91,6 +94,15 @@ public class OttlaNode {
     TestUtils.waitForCondition(
         () -> runningBrokers().stream().noneMatch(other -> other.views.metadataCache().hasAliveBroker(nodeId)),
         START_TIMEOUT_MS, "The other brokers did not see broker " + nodeId + " stop.");
+    // A broker applies the last records of the ended epoch only when the next active controller tells it that they are committed.
+    TestUtils.waitForCondition(
+        () -> runningBrokers().stream().allMatch(other -> other.metadataEpoch() > endedEpoch),
+        START_TIMEOUT_MS, "The other brokers did not reach a controller after node " + nodeId + " restarted.");
+  }
+
+  /** Returns the leader epoch of the last batch in the node's metadata log. */
+  private int metadataEpoch() {
+    return views.metadataCache().currentImage().provenance().lastContainedEpoch();
   }
 
   public void stop() throws Exception {

@@ -43,11 +43,12 @@ class PrincipalRelays {
         continue;
       }
       requireLogin(settings, name, principal.getName());
-      int publicPort = boundPorts.get(name);
+      // The relay binds its port first, so that the node cannot be given the same one.
+      ServerSocket server = new ServerSocket(boundPorts.get(name), 50, InetAddress.getLoopbackAddress());
       try (ServerSocket free = new ServerSocket(0)) {
         boundPorts.put(name, free.getLocalPort());
       }
-      listen(publicPort, boundPorts.get(name), principal.getName());
+      listen(server, boundPorts.get(name), principal.getName());
     }
     settings.keySet().removeIf(key -> key.toString().endsWith(BUILDER_SETTING));
   }
@@ -73,8 +74,7 @@ class PrincipalRelays {
         "org.apache.kafka.common.security.plain.PlainLoginModule required user_" + user + "=\"" + PASSWORD + "\";");
   }
 
-  private void listen(int publicPort, int nodePort, String user) throws IOException {
-    ServerSocket server = new ServerSocket(publicPort, 50, InetAddress.getLoopbackAddress());
+  private void listen(ServerSocket server, int nodePort, String user) {
     servers.add(server);
     inBackground(() -> {
       while (true) {
