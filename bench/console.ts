@@ -9,7 +9,7 @@
 //   stall delays all requests that fall into it. Periods with and without a search alternate, and their samples are
 //   pooled. The search is for a text that no record has, and starts again when it ends.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RecordPage, RecordTail, TopicStatistics } from '../src/testkit/api/browse.ts';
+import type { RecordPage, RecordTail, TopicStatistics } from '../src/public/browse.ts';
 import { buildBatch } from '../src/wire/records/records.ts';
 import type { RunningBroker } from '../test/support/brokers.ts';
 import { RawConnection } from '../test/support/raw-client.ts';

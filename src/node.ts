@@ -15,6 +15,9 @@ import { logPackageFailures } from './base/packages.ts';
 import { KAFKA_RELEASE } from './base/version.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
 import type { NodeConfig } from './config/node-config.ts';
+import type { TestkitNode } from './control-api/link/cluster-links.ts';
+import { hasSeedingWork } from './control-api/seeds/load-seeds.ts';
+import { SeedJournal } from './control-api/seeds/seed-journal.ts';
 import type { LogDirectories } from './log/directory/log-directories.ts';
 import { DispatchGate } from './net/dispatch-gate.ts';
 import type { HttpService } from './net/http-connection.ts';
@@ -28,11 +31,8 @@ import { httpService } from './node/node-http.ts';
 import { type NodeOptions, StartError, startError } from './node/node-options.ts';
 import { NodeStorage } from './node/node-storage.ts';
 import { loadSeedsIn } from './node/startup-seeds.ts';
+import { TestkitError } from './public/errors.ts';
 import type { MetadataQuorum } from './quorum/metadata-quorum.ts';
-import { TestkitError } from './testkit/api/errors.ts';
-import type { TestkitNode } from './testkit/link/cluster-links.ts';
-import { hasSeedingWork } from './testkit/seeds/load-seeds.ts';
-import { SeedJournal } from './testkit/seeds/seed-journal.ts';
 
 /** How long in-flight requests may take to finish when the node stops. */
 const STOP_GRACE_MS = 1000;

@@ -5,10 +5,10 @@
 import { mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { RECORDS_MAX } from '../../src/client/records/encoded-record.ts';
+import { HEADERS_MAX } from '../../src/client/records/record-json.ts';
+import { DEPTH_MAX } from '../../src/client/records/record-to-json.ts';
 import { MAX_ENTRIES } from '../../src/security/tls/stores/store.ts';
-import { RECORDS_MAX } from '../../src/testkit/records/encoded-record.ts';
-import { HEADERS_MAX } from '../../src/testkit/records/record-json.ts';
-import { DEPTH_MAX } from '../../src/testkit/records/record-to-json.ts';
 import { repositoryPath } from '../../test/support/processes.ts';
 import { type BrokerSetup, type CliRun, type CostContext, type CostRow, SERVED } from './row.ts';
 

@@ -2,12 +2,13 @@
  * The rows of the cost table for the HTTP API. A row's entry is the name of its operation in `ROUTES`. Every route gets
  * the same awkward URLs, headers and bodies, and then the rows for its own fields and results.
  */
-import type { OperationName } from '../../src/testkit/api/operations.ts';
-import { inputSchema } from '../../src/testkit/checked-input.ts';
-import { OTHER_BODY_BYTES_MAX } from '../../src/testkit/http/request-handler.ts';
-import { BODY_LIMITS, QUERY_PARAMETERS_MAX } from '../../src/testkit/http/request-input.ts';
-import { pathFields, ROUTES, type Route } from '../../src/testkit/http/routes.ts';
-import { OPERATIONS } from '../../src/testkit/operations.ts';
+
+import { inputSchema } from '../../src/client/checked-input.ts';
+import { OTHER_BODY_BYTES_MAX } from '../../src/control-api/http/request-handler.ts';
+import { BODY_LIMITS, QUERY_PARAMETERS_MAX } from '../../src/control-api/http/request-input.ts';
+import { pathFields, ROUTES, type Route } from '../../src/control-api/http/routes.ts';
+import { OPERATIONS } from '../../src/control-api/operations.ts';
+import type { OperationName } from '../../src/public/operations.ts';
 import { type HttpCall, items, send, worstOf } from './http-calls.ts';
 import { recordRows } from './http-record-rows.ts';
 import { resultRows } from './http-result-rows.ts';

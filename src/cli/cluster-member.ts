@@ -9,12 +9,12 @@
 import { systemTimer } from '../base/system.ts';
 import { loadNodeConfig } from '../config/node-config.ts';
 import type { SecurityFlags } from '../config/security-flags.ts';
+import { ClientGate } from '../control-api/faults/client-gate.ts';
+import type { StartupState } from '../control-api/reset/startup-state.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
 import type { FormatOptions } from '../quorum/format.ts';
-import { ClientGate } from '../testkit/faults/client-gate.ts';
-import type { StartupState } from '../testkit/reset/startup-state.ts';
 import { createLogger } from './logger.ts';
 import { prepareForLoad } from './process-tuning.ts';
 import { STOP_SIGNALS } from './stop-signals.ts';

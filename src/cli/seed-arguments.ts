@@ -1,14 +1,14 @@
 /** Parses `--seed topic=file`, and reads the files. */
 import { InvalidArgumentError } from 'commander';
 import { topicNameProblem } from '../base/topic-name.ts';
+import { type EncodedRecord, RECORDS_MAX } from '../client/records/encoded-record.ts';
+import { HEADERS_MAX } from '../client/records/record-json.ts';
 import type { TopicSpec } from '../config/topic-spec.ts';
+import type { Seed } from '../control-api/seeds/seed.ts';
+import { parseSeedFile } from '../control-api/seeds/seed-file.ts';
 import { isTooLarge, readLimited } from '../io/limited-read.ts';
 import { StartError } from '../node/public-errors.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
-import { type EncodedRecord, RECORDS_MAX } from '../testkit/records/encoded-record.ts';
-import { HEADERS_MAX } from '../testkit/records/record-json.ts';
-import type { Seed } from '../testkit/seeds/seed.ts';
-import { parseSeedFile } from '../testkit/seeds/seed-file.ts';
 
 export interface SeedArgument {
   readonly topic: string;

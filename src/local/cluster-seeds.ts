@@ -1,10 +1,10 @@
 /** Loads the seeds of a cluster whose brokers run in other processes, with the same credentials as the nodes. */
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
+import { ClusterClient } from '../client/cluster-client.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { loadSeeds, type Seeding } from '../control-api/seeds/load-seeds.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
 import type { NodeAddress } from '../peers/controller-channel.ts';
-import { ClusterClient } from '../testkit/client/cluster-client.ts';
-import { loadSeeds, type Seeding } from '../testkit/seeds/load-seeds.ts';
 import { clientsOf } from './cluster-topics.ts';
 
 /** The brokers hold the requests of clients until the seeds are loaded, but they take this client ID for a broker. */

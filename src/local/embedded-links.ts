@@ -1,10 +1,10 @@
 /** The links through which the control API reaches the brokers of an embedded cluster. */
 import { setMaxListeners } from 'node:events';
+import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
+import { LinkedCluster, localLink } from '../control-api/link/linked-cluster.ts';
 import type { Node } from '../node.ts';
+import { TestkitError } from '../public/errors.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
-import { TestkitError } from '../testkit/api/errors.ts';
-import type { ClusterLinks } from '../testkit/link/cluster-links.ts';
-import { LinkedCluster, localLink } from '../testkit/link/linked-cluster.ts';
 
 interface Member {
   readonly node: Node | null;

@@ -11,6 +11,12 @@ import type { Logger } from '../base/logger.ts';
 import { systemRandom } from '../base/system.ts';
 import { loadNodeConfig, type NodeConfig } from '../config/node-config.ts';
 import type { TopicSpec } from '../config/topic-spec.ts';
+import { copySnapshot } from '../control-api/copy/copy-snapshot.ts';
+import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
+import type { StoredSnapshot } from '../control-api/reset/stored-snapshot.ts';
+import { hasSeedingWork } from '../control-api/seeds/load-seeds.ts';
+import type { Seed } from '../control-api/seeds/seed.ts';
+import { SeedJournal } from '../control-api/seeds/seed-journal.ts';
 import type { Policies } from '../controller/policies.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
@@ -23,15 +29,9 @@ import { newMemoryFileSystem } from '../node/node-storage.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { loadSeedsIn } from '../node/startup-seeds.ts';
 import { Node } from '../node.ts';
+import { TestkitError } from '../public/errors.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import type { AuthorizerFunction } from '../security/authorization/authorization-request.ts';
-import { TestkitError } from '../testkit/api/errors.ts';
-import { copySnapshot } from '../testkit/copy/copy-snapshot.ts';
-import type { ClusterLinks } from '../testkit/link/cluster-links.ts';
-import type { StoredSnapshot } from '../testkit/reset/stored-snapshot.ts';
-import { hasSeedingWork } from '../testkit/seeds/load-seeds.ts';
-import type { Seed } from '../testkit/seeds/seed.ts';
-import { SeedJournal } from '../testkit/seeds/seed-journal.ts';
 import {
   brokerPorts,
   ClusterDirectory,

@@ -1,11 +1,11 @@
 /** Resolves the `from` option of `Broker.start`. */
 import { errorMessage } from '../base/error-text.ts';
+import { fittedTo } from '../control-api/copy/copy-snapshot.ts';
+import { importSnapshot, isExported } from '../control-api/copy/exported-snapshot.ts';
+import { contentOf, type StoredSnapshot, snapshotHandle } from '../control-api/reset/stored-snapshot.ts';
 import { StartError } from '../node/public-errors.ts';
-import { downloadOf } from '../testkit/api/snapshot-origins.ts';
-import type { ExportedSnapshot, Snapshot } from '../testkit/api/snapshots.ts';
-import { fittedTo } from '../testkit/copy/copy-snapshot.ts';
-import { importSnapshot, isExported } from '../testkit/copy/exported-snapshot.ts';
-import { contentOf, type StoredSnapshot, snapshotHandle } from '../testkit/reset/stored-snapshot.ts';
+import { downloadOf } from '../public/snapshot-origins.ts';
+import type { ExportedSnapshot, Snapshot } from '../public/snapshots.ts';
 import { invalidOption } from './checked-options.ts';
 
 /** Returns the content to copy into brokers with these IDs. Rejects with StartError. */

@@ -28,10 +28,10 @@ import type { ShareCoordinatorService } from '../coordinator/share/share-coordin
 import { SHARE_STATE_TOPIC, type ShareStateStore } from '../coordinator/share/share-state.ts';
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-coordinator.ts';
 import { TransactionCoordinatorService } from '../coordinator/transaction/transaction-coordinator-service.ts';
-import { coordinatorMetrics, groupMetrics } from '../http/group-metrics.ts';
 import type { MetadataChanges } from '../metadata/metadata-delta.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
+import { coordinatorMetrics, groupMetrics } from '../monitoring/group-metrics.ts';
 import type { BrokerPeers } from '../peers/broker-peers.ts';
 import type { ControllerChannel } from '../peers/controller-channel.ts';
 import { EndOffsets } from '../peers/end-offsets.ts';

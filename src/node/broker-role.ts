@@ -4,6 +4,7 @@
  *     catch up with the metadata → register → load logs → open partitions → bind ports → get unfenced → serve
  */
 import { randomUuid } from '../base/uuid.ts';
+import type { BrokerStartup } from '../control-api/reset/startup-state.ts';
 import { presenceClientId } from '../controller/broker-connections.ts';
 import type { RegistrationDeadline } from '../controller/registration-error.ts';
 import { InlineCompaction } from '../log/cleaner/inline-compaction.ts';
@@ -18,7 +19,6 @@ import type { BrokerWatch } from '../peers/broker-watch.ts';
 import { CONTROLLER_CHANNEL, ControllerChannel } from '../peers/controller-channel.ts';
 import { DirectoryReports } from '../peers/directory-reports.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
-import type { BrokerStartup } from '../testkit/reset/startup-state.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import { CompactionThread } from '../workers/compaction-thread.ts';
 import { BrokerParts } from './broker.ts';

@@ -2,12 +2,12 @@
 import { setMaxListeners } from 'node:events';
 import type { Api } from '../apis/pipeline/dispatch.ts';
 import type { Random } from '../base/random.ts';
+import type { Caller, ClusterLinks, NodeService, TestkitNode } from '../control-api/link/cluster-links.ts';
+import { LinkedCluster, localLink, type NodeLink, TESTKIT_CLIENT_ID } from '../control-api/link/linked-cluster.ts';
+import { PeerLinks } from '../control-api/link/peer-links.ts';
+import { linkApi } from '../control-api/link/peer-server.ts';
+import { TestkitError } from '../public/errors.ts';
 import { type Permissions, SUPER_USER_PERMISSIONS } from '../security/authorization/permissions.ts';
-import { TestkitError } from '../testkit/api/errors.ts';
-import type { Caller, ClusterLinks, NodeService, TestkitNode } from '../testkit/link/cluster-links.ts';
-import { LinkedCluster, localLink, type NodeLink, TESTKIT_CLIENT_ID } from '../testkit/link/linked-cluster.ts';
-import { PeerLinks } from '../testkit/link/peer-links.ts';
-import { linkApi } from '../testkit/link/peer-server.ts';
 import type { ConnectionContext, Reply } from '../wire/connection-context.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import type { VersionRange } from '../wire/versions.ts';

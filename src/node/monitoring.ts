@@ -9,11 +9,11 @@ import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { KAFKA_RELEASE, version } from '../base/version.ts';
 import { type Endpoint, isLoopback } from '../config/listeners.ts';
-import { connectionMetrics, logMetrics } from '../http/broker-metrics.ts';
-import { clusterMetrics } from '../http/cluster-metrics.ts';
 import type { LogDirectories } from '../log/directory/log-directories.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
 import { RequestMetricsTable } from '../metrics/request-metrics.ts';
+import { connectionMetrics, logMetrics } from '../monitoring/broker-metrics.ts';
+import { clusterMetrics } from '../monitoring/cluster-metrics.ts';
 import { ALLOWED_HOSTS_SETTING, hostNameOf, isOwnHost } from '../net/host-header.ts';
 import type { SocketServer } from '../net/socket-server.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
@@ -120,10 +120,10 @@ export class Monitoring {
     if (endpoint === null) return;
     const [{ MonitoringServer }, { loadExposition }, { buildMetrics, processMetrics }, { openProcessView }] =
       await Promise.all([
-        import('../http/monitoring-server.ts'),
+        import('../monitoring/monitoring-server.ts'),
         import('../metrics/exposition.ts'),
-        import('../http/process-metrics.ts'),
-        import('../http/process-view.ts'),
+        import('../monitoring/process-metrics.ts'),
+        import('../monitoring/process-view.ts'),
       ]);
     // The exposition module is loaded before anything is opened. Loading throws if the module's npm package is missing,
     // and this order leaves nothing to close in that case.

@@ -1,9 +1,10 @@
 /** Decides who serves an HTTP connection to a broker listener. The HTTP server is created for the first one. */
+
+import type { TestkitNode } from '../control-api/link/cluster-links.ts';
+import { HttpServer } from '../http/http-server.ts';
+import { HttpError, rawErrorResponse } from '../http/responses.ts';
 import type { HttpService } from '../net/http-connection.ts';
-import { TestkitError } from '../testkit/api/errors.ts';
-import { HttpServer } from '../testkit/http/http-server.ts';
-import { HttpError, rawErrorResponse } from '../testkit/http/responses.ts';
-import type { TestkitNode } from '../testkit/link/cluster-links.ts';
+import { TestkitError } from '../public/errors.ts';
 import type { NodeContext } from './node-context.ts';
 
 /** `testkit` is called only once the listeners are open, when the broker exists. */

@@ -1,8 +1,9 @@
 /** Loads the seeds of a broker or a local cluster, and reports a failure as a StartError. */
-import { TestkitError } from '../testkit/api/errors.ts';
-import type { ClusterLinks } from '../testkit/link/cluster-links.ts';
-import { loadSeeds, type Seeding } from '../testkit/seeds/load-seeds.ts';
-import { inSession } from '../testkit/session.ts';
+
+import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
+import { loadSeeds, type Seeding } from '../control-api/seeds/load-seeds.ts';
+import { inSession } from '../control-api/session.ts';
+import { TestkitError } from '../public/errors.ts';
 import { StartError } from './public-errors.ts';
 
 export function loadSeedsIn(cluster: ClusterLinks, seeding: Seeding): Promise<void> {

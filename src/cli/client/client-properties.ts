@@ -1,6 +1,7 @@
 /** Reads the TLS and SASL settings from the properties file of a Java client. Its other settings are ignored. */
 import { closestName } from '../../base/closest-name.ts';
 import { systemClock, systemRandom } from '../../base/system.ts';
+import { suggestion } from '../../client/checked-input.ts';
 import { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { usesSasl, usesTls } from '../../config/listener-protocols.ts';
@@ -11,13 +12,12 @@ import { readLimited } from '../../io/limited-read.ts';
 import { httpPoster } from '../../net/http-post.ts';
 import { type ClientTls, newTlsContext, tlsErrorText } from '../../net/tls-context.ts';
 import { readSettingFile } from '../../node/security/setting-files.ts';
+import { TestkitError } from '../../public/errors.ts';
 import { configuredLogin } from '../../security/sasl/client/configured-login.ts';
 import type { SaslLogin } from '../../security/sasl/client/sasl-login.ts';
 import { isSaslMechanism, type LoginModule, parseJaas, SASL_MECHANISMS } from '../../security/sasl/jaas.ts';
 import { type KeyMaterial, loadKeyMaterial } from '../../security/tls/key-material.ts';
 import { allowsWeakCertificates, tlsSettingsOf, WEAK_CERTIFICATES } from '../../security/tls/tls-settings.ts';
-import { TestkitError } from '../../testkit/api/errors.ts';
-import { suggestion } from '../../testkit/checked-input.ts';
 
 export interface ClientProperties {
   /** The path as the user typed it, or null if there is no file. */

@@ -6,7 +6,7 @@ import { systemClock, systemTimer } from '../../base/system.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
 import type { SecurityFailure } from '../../net/secured-sockets.ts';
 import { waitUntilServing } from '../../net/wait-until-serving.ts';
-import { TestkitError } from '../../testkit/api/errors.ts';
+import { TestkitError } from '../../public/errors.ts';
 import { errorName } from '../../wire/errors.ts';
 import type { NodeClient, NodeUnavailableError } from '../../wire/node-client.ts';
 import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';

@@ -1,12 +1,12 @@
 /** `ottla consume`. It joins no group and commits no offsets, so it does not disturb the application. */
 import { type Command, Option } from 'commander';
-import { TestkitError } from '../../testkit/api/errors.ts';
-import { quoted } from '../../testkit/checked-input.ts';
-import { unlessAborted } from '../../testkit/client/waiting.ts';
-import type { Isolation } from '../../testkit/records/partition-requests.ts';
-import { Reader, type ReadOptions } from '../../testkit/records/reader.ts';
-import type { ClientSession } from '../../testkit/session.ts';
-import { formatDuration } from '../../testkit/time/duration.ts';
+import { quoted } from '../../client/checked-input.ts';
+import type { Isolation } from '../../client/records/partition-requests.ts';
+import { Reader, type ReadOptions } from '../../client/records/reader.ts';
+import { unlessAborted } from '../../client/waiting.ts';
+import type { ClientSession } from '../../control-api/session.ts';
+import { formatDuration } from '../../control-api/time/duration.ts';
+import { TestkitError } from '../../public/errors.ts';
 import { addExamples, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { INT32_MAX, keySeparator, oneOf, separator, timeMs, timeoutMs, wholeNumber } from './flag-values.ts';

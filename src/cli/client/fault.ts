@@ -1,7 +1,7 @@
 /** `ottla fault` */
 import { type Command, InvalidArgumentError } from 'commander';
-import type { FaultRule } from '../../testkit/api/faults.ts';
-import { WAIT_MAX_MS } from '../../testkit/client/waiting.ts';
+import { WAIT_MAX_MS } from '../../client/waiting.ts';
+import type { FaultRule } from '../../public/faults.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { durationMs, given, INT32_MAX, oneOf, timeoutMs, wholeNumber } from './flag-values.ts';

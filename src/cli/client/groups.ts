@@ -1,9 +1,9 @@
 /** `ottla groups` */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { holdersOf } from '../../testkit/admin/holders.ts';
-import { TestkitError } from '../../testkit/api/errors.ts';
-import type { GroupDetails, GroupSummary, SeekOptions } from '../../testkit/api/groups.ts';
-import { quoted, suggestion } from '../../testkit/checked-input.ts';
+import { holdersOf } from '../../client/admin/holders.ts';
+import { quoted, suggestion } from '../../client/checked-input.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { GroupDetails, GroupSummary, SeekOptions } from '../../public/groups.ts';
 import { table } from '../banner.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';

@@ -5,7 +5,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { Writable } from 'node:stream';
 import { printable } from '../../base/printable.ts';
-import { TestkitError } from '../../testkit/api/errors.ts';
+import { TestkitError } from '../../public/errors.ts';
 import { alignedLines, type Table, tabSeparatedLines } from './table.ts';
 
 export type OutputStream = Writable & { readonly isTTY?: boolean };

@@ -2,10 +2,10 @@
 import { PassThrough, pipeline } from 'node:stream';
 import { type Command, Option } from 'commander';
 import { errorMessage } from '../../base/error-text.ts';
-import { TestkitError } from '../../testkit/api/errors.ts';
-import { quoted } from '../../testkit/checked-input.ts';
-import type { EncodedRecord } from '../../testkit/records/encoded-record.ts';
-import { Producer } from '../../testkit/records/producer.ts';
+import { quoted } from '../../client/checked-input.ts';
+import type { EncodedRecord } from '../../client/records/encoded-record.ts';
+import { Producer } from '../../client/records/producer.ts';
+import { TestkitError } from '../../public/errors.ts';
 import { addExamples, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { collectPair, INT32_MAX, keySeparator, separator, timeMs, wholeNumber } from './flag-values.ts';

@@ -1,9 +1,9 @@
 /** Turns one argument or line of `ottla produce` into a record. */
 import { isUtf8 } from 'node:buffer';
-import { TestkitError } from '../../testkit/api/errors.ts';
-import { quoted } from '../../testkit/checked-input.ts';
-import type { EncodedRecord } from '../../testkit/records/encoded-record.ts';
-import { newRecordFromJson } from '../../testkit/records/record-json.ts';
+import { quoted } from '../../client/checked-input.ts';
+import type { EncodedRecord } from '../../client/records/encoded-record.ts';
+import { newRecordFromJson } from '../../client/records/record-json.ts';
+import { TestkitError } from '../../public/errors.ts';
 import { given } from './flag-values.ts';
 
 export interface InputFlags {

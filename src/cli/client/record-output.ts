@@ -1,7 +1,7 @@
 /** Formats the records that `ottla consume` prints. */
 import { printable } from '../../base/printable.ts';
-import type { RecordData } from '../../testkit/api/records.ts';
-import { recordToJson } from '../../testkit/records/record-to-json.ts';
+import { recordToJson } from '../../client/records/record-to-json.ts';
+import type { RecordData } from '../../public/records.ts';
 import { type Output, terminalText } from './output.ts';
 
 export const FIELDS = ['partition', 'offset', 'timestamp', 'headers', 'key', 'value'] as const;

@@ -1,12 +1,12 @@
 /** Connects a client command to the cluster and the standard streams, and turns its outcome into an exit code. */
 import { setMaxListeners } from 'node:events';
 import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
+import { checkedInput } from '../../client/checked-input.ts';
+import { ClusterClient } from '../../client/cluster-client.ts';
 import { type Endpoint, isLoopback } from '../../config/listeners.ts';
-import { adminOperations } from '../../testkit/admin/operations.ts';
-import { TestkitError } from '../../testkit/api/errors.ts';
-import type { Backend } from '../../testkit/api/operations.ts';
-import { checkedInput } from '../../testkit/checked-input.ts';
-import { ClusterClient } from '../../testkit/client/cluster-client.ts';
+import { adminOperations } from '../../control-api/admin/operations.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { Backend } from '../../public/operations.ts';
 import { type ClientCommand, DEFAULT_ADDRESS } from './client-command.ts';
 import { type ClientProperties, loadClientProperties } from './client-properties.ts';
 import type { Context } from './context.ts';

@@ -4,12 +4,12 @@
  */
 import { silentLogger } from '../../base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
+import type { BrokerAddress, Brokers, Sender } from '../../client/cluster-client.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
 import { nodeClients } from '../../net/node-clients.ts';
 import { type NodeSocketFactory, openNodeSocket } from '../../net/node-socket.ts';
 import { type SecurityFailure, securedSockets } from '../../net/secured-sockets.ts';
-import type { TestkitError } from '../../testkit/api/errors.ts';
-import type { BrokerAddress, Brokers, Sender } from '../../testkit/client/cluster-client.ts';
+import type { TestkitError } from '../../public/errors.ts';
 import { type NodeClient, NodeUnavailableError } from '../../wire/node-client.ts';
 import type { ClientProperties } from './client-properties.ts';
 import { advertisedProblem, bootstrapProblem, type FailedAddress, type Probes } from './connection-problems.ts';

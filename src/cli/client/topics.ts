@@ -1,8 +1,8 @@
 /** `ottla topics` */
 import type { Command } from 'commander';
-import { TestkitError } from '../../testkit/api/errors.ts';
-import type { TopicDetails } from '../../testkit/api/topics.ts';
-import { quoted } from '../../testkit/checked-input.ts';
+import { quoted } from '../../client/checked-input.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { TopicDetails } from '../../public/topics.ts';
 import { table } from '../banner.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';

@@ -2,12 +2,12 @@
 import { type Command, Option } from 'commander';
 import { errorMessage } from '../../base/error-text.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
+import { WAIT_MAX_MS } from '../../client/waiting.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
+import { formatDuration } from '../../control-api/time/duration.ts';
 import { waitUntilServing } from '../../net/wait-until-serving.ts';
-import { TestkitError } from '../../testkit/api/errors.ts';
-import type { WaitCondition } from '../../testkit/api/groups.ts';
-import { WAIT_MAX_MS } from '../../testkit/client/waiting.ts';
-import { formatDuration } from '../../testkit/time/duration.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { WaitCondition } from '../../public/groups.ts';
 import { addExamples, bootstrapOf, type ConnectionFlags, DEFAULT_ADDRESS, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { given, timeoutMs, wholeNumber } from './flag-values.ts';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { KafkaEvent } from '../../testkit/api/events.ts';
+import type { KafkaEvent } from '../../public/events.ts';
 import type { EventFeed } from '../events/event-feed.ts';
 import { EventList } from '../events/event-list.tsx';
 import { clientLabelOf, isProblem, KINDS, labelOf } from '../events/kinds.ts';

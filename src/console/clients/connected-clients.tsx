@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { ConnectedClient } from '../../testkit/api/clients.ts';
+import type { ConnectedClient } from '../../public/clients.ts';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { href, setQuery, useRoute } from '../shell/route.ts';

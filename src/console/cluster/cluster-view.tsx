@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
-import type { BrokerStatus } from '../../testkit/api/cluster.ts';
+import type { BrokerStatus } from '../../public/cluster.ts';
 import { ConfigEditor } from '../configs/config-editor.tsx';
 import { call } from '../shell/api.ts';
 import { broker } from '../shell/broker.ts';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { FaultChoices } from '../../testkit/api/cluster.ts';
+import type { FaultChoices } from '../../public/cluster.ts';
 import { call } from '../shell/api.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
 import { toast } from '../ui/toast.tsx';

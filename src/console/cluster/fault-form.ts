@@ -1,5 +1,5 @@
 /** Converts the fields of the fault form to a rule, and a rule to phrases. */
-import type { FaultRule } from '../../testkit/api/faults.ts';
+import type { FaultRule } from '../../public/faults.ts';
 import { formatCount } from '../ui/format.ts';
 
 export const EFFECTS = {

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { FaultStatus } from '../../testkit/api/faults.ts';
+import type { FaultStatus } from '../../public/faults.ts';
 import { call } from '../shell/api.ts';
 import { refresh, usePoll } from '../shell/polling.ts';
 import { formatCount } from '../ui/format.ts';

@@ -1,7 +1,7 @@
 /** The leaders and ISRs of all partitions. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { PartitionState } from '../../testkit/api/cluster.ts';
+import type { PartitionState } from '../../public/cluster.ts';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { href, setQuery, useRoute } from '../shell/route.ts';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { BrokerStatus, BrokerTraffic, ClusterStatus } from '../../testkit/api/cluster.ts';
+import type { BrokerStatus, BrokerTraffic, ClusterStatus } from '../../public/cluster.ts';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { href } from '../shell/route.ts';

@@ -1,4 +1,4 @@
-import type { PartitionState } from '../../testkit/api/cluster.ts';
+import type { PartitionState } from '../../public/cluster.ts';
 
 /** From the worst to the best. */
 export const HEALTH_ORDER = ['no leader', 'under-replicated', 'in sync'] as const;

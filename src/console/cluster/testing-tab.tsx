@@ -1,8 +1,8 @@
 /** The controls for faults, `advance`, snapshots and `reset`. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ClusterStatus } from '../../testkit/api/cluster.ts';
-import type { Snapshot } from '../../testkit/api/snapshots.ts';
+import type { ClusterStatus } from '../../public/cluster.ts';
+import type { Snapshot } from '../../public/snapshots.ts';
 import { ApiError, call } from '../shell/api.ts';
 import { type Polled, refresh, usePoll } from '../shell/polling.ts';
 import { confirm } from '../ui/confirm.tsx';

@@ -1,5 +1,5 @@
 /** Turns the brokers' cumulative counters into rates. */
-import type { BrokerStatus, BrokerTraffic } from '../../testkit/api/cluster.ts';
+import type { BrokerStatus, BrokerTraffic } from '../../public/cluster.ts';
 
 export interface Reading {
   readonly timeMs: number;

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ConfigEntry } from '../../testkit/api/configs.ts';
+import type { ConfigEntry } from '../../public/configs.ts';
 import { call } from '../shell/api.ts';
 import { confirm } from '../ui/confirm.tsx';
 import { Dialog, Field } from '../ui/dialog.tsx';

@@ -2,7 +2,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { closestName } from '../../base/closest-name.ts';
-import type { ConfigEntry, ConfigSource } from '../../testkit/api/configs.ts';
+import type { ConfigEntry, ConfigSource } from '../../public/configs.ts';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { setQuery, useRoute } from '../shell/route.ts';

@@ -1,5 +1,5 @@
 /** Explains the raw values of settings, and orders and filters a list of them. */
-import type { ConfigEntry } from '../../testkit/api/configs.ts';
+import type { ConfigEntry } from '../../public/configs.ts';
 import { formatBytes } from '../ui/format.ts';
 
 const DURATION_UNITS = [

@@ -1,5 +1,5 @@
 /** Collects the cluster's events by following their cursor. */
-import type { EventKind, EventPage, KafkaEvent } from '../../testkit/api/events.ts';
+import type { EventKind, EventPage, KafkaEvent } from '../../public/events.ts';
 
 /** Each kind has its own limit, as in the broker, so that routine events cannot push out the problems. */
 export const EVENTS_PER_KIND_MAX = 1000;

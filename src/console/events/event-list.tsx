@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { KafkaEvent } from '../../testkit/api/events.ts';
+import type { KafkaEvent } from '../../public/events.ts';
 import { href } from '../shell/route.ts';
 import { formatCount, formatTime } from '../ui/format.ts';
 import { Badge } from '../ui/layout.tsx';

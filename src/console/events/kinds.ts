@@ -1,5 +1,5 @@
 /** How each kind of event is labelled, and which events are problems. */
-import type { EventKind, KafkaEvent } from '../../testkit/api/events.ts';
+import type { EventKind, KafkaEvent } from '../../public/events.ts';
 
 export type Severity = 'neutral' | 'warn' | 'bad';
 

@@ -1,5 +1,5 @@
 /** Says what to change after an event: a setting and where it is set, an ACL, or something in the application. */
-import type { KafkaEvent } from '../../testkit/api/events.ts';
+import type { KafkaEvent } from '../../public/events.ts';
 
 export type Remedy =
   | { readonly type: 'topic'; readonly setting: string; readonly topic: string }

@@ -1,7 +1,7 @@
 /** The page of one group. */
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import type { GroupDetails } from '../../testkit/api/groups.ts';
+import type { GroupDetails } from '../../public/groups.ts';
 import { ApiError, call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { href, navigate, useRoute } from '../shell/route.ts';

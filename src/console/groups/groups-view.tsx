@@ -1,6 +1,6 @@
 /** The list of groups. */
 import type { JSX } from 'preact';
-import type { GroupOverview } from '../../testkit/api/groups.ts';
+import type { GroupOverview } from '../../public/groups.ts';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { href, setQuery, useRoute } from '../shell/route.ts';

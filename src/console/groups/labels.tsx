@@ -1,6 +1,6 @@
 /** How the ID, type and state of a group are shown. Types and states that are not known here are shown as they are. */
 import type { JSX } from 'preact';
-import type { GroupSummary } from '../../testkit/api/groups.ts';
+import type { GroupSummary } from '../../public/groups.ts';
 import { Badge, type Tone } from '../ui/layout.tsx';
 
 const TONES = new Map<string, Tone>([

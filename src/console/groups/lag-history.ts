@@ -1,5 +1,5 @@
 /** The lag of a group over time. The broker keeps no history, so it begins when the page is opened. */
-import type { GroupDetails } from '../../testkit/api/groups.ts';
+import type { GroupDetails } from '../../public/groups.ts';
 
 export interface LagSample {
   readonly timeMs: number;

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import { holdersOf } from '../../testkit/admin/holders.ts';
-import type { GroupDetails, GroupPartition } from '../../testkit/api/groups.ts';
+import { holdersOf } from '../../client/admin/holders.ts';
+import type { GroupDetails, GroupPartition } from '../../public/groups.ts';
 import { href, setQuery, useRoute } from '../shell/route.ts';
 import { Chart } from '../ui/chart.tsx';
 import { formatCount } from '../ui/format.ts';

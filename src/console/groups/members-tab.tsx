@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import { holdersOf } from '../../testkit/admin/holders.ts';
-import type { GroupDetails, GroupMember } from '../../testkit/api/groups.ts';
+import { holdersOf } from '../../client/admin/holders.ts';
+import type { GroupDetails, GroupMember } from '../../public/groups.ts';
 import { call } from '../shell/api.ts';
 import { href } from '../shell/route.ts';
 import { confirm } from '../ui/confirm.tsx';

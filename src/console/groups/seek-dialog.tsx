@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { GroupDetails, SeekOptions } from '../../testkit/api/groups.ts';
+import type { GroupDetails, SeekOptions } from '../../public/groups.ts';
 import { call } from '../shell/api.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
 import { plural } from '../ui/format.ts';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { EventKind } from '../../testkit/api/events.ts';
+import type { EventKind } from '../../public/events.ts';
 import { EventList } from '../events/event-list.tsx';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';

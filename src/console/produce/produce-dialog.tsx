@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { RecordPosition } from '../../testkit/api/records.ts';
+import type { RecordPosition } from '../../public/records.ts';
 import { request } from '../shell/api.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
 import { formatBytes, plural } from '../ui/format.ts';

@@ -1,4 +1,4 @@
-import type { Content } from '../../testkit/api/browse.ts';
+import type { Content } from '../../public/browse.ts';
 import { fromBase64 } from '../values/bytes.ts';
 
 export function bytesOf(content: Content | null): Uint8Array | null {

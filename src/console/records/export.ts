@@ -1,4 +1,4 @@
-import type { ExportPage, PageOptions } from '../../testkit/api/browse.ts';
+import type { ExportPage, PageOptions } from '../../public/browse.ts';
 import type { Selection } from './feed.ts';
 
 export const EXPORT_RECORDS_MAX = 10_000;

@@ -12,7 +12,7 @@ import type {
   RecordPage,
   RecordTail,
   TailOptions,
-} from '../../testkit/api/browse.ts';
+} from '../../public/browse.ts';
 
 /** Offsets that arrived faster than the list can show them. The cursor continues with the newest of them. */
 export interface Gap {

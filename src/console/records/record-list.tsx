@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
-import type { Content } from '../../testkit/api/browse.ts';
+import type { Content } from '../../public/browse.ts';
 import { setQuery } from '../shell/route.ts';
 import { formatTime, plural } from '../ui/format.ts';
 import { Badge } from '../ui/layout.tsx';

@@ -1,7 +1,7 @@
 /** One whole record, next to the list. */
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { BrowsedRecord, RecordAddress } from '../../testkit/api/browse.ts';
+import type { BrowsedRecord, RecordAddress } from '../../public/browse.ts';
 import { ProduceDialog } from '../produce/produce-dialog.tsx';
 import { call, isPermanent } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';

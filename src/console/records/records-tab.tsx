@@ -1,7 +1,7 @@
 /** A topic's records. The URL's parameters are `search`, `partition`, `at` (an offset or a time), `paused` and `record`. */
 import type { JSX, RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { RecordAddress } from '../../testkit/api/browse.ts';
+import type { RecordAddress } from '../../public/browse.ts';
 import { call, isReachable } from '../shell/api.ts';
 import { nextPoll } from '../shell/polling.ts';
 import { setQuery, useRoute } from '../shell/route.ts';

@@ -1,7 +1,8 @@
 /** Calls the broker's HTTP API. */
-import type { Input, OperationName, Output } from '../../testkit/api/operations.ts';
-import { encodeSegment } from '../../testkit/http/path-segments.ts';
-import { API_ROOT, fieldOf, ROUTES } from '../../testkit/http/routes.ts';
+
+import { API_ROOT, fieldOf, ROUTES } from '../../control-api/http/routes.ts';
+import { encodeSegment } from '../../http/path-segments.ts';
+import type { Input, OperationName, Output } from '../../public/operations.ts';
 import { Store } from './store.ts';
 
 /** An error response of the API. The code is OTTLA_UNREACHABLE if there was no response. */

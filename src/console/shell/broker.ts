@@ -1,5 +1,5 @@
 /** Follows the broker that served this page, in order to report outages and restarts and to reconnect. */
-import type { ApiIndex } from '../../testkit/http/routes.ts';
+import type { ApiIndex } from '../../control-api/http/routes.ts';
 import { isReachable, request } from './api.ts';
 import { refresh } from './polling.ts';
 import { Store } from './store.ts';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { PartitionDetails } from '../../testkit/api/topics.ts';
+import type { PartitionDetails } from '../../public/topics.ts';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
 import { formatCount } from '../ui/format.ts';

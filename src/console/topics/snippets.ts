@@ -2,7 +2,7 @@
  * Short programs that send one record to this broker. They read the login from the environment. The record has a key,
  * because a compacted topic requires one.
  */
-import type { ApiIndex } from '../../testkit/http/routes.ts';
+import type { ApiIndex } from '../../control-api/http/routes.ts';
 
 export const CLIENTS = ['ottla', 'curl', 'kcat', 'kafkajs', 'Python', 'Java', 'Go'] as const;
 export type Client = (typeof CLIENTS)[number];

@@ -1,4 +1,4 @@
-import type { TopicStatistics } from '../../testkit/api/browse.ts';
+import type { TopicStatistics } from '../../public/browse.ts';
 
 export interface TopicRow extends TopicStatistics {
   /** Records per second, or null until the topic's offsets have been seen twice. */

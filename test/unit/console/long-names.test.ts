@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { fieldText, TEXT_LENGTH_MAX } from '../../../src/base/event-log.ts';
-import type { KafkaEvent } from '../../../src/testkit/api/events.ts';
-import { matches } from '../../../src/testkit/events/public-event.ts';
+import { matches } from '../../../src/control-api/events/public-event.ts';
+import type { KafkaEvent } from '../../../src/public/events.ts';
 
 const PREFIX = 'g'.repeat(TEXT_LENGTH_MAX - 1);
 const GROUP = `${PREFIX}😀 and more`;

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { Broker } from '../../../src/index.ts';
-import { call } from '../testkit/http/http-client.ts';
+import { call } from '../control-api/http/http-client.ts';
 
 it('reports no denial for the polls of a principal that may only describe some resources', async () => {
   const broker = await Broker.start({

@@ -11,7 +11,7 @@ import {
   UNLOADED,
 } from '../../../src/console/records/feed.ts';
 import { jumpText, parseJump } from '../../../src/console/records/jump.ts';
-import type { BrowsedRecord } from '../../../src/testkit/api/browse.ts';
+import type { BrowsedRecord } from '../../../src/public/browse.ts';
 
 const SCANNED_PER_CALL = 1000;
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import type { EncodedRecord } from '../../../src/client/records/encoded-record.ts';
+import { newRecordsFromJson } from '../../../src/client/records/record-json.ts';
 import { bodyOf, bytesOf, converted, draftOf, holds, withEdit } from '../../../src/console/produce/draft.ts';
 import { CLIENTS, requirementsOf, snippetOf } from '../../../src/console/topics/snippets.ts';
 import { TopicRates } from '../../../src/console/topics/topic-rates.ts';
 import { fromBase64, fromHex, hexDump, previewOf, toBase64 } from '../../../src/console/values/bytes.ts';
 import { treeOf, visibleRows } from '../../../src/console/values/json-nodes.ts';
-import type { TopicStatistics } from '../../../src/testkit/api/browse.ts';
-import type { EncodedRecord } from '../../../src/testkit/records/encoded-record.ts';
-import { newRecordsFromJson } from '../../../src/testkit/records/record-json.ts';
+import type { TopicStatistics } from '../../../src/public/browse.ts';
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 

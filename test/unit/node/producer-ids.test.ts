@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Broker, type BrokerOptions } from '../../../src/index.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
 import { errorOf, until } from '../../support/plain-client.ts';
-import { CONFIG, clientOf, read, transactionalProducer } from '../testkit/reset/clients.ts';
+import { CONFIG, clientOf, read, transactionalProducer } from '../control-api/reset/clients.ts';
 
 async function start(options: BrokerOptions & { readonly brokers?: number }) {
   const kafka = await Broker.start({ port: 0, topics: [{ name: 't' }], config: CONFIG, ...options });

@@ -1,4 +1,4 @@
-// Producers and consumers that stay connected while test/compat/testkit/reset.test.ts resets the broker. That file describes the commands.
+// Producers and consumers that stay connected while test/compat/control-api/reset.test.ts resets the broker. That file describes the commands.
 
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

@@ -1,0 +1,53 @@
+/** Converts a record to the form in which the console receives it. */
+import type { BrowsedRecord, Content } from '../../public/browse.ts';
+import type { RecordData } from '../../public/records.ts';
+import { recordSize } from '../records/fetched-batches.ts';
+
+export interface RecordLimits {
+  readonly keyBytes: number;
+  readonly valueBytes: number;
+  readonly headerCount: number;
+  /** The limit on the names and values of all headers together. */
+  readonly headersBytes: number;
+}
+
+export const PREVIEW: RecordLimits = { keyBytes: 256, valueBytes: 1024, headerCount: 20, headersBytes: 1024 };
+const CONTINUATION_BYTES_MAX = 3;
+
+export function browsedRecord(record: RecordData, limits: RecordLimits): BrowsedRecord {
+  const { partition, offset, timestamp, exactTimestamp, transaction, rawHeaders } = record;
+  const key = contentOf(record.key, limits.keyBytes);
+  const value = contentOf(record.value, limits.valueBytes);
+  const headers: BrowsedRecord['headers'][number][] = [];
+  let freeBytes = limits.headersBytes;
+  for (const [name, item] of rawHeaders) {
+    freeBytes -= name.length;
+    if (freeBytes < 0 || headers.length === limits.headerCount) break;
+    headers.push({ name, value: contentOf(item, freeBytes) });
+    freeBytes -= item?.length ?? 0;
+  }
+  const contents = [key, value, ...headers.map((item) => item.value)];
+  return {
+    partition,
+    offset,
+    timestamp,
+    ...(exactTimestamp === undefined ? {} : { exactTimestamp: String(exactTimestamp) }),
+    key,
+    value,
+    headers,
+    headerCount: rawHeaders.length,
+    size: recordSize(record),
+    truncated: headers.length < rawHeaders.length || contents.some((content) => content?.truncated === true),
+    ...(transaction === undefined ? {} : { transaction }),
+  };
+}
+
+/** Truncated UTF-8 ends with a whole character, so that it is still recognized as text. */
+function contentOf(bytes: Buffer | null, maxBytes: number): Content | null {
+  if (bytes === null) return null;
+  const truncated = bytes.length > maxBytes;
+  let end = Math.min(bytes.length, maxBytes);
+  const lowest = Math.max(0, end - CONTINUATION_BYTES_MAX);
+  while (truncated && end > lowest && (bytes[end]! & 0xc0) === 0x80) end--;
+  return { base64: bytes.toString('base64', 0, end), size: bytes.length, truncated };
+}

@@ -1,0 +1,198 @@
+/** Pages back through a topic, follows its end, and reads one record. */
+
+import { runTimeSliced, type Steps } from '../../base/steps.ts';
+import type { Session } from '../../control-api/session.ts';
+import type { JsonOutput } from '../../json/json-writer.ts';
+import type {
+  BrowsedRecord,
+  ExportPage,
+  PageOptions,
+  PageProgress,
+  ReadRecordOptions,
+  RecordPage,
+  RecordTail,
+  TailOptions,
+} from '../../public/browse.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { RecordData } from '../../public/records.ts';
+import type { LogRange } from '../admin/log-offsets.ts';
+import { quoted } from '../checked-input.ts';
+import { RESULT_BYTES_MAX } from '../records/record-collection.ts';
+import { writeRecord } from '../records/record-to-json.ts';
+import { partitionError } from '../request-errors.ts';
+import { timeSlices } from '../time-slices.ts';
+import { decodeBookmark, encodeBookmark, type Place, type Start } from './bookmark.ts';
+import { browsedRecord, PREVIEW, type RecordLimits } from './browsed-record.ts';
+import { type ScanOptions, scanBackwards } from './merged-scan.ts';
+import type { PartitionScan, ScanRange } from './partition-scan.ts';
+import { TopicLog } from './topic-log.ts';
+import { settledOf } from './transactions.ts';
+
+export const RECORD_BYTES_MAX = 16 * 1024 * 1024;
+const RECORD_HEADERS_MAX = 10_000;
+const UNKNOWN: Place = { offset: null, timestamp: null };
+const AT_ZERO: Place = { offset: 0, timestamp: null };
+
+export async function browseRecords(session: Session, options: PageOptions): Promise<RecordPage> {
+  const { records, onRecord } = collector(PREVIEW);
+  const { progress, position } = await readPage(session, options, onRecord);
+  return { records, position, ...progress };
+}
+
+export async function exportRecords(session: Session, options: PageOptions): Promise<ExportPage> {
+  const budget = timeSlices(session);
+  const lines: string[] = [];
+  let bytes = 0;
+  const { progress } = await readPage(session, options, async (record, scanBytes) => {
+    const line = await runTimeSliced(lineOf(session, record, bytes + scanBytes), budget);
+    lines.push(line);
+    bytes += line.length;
+    return bytes;
+  });
+  return { lines: lines.join(''), count: lines.length, ...progress };
+}
+
+/** Escapes can make a line six times as long as its record, so the line is measured while it grows. */
+function* lineOf(session: Session, record: RecordData, heldBytes: number): Steps<string> {
+  const output: JsonOutput = { text: '' };
+  let line = '';
+  for (const _step of writeRecord(record, output)) {
+    // A concatenated string keeps each of its pieces on the heap, at many times their length. The copy has no pieces.
+    line += Buffer.from(output.text).toString();
+    output.text = '';
+    if (line.length > RESULT_BYTES_MAX) {
+      const place = `The record at offset ${record.offset} in partition ${record.partition}`;
+      const message = `${place} takes more than ${RESULT_BYTES_MAX / 2 ** 20} MiB as JSON, which is the limit of one call.`;
+      throw new TestkitError('OTTLA_LIMIT_EXCEEDED', `${message} Read it with a Kafka consumer.`);
+    }
+    session.onResultBytes?.(heldBytes + line.length);
+    yield;
+  }
+  return `${line}${output.text}\n`;
+}
+
+export async function tailRecords(session: Session, options: TailOptions): Promise<RecordTail> {
+  const previous = decodeBookmark(options.position, 'position');
+  const log = await TopicLog.open(session, options.topic);
+  const recreated = previous.topicId !== log.id;
+  const placeOf = (partition: number): Place => (recreated ? undefined : previous.places.get(partition)) ?? AT_ZERO;
+  const partitions = log.partitions(options.partition);
+  const ranges = await log.ranges(partitions);
+  // A partition that was unavailable so far is followed from its current end. The pages have its older records.
+  const unread = [...ranges].map(([partition, { startOffset, endOffset }]) => ({
+    partition,
+    startOffset: Math.max(startOffset, placeOf(partition).offset ?? endOffset),
+    endOffset,
+  }));
+  const { records, onRecord } = collector(PREVIEW);
+  const scans = await scanBackwards(log, unread, { ...options, onRecord });
+  const skipped = sum(scans.map(({ remaining }) => remaining));
+  const ends = new Map(partitions.map((partition) => [partition, endOf(ranges.get(partition)) ?? placeOf(partition)]));
+  const places = new Map([...ends, ...scans.map(({ partition, place }) => [partition, place] as const)]);
+  return {
+    records,
+    skipped,
+    cursor: skipped === 0 ? null : encodeBookmark({ topicId: log.id, places }),
+    position: encodeBookmark({ topicId: log.id, places: ends }),
+    recreated,
+    starts: [...ranges].map(([partition, { startOffset }]) => ({ partition, offset: startOffset })),
+    settled: recreated ? [] : await settledOf(log, options.open ?? [], ranges),
+    unavailable: unavailableOf(partitions, scans),
+  };
+}
+
+export async function readRecord(session: Session, options: ReadRecordOptions): Promise<BrowsedRecord> {
+  const { topic, partition, offset, maxBytes = RECORD_BYTES_MAX } = options;
+  const log = await TopicLog.open(session, topic);
+  const range = (await log.ranges(log.partitions(partition))).get(partition);
+  const place = `offset ${offset} in partition ${partition} of topic ${quoted(topic)}`;
+  const missing = (reason: string) => new TestkitError('OTTLA_NOT_FOUND', `There is no record at ${place}. ${reason}`);
+  const unavailable = () => partitionError(`read ${place}`, 'LEADER_NOT_AVAILABLE');
+  if (range === undefined) throw unavailable();
+  if (offset < range.startOffset) throw missing(`The records below offset ${range.startOffset} have been deleted.`);
+  if (offset >= range.endOffset) throw missing(`The next record will have offset ${range.endOffset}.`);
+  const limits = { keyBytes: maxBytes, valueBytes: maxBytes, headersBytes: maxBytes, headerCount: RECORD_HEADERS_MAX };
+  const { records, onRecord } = collector(limits);
+  const only = { partition, startOffset: offset, endOffset: offset + 1 };
+  const [scan] = await scanBackwards(log, [only], { limit: 1, onRecord });
+  if (records[0] !== undefined) return records[0];
+  throw scan!.isUnavailable ? unavailable() : missing('It is a transaction marker, or the record has been deleted.');
+}
+
+async function readPage(
+  session: Session,
+  options: PageOptions,
+  onRecord: ScanOptions['onRecord'],
+): Promise<{ progress: PageProgress; position: string }> {
+  const cursor = options.cursor === undefined ? null : decodeBookmark(options.cursor, 'cursor');
+  const log = await TopicLog.open(session, options.topic);
+  if (cursor !== null && cursor.topicId !== log.id) throw log.recreated();
+  const start = cursor?.start ?? options;
+  const partitions = log.partitions(options.partition);
+  const ranges = await log.ranges(partitions);
+  const places = new Map(
+    partitions.map((partition) => [partition, cursor === null ? UNKNOWN : (cursor.places.get(partition) ?? AT_ZERO)]),
+  );
+  const unstarted = [...ranges].filter(([partition]) => places.get(partition)!.offset === null);
+  for (const [partition, offset] of await firstOffsets(log, new Map(unstarted), start)) {
+    places.set(partition, { offset, timestamp: null });
+  }
+  const unread = [...ranges].flatMap(([partition, { startOffset, endOffset }]): ScanRange[] => {
+    const { offset, timestamp } = places.get(partition)!;
+    return offset === null ? [] : [{ partition, startOffset, endOffset: Math.min(offset, endOffset), timestamp }];
+  });
+  const scans = await scanBackwards(log, unread, { ...options, onRecord });
+  for (const { partition, place, remaining } of scans) places.set(partition, remaining === 0 ? AT_ZERO : place);
+  const remaining = sum(scans.map((scan) => (scan.isUnavailable ? 0 : scan.remaining)));
+  const ends = new Map(partitions.map((partition) => [partition, endOf(ranges.get(partition)) ?? UNKNOWN]));
+  return {
+    position: encodeBookmark({ topicId: log.id, places: ends }),
+    progress: {
+      cursor: remaining === 0 ? null : encodeBookmark({ topicId: log.id, places, start }),
+      scanned: sum(scans.map(({ offset }, index) => unread[index]!.endOffset - offset)),
+      remaining,
+      unavailable: unavailableOf(partitions, scans),
+    },
+  };
+}
+
+/** Returns the offset below which the first page of each available partition starts. */
+async function firstOffsets(
+  log: TopicLog,
+  ranges: ReadonlyMap<number, LogRange>,
+  { offset = Number.POSITIVE_INFINITY, timestamp }: Start,
+): Promise<[number, number][]> {
+  const later = timestamp === undefined ? null : await log.offsets([...ranges.keys()], timestamp + 1);
+  return [...ranges].flatMap(([partition, { endOffset }]) => {
+    const first = later === null ? -1 : later.get(partition);
+    return first === undefined ? [] : [[partition, Math.min(endOffset, offset + 1, first < 0 ? endOffset : first)]];
+  });
+}
+
+function collector(limits: RecordLimits): { records: BrowsedRecord[]; onRecord: ScanOptions['onRecord'] } {
+  const records: BrowsedRecord[] = [];
+  const bytesMax = limits.keyBytes + limits.valueBytes + limits.headersBytes;
+  let bytes = 0;
+  return {
+    records,
+    onRecord(data) {
+      const record = browsedRecord(data, limits);
+      records.push(record);
+      bytes += Math.min(record.size, bytesMax);
+      return bytes;
+    },
+  };
+}
+
+function endOf(range: LogRange | undefined): Place | null {
+  return range === undefined ? null : { offset: range.endOffset, timestamp: null };
+}
+
+function unavailableOf(partitions: readonly number[], scans: readonly PartitionScan[]): number[] {
+  const read = new Set(scans.flatMap(({ partition, isUnavailable }) => (isUnavailable ? [] : [partition])));
+  return partitions.filter((partition) => !read.has(partition));
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
+}

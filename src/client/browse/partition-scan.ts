@@ -1,0 +1,249 @@
+/**
+ * Reads one partition backwards. A Fetch request only reads forwards, so the scan fetches a window of offsets that ends
+ * at its position. The window grows while it fits in one response, which crosses the gaps of compaction in a few
+ * requests, and shrinks when a response ends before the position.
+ */
+import { runTimeSliced, type Steps } from '../../base/steps.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { RecordData } from '../../public/records.ts';
+import * as header from '../../wire/records/record-batch.ts';
+import { RecordError } from '../../wire/records/record-error.ts';
+import { RecordStream } from '../../wire/records/record-stream.ts';
+import { ensureValidBatch, type Record } from '../../wire/records/records.ts';
+import { quoted } from '../checked-input.ts';
+import { batchesOf, markerIn } from '../records/fetched-batches.ts';
+import type { FetchedPartition } from '../records/partition-requests.ts';
+import { readLargeBatch } from '../time-slices.ts';
+import { lastRecordsOf } from './batch-records.ts';
+import type { Place } from './bookmark.ts';
+import type { TextSearch } from './text-search.ts';
+import type { TopicLog } from './topic-log.ts';
+import { type Outcome, outcomeOf } from './transactions.ts';
+
+export interface ScanRange {
+  readonly partition: number;
+  /** The lowest offset to read. */
+  readonly startOffset: number;
+  /** The scan begins below this offset. */
+  readonly endOffset: number;
+  /** The approximate timestamp of the first record to read, if an earlier call has seen it. */
+  readonly timestamp?: number | null;
+}
+
+const WINDOW_GROWTH = 4;
+/** After a window was too large, the next one has this share of the offsets that the response covered. */
+const WINDOW_FILL = 0.8;
+const FETCH_BYTES_MIN = 64 * 1024;
+
+export class PartitionScan {
+  readonly partition: number;
+  isUnavailable = false;
+  /** The memory that the fetched window and the decoded records take. */
+  heldBytes = 0;
+  readonly #log: TopicLog;
+  #startOffset: number;
+  /** The offsets from here on have been returned, do not match, or are in `#records`. */
+  #examinedOffset: number;
+  #timestamp: number;
+  #windowOffsets: number;
+  /** The expected size of the next window. A response fills its limit, so a higher limit would only copy later records. */
+  #fetchBytes = FETCH_BYTES_MIN;
+  /** The first offset of the fetched window, and its batches below `#examinedOffset` in ascending order. */
+  #windowOffset = 0;
+  #batches: Buffer[] = [];
+  #windowBytes = 0;
+  /** The matches of one batch that have not been returned, newest first. */
+  #records: Record[] = [];
+  #outcome: Outcome = 'committed';
+  /** The outcome of each producer's transaction at the position. The marker that the scan passed last decides it. */
+  readonly #outcomes = new Map<number, Outcome>();
+
+  constructor(log: TopicLog, range: ScanRange, windowOffsets: number) {
+    this.#log = log;
+    this.partition = range.partition;
+    this.#startOffset = range.startOffset;
+    this.#examinedOffset = range.endOffset;
+    this.#timestamp = range.timestamp ?? Number.POSITIVE_INFINITY;
+    this.#windowOffsets = windowOffsets;
+  }
+
+  /** Every matching record from this offset on has been returned, and none below it. */
+  get offset(): number {
+    return this.#records.length > 0 ? this.#records[0]!.offset + 1 : this.#examinedOffset;
+  }
+
+  get remaining(): number {
+    return Math.max(0, this.offset - this.#startOffset);
+  }
+
+  /** The timestamp of the next record, or an estimate until that is decoded. It is infinite before the first fetch. */
+  get timestamp(): number {
+    return this.#timestamp;
+  }
+
+  get place(): Place {
+    return { offset: this.offset, timestamp: Number.isFinite(this.#timestamp) ? this.#timestamp : null };
+  }
+
+  get hasRecord(): boolean {
+    return this.#records.length > 0;
+  }
+
+  /** The offset from which the next window is fetched. */
+  get fetchOffset(): number {
+    return Math.max(this.#startOffset, this.#examinedOffset - this.#windowOffsets);
+  }
+
+  take(): RecordData {
+    const { offset, timestamp, key, value, headers } = this.#records.shift()!;
+    // After the last record, the estimate must not come from the next batch: a full page leaves part of a batch unread.
+    if (this.hasRecord) this.#estimateTimestamp();
+    return {
+      topic: this.#log.name,
+      partition: this.partition,
+      offset,
+      timestamp: Number(timestamp),
+      key,
+      value,
+      rawHeaders: headers.map((item) => [item.key, item.value]),
+      ...(typeof timestamp === 'bigint' ? { exactTimestamp: timestamp } : {}),
+      ...(this.#outcome === 'committed' ? {} : { transaction: this.#outcome }),
+    };
+  }
+
+  /** Fetches the next window, or decodes up to `count` matches from the current one. `hasRecord` must be false. */
+  async advance(options: { search: TextSearch | null; count: number; maxBytes: number }): Promise<void> {
+    try {
+      const needsWindow = this.#batches.length === 0;
+      if (needsWindow) await this.#fetch(options.maxBytes);
+      // A search examines a window at once, because the fetch would be wasted if its time ended in between.
+      if (this.#batches.length > 0 && (!needsWindow || options.search !== null)) await this.#decode(options);
+    } catch (cause) {
+      if (!(cause instanceof RecordError)) throw cause;
+      const place = `offset ${this.offset - 1} in partition ${this.partition} of topic ${quoted(this.#log.name)}`;
+      throw new TestkitError('OTTLA_REQUEST_FAILED', `Could not read the batch at ${place}: ${cause.message}.`, {
+        cause,
+      });
+    }
+  }
+
+  /** Takes a successful response to a fetch from `fetchOffset`. It must have a batch unless the log has none left. */
+  accept(fetched: FetchedPartition, maxBytes: number): void {
+    const { fetchOffset } = this;
+    const batches = [...batchesOf(fetched)];
+    const endOffset = this.#examinedOffset;
+    const reached = batches.length === 0 ? endOffset : header.nextOffset(batches.at(-1)!, 0);
+    if (reached < endOffset) {
+      const covered = Math.floor(WINDOW_FILL * (reached - fetchOffset));
+      this.#windowOffsets = Math.max(1, Math.min(covered, endOffset - reached));
+      return;
+    }
+    this.#batches = batches.filter((batch) => header.baseOffset(batch, 0) < endOffset);
+    const bytes = fetched.records?.length ?? 0;
+    const usedBytes = this.#batches.reduce((sum, batch) => sum + batch.length, 0);
+    const growth = usedBytes === 0 ? WINDOW_GROWTH : Math.min(WINDOW_GROWTH, (WINDOW_FILL * maxBytes) / usedBytes);
+    this.#windowOffsets = Math.ceil(Math.max(1, growth) * (endOffset - fetchOffset));
+    this.#fetchBytes = Math.max(FETCH_BYTES_MIN, Math.ceil((Math.max(1, growth) * usedBytes) / WINDOW_FILL));
+    this.#windowOffset = fetchOffset;
+    this.#windowBytes = bytes;
+    this.heldBytes = bytes;
+    if (this.#batches.length === 0) this.#examinedOffset = fetchOffset;
+    this.#estimateTimestamp();
+  }
+
+  /** Frees the memory. What has not been returned is fetched again when it is needed. */
+  release(): void {
+    this.#examinedOffset = this.offset;
+    this.#records = [];
+    this.#batches = [];
+    this.heldBytes = 0;
+  }
+
+  async #fetch(maxBytes: number): Promise<void> {
+    this.heldBytes = 0;
+    const fetched = await this.#log.fetch(this.partition, this.fetchOffset, {
+      maxBytes: Math.min(maxBytes, this.#fetchBytes),
+    });
+    if (fetched === null) this.isUnavailable = true;
+    else if (fetched.errorCode === 0) this.accept(fetched, maxBytes);
+    else await this.#returnToLog();
+  }
+
+  async #decode({ search, count }: { search: TextSearch | null; count: number }): Promise<void> {
+    const { budget, session } = this.#log;
+    let batch = await runTimeSliced(this.#findRecords(search, count, false), budget);
+    while (batch === 'large') batch = await readLargeBatch(session, this.#findRecords(search, count, true), budget);
+    this.#estimateTimestamp();
+    this.#outcome = 'committed';
+    if (batch === null || !header.isTransactional(header.attributes(batch, 0))) return;
+    const producerId = header.producerId(batch, 0);
+    const address = { partition: this.partition, offset: this.#records[0]!.offset };
+    const outcome = this.#outcomes.get(producerId) ?? (await outcomeOf(this.#log, address, batch));
+    if (outcome === null) {
+      this.release();
+      await this.#returnToLog();
+    } else {
+      this.#outcome = outcome;
+      this.#outcomes.set(producerId, outcome);
+    }
+  }
+
+  /**
+   * Examines batches until one has a match, and returns that batch. Returns null at the start of the window. Unless
+   * `readsLarge` is set, it stops before a large batch.
+   */
+  *#findRecords(search: TextSearch | null, count: number, readsLarge: boolean): Steps<Buffer | null | 'large'> {
+    for (let batch = this.#batches.pop(); batch !== undefined; batch = this.#batches.pop()) {
+      let examinedOffset = header.baseOffset(batch, 0);
+      if (this.#batches.length === 0) examinedOffset = Math.min(examinedOffset, this.#windowOffset);
+      if (header.isControl(header.attributes(batch, 0))) this.#noteMarker(batch);
+      else {
+        ensureValidBatch(batch, 0);
+        const stream = new RecordStream(batch);
+        if (stream.isLarge && !readsLarge) {
+          this.#batches.push(batch);
+          return 'large';
+        }
+        const selection = { startOffset: this.#startOffset, endOffset: this.#examinedOffset, search, count };
+        const { records, bytes, hasMore } = yield* lastRecordsOf(batch, stream, selection);
+        this.#records = records;
+        this.heldBytes = this.#windowBytes + bytes;
+        // The rest of the batch is decoded again if the page needs it.
+        if (hasMore) examinedOffset = records.at(-1)!.offset;
+      }
+      this.#examinedOffset = Math.max(this.#startOffset, examinedOffset);
+      this.#timestamp = Number(header.maxTimestamp(batch, 0));
+      if (this.#records.length > 0) return batch;
+      yield;
+    }
+    return null;
+  }
+
+  #noteMarker(batch: Buffer): void {
+    const marker = markerIn(batch);
+    const producerId = header.producerId(batch, 0);
+    if (marker === null) this.#outcomes.delete(producerId);
+    else this.#outcomes.set(producerId, marker === 'abort' ? 'aborted' : 'committed');
+  }
+
+  /**
+   * A batch that the position divides has later records above the position, so its maximum timestamp is too high. That
+   * only makes the merge decode it early. Without a record or a batch, the estimate is the timestamp that was seen last.
+   */
+  #estimateTimestamp(): void {
+    const batch = this.#batches.at(-1);
+    if (this.#records.length > 0) this.#timestamp = Number(this.#records[0]!.timestamp);
+    else if (batch !== undefined) this.#timestamp = Number(header.maxTimestamp(batch, 0));
+  }
+
+  /** Follows a log whose start has moved up, or that was truncated. Any other failure makes the partition unavailable. */
+  async #returnToLog(): Promise<void> {
+    const range = (await this.#log.ranges([this.partition])).get(this.partition);
+    if (range === undefined || (range.startOffset <= this.#startOffset && range.endOffset >= this.#examinedOffset)) {
+      this.isUnavailable = true;
+      return;
+    }
+    this.#startOffset = Math.max(this.#startOffset, range.startOffset);
+    this.#examinedOffset = Math.min(this.#examinedOffset, range.endOffset);
+  }
+}

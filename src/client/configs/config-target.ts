@@ -1,0 +1,64 @@
+/** The topic or broker whose settings an operation reads or changes. */
+import { brokerConfigs, dynamicOnlyConfigs } from '../../config/broker-configs.ts';
+import { type ConfigKey, findKey } from '../../config/config-key.ts';
+import { configResourceType } from '../../config/config-resource.ts';
+import { ottlaConfigs } from '../../config/ottla-configs.ts';
+import { baseName } from '../../config/setting-names.ts';
+import { topicConfigs } from '../../config/topic-configs.ts';
+import type { Session } from '../../control-api/session.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { Exchange, SendOptions } from '../../wire/node-client.ts';
+import type { MessageSchema, ValueOf } from '../../wire/schema.ts';
+import { quoted } from '../checked-input.ts';
+import { assertTopicName } from '../topic-names.ts';
+
+export interface ConfigTarget {
+  readonly resource: { readonly resourceType: number; readonly resourceName: string };
+  /** Completes the phrase "the settings of …". */
+  readonly title: string;
+  /** The only broker that accepts requests about the target, or null if any broker does. */
+  readonly nodeId: number | null;
+}
+
+export async function topicTarget({ client }: Session, topic: string): Promise<ConfigTarget> {
+  assertTopicName(topic);
+  // This lookup names the nearest topic if there is no such topic. The settings themselves do not need Describe.
+  if (!client.isDenied('DESCRIBE', 'TOPIC', topic)) await client.retrying(() => client.topic(topic));
+  const resource = { resourceType: configResourceType.TOPIC, resourceName: topic };
+  return { resource, title: `topic ${quoted(topic)}`, nodeId: null };
+}
+
+/** `broker` is a node ID, or "all" for the cluster-wide default. */
+export async function brokerTarget({ client, cluster }: Session, broker: string | number): Promise<ConfigTarget> {
+  const resourceType = configResourceType.BROKER;
+  if (broker === 'all') return { resource: { resourceType, resourceName: '' }, title: 'all brokers', nodeId: null };
+  const nodeId = Number(broker);
+  const registered = [...cluster.home.image().brokers.keys()].sort((a, b) => a - b);
+  if (!registered.includes(nodeId)) {
+    const message = `There is no broker ${nodeId}. Choose from ${registered.join(', ')} and "all".`;
+    throw new TestkitError('OTTLA_NOT_FOUND', message);
+  }
+  const { brokers } = await client.retrying(() => client.metadata([]));
+  if (!cluster.brokerIds().includes(nodeId) || !brokers.some((listed) => listed.nodeId === nodeId)) {
+    throw new TestkitError('OTTLA_UNREACHABLE', `Broker ${nodeId} is down, and only it knows its settings.`);
+  }
+  return { resource: { resourceType, resourceName: String(nodeId) }, title: `broker ${nodeId}`, nodeId };
+}
+
+export function isTopic({ resource }: ConfigTarget): boolean {
+  return resource.resourceType === configResourceType.TOPIC;
+}
+
+export function definitionOf(target: ConfigTarget, name: string): ConfigKey | undefined {
+  if (isTopic(target)) return findKey(topicConfigs, name);
+  return findKey(brokerConfigs, baseName(name)) ?? findKey(dynamicOnlyConfigs, name) ?? findKey(ottlaConfigs, name);
+}
+
+export async function sendAbout<Req extends MessageSchema, Res extends MessageSchema>(
+  { client }: Session,
+  { nodeId }: ConfigTarget,
+  exchange: Exchange<Req, Res>,
+  options: SendOptions<Req>,
+): Promise<ValueOf<Res>> {
+  return (await (nodeId === null ? client.sendToAny(exchange, options) : client.send(nodeId, exchange, options))).body;
+}

@@ -1,0 +1,66 @@
+/** Reads settings with DescribeConfigs, which authorizes the caller and conceals sensitive values. */
+import { topicEntries } from '../../config/config-entries.ts';
+import { configSource } from '../../config/config-resource.ts';
+import { baseName } from '../../config/setting-names.ts';
+import type { Session } from '../../control-api/session.ts';
+import type { ConfigEntry, ConfigSource } from '../../public/configs.ts';
+import {
+  type DescribeConfigsResponse,
+  describeConfigsRequest,
+  describeConfigsResponse,
+} from '../../wire/schema/describe-configs.ts';
+import { assertSuccess } from '../request-errors.ts';
+import { type ConfigTarget, definitionOf, isTopic, sendAbout } from './config-target.ts';
+
+type Described = DescribeConfigsResponse['results'][number]['configs'][number];
+
+const SOURCES: Readonly<Record<number, ConfigSource>> = {
+  [configSource.TOPIC]: 'topic',
+  [configSource.DYNAMIC_BROKER]: 'broker',
+  [configSource.DYNAMIC_DEFAULT_BROKER]: 'cluster',
+  [configSource.STATIC_BROKER]: 'startup',
+};
+
+/** DescribeConfigs reports these as writable, as Kafka does, but Ottla refuses to change them at run time. */
+const FIXED_AT_STARTUP = ['listeners', 'listener.security.protocol.map'];
+
+export async function describeConfigs(session: Session, target: ConfigTarget): Promise<ConfigEntry[]> {
+  const { results } = await sendAbout(
+    session,
+    target,
+    { request: describeConfigsRequest, response: describeConfigsResponse },
+    { body: { resources: [{ ...target.resource, configurationKeys: null }], includeSynonyms: true } },
+  );
+  assertSuccess(`read the settings of ${target.title}`, results[0]!);
+  // A topic's synonyms omit a broker setting in another unit, such as log.retention.hours, so they cannot be used here.
+  const ofPlainTopic = isTopic(target) ? topicEntries(session.cluster.home.brokerConfig, new Map()) : [];
+  const inherited = ({ name, synonyms, configSource: own }: Described, source: ConfigSource): string | null => {
+    if (source === 'topic') return ofPlainTopic.find((entry) => entry.name === name)?.value ?? null;
+    if (isTopic(target) || (source !== 'broker' && source !== 'cluster')) return null;
+    return synonyms.find((synonym) => synonym.name === name && synonym.source !== own)?.value ?? null;
+  };
+  return results[0]!.configs
+    .map((described): ConfigEntry => {
+      const { name, value, readOnly, isSensitive } = described;
+      const definition = definitionOf(target, name);
+      const defaultValue = definition?.defaultText ?? null;
+      // For the same reason, DescribeConfigs reports a value that comes from such a setting as a default.
+      const isInheritedSilently = isTopic(target) && value !== defaultValue;
+      const source = SOURCES[described.configSource] ?? (isInheritedSilently ? 'startup' : 'default');
+      return {
+        name,
+        value,
+        source,
+        defaultValue,
+        inheritedValue: isSensitive ? null : inherited(described, source),
+        type: definition?.type ?? null,
+        validValues: definition?.valid ?? null,
+        readOnly: readOnly || FIXED_AT_STARTUP.includes(name),
+        perBroker: definition?.updateMode === 'per-broker' || baseName(name) !== name,
+        sensitive: isSensitive,
+        ignored: definition?.acts === false,
+        documentation: definition?.documentation ?? null,
+      };
+    })
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}

@@ -1,0 +1,75 @@
+/** The ListOffsets and Fetch requests of a reader. */
+
+import type { RecordsOptions } from '../../public/records.ts';
+import { errorName } from '../../wire/errors.ts';
+import { type FetchResponse, fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
+import { ISOLATION_LEVELS, offsetsAt, partitionsOf } from '../admin/log-offsets.ts';
+import { partitionName } from '../admin/phrases.ts';
+import { quoted } from '../checked-input.ts';
+import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
+import { assertSuccess, partitionError } from '../request-errors.ts';
+
+export type Isolation = NonNullable<RecordsOptions['isolation']>;
+export type FetchedPartition = FetchResponse['responses'][number]['partitions'][number];
+
+const PARTITION_BYTES = 1024 * 1024;
+const RESPONSE_BYTES = 4 * 1024 * 1024;
+
+export function readError(topic: TopicMetadata, partition: number, errorCode: number): Error {
+  return partitionError(`read partition ${partition} of topic ${quoted(topic.name ?? '')}`, errorName(errorCode));
+}
+
+export function leaderless(topic: TopicMetadata, partition: number): Error {
+  const action = `read partition ${partition} of topic ${quoted(topic.name ?? '')}`;
+  return partitionError(action, 'LEADER_NOT_AVAILABLE', 'No broker that has its records is running.');
+}
+
+/** Returns each partition's first offset at or after the timestamp, or -1 if there is none. It does not retry. */
+export async function partitionOffsets(
+  client: ClusterClient,
+  topic: TopicMetadata,
+  { partitions, timestamp, isolation }: { partitions: readonly number[]; timestamp: number; isolation: Isolation },
+): Promise<Map<number, number>> {
+  const all = partitionsOf(topic);
+  const located = partitions.map((partition) => all[partition]!);
+  const orphan = located.find(({ leader }) => leader === null);
+  if (orphan !== undefined) throw leaderless(topic, orphan.partition);
+  const offsets = await offsetsAt(client, located, timestamp, isolation);
+  return new Map(located.map((each) => [each.partition, offsets.get(partitionName(each)) ?? -1]));
+}
+
+export interface FetchOptions {
+  readonly leaderId: number;
+  /** The offset to fetch from, by partition. */
+  readonly offsets: ReadonlyMap<number, number>;
+  readonly isolation: Isolation;
+  readonly waitMs: number;
+}
+
+/** Sends one Fetch request without a session. The result may contain errors of single partitions. */
+export async function fetchPartitions(
+  client: ClusterClient,
+  topic: TopicMetadata,
+  { leaderId, offsets, isolation, waitMs }: FetchOptions,
+): Promise<readonly FetchedPartition[]> {
+  const partitions = [...offsets].map(([partition, fetchOffset]) => ({
+    partition,
+    fetchOffset,
+    partitionMaxBytes: PARTITION_BYTES,
+  }));
+  const { body } = await client.send(
+    leaderId,
+    { request: fetchRequest, response: fetchResponse },
+    {
+      body: {
+        maxWaitMs: waitMs,
+        minBytes: 1,
+        maxBytes: RESPONSE_BYTES,
+        isolationLevel: ISOLATION_LEVELS[isolation],
+        topics: [{ topic: topic.name ?? '', topicId: topic.topicId, partitions }],
+      },
+    },
+  );
+  assertSuccess(`read topic ${quoted(topic.name ?? '')}`, body);
+  return body.responses[0]?.partitions ?? [];
+}

@@ -1,0 +1,110 @@
+/**
+ * Writes a record in the JSON form that `record-json.ts` describes. A key or value that appears as JSON is copied byte
+ * for byte, so it may hold characters that a terminal acts on. Everywhere else, those are escaped.
+ */
+import { isUtf8 } from 'node:buffer';
+import { CHEAP_ITEMS_PER_STEP, runToCompletion, type Steps } from '../../base/steps.ts';
+import { BYTES_PER_STEP, hasLineBreak } from '../../json/json-literals.ts';
+import { assertJson, JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';
+import { type JsonOutput, writeBase64, writeString, writeText } from '../../json/json-writer.ts';
+import type { RecordData } from '../../public/records.ts';
+import type { EncodedRecord } from './encoded-record.ts';
+
+type Headers = RecordData['rawHeaders'];
+
+/** The limit on the nesting of a key or value. Parsers in other languages refuse or fail on deeper documents. */
+export const DEPTH_MAX = 1000;
+
+export function recordToJson(record: RecordData): string {
+  const output = { text: '' };
+  runToCompletion(writeRecord(record, output));
+  return output.text;
+}
+
+export function* writeRecord(record: RecordData, output: JsonOutput): Steps<void> {
+  const { topic, partition, offset, transaction } = record;
+  output.text += '{"topic":';
+  yield* writeString(topic, output);
+  output.text += `,"partition":${partition},"offset":${offset},"timestamp":${record.exactTimestamp ?? record.timestamp},`;
+  yield* writeContent(record, record.rawHeaders, output);
+  output.text += transaction === undefined ? '}' : `,"transaction":"${transaction}"}`;
+}
+
+export function newRecordToJson(record: EncodedRecord): string {
+  const output = { text: '' };
+  runToCompletion(writeContent(record, record.headers, output));
+  const partition = record.partition === undefined ? '' : `,"partition":${record.partition}`;
+  const timestamp = record.timestamp === undefined ? '' : `,"timestamp":${record.timestamp}`;
+  return `{${output.text}${partition}${timestamp}}`;
+}
+
+function* writeContent(
+  { key, value }: Pick<RecordData, 'key' | 'value'>,
+  headers: Headers,
+  output: JsonOutput,
+): Steps<void> {
+  yield* writeMember('key', key, output, writeDocumentOrString);
+  output.text += ',';
+  yield* writeMember('value', value, output, writeDocumentOrString);
+  output.text += ',"headers":';
+  if (headers.length === 0) output.text += '{}';
+  else yield* writeHeaders(headers, output);
+}
+
+function* writeMember(
+  name: string,
+  bytes: Buffer | null,
+  output: JsonOutput,
+  write: (text: Buffer, output: JsonOutput) => Steps<void>,
+): Steps<void> {
+  if (bytes === null) output.text += `"${name}":null`;
+  else {
+    const isText = isUtf8(bytes);
+    output.text += isText ? `"${name}":` : `"${name}Base64":`;
+    yield* isText ? write(bytes, output) : writeBase64(bytes, output);
+  }
+}
+
+function* writeDocumentOrString(text: Buffer, output: JsonOutput): Steps<void> {
+  yield* (yield* isDocument(text)) ? writeText(text, output) : writeString(text, output);
+}
+
+/** Whether parsing the text as a key or value would give the same bytes again. */
+function* isDocument(text: Buffer): Steps<boolean> {
+  const ends = String.fromCharCode(text[0] ?? 0, text[text.length - 1] ?? 0);
+  if ((ends !== '{}' && ends !== '[]') || hasLineBreak(text)) return false;
+  try {
+    yield* assertJson(text, { depthMax: DEPTH_MAX });
+    return true;
+  } catch (error) {
+    if (error instanceof JsonSyntaxError || error instanceof JsonLimitError) return false;
+    throw error;
+  }
+}
+
+function* writeHeaders(headers: Headers, output: JsonOutput): Steps<void> {
+  const isObject = yield* fitsObject(headers);
+  let separator = isObject ? '{' : '[';
+  for (const [name, value] of headers) {
+    output.text += isObject ? separator : `${separator}{"name":`;
+    separator = ',';
+    yield* writeString(name, output);
+    output.text += isObject ? ':' : ',';
+    if (!isObject) yield* writeMember('value', value, output, writeString);
+    else if (value === null) output.text += 'null';
+    else yield* writeString(value, output);
+    if (!isObject) output.text += '}';
+    if (output.text.length >= BYTES_PER_STEP) yield;
+  }
+  output.text += isObject ? '}' : ']';
+}
+
+function* fitsObject(headers: Headers): Steps<boolean> {
+  const names = new Set<string>();
+  for (const [name, value] of headers) {
+    // A JavaScript program that parses the object would move numeric names to the front.
+    if (names.has(name) || /^\d+$/.test(name) || (value !== null && !isUtf8(value))) return false;
+    if (names.add(name).size % CHEAP_ITEMS_PER_STEP === 0) yield;
+  }
+  return true;
+}

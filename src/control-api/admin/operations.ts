@@ -1,0 +1,128 @@
+/** The operations on topics and groups. They use only the Kafka protocol, so they also work against Apache Kafka. */
+import * as v from 'valibot';
+import { waitFor } from '../../client/admin/conditions.ts';
+import { groupOverviews } from '../../client/admin/group-overviews.ts';
+import { deleteGroup, describeGroup } from '../../client/admin/groups.ts';
+import { listGroups } from '../../client/admin/list-groups.ts';
+import { seekGroup } from '../../client/admin/seek.ts';
+import { createTopic, deleteTopic, describeTopic, listTopics } from '../../client/admin/topics.ts';
+import { integer } from '../../client/checked-input.ts';
+import { timeoutField } from '../../client/waiting.ts';
+import type { OperationTable } from '../operation.ts';
+import type { ClientSession } from '../session.ts';
+
+type AdminOperationName =
+  | 'listTopics'
+  | 'describeTopic'
+  | 'createTopic'
+  | 'deleteTopic'
+  | 'listGroups'
+  | 'groupOverviews'
+  | 'describeGroup'
+  | 'seekGroup'
+  | 'deleteGroup'
+  | 'wait';
+
+const INT16_MAX = 0x7fff;
+const INT32_MAX = 0x7fff_ffff;
+
+/** A protocol string holds at most 32,767 bytes. */
+const text = () => v.pipe(v.string('must be a string'), v.maxBytes(INT16_MAX, `must have at most ${INT16_MAX} bytes`));
+const name = (description: string) => v.pipe(text(), v.nonEmpty('must be a name'), v.description(description));
+const topicName = () => name('The name of the topic.');
+/** Kafka accepts offsets for an empty group ID, so such a group can exist. */
+const groupId = () => v.pipe(text(), v.description('The ID of the group.'));
+const flag = () => v.boolean('must be true or false');
+const optional = (schema: v.GenericSchema, description: string) =>
+  v.optional(v.pipe(schema, v.description(description)));
+
+export const adminOperations: OperationTable<AdminOperationName, ClientSession> = {
+  listTopics: {
+    input: () => v.strictObject({ internal: optional(flag(), "Whether to include Kafka's internal topics.") }),
+    clusterAccess: null,
+    run: listTopics,
+  },
+  describeTopic: {
+    input: () => v.strictObject({ topic: topicName() }),
+    clusterAccess: null,
+    run: describeTopic,
+  },
+  createTopic: {
+    input: () =>
+      v.strictObject({
+        name: topicName(),
+        partitions: optional(integer(1, INT32_MAX), 'The number of partitions. Defaults to num.partitions.'),
+        replicas: optional(integer(1, INT16_MAX), 'The replication factor. Defaults to default.replication.factor.'),
+        configs: optional(
+          v.record(
+            text(),
+            v.union([text(), v.number(), v.boolean()], 'must be a string, a number or a boolean'),
+            'must be an object',
+          ),
+          'Topic-level settings, such as cleanup.policy.',
+        ),
+      }),
+    clusterAccess: null,
+    run: createTopic,
+  },
+  deleteTopic: {
+    input: () => v.strictObject({ topic: topicName() }),
+    clusterAccess: null,
+    run: deleteTopic,
+  },
+  listGroups: {
+    input: () => v.strictObject({}),
+    clusterAccess: null,
+    run: ({ client }) => client.retrying(() => listGroups(client)),
+  },
+  groupOverviews: {
+    input: () => v.strictObject({}),
+    clusterAccess: null,
+    run: groupOverviews,
+  },
+  describeGroup: {
+    input: () => v.strictObject({ group: groupId() }),
+    clusterAccess: null,
+    run: describeGroup,
+  },
+  seekGroup: {
+    input: () =>
+      v.strictObject({
+        group: groupId(),
+        to: v.pipe(
+          v.union(
+            [
+              v.picklist(['earliest', 'latest']),
+              v.strictObject({ offset: integer(0) }),
+              v.strictObject({ timestamp: integer(0) }),
+            ],
+            'must be "earliest", "latest", { offset: 42 } or { timestamp: 1700000000000 }',
+          ),
+          v.description('The start or end of the log, an offset, or the first record at or after a timestamp.'),
+        ),
+        topic: v.optional(name('Defaults to every topic for which the group has committed an offset.')),
+        partition: optional(integer(0, INT32_MAX), 'Defaults to every partition of the topic.'),
+        share: optional(flag(), 'Whether a group that does not exist is created as a share group.'),
+      }),
+    clusterAccess: null,
+    run: seekGroup,
+  },
+  deleteGroup: {
+    input: () => v.strictObject({ group: groupId() }),
+    clusterAccess: null,
+    run: deleteGroup,
+  },
+  wait: {
+    input: () =>
+      v.strictObject({
+        group: v.optional(name('Waits for this group. Without members or lag, waits until it is stable.')),
+        members: optional(integer(0), 'Waits until the group is stable with exactly this many members.'),
+        lag: optional(integer(0), 'Waits until the total lag of the group is at most this.'),
+        topic: v.optional(name('Waits until this topic exists.')),
+        leaders: optional(flag(), 'Also waits until every partition of the topic has a live leader.'),
+        timeoutMs: timeoutField(),
+      }),
+    clusterAccess: null,
+    run: waitFor,
+  },
+};

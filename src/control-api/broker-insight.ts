@@ -1,0 +1,59 @@
+/** Implements `BrokerInsight` for a session, with the private links between the brokers. */
+
+import type { BrokerInsight } from '../client/broker-insight.ts';
+import { TestkitError } from '../public/errors.ts';
+import type { KafkaEvent } from '../public/events.ts';
+import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
+import { readEvents } from './events/node-events.ts';
+import { fullDiskFault } from './faults/broker-faults.ts';
+import type { Caller, ClusterLinks, NodeOperation, NodeOperations } from './link/cluster-links.ts';
+
+/** The responses only add detail, so a broker that is slow or does not offer them must not delay the call for long. */
+const CALL_TIMEOUT_MS = 5000;
+
+const lastSubscriptions: NodeOperation<readonly string[], (readonly string[] | null)[]> = {
+  name: 'groups.lastSubscriptions',
+  run: (node, groupIds) =>
+    groupIds.map((id) => {
+      const outcome = node.groups.shards.read(id, (shard, committed) => shard.lastSubscription(id, committed));
+      return outcome.kind === 'done' ? outcome.value : null;
+    }),
+};
+
+export const insightNodeOperations: NodeOperations = [lastSubscriptions, fullDiskFault];
+
+export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsight {
+  const ask = <Args, Result>(nodeId: number, operation: NodeOperation<Args, Result>, args: Args) =>
+    cluster.call(nodeId, operation, args, CALL_TIMEOUT_MS).catch(nullIfRefused);
+  return {
+    lastSubscriptions: async (coordinator, ids) => (await ask(coordinator, lastSubscriptions, ids)) ?? [],
+    async fullDisk(nodeId) {
+      const id = await ask(nodeId, fullDiskFault, null);
+      return id === null
+        ? null
+        : `Fault ${id} has filled the disk of broker ${nodeId}. Remove the fault to write again.`;
+    },
+    async lastFailedWrite(topic) {
+      const { home } = cluster;
+      if (!home.permissionsOf(caller).allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return null;
+      const filter = { topic, kind: ['record-rejected', 'access-denied', 'fault-hit'] } as const;
+      const query = { caller, filter, after: null, limit: null };
+      const pages = await Promise.all(cluster.brokerIds().map((nodeId) => ask(nodeId, readEvents, query)));
+      const events = pages.flatMap((page) => page?.events.filter(isAboutWrite) ?? []);
+      const event = events.sort((a, b) => a.time - b.time).at(-1);
+      if (event === undefined) return null;
+      return `A write failed ${Math.max(0, home.clock.nowMs() - event.time)} ms ago: ${event.message}`;
+    },
+  };
+}
+
+function isAboutWrite({ kind, details, error }: KafkaEvent): boolean {
+  if (kind === 'access-denied') return details['operation'] === 'WRITE';
+  return kind === 'record-rejected' || (details['api'] === 'Produce' && error !== undefined);
+}
+
+/** A broker may be down, may be Apache Kafka, or may have its private API switched off. */
+function nullIfRefused(error: unknown): null {
+  if (error instanceof TestkitError) return null;
+  throw error;
+}

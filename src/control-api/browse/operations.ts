@@ -1,0 +1,83 @@
+import * as v from 'valibot';
+import { browseRecords, exportRecords, RECORD_BYTES_MAX, readRecord, tailRecords } from '../../client/browse/pages.ts';
+import { topicStatistics } from '../../client/browse/topic-statistics.ts';
+import { integer } from '../../client/checked-input.ts';
+import { PARTITION_MAX } from '../../client/records/encoded-record.ts';
+import type { OperationTable } from '../operation.ts';
+
+type Names = 'browseRecords' | 'tailRecords' | 'exportRecords' | 'readRecord' | 'topicStatistics';
+
+const LIMIT_MAX = 500;
+const SEARCH_LENGTH_MAX = 1000;
+
+const optional = (schema: v.GenericSchema, description: string) =>
+  v.optional(v.pipe(schema, v.description(description)));
+const topicField = () => v.pipe(v.string('must be the name of a topic'), v.description('The name of the topic.'));
+const addressFields = () => ({ partition: integer(0, PARTITION_MAX), offset: integer(0) });
+
+const filterFields = () => ({
+  topic: topicField(),
+  partition: optional(integer(0, PARTITION_MAX), 'Reads only this partition.'),
+  search: optional(
+    v.pipe(
+      v.string('must be text'),
+      v.maxLength(SEARCH_LENGTH_MAX, `must have at most ${SEARCH_LENGTH_MAX} characters`),
+    ),
+    'Plain text that a key, a value or a header must contain, in upper or lower case.',
+  ),
+  limit: optional(integer(1, LIMIT_MAX), 'The most records to return. Defaults to 50.'),
+});
+
+const pageInput = () =>
+  v.strictObject({
+    ...filterFields(),
+    cursor: optional(v.string('must be the cursor of a page'), 'Continues after the page that had this cursor.'),
+    offset: optional(integer(0), 'Starts with the record at this offset, and continues with older ones.'),
+    timestamp: optional(
+      integer(0, Number.MAX_SAFE_INTEGER - 1),
+      "Starts before each partition's first record that is later than this time.",
+    ),
+  });
+
+export const browseOperations: OperationTable<Names> = {
+  browseRecords: { input: pageInput, clusterAccess: null, run: browseRecords },
+  exportRecords: { input: pageInput, clusterAccess: null, run: exportRecords },
+  tailRecords: {
+    input: () =>
+      v.strictObject({
+        ...filterFields(),
+        position: v.pipe(
+          v.string('must be the position of a page'),
+          v.description('The position from the first page or from the previous call.'),
+        ),
+        open: optional(
+          v.pipe(
+            v.array(v.strictObject(addressFields())),
+            v.maxLength(LIMIT_MAX, `must have at most ${LIMIT_MAX} items`),
+          ),
+          'Records of open transactions. The response lists those whose transaction has ended.',
+        ),
+      }),
+    clusterAccess: null,
+    run: tailRecords,
+  },
+  readRecord: {
+    input: () =>
+      v.strictObject({
+        topic: topicField(),
+        ...addressFields(),
+        maxBytes: optional(integer(0, RECORD_BYTES_MAX), 'The limit on the key, the value and the headers, each.'),
+      }),
+    clusterAccess: null,
+    run: readRecord,
+  },
+  topicStatistics: {
+    input: () =>
+      v.strictObject({
+        internal: optional(v.boolean('must be true or false'), 'Includes the internal topics.'),
+        topic: optional(v.string('must be the name of a topic'), 'Returns only this topic.'),
+      }),
+    clusterAccess: null,
+    run: topicStatistics,
+  },
+};

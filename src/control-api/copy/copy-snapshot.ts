@@ -1,0 +1,151 @@
+/**
+ * Turns a new broker or cluster into a copy of a snapshot, for `Broker.start({ from })`. Startup has created the
+ * topics; this adds the other configs, the records and the groups' offsets. All brokers are in this process.
+ */
+import { errorMessage } from '../../base/error-text.ts';
+import { groupedBy } from '../../base/grouped-by.ts';
+import { commitOffsets } from '../../client/admin/committed-offsets.ts';
+import type { GroupAddress } from '../../client/admin/group-type.ts';
+import { quoted } from '../../client/checked-input.ts';
+import { assertSuccess, requestError } from '../../client/request-errors.ts';
+import { configResourceType } from '../../config/config-resource.ts';
+import type { TopicSpec } from '../../config/topic-spec.ts';
+import type { Partition } from '../../replication/partition.ts';
+import {
+  alterShareGroupOffsetsRequest,
+  alterShareGroupOffsetsResponse,
+} from '../../wire/schema/alter-share-group-offsets.ts';
+import {
+  incrementalAlterConfigsRequest,
+  incrementalAlterConfigsResponse,
+} from '../../wire/schema/incremental-alter-configs.ts';
+import { ClientGate } from '../faults/client-gate.ts';
+import { type ClusterLinks, callAll, type TestkitNode } from '../link/cluster-links.ts';
+import type { StoredConfigs, StoredPartition, StoredSnapshot, StoredStartOffset } from '../reset/stored-snapshot.ts';
+import { inSession, type Session } from '../session.ts';
+import { copyLog } from './copy-log.ts';
+
+const HOLD_KEY = 'copy';
+const HOLD_LIMIT_MS = 600_000;
+const GROUPS_IN_FLIGHT_MAX = 256;
+const SET = 0;
+
+/** A topic cannot have more replicas than the copy has brokers, and the settings of other brokers do not apply. */
+export function fittedTo(
+  { count, firstId }: { readonly count: number; readonly firstId: number },
+  snapshot: StoredSnapshot,
+): StoredSnapshot {
+  return {
+    ...snapshot,
+    topics: snapshot.topics.map((topic) => ({ ...topic, replicationFactor: Math.min(topic.replicationFactor, count) })),
+    configs: snapshot.configs.filter((configs) => {
+      const nodeId = brokerOf(configs) ?? firstId;
+      return nodeId >= firstId && nodeId < firstId + count;
+    }),
+  };
+}
+
+/** Returns the topics to create at startup. */
+export function topicsOfCopy(from: StoredSnapshot, wanted: readonly TopicSpec[]): readonly TopicSpec[] {
+  const copied = from.topics.map(({ name, partitions, replicationFactor, configs }) => ({
+    name,
+    partitions: partitions.length,
+    replicationFactor,
+    configs: new Map(Object.entries(configs)),
+  }));
+  return [...copied, ...wanted.filter(({ name }) => !hasTopic(from, name))];
+}
+
+export function hasTopic(from: StoredSnapshot, topic: string): boolean {
+  return from.topics.some(({ name }) => name === topic);
+}
+
+export async function copySnapshot(cluster: ClusterLinks, from: StoredSnapshot): Promise<void> {
+  const nodes = await callAll(cluster, { name: 'copy.node', run: (node) => node }, null);
+  // A client that was waiting for the port must not write to a log, or join a group, that is not copied yet.
+  for (const node of nodes) node.service(ClientGate).hold(HOLD_KEY, HOLD_LIMIT_MS);
+  try {
+    await inSession({ cluster, caller: 'owner' }, async (session) => {
+      await copyConfigs(session, from.configs);
+      const logs = from.topics.flatMap(({ name, partitions }) =>
+        partitions.map((stored, partition) => copyPartition(session, nodes, { topic: name, partition, stored })),
+      );
+      await Promise.all([
+        ...logs,
+        copyGroups(session, from.groups, commitOffsets),
+        copyGroups(session, from.shareGroups ?? [], setStartOffsets),
+      ]);
+    });
+  } catch (cause) {
+    const advice = nodes[0]!.ephemeral
+      ? ''
+      : ' The data directory holds a partial copy; delete it before the next attempt.';
+    const message = `The snapshot in 'from' could not be copied: ${errorMessage(cause).replace(/\.?$/, '.')}${advice}`;
+    throw new Error(message, { cause });
+  }
+  for (const node of nodes) node.service(ClientGate).resume(HOLD_KEY);
+}
+
+async function copyConfigs({ client, cluster }: Session, stored: readonly StoredConfigs[]): Promise<void> {
+  const exchange = { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse };
+  for (const resource of stored) {
+    const { resourceType, resourceName, configs } = resource;
+    // Only a broker itself can validate its own settings.
+    const nodeId = brokerOf(resource) ?? cluster.home.nodeId;
+    const changes = Object.entries(configs).map(([name, value]) => ({ name, value, configOperation: SET }));
+    await client.retrying(async () => {
+      await client.metadata([]);
+      const resources = [{ resourceType, resourceName, configs: changes }];
+      const { body } = await client.send(nodeId, exchange, { body: { resources } });
+      assertSuccess(`set ${Object.keys(configs).join(', ')}`, body.responses[0]!);
+    });
+  }
+}
+
+/** Returns null unless the settings are those of one broker. */
+function brokerOf({ resourceType, resourceName }: StoredConfigs): number | null {
+  return resourceType === configResourceType.BROKER && resourceName !== '' ? Number(resourceName) : null;
+}
+
+async function copyPartition(
+  { client }: Session,
+  nodes: readonly TestkitNode[],
+  { topic, partition, stored }: { topic: string; partition: number; stored: StoredPartition },
+): Promise<void> {
+  if (stored.endOffset === 0) return;
+  const [node, leader] = await client.retrying(async (): Promise<[TestkitNode, Partition]> => {
+    for (const node of nodes) {
+      const replica = node.partitions.find(topic, partition);
+      if (typeof replica !== 'string' && replica.isLeader) return [node, replica];
+    }
+    throw requestError(`find the leader of ${quoted(topic)}`, 'LEADER_NOT_AVAILABLE');
+  });
+  await copyLog(node, leader, stored);
+}
+
+async function copyGroups<Offsets>(
+  { client }: Session,
+  groups: readonly { readonly groupId: string; readonly offsets: Offsets }[],
+  store: (group: GroupAddress, offsets: Offsets) => Promise<void>,
+): Promise<void> {
+  const copyGroup = ({ groupId: id, offsets }: (typeof groups)[number]) =>
+    client.retrying(async () => store({ client, id, coordinator: await client.coordinator('group', id) }, offsets));
+  for (let start = 0; start < groups.length; start += GROUPS_IN_FLIGHT_MAX) {
+    await Promise.all(groups.slice(start, start + GROUPS_IN_FLIGHT_MAX).map(copyGroup));
+  }
+}
+
+async function setStartOffsets(
+  { client, id, coordinator }: GroupAddress,
+  offsets: readonly StoredStartOffset[],
+): Promise<void> {
+  const topics = [...groupedBy(offsets, ({ topic }) => topic)].map(([topicName, ofTopic]) => ({
+    topicName,
+    partitions: ofTopic.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset })),
+  }));
+  const exchange = { request: alterShareGroupOffsetsRequest, response: alterShareGroupOffsetsResponse };
+  const { body } = await client.send(coordinator, exchange, { body: { groupId: id, topics } });
+  for (const result of [body, ...body.responses.flatMap(({ partitions }) => partitions)]) {
+    assertSuccess(`set the start offsets of share group ${quoted(id)}`, result);
+  }
+}

@@ -1,0 +1,195 @@
+/**
+ * The faults of one broker, and the steps through which other brokers change and read them. Every running broker has a
+ * copy of every fault, even of one that names another broker, so a fault outlives any single broker. Faults are kept in
+ * memory only, so a restarted broker has none.
+ */
+import { TestkitError } from '../../public/errors.ts';
+import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import { ClientGate, type ClientRequest, type FaultPlan, type FaultSource } from './client-gate.ts';
+import { type CountsOfFault, FaultCounter } from './fault-counter.ts';
+import { diskCondition } from './faulty-disk.ts';
+import { diskHitEvent, requestHitEvent } from './hit-events.ts';
+import { type FaultDefinition, type FaultReport, hitCount, InstalledFault, mergedCounts } from './installed-fault.ts';
+import { matchingSubjects, nearerMiss, requestText, type SeenRequest } from './matching.ts';
+import { type Match, RequestPlan } from './request-plan.ts';
+import { type Subject, subjectsOf } from './request-subjects.ts';
+
+export const FAULTS_MAX = 1000;
+/** The number of removed faults whose counts can still be read. */
+const REMOVED_FAULTS_MAX = 1000;
+
+class BrokerFaults implements FaultSource {
+  readonly counter: FaultCounter;
+  readonly #node: TestkitNode;
+  readonly #installed = new Map<string, InstalledFault>();
+  readonly #removed = new Map<string, InstalledFault>();
+
+  constructor(node: TestkitNode) {
+    this.#node = node;
+    this.counter = new FaultCounter(node, { numberMatch, mergeCounts });
+  }
+
+  get installed(): InstalledFault[] {
+    return [...this.#installed.values()];
+  }
+
+  find(id: string): InstalledFault | undefined {
+    return this.#installed.get(id) ?? this.#removed.get(id);
+  }
+
+  install(definition: FaultDefinition): void {
+    if (this.find(definition.id) !== undefined) return;
+    if (this.#installed.size >= FAULTS_MAX) {
+      const message = `The limit of ${FAULTS_MAX} faults is reached. Remove faults that are used up, or call reset().`;
+      throw new TestkitError('OTTLA_LIMIT_EXCEEDED', message);
+    }
+    const fault = new InstalledFault(definition, this.#node.timer);
+    this.#installed.set(fault.id, fault);
+    this.#changed([fault]);
+  }
+
+  remove(faults: readonly InstalledFault[]): void {
+    for (const fault of faults) {
+      fault.remove();
+      this.#installed.delete(fault.id);
+      this.#removed.set(fault.id, fault);
+      if (this.#removed.size > REMOVED_FAULTS_MAX) this.#removed.delete(this.#removed.keys().next().value!);
+    }
+    this.#changed(faults);
+  }
+
+  match(request: ClientRequest): (() => Promise<FaultPlan>) | null {
+    const { handler, body, context } = request;
+    let subjects: Subject[] | undefined;
+    const seen: SeenRequest = {
+      api: handler.request.name.replace(/Request$/, ''),
+      clientId: context.clientId ?? '',
+      nodeId: this.#node.nodeId,
+      subjects: () => (subjects ??= subjectsOf(handler.request, body, this.#node)),
+    };
+    const matches: Match[] = [];
+    for (const fault of this.#installed.values()) {
+      if (!fault.isActive || fault.rule.disk !== undefined) continue;
+      const matching = matchingSubjects(fault.rule, seen);
+      if (matching.length > 0) matches.push({ fault, subjects: matching });
+      else if (hitCount(fault.counts) === 0) fault.nearestMiss = nearerMiss(fault.rule, seen, fault.nearestMiss);
+    }
+    return matches.length === 0 ? null : () => this.#plan(request, seen, matches);
+  }
+
+  close(): void {
+    this.remove(this.installed);
+  }
+
+  async #plan(request: ClientRequest, seen: SeenRequest, matches: readonly Match[]): Promise<FaultPlan> {
+    const plan = new RequestPlan(this.#node, seen.api, request, ({ fault, subjects }) => {
+      this.counter.countHit(fault);
+      this.#node.events.report(requestHitEvent(fault, seen, subjects[0]!));
+    });
+    for (const match of matches) {
+      const { fault, subjects } = match;
+      const notHitYet = (reason: string): void => {
+        if (hitCount(fault.counts) > 0) return;
+        fault.nearestMiss = { distance: 0, text: `${requestText(seen, subjects[0]!)}, which matched, but ${reason}` };
+      };
+      const available = plan.available(match);
+      if (available.subjects.length === 0) {
+        const isEmpty = subjects[0]!.partition === undefined && plan.isEmpty;
+        notHitYet(isEmpty ? 'has no partition to fail' : 'was failed by an earlier fault');
+        continue;
+      }
+      const claim = await this.counter.claim(fault);
+      if (claim === 'skipped') notHitYet(`skip is ${fault.rule.skip}`);
+      if (claim !== 'hit' || fault.isRemoved) continue;
+      plan.add(available);
+      notHitYet('is still in progress');
+    }
+    return plan;
+  }
+
+  #changed(faults: readonly InstalledFault[]): void {
+    const { nodeId, stopped, logDirectories, events } = this.#node;
+    const { installed } = this;
+    if (faults.length > 0 && !stopped.aborted) {
+      this.#node.service(ClientGate).faults = installed.some(({ rule }) => rule.disk === undefined) ? this : null;
+    }
+    const isOwnDisk = ({ rule }: InstalledFault): boolean =>
+      rule.disk !== undefined && (rule.nodeId ?? nodeId) === nodeId;
+    if (!faults.some(isOwnDisk)) return;
+    const condition = diskCondition(installed.filter(isOwnDisk), (fault) => {
+      this.counter.countHit(fault);
+      events.report(diskHitEvent(fault, nodeId));
+    });
+    for (const directory of logDirectories.live) directory.simulate(condition);
+  }
+}
+
+/** Returns the fault with this ID, or all installed faults for null. */
+function selected(node: TestkitNode, id: string | null): InstalledFault[] {
+  const faults = node.service(BrokerFaults);
+  if (id === null) return faults.installed;
+  const fault = faults.find(id);
+  return fault === undefined ? [] : [fault];
+}
+
+export const installFault: NodeOperation<FaultDefinition, FaultReport> = {
+  name: 'faults.install',
+  run(node, definition) {
+    node.service(BrokerFaults).install(definition);
+    return selected(node, definition.id)[0]!.report(node.nodeId);
+  },
+};
+
+export const reportFaults: NodeOperation<string | null, FaultReport[]> = {
+  name: 'faults.report',
+  async run(node, id) {
+    const faults = selected(node, id);
+    const reports = faults.map((fault) => fault.report(node.nodeId));
+    await Promise.all(faults.map((fault) => node.service(BrokerFaults).counter.secureHits(fault)));
+    return reports;
+  },
+};
+
+export const releaseFaults: NodeOperation<string, null> = {
+  name: 'faults.release',
+  run(node, id) {
+    for (const fault of selected(node, id)) fault.release();
+    return null;
+  },
+};
+
+/** Returns the number of faults that it found. */
+export const removeFaults: NodeOperation<string | null, number> = {
+  name: 'faults.remove',
+  run(node, id) {
+    const faults = selected(node, id);
+    node.service(BrokerFaults).remove(faults);
+    return faults.length;
+  },
+};
+
+export const mergeCounts: NodeOperation<CountsOfFault, null> = {
+  name: 'faults.mergeCounts',
+  run(node, { id, counts }) {
+    for (const fault of selected(node, id)) fault.counts = mergedCounts(fault.counts, counts);
+    return null;
+  },
+};
+
+export const numberMatch: NodeOperation<CountsOfFault, number | null> = {
+  name: 'faults.numberMatch',
+  run(node, { id, counts }) {
+    const [fault] = selected(node, id);
+    if (fault === undefined) return null;
+    fault.counts = mergedCounts(fault.counts, counts);
+    return node.service(BrokerFaults).counter.numberMatch(fault);
+  },
+};
+
+/** Returns the ID of a fault that fills this broker's disk, or null. */
+export const fullDiskFault: NodeOperation<null, string | null> = {
+  name: 'faults.fullDisk',
+  run: (node) =>
+    selected(node, null).find(({ rule }) => rule.disk === 'full' && (rule.nodeId ?? node.nodeId) === node.nodeId)?.id ??
+    null,
+};

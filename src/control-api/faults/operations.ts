@@ -1,0 +1,55 @@
+import * as v from 'valibot';
+import { timeoutField } from '../../client/waiting.ts';
+import type { NodeOperations } from '../link/cluster-links.ts';
+import type { OperationTable } from '../operation.ts';
+import { installFault, mergeCounts, numberMatch, releaseFaults, removeFaults, reportFaults } from './broker-faults.ts';
+import {
+  addFault,
+  describeFault,
+  listFaults,
+  releaseFault,
+  removeFault,
+  verifyFaults,
+  waitForFault,
+} from './cluster-faults.ts';
+import { ruleSchema } from './rule.ts';
+
+type FaultOperationName =
+  | 'addFault'
+  | 'listFaults'
+  | 'describeFault'
+  | 'waitForFault'
+  | 'releaseFault'
+  | 'removeFault'
+  | 'verifyFaults';
+
+const faultId = () => v.pipe(v.string('must be a string'), v.description('The ID of the fault.'));
+const onlyId = () => v.strictObject({ id: faultId() });
+const noInput = () => v.strictObject({});
+
+export const faultOperations: OperationTable<FaultOperationName> = {
+  addFault: { input: ruleSchema, clusterAccess: 'ALTER', run: addFault },
+  listFaults: { input: noInput, clusterAccess: 'ALTER', run: listFaults },
+  describeFault: { input: onlyId, clusterAccess: 'ALTER', run: describeFault },
+  waitForFault: {
+    input: () =>
+      v.strictObject({
+        id: faultId(),
+        timeoutMs: v.pipe(timeoutField(), v.description('How long to wait for the first hit. Defaults to 4000.')),
+      }),
+    clusterAccess: 'ALTER',
+    run: waitForFault,
+  },
+  releaseFault: { input: onlyId, clusterAccess: 'ALTER', run: releaseFault },
+  removeFault: { input: onlyId, clusterAccess: 'ALTER', run: removeFault },
+  verifyFaults: { input: noInput, clusterAccess: 'ALTER', run: verifyFaults },
+};
+
+export const faultNodeOperations: NodeOperations = [
+  installFault,
+  reportFaults,
+  releaseFaults,
+  removeFaults,
+  numberMatch,
+  mergeCounts,
+];

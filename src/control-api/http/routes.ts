@@ -1,0 +1,117 @@
+/** The HTTP route of every operation. The server, the OpenAPI description and `connect()` all read this table. */
+import type { OperationName } from '../../public/operations.ts';
+
+export const API_ROOT = '/api/v1';
+
+export interface Route {
+  readonly method: 'GET' | 'POST' | 'DELETE';
+  /**
+   * The path below API_ROOT. A segment in braces is a field of the input. The other fields are the JSON body of a POST,
+   * and otherwise the query parameters.
+   */
+  readonly path: string;
+  readonly summary: string;
+  /** The status of a success. Defaults to 200. */
+  readonly status?: 201 | 204;
+  /** The operation changes nothing and may wait for a long time. Such calls have their own limit, and end at shutdown. */
+  readonly waits?: true;
+}
+
+export const ROUTES: { readonly [Name in OperationName]: Route } = {
+  listTopics: { method: 'GET', path: '/topics', summary: 'List the topics' },
+  createTopic: { method: 'POST', path: '/topics', status: 201, summary: 'Create a topic' },
+  describeTopic: { method: 'GET', path: '/topics/{topic}', summary: 'Describe a topic' },
+  deleteTopic: { method: 'DELETE', path: '/topics/{topic}', status: 204, summary: 'Delete a topic' },
+  records: { method: 'GET', path: '/topics/{topic}/records', waits: true, summary: 'Read or wait for records' },
+  produce: { method: 'POST', path: '/topics/{topic}/records', summary: 'Write records' },
+
+  browseRecords: { method: 'POST', path: '/topics/{topic}/browse', waits: true, summary: 'Page back or search' },
+  tailRecords: { method: 'POST', path: '/topics/{topic}/tail', waits: true, summary: 'Read the newest records' },
+  exportRecords: { method: 'POST', path: '/topics/{topic}/export', waits: true, summary: 'Page back in JSON Lines' },
+  readRecord: { method: 'GET', path: '/topics/{topic}/record-at', waits: true, summary: 'Read one record' },
+  topicStatistics: { method: 'GET', path: '/topic-statistics', summary: 'List the topics with their sizes' },
+
+  listGroups: { method: 'GET', path: '/groups', summary: 'List the groups' },
+  groupOverviews: { method: 'GET', path: '/group-overviews', summary: 'List the groups with their topics and lag' },
+  describeGroup: { method: 'GET', path: '/groups/{group}', summary: 'Describe a group, with its members and lag' },
+  deleteGroup: { method: 'DELETE', path: '/groups/{group}', status: 204, summary: 'Delete a group' },
+  seekGroup: { method: 'POST', path: '/groups/{group}/seek', summary: "Change a group's offsets" },
+  expireMember: {
+    method: 'POST',
+    path: '/groups/{group}/members/{memberId}/expire',
+    status: 204,
+    summary: 'Remove a member as if its session had timed out',
+  },
+  wait: { method: 'POST', path: '/wait', status: 204, waits: true, summary: 'Wait for a state of a group or topic' },
+
+  describeCluster: { method: 'GET', path: '/cluster', summary: 'Describe the brokers and controllers' },
+  listPartitions: { method: 'GET', path: '/partitions', summary: 'List the leaders and ISRs of all partitions' },
+  topicConfigs: { method: 'GET', path: '/topics/{topic}/configs', summary: "Read a topic's settings" },
+  setTopicConfigs: {
+    method: 'POST',
+    path: '/topics/{topic}/configs',
+    status: 204,
+    summary: "Change a topic's settings",
+  },
+  brokerConfigs: { method: 'GET', path: '/brokers/{broker}/configs', summary: "Read a broker's settings" },
+  setBrokerConfigs: {
+    method: 'POST',
+    path: '/brokers/{broker}/configs',
+    status: 204,
+    summary: 'Change the settings of one broker or of all brokers',
+  },
+
+  faultChoices: { method: 'GET', path: '/fault-choices', summary: 'List the APIs and errors that a fault can name' },
+  listFaults: { method: 'GET', path: '/faults', summary: 'List the faults' },
+  addFault: { method: 'POST', path: '/faults', status: 201, summary: 'Install a fault' },
+  verifyFaults: { method: 'POST', path: '/faults/verify', status: 204, summary: 'Check that every fault was hit' },
+  describeFault: { method: 'GET', path: '/faults/{id}', summary: 'Describe a fault' },
+  removeFault: { method: 'DELETE', path: '/faults/{id}', status: 204, summary: 'Remove a fault' },
+  waitForFault: { method: 'POST', path: '/faults/{id}/wait', waits: true, summary: "Wait for a fault's first hit" },
+  releaseFault: { method: 'POST', path: '/faults/{id}/release', status: 204, summary: 'Release the held requests' },
+
+  advance: { method: 'POST', path: '/advance', status: 204, summary: 'Age the existing data' },
+  snapshot: { method: 'POST', path: '/snapshots', status: 201, summary: 'Save the state of the cluster' },
+  listSnapshots: { method: 'GET', path: '/snapshots', summary: 'List the snapshots that this broker holds' },
+  exportSnapshot: {
+    method: 'GET',
+    path: '/snapshots/{id}',
+    summary: 'Download a snapshot, for Broker.start({ from })',
+  },
+  deleteSnapshot: { method: 'DELETE', path: '/snapshots/{id}', status: 204, summary: 'Delete a snapshot' },
+  reset: { method: 'POST', path: '/reset', status: 204, summary: 'Return to a snapshot or to the state at startup' },
+
+  listClients: { method: 'GET', path: '/clients', summary: 'List the connected Kafka clients' },
+  events: { method: 'GET', path: '/events', waits: true, summary: 'Read or follow the events' },
+};
+
+/** Returns the name of the field for a path segment in braces, or null for a literal segment. */
+export function fieldOf(segment: string): string | null {
+  return segment.startsWith('{') ? segment.slice(1, -1) : null;
+}
+
+export function pathFields({ path }: Route): string[] {
+  return path.split('/').flatMap((segment) => fieldOf(segment) ?? []);
+}
+
+export function allRoutes(): [OperationName, Route][] {
+  return Object.entries(ROUTES) as [OperationName, Route][];
+}
+
+/** The response to `GET /api/v1`. */
+export interface ApiIndex {
+  readonly name: 'Ottla';
+  readonly version: string;
+  readonly clusterId: string;
+  readonly nodeId: number;
+  /** Changes when the broker restarts. */
+  readonly incarnation: string;
+  /** The principal that the authorizer checks for this client. */
+  readonly principal: string;
+  /** The security protocol of the listener that served the request, such as SASL_SSL. */
+  readonly securityProtocol: string;
+  /** The SASL mechanisms that this listener enables. */
+  readonly saslMechanisms: readonly string[];
+  /** The path of the OpenAPI description. */
+  readonly openapi: string;
+}

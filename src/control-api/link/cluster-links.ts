@@ -1,0 +1,122 @@
+/** How the control API reaches the brokers of its cluster: by function calls in one process, or else by connections. */
+
+import type { ApiTable } from '../../apis/pipeline/dispatch.ts';
+import type { Interception } from '../../apis/pipeline/interception.ts';
+import type { QuorumReplica } from '../../apis/shared/quorum-replica.ts';
+import type { Ages } from '../../base/ages.ts';
+import type { Clock, Timer } from '../../base/clock.ts';
+import type { EventLog } from '../../base/event-log.ts';
+import type { Logger } from '../../base/logger.ts';
+import type { Random } from '../../base/random.ts';
+import type { TimeBudget } from '../../base/time-budget.ts';
+import type { Brokers } from '../../client/cluster-client.ts';
+import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { Controller } from '../../controller/controller.ts';
+import type { GroupCoordinatorService } from '../../coordinator/group/group-coordinator-service.ts';
+import type { ShareGroupService } from '../../coordinator/group/share/share-group-service.ts';
+import type { TransactionCoordinatorService } from '../../coordinator/transaction/transaction-coordinator-service.ts';
+import type { LogDirectories } from '../../log/directory/log-directories.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import type { OpenConnection } from '../../net/socket-server.ts';
+import type { FetchSessionCache } from '../../replication/fetch-session-cache.ts';
+import type { HostedPartitions } from '../../replication/hosted-partitions.ts';
+import type { Permissions } from '../../security/authorization/permissions.ts';
+import type { ShareDelivery } from '../../share/share-delivery.ts';
+import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
+import type { VersionRange } from '../../wire/versions.ts';
+import type { BrokerStartup } from '../reset/startup-state.ts';
+
+/**
+ * On whose behalf an operation runs. The `owner` is the program that embeds the broker, or the broker itself, and is
+ * never denied. Any other caller is an HTTP client, whom the authorizer checks like a Kafka client.
+ */
+export type Caller =
+  | 'owner'
+  | Pick<
+      ConnectionContext,
+      'principal' | 'clientAddress' | 'listenerName' | 'securityProtocol' | 'localHost' | 'isTokenAuthenticated'
+    >;
+
+export interface ClusterLinks {
+  /** The broker that serves the call. In an embedded cluster it is a running broker, and can differ between calls. */
+  readonly home: TestkitNode;
+  /** Aborts when the home broker or the embedded cluster stops. The reason is a TestkitError. */
+  readonly stopped: AbortSignal;
+  /** The IDs of the running brokers, in ascending order. */
+  brokerIds(): readonly number[];
+  /** Rejects with OTTLA_UNREACHABLE if the broker is down. The time limit applies only to a broker in another process. */
+  call<Args, Result>(
+    nodeId: number,
+    operation: NodeOperation<Args, Result>,
+    args: Args,
+    timeoutMs?: number,
+  ): Promise<Result>;
+  /** Returns senders whose Kafka requests carry the caller's identity, and are exempt from faults and resets. */
+  brokersFor(caller: Caller): Brokers;
+}
+
+/** Runs an operation on every running broker, and returns the results in the order of `brokerIds`. */
+export function callAll<Args, Result>(
+  cluster: ClusterLinks,
+  operation: NodeOperation<Args, Result>,
+  args: Args,
+  timeoutMs?: number,
+): Promise<Result[]> {
+  return Promise.all(cluster.brokerIds().map((nodeId) => cluster.call(nodeId, operation, args, timeoutMs)));
+}
+
+/**
+ * A step that runs inside one broker, on behalf of an operation that any broker may have started. Arguments and results
+ * may cross a process boundary, so they must be plain JSON. A thrown TestkitError reaches the caller.
+ */
+export interface NodeOperation<Args, Result> {
+  readonly name: string;
+  run(node: TestkitNode, args: Args): Result | Promise<Result>;
+}
+
+export type NodeOperations = readonly NodeOperation<never, unknown>[];
+
+/** A feature's state in one broker. It is created on first use, and closed when the broker stops. */
+export type NodeService<Service extends { close(): void }> = new (node: TestkitNode) => Service;
+
+/** The components of one broker that the control API uses. `node/broker-testkit.ts` supplies them. */
+export interface TestkitNode {
+  readonly nodeId: number;
+  readonly ephemeral: boolean;
+  readonly config: NodeConfig;
+  readonly brokerConfig: DynamicBrokerConfig;
+  readonly clock: Clock;
+  readonly timer: Timer;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly events: EventLog;
+  readonly ages: Ages;
+  readonly timeBudget: TimeBudget;
+  readonly controller: Controller;
+  readonly quorum: Pick<QuorumReplica, 'voters' | 'leaderId'>;
+  readonly logDirectories: LogDirectories;
+  readonly partitions: HostedPartitions;
+  readonly groups: GroupCoordinatorService;
+  readonly shareGroups: ShareGroupService;
+  readonly shares: ShareDelivery;
+  readonly transactions: TransactionCoordinatorService;
+  readonly fetchSessions: FetchSessionCache;
+  readonly apis: ApiTable;
+  /** The interception point for requests that arrive on the listeners. Use it through `faults/client-gate.ts`. */
+  readonly interception: Interception;
+  /** The links from this broker to all brokers of the cluster. */
+  readonly cluster: ClusterLinks;
+  /** Aborts when this broker stops. The reason is a TestkitError. */
+  readonly stopped: AbortSignal;
+  image(): MetadataImage;
+  startup(): BrokerStartup;
+  /** Returns the open connections of the broker's listeners. */
+  connections(): readonly OpenConnection[];
+  permissionsOf(caller: Caller): Permissions;
+  /** Returns the versions of an API that the broker serves. */
+  versionsOf(apiKey: number): VersionRange | undefined;
+  /** Serves a request frame, without its length prefix, as if the caller had sent it. */
+  dispatch(frame: Buffer, caller: Caller): Reply | Promise<Reply>;
+  service<Service extends { close(): void }>(type: NodeService<Service>): Service;
+}

@@ -1,0 +1,47 @@
+/** The table of all operations, and the function that runs one for a caller. */
+
+import { checkedInput } from '../client/checked-input.ts';
+import { TestkitError } from '../public/errors.ts';
+import type { OperationName, Output } from '../public/operations.ts';
+import { CLUSTER_RESOURCE_NAME, displayName } from '../security/authorization/acl-types.ts';
+import { adminOperations } from './admin/operations.ts';
+import { browseOperations } from './browse/operations.ts';
+import { clientOperations } from './clients/operations.ts';
+import { clusterOperations } from './cluster/operations.ts';
+import { configOperations } from './configs/operations.ts';
+import { copyOperations } from './copy/operations.ts';
+import { eventOperations } from './events/operations.ts';
+import { faultOperations } from './faults/operations.ts';
+import type { OperationTable } from './operation.ts';
+import { recordOperations } from './records/operations.ts';
+import { resetOperations } from './reset/operations.ts';
+import type { Session } from './session.ts';
+import { timeOperations } from './time/operations.ts';
+
+export const OPERATIONS = {
+  ...recordOperations,
+  ...browseOperations,
+  ...adminOperations,
+  ...clusterOperations,
+  ...configOperations,
+  ...faultOperations,
+  ...timeOperations,
+  ...resetOperations,
+  ...copyOperations,
+  ...eventOperations,
+  ...clientOperations,
+} as OperationTable<OperationName>;
+
+export async function runOperation<Name extends OperationName>(
+  session: Session,
+  name: Name,
+  input: unknown,
+): Promise<Output<Name>> {
+  const operation = OPERATIONS[name];
+  const { clusterAccess } = operation;
+  if (clusterAccess !== null && !session.permissions().allows(clusterAccess, 'CLUSTER', CLUSTER_RESOURCE_NAME)) {
+    const message = `This call needs the ${displayName(clusterAccess)} permission on the cluster.`;
+    throw new TestkitError('OTTLA_NOT_AUTHORIZED', message, { kafkaError: 'CLUSTER_AUTHORIZATION_FAILED' });
+  }
+  return operation.run(session, checkedInput<typeof name>(operation, input));
+}

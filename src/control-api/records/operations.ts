@@ -1,0 +1,59 @@
+import * as v from 'valibot';
+import { CHEAP_ITEMS_PER_STEP, runTimeSliced, type Steps } from '../../base/steps.ts';
+import { integer } from '../../client/checked-input.ts';
+import {
+  type EncodedRecord,
+  encodeRecord,
+  newRecordsSchema,
+  PARTITION_MAX,
+  RECORDS_MAX,
+} from '../../client/records/encoded-record.ts';
+import { produceRecords } from '../../client/records/producer.ts';
+import { readTopic } from '../../client/records/read-topic.ts';
+import { timeSlices } from '../../client/time-slices.ts';
+import { timeoutField } from '../../client/waiting.ts';
+import type { NewRecord } from '../../public/records.ts';
+import type { OperationTable } from '../operation.ts';
+import type { ClientSession } from '../session.ts';
+
+const optional = (schema: v.GenericSchema, description: string) =>
+  v.optional(v.pipe(schema, v.description(description)));
+const topicField = () => v.pipe(v.string('must be the name of a topic'), v.description('The name of the topic.'));
+
+export const recordOperations: OperationTable<'produce' | 'records', ClientSession> = {
+  produce: {
+    input: () =>
+      v.strictObject({
+        topic: topicField(),
+        records: newRecordsSchema(),
+      }),
+    clusterAccess: null,
+    async run(session, { topic, records }) {
+      return produceRecords(session, topic, await runTimeSliced(encodeAll(records), timeSlices(session)));
+    },
+  },
+  records: {
+    input: () =>
+      v.strictObject({
+        topic: topicField(),
+        atLeast: optional(integer(0, RECORDS_MAX), 'Waits until the topic exists and has this many records.'),
+        timeoutMs: v.pipe(timeoutField(), v.description('The time limit for atLeast, in milliseconds.')),
+        partition: optional(integer(0, PARTITION_MAX), 'Reads only this partition.'),
+        max: optional(integer(1, RECORDS_MAX), 'Returns at most this many records, starting with the oldest.'),
+        isolation: optional(
+          v.picklist(['read_committed', 'read_uncommitted']),
+          'Defaults to read_committed, which omits the records of aborted and open transactions.',
+        ),
+      }),
+    clusterAccess: null,
+    run: readTopic,
+  },
+};
+
+function* encodeAll(records: readonly NewRecord[]): Steps<EncodedRecord[]> {
+  const encoded: EncodedRecord[] = [];
+  for (const record of records) {
+    if (encoded.push(encodeRecord(record, encoded.length)) % CHEAP_ITEMS_PER_STEP === 0) yield;
+  }
+  return encoded;
+}

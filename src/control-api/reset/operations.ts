@@ -1,0 +1,68 @@
+import * as v from 'valibot';
+import { unlessUnreachable } from '../../client/request-errors.ts';
+import type { NodeOperations } from '../link/cluster-links.ts';
+import type { OperationTable } from '../operation.ts';
+import { checkResetEnabled, holdClients, lockBroker, releaseClients, renewHold } from './client-hold.ts';
+import { finishReset } from './finish-reset.ts';
+import { KEEP_TOPICS_MAX } from './kept-topics.ts';
+import { prepareReset, resetCluster } from './reset-cluster.ts';
+import { restoreLogs } from './restore-logs.ts';
+import { dropSnapshot, getSnapshot, putSnapshot, SnapshotStore, unknownSnapshot } from './snapshot-store.ts';
+import { readStartupConfigs } from './startup-snapshot.ts';
+import { readBroker, takeSnapshot } from './take-snapshot.ts';
+
+const described = (schema: v.GenericSchema, text: string): v.GenericSchema => v.pipe(schema, v.description(text));
+
+/** A snapshot holds the clients and copies every topic, so it needs the same permission as a reset. */
+export const resetOperations: OperationTable<'snapshot' | 'listSnapshots' | 'deleteSnapshot' | 'reset'> = {
+  snapshot: { input: () => v.strictObject({}), clusterAccess: 'ALTER', run: takeSnapshot },
+  listSnapshots: {
+    input: () => v.strictObject({}),
+    clusterAccess: 'ALTER',
+    run: async ({ cluster }) => cluster.home.service(SnapshotStore).list(),
+  },
+  deleteSnapshot: {
+    input: () => v.strictObject({ id: described(v.string(), 'The ID of the snapshot.') }),
+    clusterAccess: 'ALTER',
+    async run({ cluster }, { id }) {
+      const drops = cluster
+        .brokerIds()
+        .map((nodeId) => cluster.call(nodeId, dropSnapshot, id).catch(unlessUnreachable));
+      if (!(await Promise.all(drops)).includes(true)) throw unknownSnapshot(id);
+      return null;
+    },
+  },
+  reset: {
+    input: () =>
+      v.strictObject({
+        snapshot: v.optional(described(v.string(), 'The ID of a snapshot. The default is the state at startup.')),
+        deleteTopics: v.optional(
+          described(v.boolean(), 'Deletes the topics that the snapshot does not have, instead of emptying them.'),
+        ),
+        keepTopics: v.optional(
+          described(
+            v.pipe(v.array(v.string()), v.maxLength(KEEP_TOPICS_MAX, `must list at most ${KEEP_TOPICS_MAX} topics`)),
+            'The topics to leave alone, with their configs and committed offsets. _schemas is always left alone.',
+          ),
+        ),
+      }),
+    clusterAccess: 'ALTER',
+    run: resetCluster,
+  },
+};
+
+export const resetNodeOperations: NodeOperations = [
+  checkResetEnabled,
+  lockBroker,
+  holdClients,
+  renewHold,
+  releaseClients,
+  readBroker,
+  putSnapshot,
+  getSnapshot,
+  dropSnapshot,
+  readStartupConfigs,
+  prepareReset,
+  restoreLogs,
+  finishReset,
+];

@@ -1,0 +1,106 @@
+/**
+ * Returns the cluster to a snapshot while clients stay connected. No offset, epoch or ID goes back.
+ *
+ *     remove faults, hold clients -> topics and configs -> logs -> followers, groups and events -> release clients
+ *
+ * Each step is one call to every broker. All steps are repeated if a broker dies or a leader changes between them.
+ */
+
+import { plain } from '../../base/event-text.ts';
+import { groupedBy } from '../../base/grouped-by.ts';
+import { isInternalTopic } from '../../base/topic-name.ts';
+import type { Input } from '../../public/operations.ts';
+import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import { inSession, type Session } from '../session.ts';
+import { assertResetEnabled } from './client-hold.ts';
+import { finishReset } from './finish-reset.ts';
+import { assertAllCoordinated, type HeldCluster, resultsOf, whileHeld } from './held-cluster.ts';
+import { topicsToKeep } from './kept-topics.ts';
+import { restoreLogs } from './restore-logs.ts';
+import { restoreMetadata, type TopicChoices } from './restore-metadata.ts';
+import {
+  findSnapshot,
+  putSnapshot,
+  SnapshotInTransit,
+  SnapshotStore,
+  STARTUP_ID,
+  unknownSnapshot,
+} from './snapshot-store.ts';
+import { startupSnapshot } from './startup-snapshot.ts';
+import { allFinished, notReady } from './step-waits.ts';
+import type { StoredSnapshot } from './stored-snapshot.ts';
+
+export async function resetCluster(session: Session, input: Input<'reset'>): Promise<null> {
+  const { snapshot: id = STARTUP_ID, deleteTopics = false } = input;
+  const links = session.cluster;
+  assertResetEnabled(links.home);
+  const keepTopics = topicsToKeep(input.keepTopics);
+  let keptTopics: string[] | undefined;
+  const found = await findSnapshot(links, id);
+  if (found === undefined && id !== STARTUP_ID) throw unknownSnapshot(id);
+  // The reset has a session of its own. It is completed even if its caller goes away, and it needs no further ACLs.
+  await inSession({ cluster: links, caller: 'owner' }, (own) =>
+    whileHeld(own, { action: 'reset the cluster', removesFaults: true, keepTopics }, async (cluster) => {
+      const snapshot = found ?? (await startupSnapshot(cluster));
+      // A topic that is missing is restored like any other, even if an attempt that failed has recreated it.
+      keptTopics ??= keepTopics.filter((name) => cluster.home.image().topicsByName.has(name));
+      await restore(own, cluster, snapshot, { snapshotId: id, deleteTopics, keptTopics });
+      report(cluster.home, session, id);
+    }),
+  );
+  return null;
+}
+
+/** Reports what the other steps need to know about the broker. */
+export const prepareReset: NodeOperation<string, { hasSnapshot: boolean; deletedEndOffsets: [string, number][] }> = {
+  name: 'reset.prepare',
+  run(node, snapshotId) {
+    return {
+      hasSnapshot: node.service(SnapshotStore).get(snapshotId) !== undefined,
+      deletedEndOffsets: [...node.partitions.deletedEndOffsets],
+    };
+  },
+};
+
+async function restore(
+  { client }: Session,
+  cluster: HeldCluster,
+  snapshot: StoredSnapshot,
+  { snapshotId, deleteTopics, keptTopics }: TopicChoices & { readonly snapshotId: string },
+): Promise<void> {
+  const { home, key, brokerIds } = cluster;
+  const prepared = await cluster.callAll(prepareReset, snapshotId);
+  const lacking = brokerIds.filter((_, index) => !prepared[index]!.hasSnapshot);
+  const stored = { id: snapshotId, snapshot: new SnapshotInTransit(snapshot) };
+  await allFinished(lacking.map((nodeId) => cluster.call(nodeId, putSnapshot, stored)));
+
+  await restoreMetadata({ home, client }, snapshot, { deleteTopics, keptTopics });
+  const image = home.image();
+  // The brokers build a Map from these entries, in which the largest offset of a topic wins.
+  const deletedEndOffsets = prepared
+    .flatMap((broker) => broker.deletedEndOffsets)
+    .filter(([topic]) => image.topicsByName.has(topic))
+    .sort((a, b) => a[1] - b[1]);
+
+  const metadataOffset = image.highestOffset;
+  const step = { key, snapshotId, keptTopics };
+  const logs = (await cluster.callAll(restoreLogs, { ...step, metadataOffset, deletedEndOffsets })).flat();
+  const missed = logs.flatMap(({ isr }) => isr).find((nodeId) => !brokerIds.includes(nodeId));
+  if (missed !== undefined) throw notReady(`Broker ${missed} is an in-sync replica, but cannot be reached.`);
+  const byTopic = groupedBy(logs, ({ topic }) => topic);
+  const topics = [...image.topicsByName.values()]
+    .filter(({ name }) => !isInternalTopic(name) && !keptTopics.includes(name))
+    .map((topic) => ({ name: topic.name, topicId: topic.topicId, logs: resultsOf(topic, byTopic.get(topic.name)) }));
+
+  assertAllCoordinated(image, (await cluster.callAll(finishReset, { ...step, topics })).flat());
+}
+
+function report({ events }: TestkitNode, { caller }: Session, id: string): void {
+  const target = id === STARTUP_ID ? 'its state at startup' : `snapshot ${id}`;
+  events.report({
+    kind: 'reset',
+    message: 'reset the cluster',
+    explanation: plain(`The cluster was reset to ${target}, and earlier events were removed.`),
+    fields: { snapshot: id, principal: caller === 'owner' ? undefined : caller.principal },
+  });
+}

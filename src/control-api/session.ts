@@ -1,0 +1,75 @@
+/** What an operation works with during one call. */
+import { setMaxListeners } from 'node:events';
+import type { Clock, Timer } from '../base/clock.ts';
+import type { Random } from '../base/random.ts';
+import { ClusterClient } from '../client/cluster-client.ts';
+import { IdleProducers } from '../client/records/idle-producers.ts';
+import { TestkitError } from '../public/errors.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
+import { brokerInsight } from './broker-insight.ts';
+import type { Caller, ClusterLinks } from './link/cluster-links.ts';
+
+/** The context of an operation that uses only the Kafka protocol, and therefore also works against Apache Kafka. */
+export interface ClientSession {
+  readonly client: ClusterClient;
+  readonly clock: Clock;
+  readonly timer: Timer;
+  readonly random: Random;
+  /** Aborts when the caller has gone or the broker stops. The reason is a TestkitError. */
+  readonly signal: AbortSignal;
+  /** Returns the producer IDs that sessions share. */
+  readonly idleProducers?: () => IdleProducers;
+  /** Receives the size of a large result whenever it changes, and throws a TestkitError if memory is short. */
+  readonly onResultBytes?: ((bytes: number) => void) | undefined;
+}
+
+/** The context of an operation inside an Ottla broker. Its `client` acts with the caller's permissions. */
+export interface Session extends ClientSession {
+  readonly cluster: ClusterLinks;
+  readonly caller: Caller;
+  permissions(): Permissions;
+}
+
+export interface SessionOptions extends Pick<Session, 'cluster' | 'caller' | 'onResultBytes'> {
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Runs `action` in a session that ends when `signal` aborts or the cluster stops. */
+export async function inSession<T>(
+  { cluster, caller, signal, onResultBytes }: SessionOptions,
+  action: (session: Session) => Promise<T>,
+): Promise<T> {
+  const { clock, timer, random } = cluster.home;
+  const ended = new AbortController();
+  // Every request in flight listens to the signal.
+  setMaxListeners(0, ended.signal);
+  const cancel = (): void => ended.abort(new TestkitError('OTTLA_NOT_RUNNING', 'The call was cancelled.'));
+  const stop = (): void => ended.abort(cluster.stopped.reason);
+  cluster.stopped.throwIfAborted();
+  if (signal?.aborted === true) cancel();
+  signal?.addEventListener('abort', cancel);
+  cluster.stopped.addEventListener('abort', stop);
+  const permissions = (): Permissions => cluster.home.permissionsOf(caller);
+  const waits = { clock, timer, signal: ended.signal };
+  try {
+    return await action({
+      ...waits,
+      random,
+      cluster,
+      caller,
+      onResultBytes,
+      idleProducers: () => cluster.home.service(IdleProducers),
+      client: new ClusterClient({
+        ...waits,
+        brokers: cluster.brokersFor(caller),
+        isKnownTopic: (name) => cluster.home.image().topicsByName.has(name),
+        permissions,
+        insight: brokerInsight(cluster, caller),
+      }),
+      permissions,
+    });
+  } finally {
+    signal?.removeEventListener('abort', cancel);
+    cluster.stopped.removeEventListener('abort', stop);
+  }
+}

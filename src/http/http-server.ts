@@ -1,0 +1,54 @@
+/** Runs Node's HTTP server on the connections that the Kafka listeners hand over. The server binds no port itself. */
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Duplex } from 'node:stream';
+import type { Timer } from '../base/clock.ts';
+import { RequestHandler, type RequestHandlerOptions } from '../control-api/http/request-handler.ts';
+import type { HttpHandler } from '../net/http-connection.ts';
+import type { ConnectionContext } from '../wire/connection-context.ts';
+import { HEADERS_TIMEOUT_MS, HttpSession } from './http-session.ts';
+import { HttpError } from './responses.ts';
+
+/** It leaves room for a group ID of Kafka's maximum length in the path. */
+const HEADER_BYTES_MAX = 64 * 1024;
+/** Clients are told a shorter keep-alive time than the real one, so that none sends a request as the server closes. */
+const KEEP_ALIVE_MARGIN_MS = 5000;
+
+export class HttpServer {
+  readonly #server: Server;
+  readonly #timer: Timer;
+  readonly #sessions = new WeakMap<Duplex, HttpSession>();
+
+  constructor(options: RequestHandlerOptions) {
+    const handler = new RequestHandler(options);
+    const onRequest = (request: IncomingMessage, response: ServerResponse): void =>
+      this.#sessions.get(request.socket)?.add(request, response, (exchange) => void handler.handle(exchange));
+    this.#timer = options.node.timer;
+    this.#server = process.getBuiltinModule('node:http').createServer({
+      maxHeaderSize: HEADER_BYTES_MAX,
+      keepAliveTimeout: HEADERS_TIMEOUT_MS - KEEP_ALIVE_MARGIN_MS,
+      // The guards check the Host header, and their error is JSON.
+      requireHostHeader: false,
+      insecureHTTPParser: false,
+    });
+    this.#server.on('request', onRequest);
+    // With this listener, Node leaves "100 Continue" to the handler, which sends it only if it will read the body.
+    this.#server.on('checkContinue', onRequest);
+    this.#server.on('clientError', (error: NodeJS.ErrnoException, stream) =>
+      this.#sessions.get(stream)?.refuse(parseFailure(error)),
+    );
+  }
+
+  serve(stream: Duplex, peer: ConnectionContext): HttpHandler {
+    const session = new HttpSession(stream, peer, this.#timer);
+    this.#sessions.set(stream, session);
+    this.#server.emit('connection', stream);
+    return session;
+  }
+}
+
+function parseFailure({ code, message }: NodeJS.ErrnoException): HttpError {
+  const advice = code === 'HPE_INVALID_URL' ? ' Percent-encode the characters of the URL that are not ASCII.' : '';
+  return code === 'HPE_HEADER_OVERFLOW'
+    ? new HttpError(431, 'OTTLA_LIMIT_EXCEEDED', `The URL and headers are longer than ${HEADER_BYTES_MAX} bytes.`)
+    : new HttpError(400, 'OTTLA_INVALID_ARGUMENT', `The request is not valid HTTP/1.1 (${message}).${advice}`);
+}

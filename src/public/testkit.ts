@@ -1,0 +1,198 @@
+import type { ConnectedClient } from './clients.ts';
+import type { ConfigChanges, ConfigEntry } from './configs.ts';
+import { withCopiedRecords } from './copied-record.ts';
+import { TestkitError } from './errors.ts';
+import type { EventOptions, KafkaEvent } from './events.ts';
+import type { Fault, FaultRule, FaultStatus } from './faults.ts';
+import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
+import type { Backend } from './operations.ts';
+import { KafkaRecord, type NewRecord, type RecordPosition, type RecordsOptions } from './records.ts';
+import { rememberOrigin } from './snapshot-origins.ts';
+import type { ExportedSnapshot, ResetOptions, Snapshot } from './snapshots.ts';
+import type { TopicDetails, TopicOptions, TopicSummary } from './topics.ts';
+
+/**
+ * The methods that `Broker`, `Cluster` and the result of `connect()` have in common. Each method rejects with a
+ * {@link TestkitError}.
+ */
+export abstract class Testkit {
+  readonly #call: Backend;
+
+  protected constructor(backend: Backend) {
+    this.#call = backend;
+  }
+
+  /** Writes records, which may come from `records()`. Resolves with their positions when all in-sync replicas have them. */
+  async produce(topic: string, records: readonly NewRecord[]): Promise<RecordPosition[]> {
+    return this.#call('produce', { topic, records: withCopiedRecords(records) });
+  }
+
+  /** Reads a topic's committed records from the start, without joining a group. */
+  async records(topic: string, options?: RecordsOptions): Promise<KafkaRecord[]> {
+    const records = await this.#call('records', { ...optional(options), topic });
+    return records.map((record) => new KafkaRecord(record));
+  }
+
+  /** Waits until a group or a topic meets a condition. After a timeout, the error says what was seen instead. */
+  async waitFor(condition: WaitCondition): Promise<void> {
+    await this.#call('wait', condition);
+  }
+
+  async topics(options?: { readonly internal?: boolean }): Promise<TopicSummary[]> {
+    return this.#call('listTopics', optional(options));
+  }
+
+  async topic(name: string): Promise<TopicDetails> {
+    return this.#call('describeTopic', { topic: name });
+  }
+
+  /** Creates a topic, and resolves when every partition has a leader. */
+  async createTopic(name: string, options?: TopicOptions): Promise<TopicDetails> {
+    return this.#call('createTopic', { ...optional(options), name });
+  }
+
+  async deleteTopic(name: string): Promise<void> {
+    await this.#call('deleteTopic', { topic: name });
+  }
+
+  /** Returns all settings of a topic, including the inherited ones. */
+  async topicConfigs(topic: string): Promise<ConfigEntry[]> {
+    return this.#call('topicConfigs', { topic });
+  }
+
+  /** Changes settings of a topic, and resolves when the running brokers have them. `null` removes a setting. */
+  async setTopicConfigs(topic: string, configs: ConfigChanges): Promise<void> {
+    await this.#call('setTopicConfigs', { topic, configs });
+  }
+
+  /** Returns all settings of a broker, or for `'all'` only the dynamic settings that all brokers share. */
+  async brokerConfigs(broker: number | 'all'): Promise<ConfigEntry[]> {
+    return this.#call('brokerConfigs', { broker });
+  }
+
+  /** Changes dynamic settings of one broker or of all brokers. `null` removes a setting. */
+  async setBrokerConfigs(broker: number | 'all', configs: ConfigChanges): Promise<void> {
+    await this.#call('setBrokerConfigs', { broker, configs });
+  }
+
+  async groups(): Promise<GroupSummary[]> {
+    return this.#call('listGroups', {});
+  }
+
+  /** Describes a group, with its members and its lag. */
+  async group(id: string): Promise<GroupDetails> {
+    return this.#call('describeGroup', { group: id });
+  }
+
+  /** Changes the committed offsets of a group that has no members. */
+  async seek(group: string, options: SeekOptions): Promise<GroupPartition[]> {
+    const { to } = optional(options);
+    return this.#call('seekGroup', { ...options, to: withMilliseconds(to, 'timestamp'), group });
+  }
+
+  async deleteGroup(id: string): Promise<void> {
+    await this.#call('deleteGroup', { group: id });
+  }
+
+  /** Installs a fault, which affects the matching requests of Kafka clients. */
+  async fault(rule: FaultRule): Promise<Fault> {
+    const { id } = await this.#call('addFault', rule);
+    return {
+      id,
+      hit: async (options) => void (await this.#call('waitForFault', { ...optional(options), id })),
+      hits: async () => (await this.#call('describeFault', { id })).hits,
+      release: async () => void (await this.#call('releaseFault', { id })),
+      remove: async () => void (await this.#call('removeFault', { id })),
+    };
+  }
+
+  async faults(): Promise<FaultStatus[]> {
+    return this.#call('listFaults', {});
+  }
+
+  /** Rejects if an installed fault was never hit, and names the request that came closest to matching it. */
+  async verifyFaults(): Promise<void> {
+    await this.#call('verifyFaults', {});
+  }
+
+  /**
+   * Ages the existing data by a duration, such as `'8d'` or a number of milliseconds. Resolves when the retention,
+   * compaction and expiry that became due are done. The broker must be ephemeral.
+   */
+  async advance(duration: string | number): Promise<void> {
+    await this.#call('advance', { duration });
+  }
+
+  /** Removes a member from its group, as if its session had timed out. */
+  async expireMember(group: string, memberId: string): Promise<void> {
+    await this.#call('expireMember', { group, memberId });
+  }
+
+  /** Saves the topics, records, configs and committed offsets, for `reset` and for `Broker.start({ from })`. */
+  async snapshot(): Promise<Snapshot> {
+    const snapshot = await this.#call('snapshot', {});
+    rememberOrigin(snapshot, () => this.exportSnapshot(snapshot));
+    return snapshot;
+  }
+
+  /** Returns a snapshot as plain JSON, which can be saved or handed to another process for `Broker.start({ from })`. */
+  async exportSnapshot(snapshot: Snapshot | string): Promise<ExportedSnapshot> {
+    return this.#call('exportSnapshot', { id: idOf(snapshot) });
+  }
+
+  /** Frees the memory of a snapshot. */
+  async deleteSnapshot(snapshot: Snapshot | string): Promise<void> {
+    await this.#call('deleteSnapshot', { id: idOf(snapshot) });
+  }
+
+  /** Returns to a snapshot, or to the state at startup. Clients stay connected, and offsets keep increasing. */
+  reset(options?: ResetOptions): Promise<void>;
+  reset(snapshot: Snapshot | string | undefined, options?: ResetOptions): Promise<void>;
+  async reset(first?: Snapshot | string | ResetOptions, second?: ResetOptions): Promise<void> {
+    const [snapshot, options] =
+      second === undefined && isResetOptions(first)
+        ? [undefined, first]
+        : [first as Snapshot | string | undefined, second];
+    await this.#call('reset', {
+      ...optional(options),
+      ...(snapshot === undefined ? {} : { snapshot: idOf(snapshot) }),
+    });
+  }
+
+  /** Returns the Kafka clients that are connected to any broker. Of more than 1,000, it returns the most recently active. */
+  async clients(): Promise<ConnectedClient[]> {
+    return [...(await this.#call('listClients', {})).clients];
+  }
+
+  /** Returns the recent events that match the options, oldest first. */
+  async events(options?: EventOptions): Promise<KafkaEvent[]> {
+    return [...(await this.#call('events', withMilliseconds(optional(options), 'since'))).events];
+  }
+}
+
+/** Spreading a value that is not an object would hide the caller's mistake. */
+function optional<Options extends object>(options: Options | undefined): Options {
+  if (options === undefined) return {} as Options;
+  if (typeof options === 'object' && options !== null && !Array.isArray(options)) return options;
+  throw new TestkitError('OTTLA_INVALID_ARGUMENT', 'The options must be an object, such as { timeoutMs: 5000 }.');
+}
+
+/** Converts a Date in `field`, because operations take times as numbers. Any other value is left for validation. */
+function withMilliseconds<Value>(value: Value, field: string): Value {
+  const time: unknown = Object(value)[field];
+  return Object.prototype.toString.call(time) === '[object Date]' ? { ...value, [field]: Number(time) } : value;
+}
+
+/** A promise that was not awaited and an exported snapshot are mistaken snapshots, which `idOf` reports. */
+function isResetOptions(value: unknown): value is ResetOptions {
+  return (
+    Object.prototype.toString.call(value) === '[object Object]' &&
+    !['id', 'format'].some((name) => name in (value as object))
+  );
+}
+
+function idOf(snapshot: Snapshot | string): string {
+  const id: unknown = typeof snapshot === 'string' ? snapshot : snapshot?.id;
+  if (typeof id === 'string') return id;
+  throw new TestkitError('OTTLA_INVALID_ARGUMENT', 'The snapshot must be a result of snapshot(), or its id.');
+}

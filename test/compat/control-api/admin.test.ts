@@ -1,0 +1,16 @@
+// The command line runs the topic and group operations against Apache Kafka too.
+import { afterAll, describe } from 'vitest';
+import { type RunningBroker, startApacheKafka } from '../../support/brokers.ts';
+import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { adminScenarios } from '../../unit/control-api/admin/scenarios.ts';
+
+const java = await prepareJava();
+
+describe.skipIf(java.kind === 'missing')(suiteTitle('on Apache Kafka', java), () => {
+  let broker: RunningBroker | undefined;
+  afterAll(() => broker?.remove());
+  adminScenarios(async () => {
+    broker = await startApacheKafka(toolsOf(java));
+    return broker.port;
+  });
+});

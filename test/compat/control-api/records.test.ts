@@ -1,0 +1,16 @@
+// The command line runs the produce and consume operations against Apache Kafka too.
+import { afterAll, describe } from 'vitest';
+import { type RunningBroker, startApacheKafka } from '../../support/brokers.ts';
+import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { recordScenarios } from '../../unit/control-api/records/scenarios.ts';
+
+const java = await prepareJava();
+
+describe.skipIf(java.kind === 'missing')(suiteTitle('on Apache Kafka', java), () => {
+  let broker: RunningBroker | undefined;
+  afterAll(() => broker?.remove());
+  recordScenarios(async () => {
+    broker = await startApacheKafka(toolsOf(java));
+    return broker.port;
+  });
+});

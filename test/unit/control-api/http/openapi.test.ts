@@ -1,0 +1,136 @@
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import { Kafka, logLevel } from 'kafkajs';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { OPERATIONS } from '../../../../src/control-api/operations.ts';
+import { Broker } from '../../../../src/index.ts';
+import type { OperationName } from '../../../../src/public/operations.ts';
+import { call } from './http-client.ts';
+
+type Content = Record<string, { schema: object }>;
+interface Described {
+  readonly operationId: string;
+  readonly method: string;
+  readonly path: string;
+  readonly parameters?: { name: string; in: string; required: boolean; schema: object }[];
+  readonly requestBody?: { content: Content };
+  readonly responses: Record<string, { description: string; content?: Content }>;
+}
+
+let broker: Broker;
+let operations: Described[];
+let components: { schemas: object };
+beforeAll(async () => {
+  broker = await Broker.start({ port: 0, ephemeral: true });
+  const { text } = await call(broker.bootstrapServers, 'GET /api/v1/openapi.json');
+  const document = JSON.parse(text.replaceAll('#/components/schemas/', 'components#/$defs/'), (_name, value) =>
+    // The published schemas allow more fields, so that later releases can add some. The test allows none.
+    value?.type === 'object' && value.properties ? { additionalProperties: false, ...value } : value,
+  );
+  expect(document.openapi).toBe('3.1.0');
+  components = document.components;
+  operations = Object.entries<object>(document.paths).flatMap(([path, methods]) =>
+    Object.entries(methods).map(([method, operation]) => ({ ...operation, path, method: method.toUpperCase() })),
+  );
+});
+afterAll(() => broker.stop());
+
+let ajv: Ajv2020 | undefined;
+function compile(schema: object) {
+  ajv ??= new Ajv2020({ strictTypes: false, code: { optimize: false } }).addSchema(
+    { $defs: components.schemas },
+    'components',
+  );
+  return ajv.compile(schema);
+}
+
+function expectMatch(content: Content | undefined, value: unknown, subject: string): void {
+  if (content === undefined) {
+    expect(value, subject).toBeNull();
+    return;
+  }
+  const validate = compile(content['application/json']!.schema);
+  validate(value);
+  expect(validate.errors, subject).toBeNull();
+}
+
+describe('the OpenAPI description', () => {
+  it('has every operation once, with valid schemas and a parameter for each part of its path', () => {
+    expect(operations.map(({ operationId }) => operationId).sort()).toEqual(
+      ['index', ...Object.keys(OPERATIONS)].sort(),
+    );
+    for (const { path, parameters = [], requestBody, responses } of operations) {
+      const inPath = parameters.filter((parameter) => parameter.in === 'path' && parameter.required);
+      expect(inPath.map(({ name }) => `{${name}}`)).toEqual(path.match(/\{\w+\}/g) ?? []);
+      const contents = [requestBody, ...Object.values(responses)].flatMap((part) => Object.values(part?.content ?? {}));
+      for (const { schema } of [...parameters, ...contents]) compile(schema);
+    }
+  });
+
+  it('matches the requests and responses of every operation', async () => {
+    const called = new Set<string>();
+    async function use(name: OperationName | 'index', fields: Record<string, string> = {}, body?: object, query = '') {
+      const { method, path, requestBody, responses } = operations.find(({ operationId }) => operationId === name)!;
+      if (body !== undefined) expectMatch(requestBody?.content, body, `the body of ${name}`);
+      const line = `${method} ${path.replace(/\{(\w+)\}/g, (_, field) => encodeURIComponent(fields[field]!))}`;
+      const { status, json } = await call(broker.bootstrapServers, `${line}${query}`, { body });
+      expectMatch((responses[status] ?? responses['default']!).content, json, `${name}: ${status}`);
+      if (status in responses) called.add(name);
+      return json;
+    }
+    const names = { topic: 'orders', group: 'billing' };
+    const timeoutMs = 120_000;
+
+    await use('index');
+    await use('describeTopic', names);
+    await use('createTopic', {}, { name: 'orders', partitions: 2, configs: { 'retention.ms': 1e9 } });
+    await use('produce', names, [
+      { key: 'a', value: { total: 12 }, headers: { source: 'test' } },
+      { keyBase64: '/w==', value: null, headers: [['a', '1'], { name: 'a', valueBase64: '/w==' }] },
+    ]);
+    for (const name of ['records', 'listTopics', 'describeTopic'] as const) await use(name, names);
+    const { position, records } = await use('browseRecords', names, { limit: 1 });
+    await use('tailRecords', names, { position, open: [{ partition: 0, offset: 0 }] });
+    await use('exportRecords', names, { search: 'total' });
+    await use('readRecord', names, undefined, `?partition=${records[0].partition}&offset=0`);
+    await use('topicStatistics');
+
+    await use('setTopicConfigs', names, { configs: { 'retention.ms': null, 'segment.ms': 1e9 } });
+    await use('setBrokerConfigs', { broker: 'all' }, { configs: { 'message.max.bytes': '2000000' } });
+    await use('brokerConfigs', { broker: '1' });
+    for (const name of ['describeCluster', 'listPartitions', 'topicConfigs', 'faultChoices'] as const)
+      await use(name, names);
+
+    const fault = await use('addFault', {}, { api: 'JoinGroup', times: 'always' });
+    const consumer = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING }).consumer({
+      groupId: names.group,
+      maxWaitTimeInMs: 20,
+    });
+    onTestFinished(() => consumer.disconnect());
+    await consumer.subscribe({ topic: names.topic });
+    await consumer.run({ eachMessage: async () => undefined });
+    await use('wait', {}, { group: names.group, members: 1, timeoutMs });
+    await use('listGroups');
+    await use('groupOverviews');
+    const { members } = await use('describeGroup', names);
+    await use('expireMember', { ...names, memberId: members[0].memberId });
+    await consumer.disconnect();
+    await use('seekGroup', { group: 'idle' }, { topic: names.topic, to: { offset: 0 } });
+    await use('deleteGroup', { group: 'idle' });
+
+    await use('waitForFault', fault, { timeoutMs });
+    for (const name of ['listFaults', 'describeFault', 'verifyFaults', 'removeFault'] as const) {
+      await use(name, fault);
+    }
+    await use('releaseFault', await use('addFault', {}, { api: 'Produce', hold: true }));
+    await use('advance', {}, { duration: '1s' });
+    await use('events');
+    await use('listClients');
+    const snapshot = await use('snapshot');
+    await use('reset', {}, { snapshot: snapshot.id });
+    await use('listSnapshots');
+    await use('exportSnapshot', snapshot);
+    await use('deleteSnapshot', snapshot);
+    await use('deleteTopic', names);
+    expect(operations.map(({ operationId }) => operationId).filter((name) => !called.has(name))).toEqual([]);
+  });
+});

@@ -1,0 +1,33 @@
+import { describe, expect, it } from 'vitest';
+import { parseSeedFile } from '../../../../src/control-api/seeds/seed-file.ts';
+
+const LINES = ['{"key":"a","value":{"city":"Köln"}}', '{"value":"€"}'];
+const utf16 = (text: string) => Buffer.from(text, 'utf16le');
+const parse = (content: string | Buffer) => parseSeedFile('orders.jsonl', Buffer.from(content));
+
+describe('a seed file', () => {
+  it.each([
+    ['without a final newline', LINES.join('\n')],
+    ['with CRLF and blank lines', `\r\n${LINES.join('\r\n  \r\n')}\r\n\r\n`],
+    ['with CR', LINES.join('\r')],
+    ['concatenated from files with a byte order mark', LINES.map((line) => `\ufeff${line}\n`).join('')],
+    ['with a DOS end-of-file mark', `${LINES.join('\r\n')}\r\n\x1a`],
+    ['from PowerShell', utf16(`\ufeff${LINES.join('\r\n')}\r\n`)],
+    ['in UTF-16BE without a byte order mark', utf16(LINES.join('\n')).swap16()],
+    ['as a formatted array', `\ufeff${JSON.stringify(JSON.parse(`[${LINES}]`), null, 2)}`],
+  ])('is read %s', (_form, content) => {
+    expect(parse(content).records).toEqual([
+      { key: Buffer.from('a'), value: Buffer.from('{"city":"Köln"}'), headers: [] },
+      { key: null, value: Buffer.from('€'), headers: [] },
+    ]);
+  });
+
+  it.each([
+    [`${LINES[0]}\r\n\r\n{"value":`, 'orders.jsonl, line 3: this is not valid JSON'],
+    [Buffer.from(`{"value":1}\n${LINES[0]}`, 'latin1'), 'orders.jsonl, line 2: this is not UTF-8 or UTF-16'],
+    ['{\n  "value": 1\n}', 'orders.jsonl, line 1: a record must be on one line'],
+    ['[{"value":1},{"total":2}]', 'orders.jsonl: records[1]: a record has no field "total"'],
+  ])('is refused with the place of its problem: %#', (content, message) => {
+    expect(() => parse(content)).toThrow(message);
+  });
+});

@@ -1,0 +1,100 @@
+import { existsSync, writeFileSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { collectSeed, readSeeds } from '../../../../src/cli/seed-arguments.ts';
+import { recordName } from '../../../../src/control-api/seeds/seed.ts';
+import { Broker } from '../../../../src/index.ts';
+import { temporaryFolder } from '../../../support/processes.ts';
+import { numbered, texts } from '../records/scenarios.ts';
+
+function folder(): string {
+  const { path, remove } = temporaryFolder('seeds');
+  onTestFinished(remove);
+  return path;
+}
+
+async function start(options) {
+  const kafka = await Broker.start({ port: 0, ...options });
+  onTestFinished(() => kafka.stop());
+  return kafka;
+}
+
+describe('the records of the topics option', () => {
+  it('are in a cluster when it has started', async () => {
+    const topics = [{ name: 'orders', partitions: 3, replicas: 3, records: numbered(30, (key) => ({ key })) }];
+    const kafka = await start({ brokers: 3, ephemeral: true, topics });
+    expect(await kafka.records('orders')).toHaveLength(30);
+  });
+
+  it('cause a warning if retention would delete them', async () => {
+    const warnings = [];
+    const records = [{ value: 1 }, { value: 2, timestamp: 1_700_000_000 }];
+    const topics = [
+      { name: 'expiring', records },
+      { name: 'kept', records, configs: { 'retention.ms': -1 } },
+    ];
+    const warn = (message, fields) => message.includes('retention.ms') && warnings.push(fields);
+    await start({ ephemeral: true, topics, logger: { warn } });
+    expect(warnings).toMatchObject([{ topic: 'expiring', record: 'records[1]' }]);
+  });
+
+  it('are not written again after a restart', async () => {
+    const options = { dataDir: folder(), topics: [{ name: 'orders', records: numbered(2) }] };
+    const first = await start(options);
+    await first.produce('orders', [{ value: 'later' }]);
+    await first.stop();
+    expect(texts(await (await start(options)).records('orders'))).toEqual(['0', '1', 'later']);
+  });
+
+  it('replace the part that an interrupted start wrote, which even a start without seeds removes', async () => {
+    const dataDir = folder();
+    const journalPath = `${dataDir}/unfinished-seeds.json`;
+    const configs = { 'cleanup.policy': 'compact' };
+    const records = numbered(3, (key) => ({ key }));
+    const names = ['seeded', 'dropped'];
+    const first = await start({
+      dataDir,
+      topics: names.map((name) => ({ name, configs, records: records.slice(0, 1) })),
+    });
+    const topics = await Promise.all(
+      names.map(async (name) => ({ name, id: (await first.topic(name)).id, partitions: 1, replicas: 1, configs })),
+    );
+    await first.stop();
+    expect(existsSync(journalPath)).toBe(false);
+    writeFileSync(journalPath, JSON.stringify({ topics }));
+
+    const second = await start({ dataDir, topics: [{ name: 'seeded', records }] });
+    expect(await second.records('seeded')).toMatchObject([{ offset: 0 }, { offset: 1 }, { offset: 2 }]);
+    expect(await second.topic('dropped')).toMatchObject({ configs, partitions: [{ endOffset: 0 }] });
+    expect(existsSync(journalPath)).toBe(false);
+  });
+
+  it.each([
+    [[{ vaule: 1 }], 'topic "orders": there is no field "vaule" in records[0]. Did you mean "value"?'],
+    [[{ value: 1 }, { value: 1, partition: 5 }], 'Cannot write records[1]. Topic "orders" has no partition 5.'],
+  ])('fail the start if one is invalid: %j', async (records, message) => {
+    await expect(start({ ephemeral: true, topics: [{ name: 'orders', records }] })).rejects.toMatchObject({
+      code: 'OTTLA_INVALID_OPTION',
+      message: expect.stringContaining(message),
+    });
+  });
+});
+
+describe('--seed', () => {
+  it('joins the files of a topic, and remembers the line of each record', () => {
+    const path = folder();
+    writeFileSync(`${path}/a`, '{"value":1}\n');
+    writeFileSync(`${path}/b=c`, '\n\n{"value":2}\n');
+    const [seed] = readSeeds(collectSeed(`orders=${path}/b=c`, collectSeed(`orders=${path}/a`)));
+    expect(texts(seed.records)).toEqual(['1', '2']);
+    expect(recordName(seed, 1)).toBe(`line 3 of ${path}/b=c`);
+  });
+
+  it.each([
+    ['orders.jsonl', 'of the form topic=file'],
+    ['orders:3=orders.jsonl', 'the partitions with --topic'],
+    ['orders=no-such-file.jsonl', 'there is no such file in'],
+    ['orders=.', 'it is a directory'],
+  ])('refuses %s', (text, message) => {
+    expect(() => readSeeds(collectSeed(text))).toThrow(message);
+  });
+});
