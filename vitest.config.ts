@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config';
-import { SlowestFirst } from './test/support/sequencer.ts';
-import { filesOutside } from './test/support/shards.ts';
-import { findSuites } from './test/support/suites.ts';
+import { SlowestFirst } from './test/support/gate/sequencer.ts';
+import { filesOutside } from './test/support/gate/shards.ts';
+import { findSuites } from './test/support/gate/suites.ts';
 
 const suites = findSuites(import.meta.dirname);
 /** Makes test/support/toolchain.ts refuse to look for Java, Python, Go or kcat. */
@@ -20,7 +20,7 @@ export default defineConfig({
           include: suites.caseInsensitive,
           env,
           isolate: false,
-          setupFiles: ['test/support/case-insensitive-disks.ts'],
+          setupFiles: ['test/support/disks/case-insensitive-disks.ts'],
         },
       },
       {
@@ -29,7 +29,7 @@ export default defineConfig({
       },
     ],
     // Ends each run with one line, and makes a skip a failure in CI.
-    reporters: ['default', './test/support/summary-reporter.ts'],
+    reporters: ['default', './test/support/gate/summary-reporter.ts'],
     sequence: { sequencer: SlowestFirst },
     // Transforming the broker's source takes longer than most test files, so local runs keep the result on disk.
     experimental: { fsModuleCache: process.env['CI'] !== 'true' },

@@ -1,4 +1,4 @@
-// The test phase of .ci/run. It runs `npm test` and `npm run test:compat`, reruns what test/support/reruns.ts allows, lists the flaky
+// The test phase of .ci/run. It runs `npm test` and `npm run test:compat`, reruns what test/support/gate/reruns.ts allows, lists the flaky
 // tests and prints `N passed, N failed`. Its two arguments are the numbers of earlier steps that passed and failed.
 //
 // The unit of a rerun is the file, because the tests of a file share a broker and often do their work in `beforeAll`. A file is rerun
@@ -11,7 +11,7 @@ import { join } from 'node:path';
 /** More failed files than this point to a real fault, and rerunning them would exceed the gate's time limit. */
 const RERUNS_MAX = 3;
 
-/** Runs an npm script and returns what test/support/summary-reporter.ts wrote. */
+/** Runs an npm script and returns what test/support/gate/summary-reporter.ts wrote. */
 function runScript(script, ...files) {
   const args = ['run', script, ...(files.length > 0 ? ['--', ...files] : [])];
   console.log(`\n== npm ${args.join(' ')}`);

@@ -8,13 +8,15 @@ import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type BenchOptions, type BenchRow, printRows } from './bench.ts';
-import { printGoals } from './goals.ts';
-import { printHeadlineTables } from './headline-rows.ts';
-import { areClientsCold, keepClientsCold, stopWarmClients } from './java-clients.ts';
-import { printProfiles, profileArguments, startProfiling } from './profile.ts';
-import { takeRaw } from './raw.ts';
-import { writeReport } from './report.ts';
+import { printHeadlineTables } from './cases/headline-rows.ts';
+import { type BenchOptions, type BenchRow, printRows } from './harness/bench.ts';
+import { areClientsCold, keepClientsCold, stopWarmClients } from './harness/java-clients.ts';
+import { printProfiles, profileArguments, startProfiling } from './harness/profile.ts';
+import { takeRaw } from './harness/raw.ts';
+import { leaveApacheKafkaOut } from './harness/side-by-side.ts';
+import { takeWatchRows } from './harness/watch.ts';
+import { printGoals } from './report/goals.ts';
+import { writeReport } from './report/report.ts';
 import {
   COLD_CLIENTS_MARK,
   compare,
@@ -23,9 +25,7 @@ import {
   readResults,
   resultsPath,
   writeResult,
-} from './results.ts';
-import { leaveApacheKafkaOut } from './side-by-side.ts';
-import { takeWatchRows } from './watch.ts';
+} from './report/results.ts';
 
 interface Bench {
   readonly title: string;
@@ -40,95 +40,95 @@ interface Bench {
 const benches: Record<string, Bench> = {
   headline: {
     title: 'headline: franz-go with every codec, against Apache Kafka and kfake, warm and cold (run separately)',
-    run: async (options) => (await import('./headline.ts')).benchHeadline(options),
+    run: async (options) => (await import('./cases/headline.ts')).benchHeadline(options),
     printSummary: printHeadlineTables,
     isLong: true,
   },
   produce: {
     title: 'produce: kafka-producer-perf-test',
-    run: async (options) => (await import('./produce.ts')).benchProduce(options),
+    run: async (options) => (await import('./cases/produce.ts')).benchProduce(options),
   },
   workloads: {
     title:
       'workloads: 32 configurations of kafka-producer-perf-test (100 B and 1 KiB, acks 1 and all, batches of 16 and 128 KiB, none and lz4, 1 and 12 partitions) (run separately)',
-    run: async (options) => (await import('./produce.ts')).benchWorkloads(options),
+    run: async (options) => (await import('./cases/produce.ts')).benchWorkloads(options),
     isLong: true,
   },
   consume: {
     title: 'consume: kafka-consumer-perf-test',
-    run: async (options) => (await import('./consume.ts')).benchConsume(options),
+    run: async (options) => (await import('./cases/consume.ts')).benchConsume(options),
   },
   share: {
     title: 'share: kafka-share-consumer-perf-test (run separately)',
-    run: async (options) => (await import('./share.ts')).benchShare(options),
+    run: async (options) => (await import('./cases/share.ts')).benchShare(options),
     isLong: true,
   },
   latency: {
     title: 'latency: from send to receipt',
-    run: async (options) => (await import('./latency.ts')).benchLatency(options),
+    run: async (options) => (await import('./cases/latency.ts')).benchLatency(options),
   },
   'small-producers': {
     title: 'small-producers: 200 connections, one record a request',
-    run: async (options) => (await import('./small-producers.ts')).benchSmallProducers(options),
+    run: async (options) => (await import('./cases/small-producers.ts')).benchSmallProducers(options),
   },
   start: {
     title: 'start: process start to first response, resident memory',
-    run: async () => (await import('./start.ts')).benchStart(),
+    run: async () => (await import('./cases/start.ts')).benchStart(),
   },
   idle: {
     title: 'idle: start time, memory and CPU time of an idle broker',
-    run: async (options) => (await import('./idle.ts')).benchIdle(options),
+    run: async (options) => (await import('./cases/idle.ts')).benchIdle(options),
   },
   partitions: {
     title: 'partitions: 1,000 and 10,000',
-    run: async (options) => (await import('./partitions.ts')).benchPartitions(options),
+    run: async (options) => (await import('./cases/partitions.ts')).benchPartitions(options),
   },
   fsync: {
     title: 'fsync: producing with a sync before each acknowledgement',
-    run: async (options) => (await import('./produce.ts')).benchFsync(options),
+    run: async (options) => (await import('./cases/produce.ts')).benchFsync(options),
   },
   clients: {
     title: 'clients: kafkajs and confluent-kafka produce and consume',
-    run: async (options) => (await import('./clients.ts')).benchClients(options),
+    run: async (options) => (await import('./cases/clients.ts')).benchClients(options),
   },
   replicas: {
     title: 'replicas: three brokers, replication factor 3',
-    run: async (options) => (await import('./replicas.ts')).benchReplicas(options),
+    run: async (options) => (await import('./cases/replicas.ts')).benchReplicas(options),
   },
   brokers: {
     title: 'brokers: one broker, and one broker per core',
-    run: async (options) => (await import('./replicas.ts')).benchBrokers(options),
+    run: async (options) => (await import('./cases/replicas.ts')).benchBrokers(options),
   },
   failover: {
     title: 'failover: kill -9 of a leader, the active controller, or a node that is both (run separately)',
-    run: async (options) => (await import('./failover.ts')).benchFailover(options),
+    run: async (options) => (await import('./cases/failover.ts')).benchFailover(options),
     isLong: true,
   },
   'cluster-partitions': {
     title: 'cluster-partitions: 10,000 (quick: 1,000) over three brokers (run separately)',
-    run: async (options) => (await import('./cluster-partitions.ts')).benchClusterPartitions(options),
+    run: async (options) => (await import('./cases/cluster-partitions.ts')).benchClusterPartitions(options),
     isLong: true,
   },
   cluster: {
     title: 'cluster: --brokers 3, start to serving, memory, failover',
-    run: async (options) => (await import('./cluster.ts')).benchCluster(options),
+    run: async (options) => (await import('./cases/cluster.ts')).benchCluster(options),
   },
   connections: {
     title: 'connections: 5,000 idle connections, and clients that do not read',
-    run: async (options) => (await import('./connections.ts')).benchConnections(options),
+    run: async (options) => (await import('./cases/connections.ts')).benchConnections(options),
   },
   groups: {
     title: 'groups: 100 members join; 1,000 groups commit',
-    run: async (options) => (await import('./groups.ts')).benchGroups(options),
+    run: async (options) => (await import('./cases/groups.ts')).benchGroups(options),
   },
   offsets: {
     title: 'offsets: a restart with a million committed offsets (run separately)',
-    run: async (options) => (await import('./offsets.ts')).benchOffsets(options),
+    run: async (options) => (await import('./cases/offsets.ts')).benchOffsets(options),
     isLong: true,
   },
   stalls: {
     title: 'stalls: the longest wait of a second client during long work (run separately)',
-    run: async (options) => (await import('./stalls.ts')).benchStalls(options),
+    run: async (options) => (await import('./cases/stalls.ts')).benchStalls(options),
     isLong: true,
   },
   cost: {
@@ -138,49 +138,52 @@ const benches: Record<string, Bench> = {
   },
   transactions: {
     title: 'transactions: 100 records each, with the Java client',
-    run: async (options) => (await import('./transactions.ts')).benchTransactions(options),
+    run: async (options) => (await import('./cases/transactions.ts')).benchTransactions(options),
   },
   security: {
     title: 'security: SASL_SSL, and the cost of 10,000 ACLs (run separately)',
-    run: async (options) => (await import('./security.ts')).benchSecurity(options),
+    run: async (options) => (await import('./cases/security.ts')).benchSecurity(options),
     isLong: true,
   },
   testkit: {
     title: 'testkit: reset and start from a snapshot, with 20 topics and values of 100 B (run separately)',
     isInProcess: true,
-    run: async (options) => (await import('./testkit.ts')).benchTestkit(options),
+    run: async (options) => (await import('./cases/control-api.ts')).benchTestkit(options),
     isLong: true,
   },
   console: {
     title: 'console: pages, the topic list, the live view and search, through HTTP (run separately)',
-    run: async (options) => (await import('./console.ts')).benchConsole(options),
+    run: async (options) => (await import('./cases/console.ts')).benchConsole(options),
     isLong: true,
   },
   wire: {
     title: 'wire: codec, record batches, CRC',
     isInProcess: true,
     run: async () => {
-      const [{ benchCodec }, { benchRecords }] = await Promise.all([import('./wire.ts'), import('./wire-records.ts')]);
+      const [{ benchCodec }, { benchRecords }] = await Promise.all([
+        import('./cases/wire.ts'),
+        import('./cases/wire-records.ts'),
+      ]);
       return [...benchCodec(), ...(await benchRecords())];
     },
   },
   log: {
     title: 'log: append, tail read, cold read of one partition, in this process',
     isInProcess: true,
-    run: async (options) => (await import('./log.ts')).benchLog(options),
+    run: async (options) => (await import('./cases/log.ts')).benchLog(options),
   },
   recovery: {
     title: 'recovery: start after a crash without recovery points (run separately)',
-    run: async (options) => (await import('./recovery.ts')).benchRecovery(options),
+    run: async (options) => (await import('./cases/recovery.ts')).benchRecovery(options),
     isLong: true,
   },
   compaction: {
     title: 'compaction: 100-byte records, each key ten times',
-    run: async (options) => (await import('./compaction.ts')).benchCompaction(options),
+    run: async (options) => (await import('./cases/compaction.ts')).benchCompaction(options),
   },
   soak: {
     title: 'soak: half an hour of producing and consuming, memory must stay flat (run separately)',
-    run: async (options) => (await import('./soak.ts')).benchSoak(options),
+    run: async (options) => (await import('./cases/soak.ts')).benchSoak(options),
     isLong: true,
   },
 };

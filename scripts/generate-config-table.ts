@@ -4,23 +4,23 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { groupConfigs as groupCoordinatorConfigs } from '../src/config/broker/group-configs.ts';
-import { logConfigs } from '../src/config/broker/log-configs.ts';
-import { nodeConfigs } from '../src/config/broker/node-configs.ts';
-import { quorumConfigs } from '../src/config/broker/quorum-configs.ts';
-import { remoteLogConfigs } from '../src/config/broker/remote-log-configs.ts';
-import { replicationConfigs } from '../src/config/broker/replication-configs.ts';
-import { securityConfigs } from '../src/config/broker/security-configs.ts';
-import { shareConfigs } from '../src/config/broker/share-configs.ts';
-import { streamsConfigs } from '../src/config/broker/streams-configs.ts';
-import { transactionConfigs } from '../src/config/broker/transaction-configs.ts';
-import { brokerConfigs } from '../src/config/broker-configs.ts';
-import { clientMetricsConfigs } from '../src/config/client-metrics-configs.ts';
 import { type ConfigKey, type ConfigTable, findKey } from '../src/config/config-key.ts';
-import { developerSettings } from '../src/config/developer-profile.ts';
-import { groupConfigs } from '../src/config/group-configs.ts';
-import { ottlaConfigs } from '../src/config/ottla-configs.ts';
-import { topicConfigSynonyms, topicConfigs } from '../src/config/topic-configs.ts';
+import { groupConfigs as groupCoordinatorConfigs } from '../src/config/definitions/broker/group-configs.ts';
+import { logConfigs } from '../src/config/definitions/broker/log-configs.ts';
+import { nodeConfigs } from '../src/config/definitions/broker/node-configs.ts';
+import { quorumConfigs } from '../src/config/definitions/broker/quorum-configs.ts';
+import { remoteLogConfigs } from '../src/config/definitions/broker/remote-log-configs.ts';
+import { replicationConfigs } from '../src/config/definitions/broker/replication-configs.ts';
+import { securityConfigs } from '../src/config/definitions/broker/security-configs.ts';
+import { shareConfigs } from '../src/config/definitions/broker/share-configs.ts';
+import { streamsConfigs } from '../src/config/definitions/broker/streams-configs.ts';
+import { transactionConfigs } from '../src/config/definitions/broker/transaction-configs.ts';
+import { brokerConfigs } from '../src/config/definitions/broker-configs.ts';
+import { clientMetricsConfigs } from '../src/config/definitions/client-metrics-configs.ts';
+import { groupConfigs } from '../src/config/definitions/group-configs.ts';
+import { ottlaConfigs } from '../src/config/definitions/ottla-configs.ts';
+import { topicConfigSynonyms, topicConfigs } from '../src/config/definitions/topic-configs.ts';
+import { developerSettings } from '../src/config/sources/developer-profile.ts';
 
 const PAGE = 'docs/configuration.md';
 /** The text above this marker is written by hand. */

@@ -1,6 +1,6 @@
 /** `npm run bench -- cost`: the CPU time, memory and longest stall of every case of the cost table. */
-import type { BenchOptions, BenchRow } from '../bench.ts';
-import { noteRaw } from '../raw.ts';
+import type { BenchOptions, BenchRow } from '../harness/bench.ts';
+import { noteRaw } from '../harness/raw.ts';
 import type { Figures } from './meter.ts';
 import { type CostCase, type CostRow, casesOf, isQuick, nameOf } from './row.ts';
 import { CostRunner } from './runner.ts';

@@ -4,7 +4,7 @@
  */
 import { renameSync, writeFileSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
-import { threadTimer } from '../probe.ts';
+import { threadTimer } from '../harness/probe.ts';
 
 export interface Figures {
   /** The CPU time of all threads. */

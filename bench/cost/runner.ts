@@ -1,7 +1,7 @@
 /** Runs the cases of the cost table one at a time, for the test and for the benchmark. */
 import { errorStack } from '../../src/base/error-text.ts';
+import { RawConnection } from '../../test/support/clients/raw-client.ts';
 import { temporaryFolder } from '../../test/support/processes.ts';
-import { RawConnection } from '../../test/support/raw-client.ts';
 import { CappedProcess } from './capped-process.ts';
 import type { Figures } from './meter.ts';
 import {

@@ -40,13 +40,13 @@ import type { Permissions } from '../security/authorization/permissions.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type FetchRequest, fetchRequest, fetchResponse } from '../wire/schema/fetch.ts';
+import type { StaleFetchWatch } from './events/stale-fetch-watch.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import type { RequestMonitor } from './pipeline/request-monitor.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
-import type { StaleFetchWatch } from './shared/stale-fetch-watch.ts';
 
 export interface FetchServices {
   readonly partitions: Pick<HostedPartitions, 'fetch'>;

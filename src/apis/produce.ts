@@ -30,16 +30,16 @@ import type { ConnectionContext } from '../wire/connection-context.ts';
 import { type ErrorName, errorCode, errors, KafkaError } from '../wire/errors.ts';
 import { ATTRIBUTES_POSITION, attributes, isTransactional, MAGIC_POSITION } from '../wire/records/record-batch.ts';
 import { type ProduceRequest, produceRequest, produceResponse } from '../wire/schema/produce.ts';
+import type { RejectedBatch } from './events/produce-events.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
+import { type Appended, OrderedAppends } from './produce/ordered-appends.ts';
+import type { ProduceVerification } from './produce/produce-verification.ts';
+import { RejectedFirstBatches } from './produce/rejected-first-batches.ts';
+import { type Admit, rejectUnadmitted, rewindsWholeRequest } from './produce/whole-request-rewind.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
-import { type Appended, OrderedAppends } from './shared/ordered-appends.ts';
-import type { RejectedBatch } from './shared/produce-events.ts';
-import type { ProduceVerification } from './shared/produce-verification.ts';
-import { RejectedFirstBatches } from './shared/rejected-first-batches.ts';
-import { type Admit, rejectUnadmitted, rewindsWholeRequest } from './shared/whole-request-rewind.ts';
 
 export interface ProduceServices {
   /** Briefly delays a request for partitions that this broker does not know yet. See new-topic-wait.ts. */

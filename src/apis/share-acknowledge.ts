@@ -9,7 +9,7 @@
  *
  * The acknowledgements of one partition succeed or fail together. The response is sent once they are committed.
  */
-import { CLOSE_EPOCH, OPEN_EPOCH } from '../share/share-sessions.ts';
+import { CLOSE_EPOCH, OPEN_EPOCH } from '../share-delivery/share-sessions.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import { shareAcknowledgeRequest, shareAcknowledgeResponse } from '../wire/schema/share-acknowledge.ts';
 import type { Handler } from './handler.ts';

@@ -13,8 +13,8 @@
  */
 import { CHEAP_ITEMS_PER_STEP, runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
 import { noRecords } from '../replication/fetch-records.ts';
-import { ACQUIRE_MODES } from '../share/acquisition.ts';
-import { emptyResult, type ShareFetchResult } from '../share/share-fetch.ts';
+import { ACQUIRE_MODES } from '../share-delivery/acquisition.ts';
+import { emptyResult, type ShareFetchResult } from '../share-delivery/share-fetch.ts';
 import {
   CLOSE_EPOCH,
   keyOf,
@@ -22,7 +22,7 @@ import {
   type PartitionId,
   type SessionPartition,
   type ShareSession,
-} from '../share/share-sessions.ts';
+} from '../share-delivery/share-sessions.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type ShareFetchRequest, shareFetchRequest, shareFetchResponse } from '../wire/schema/share-fetch.ts';

@@ -8,7 +8,7 @@
 
 import { systemTimer } from '../base/system.ts';
 import { loadNodeConfig } from '../config/node-config.ts';
-import type { SecurityFlags } from '../config/security-flags.ts';
+import type { SecurityFlags } from '../config/sources/security-flags.ts';
 import { ClientGate } from '../control-api/faults/client-gate.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
 import { providerAccess } from '../io/regular-file.ts';

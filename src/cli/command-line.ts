@@ -4,7 +4,7 @@ import { Command, CommanderError, InvalidArgumentError, Option } from 'commander
 import { errorMessage } from '../base/error-text.ts';
 import { KAFKA_RELEASE } from '../base/version.ts';
 import { type Endpoint, isWildcardAddress, parseEndpoint } from '../config/listeners.ts';
-import { parseTopicSpec, type TopicSpec } from '../config/topic-spec.ts';
+import { parseTopicSpec, type TopicSpec } from '../config/sources/topic-spec.ts';
 import { BROKERS_MAX } from '../local/cluster-layout.ts';
 import type { SecurityOptions } from '../local/local-security.ts';
 import { DEFAULT_METADATA_VERSION, metadataVersionLevel, releaseChoices, releaseOf } from '../metadata/features.ts';

@@ -1,9 +1,10 @@
 /** Keeps the secrets on a command line out of the process title and out of error messages. */
-import { AUTHORIZER_SETTING_NAMES } from '../config/authorizer-settings.ts';
-import { brokerConfigs } from '../config/broker-configs.ts';
+
 import { findKey } from '../config/config-key.ts';
-import { ottlaConfigs } from '../config/ottla-configs.ts';
-import { baseName } from '../config/setting-names.ts';
+import { AUTHORIZER_SETTING_NAMES } from '../config/definitions/authorizer-settings.ts';
+import { brokerConfigs } from '../config/definitions/broker-configs.ts';
+import { ottlaConfigs } from '../config/definitions/ottla-configs.ts';
+import { baseName } from '../config/definitions/setting-names.ts';
 
 const MASK = '*';
 

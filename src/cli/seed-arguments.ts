@@ -3,7 +3,7 @@ import { InvalidArgumentError } from 'commander';
 import { topicNameProblem } from '../base/topic-name.ts';
 import { type EncodedRecord, RECORDS_MAX } from '../client/records/encoded-record.ts';
 import { HEADERS_MAX } from '../client/records/record-json.ts';
-import type { TopicSpec } from '../config/topic-spec.ts';
+import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import type { Seed } from '../control-api/seeds/seed.ts';
 import { parseSeedFile } from '../control-api/seeds/seed-file.ts';
 import { isTooLarge, readLimited } from '../io/limited-read.ts';

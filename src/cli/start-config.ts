@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { ConfigError } from '../config/config-key.ts';
 import { type BoundListener, loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../config/node-config.ts';
-import { PROPERTIES_BYTES_MAX, type PropertiesFile } from '../config/properties-file.ts';
-import type { TopicSpec } from '../config/topic-spec.ts';
+import { PROPERTIES_BYTES_MAX, type PropertiesFile } from '../config/sources/properties-file.ts';
+import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import { readLimited } from '../io/limited-read.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { LocalSecurity, placeOfNode } from '../local/local-security.ts';

@@ -9,7 +9,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Endpoint } from '../config/listeners.ts';
-import type { SecurityFlags } from '../config/security-flags.ts';
+import type { SecurityFlags } from '../config/sources/security-flags.ts';
 import {
   type ClusterDirectory,
   ClusterError,

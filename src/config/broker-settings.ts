@@ -4,14 +4,15 @@
  *
  * The constructor parses and validates every setting, so the getters never fail.
  */
+
+import { findKey } from './config-key.ts';
+import { type ConfigValue, defaultValue, type ParsedValue, parseConfig } from './config-value.ts';
 import {
   type BrokerConfigName,
   type BrokerConfigNameOf,
   brokerConfigSynonyms,
   brokerConfigs,
-} from './broker-configs.ts';
-import { findKey } from './config-key.ts';
-import { type ConfigValue, defaultValue, type ParsedValue, parseConfig } from './config-value.ts';
+} from './definitions/broker-configs.ts';
 import { ProvidedValues } from './providers/provided-values.ts';
 
 type NumberName =

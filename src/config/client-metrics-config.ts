@@ -3,10 +3,10 @@ import { javaSplit } from '../base/java-split.ts';
 import { shortened } from '../base/phrases.ts';
 import { compileExpression, ExpressionError } from '../base/re2.ts';
 import { estimateCost } from '../base/re2-cost.ts';
-import { clientMetricsConfigs } from './client-metrics-configs.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { elementsOf, type ParsedValue, parseConfig, resolve } from './config-value.ts';
+import { clientMetricsConfigs } from './definitions/client-metrics-configs.ts';
 
 type Configs = ReadonlyMap<string, string>;
 

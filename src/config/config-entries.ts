@@ -3,18 +3,19 @@
  * are listed in order of precedence, so the first one is in effect. A value from a config provider is reported as
  * sensitive, even when a topic or a group only inherits that value from the broker.
  */
-import { brokerConfigSynonyms, brokerConfigs, dynamicOnlyConfigs } from './broker-configs.ts';
+
 import { effectiveClientMetricsConfigs } from './client-metrics-config.ts';
-import { clientMetricsConfigs } from './client-metrics-configs.ts';
 import { type ConfigKey, type ConfigTable, type ConfigType, findKey, isSensitive } from './config-key.ts';
 import { type ConfigSource, configSource } from './config-resource.ts';
 import type { ParsedValue } from './config-value.ts';
+import { brokerConfigSynonyms, brokerConfigs, dynamicOnlyConfigs } from './definitions/broker-configs.ts';
+import { clientMetricsConfigs } from './definitions/client-metrics-configs.ts';
+import { type GroupConfigName, groupConfigSynonyms, groupConfigs } from './definitions/group-configs.ts';
+import { baseName } from './definitions/setting-names.ts';
+import { type TopicConfigName, topicConfigSynonyms, topicConfigs } from './definitions/topic-configs.ts';
 import type { DynamicBrokerConfig } from './dynamic-broker-config.ts';
 import { effectiveGroupConfigs } from './group-config.ts';
-import { type GroupConfigName, groupConfigSynonyms, groupConfigs } from './group-configs.ts';
-import { baseName } from './setting-names.ts';
 import { effectiveTopicConfigs } from './topic-config.ts';
-import { type TopicConfigName, topicConfigSynonyms, topicConfigs } from './topic-configs.ts';
 
 export interface ConfigSynonym {
   readonly name: string;

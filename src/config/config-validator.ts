@@ -7,18 +7,18 @@
  */
 
 import { topicNameProblem } from '../base/topic-name.ts';
-import { brokerConfigs } from './broker-configs.ts';
 import type { BrokerSettings } from './broker-settings.ts';
 import { validateClientMetricsConfigs } from './client-metrics-config.ts';
-import { clientMetricsConfigs } from './client-metrics-configs.ts';
 import { type ConfigTable, findKey, isSensitive } from './config-key.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { configResourceType } from './config-resource.ts';
+import { brokerConfigs } from './definitions/broker-configs.ts';
+import { clientMetricsConfigs } from './definitions/client-metrics-configs.ts';
+import { groupConfigs } from './definitions/group-configs.ts';
+import { ipConfigs, userAndClientQuotaConfigs } from './definitions/quota-configs.ts';
+import { topicConfigs } from './definitions/topic-configs.ts';
 import { validateGroupConfigs } from './group-config.ts';
-import { groupConfigs } from './group-configs.ts';
-import { ipConfigs, userAndClientQuotaConfigs } from './quota-configs.ts';
 import { validateTopicConfigs } from './topic-config.ts';
-import { topicConfigs } from './topic-configs.ts';
 
 export type ConfigResourceKind = 'topic' | 'broker' | 'group' | 'client-metrics';
 

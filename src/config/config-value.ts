@@ -6,7 +6,7 @@
  * JavaScript number cannot hold.
  */
 import { ConfigError, type ConfigKey, type ConfigTable, type ConfigType, findKey } from './config-key.ts';
-import { assertKnownClass } from './known-classes.ts';
+import { assertKnownClass } from './definitions/known-classes.ts';
 import { resetDurationMs } from './reset-duration.ts';
 
 export interface ValueByType {

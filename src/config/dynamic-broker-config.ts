@@ -7,14 +7,17 @@
  * `current` is replaced whenever the metadata changes. A stored value may be invalid, for example if another release
  * wrote it. Such a value is ignored, because the broker has to start before the value can be corrected.
  */
-import { brokerConfigs, dynamicOnlyConfigs } from './broker-configs.ts';
+
 import { BrokerSettings, logRetentionMs, withOverrides } from './broker-settings.ts';
+import { assertLowerCasePrefix } from './checks/listener-prefixes.ts';
+import { assertSettingsConsistent } from './checks/node-consistency.ts';
+import { assertNotStartupOnly } from './checks/unused-security.ts';
 import { ConfigError, type ConfigKey, findKey } from './config-key.ts';
 import { elementsOf, listText, parseConfig } from './config-value.ts';
+import { brokerConfigs, dynamicOnlyConfigs } from './definitions/broker-configs.ts';
+import { baseName, isProviderSetting } from './definitions/setting-names.ts';
 import { withinBounds } from './group-config.ts';
-import { assertLowerCasePrefix } from './listener-prefixes.ts';
 import type { NodeConfig } from './node-config.ts';
-import { assertSettingsConsistent } from './node-consistency.ts';
 import {
   DynamicReferences,
   providedInEffect,
@@ -23,8 +26,6 @@ import {
   resolveRequested,
 } from './providers/dynamic-references.ts';
 import { ProvidedValues } from './providers/provided-values.ts';
-import { baseName, isProviderSetting } from './setting-names.ts';
-import { assertNotStartupOnly } from './unused-security.ts';
 
 export interface DynamicConfigs {
   readonly broker: ReadonlyMap<string, string>;

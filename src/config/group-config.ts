@@ -1,9 +1,10 @@
 /** Resolves a group's effective configs: its own values override the broker's defaults, within the broker's bounds. */
-import type { BrokerConfigName } from './broker-configs.ts';
+
 import type { BrokerSettings } from './broker-settings.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import { defaultValue, elementsOf, type ParsedValue, parseConfig } from './config-value.ts';
-import { type GroupConfigName, groupConfigSynonyms, groupConfigs } from './group-configs.ts';
+import type { BrokerConfigName } from './definitions/broker-configs.ts';
+import { type GroupConfigName, groupConfigSynonyms, groupConfigs } from './definitions/group-configs.ts';
 
 type Configs = ReadonlyMap<string, string>;
 

@@ -1,7 +1,7 @@
 /** SET, DELETE, APPEND and SUBTRACT on the configs of one broker or of the cluster default (KIP-339). */
 import { javaSplit } from '../base/java-split.ts';
-import { brokerConfigs } from './broker-configs.ts';
 import { findKey } from './config-key.ts';
+import { brokerConfigs } from './definitions/broker-configs.ts';
 
 export const configOperation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const;
 

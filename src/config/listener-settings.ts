@@ -3,8 +3,9 @@
  * The SASL settings of one mechanism are named `listener.name.<listener>.<mechanism>.<key>`. The listener and the
  * mechanism must be written in lower case.
  */
-import type { BrokerConfigName } from './broker-configs.ts';
+
 import { BrokerSettings } from './broker-settings.ts';
+import type { BrokerConfigName } from './definitions/broker-configs.ts';
 
 export class ListenerSettings extends BrokerSettings {
   readonly listenerName: string;

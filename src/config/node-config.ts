@@ -1,7 +1,6 @@
 /** The validated static configuration of one node. The settings are merged beforehand, in compose-settings.ts. */
-import { brokerConfigs } from './broker-configs.ts';
+
 import { BrokerSettings } from './broker-settings.ts';
-import { type ComposedSettings, composeSettings, type NodeConfigSources } from './compose-settings.ts';
 import {
   adviseOnExposure,
   adviseOnNames,
@@ -9,12 +8,17 @@ import {
   adviseOnShareBounds,
   adviseOnValues,
   suggestionFor,
-} from './config-advice.ts';
+} from './checks/config-advice.ts';
+import { checkSettings, checkTopology } from './checks/node-consistency.ts';
+import { completeRequired, refuseUnenforced, removeInvalid } from './checks/setting-checks.ts';
+import { adviseOnUnusedSecurity } from './checks/unused-security.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import { type ParsedValue, parseConfig, resolve } from './config-value.ts';
-import type { Profile } from './developer-profile.ts';
-import type { ConfigNote } from './given-settings.ts';
-import type { StartTopic } from './image-variables.ts';
+import type { StartTopic } from './containers/image-variables.ts';
+import { brokerConfigs } from './definitions/broker-configs.ts';
+import { type OttlaConfigName, ottlaConfigs } from './definitions/ottla-configs.ts';
+import { checkSecurityNames } from './definitions/security-names.ts';
+import { baseName, unknownNames } from './definitions/setting-names.ts';
 import {
   type Endpoint,
   isLoopback,
@@ -28,13 +32,10 @@ import {
   type QuorumVoter,
   type SecurityProtocol,
 } from './listeners.ts';
-import { checkSettings, checkTopology } from './node-consistency.ts';
-import { type OttlaConfigName, ottlaConfigs } from './ottla-configs.ts';
 import type { ConfigProviders } from './providers/config-providers.ts';
-import { checkSecurityNames } from './security-names.ts';
-import { completeRequired, refuseUnenforced, removeInvalid } from './setting-checks.ts';
-import { baseName, unknownNames } from './setting-names.ts';
-import { adviseOnUnusedSecurity } from './unused-security.ts';
+import { type ComposedSettings, composeSettings, type NodeConfigSources } from './sources/compose-settings.ts';
+import type { Profile } from './sources/developer-profile.ts';
+import type { ConfigNote } from './sources/given-settings.ts';
 
 export type { NodeConfigSources };
 export type ProcessRole = 'broker' | 'controller';

@@ -13,7 +13,7 @@ import {
 } from './broker-settings.ts';
 import { ConfigError, type ConfigTable, type ConfigType, findKey, type NamesOfType } from './config-key.ts';
 import { defaultValue, type ParsedValue, parseConfig, type ValueByType } from './config-value.ts';
-import { type TopicConfigName, topicConfigSynonyms, topicConfigs } from './topic-configs.ts';
+import { type TopicConfigName, topicConfigSynonyms, topicConfigs } from './definitions/topic-configs.ts';
 
 export type CompressionSetting = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 

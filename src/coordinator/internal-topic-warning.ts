@@ -3,7 +3,7 @@
 import type { EventSink } from '../base/event-log.ts';
 import { plain, text, topicName } from '../base/event-text.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
-import { SHARE_STATE_TOPIC } from './share/share-state.ts';
+import { SHARE_STATE_TOPIC } from './share-state/share-state.ts';
 import { TRANSACTION_STATE_TOPIC } from './transaction/transaction-coordinator.ts';
 
 export interface UnderMinIsrPartition {

@@ -1,6 +1,6 @@
 /**
  * The interface to the file system. `node-file-system.ts` implements it on disk, and `memory-file-system.ts` in memory
- * for ephemeral brokers and tests. test/support/simulated-disk.ts loses unsynced data in a simulated crash.
+ * for ephemeral brokers and tests. test/support/disks/simulated-disk.ts loses unsynced data in a simulated crash.
  *
  * Opening, listing and small-file operations are synchronous. They happen at startup, on a segment roll or in a
  * checkpoint, where a trip through the thread pool would cost more than the call. Segment appends and reads, the hot

@@ -1,4 +1,4 @@
-/** An in-memory file system for ephemeral brokers and tests. Crash tests use test/support/simulated-disk.ts. */
+/** An in-memory file system for ephemeral brokers and tests. Crash tests use test/support/disks/simulated-disk.ts. */
 import {
   type FileHandle,
   type FileLock,

@@ -3,8 +3,8 @@
  * with `--tls` or `--user`.
  */
 import { join } from 'node:path';
-import { loginModuleText } from '../config/login-module-text.ts';
-import { protocolOf, type SecurityFlags } from '../config/security-flags.ts';
+import { loginModuleText } from '../config/sources/login-module-text.ts';
+import { protocolOf, type SecurityFlags } from '../config/sources/security-flags.ts';
 import { isPresent, OWNER_ONLY, readTextIfPresent, replaceFileWithMode } from '../io/private-files.ts';
 import { removeFile } from '../io/remove-file.ts';
 import { CLIENT_PROPERTIES_FILES } from '../quorum/directory-contents.ts';

@@ -7,7 +7,7 @@ import { silentLogger } from '../base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
 import { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import type { TopicSpec } from '../config/topic-spec.ts';
+import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import { nodeClients } from '../net/node-clients.ts';
 import type { NodeSocketFactory } from '../net/node-socket.ts';
 import { systemPlatform } from '../node/platform.ts';

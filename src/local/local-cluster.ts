@@ -10,7 +10,7 @@ import { Ages } from '../base/ages.ts';
 import type { Logger } from '../base/logger.ts';
 import { systemRandom } from '../base/system.ts';
 import { loadNodeConfig, type NodeConfig } from '../config/node-config.ts';
-import type { TopicSpec } from '../config/topic-spec.ts';
+import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import { copySnapshot } from '../control-api/copy/copy-snapshot.ts';
 import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
 import type { StoredSnapshot } from '../control-api/reset/stored-snapshot.ts';

@@ -24,8 +24,8 @@ import type { StreamsGroupConfig } from '../coordinator/group/streams/streams-gr
 import { StreamsHeartbeatService } from '../coordinator/group/streams/streams-heartbeat-service.ts';
 import { reportUnderMinIsr } from '../coordinator/internal-topic-warning.ts';
 import { coordinatorPartitionCount } from '../coordinator/partition-count.ts';
-import type { ShareCoordinatorService } from '../coordinator/share/share-coordinator-service.ts';
-import { SHARE_STATE_TOPIC, type ShareStateStore } from '../coordinator/share/share-state.ts';
+import type { ShareCoordinatorService } from '../coordinator/share-state/share-coordinator-service.ts';
+import { SHARE_STATE_TOPIC, type ShareStateStore } from '../coordinator/share-state/share-state.ts';
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-coordinator.ts';
 import { TransactionCoordinatorService } from '../coordinator/transaction/transaction-coordinator-service.ts';
 import type { MetadataChanges } from '../metadata/metadata-delta.ts';

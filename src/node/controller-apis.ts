@@ -2,10 +2,10 @@
 
 import { LocalClusterController } from '../apis/admin/cluster-service.ts';
 import { LocalTopicController } from '../apis/admin/topic-service.ts';
+import type { ResponseObserver } from '../apis/events/response-observer.ts';
+import { topicObservers } from '../apis/events/topic-events.ts';
 import { configsView, createControllerApiTable, createDispatch, createForwardedApiTable } from '../apis/index.ts';
 import { type ClientQuotas, noTimeQuota } from '../apis/pipeline/client-quotas.ts';
-import type { ResponseObserver } from '../apis/pipeline/response-observer.ts';
-import { topicObservers } from '../apis/pipeline/topic-events.ts';
 import type { QuorumReplica } from '../apis/shared/quorum-replica.ts';
 import { supportedFeatureRanges } from '../metadata/features.ts';
 import { partitionCountOf } from '../metadata/partition-count.ts';

@@ -12,7 +12,7 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { BrokerPeers } from '../peers/broker-peers.ts';
 import { BrokerProducer } from '../peers/broker-producer.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
-import { DeadLetterWriter, type WriteOutcome } from '../share/dead-letter/dead-letter-writer.ts';
+import { DeadLetterWriter, type WriteOutcome } from '../share-delivery/dead-letter/dead-letter-writer.ts';
 import {
   AUTO_CREATE_CONFIG,
   COPY_RECORD_CONFIG,
@@ -20,7 +20,7 @@ import {
   type QueueSettings,
   TOPIC_ENABLE_CONFIG,
   TOPIC_NAME_CONFIG,
-} from '../share/dead-letter/queue-settings.ts';
+} from '../share-delivery/dead-letter/queue-settings.ts';
 import { KafkaError } from '../wire/errors.ts';
 import type { TopicSettings } from './settings/topic-settings.ts';
 

@@ -5,7 +5,7 @@ import type { Logger } from '../base/logger.ts';
 import type { OttlaErrorCode } from '../base/ottla-error.ts';
 import { PackageLoadError } from '../base/packages.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import type { TopicSpec } from '../config/topic-spec.ts';
+import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
 import type { Seed } from '../control-api/seeds/seed.ts';

@@ -6,8 +6,8 @@ import { coordinatorPartitionCount } from '../coordinator/partition-count.ts';
 import {
   type ShareCoordinatorOptions,
   ShareCoordinatorService,
-} from '../coordinator/share/share-coordinator-service.ts';
-import { SHARE_STATE_TOPIC } from '../coordinator/share/share-state.ts';
+} from '../coordinator/share-state/share-coordinator-service.ts';
+import { SHARE_STATE_TOPIC } from '../coordinator/share-state/share-state.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { BrokerPeers } from '../peers/broker-peers.ts';
 import { RemoteShareState } from '../peers/remote-share-state.ts';

@@ -3,7 +3,7 @@ import type { ClusterChanges } from '../apis/admin/cluster-changes.ts';
 import { createMissingTopics, isRetriable, TopicCreationError } from '../apis/admin/topic-service.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import { sleep } from '../base/sleep.ts';
-import type { TopicSpec } from '../config/topic-spec.ts';
+import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import { WantedTopicError } from './public-errors.ts';
 
 /** How long to wait for an active controller. Brokers that start together may have to wait for each other. */

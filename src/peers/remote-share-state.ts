@@ -11,10 +11,10 @@ import {
   type OperationResult,
   type OperationValues,
   type ShareOperation,
-} from '../coordinator/share/commands.ts';
-import { coordinatorKeyOf } from '../coordinator/share/share-key.ts';
-import type { ShareStateUpdate } from '../coordinator/share/share-state.ts';
-import { furthestProgress, mergeStateBatches } from '../coordinator/share/state-batches.ts';
+} from '../coordinator/share-state/commands.ts';
+import { coordinatorKeyOf } from '../coordinator/share-state/share-key.ts';
+import type { ShareStateUpdate } from '../coordinator/share-state/share-state.ts';
+import { furthestProgress, mergeStateBatches } from '../coordinator/share-state/state-batches.ts';
 import { errorName } from '../wire/errors.ts';
 import { type NodeClient, NodeUnavailableError } from '../wire/node-client.ts';
 import {

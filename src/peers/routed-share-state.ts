@@ -14,14 +14,14 @@ import {
   type OperationResult,
   type ShareCoordinator,
   type ShareOperation,
-} from '../coordinator/share/commands.ts';
+} from '../coordinator/share-state/commands.ts';
 import {
   SHARE_STATE_TOPIC,
   type SharePartitionKey,
   type ShareStateStore,
   type ShareStateSummary,
   type ShareStateUpdate,
-} from '../coordinator/share/share-state.ts';
+} from '../coordinator/share-state/share-state.ts';
 import { type MetadataImage, NO_LEADER } from '../metadata/metadata-image.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import type { RemoteShareState } from './remote-share-state.ts';

@@ -2,8 +2,8 @@
 import { type Admin, Kafka, logLevel } from 'kafkajs';
 import { afterEach, expect, test } from 'vitest';
 import { errorCode } from '../../src/wire/errors.ts';
-import { TestCluster } from '../support/cluster.ts';
-import { RawConnection } from '../support/raw-client.ts';
+import { RawConnection } from '../support/clients/raw-client.ts';
+import { TestCluster } from '../support/clusters/cluster.ts';
 
 let cluster: TestCluster | null = null;
 let kafka: Kafka;

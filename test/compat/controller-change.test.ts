@@ -3,8 +3,8 @@ import { afterEach, expect, test } from 'vitest';
 import { configResourceType } from '../../src/config/config-resource.ts';
 import { Broker, type Cluster } from '../../src/index.ts';
 import { errorCode } from '../../src/wire/errors.ts';
-import { until } from '../support/process-cluster.ts';
-import { RawConnection, type RawRequest } from '../support/raw-client.ts';
+import { RawConnection, type RawRequest } from '../support/clients/raw-client.ts';
+import { until } from '../support/clusters/process-cluster.ts';
 
 let cluster: Cluster | null = null;
 

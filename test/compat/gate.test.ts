@@ -2,8 +2,8 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { mayRerun } from '../support/gate/reruns.ts';
 import { repositoryPath, run, temporaryFolder } from '../support/processes.ts';
-import { mayRerun } from '../support/reruns.ts';
 
 const TOOLS = 'test/compat/tools/tools.test.ts';
 const PASSING = "test('passes', () => {});";
@@ -23,7 +23,7 @@ async function runGate(files: Record<string, string>) {
     { test: { name: 'quick', include: ['test/unit/**/*.test.ts'] } },
     { test: { name: 'compat', include: ['test/{compat,chaos,release}/**/*.test.ts'] } },
   ];
-  const reporters = [join(repositoryPath, 'test/support/summary-reporter.ts')];
+  const reporters = [join(repositoryPath, 'test/support/gate/summary-reporter.ts')];
   const config = { cacheDir: 'cache', test: { projects, reporters, maxWorkers: 1, cache: false } };
   write('vitest.config.js', `export default ${JSON.stringify(config)};`);
   mkdirSync(join(folder.path, 'node_modules'));

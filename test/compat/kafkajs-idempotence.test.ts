@@ -7,8 +7,8 @@ import kafkajs, { type Admin, type Producer } from 'kafkajs';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { sizeInBytes } from '../../src/wire/records/record-batch.ts';
 import { readRecords } from '../../src/wire/records/records.ts';
-import { type EmbeddedBroker, startEmbedded } from '../support/embedded.ts';
-import { type Body, RawConnection } from '../support/raw-client.ts';
+import { type Body, RawConnection } from '../support/clients/raw-client.ts';
+import { type EmbeddedBroker, startEmbedded } from '../support/clusters/embedded.ts';
 
 const { CompressionTypes, Kafka, logLevel, Partitioners } = kafkajs;
 const PATIENCE_MS = 20_000;

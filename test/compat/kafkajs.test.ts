@@ -3,7 +3,7 @@
 import kafkajs, { type Consumer, type EachMessagePayload, type Kafka as KafkaClient } from 'kafkajs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { compress, decompress } from '../../src/wire/records/compression.ts';
-import { type EmbeddedBroker, fresh, startEmbedded } from '../support/embedded.ts';
+import { type EmbeddedBroker, fresh, startEmbedded } from '../support/clusters/embedded.ts';
 import { scope } from '../support/scope.ts';
 
 const { CompressionCodecs, CompressionTypes, ConfigResourceTypes, Kafka, logLevel } = kafkajs;

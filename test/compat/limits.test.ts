@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net';
 import kafkajs from 'kafkajs';
 import { expect, test, vi } from 'vitest';
 import { Broker } from '../../src/index.ts';
-import { RawConnection } from '../support/raw-client.ts';
+import { RawConnection } from '../support/clients/raw-client.ts';
 
 const { ConfigResourceTypes, Kafka, logLevel } = kafkajs;
 

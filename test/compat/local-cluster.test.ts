@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { Broker, type Cluster, type ClusterOptions } from '../../src/index.ts';
-import { describeQuorum, until } from '../support/process-cluster.ts';
+import { RawConnection } from '../support/clients/raw-client.ts';
+import { describeQuorum, until } from '../support/clusters/process-cluster.ts';
 import { freePort, freePortRow, temporaryFolder } from '../support/processes.ts';
-import { RawConnection } from '../support/raw-client.ts';
 
 const clusters: Cluster[] = [];
 const closed: (() => Promise<unknown>)[] = [];

@@ -10,7 +10,7 @@ import {
   stringSerializers,
 } from '@platformatic/kafka';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { type EmbeddedBroker, fresh, startEmbedded } from '../support/embedded.ts';
+import { type EmbeddedBroker, fresh, startEmbedded } from '../support/clusters/embedded.ts';
 import { groupProtocols } from '../support/scope.ts';
 
 type Text = Message<string, string, string, string>;

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { Broker } from '../../src/index.ts';
-import { type Body, RawConnection } from '../support/raw-client.ts';
+import { type Body, RawConnection } from '../support/clients/raw-client.ts';
 import { batch, produce } from './differential/script.ts';
 
 const PATIENCE_MS = 20_000;

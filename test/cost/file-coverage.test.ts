@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { fileRows } from '../../bench/cost/file-rows.ts';
-import { brokerConfigs } from '../../src/config/broker-configs.ts';
-import { ottlaConfigs } from '../../src/config/ottla-configs.ts';
+import { brokerConfigs } from '../../src/config/definitions/broker-configs.ts';
+import { ottlaConfigs } from '../../src/config/definitions/ottla-configs.ts';
 import { repositoryPath } from '../support/processes.ts';
 
 const entries = new Set(fileRows.map(({ entry }) => entry));

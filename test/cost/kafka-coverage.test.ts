@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { apiInputs } from '../../bench/cost/kafka/api-inputs.ts';
 import { pathsOf } from '../../bench/cost/kafka/generated-body.ts';
 import { kafkaRows } from '../../bench/cost/kafka-rows.ts';
-import { versionsOf } from '../support/raw-client.ts';
+import { versionsOf } from '../support/clients/raw-client.ts';
 import { allSchemas } from '../support/schemas.ts';
 
 const requests = [...(await allSchemas()).values()]

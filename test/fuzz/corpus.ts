@@ -4,8 +4,8 @@
 import { everyApi } from '../../scripts/generate-api-table.ts';
 import { decode } from '../../src/wire/codec.ts';
 import { scripts } from '../compat/differential/scripts/index.ts';
+import { type Body, encodeBody, schemaOf } from '../support/clients/raw-client.ts';
 import { readGolden } from '../support/golden.ts';
-import { type Body, encodeBody, schemaOf } from '../support/raw-client.ts';
 
 export interface Seed {
   readonly api: string;

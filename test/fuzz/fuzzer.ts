@@ -14,7 +14,7 @@ import {
   encodeRequest,
   RawConnection,
   schemaOf,
-} from '../support/raw-client.ts';
+} from '../support/clients/raw-client.ts';
 import type { Seed } from './corpus.ts';
 import { Dictionary, mutate, mutateBytes } from './mutation.ts';
 import { SeededRandom } from './seeded-random.ts';

@@ -4,7 +4,7 @@ import { decode } from '../../src/wire/codec.ts';
 import { buildBatch } from '../../src/wire/records/records.ts';
 import type { Fields, Type } from '../../src/wire/schema.ts';
 import { includesVersion } from '../../src/wire/versions.ts';
-import { type Body, encodeBody, schemaOf } from '../support/raw-client.ts';
+import { type Body, encodeBody, schemaOf } from '../support/clients/raw-client.ts';
 import type { Seed } from './corpus.ts';
 import type { SeededRandom } from './seeded-random.ts';
 

@@ -1,8 +1,8 @@
 /** Writes and uses the data that releases store since e388e52: ACLs, users who log in, share state and streams groups. */
 import { deepStrictEqual, ok } from 'node:assert';
 import { pbkdf2Sync } from 'node:crypto';
-import { acl, creationOf, DENY, GROUP, PREFIXED } from '../support/acls.ts';
-import type { Body } from '../support/raw-client.ts';
+import { acl, creationOf, DENY, GROUP, PREFIXED } from '../support/clients/acls.ts';
+import type { Body } from '../support/clients/raw-client.ts';
 import { eventually } from './cli-process.ts';
 import { type ClusterClient, firstIn, listIn } from './cluster-client.ts';
 import type { Workload } from './workload.ts';

@@ -1,7 +1,7 @@
 /** Sends single requests to a cluster. It does no routing: a request goes to each broker in turn until one accepts it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ErrorName, errorName } from '../../src/wire/errors.ts';
-import { type Body, RawConnection } from '../support/raw-client.ts';
+import { type Body, RawConnection } from '../support/clients/raw-client.ts';
 
 const PATIENCE_MS = 60_000;
 

@@ -6,8 +6,8 @@
  */
 import * as header from '../../src/wire/records/record-batch.ts';
 import { batches, ensureValidBatch, readRecords } from '../../src/wire/records/records.ts';
-import { aclFilter } from '../support/acls.ts';
-import type { Body } from '../support/raw-client.ts';
+import { aclFilter } from '../support/clients/acls.ts';
+import type { Body } from '../support/clients/raw-client.ts';
 import { type ClusterClient, firstIn, listIn } from './cluster-client.ts';
 
 export type StoredState = Record<string, string[]>;

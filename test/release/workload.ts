@@ -2,7 +2,7 @@
 import { deepStrictEqual } from 'node:assert';
 import { compressionTypes } from '../../src/wire/records/record-batch.ts';
 import { type BatchOptions, buildBatch } from '../../src/wire/records/records.ts';
-import type { Body } from '../support/raw-client.ts';
+import type { Body } from '../support/clients/raw-client.ts';
 import { eventually } from './cli-process.ts';
 import { type ClusterClient, firstIn } from './cluster-client.ts';
 import { readLog, resourceTypes } from './stored-state.ts';

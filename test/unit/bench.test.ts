@@ -1,10 +1,17 @@
 // What the benches make of their figures: which rows a line of the goals takes, what counts as worse, the page.
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { type BenchRow, median } from '../../bench/bench.ts';
-import { goals, judge, lossesOf, wordsOf } from '../../bench/goals.ts';
-import { pagePath, readLastRun, renderResults, resultsPagePath, withEarlier, withTables } from '../../bench/report.ts';
-import { isWorse, type Result } from '../../bench/results.ts';
+import { type BenchRow, median } from '../../bench/harness/bench.ts';
+import { goals, judge, lossesOf, wordsOf } from '../../bench/report/goals.ts';
+import {
+  pagePath,
+  readLastRun,
+  renderResults,
+  resultsPagePath,
+  withEarlier,
+  withTables,
+} from '../../bench/report/report.ts';
+import { isWorse, type Result } from '../../bench/report/results.ts';
 
 function result(bench: string, ...rows: BenchRow[]): Result {
   return { bench, title: bench, machine: 'a machine', size: 'quick', seconds: 1, rows, raw: [] };

@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { afterEach, expect, test } from 'vitest';
 import { Broker, type BrokerOptions } from '../../src/index.ts';
-import { batchOf } from '../support/logs.ts';
+import { RawConnection } from '../support/clients/raw-client.ts';
+import { batchOf } from '../support/disks/logs.ts';
 import { temporaryFolder } from '../support/processes.ts';
-import { RawConnection } from '../support/raw-client.ts';
 
 let broker: Broker | undefined;
 afterEach(async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { filesOutside, SHARDS } from '../support/gate/shards.ts';
+import { findSuites } from '../support/gate/suites.ts';
 import { repositoryPath } from '../support/processes.ts';
-import { filesOutside, SHARDS } from '../support/shards.ts';
-import { findSuites } from '../support/suites.ts';
 
 const { compat } = findSuites(repositoryPath);
 const filesIn = (choice?: string) => compat.filter((file) => !filesOutside(choice).includes(file));

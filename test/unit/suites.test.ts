@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { listedFiles } from '../support/gate/suites.ts';
 import { repositoryPath, runOrThrow } from '../support/processes.ts';
-import { listedFiles } from '../support/suites.ts';
 import { prepareGo, prepareJava, prepareKcat, preparePython } from '../support/toolchain.ts';
 
 const { scripts } = JSON.parse(readFileSync(join(repositoryPath, 'package.json'), 'utf8'));

@@ -10,7 +10,7 @@ const root = join(import.meta.dirname, '../..');
 const source = join(root, 'src');
 
 /** Domain folders whose service interfaces, and the values that belong to these, APIs speak of. */
-const DOMAIN = ['raft', 'metadata', 'controller', 'coordinator', 'replication', 'security', 'share'];
+const DOMAIN = ['raft', 'metadata', 'controller', 'coordinator', 'replication', 'security', 'share-delivery'];
 const SERVED = ['base', 'wire', 'config', 'metrics', 'telemetry', ...DOMAIN];
 
 /** Folders of ours that a folder may import, also only for a type; itself always. */
@@ -28,14 +28,18 @@ const rules: Record<string, readonly string[]> = {
   coordinator: ['base', 'wire', 'metadata', 'metrics'],
   security: ['base', 'wire', 'config', 'metadata', 'metrics'],
   replication: ['base', 'wire', 'log', 'metadata', 'metrics'],
-  share: ['base', 'wire', 'log', 'metadata', 'metrics', 'coordinator', 'replication'],
+  'share-delivery': ['base', 'wire', 'log', 'metadata', 'metrics', 'coordinator', 'replication'],
   quorum: ['base', 'wire', 'io', 'log', 'raft', 'metadata', 'controller'],
   peers: ['base', 'wire', 'net', 'raft', 'metadata', 'controller', 'coordinator', 'replication'],
   workers: ['base', 'io', 'log'],
   apis: [...SERVED, 'peers'],
-  http: SERVED,
-  testkit: [...SERVED, 'apis', 'io', 'log', 'net'],
-  console: ['base', 'testkit'],
+  monitoring: SERVED,
+  public: ['base'],
+  json: ['base'],
+  client: ['base', 'wire', 'config', 'coordinator', 'security', 'public', 'json', 'control-api'],
+  http: ['base', 'wire', 'net', 'security', 'public', 'json', 'client', 'control-api'],
+  'control-api': [...SERVED, 'apis', 'io', 'log', 'net', 'public', 'json', 'client', 'http'],
+  console: ['base', 'public', 'client', 'http', 'control-api'],
   net: ['base', 'wire', 'security', 'metrics'],
 };
 
@@ -50,7 +54,7 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:dns/promises': ['net/'],
   'node:fs': ['io/', 'cli/'],
   'node:fs/promises': ['io/'],
-  'node:http': ['http/', 'testkit/http/', 'testkit/remote/', 'net/http-post.ts'],
+  'node:http': ['monitoring/', 'http/', 'control-api/remote/', 'net/http-post.ts'],
   'node:child_process': ['cli/', 'io/'],
   'node:timers': [],
   'node:timers/promises': ['base/real-timers.ts'],

@@ -2,7 +2,7 @@
  * Every Kafka API, with the values that take a generated request past its first checks. A new API must be added here,
  * or test/cost/kafka-coverage.test.ts fails.
  */
-import type { RawConnection } from '../../../test/support/raw-client.ts';
+import type { RawConnection } from '../../../test/support/clients/raw-client.ts';
 import { ask, askUntilServed, type Facts, initProducer, topicName } from './broker.ts';
 import type { Values } from './generated-body.ts';
 

@@ -1,6 +1,6 @@
 /** The broker of the Kafka rows, with topics, groups and transactional ids for the inputs to name. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Body, RawConnection, versionsOf } from '../../../test/support/raw-client.ts';
+import { type Body, RawConnection, versionsOf } from '../../../test/support/clients/raw-client.ts';
 import type { BrokerSetup, CostBroker } from '../row.ts';
 
 export const NAME_COUNT = 20;

@@ -1,7 +1,13 @@
 /** Sends the request of a Kafka row, and classifies what comes back. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ErrorName, errorCode } from '../../../src/wire/errors.ts';
-import { type Body, RawConnection, type RawRequest, schemaOf, versionsOf } from '../../../test/support/raw-client.ts';
+import {
+  type Body,
+  RawConnection,
+  type RawRequest,
+  schemaOf,
+  versionsOf,
+} from '../../../test/support/clients/raw-client.ts';
 import { type CostBroker, type CostRow, type Outcome, SERVED } from '../row.ts';
 import { controllerPortOf, kafkaBroker, valuesOf } from './broker.ts';
 

@@ -2,7 +2,7 @@
 import { buildBatch } from '../../../src/wire/records/records.ts';
 import type { Field, Fields, Type } from '../../../src/wire/schema.ts';
 import { includesVersion } from '../../../src/wire/versions.ts';
-import type { Body } from '../../../test/support/raw-client.ts';
+import type { Body } from '../../../test/support/clients/raw-client.ts';
 import { type Facts, groupId, NAME_COUNT, PARTITION_COUNT, topicName, transactionalId } from './broker.ts';
 
 /** Fixed values by field name or by path, such as `timeoutMs` or `topics.numPartitions`. */

@@ -1,6 +1,6 @@
 /** Generates the rows of every Kafka API from its schema. */
 import type { Field } from '../../../src/wire/schema.ts';
-import { type RawConnection, schemaOf, versionsOf } from '../../../test/support/raw-client.ts';
+import { type RawConnection, schemaOf, versionsOf } from '../../../test/support/clients/raw-client.ts';
 import { type CostContext, type CostRow, type Outcome, type Scale, SERVED } from '../row.ts';
 import { type ApiInput, apiInputs, commonValues } from './api-inputs.ts';
 import { factsOf, kafkaBroker, lockedBroker } from './broker.ts';

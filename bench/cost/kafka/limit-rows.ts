@@ -1,10 +1,10 @@
 /** The Kafka rows at and just past the stated limits of requests and share sessions. */
 import { ELEMENTS_PER_PARTITION, REQUEST_ELEMENTS_MAX } from '../../../src/apis/pipeline/request-limits.ts';
-import { CONNECTION_SESSIONS_MAX, UNKNOWN_PARTITIONS_MAX } from '../../../src/share/share-sessions.ts';
+import { CONNECTION_SESSIONS_MAX, UNKNOWN_PARTITIONS_MAX } from '../../../src/share-delivery/share-sessions.ts';
 import { encode } from '../../../src/wire/codec.ts';
 import { LONG_STRINGS_MAX, MAX_COLLECTION_ELEMENTS, MAX_TAGGED_FIELDS } from '../../../src/wire/reader.ts';
 import { consumerProtocolSubscription } from '../../../src/wire/schema/consumer-protocol-subscription.ts';
-import { type Body, versionsOf } from '../../../test/support/raw-client.ts';
+import { type Body, versionsOf } from '../../../test/support/clients/raw-client.ts';
 import { type CostRow, type Outcome, SERVED } from '../row.ts';
 import { groupId, kafkaBroker, NAME_COUNT, PARTITION_COUNT, range, topicName } from './broker.ts';
 import { connectFor, exchange, requestRow } from './exchange.ts';

@@ -18,9 +18,9 @@ import {
 } from '../../wire/schema/incremental-alter-configs.ts';
 import type { AlterConfigsController } from '../alter-configs.ts';
 import { containsCreatedTopics } from '../create-topics.ts';
+import { type CreationOrigin, reportCreation } from '../events/topic-events.ts';
 import type { IncrementalAlterConfigsController } from '../incremental-alter-configs.ts';
 import type { ForwardedClient, ForwardedRequests } from '../pipeline/forwarded-requests.ts';
-import { type CreationOrigin, reportCreation } from '../pipeline/topic-events.ts';
 import type { AlterConfigsResult } from './alter-configs-preprocess.ts';
 import type { CreatableTopic, TopicController, TopicVisibility } from './topic-controller.ts';
 

@@ -24,8 +24,8 @@ import type { ClientQuotaImage, QuotaEntityPart } from '../../metadata/metadata-
 import { type RateWindow, SampledRate } from '../../metrics/sampled-rate.ts';
 import { TokenBucket } from '../../metrics/token-bucket.ts';
 import { UsageTable } from '../../metrics/usage-table.ts';
+import { clientFields, clientName } from '../events/response-observer.ts';
 import type { RequestContext } from '../handler.ts';
-import { clientFields, clientName } from './response-observer.ts';
 
 export interface ClientQuotasOptions {
   readonly clock: Clock;

@@ -33,6 +33,7 @@ import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
 import { includesVersion, parseVersions, type VersionRange } from '../../wire/versions.ts';
 import { Writer } from '../../wire/writer.ts';
 import { unsupportedApiVersionsResponse } from '../api-versions.ts';
+import type { ResponseObserver } from '../events/response-observer.ts';
 import type { Handler, RequestContext } from '../handler.ts';
 import { type Access, enforceAccess } from './access.ts';
 import type { TimeQuota } from './client-quotas.ts';
@@ -43,7 +44,6 @@ import { elementLimitOf, LongListQueue, SMALL_REQUEST_BYTES } from './request-li
 import type { RequestMonitor } from './request-monitor.ts';
 import { RequestUsage } from './request-usage.ts';
 import { errorCodesOf } from './response-errors.ts';
-import type { ResponseObserver } from './response-observer.ts';
 
 /** A handler with its message types hidden behind `serve`, so that all handlers fit in one table. */
 export interface Api {

@@ -8,9 +8,9 @@ import {
   parseAcknowledgements,
   REQUEST_RANGES_MAX,
   type ShareFailure,
-} from '../../share/acknowledgements.ts';
-import type { ShareDelivery } from '../../share/share-delivery.ts';
-import { keyOf, type PartitionId, type ShareSession } from '../../share/share-sessions.ts';
+} from '../../share-delivery/acknowledgements.ts';
+import type { ShareDelivery } from '../../share-delivery/share-delivery.ts';
+import { keyOf, type PartitionId, type ShareSession } from '../../share-delivery/share-sessions.ts';
 import { type ErrorName, KafkaError } from '../../wire/errors.ts';
 import type { RequestContext } from '../handler.ts';
 import { type Access, denialOf, onResource, perItem } from '../pipeline/access.ts';

@@ -1,8 +1,8 @@
 /** What the five APIs of the share coordinator have in common: each runs one operation per partition of one group. */
 import { mapInSteps, runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
 import type { Uuid } from '../../base/uuid.ts';
-import type { ShareCoordinator } from '../../coordinator/share/commands.ts';
-import type { SharePartitionKey, ShareStateResult } from '../../coordinator/share/share-state.ts';
+import type { ShareCoordinator } from '../../coordinator/share-state/commands.ts';
+import type { SharePartitionKey, ShareStateResult } from '../../coordinator/share-state/share-state.ts';
 import { type ErrorName, errorCode } from '../../wire/errors.ts';
 
 export interface ShareStateServices {

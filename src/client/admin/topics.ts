@@ -1,6 +1,6 @@
 /** Lists, describes, creates and deletes topics. */
 import { ZERO_UUID } from '../../base/uuid.ts';
-import { topicConfigs } from '../../config/topic-configs.ts';
+import { topicConfigs } from '../../config/definitions/topic-configs.ts';
 import type { ClientSession } from '../../control-api/session.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';

@@ -1,8 +1,9 @@
 /** Changes settings with IncrementalAlterConfigs. */
+
+import { ottlaConfigs } from '../../config/definitions/ottla-configs.ts';
+import { isProviderSetting, likelySetting } from '../../config/definitions/setting-names.ts';
+import { topicConfigs } from '../../config/definitions/topic-configs.ts';
 import { configOperation } from '../../config/incremental-configs.ts';
-import { ottlaConfigs } from '../../config/ottla-configs.ts';
-import { isProviderSetting, likelySetting } from '../../config/setting-names.ts';
-import { topicConfigs } from '../../config/topic-configs.ts';
 import type { Session } from '../../control-api/session.ts';
 import { awaitMetadata } from '../../control-api/time/advance-steps.ts';
 import type { ConfigChanges } from '../../public/configs.ts';

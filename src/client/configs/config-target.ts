@@ -1,10 +1,11 @@
 /** The topic or broker whose settings an operation reads or changes. */
-import { brokerConfigs, dynamicOnlyConfigs } from '../../config/broker-configs.ts';
+
 import { type ConfigKey, findKey } from '../../config/config-key.ts';
 import { configResourceType } from '../../config/config-resource.ts';
-import { ottlaConfigs } from '../../config/ottla-configs.ts';
-import { baseName } from '../../config/setting-names.ts';
-import { topicConfigs } from '../../config/topic-configs.ts';
+import { brokerConfigs, dynamicOnlyConfigs } from '../../config/definitions/broker-configs.ts';
+import { ottlaConfigs } from '../../config/definitions/ottla-configs.ts';
+import { baseName } from '../../config/definitions/setting-names.ts';
+import { topicConfigs } from '../../config/definitions/topic-configs.ts';
 import type { Session } from '../../control-api/session.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Exchange, SendOptions } from '../../wire/node-client.ts';

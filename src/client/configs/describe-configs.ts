@@ -1,7 +1,7 @@
 /** Reads settings with DescribeConfigs, which authorizes the caller and conceals sensitive values. */
 import { topicEntries } from '../../config/config-entries.ts';
 import { configSource } from '../../config/config-resource.ts';
-import { baseName } from '../../config/setting-names.ts';
+import { baseName } from '../../config/definitions/setting-names.ts';
 import type { Session } from '../../control-api/session.ts';
 import type { ConfigEntry, ConfigSource } from '../../public/configs.ts';
 import {

@@ -4,11 +4,12 @@
  * If a provider cannot resolve a reference, Kafka uses the text of the reference as the value. Ottla reports an error
  * instead, because that text could otherwise become a password that anyone can guess.
  */
-import { brokerConfigs } from '../broker-configs.ts';
+
 import { ConfigError } from '../config-key.ts';
 import { elementsOf, resolve } from '../config-value.ts';
-import type { ConfigFindings, GivenSettings } from '../given-settings.ts';
-import { isProviderSetting } from '../setting-names.ts';
+import { brokerConfigs } from '../definitions/broker-configs.ts';
+import { isProviderSetting } from '../definitions/setting-names.ts';
+import type { ConfigFindings, GivenSettings } from '../sources/given-settings.ts';
 import { type ProvidedValue, ProvidedValues } from './provided-values.ts';
 import { createProvider, type Lookup, type Provider, type ProviderAccess, type Target } from './provider.ts';
 

@@ -1,9 +1,10 @@
 /** Records which settings have values from config providers, so that messages and DescribeConfigs do not reveal them. */
-import { brokerConfigs, dynamicOnlyConfigs } from '../broker-configs.ts';
+
 import { findKey, isSensitive } from '../config-key.ts';
 import { elementsOf } from '../config-value.ts';
-import { ottlaConfigs } from '../ottla-configs.ts';
-import { baseName } from '../setting-names.ts';
+import { brokerConfigs, dynamicOnlyConfigs } from '../definitions/broker-configs.ts';
+import { ottlaConfigs } from '../definitions/ottla-configs.ts';
+import { baseName } from '../definitions/setting-names.ts';
 
 export interface ProvidedValue {
   /** The reference as it was written, such as `${env:PASSWORD}`. */

@@ -4,9 +4,9 @@ import { PackageLoadError } from '../../base/packages.ts';
 import { compileExpression, ExpressionError } from '../../base/re2.ts';
 import { ConfigError } from '../config-key.ts';
 import { elementsOf } from '../config-value.ts';
-import { parseProperties } from '../properties.ts';
-import { decodeProperties } from '../properties-encoding.ts';
-import { readFailure } from '../read-failure.ts';
+import { parseProperties } from '../sources/properties.ts';
+import { decodeProperties } from '../sources/properties-encoding.ts';
+import { readFailure } from '../sources/read-failure.ts';
 
 /** Access to files and environment variables. The file functions throw errors that have a `code`. */
 export interface ProviderAccess {

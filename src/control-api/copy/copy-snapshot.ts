@@ -9,7 +9,7 @@ import type { GroupAddress } from '../../client/admin/group-type.ts';
 import { quoted } from '../../client/checked-input.ts';
 import { assertSuccess, requestError } from '../../client/request-errors.ts';
 import { configResourceType } from '../../config/config-resource.ts';
-import type { TopicSpec } from '../../config/topic-spec.ts';
+import type { TopicSpec } from '../../config/sources/topic-spec.ts';
 import type { Partition } from '../../replication/partition.ts';
 import {
   alterShareGroupOffsetsRequest,

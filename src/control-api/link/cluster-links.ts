@@ -22,7 +22,7 @@ import type { OpenConnection } from '../../net/socket-server.ts';
 import type { FetchSessionCache } from '../../replication/fetch-session-cache.ts';
 import type { HostedPartitions } from '../../replication/hosted-partitions.ts';
 import type { Permissions } from '../../security/authorization/permissions.ts';
-import type { ShareDelivery } from '../../share/share-delivery.ts';
+import type { ShareDelivery } from '../../share-delivery/share-delivery.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
 import type { VersionRange } from '../../wire/versions.ts';
 import type { BrokerStartup } from '../reset/startup-state.ts';

@@ -2,7 +2,7 @@
 import { runTimeSliced, type Steps } from '../../base/steps.ts';
 import type { EncodedRecord } from '../../client/records/encoded-record.ts';
 import { partitionOf } from '../../client/records/partitioner.ts';
-import type { TopicSpec } from '../../config/topic-spec.ts';
+import type { TopicSpec } from '../../config/sources/topic-spec.ts';
 import { buildBatch, type RecordInput } from '../../wire/records/records.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { HeldCluster } from './held-cluster.ts';

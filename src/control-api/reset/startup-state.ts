@@ -3,7 +3,7 @@
  * broker that never resets pays nothing. The first reset turns it into a snapshot.
  */
 
-import type { TopicSpec } from '../../config/topic-spec.ts';
+import type { TopicSpec } from '../../config/sources/topic-spec.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import type { Seed } from '../seeds/seed.ts';
 import type { StoredSnapshot } from './stored-snapshot.ts';

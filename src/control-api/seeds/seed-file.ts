@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { EncodedRecord } from '../../client/records/encoded-record.ts';
 import { newRecordFromJson, newRecordsFromJson } from '../../client/records/record-json.ts';
-import { decodeUtf16 } from '../../config/properties-encoding.ts';
+import { decodeUtf16 } from '../../config/sources/properties-encoding.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { SeedFile } from './seed.ts';
 

@@ -27,9 +27,9 @@ import {
 import type { ConsumerGroupRecord } from './consumer/consumer-group-records.ts';
 import type { Migration, Replacement } from './consumer/consumer-groups.ts';
 import { hasUserData, readAssignment, readSubscription, writeAssignment } from './consumer/embedded-protocol.ts';
-import { groupMetadataHash } from './consumer/metadata-hash.ts';
 import type { GroupConfig } from './group-config.ts';
 import { type GroupRecord, newGroupMetadataRecord } from './group-records.ts';
+import { groupMetadataHash } from './modern/metadata-hash.ts';
 
 export class GroupMigration implements Migration {
   readonly #config: GroupConfig;

@@ -1,8 +1,12 @@
 /** Chooses the node's authorizer, and keeps its ACLs up to date with the metadata image. */
 import type { EventSink } from '../../base/event-log.ts';
 import type { Logger } from '../../base/logger.ts';
-import { AUTHORIZER_SETTING_NAMES, assertSuperUsers, authorizerSettings } from '../../config/authorizer-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
+import {
+  AUTHORIZER_SETTING_NAMES,
+  assertSuperUsers,
+  authorizerSettings,
+} from '../../config/definitions/authorizer-settings.ts';
 import { isLoopback } from '../../config/listeners.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';

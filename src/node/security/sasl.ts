@@ -13,7 +13,7 @@ import { ConfigError } from '../../config/config-key.ts';
 import { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { usesSasl } from '../../config/listener-protocols.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
-import { readFailure } from '../../config/read-failure.ts';
+import { readFailure } from '../../config/sources/read-failure.ts';
 import type { MetricSource } from '../../metrics/metric-family.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
 import { type JaasFile, jaasSettingName, kerberosModules, parseJaasFile } from '../../security/sasl/jaas.ts';

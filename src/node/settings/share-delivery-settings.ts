@@ -1,11 +1,11 @@
 /** Maps the settings and the metadata image to the configs that govern the delivery to a share group. */
 import type { BrokerSettings } from '../../config/broker-settings.ts';
+import type { GroupConfigName } from '../../config/definitions/group-configs.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { effectiveGroupConfigs, withinBounds } from '../../config/group-config.ts';
-import type { GroupConfigName } from '../../config/group-configs.ts';
 import { resetDurationMs } from '../../config/reset-duration.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
-import type { ShareSettings } from '../../share/share-settings.ts';
+import type { ShareSettings } from '../../share-delivery/share-settings.ts';
 
 type Overrides = ReadonlyMap<string, string>;
 

@@ -1,9 +1,9 @@
 /** Maps the settings and the metadata image to the config of streams groups (KIP-1071). */
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import { elementsOf } from '../../config/config-value.ts';
+import type { GroupConfigName } from '../../config/definitions/group-configs.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { effectiveGroupConfigs, withinBounds } from '../../config/group-config.ts';
-import type { GroupConfigName } from '../../config/group-configs.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { StreamsGroupConfig, StreamsGroupSettings } from '../../coordinator/group/streams/streams-group-config.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';

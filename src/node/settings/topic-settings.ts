@@ -6,7 +6,7 @@ import type { NewTopicDefaults } from '../../apis/admin/cluster-changes.ts';
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { resolveTopicConfig, type TopicConfig } from '../../config/topic-config.ts';
-import { SHARE_STATE_TOPIC } from '../../coordinator/share/share-state.ts';
+import { SHARE_STATE_TOPIC } from '../../coordinator/share-state/share-state.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 
 /**

@@ -8,7 +8,7 @@
  *    `allow.everyone.if.no.acl.found` is true.
  */
 import type { Uuid } from '../../base/uuid.ts';
-import type { AuthorizerSettings } from '../../config/authorizer-settings.ts';
+import type { AuthorizerSettings } from '../../config/definitions/authorizer-settings.ts';
 import type { AclBinding } from '../../metadata/acl-binding.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 import { KafkaError } from '../../wire/errors.ts';

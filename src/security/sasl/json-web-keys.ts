@@ -9,7 +9,7 @@ import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import { sleep } from '../../base/sleep.ts';
 import { ConfigError } from '../../config/config-key.ts';
-import { decodeUtf16 } from '../../config/properties-encoding.ts';
+import { decodeUtf16 } from '../../config/sources/properties-encoding.ts';
 import { jose } from './jose.ts';
 
 export interface KeySet {

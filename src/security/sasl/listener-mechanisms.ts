@@ -2,7 +2,7 @@
 import type { JWTVerifyGetKey } from 'jose';
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
-import { saslServerHandlers } from '../../config/known-classes.ts';
+import { saslServerHandlers } from '../../config/definitions/known-classes.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
 import { scramMechanisms } from '../../metadata/scram-credential.ts';
 import {

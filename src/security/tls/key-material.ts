@@ -5,7 +5,7 @@
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { ConfigError } from '../../config/config-key.ts';
 import type { ListenerSettings } from '../../config/listener-settings.ts';
-import { readFailure } from '../../config/read-failure.ts';
+import { readFailure } from '../../config/sources/read-failure.ts';
 import { DerError, Tag } from './der.ts';
 import { JKS_MAGIC, readJks } from './stores/jks.ts';
 import { looksLikePem, pemText, readPemCertificates, readPemKey } from './stores/pem.ts';

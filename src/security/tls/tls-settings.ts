@@ -1,8 +1,8 @@
 /** Translates a listener's `ssl.*` settings, apart from its stores. A setting that cannot be enforced is a ConfigError. */
 import { ConfigError } from '../../config/config-key.ts';
 import { resolve } from '../../config/config-value.ts';
+import { ottlaConfigs } from '../../config/definitions/ottla-configs.ts';
 import type { ListenerSettings } from '../../config/listener-settings.ts';
-import { ottlaConfigs } from '../../config/ottla-configs.ts';
 import { type CipherSuite, cipherSuitesOf } from './cipher-suites.ts';
 import { type PrincipalMapper, parsePrincipalRules } from './principal-rules.ts';
 

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { afterAll, expect, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
-import { ottlaMainPath } from '../../support/brokers.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { run } from '../../support/processes.ts';
 
 const broker = await Broker.start({ port: 0, ephemeral: true });

@@ -16,8 +16,8 @@ import {
   type Load,
   librdkafkaLoads,
   PARTITIONS,
-} from '../../support/cluster-loads.ts';
-import { type PartitionView, ProcessCluster, until } from '../../support/process-cluster.ts';
+} from '../../support/clients/cluster-loads.ts';
+import { type PartitionView, ProcessCluster, until } from '../../support/clusters/process-cluster.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 import { prepareJava, preparePython, suiteTitle } from '../../support/toolchain.ts';
 

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
 import { batches, buildBatch, readRecords } from '../../../src/wire/records/records.ts';
-import { type RunningBroker, startOttla } from '../../support/brokers.ts';
-import { type Body, RawConnection } from '../../support/raw-client.ts';
+import { type Body, RawConnection } from '../../support/clients/raw-client.ts';
+import { type RunningBroker, startOttla } from '../../support/clusters/brokers.ts';
 
 const KEYS = 50;
 const VALUE_SIZE = 2000;

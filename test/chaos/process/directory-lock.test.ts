@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { ottlaMainPath } from '../../support/brokers.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { type RunningProcess, startProcess, temporaryFolder } from '../../support/processes.ts';
 
 const CONTAINER = ['unshare', '--map-root-user', '--pid', '--fork', '--mount-proc', '--kill-child'];

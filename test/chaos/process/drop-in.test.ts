@@ -4,9 +4,9 @@ import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { RawConnection } from '../../support/clients/raw-client.ts';
+import { brokersAt, expectRoundTrip, UserProject, withAdmin } from '../../support/clusters/user-project.ts';
 import { freePort, freePortRow } from '../../support/processes.ts';
-import { RawConnection } from '../../support/raw-client.ts';
-import { brokersAt, expectRoundTrip, UserProject, withAdmin } from '../../support/user-project.ts';
 
 const CLUSTER_ID = 'q1Sh-9_ISia_zwGINzRvyQ';
 

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ottlaMainPath } from '../../support/brokers.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { startProcess } from '../../support/processes.ts';
 
 const hasPrlimit = spawnSync('prlimit', ['--version']).status === 0;

@@ -3,11 +3,11 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { createTopic, waitForEnd } from '../../../bench/log-data.ts';
+import { createTopic, waitForEnd } from '../../../bench/harness/log-data.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { startOttla } from '../../support/brokers.ts';
+import { RawConnection } from '../../support/clients/raw-client.ts';
+import { startOttla } from '../../support/clusters/brokers.ts';
 import { repositoryPath, runOrThrow } from '../../support/processes.ts';
-import { RawConnection } from '../../support/raw-client.ts';
 
 const moduleUrl = pathToFileURL(join(repositoryPath, 'dist/src/cli/garbage-collection.js'));
 

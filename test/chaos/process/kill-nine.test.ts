@@ -8,7 +8,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
-import { type RunningBroker, selfTest, startTested } from '../../support/brokers.ts';
+import { type RunningBroker, selfTest, startTested } from '../../support/clusters/brokers.ts';
 import { type RunningProcess, runOrThrow, startProcess } from '../../support/processes.ts';
 import { prepareGo, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 

@@ -3,7 +3,7 @@
 
 import { readdirSync } from 'node:fs';
 import { afterEach, describe, expect, test } from 'vitest';
-import { ControllerQuorum } from '../../support/controllers.ts';
+import { ControllerQuorum } from '../../support/clusters/controllers.ts';
 import { freePort } from '../../support/processes.ts';
 
 /** A leader that a busy machine halts for a moment stays one. */

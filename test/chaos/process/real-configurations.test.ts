@@ -2,10 +2,10 @@
 // machines. The brokers cannot resolve any container's name.
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { ottlaMainPath } from '../../support/brokers.ts';
+import { type ClientSecurity, sendOne, topicsSeenBy } from '../../support/clients/secured-client.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
+import { expectRoundTrip, UserProject, type Variables, withAdmin } from '../../support/clusters/user-project.ts';
 import { freePortRow, runOrThrow } from '../../support/processes.ts';
-import { type ClientSecurity, sendOne, topicsSeenBy } from '../../support/secured-client.ts';
-import { expectRoundTrip, UserProject, type Variables, withAdmin } from '../../support/user-project.ts';
 
 /** Clients dial `client`. */
 interface Ports {

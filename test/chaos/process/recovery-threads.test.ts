@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { baseOffset } from '../../../src/wire/records/record-batch.ts';
 import { batches, buildBatch } from '../../../src/wire/records/records.ts';
-import { type RunningBroker, startOttla } from '../../support/brokers.ts';
+import { type Body, RawConnection } from '../../support/clients/raw-client.ts';
+import { type RunningBroker, startOttla } from '../../support/clusters/brokers.ts';
 import { temporaryFolder } from '../../support/processes.ts';
-import { type Body, RawConnection } from '../../support/raw-client.ts';
 
 const WAIT_MS = 60_000;
 const TOPIC = 't';

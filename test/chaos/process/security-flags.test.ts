@@ -2,10 +2,10 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ottlaMainPath } from '../../support/brokers.ts';
+import { sendOne } from '../../support/clients/secured-client.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
+import { UserProject } from '../../support/clusters/user-project.ts';
 import { freePortRow, runOrThrow } from '../../support/processes.ts';
-import { sendOne } from '../../support/secured-client.ts';
-import { UserProject } from '../../support/user-project.ts';
 
 const user = { username: 'alice', password: 'hunter2:"\\ é' };
 const FLAGS = ['--tls', '--user', `${user.username}:${user.password}`, '--user=bob:hunter2', '--acl'];

@@ -1,8 +1,8 @@
 // What `ottla` tells somebody who has started it, and what it does before anybody asks.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { ottlaMainPath } from '../../support/brokers.ts';
-import { until } from '../../support/process-cluster.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
+import { until } from '../../support/clusters/process-cluster.ts';
 import { startProcess } from '../../support/processes.ts';
 
 test("an application's KAFKA_ variables do not stop the start, and one that is no setting is named", async () => {

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, describe, expect, test } from 'vitest';
-import { ottlaMainPath } from '../../support/brokers.ts';
-import { ProcessCluster, until } from '../../support/process-cluster.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
+import { ProcessCluster, until } from '../../support/clusters/process-cluster.ts';
 import {
   freePort,
   type RunningProcess,

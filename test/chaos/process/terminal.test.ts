@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { isRunning } from '../../../src/io/process-identity.ts';
-import { ottlaMainPath } from '../../support/brokers.ts';
-import { until } from '../../support/process-cluster.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
+import { until } from '../../support/clusters/process-cluster.ts';
 import {
   freePort,
   freePortRow,

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs, { type Kafka as KafkaClient } from 'kafkajs';
 import { afterEach, describe, expect, test } from 'vitest';
-import { type RunningBroker, startTested } from '../../support/brokers.ts';
+import { type RunningBroker, startTested } from '../../support/clusters/brokers.ts';
 import { type RunningProcess, startProcess } from '../../support/processes.ts';
 import { javaArguments, prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 

@@ -12,7 +12,7 @@
  * alone votes again in epochs in which it has voted, and lacks what it had acknowledged.
  */
 import { SeededRandom } from '../../fuzz/seeded-random.ts';
-import type { DiskOperation } from '../../support/simulated-disk.ts';
+import type { DiskOperation } from '../../support/disks/simulated-disk.ts';
 import type { History } from './history.ts';
 import { CONTROLLER_IDS, type Crash, hostOf, type SimulatedCluster } from './simulated-cluster.ts';
 import type { SimulatedNetwork } from './simulated-network.ts';

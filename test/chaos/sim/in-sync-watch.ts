@@ -9,7 +9,7 @@
  */
 import { isOnlineDirectory } from '../../../src/metadata/directory-id.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
-import type { SimulatedDisk } from '../../support/simulated-disk.ts';
+import type { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { LOSSY_TOPIC } from './administrator.ts';
 import { logOf } from './history.ts';
 import type { PartitionModel } from './metadata-watch.ts';

@@ -3,8 +3,8 @@
  * either leave or vanish. They report what they receive to share-watch.ts.
  */
 import { groupedBy } from '../../../src/base/grouped-by.ts';
-import { ACKNOWLEDGE_TYPES, type AcknowledgeType } from '../../../src/share/acknowledgements.ts';
-import { CLOSE_EPOCH, OPEN_EPOCH } from '../../../src/share/share-sessions.ts';
+import { ACKNOWLEDGE_TYPES, type AcknowledgeType } from '../../../src/share-delivery/acknowledgements.ts';
+import { CLOSE_EPOCH, OPEN_EPOCH } from '../../../src/share-delivery/share-sessions.ts';
 import { type ErrorName, errorName } from '../../../src/wire/errors.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import { batches, readRecords } from '../../../src/wire/records/records.ts';

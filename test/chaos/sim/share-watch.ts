@@ -9,7 +9,7 @@
  * as in Kafka. The first two checks therefore compare the terms of the brokers that responded.
  */
 import type { RecentEvents } from '../../../src/base/recent-events.ts';
-import { SHARE_STATE_TOPIC } from '../../../src/coordinator/share/share-state.ts';
+import { SHARE_STATE_TOPIC } from '../../../src/coordinator/share-state/share-state.ts';
 import { type Address, TOPIC } from './client.ts';
 import type { ExistingPartition } from './existing-partition.ts';
 import type { History } from './history.ts';

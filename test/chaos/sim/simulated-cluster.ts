@@ -13,7 +13,7 @@ import type { Platform } from '../../../src/node/platform.ts';
 import { Node } from '../../../src/node.ts';
 import type { MetadataQuorum } from '../../../src/quorum/metadata-quorum.ts';
 import { SeededRandom } from '../../fuzz/seeded-random.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { MachineClock } from './machine-clock.ts';
 import type { SimulatedNetwork } from './simulated-network.ts';
 import { TimedFileSystem } from './timed-file-system.ts';

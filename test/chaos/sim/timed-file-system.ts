@@ -1,10 +1,10 @@
 /**
- * A simulated disk (test/support/simulated-disk.ts) whose asynchronous calls take virtual time, and any of whose calls may fail. A crash
+ * A simulated disk (test/support/disks/simulated-disk.ts) whose asynchronous calls take virtual time, and any of whose calls may fail. A crash
  * finds writes half done. What is called synchronously takes no time.
  */
 import type { FileHandle, FileStat, FileSystem, OpenMode, VolumeSize } from '../../../src/io/file-system.ts';
 import type { SeededRandom } from '../../fuzz/seeded-random.ts';
-import type { DiskFault, DiskOperation, PowerLoss, SimulatedDisk } from '../../support/simulated-disk.ts';
+import type { DiskFault, DiskOperation, PowerLoss, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import type { Life, VirtualTime } from './virtual-time.ts';
 
 const STALLS_ONE_IN = 50;

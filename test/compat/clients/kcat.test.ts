@@ -1,7 +1,7 @@
 // kcat, as Debian packages it (an older librdkafka), against the broker.
 
 import { expect, test } from 'vitest';
-import type { RunningBroker } from '../../support/brokers.ts';
+import type { RunningBroker } from '../../support/clusters/brokers.ts';
 import { run } from '../../support/processes.ts';
 import { prepareKcat, toolsOf } from '../../support/toolchain.ts';
 import { clientSuite, codecs } from './scenarios.ts';

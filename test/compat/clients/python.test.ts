@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { RunningBroker } from '../../support/brokers.ts';
+import type { RunningBroker } from '../../support/clusters/brokers.ts';
 import { repositoryPath } from '../../support/processes.ts';
 import { scope } from '../../support/scope.ts';
 import { preparePython, toolsOf } from '../../support/toolchain.ts';

@@ -2,7 +2,7 @@
 // cluster is listed. The client programs beside this file print what they saw as JSON; what it has to be is said here, once.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type RunningBroker, startTested } from '../../support/brokers.ts';
+import { type RunningBroker, startTested } from '../../support/clusters/brokers.ts';
 import { runOrThrow } from '../../support/processes.ts';
 import { suiteTitle, type Toolchain } from '../../support/toolchain.ts';
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
+import { RawConnection } from '../../support/clients/raw-client.ts';
 import { startProcess } from '../../support/processes.ts';
-import { RawConnection } from '../../support/raw-client.ts';
 import { preparePython, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { parseExposition } from '../../unit/http/exposition-parser.ts';
 

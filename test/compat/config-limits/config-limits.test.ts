@@ -2,14 +2,14 @@
 
 import { describe, expect, test } from 'vitest';
 import { LONG_MAX } from '../../../src/base/long.ts';
-import { brokerConfigs } from '../../../src/config/broker-configs.ts';
 import { ConfigError, type ConfigKey, type ConfigTable } from '../../../src/config/config-key.ts';
 import { parseConfig } from '../../../src/config/config-value.ts';
-import { groupConfigs } from '../../../src/config/group-configs.ts';
-import { ottlaConfigs } from '../../../src/config/ottla-configs.ts';
-import { topicConfigs } from '../../../src/config/topic-configs.ts';
+import { brokerConfigs } from '../../../src/config/definitions/broker-configs.ts';
+import { groupConfigs } from '../../../src/config/definitions/group-configs.ts';
+import { ottlaConfigs } from '../../../src/config/definitions/ottla-configs.ts';
+import { topicConfigs } from '../../../src/config/definitions/topic-configs.ts';
 import { StartError } from '../../../src/node/node-options.ts';
-import { errorOf, until } from '../../support/plain-client.ts';
+import { errorOf, until } from '../../support/clients/plain-client.ts';
 import { Outcome, type Probe } from './probes.ts';
 import { brokerRows, type End, groupRows, type Rows, topicRows } from './rows.ts';
 import { GROUP, Scene, TOPIC } from './scene.ts';

@@ -2,9 +2,9 @@
 
 import { LONG_MAX } from '../../../src/base/long.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { errorOf, first, isCoordinatorStarting, until } from '../../support/plain-client.ts';
-import type { Body } from '../../support/raw-client.ts';
-import { createToken, describeTokens, TOKEN_SETTINGS } from '../../support/token-clients.ts';
+import { errorOf, first, isCoordinatorStarting, until } from '../../support/clients/plain-client.ts';
+import type { Body } from '../../support/clients/raw-client.ts';
+import { createToken, describeTokens, TOKEN_SETTINGS } from '../../support/clients/token-clients.ts';
 import { type WideBatchOptions, wideBatch } from '../../support/wide-batches.ts';
 import { GROUP, type Scene, type Texts, TOPIC } from './scene.ts';
 

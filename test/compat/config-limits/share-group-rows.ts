@@ -1,6 +1,6 @@
 // The rows of the settings that the group coordinator applies to share groups.
 
-import { errorOf, first, isCoordinatorStarting, until } from '../../support/plain-client.ts';
+import { errorOf, first, isCoordinatorStarting, until } from '../../support/clients/plain-client.ts';
 import type { Probe } from './probes.ts';
 import type { Rows } from './rows.ts';
 import { GROUP, TOPIC } from './scene.ts';

@@ -1,7 +1,7 @@
 // The rows of the settings of streams groups.
 
-import { errorOf, first, isCoordinatorStarting, until } from '../../support/plain-client.ts';
-import type { Body } from '../../support/raw-client.ts';
+import { errorOf, first, isCoordinatorStarting, until } from '../../support/clients/plain-client.ts';
+import type { Body } from '../../support/clients/raw-client.ts';
 import type { Probe } from './probes.ts';
 import type { Row, Rows } from './rows.ts';
 import { GROUP, TOPIC } from './scene.ts';

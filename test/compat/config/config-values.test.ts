@@ -4,8 +4,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { ConfigProblems } from '../../../src/config/given-settings.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
+import type { ConfigProblems } from '../../../src/config/sources/given-settings.ts';
 import { statesSameFacts } from '../../support/error-messages.ts';
 import { readFacts } from '../../support/golden.ts';
 import { repositoryPath, run } from '../../support/processes.ts';

@@ -2,9 +2,9 @@
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ottlaMainPath } from '../../support/brokers.ts';
+import { RawConnection } from '../../support/clients/raw-client.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { freePort, startProcess, temporaryFolder, waitUntilServing } from '../../support/processes.ts';
-import { RawConnection } from '../../support/raw-client.ts';
 
 test("an installation's server.properties starts Ottla unchanged", async () => {
   const folder = temporaryFolder('properties');

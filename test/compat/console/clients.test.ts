@@ -4,8 +4,8 @@ import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { TESTKIT_CLIENT_ID } from '../../../src/control-api/link/linked-cluster.ts';
 import { connect } from '../../../src/index.ts';
-import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/browser.ts';
-import { startTestkit } from '../../support/testkit.ts';
+import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/clients/browser.ts';
+import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
 
 const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, Kafka, logLevel, Partitioners, ResourcePatternTypes } =

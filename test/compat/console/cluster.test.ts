@@ -2,9 +2,9 @@ import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
-import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/browser.ts';
+import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/clients/browser.ts';
+import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { temporaryFolder } from '../../support/processes.ts';
-import { startTestkit } from '../../support/testkit.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
 
 const HOSTILE = '<img src=x onerror=alert(1)>';

@@ -4,9 +4,9 @@ import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { FindCoordinatorResponse } from '../../../src/wire/schema/find-coordinator.ts';
 import type { JoinGroupResponse } from '../../../src/wire/schema/join-group.ts';
-import { ALLOW, askAt, GROUP, LITERAL, TOPIC } from '../../support/acls.ts';
-import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/browser.ts';
-import { startTestkit } from '../../support/testkit.ts';
+import { ALLOW, askAt, GROUP, LITERAL, TOPIC } from '../../support/clients/acls.ts';
+import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/clients/browser.ts';
+import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
 
 const HOSTILE = '<img src=x onerror=alert(1)>/?#%\u202e';

@@ -4,9 +4,9 @@ import kafkajs from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { LIVE_ENTRIES_MAX, PAGE_SIZE } from '../../../src/console/records/feed.ts';
-import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/browser.ts';
-import { asAdmin, securedClient } from '../../support/secured-client.ts';
-import { startTestkit } from '../../support/testkit.ts';
+import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/clients/browser.ts';
+import { asAdmin, securedClient } from '../../support/clients/secured-client.ts';
+import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
 
 const HOSTILE = '<img src=x onerror=alert(1)>\u202e';

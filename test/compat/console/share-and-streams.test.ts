@@ -1,8 +1,8 @@
 import { describe, onTestFinished, test } from 'vitest';
-import { browser, expectTexts, openConsole, rowsOf } from '../../support/browser.ts';
-import { errorOf, until } from '../../support/plain-client.ts';
-import { ShareClient } from '../../support/share-client.ts';
-import { startTestkit } from '../../support/testkit.ts';
+import { browser, expectTexts, openConsole, rowsOf } from '../../support/clients/browser.ts';
+import { errorOf, until } from '../../support/clients/plain-client.ts';
+import { ShareClient } from '../../support/clients/share-client.ts';
+import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
 
 /** The raw members send no further heartbeats. */

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
-import { browser, expectTexts, openConsole, screenshots } from '../../support/browser.ts';
+import { browser, expectTexts, openConsole, screenshots } from '../../support/clients/browser.ts';
+import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { repositoryPath } from '../../support/processes.ts';
-import { startTestkit } from '../../support/testkit.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
 
 describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's frame", browser), () => {

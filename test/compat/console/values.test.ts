@@ -3,9 +3,9 @@ import { promisify } from 'node:util';
 import kafkajs, { type Message } from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/browser.ts';
+import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/clients/browser.ts';
+import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { repositoryPath } from '../../support/processes.ts';
-import { startTestkit } from '../../support/testkit.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
 
 const HOSTILE = '<img src=x onerror=alert(1)>\u202e\u001b[31m';

@@ -1,6 +1,6 @@
 // The command line runs the topic and group operations against Apache Kafka too.
 import { afterAll, describe } from 'vitest';
-import { type RunningBroker, startApacheKafka } from '../../support/brokers.ts';
+import { type RunningBroker, startApacheKafka } from '../../support/clusters/brokers.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { adminScenarios } from '../../unit/control-api/admin/scenarios.ts';
 

@@ -1,7 +1,7 @@
 // The client commands that use the Kafka protocol also work against Apache Kafka.
 import { afterAll, beforeAll, describe } from 'vitest';
-import { type RunningBroker, startApacheKafka } from '../../support/brokers.ts';
-import { clientCli } from '../../support/client-cli.ts';
+import { clientCli } from '../../support/clients/client-cli.ts';
+import { type RunningBroker, startApacheKafka } from '../../support/clusters/brokers.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { kafkaScenarios } from '../../unit/cli/client/kafka-scenarios.ts';
 

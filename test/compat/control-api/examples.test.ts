@@ -3,10 +3,10 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { ottlaMainPath } from '../../support/brokers.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
+import { UserProject } from '../../support/clusters/user-project.ts';
 import { repositoryPath, runOrThrow } from '../../support/processes.ts';
 import { preparePython, suiteTitle, toolsOf } from '../../support/toolchain.ts';
-import { UserProject } from '../../support/user-project.ts';
 
 const python = await preparePython();
 const textOf = (...path: string[]) => readFileSync(join(repositoryPath, ...path), 'utf8');

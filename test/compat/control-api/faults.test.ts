@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connect } from '../../../src/index.ts';
+import { type ProcessesTestkit, startTestkit } from '../../support/clusters/front-ends.ts';
 import { runOrThrow } from '../../support/processes.ts';
-import { type ProcessesTestkit, startTestkit } from '../../support/testkit.ts';
 import { preparePython, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import {
   expectCountsToSurvive,

@@ -2,7 +2,7 @@
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../../src/index.ts';
-import { ottlaMainPath } from '../../support/brokers.ts';
+import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { freePortRow, runOrThrow, startProcess, temporaryFolder } from '../../support/processes.ts';
 
 const RECORD_COUNT = 500;

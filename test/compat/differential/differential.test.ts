@@ -11,7 +11,7 @@ import {
   selfTest,
   startApacheKafka,
   startTested,
-} from '../../support/brokers.ts';
+} from '../../support/clusters/brokers.ts';
 import { repositoryPath } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { compareTranscripts, type Difference } from './compare.ts';

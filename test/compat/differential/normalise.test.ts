@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { fetchResponse } from '../../../src/wire/schema/fetch.ts';
-import { batchOf } from '../../support/logs.ts';
+import { batchOf } from '../../support/disks/logs.ts';
 import { Normaliser } from './normalise.ts';
 
 const VERSION = 12;

@@ -6,7 +6,7 @@ import { ONE_UUID, ZERO_UUID } from '../../../src/base/uuid.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import type { Fields, MessageSchema, Type } from '../../../src/wire/schema.ts';
 import { includesVersion } from '../../../src/wire/versions.ts';
-import type { Body } from '../../support/raw-client.ts';
+import type { Body } from '../../support/clients/raw-client.ts';
 
 const HOUR_MS = 3_600_000;
 const SHORT_BYTES = 200;

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCode } from '../../../src/wire/errors.ts';
-import type { RunningBroker } from '../../support/brokers.ts';
+import type { RunningBroker } from '../../support/clusters/brokers.ts';
 import { valueAt } from './normalise.ts';
 import { connectAs, runScript, type ScriptTarget, type TranscriptEntry } from './run-script.ts';
 import { type Script, UNKNOWN_ID } from './script.ts';

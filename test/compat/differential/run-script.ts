@@ -1,9 +1,15 @@
 // Runs one script against one broker and gives the transcript: per step, the normalised answer.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RunningBroker } from '../../support/brokers.ts';
-import { type Body, type RawAnswer, RawConnection, type RawRequest, schemaOf } from '../../support/raw-client.ts';
-import { passwordOf } from '../../support/secured.ts';
+import {
+  type Body,
+  type RawAnswer,
+  RawConnection,
+  type RawRequest,
+  schemaOf,
+} from '../../support/clients/raw-client.ts';
+import type { RunningBroker } from '../../support/clusters/brokers.ts';
+import { passwordOf } from '../../support/clusters/secured.ts';
 import { Normaliser, valueAt } from './normalise.ts';
 import { batch, isLateBatch, type NewBatch, type RequestStep, type Script } from './script.ts';
 

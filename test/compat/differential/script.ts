@@ -6,7 +6,7 @@
 
 import type { CompressionType } from '../../../src/wire/records/record-batch.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { type RawRequest, versionsOf } from '../../support/raw-client.ts';
+import { type RawRequest, versionsOf } from '../../support/clients/raw-client.ts';
 
 export interface Script {
   readonly name: string;

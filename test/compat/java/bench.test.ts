@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type BenchRow, isMet } from '../../../bench/bench.ts';
-import { goals } from '../../../bench/goals.ts';
-import type { Result } from '../../../bench/results.ts';
+import { type BenchRow, isMet } from '../../../bench/harness/bench.ts';
+import { goals } from '../../../bench/report/goals.ts';
+import type { Result } from '../../../bench/report/results.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { prepareJava, suiteTitle } from '../../support/toolchain.ts';
 

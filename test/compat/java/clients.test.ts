@@ -2,7 +2,7 @@
 // scenarios are in programs/ClientScenarios.java; what the application sees in each has to be the same with both brokers.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type RunningBroker, startApacheKafka, startTested } from '../../support/brokers.ts';
+import { type RunningBroker, startApacheKafka, startTested } from '../../support/clusters/brokers.ts';
 import { runOrThrow } from '../../support/processes.ts';
 import { prepareJava, programArguments, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 

@@ -1,9 +1,9 @@
 // The two sides of a comparison and what must be taken out of their outputs before they can be equal: ids, times, addresses, folders.
 
 import { expect } from 'vitest';
-import type { RunningBroker } from '../../support/brokers.ts';
+import { metadataBarrier } from '../../support/clients/metadata-barrier.ts';
+import type { RunningBroker } from '../../support/clusters/brokers.ts';
 import { withKafkasErrorLines } from '../../support/error-messages.ts';
-import { metadataBarrier } from '../../support/metadata-barrier.ts';
 import type { RunningProcess } from '../../support/processes.ts';
 import { startWrapper, type ToolHost, type ToolName, type ToolOptions, type ToolResult } from './tool-host.ts';
 

@@ -4,9 +4,9 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { type RunningBroker, startApacheKafka, startTested } from '../../support/brokers.ts';
+import { type RunningBroker, startApacheKafka, startTested } from '../../support/clusters/brokers.ts';
+import { javaSecurity, propertiesText, securedNodeSettings } from '../../support/clusters/secured.ts';
 import { freePort, type RunningProcess, startProcess, temporaryFolder } from '../../support/processes.ts';
-import { javaSecurity, propertiesText, securedNodeSettings } from '../../support/secured.ts';
 import {
   type JavaToolchain,
   javaArguments,

@@ -3,7 +3,6 @@
 
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { REFERENCE_RELEASE, type RunningBroker, startApacheKafka, startOttla } from '../../support/brokers.ts';
 import {
   acquire,
   append,
@@ -13,9 +12,10 @@ import {
   type Letter,
   lettersIn,
   queueConfigs,
-} from '../../support/dead-letters.ts';
-import { PlainClient } from '../../support/plain-client.ts';
-import { ShareClient } from '../../support/share-client.ts';
+} from '../../support/clients/dead-letters.ts';
+import { PlainClient } from '../../support/clients/plain-client.ts';
+import { ShareClient } from '../../support/clients/share-client.ts';
+import { REFERENCE_RELEASE, type RunningBroker, startApacheKafka, startOttla } from '../../support/clusters/brokers.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 
 const toolchain = await prepareJava();

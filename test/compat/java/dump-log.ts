@@ -3,7 +3,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { BARRIER_PREFIX } from '../../support/metadata-barrier.ts';
+import { BARRIER_PREFIX } from '../../support/clients/metadata-barrier.ts';
 import { scope } from '../../support/scope.ts';
 import { onBoth, type Side, type Sides } from './comparison.ts';
 import { decodedLines } from './formatters.ts';

@@ -3,7 +3,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { type Body, RawConnection } from '../../support/raw-client.ts';
+import { type Body, RawConnection } from '../../support/clients/raw-client.ts';
 import { expectSame, onBoth, type Side, type Sides } from './comparison.ts';
 
 const TOPIC = 'formatted';

@@ -8,9 +8,14 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { type BrokerOptions, type RunningBroker, startApacheKafka, startOttla } from '../../support/brokers.ts';
+import { askBroker, PATIENT_STREAMS_GROUPS, RawStreamsMember } from '../../support/clients/streams-member.ts';
+import {
+  type BrokerOptions,
+  type RunningBroker,
+  startApacheKafka,
+  startOttla,
+} from '../../support/clusters/brokers.ts';
 import { temporaryFolder } from '../../support/processes.ts';
-import { askBroker, PATIENT_STREAMS_GROUPS, RawStreamsMember } from '../../support/streams-member.ts';
 import { type JavaToolchain, prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { Side } from './comparison.ts';
 import { ShareProgress } from './share-progress.ts';

@@ -6,9 +6,14 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import { type BrokerOptions, type RunningBroker, startApacheKafka, startOttla } from '../../support/brokers.ts';
-import { ControllerQuorum } from '../../support/controllers.ts';
-import { describeQuorum } from '../../support/process-cluster.ts';
+import {
+  type BrokerOptions,
+  type RunningBroker,
+  startApacheKafka,
+  startOttla,
+} from '../../support/clusters/brokers.ts';
+import { ControllerQuorum } from '../../support/clusters/controllers.ts';
+import { describeQuorum } from '../../support/clusters/process-cluster.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 import { prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import {

@@ -11,8 +11,8 @@ import { readSnapshotFile } from '../../../src/raft/snapshot-file.ts';
 import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
 import { attributes, isControl, lastOffset } from '../../../src/wire/records/record-batch.ts';
 import { batches, readRecords } from '../../../src/wire/records/records.ts';
-import type { RunningBroker } from '../../support/brokers.ts';
-import { RawConnection } from '../../support/raw-client.ts';
+import { RawConnection } from '../../support/clients/raw-client.ts';
+import type { RunningBroker } from '../../support/clusters/brokers.ts';
 
 const { Kafka, KafkaJSProtocolError, logLevel } = kafkajs;
 

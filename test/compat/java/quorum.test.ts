@@ -10,7 +10,7 @@ import { readQuorumChange } from '../../../src/raft/control-records.ts';
 import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
 import { attributes, isControl } from '../../../src/wire/records/record-batch.ts';
 import { batches, readRecords } from '../../../src/wire/records/records.ts';
-import { type ControllerProcess, ControllerQuorum } from '../../support/controllers.ts';
+import { type ControllerProcess, ControllerQuorum } from '../../support/clusters/controllers.ts';
 import { run, temporaryFolder } from '../../support/processes.ts';
 import { javaArguments, prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { ToolHost, type ToolName } from './tool-host.ts';

@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { CliProcess } from '../../release/cli-process.ts';
-import { expectAllOnce, kafkajsClient, kafkajsLoad, PARTITIONS } from '../../support/cluster-loads.ts';
-import { finalizedLevels, LEVELS_OF, sendOnce } from '../../support/feature-levels.ts';
+import { expectAllOnce, kafkajsClient, kafkajsLoad, PARTITIONS } from '../../support/clients/cluster-loads.ts';
+import { finalizedLevels, LEVELS_OF, sendOnce } from '../../support/clients/feature-levels.ts';
 import { freePort, temporaryFolder } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { ToolHost, type ToolName } from './tool-host.ts';

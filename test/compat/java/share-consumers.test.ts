@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { connect, type RemoteBroker } from '../../../src/index.ts';
-import { type BrokerCluster, startOttlaCluster } from '../../support/broker-cluster.ts';
-import { first, PlainClient } from '../../support/plain-client.ts';
+import { first, PlainClient } from '../../support/clients/plain-client.ts';
+import { type BrokerCluster, startOttlaCluster } from '../../support/clusters/broker-cluster.ts';
 import { runOrThrow, startProcess } from '../../support/processes.ts';
 import {
   javaArguments,

@@ -1,9 +1,9 @@
 // Share groups survive kill -9, and Apache Kafka replays the records that Ottla wrote for them.
 
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { type RunningBroker, startApacheKafka, startOttla } from '../../support/brokers.ts';
-import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../support/plain-client.ts';
-import { alterShareOffsets, ShareMember, shareOffsets } from '../../support/share-member.ts';
+import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { alterShareOffsets, ShareMember, shareOffsets } from '../../support/clients/share-member.ts';
+import { type RunningBroker, startApacheKafka, startOttla } from '../../support/clusters/brokers.ts';
 import { prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 
 const toolchain = await prepareJava();

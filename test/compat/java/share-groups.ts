@@ -1,7 +1,7 @@
 // kafka-share-groups
 
 import { describe, expect, test } from 'vitest';
-import { errorOf, PlainClient, until } from '../../support/plain-client.ts';
+import { errorOf, PlainClient, until } from '../../support/clients/plain-client.ts';
 import { expectSame, onBoth, type Side, type Sides, sortedLines, words } from './comparison.ts';
 
 const tool = 'kafka-share-groups';

@@ -3,11 +3,11 @@
 
 import { expect } from 'vitest';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import type { RunningBroker } from '../../support/brokers.ts';
-import { acquire, append, configureGroup, createTopic } from '../../support/dead-letters.ts';
-import { errorOf, first, PlainClient, until } from '../../support/plain-client.ts';
-import type { Body } from '../../support/raw-client.ts';
-import { type Acknowledge, ShareClient } from '../../support/share-client.ts';
+import { acquire, append, configureGroup, createTopic } from '../../support/clients/dead-letters.ts';
+import { errorOf, first, PlainClient, until } from '../../support/clients/plain-client.ts';
+import type { Body } from '../../support/clients/raw-client.ts';
+import { type Acknowledge, ShareClient } from '../../support/clients/share-client.ts';
+import type { RunningBroker } from '../../support/clusters/brokers.ts';
 
 const PER_ROUND = 4;
 

@@ -2,9 +2,9 @@
 // which would leave the whole partition of __consumer_offsets without a coordinator.
 
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { type RunningBroker, startApacheKafka, startOttla } from '../../support/brokers.ts';
-import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../support/plain-client.ts';
-import type { Body } from '../../support/raw-client.ts';
+import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../support/clients/plain-client.ts';
+import type { Body } from '../../support/clients/raw-client.ts';
+import { type RunningBroker, startApacheKafka, startOttla } from '../../support/clusters/brokers.ts';
 import { prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 
 const toolchain = await prepareJava();

@@ -3,9 +3,9 @@
 // Instances and brokers are killed with `kill -9` in the middle of their work and started again.
 
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { startOttlaCluster } from '../../support/broker-cluster.ts';
-import { type RunningBroker, startTested } from '../../support/brokers.ts';
-import { askBroker, IN_MEMORY_DESCRIPTIONS } from '../../support/streams-member.ts';
+import { askBroker, IN_MEMORY_DESCRIPTIONS } from '../../support/clients/streams-member.ts';
+import { startOttlaCluster } from '../../support/clusters/broker-cluster.ts';
+import { type RunningBroker, startTested } from '../../support/clusters/brokers.ts';
 import { prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { StreamsApplication } from './streams-application.ts';
 import { CUSTOMERS, Shop } from './streams-shop.ts';

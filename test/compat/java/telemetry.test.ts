@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { inJavaHashSetOrder } from '../../../src/telemetry/java-hash-set.ts';
 import { subscriptionIdOf } from '../../../src/telemetry/subscription.ts';
 import { compress } from '../../../src/wire/records/compression.ts';
-import { type RunningBroker, startApacheKafka, startOttla } from '../../support/brokers.ts';
+import { type RunningBroker, startApacheKafka, startOttla } from '../../support/clusters/brokers.ts';
 import { freePort } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { parseExposition } from '../../unit/http/exposition-parser.ts';

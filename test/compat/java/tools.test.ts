@@ -5,8 +5,8 @@
 // functions called here in order, and each uses topics and groups of its own.
 
 import { afterAll, beforeAll, describe } from 'vitest';
-import { REFERENCE_RELEASE, startApacheKafka, startTested } from '../../support/brokers.ts';
-import { IN_MEMORY_DESCRIPTIONS, PATIENT_STREAMS_GROUPS } from '../../support/streams-member.ts';
+import { IN_MEMORY_DESCRIPTIONS, PATIENT_STREAMS_GROUPS } from '../../support/clients/streams-member.ts';
+import { REFERENCE_RELEASE, startApacheKafka, startTested } from '../../support/clusters/brokers.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { Side, type Sides } from './comparison.ts';
 import { configSuite } from './configs.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { RawConnection } from '../../support/raw-client.ts';
+import { RawConnection } from '../../support/clients/raw-client.ts';
 import { scope } from '../../support/scope.ts';
 import { expectSame, onBoth, type Side, type Sides, words } from './comparison.ts';
 

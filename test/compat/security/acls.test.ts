@@ -4,10 +4,19 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ANY, acl, aclFilter, askAt, CLUSTER, creationOf, MATCH, STANDARD_AUTHORIZER } from '../../support/acls.ts';
-import { type RunningBroker, startApacheKafka, startOttla } from '../../support/brokers.ts';
+import {
+  ANY,
+  acl,
+  aclFilter,
+  askAt,
+  CLUSTER,
+  creationOf,
+  MATCH,
+  STANDARD_AUTHORIZER,
+} from '../../support/clients/acls.ts';
+import { type RunningBroker, startApacheKafka, startOttla } from '../../support/clusters/brokers.ts';
+import { jaasOf, passwordOf, propertiesText } from '../../support/clusters/secured.ts';
 import { freePort, temporaryFolder } from '../../support/processes.ts';
-import { jaasOf, passwordOf, propertiesText } from '../../support/secured.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { ToolHost } from '../java/tool-host.ts';
 

@@ -3,6 +3,7 @@
 
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { afterEach, describe, expect, test } from 'vitest';
+import { NodeAdmin, type NodeAdminOptions } from '../../support/clients/node-admin.ts';
 import {
   type BrokerOptions,
   ottlaMainPath,
@@ -10,10 +11,9 @@ import {
   type RunningBroker,
   startApacheKafka,
   startOttla,
-} from '../../support/brokers.ts';
-import { NodeAdmin, type NodeAdminOptions } from '../../support/node-admin.ts';
+} from '../../support/clusters/brokers.ts';
+import { kafkajsSecurity, securedNodeSettings } from '../../support/clusters/secured.ts';
 import { runOrThrow } from '../../support/processes.ts';
-import { kafkajsSecurity, securedNodeSettings } from '../../support/secured.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { clusterIdOf, expectSameBytes } from '../java/mixed-cluster.ts';
 

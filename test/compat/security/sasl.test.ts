@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { Kafka, logLevel, type SASLOptions } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { LOGIN_MODULE_CLASSES, SASL_MECHANISMS, type SaslMechanismName } from '../../../src/security/sasl/jaas.ts';
-import { ottlaMainPath, type RunningBroker, startOttla } from '../../support/brokers.ts';
-import { freePort, repositoryPath, run, runOrThrow, temporaryFolder } from '../../support/processes.ts';
+import { ottlaMainPath, type RunningBroker, startOttla } from '../../support/clusters/brokers.ts';
 import {
   jaasOf,
   javaSecurity,
@@ -14,7 +13,8 @@ import {
   type Settings,
   sharedCertificates,
   tlsSettings,
-} from '../../support/secured.ts';
+} from '../../support/clusters/secured.ts';
+import { freePort, repositoryPath, run, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { prepareGo, prepareJava, prepareKcat, preparePython, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { unsecuredToken } from '../../unit/security/sasl/sasl-client.ts';
 import { ToolHost } from '../java/tool-host.ts';

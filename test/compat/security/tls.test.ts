@@ -10,8 +10,8 @@ import { createAuthority, issueCertificate } from '../../../src/security/tls/cer
 import { encode, encodeOid, encodeSequence, readElement, Tag } from '../../../src/security/tls/der.ts';
 import { formatName, subjectOf } from '../../../src/security/tls/distinguished-name.ts';
 import { parsePrincipalRules } from '../../../src/security/tls/principal-rules.ts';
+import { propertiesText, type Settings } from '../../support/clusters/secured.ts';
 import { run, runOrThrow } from '../../support/processes.ts';
-import { propertiesText, type Settings } from '../../support/secured.ts';
 import { prepareJava, prepareKcat, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { ToolHost, type ToolName } from '../java/tool-host.ts';
 

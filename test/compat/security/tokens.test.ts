@@ -3,10 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type RunningBroker, startApacheKafka, startTested } from '../../support/brokers.ts';
-import { errorOf } from '../../support/plain-client.ts';
-import { temporaryFolder } from '../../support/processes.ts';
-import { jaasOf, type PasswordMechanism, propertiesText } from '../../support/secured.ts';
+import { errorOf } from '../../support/clients/plain-client.ts';
 import {
   describeTokens,
   logIn,
@@ -15,7 +12,10 @@ import {
   SCRAM_MECHANISMS,
   TOKEN_SETTINGS,
   type Token,
-} from '../../support/token-clients.ts';
+} from '../../support/clients/token-clients.ts';
+import { type RunningBroker, startApacheKafka, startTested } from '../../support/clusters/brokers.ts';
+import { jaasOf, type PasswordMechanism, propertiesText } from '../../support/clusters/secured.ts';
+import { temporaryFolder } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { ToolHost, type ToolResult, toolClasses } from '../java/tool-host.ts';
 

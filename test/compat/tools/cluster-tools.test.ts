@@ -5,7 +5,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type BrokerCluster, startApacheCluster, startOttlaCluster } from '../../support/broker-cluster.ts';
+import { type BrokerCluster, startApacheCluster, startOttlaCluster } from '../../support/clusters/broker-cluster.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { Side } from '../java/comparison.ts';
 import { ToolHost } from '../java/tool-host.ts';

@@ -3,8 +3,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { metadataBarrier } from '../../support/clients/metadata-barrier.ts';
 import { withKafkasErrorLines } from '../../support/error-messages.ts';
-import { metadataBarrier } from '../../support/metadata-barrier.ts';
 import { type RunningProcess, temporaryFolder } from '../../support/processes.ts';
 import { type Side, sortedLines, type ToolTarget, words } from '../java/comparison.ts';
 import { startWrapper, type ToolName, type ToolResult } from '../java/tool-host.ts';

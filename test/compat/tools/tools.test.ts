@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { REFERENCE_RELEASE, selfTest, startApacheKafka, startTested } from '../../support/brokers.ts';
+import { REFERENCE_RELEASE, selfTest, startApacheKafka, startTested } from '../../support/clusters/brokers.ts';
 import { repositoryPath } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { Side } from '../java/comparison.ts';

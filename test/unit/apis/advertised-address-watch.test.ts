@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { AdvertisedAddressWatch } from '../../../src/apis/pipeline/advertised-address-watch.ts';
+import { AdvertisedAddressWatch } from '../../../src/apis/events/advertised-address-watch.ts';
 import type { BrokerEvent } from '../../../src/base/event-log.ts';
 import { FakeTime } from '../replication/fakes.ts';
 

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { setBatchLength } from '../../../src/wire/records/record-batch.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { errorOf, first, PlainClient } from '../../support/plain-client.ts';
+import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
 
 test.each([69, 20])('a closed segment of %i bytes that starts with a batch of length zero is corrupt', async (size) => {
   const dataDir = mkdtempSync(join(tmpdir(), 'ottla-corrupt-'));

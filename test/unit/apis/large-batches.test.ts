@@ -4,8 +4,8 @@ import { Broker } from '../../../src/index.ts';
 import { compress } from '../../../src/wire/records/compression.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import { buildBatch, readRecords, storedRecordBytes } from '../../../src/wire/records/records.ts';
+import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
 import { codecs, lz4Frame, withManyParts, withStoredRecords } from '../../support/large-batches.ts';
-import { errorOf, first, PlainClient } from '../../support/plain-client.ts';
 import { browser } from '../control-api/browse/browser.ts';
 
 const MIB = 1024 * 1024;

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import { ProduceVerification } from '../../../src/apis/produce/produce-verification.ts';
 import { produceHandler } from '../../../src/apis/produce.ts';
-import { ProduceVerification } from '../../../src/apis/shared/produce-verification.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { LONG_MAX, toLong } from '../../../src/base/long.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';

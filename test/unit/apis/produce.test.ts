@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
+import { waitForNewTopics } from '../../../src/apis/produce/new-topic-wait.ts';
 import { type ProduceServices, produceHandler } from '../../../src/apis/produce.ts';
-import { waitForNewTopics } from '../../../src/apis/shared/new-topic-wait.ts';
 import type { SliceBudget } from '../../../src/base/steps.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { type ProduceRequest, produceResponse } from '../../../src/wire/schema/produce.ts';
 import { neverSpent, OneStepTurns } from '../../support/budgets.ts';
-import { batchOf, VirtualTime } from '../../support/logs.ts';
+import { batchOf, VirtualTime } from '../../support/disks/logs.ts';
 import { Hosted, newBatch, newPartitionState, outcome, topicId } from '../replication/fakes.ts';
 import { broker, contextOf, noQuotas, partition, topic, view } from './api-fakes.ts';
 

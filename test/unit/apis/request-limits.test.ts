@@ -10,7 +10,7 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import type { MessageSchema } from '../../../src/wire/schema.ts';
-import { type Body, decodeResponse, encodeRequest, schemaOf } from '../../support/raw-client.ts';
+import { type Body, decodeResponse, encodeRequest, schemaOf } from '../../support/clients/raw-client.ts';
 import { connection, noQuotas } from './api-fakes.ts';
 
 function dispatchOf(api: string, handle: () => Body | Promise<Body>, partitionCount = 0) {

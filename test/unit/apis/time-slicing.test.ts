@@ -23,7 +23,7 @@ import { unlistedOffset } from '../../../src/replication/partition-offsets.ts';
 import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
 import { errorCode } from '../../../src/wire/errors.ts';
 import { allSettled, neverSpent, OneStepTurns } from '../../support/budgets.ts';
-import { type Body, decodeResponse, encodeRequest, type RawRequest } from '../../support/raw-client.ts';
+import { type Body, decodeResponse, encodeRequest, type RawRequest } from '../../support/clients/raw-client.ts';
 import { broker, connection, contextOf, noQuotas, topic, view } from './api-fakes.ts';
 
 const metadata = view([broker(1)], []);

@@ -6,7 +6,7 @@ import { describeTransactionsHandler } from '../../../src/apis/describe-transact
 import { endTxnHandler } from '../../../src/apis/end-txn.ts';
 import type { Handler } from '../../../src/apis/handler.ts';
 import { listTransactionsHandler } from '../../../src/apis/list-transactions.ts';
-import { ProduceVerification } from '../../../src/apis/shared/produce-verification.ts';
+import { ProduceVerification } from '../../../src/apis/produce/produce-verification.ts';
 import { txnOffsetCommitHandler } from '../../../src/apis/txn-offset-commit.ts';
 import { writeTxnMarkersHandler } from '../../../src/apis/write-txn-markers.ts';
 import type {

@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { parseCommandLine } from '../../../src/cli/command-line.ts';
-import { topicConfigs } from '../../../src/config/topic-configs.ts';
-import { parseTopicSpec } from '../../../src/config/topic-spec.ts';
+import { topicConfigs } from '../../../src/config/definitions/topic-configs.ts';
+import { parseTopicSpec } from '../../../src/config/sources/topic-spec.ts';
 
 const parse = (...args: string[]) => parseCommandLine(args, '9.9.9');
 

@@ -7,7 +7,7 @@ import { readMetaProperties } from '../../../src/log/directory/directory-files.t
 import { FormatError } from '../../../src/quorum/format.ts';
 import { readSnapshotFile } from '../../../src/raft/snapshot-file.ts';
 import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
-import { seededRandom } from '../../support/logs.ts';
+import { seededRandom } from '../../support/disks/logs.ts';
 
 const clusterId = 'hloYyovRSj-Y0Z7LtQuJ3A';
 const [first, second] = ['J8aAPcfLQt2bqs1JT_rMgQ', 'XAu5Std5QOyXTW_ObmDuyw'];

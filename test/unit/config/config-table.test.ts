@@ -1,14 +1,18 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { brokerConfigSynonyms, brokerConfigs, dynamicOnlyConfigs } from '../../../src/config/broker-configs.ts';
-import { clientMetricsConfigs } from '../../../src/config/client-metrics-configs.ts';
 import type { ConfigKey, ConfigTable } from '../../../src/config/config-key.ts';
 import { isSensitive } from '../../../src/config/config-key.ts';
 import { defaultValue, parseConfig } from '../../../src/config/config-value.ts';
-import { groupConfigSynonyms, groupConfigs } from '../../../src/config/group-configs.ts';
-import { ipConfigs, userAndClientQuotaConfigs, userConfigs } from '../../../src/config/quota-configs.ts';
-import { topicConfigSynonyms, topicConfigs } from '../../../src/config/topic-configs.ts';
+import {
+  brokerConfigSynonyms,
+  brokerConfigs,
+  dynamicOnlyConfigs,
+} from '../../../src/config/definitions/broker-configs.ts';
+import { clientMetricsConfigs } from '../../../src/config/definitions/client-metrics-configs.ts';
+import { groupConfigSynonyms, groupConfigs } from '../../../src/config/definitions/group-configs.ts';
+import { ipConfigs, userAndClientQuotaConfigs, userConfigs } from '../../../src/config/definitions/quota-configs.ts';
+import { topicConfigSynonyms, topicConfigs } from '../../../src/config/definitions/topic-configs.ts';
 import { repositoryPath } from '../../support/processes.ts';
 
 interface Fact {

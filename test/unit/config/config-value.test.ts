@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { brokerConfigs } from '../../../src/config/broker-configs.ts';
 import { ConfigError, type ConfigKey, key } from '../../../src/config/config-key.ts';
 import { doubleText, parseConfig } from '../../../src/config/config-value.ts';
-import { groupConfigs } from '../../../src/config/group-configs.ts';
-import { topicConfigs } from '../../../src/config/topic-configs.ts';
+import { brokerConfigs } from '../../../src/config/definitions/broker-configs.ts';
+import { groupConfigs } from '../../../src/config/definitions/group-configs.ts';
+import { topicConfigs } from '../../../src/config/definitions/topic-configs.ts';
 
 function parse(type: ConfigKey['type'], text: string, valid?: string) {
   return parseConfig('x', key(type, null, 'LOW', 'read-only', valid === undefined ? {} : { valid }), text);

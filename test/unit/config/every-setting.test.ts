@@ -2,7 +2,7 @@
 // compared in test/compat/config.
 
 import { describe, expect, test } from 'vitest';
-import type { BrokerConfigName } from '../../../src/config/broker-configs.ts';
+import type { BrokerConfigName } from '../../../src/config/definitions/broker-configs.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { readFacts } from '../../support/golden.ts';
 

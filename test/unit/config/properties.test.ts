@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { givenInEnvironment, settingName } from '../../../src/config/environment.ts';
-import { parseProperties } from '../../../src/config/properties.ts';
+import { givenInEnvironment, settingName } from '../../../src/config/sources/environment.ts';
+import { parseProperties } from '../../../src/config/sources/properties.ts';
 
 function settingsFromEnvironment(environment: Record<string, string | undefined>) {
   return [...givenInEnvironment(environment)].map(([name, { text }]) => [name, text]);

@@ -5,8 +5,8 @@ import { Controller } from '../../../src/controller/controller.ts';
 import type { AppendedMetadata, MetadataLog, PreparedMetadata } from '../../../src/controller/metadata-log.ts';
 import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
 import { budgetOf } from '../../support/budgets.ts';
+import { seededRandom, VirtualTime } from '../../support/disks/logs.ts';
 import { HurriedTime } from '../../support/hurried-time.ts';
-import { seededRandom, VirtualTime } from '../../support/logs.ts';
 import {
   bootstrapRecords,
   CLUSTER_ID,

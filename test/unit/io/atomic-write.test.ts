@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { atomicWriteFile, ReplacedFile } from '../../../src/io/atomic-write.ts';
 import { allSettled } from '../../support/budgets.ts';
-import { CRASHES, crashPoints, SimulatedDisk } from '../../support/simulated-disk.ts';
-import { SlowDisk } from '../../support/slow-disk.ts';
+import { CRASHES, crashPoints, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
+import { SlowDisk } from '../../support/disks/slow-disk.ts';
 
 const PATH = '/d/file';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Clock } from '../../../src/base/clock.ts';
 import { watchDiskBacklog } from '../../../src/io/disk-backlog.ts';
-import { VirtualTime } from '../../support/logs.ts';
+import { VirtualTime } from '../../support/disks/logs.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 
 function watched(clock: Clock) {

@@ -6,7 +6,7 @@ import { atomicWriteFile } from '../../../src/io/atomic-write.ts';
 import { type FileLock, type FileSystem, HELD_BY_THIS_PROCESS } from '../../../src/io/file-system.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import { NodeFileSystem, retryWhileHeld } from '../../../src/io/node-file-system.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const folders: string[] = [];
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 test("the log's tests run a second time on disks that ignore case and preserve it", ({ task }) => {
   for (const disk of [new MemoryFileSystem(), new SimulatedDisk()]) {

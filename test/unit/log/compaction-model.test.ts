@@ -10,9 +10,9 @@ import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
-import { cleanerSettings, letClean, readCommitted, startCleaner } from '../../support/compaction.ts';
-import { append, batchOf, openLog, readAll, VirtualTime } from '../../support/logs.ts';
-import { CRASHES_IN_ORDER, crashPoints, SimulatedDisk } from '../../support/simulated-disk.ts';
+import { cleanerSettings, letClean, readCommitted, startCleaner } from '../../support/disks/compaction.ts';
+import { append, batchOf, openLog, readAll, VirtualTime } from '../../support/disks/logs.ts';
+import { CRASHES_IN_ORDER, crashPoints, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const DELETE_RETENTION_MS = 60_000;
 const CONFIG: Partial<LogConfig> = {

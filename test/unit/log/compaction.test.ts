@@ -9,9 +9,9 @@ import { StorageError } from '../../../src/log/storage-error.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import type { BatchOptions } from '../../../src/wire/records/records.ts';
-import { cleanerSettings, lastValues, letClean, readCommitted, startCleaner } from '../../support/compaction.ts';
-import { append, batchOf, NOW_MS, openLog, readAll, readBatches, VirtualTime } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { cleanerSettings, lastValues, letClean, readCommitted, startCleaner } from '../../support/disks/compaction.ts';
+import { append, batchOf, NOW_MS, openLog, readAll, readBatches, VirtualTime } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const COMPACTED: Partial<LogConfig> = {
   cleanupPolicy: { compact: true, delete: false },

@@ -8,11 +8,17 @@ import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
-import { lastValues, letClean, readCommitted, startCleaner } from '../../support/compaction.ts';
-import { type Bounds, LogHistory } from '../../support/log-history.ts';
-import { append, batchOf, NOW_MS, openLog, readAll, readValues, VirtualTime } from '../../support/logs.ts';
-import { RecoveryInTurns } from '../../support/recovery.ts';
-import { CRASHES, CRASHES_IN_ORDER, type Crash, crashPoints, SimulatedDisk } from '../../support/simulated-disk.ts';
+import { lastValues, letClean, readCommitted, startCleaner } from '../../support/disks/compaction.ts';
+import { type Bounds, LogHistory } from '../../support/disks/log-history.ts';
+import { append, batchOf, NOW_MS, openLog, readAll, readValues, VirtualTime } from '../../support/disks/logs.ts';
+import { RecoveryInTurns } from '../../support/disks/recovery.ts';
+import {
+  CRASHES,
+  CRASHES_IN_ORDER,
+  type Crash,
+  crashPoints,
+  SimulatedDisk,
+} from '../../support/disks/simulated-disk.ts';
 
 const CONFIG: Partial<LogConfig> = { indexIntervalBytes: 100, fileDeleteDelayMs: 1000 };
 const FLUSHING: Partial<LogConfig> = { ...CONFIG, flushMessages: 1 };

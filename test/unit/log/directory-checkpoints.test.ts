@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { allSettled } from '../../support/budgets.ts';
-import { append, batchOf, defaultLogConfig, openLog, TOPIC_ID, VirtualTime } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
-import { SlowDisk } from '../../support/slow-disk.ts';
+import { append, batchOf, defaultLogConfig, openLog, TOPIC_ID, VirtualTime } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
+import { SlowDisk } from '../../support/disks/slow-disk.ts';
 
 const INTERVAL_MS = 60_000;
 

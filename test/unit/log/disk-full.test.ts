@@ -5,9 +5,9 @@ import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { isPostponed } from '../../../src/log/storage-error.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import { allSettled } from '../../support/budgets.ts';
-import { letClean, startCleaner } from '../../support/compaction.ts';
-import { append, batchOf, NOW_MS, openLog, readValues, VirtualTime } from '../../support/logs.ts';
-import { type DiskFault, type DiskOperation, SimulatedDisk } from '../../support/simulated-disk.ts';
+import { letClean, startCleaner } from '../../support/disks/compaction.ts';
+import { append, batchOf, NOW_MS, openLog, readValues, VirtualTime } from '../../support/disks/logs.ts';
+import { type DiskFault, type DiskOperation, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 function newDisk(): SimulatedDisk {
   const disk = new SimulatedDisk();

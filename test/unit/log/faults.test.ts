@@ -6,10 +6,10 @@
 import { describe, expect, test } from 'vitest';
 import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import type { LogConfig } from '../../../src/log/log-config.ts';
-import { letClean, startCleaner } from '../../support/compaction.ts';
-import { LogHistory } from '../../support/log-history.ts';
-import { append, batchOf, openLog, readAll, readValues, VirtualTime } from '../../support/logs.ts';
-import { type DiskFault, type DiskOperation, SimulatedDisk } from '../../support/simulated-disk.ts';
+import { letClean, startCleaner } from '../../support/disks/compaction.ts';
+import { LogHistory } from '../../support/disks/log-history.ts';
+import { append, batchOf, openLog, readAll, readValues, VirtualTime } from '../../support/disks/logs.ts';
+import { type DiskFault, type DiskOperation, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const CONFIG: Partial<LogConfig> = { indexIntervalBytes: 100, fileDeleteDelayMs: 1000, flushMessages: 4 };
 const CODES: readonly DiskFault[] = ['ENOSPC', 'EIO', 'EMFILE'];

@@ -33,7 +33,7 @@ import * as batch from '../../../src/wire/records/record-batch.ts';
 import { buildBatch, readRecords } from '../../../src/wire/records/records.ts';
 import { featureLevelRecord } from '../../../src/wire/schema/feature-level-record.ts';
 import { Writer } from '../../../src/wire/writer.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../../docs/formats.md'), 'utf8');
 const checked = new Set<string>();

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import type { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import { readOffsetCheckpoint } from '../../../src/log/directory/checkpoint-file.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
-import { letClean, readCommitted, startCleaner } from '../../support/compaction.ts';
-import { readExpectedDirectory, unpackDataDirectory } from '../../support/data-directory.ts';
-import { defaultLogConfig, NEVER_MS, openLogDirectory, readBatches, VirtualTime } from '../../support/logs.ts';
+import { letClean, readCommitted, startCleaner } from '../../support/disks/compaction.ts';
+import { readExpectedDirectory, unpackDataDirectory } from '../../support/disks/data-directory.ts';
+import { defaultLogConfig, NEVER_MS, openLogDirectory, readBatches, VirtualTime } from '../../support/disks/logs.ts';
 
 const STOPPED_MS = 1_795_242_000_000;
 

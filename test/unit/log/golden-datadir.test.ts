@@ -20,8 +20,15 @@ import {
   readDumps,
   readExpectedDirectory,
   unpackDataDirectory,
-} from '../../support/data-directory.ts';
-import { defaultLogConfig, NEVER_MS, openLogDirectory, readAll, readBatches, VirtualTime } from '../../support/logs.ts';
+} from '../../support/disks/data-directory.ts';
+import {
+  defaultLogConfig,
+  NEVER_MS,
+  openLogDirectory,
+  readAll,
+  readBatches,
+  VirtualTime,
+} from '../../support/disks/logs.ts';
 
 const DAY_MS = 86_400_000;
 

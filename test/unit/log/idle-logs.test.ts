@@ -1,7 +1,7 @@
 /** What ten thousand partitions that nobody writes to cost: close to nothing, at the start, at the stop and in between. */
 import { describe, expect, test } from 'vitest';
-import { append, batchOf, defaultLogConfig, openLogDirectory, readValues, TOPIC_ID } from '../../support/logs.ts';
-import { type DiskOperation, SimulatedDisk } from '../../support/simulated-disk.ts';
+import { append, batchOf, defaultLogConfig, openLogDirectory, readValues, TOPIC_ID } from '../../support/disks/logs.ts';
+import { type DiskOperation, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const LOG_FILE = '00000000000000000000.log';
 

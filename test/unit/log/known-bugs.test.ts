@@ -9,9 +9,9 @@ import type { LogConfig } from '../../../src/log/log-config.ts';
 import { CLEAN_SHUTDOWN_MARKER } from '../../../src/log/log-files.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
-import { cleanerSettings, lastValues, letClean, readCommitted, startCleaner } from '../../support/compaction.ts';
-import { append, batchOf, NOW_MS, openLog, readAll, readValues, VirtualTime } from '../../support/logs.ts';
-import { crashPoints, SimulatedDisk } from '../../support/simulated-disk.ts';
+import { cleanerSettings, lastValues, letClean, readCommitted, startCleaner } from '../../support/disks/compaction.ts';
+import { append, batchOf, NOW_MS, openLog, readAll, readValues, VirtualTime } from '../../support/disks/logs.ts';
+import { crashPoints, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const COMPACTED: Partial<LogConfig> = { cleanupPolicy: { compact: true, delete: false }, minCleanableDirtyRatio: 0 };
 

@@ -20,8 +20,8 @@ import {
   seededRandom,
   TOPIC_ID,
   VirtualTime,
-} from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+} from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const ids = { '/a': 'aaaaaaaaaaaaaaaaaaaaaA', '/b': 'bbbbbbbbbbbbbbbbbbbbbA', '/c': 'cccccccccccccccccccccA' } as const;
 type Path = keyof typeof ids;

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
-import { append, batchOf, openLog, readAll, VirtualTime } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { append, batchOf, openLog, readAll, VirtualTime } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 type Step =
   | { kind: 'append'; sizes: number[]; timestamp: number }

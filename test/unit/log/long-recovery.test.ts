@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import type { Clock, Timer } from '../../../src/base/clock.ts';
 import { type Logger, silentLogger } from '../../../src/base/logger.ts';
+import { append, batchOf, defaultLogConfig, openLogDirectory, readValues, TOPIC_ID } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { HurriedTime } from '../../support/hurried-time.ts';
-import { append, batchOf, defaultLogConfig, openLogDirectory, readValues, TOPIC_ID } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
 
 const SECONDS_PER_LOOK = 6;
 

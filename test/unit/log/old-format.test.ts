@@ -3,8 +3,8 @@ import { crc32 } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { UnsupportedFormatError } from '../../../src/log/storage-error.ts';
 import { sizeInBytes } from '../../../src/wire/records/record-batch.ts';
-import { append, batchOf, openLog } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { append, batchOf, openLog } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const LOG_FILE = '/data/t-0/00000000000000000000.log';
 const MARKER = '/data/.kafka_cleanshutdown';

@@ -15,8 +15,8 @@ import {
   readBatches,
   readValues,
   VirtualTime,
-} from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+} from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const client = { leaderEpoch: 0, origin: 'client' } as const;
 

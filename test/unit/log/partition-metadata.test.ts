@@ -1,7 +1,7 @@
 // A torn `partition.metadata` makes its log a stray, so damage to a complete file must not look like a torn write.
 import { expect, test } from 'vitest';
 import { readPartitionMetadata } from '../../../src/log/directory/directory-files.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const COMPLETE = 'version: 0\ntopic_id: hloYyovRSj-Y0Z7LtQuJ3A';
 

@@ -1,9 +1,9 @@
 // The producers of a log that is cut within a large segment.
 import { describe, expect, test } from 'vitest';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
-import { append, batchOf, openLog } from '../../support/logs.ts';
-import { RecoveryInTurns } from '../../support/recovery.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { append, batchOf, openLog } from '../../support/disks/logs.ts';
+import { RecoveryInTurns } from '../../support/disks/recovery.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const megabyte = (producerId: number, baseSequence: number): Buffer =>
   batchOf(['x'.repeat(1_000_000)], { producerId, producerEpoch: 0, baseSequence });

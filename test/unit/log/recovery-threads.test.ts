@@ -8,7 +8,7 @@ import type { RecoveryThreads } from '../../../src/log/recovery/log-recovery.ts'
 import { UnsupportedFormatError } from '../../../src/log/storage-error.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import { setBaseOffset } from '../../../src/wire/records/record-batch.ts';
-import { LogHistory } from '../../support/log-history.ts';
+import { LogHistory } from '../../support/disks/log-history.ts';
 import {
   append,
   batchOf,
@@ -17,9 +17,9 @@ import {
   readAll,
   readValues,
   TOPIC_ID,
-} from '../../support/logs.ts';
-import { RecoveryInTurns } from '../../support/recovery.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+} from '../../support/disks/logs.ts';
+import { RecoveryInTurns } from '../../support/disks/recovery.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const CONFIG = { ...defaultLogConfig, indexIntervalBytes: 100 };
 

@@ -7,7 +7,7 @@ import { OffsetIndex } from '../../../src/log/segment/offset-index.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import { allSettled } from '../../support/budgets.ts';
-import { letClean, readCommitted, startCleaner } from '../../support/compaction.ts';
+import { letClean, readCommitted, startCleaner } from '../../support/disks/compaction.ts';
 import {
   append,
   batchOf,
@@ -19,8 +19,8 @@ import {
   readValues,
   TOPIC_ID,
   VirtualTime,
-} from '../../support/logs.ts';
-import { crashPoints, SimulatedDisk } from '../../support/simulated-disk.ts';
+} from '../../support/disks/logs.ts';
+import { crashPoints, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const offsetsOf = async (log: PartitionLog) => (await readAll(log)).map(({ offset }) => offset);
 

@@ -2,8 +2,16 @@ import { describe, expect, test } from 'vitest';
 import type { LogConfig } from '../../../src/log/log-config.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { allSettled, neverSpent } from '../../support/budgets.ts';
-import { append, batchOf, defaultLogConfig, NOW_MS, openLog, readValues, VirtualTime } from '../../support/logs.ts';
-import { CRASHES_IN_ORDER, crashPoints, SimulatedDisk } from '../../support/simulated-disk.ts';
+import {
+  append,
+  batchOf,
+  defaultLogConfig,
+  NOW_MS,
+  openLog,
+  readValues,
+  VirtualTime,
+} from '../../support/disks/logs.ts';
+import { CRASHES_IN_ORDER, crashPoints, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const DAY_MS = 86_400_000;
 

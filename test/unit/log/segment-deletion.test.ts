@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import type { LogConfig } from '../../../src/log/log-config.ts';
 import { allSettled, OneStepTurns } from '../../support/budgets.ts';
-import { letClean, startCleaner } from '../../support/compaction.ts';
-import { append, batchOf, NOW_MS, openLog, readValues, VirtualTime } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { letClean, startCleaner } from '../../support/disks/compaction.ts';
+import { append, batchOf, NOW_MS, openLog, readValues, VirtualTime } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const DAY_MS = 86_400_000;
 const OLD = 20;

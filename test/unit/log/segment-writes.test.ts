@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
-import { append, batchOf, defaultLogConfig, openLog, readValues, TOPIC_ID } from '../../support/logs.ts';
-import { SlowDisk } from '../../support/slow-disk.ts';
+import { append, batchOf, defaultLogConfig, openLog, readValues, TOPIC_ID } from '../../support/disks/logs.ts';
+import { SlowDisk } from '../../support/disks/slow-disk.ts';
 
 const client = { leaderEpoch: 0, origin: 'client' } as const;
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { FileHandle, OpenMode } from '../../../src/io/file-system.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import * as batch from '../../../src/wire/records/record-batch.ts';
-import { append, batchOf, NOW_MS, openLog } from '../../support/logs.ts';
+import { append, batchOf, NOW_MS, openLog } from '../../support/disks/logs.ts';
 
 const BATCH_COUNT = 40;
 const FETCH_BYTES = 1_048_576;

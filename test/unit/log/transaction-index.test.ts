@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { SegmentPlace } from '../../../src/log/log-files.ts';
 import { type AbortedTransaction, TransactionIndex } from '../../../src/log/segment/transaction-index.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 test('a read looks at the aborted transactions that it meets, not at all that the segment has', () => {
   const index = new TransactionIndex(new SimulatedDisk(), new SegmentPlace('/d', 0), false);

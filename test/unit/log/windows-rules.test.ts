@@ -2,9 +2,17 @@
 import { expect, test } from 'vitest';
 import { ReplacedFile } from '../../../src/io/atomic-write.ts';
 import type { FileHandle } from '../../../src/io/file-system.ts';
-import { append, batchOf, defaultLogConfig, openLog, readValues, TOPIC_ID, VirtualTime } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
-import { followWindowsRules } from '../../support/windows-rules.ts';
+import {
+  append,
+  batchOf,
+  defaultLogConfig,
+  openLog,
+  readValues,
+  TOPIC_ID,
+  VirtualTime,
+} from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
+import { followWindowsRules } from '../../support/disks/windows-rules.ts';
 
 const NEW_TOPIC_ID = 'y8cl3h3gTiWN2IH5GKKulg';
 const FIRST_SEGMENT = '00000000000000000000.log';

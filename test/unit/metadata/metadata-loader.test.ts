@@ -16,8 +16,8 @@ import { removeTopicRecord } from '../../../src/wire/schema/remove-topic-record.
 import { topicRecord } from '../../../src/wire/schema/topic-record.ts';
 import type { InputOf, MessageSchema } from '../../../src/wire/schema.ts';
 import { budgetOf } from '../../support/budgets.ts';
+import { VirtualTime } from '../../support/disks/logs.ts';
 import { HurriedTime } from '../../support/hurried-time.ts';
-import { VirtualTime } from '../../support/logs.ts';
 
 const T = 'KCr-Tq-pSDeiAlpDBYHmQw';
 const U = 'sIxiCmWPSWCZUpwbx8d0jg';

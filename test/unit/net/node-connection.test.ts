@@ -14,7 +14,7 @@ import { NodeUnavailableError, NodeVersionError } from '../../../src/wire/node-c
 import { apiVersionsResponse } from '../../../src/wire/schema/api-versions.ts';
 import { heartbeatRequest, heartbeatResponse } from '../../../src/wire/schema/heartbeat.ts';
 import { voteRequest, voteResponse } from '../../../src/wire/schema/vote.ts';
-import { seededRandom } from '../../support/logs.ts';
+import { seededRandom } from '../../support/disks/logs.ts';
 import { ManualTime, startServer, stopServers } from './fakes.ts';
 
 const heartbeats = { request: heartbeatRequest, response: heartbeatResponse };

@@ -9,8 +9,8 @@ import {
   startNode,
   stopNodes,
   until,
-} from '../../support/jbod-node.ts';
-import { batchOf } from '../../support/logs.ts';
+} from '../../support/clusters/jbod-node.ts';
+import { batchOf } from '../../support/disks/logs.ts';
 
 afterEach(stopNodes);
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import { ClusterDirectory } from '../../../src/local/cluster-layout.ts';
-import { seededRandom } from '../../support/logs.ts';
+import { seededRandom } from '../../support/disks/logs.ts';
 
 test('a cluster does not grow for a start whose topic could not be created', async () => {
   const fileSystem = new MemoryFileSystem();

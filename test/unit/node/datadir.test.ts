@@ -20,6 +20,7 @@ import type { FetchResponse } from '../../../src/wire/schema/fetch.ts';
 import type { ListOffsetsResponse } from '../../../src/wire/schema/list-offsets.ts';
 import type { MetadataResponse } from '../../../src/wire/schema/metadata.ts';
 import type { OffsetFetchResponse } from '../../../src/wire/schema/offset-fetch.ts';
+import { type Ask, connectTo, stopNodes } from '../../support/clusters/jbod-node.ts';
 import {
   dataDirectoryNames,
   type ExpectedPartition,
@@ -27,8 +28,7 @@ import {
   readExpectedDirectory,
   readServerProperties,
   unpackDataDirectory,
-} from '../../support/data-directory.ts';
-import { type Ask, connectTo, stopNodes } from '../../support/jbod-node.ts';
+} from '../../support/disks/data-directory.ts';
 
 const PRODUCER_ID_EXPIRATION_MS = 86_400_000;
 const READ_UNCOMMITTED = 0;

@@ -1,8 +1,8 @@
 /** The APIs of a group protocol that a feature level or `group.coordinator.rebalance.protocols` disables. */
 import { expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
-import { errorOf, first, PlainClient } from '../../support/plain-client.ts';
-import { type Body, versionsOf } from '../../support/raw-client.ts';
+import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
+import { type Body, versionsOf } from '../../support/clients/raw-client.ts';
 
 const member = { groupId: 'g', memberId: 'm' };
 const described = { groupIds: ['g'] };

@@ -2,8 +2,15 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { createTopic, produceTo, type StartedNode, startNode, stopNodes, until } from '../../support/jbod-node.ts';
-import { batchOf } from '../../support/logs.ts';
+import {
+  createTopic,
+  produceTo,
+  type StartedNode,
+  startNode,
+  stopNodes,
+  until,
+} from '../../support/clusters/jbod-node.ts';
+import { batchOf } from '../../support/disks/logs.ts';
 
 afterEach(stopNodes);
 

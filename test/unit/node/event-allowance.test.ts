@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { EVENTS_PER_REQUEST_MAX } from '../../../src/base/event-allowance.ts';
 import { Broker } from '../../../src/index.ts';
-import { batchOf } from '../../support/logs.ts';
-import { PlainClient } from '../../support/plain-client.ts';
+import { PlainClient } from '../../support/clients/plain-client.ts';
+import { batchOf } from '../../support/disks/logs.ts';
 
 test('a request that fails for very many items gets events for only the first of them', async () => {
   await using broker = await Broker.start({ port: 0, ephemeral: true });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { txnOffsetCommitHandler } from '../../../src/apis/txn-offset-commit.ts';
 import { GROUP_METADATA_TOPIC } from '../../../src/coordinator/group/group-coordinator.ts';
 import { errorName } from '../../../src/wire/errors.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { broker, contextOf, topic, view } from '../apis/api-fakes.ts';
 import { FakeTime } from '../replication/fakes.ts';
 import { settle, topicIds, World } from './transaction-world.ts';

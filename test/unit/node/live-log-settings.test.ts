@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { type TopicConfigName, topicConfigSynonyms } from '../../../src/config/topic-configs.ts';
+import { type TopicConfigName, topicConfigSynonyms } from '../../../src/config/definitions/topic-configs.ts';
 import { InlineCompaction } from '../../../src/log/cleaner/inline-compaction.ts';
 import type { CompactionRunner } from '../../../src/log/cleaner/log-cleaner.ts';
 import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
@@ -16,9 +16,9 @@ import { TopicSettings } from '../../../src/node/settings/topic-settings.ts';
 import * as batch from '../../../src/wire/records/record-batch.ts';
 import type { BatchOptions } from '../../../src/wire/records/records.ts';
 import { allSettled } from '../../support/budgets.ts';
-import { letClean, startCleaner } from '../../support/compaction.ts';
-import { batchOf, openLog, readAll, readBatches, VirtualTime } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { letClean, startCleaner } from '../../support/disks/compaction.ts';
+import { batchOf, openLog, readAll, readBatches, VirtualTime } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { testBrokerConfig } from '../config/fixture.ts';
 
 type Route = 'the topic' | 'this broker' | 'the cluster';

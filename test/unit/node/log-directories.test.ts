@@ -14,9 +14,9 @@ import {
   startNode,
   stopNodes,
   until,
-} from '../../support/jbod-node.ts';
-import { batchOf, seededRandom } from '../../support/logs.ts';
-import type { SimulatedDisk } from '../../support/simulated-disk.ts';
+} from '../../support/clusters/jbod-node.ts';
+import { batchOf, seededRandom } from '../../support/disks/logs.ts';
+import type { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 afterEach(stopNodes);
 

@@ -7,8 +7,8 @@ import { Broker } from '../../../src/index.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import type { CompressionType } from '../../../src/wire/records/record-batch.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
+import { type Body, RawConnection } from '../../support/clients/raw-client.ts';
 import { type RunningProcess, repositoryPath, run, startProcess, temporaryFolder } from '../../support/processes.ts';
-import { type Body, RawConnection } from '../../support/raw-client.ts';
 
 const folder = temporaryFolder('missing-packages');
 const cli = join(folder.path, 'dist/bundle/main.cjs');

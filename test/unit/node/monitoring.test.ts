@@ -3,7 +3,7 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { systemTimer } from '../../../src/base/system.ts';
 import { Broker } from '../../../src/index.ts';
 import { Monitoring } from '../../../src/node/monitoring.ts';
-import { RawConnection } from '../../support/raw-client.ts';
+import { RawConnection } from '../../support/clients/raw-client.ts';
 import { FakeTime } from '../replication/fakes.ts';
 
 const time = new FakeTime();

@@ -12,7 +12,7 @@ import * as header from '../../../src/wire/records/record-batch.ts';
 import { batches, buildBatch } from '../../../src/wire/records/records.ts';
 import { featureLevelRecord } from '../../../src/wire/schema/feature-level-record.ts';
 import { noOpRecord } from '../../../src/wire/schema/no-op-record.ts';
-import { finalizedLevels, LEVELS_OF } from '../../support/feature-levels.ts';
+import { finalizedLevels, LEVELS_OF } from '../../support/clients/feature-levels.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 
 const level = (name: string, featureLevel: number) =>

@@ -3,8 +3,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { supportedFeatures } from '../../../src/metadata/features.ts';
 import { errorName } from '../../../src/wire/errors.ts';
-import { expectAllOnce, kafkajsClient, kafkajsLoad, PARTITIONS } from '../../support/cluster-loads.ts';
-import { finalizedLevels, LEVELS_OF, sendOnce } from '../../support/feature-levels.ts';
+import { expectAllOnce, kafkajsClient, kafkajsLoad, PARTITIONS } from '../../support/clients/cluster-loads.ts';
+import { finalizedLevels, LEVELS_OF, sendOnce } from '../../support/clients/feature-levels.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 
 const PATIENCE = { timeout: 120_000 };

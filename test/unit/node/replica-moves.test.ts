@@ -10,9 +10,9 @@ import {
   startNode,
   stopNodes,
   until,
-} from '../../support/jbod-node.ts';
-import { batchOf } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+} from '../../support/clusters/jbod-node.ts';
+import { batchOf } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 afterEach(stopNodes);
 

@@ -2,8 +2,8 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
-import { first, PlainClient, until } from '../../support/plain-client.ts';
-import { alterShareOffsets, shareOffsets } from '../../support/share-member.ts';
+import { first, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { alterShareOffsets, shareOffsets } from '../../support/clients/share-member.ts';
 
 test("the broker's log.retention.bytes does not delete share state", async () => {
   const config = {

@@ -4,7 +4,7 @@
  * on the disk. Nothing committed is lost, nothing aborted is seen, records and offsets go together, and no transaction hangs.
  */
 import { expect, test } from 'vitest';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { FakeTime } from '../replication/fakes.ts';
 import { type Producer, settle, World, watched } from './transaction-world.ts';
 

@@ -1,5 +1,5 @@
 /** Transactions over real logs, with both coordinators, as a broker joins them; on virtual time and a simulated disk. */
-import { ProduceVerification } from '../../../src/apis/shared/produce-verification.ts';
+import { ProduceVerification } from '../../../src/apis/produce/produce-verification.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
 import { GROUP_METADATA_TOPIC } from '../../../src/coordinator/group/group-coordinator.ts';
@@ -15,7 +15,7 @@ import type { ErrorName } from '../../../src/wire/errors.ts';
 import { attributes, isControl, producerId as producerIdOf } from '../../../src/wire/records/record-batch.ts';
 import { batches, buildBatch, readRecords } from '../../../src/wire/records/records.ts';
 import { budgetOf } from '../../support/budgets.ts';
-import type { SimulatedDisk } from '../../support/simulated-disk.ts';
+import type { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { broker, image, partition, topic } from '../apis/api-fakes.ts';
 import { testConfig as groupConfig } from '../coordinator/group/shard-fixture.ts';
 import { countingRandom } from '../coordinator/support.ts';

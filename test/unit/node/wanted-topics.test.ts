@@ -1,6 +1,6 @@
 // Topics that are wanted at the start, while controllers come and go.
 import { expect, test } from 'vitest';
-import { parseTopicSpec } from '../../../src/config/topic-spec.ts';
+import { parseTopicSpec } from '../../../src/config/sources/topic-spec.ts';
 import { createWantedTopics } from '../../../src/node/wanted-topics.ts';
 import { type ErrorName, errorCode, KafkaError } from '../../../src/wire/errors.ts';
 import { FakeTime, outcome, settle } from '../replication/fakes.ts';

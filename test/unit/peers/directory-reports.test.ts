@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import type { Controller } from '../../../src/controller/controller.ts';
 import { DirectoryReports, type DirectoryReportsOptions } from '../../../src/peers/directory-reports.ts';
-import { VirtualTime } from '../../support/logs.ts';
+import { VirtualTime } from '../../support/disks/logs.ts';
 import { TestController } from '../controller/fixture.ts';
 
 const topicId = 'hloYyovRSj-Y0Z7LtQuJ3A';

@@ -1,13 +1,13 @@
 // The routing, retries and coalescing of operations on share state, against scripted coordinators.
 import { describe, expect, test } from 'vitest';
-import { failure, type OperationResult, type ShareCoordinator } from '../../../src/coordinator/share/commands.ts';
-import type { ShareStateUpdate } from '../../../src/coordinator/share/share-state.ts';
+import { failure, type OperationResult, type ShareCoordinator } from '../../../src/coordinator/share-state/commands.ts';
+import type { ShareStateUpdate } from '../../../src/coordinator/share-state/share-state.ts';
 import { emptyImage, type MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import { RemoteShareState } from '../../../src/peers/remote-share-state.ts';
 import { RoutedShareState } from '../../../src/peers/routed-share-state.ts';
 import { KafkaError } from '../../../src/wire/errors.ts';
 import { type NodeClient, NodeUnavailableError, NodeVersionError } from '../../../src/wire/node-client.ts';
-import { batch, keyOf, TOPIC_ID } from '../coordinator/share/service-fixture.ts';
+import { batch, keyOf, TOPIC_ID } from '../coordinator/share-state/service-fixture.ts';
 import { VirtualTime } from '../coordinator/support.ts';
 
 const DONE = { kind: 'done', value: null } as const;

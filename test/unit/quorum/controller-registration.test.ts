@@ -5,7 +5,7 @@ import { METADATA_VERSION } from '../../../src/metadata/features.ts';
 import { emptyImage, type MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import { newControllerImage } from '../../../src/metadata/registration-records.ts';
 import { ControllerRegistrations } from '../../../src/quorum/controller-registration.ts';
-import { VirtualTime } from '../../support/logs.ts';
+import { VirtualTime } from '../../support/disks/logs.ts';
 
 const registration = { controllerId: 3, incarnationId: 'hloYyovRSj-Y0Z7LtQuJ3A', listeners: [], supportedFeatures: {} };
 

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Broker, type BrokerOptions } from '../../../src/index.ts';
 import { NodeFileSystem } from '../../../src/io/node-file-system.ts';
 import { FirstStart } from '../../../src/quorum/first-start.ts';
-import { PlainClient } from '../../support/plain-client.ts';
+import { PlainClient } from '../../support/clients/plain-client.ts';
 import { freePortRow, temporaryFolder } from '../../support/processes.ts';
 
 /** No cluster of these tests has enough brokers for it, which is found out only after formatting. */

@@ -10,9 +10,9 @@ import {
 import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import { batches } from '../../../src/wire/records/records.ts';
-import { unpackDataDirectory } from '../../support/data-directory.ts';
-import { seededRandom } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { unpackDataDirectory } from '../../support/disks/data-directory.ts';
+import { seededRandom } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const CLUSTER_ID = 'SamsaGolden38f534a957A';
 const BOOTSTRAP = '/data/bootstrap.checkpoint';

@@ -4,8 +4,8 @@ import { readSnapshotFile } from '../../../src/raft/snapshot-file.ts';
 import { decodeMetadataRecord } from '../../../src/wire/record-framing.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
 import { batches, readRecords } from '../../../src/wire/records/records.ts';
-import { readDumps, readExpectedDirectory, unpackDataDirectory } from '../../support/data-directory.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { readDumps, readExpectedDirectory, unpackDataDirectory } from '../../support/disks/data-directory.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { testBrokerConfig } from '../config/fixture.ts';
 import { controllerListeners, format, openQuorum, startBroker } from './quorum-fixture.ts';
 

@@ -11,7 +11,7 @@ import { formatStorage, readFormattedDirectories } from '../../../src/quorum/for
 import { MetadataQuorum, type MetadataQuorumOptions } from '../../../src/quorum/metadata-quorum.ts';
 import { metadataLogConfig } from '../../../src/quorum/quorum-storage.ts';
 import { budgetOf } from '../../support/budgets.ts';
-import { openLogDirectory, seededRandom, VirtualTime } from '../../support/logs.ts';
+import { openLogDirectory, seededRandom, VirtualTime } from '../../support/disks/logs.ts';
 import { controllerSettings, permissiveRules } from '../controller/fixture.ts';
 
 export const listeners = [{ name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 0 }];

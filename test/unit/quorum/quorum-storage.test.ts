@@ -3,8 +3,8 @@ import { systemTimer } from '../../../src/base/system.ts';
 import type { FileSystem } from '../../../src/io/file-system.ts';
 import { metadataLogConfig, PartitionQuorumLog } from '../../../src/quorum/quorum-storage.ts';
 import { placedBatch, prepareRecords } from '../../../src/raft/prepared-records.ts';
-import { openLogDirectory, VirtualTime } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { openLogDirectory, VirtualTime } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { format } from './quorum-fixture.ts';
 
 async function open(fileSystem: FileSystem) {

@@ -6,7 +6,7 @@ import type { RaftTransport } from '../../../src/raft/raft-transport.ts';
 import { VoterSet } from '../../../src/raft/voter-set.ts';
 import { setPartitionLeaderEpoch } from '../../../src/wire/records/record-batch.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { VirtualTime } from '../../support/logs.ts';
+import { VirtualTime } from '../../support/disks/logs.ts';
 import { MemoryDisk, MemoryQuorumLog } from './memory-quorum-log.ts';
 
 const DIRECTORY_ID = 'AAAAAAAAAAAAAAAAAAAACQ';

@@ -3,7 +3,7 @@ import { runToCompletion } from '../../../src/base/steps.ts';
 import { writeSnapshotOf } from '../../../src/raft/log-snapshots.ts';
 import { readSnapshotFile } from '../../../src/raft/snapshot-file.ts';
 import { VoterSet } from '../../../src/raft/voter-set.ts';
-import { VirtualTime } from '../../support/logs.ts';
+import { VirtualTime } from '../../support/disks/logs.ts';
 import { MemoryDisk, MemoryQuorumLog } from './memory-quorum-log.ts';
 
 const RECORDS = 12_000;

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { TopicMetrics } from '../../../src/metrics/topic-metrics.ts';
 import { Partition } from '../../../src/replication/partition.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
-import { batchOf, NOW_MS, openLog, TOPIC_ID } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { batchOf, NOW_MS, openLog, TOPIC_ID } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { newPartitionState, settle } from './fakes.ts';
 
 test('a follower forgets transactions that are decided below the high watermark, though nobody reads there', async () => {

@@ -7,8 +7,8 @@ import { Partition } from '../../../src/replication/partition.ts';
 import { ReplicaMoves } from '../../../src/replication/replica-moves.ts';
 import { setBaseOffset, setPartitionLeaderEpoch } from '../../../src/wire/records/record-batch.ts';
 import { allSettled, budgetOf } from '../../support/budgets.ts';
-import { batchOf, readValues, seededRandom } from '../../support/logs.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { batchOf, readValues, seededRandom } from '../../support/disks/logs.ts';
+import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { aloneReplica, brokerId, FakeTime, logConfig, newPartitionState, topicId } from './fakes.ts';
 
 /** As the leader of that epoch sends it. */

@@ -24,8 +24,8 @@ import {
   PREFIXED,
   STANDARD_AUTHORIZER,
   sortedAcls,
-} from '../../support/acls.ts';
-import { type Ask, connectTo, stopNodes } from '../../support/jbod-node.ts';
+} from '../../support/clients/acls.ts';
+import { type Ask, connectTo, stopNodes } from '../../support/clusters/jbod-node.ts';
 import { freePort } from '../../support/processes.ts';
 
 afterEach(stopNodes);

@@ -5,8 +5,22 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { Node } from '../../../src/node.ts';
 import { OPERATION_CODES, RESOURCE_TYPE_CODES } from '../../../src/security/authorization/acl-types.ts';
-import { ALL, ALLOW, acl, askAt, DENY, describeAcls, LITERAL, PREFIXED, sortedAcls } from '../../support/acls.ts';
-import { readExpectedDirectory, readServerProperties, unpackDataDirectory } from '../../support/data-directory.ts';
+import {
+  ALL,
+  ALLOW,
+  acl,
+  askAt,
+  DENY,
+  describeAcls,
+  LITERAL,
+  PREFIXED,
+  sortedAcls,
+} from '../../support/clients/acls.ts';
+import {
+  readExpectedDirectory,
+  readServerProperties,
+  unpackDataDirectory,
+} from '../../support/disks/data-directory.ts';
 import { freePort } from '../../support/processes.ts';
 
 const PASSWORDS = { alice: 'alice-secret', bob: 'bob-sécret ключ' };

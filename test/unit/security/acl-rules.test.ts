@@ -12,7 +12,7 @@ import { Denials } from '../../../src/security/authorization/denials.ts';
 import { javaHost } from '../../../src/security/authorization/java-host.ts';
 import { StandardAuthorizer } from '../../../src/security/authorization/standard-authorizer.ts';
 import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
-import { ALL, ALLOW, acl, DENY, GROUP, LITERAL, PREFIXED, TOPIC } from '../../support/acls.ts';
+import { ALL, ALLOW, acl, DENY, GROUP, LITERAL, PREFIXED, TOPIC } from '../../support/clients/acls.ts';
 
 const { READ, WRITE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS } = OPERATION_CODES;
 

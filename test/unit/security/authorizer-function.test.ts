@@ -6,8 +6,8 @@ import { errorName } from '../../../src/wire/errors.ts';
 import type { CreateTopicsResponse } from '../../../src/wire/schema/create-topics.ts';
 import type { HeartbeatResponse } from '../../../src/wire/schema/heartbeat.ts';
 import type { WriteTxnMarkersResponse } from '../../../src/wire/schema/write-txn-markers.ts';
-import { acl, askAt, createAcls, STANDARD_AUTHORIZER } from '../../support/acls.ts';
-import type { Ask } from '../../support/jbod-node.ts';
+import { acl, askAt, createAcls, STANDARD_AUTHORIZER } from '../../support/clients/acls.ts';
+import type { Ask } from '../../support/clusters/jbod-node.ts';
 
 const IN_MEMORY = { port: 0, ephemeral: true };
 

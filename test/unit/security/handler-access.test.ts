@@ -22,8 +22,8 @@ import {
 import { CONFIG_TYPES, cases } from '../../compat/security/authorization/requests.ts';
 import { assignedShareGroup } from '../../compat/security/authorization/share-group-requests.ts';
 import { allowed, denied, deniedRequests, withoutCluster } from '../../compat/security/authorization/users.ts';
+import type { Body } from '../../support/clients/raw-client.ts';
 import { freePort } from '../../support/processes.ts';
-import type { Body } from '../../support/raw-client.ts';
 
 const apis = Object.entries(apiTables()).flatMap(([listener, table]) =>
   table.map(({ name, access }) => ({ name, access, title: `${name} on the ${listener}` })),

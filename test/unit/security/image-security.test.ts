@@ -1,6 +1,6 @@
 // The TLS and SASL variables of container images become Kafka's settings. real-configurations.test.ts starts brokers with them.
 import { describe, expect, test } from 'vitest';
-import { composeSettings } from '../../../src/config/compose-settings.ts';
+import { composeSettings } from '../../../src/config/sources/compose-settings.ts';
 import { providerAccess } from '../../../src/io/regular-file.ts';
 import { parseJaas } from '../../../src/security/sasl/jaas.ts';
 

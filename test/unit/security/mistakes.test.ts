@@ -8,7 +8,7 @@ import { loadFormatConfig } from '../../../src/cli/start-config.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { Broker } from '../../../src/index.ts';
 import { Denials } from '../../../src/security/authorization/denials.ts';
-import { askAt, STANDARD_AUTHORIZER } from '../../support/acls.ts';
+import { askAt, STANDARD_AUTHORIZER } from '../../support/clients/acls.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 import { METADATA, moduleSetting, PLAIN_SETTINGS, startSaslBroker } from './sasl/sasl-client.ts';
 

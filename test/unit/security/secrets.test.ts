@@ -12,9 +12,8 @@ import { configResourceType } from '../../../src/config/config-resource.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { Broker } from '../../../src/index.ts';
 import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
-import { errorOf, first, PlainClient, resourceTypes } from '../../support/plain-client.ts';
-import { type Body, encodeRequest, schemaOf } from '../../support/raw-client.ts';
-import { jaasOf, passwordOf, sharedCertificates, tlsSettings, USERS } from '../../support/secured.ts';
+import { errorOf, first, PlainClient, resourceTypes } from '../../support/clients/plain-client.ts';
+import { type Body, encodeRequest, schemaOf } from '../../support/clients/raw-client.ts';
 import {
   createToken,
   describeTokens,
@@ -23,7 +22,8 @@ import {
   logInWithToken,
   renewToken,
   TOKEN_SECRET_KEY,
-} from '../../support/token-clients.ts';
+} from '../../support/clients/token-clients.ts';
+import { jaasOf, passwordOf, sharedCertificates, tlsSettings, USERS } from '../../support/clusters/secured.ts';
 import { connection } from '../apis/api-fakes.ts';
 import { startTokenCluster } from './token-cluster.ts';
 

@@ -4,12 +4,12 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, wri
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
-import { parseProperties } from '../../../src/config/properties.ts';
+import { parseProperties } from '../../../src/config/sources/properties.ts';
 import { Broker, type BrokerOptions } from '../../../src/index.ts';
 import { prepareCertificates } from '../../../src/local/certificates.ts';
 import { parseJaas } from '../../../src/security/sasl/jaas.ts';
+import { asAdmin, sendOne, topicsSeenBy } from '../../support/clients/secured-client.ts';
 import { temporaryFolder } from '../../support/processes.ts';
-import { asAdmin, sendOne, topicsSeenBy } from '../../support/secured-client.ts';
 
 // biome-ignore lint/suspicious/noTemplateCurlyInString: it looks like a reference to a config provider on purpose
 const alice = { username: 'alice', password: ' a:"b\\c\';\n#=é😀${env:HOME} ' };

@@ -8,11 +8,11 @@ import { adviseOnAuthorizer } from '../../../src/node/security/authorization.ts'
 import { Node } from '../../../src/node.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import type { UpdateRaftVoterResponse } from '../../../src/wire/schema/update-raft-voter.ts';
-import { askAt, describeAcls } from '../../support/acls.ts';
-import { NodeAdmin, type NodeAdminOptions } from '../../support/node-admin.ts';
+import { askAt, describeAcls } from '../../support/clients/acls.ts';
+import { NodeAdmin, type NodeAdminOptions } from '../../support/clients/node-admin.ts';
+import { RawConnection } from '../../support/clients/raw-client.ts';
+import { ACL_SETTINGS, propertiesText, type Settings, securedNodeSettings } from '../../support/clusters/secured.ts';
 import { freePort } from '../../support/processes.ts';
-import { RawConnection } from '../../support/raw-client.ts';
-import { ACL_SETTINGS, propertiesText, type Settings, securedNodeSettings } from '../../support/secured.ts';
 
 const CONTROLLER = {
   'process.roles': 'controller',

@@ -4,9 +4,9 @@ import { type Logger, silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { systemPlatform } from '../../../src/node/platform.ts';
 import { Node } from '../../../src/node.ts';
+import { TOKEN_SETTINGS } from '../../support/clients/token-clients.ts';
+import type { Settings } from '../../support/clusters/secured.ts';
 import { freePort } from '../../support/processes.ts';
-import type { Settings } from '../../support/secured.ts';
-import { TOKEN_SETTINGS } from '../../support/token-clients.ts';
 
 export interface TokenCluster {
   readonly address: string;

@@ -8,9 +8,8 @@ import { systemPlatform } from '../../../src/node/platform.ts';
 import { Node } from '../../../src/node.ts';
 import { OPERATION_CODES, RESOURCE_TYPE_CODES } from '../../../src/security/authorization/acl-types.ts';
 import { mayManageTokens } from '../../../src/security/tokens/token-access.ts';
-import { lastMetadataMs, readServerProperties, unpackDataDirectory } from '../../support/data-directory.ts';
-import { errorOf, first, PlainClient, until } from '../../support/plain-client.ts';
-import type { Body } from '../../support/raw-client.ts';
+import { errorOf, first, PlainClient, until } from '../../support/clients/plain-client.ts';
+import type { Body } from '../../support/clients/raw-client.ts';
 import {
   createToken,
   describeTokens,
@@ -22,7 +21,8 @@ import {
   TOKEN_SECRET_KEY,
   type Token,
   user,
-} from '../../support/token-clients.ts';
+} from '../../support/clients/token-clients.ts';
+import { lastMetadataMs, readServerProperties, unpackDataDirectory } from '../../support/disks/data-directory.ts';
 import { wideBatch } from '../../support/wide-batches.ts';
 import { connection } from '../apis/api-fakes.ts';
 import { startTokenCluster, type TokenCluster } from './token-cluster.ts';

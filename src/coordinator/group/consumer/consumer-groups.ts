@@ -25,6 +25,7 @@ import {
 } from '../group-events.ts';
 import { type GroupRecord, newGroupMetadataTombstone } from '../group-records.ts';
 import type { GroupStore } from '../group-store.ts';
+import { groupMetadataHash } from '../modern/metadata-hash.ts';
 import { assignors } from './assignors.ts';
 import { checkEpoch, checkStaticMember, dynamicMember, knownMember } from './consumer-fencing.ts';
 import {
@@ -44,7 +45,6 @@ import {
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import type { ConsumerGroupRecord } from './consumer-group-records.ts';
 import { ConsumerRegexes } from './consumer-regexes.ts';
-import { groupMetadataHash } from './metadata-hash.ts';
 import { type OwnedPartitions, reconcile, sameCurrentAssignment } from './reconciliation.ts';
 import {
   computeTarget,

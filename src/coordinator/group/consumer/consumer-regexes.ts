@@ -17,9 +17,9 @@ import type { Steps } from '../../../base/steps.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { DecisionBuilder } from '../commands.ts';
 import type { GroupClient } from '../group-coordinator.ts';
+import { groupMetadataHash } from '../modern/metadata-hash.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
-import { groupMetadataHash } from './metadata-hash.ts';
 import { matchInSteps, type RegexMatches } from './regex-matches.ts';
 
 /** The minimum time between two resolutions of a group's expressions. Kafka uses the same fixed value. */

@@ -18,12 +18,12 @@ import {
   sortedUnique,
 } from '../consumer/consumer-group.ts';
 import { heartbeatFailure } from '../consumer/consumer-groups.ts';
-import { groupMetadataHash } from '../consumer/metadata-hash.ts';
 import { sameAssignment } from '../consumer/reconciliation.ts';
 import { isWithinAssignmentInterval } from '../consumer/target-assignment.ts';
 import type { GroupClient } from '../group-coordinator.ts';
 import { type Departure, memberJoined, memberLeft, type RebalanceTrigger, rebalanceStarted } from '../group-events.ts';
 import type { GroupStore } from '../group-store.ts';
+import { groupMetadataHash } from '../modern/metadata-hash.ts';
 import { assignShares, SHARE_ASSIGNOR_NAME } from './share-assignor.ts';
 import {
   type DescribedShareGroup,

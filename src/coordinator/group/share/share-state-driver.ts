@@ -9,7 +9,7 @@ import type { Timer, TimerHandle } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { SliceBudget } from '../../../base/steps.ts';
 import type { Uuid } from '../../../base/uuid.ts';
-import type { SharePartitionKey, ShareStateStore } from '../../share/share-state.ts';
+import type { SharePartitionKey, ShareStateStore } from '../../share-state/share-state.ts';
 import type { DeletedGroup } from '../commands.ts';
 import { toGroupError } from '../group-coordinator-service.ts';
 import type { GroupShards } from '../group-shards.ts';

@@ -1,7 +1,7 @@
 /** Resolves the topology of a streams group against the metadata, and computes the group's target assignment. */
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import { KafkaError } from '../../../wire/errors.ts';
-import { groupMetadataHash } from '../consumer/metadata-hash.ts';
+import { groupMetadataHash } from '../modern/metadata-hash.ts';
 import { assignTasks } from './assignor/sticky-assignor.ts';
 import type { StreamsGroup, TaskOffset } from './streams-group.ts';
 import type { StreamsGroupSettings } from './streams-group-config.ts';

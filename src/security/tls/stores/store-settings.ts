@@ -1,6 +1,7 @@
 /** Finds out from a listener's `ssl.*` settings where its stores are. It refuses the combinations that Kafka refuses. */
-import type { BrokerConfigNameOf } from '../../../config/broker-configs.ts';
+
 import { ConfigError } from '../../../config/config-key.ts';
+import type { BrokerConfigNameOf } from '../../../config/definitions/broker-configs.ts';
 import type { ListenerSettings } from '../../../config/listener-settings.ts';
 import { looksLikePem } from './pem.ts';
 

@@ -1,6 +1,6 @@
 // Fetch, with sessions and without.
 
-import { versionsOf } from '../../../support/raw-client.ts';
+import { versionsOf } from '../../../support/clients/raw-client.ts';
 import {
   batch,
   createTopic,

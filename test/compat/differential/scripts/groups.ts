@@ -1,6 +1,6 @@
 // JoinGroup, SyncGroup, Heartbeat, LeaveGroup, DescribeGroups, ListGroups, DeleteGroups.
 
-import { versionsOf } from '../../../support/raw-client.ts';
+import { versionsOf } from '../../../support/clients/raw-client.ts';
 import { ask, createTopic, eachVersion, type RequestStep, type Script } from '../script.ts';
 
 const SESSION_MS = 600_000;

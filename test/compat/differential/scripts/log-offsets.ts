@@ -1,6 +1,6 @@
 // ListOffsets, DeleteRecords, OffsetForLeaderEpoch.
 
-import { versionsOf } from '../../../support/raw-client.ts';
+import { versionsOf } from '../../../support/clients/raw-client.ts';
 import {
   ask,
   batch,

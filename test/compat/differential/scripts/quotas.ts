@@ -1,6 +1,6 @@
 // AlterClientQuotas, DescribeClientQuotas. The quotas are of clients that nobody is.
 
-import { versionsOf } from '../../../support/raw-client.ts';
+import { versionsOf } from '../../../support/clients/raw-client.ts';
 import { ask, batch, createTopic, eachVersion, produce, type RequestStep, type Script } from '../script.ts';
 
 const EXACT = 0;

@@ -1,8 +1,8 @@
 // ShareFetch and ShareAcknowledge (KIP-932). A leader does not check the membership of a share group, so the scripts initialize
 // the state directly, and need no heartbeats.
 
-import type { Body } from '../../../support/raw-client.ts';
-import { type Acknowledge, acknowledgementBatches } from '../../../support/share-client.ts';
+import type { Body } from '../../../support/clients/raw-client.ts';
+import { type Acknowledge, acknowledgementBatches } from '../../../support/clients/share-client.ts';
 import { ask, batch, createTopic, produce, type RequestStep, type Script, UNKNOWN_ID } from '../script.ts';
 
 const unordered = ['responses.*.partitions', 'responses'];

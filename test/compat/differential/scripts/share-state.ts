@@ -1,6 +1,6 @@
 // The APIs of the share coordinator (KIP-932), which brokers send to each other.
 
-import type { Body } from '../../../support/raw-client.ts';
+import type { Body } from '../../../support/clients/raw-client.ts';
 import { ask, createTopic, eachVersion, type RequestStep, type Script, UNKNOWN_ID, ZERO_ID } from '../script.ts';
 
 const [INITIALIZE, READ, WRITE, DELETE, SUMMARY] = [

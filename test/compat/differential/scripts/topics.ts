@@ -1,6 +1,6 @@
 // CreateTopics, DeleteTopics, CreatePartitions.
 
-import { versionsOf } from '../../../support/raw-client.ts';
+import { versionsOf } from '../../../support/clients/raw-client.ts';
 import {
   ask,
   createTopic,

@@ -68,7 +68,7 @@ public final class AdminCalls {
     }
   }
 
-  /** As test/support/metadata-barrier.ts: waits until the broker shows a change that was made after all others. */
+  /** As test/support/clients/metadata-barrier.ts: waits until the broker shows a change that was made after all others. */
   private void settle() throws Exception {
     String group = "metadata-barrier-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
     ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);

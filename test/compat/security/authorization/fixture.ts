@@ -9,7 +9,7 @@ import {
   RESOURCE_TYPE_CODES,
   type ResourceType,
 } from '../../../../src/security/authorization/acl-types.ts';
-import { ACL_SETTINGS, jaasOf, type Settings } from '../../../support/secured.ts';
+import { ACL_SETTINGS, jaasOf, type Settings } from '../../../support/clusters/secured.ts';
 import {
   ask,
   batch,

@@ -3,7 +3,7 @@
 
 import { encode } from '../../../../src/wire/codec.ts';
 import { defaultPrincipalData } from '../../../../src/wire/schema/default-principal-data.ts';
-import { encodeRequest } from '../../../support/raw-client.ts';
+import { encodeRequest } from '../../../support/clients/raw-client.ts';
 import { ask, batch, RECORD_TIMESTAMP, type RequestStep, UNKNOWN_ID } from '../../differential/script.ts';
 import { appending, at, fetching, reading } from '../../differential/scripts/record-requests.ts';
 import {

@@ -1,6 +1,6 @@
 // The requests of a share consumer. The group has no state for the topic, so nothing is delivered or changed.
 
-import { acknowledgementBatches } from '../../../support/share-client.ts';
+import { acknowledgementBatches } from '../../../support/clients/share-client.ts';
 import { ask, type RequestStep } from '../../differential/script.ts';
 
 const member = { groupId: '@shared', memberId: 'member' };

@@ -7,7 +7,7 @@ import {
   RESOURCE_TYPE_CODES,
   type ResourceType,
 } from '../../../../src/security/authorization/acl-types.ts';
-import { versionsOf } from '../../../support/raw-client.ts';
+import { versionsOf } from '../../../support/clients/raw-client.ts';
 import type { RequestStep, Script } from '../../differential/script.ts';
 import { grant, type Rule, resources } from './fixture.ts';
 import { cases } from './requests.ts';

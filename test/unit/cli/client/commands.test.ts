@@ -3,7 +3,7 @@ import { Readable, Writable } from 'node:stream';
 import { afterAll, describe, expect, test } from 'vitest';
 import { withAdvice } from '../../../../src/cli/usage-hints.ts';
 import { Broker } from '../../../../src/index.ts';
-import { type CliOptions, clientCli, outputOf } from '../../../support/client-cli.ts';
+import { type CliOptions, clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { kafkaScenarios } from './kafka-scenarios.ts';
 
 const broker = await Broker.start({ port: 0, ephemeral: true });

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
-import { clientCli, outputOf } from '../../../support/client-cli.ts';
+import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { freePort, temporaryFolder } from '../../../support/processes.ts';
 
 const folder = temporaryFolder('client-commands');

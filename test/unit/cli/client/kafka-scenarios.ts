@@ -1,6 +1,6 @@
 /** The commands that use only the Kafka protocol. They must behave the same against Ottla and Apache Kafka. */
 import { expect, test } from 'vitest';
-import { type Cli, type CliOptions, outputOf } from '../../../support/client-cli.ts';
+import { type Cli, type CliOptions, outputOf } from '../../../support/clients/client-cli.ts';
 
 export function kafkaScenarios(cli: Cli): void {
   const ok = (line: string | string[], options?: CliOptions) => outputOf(cli(line, options));

@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import { afterAll, describe, expect, test } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
-import { clientCli } from '../../../support/client-cli.ts';
+import { clientCli } from '../../../support/clients/client-cli.ts';
 
 const broker = await Broker.start({ port: 0, ephemeral: true });
 afterAll(() => broker.stop());

@@ -1,10 +1,10 @@
 import kafkajs from 'kafkajs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
-import { clientCli } from '../../../support/client-cli.ts';
+import { clientCli } from '../../../support/clients/client-cli.ts';
+import { RawConnection } from '../../../support/clients/raw-client.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
-import { RawConnection } from '../../../support/raw-client.ts';
-import { startTestkit } from '../../../support/testkit.ts';
 import { ONCE, PATIENT } from './scenarios.ts';
 
 const topics = [{ name: 'orders', partitions: 2 }, { name: 'refunds' }];

@@ -2,7 +2,7 @@ import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ClusterClient } from '../../../../src/client/cluster-client.ts';
 import type { GroupOverview } from '../../../../src/public/groups.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { call } from '../http/http-client.ts';
 
 const overviewsOf = async (bootstrapServers: string): Promise<GroupOverview[]> =>

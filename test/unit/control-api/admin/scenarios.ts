@@ -12,7 +12,7 @@ import { systemPlatform } from '../../../../src/node/platform.ts';
 import { Testkit } from '../../../../src/public/testkit.ts';
 import { encodeInto } from '../../../../src/wire/codec.ts';
 import { Writer } from '../../../../src/wire/writer.ts';
-import { schemaOf } from '../../../support/raw-client.ts';
+import { schemaOf } from '../../../support/clients/raw-client.ts';
 
 export const PATIENT = { timeoutMs: 120_000 };
 export const ONCE = { timeoutMs: 0 };

@@ -1,11 +1,11 @@
 // Share groups and streams groups in the control API and the CLI. Their members are raw clients.
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Broker } from '../../../../src/index.ts';
-import { clientCli, outputOf } from '../../../support/client-cli.ts';
-import { errorOf, isCoordinatorStarting, PlainClient, until } from '../../../support/plain-client.ts';
-import type { Body } from '../../../support/raw-client.ts';
-import { ShareClient } from '../../../support/share-client.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
+import { errorOf, isCoordinatorStarting, PlainClient, until } from '../../../support/clients/plain-client.ts';
+import type { Body } from '../../../support/clients/raw-client.ts';
+import { ShareClient } from '../../../support/clients/share-client.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { call } from '../http/http-client.ts';
 
 type Kafka = Pick<Broker, 'bootstrapServers'>;

@@ -2,7 +2,7 @@ import kafkajs from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Broker, type KafkaRecord } from '../../../../src/index.ts';
 import type { BrowsedRecord } from '../../../../src/public/browse.ts';
-import { seededRandom } from '../../../support/logs.ts';
+import { seededRandom } from '../../../support/disks/logs.ts';
 import { browser, textOf, transactionalProducer } from './browser.ts';
 
 const SEEDS = [1, 2, 3, 4];

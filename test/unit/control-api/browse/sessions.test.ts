@@ -8,7 +8,7 @@ import { inSession, type Session } from '../../../../src/control-api/session.ts'
 import { Node } from '../../../../src/node.ts';
 import type { OperationName } from '../../../../src/public/operations.ts';
 import { createAclsRequest, createAclsResponse } from '../../../../src/wire/schema/create-acls.ts';
-import { ACL_SETTINGS } from '../../../support/secured.ts';
+import { ACL_SETTINGS } from '../../../support/clusters/secured.ts';
 import { valuesOf } from './browser.ts';
 
 const READER = {

@@ -3,7 +3,7 @@ import { CLIENTS_MAX, listClients, merged } from '../../../../src/control-api/cl
 import type { Session } from '../../../../src/control-api/session.ts';
 import { Broker, type ConnectedClient, connect } from '../../../../src/index.ts';
 import { TestkitError } from '../../../../src/public/errors.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { wireClient } from '../faults/wire-client.ts';
 
 const PATIENT = { timeout: 60_000 };

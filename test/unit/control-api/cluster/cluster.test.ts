@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ClusterStatus } from '../../../../src/public/cluster.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { call } from '../http/http-client.ts';
 
 it('reports the real controller, the traffic, and a broker that is down', async () => {

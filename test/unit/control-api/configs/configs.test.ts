@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Cluster, type ConfigEntry, connect, type RemoteBroker } from '../../../../src/index.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 
 const named = (entries: readonly ConfigEntry[], name: string) => entries.find((entry) => entry.name === name);
 

@@ -1,9 +1,9 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { Broker, type EventOptions, type KafkaEvent } from '../../../../src/index.ts';
-import { batchOf } from '../../../support/logs.ts';
-import { errorOf, isCoordinatorStarting, PlainClient, until } from '../../../support/plain-client.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { errorOf, isCoordinatorStarting, PlainClient, until } from '../../../support/clients/plain-client.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { batchOf } from '../../../support/disks/logs.ts';
 
 const waitMs = 30_000;
 const messagesOf = (events: readonly KafkaEvent[]): string[] => events.map(({ message }) => message);

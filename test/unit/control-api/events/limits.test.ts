@@ -2,11 +2,11 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { memberLeft } from '../../../../src/coordinator/group/group-events.ts';
 import { reportLeaderChanges } from '../../../../src/replication/leader-events.ts';
-import { batchOf } from '../../../support/logs.ts';
-import { errorOf } from '../../../support/plain-client.ts';
-import { ShareClient } from '../../../support/share-client.ts';
-import { alterShareOffsets, ShareMember } from '../../../support/share-member.ts';
-import { startTestkit, type TestkitOptions } from '../../../support/testkit.ts';
+import { errorOf } from '../../../support/clients/plain-client.ts';
+import { ShareClient } from '../../../support/clients/share-client.ts';
+import { alterShareOffsets, ShareMember } from '../../../support/clients/share-member.ts';
+import { startTestkit, type TestkitOptions } from '../../../support/clusters/front-ends.ts';
+import { batchOf } from '../../../support/disks/logs.ts';
 import { CONFIG, clientOf, fetchFrom, write } from '../reset/clients.ts';
 import { joinClassicGroup, joinConsumerGroup } from '../time/group-members.ts';
 

@@ -1,15 +1,15 @@
 /** The events for clients whose ids, epochs or offsets are no longer current. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { PATIENCE_MS } from '../../../../src/apis/shared/stale-fetch-watch.ts';
+import { PATIENCE_MS } from '../../../../src/apis/events/stale-fetch-watch.ts';
 import { silentLogger } from '../../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../../src/config/node-config.ts';
 import { connect, type KafkaEvent } from '../../../../src/index.ts';
 import { systemPlatform } from '../../../../src/node/platform.ts';
 import { Node } from '../../../../src/node.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
-import { errorOf, first, isCoordinatorStarting, until } from '../../../support/plain-client.ts';
-import { RawConnection } from '../../../support/raw-client.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { errorOf, first, isCoordinatorStarting, until } from '../../../support/clients/plain-client.ts';
+import { RawConnection } from '../../../support/clients/raw-client.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { CONFIG, clientOf } from '../reset/clients.ts';
 
 const transactionalId = 'tx';

@@ -3,7 +3,7 @@ import { Interception } from '../../../../src/apis/pipeline/interception.ts';
 import { ClientGate, WAITING_REQUESTS_MAX } from '../../../../src/control-api/faults/client-gate.ts';
 import { fetchRequest } from '../../../../src/wire/schema/fetch.ts';
 import { produceRequest } from '../../../../src/wire/schema/produce.ts';
-import { VirtualTime } from '../../../support/logs.ts';
+import { VirtualTime } from '../../../support/disks/logs.ts';
 
 function newGate() {
   const time = new VirtualTime();

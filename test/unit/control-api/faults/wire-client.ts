@@ -3,8 +3,8 @@
 import { onTestFinished } from 'vitest';
 import type { Testkit } from '../../../../src/public/testkit.ts';
 import { errorName } from '../../../../src/wire/errors.ts';
-import { batchOf } from '../../../support/logs.ts';
-import { type Body, RawConnection } from '../../../support/raw-client.ts';
+import { type Body, RawConnection } from '../../../support/clients/raw-client.ts';
+import { batchOf } from '../../../support/disks/logs.ts';
 
 export const PATIENT = { timeoutMs: 60_000 };
 

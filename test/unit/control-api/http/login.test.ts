@@ -2,10 +2,10 @@ import { pbkdf2Sync } from 'node:crypto';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Broker, connect } from '../../../../src/index.ts';
 import { createAuthority, issueCertificate } from '../../../../src/security/tls/certificate-authority.ts';
+import { RawConnection } from '../../../support/clients/raw-client.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { ACL_SETTINGS, jaasOf, passwordOf, saslSettings, tlsSettings } from '../../../support/clusters/secured.ts';
 import { freePort } from '../../../support/processes.ts';
-import { RawConnection } from '../../../support/raw-client.ts';
-import { ACL_SETTINGS, jaasOf, passwordOf, saslSettings, tlsSettings } from '../../../support/secured.ts';
-import { startTestkit } from '../../../support/testkit.ts';
 import { addressOf, call, open, received } from './http-client.ts';
 
 const basic = (user: string, password = passwordOf(user)) => ({

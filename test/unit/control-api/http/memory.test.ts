@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { CallQueue } from '../../../../src/http/call-queue.ts';
 import { Capacity } from '../../../../src/http/capacity.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { call, open } from './http-client.ts';
 
 describe('a body of records', () => {

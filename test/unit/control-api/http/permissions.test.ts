@@ -10,9 +10,9 @@ import {
   type Operation,
   RESOURCE_TYPE_CODES,
 } from '../../../../src/security/authorization/acl-types.ts';
-import { acl, aclFilter, askAt, createAcls, deleteAcls, describeAcls } from '../../../support/acls.ts';
+import { acl, aclFilter, askAt, createAcls, deleteAcls, describeAcls } from '../../../support/clients/acls.ts';
+import { ACL_SETTINGS, passwordOf, saslSettings } from '../../../support/clusters/secured.ts';
 import { freePort } from '../../../support/processes.ts';
-import { ACL_SETTINGS, passwordOf, saslSettings } from '../../../support/secured.ts';
 import { call, rawConnection } from './http-client.ts';
 
 const RESOURCES = { topic: 'orders', group: 'billing', cluster: 'kafka-cluster' };

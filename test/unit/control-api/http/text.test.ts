@@ -4,7 +4,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { encodeSegment } from '../../../../src/http/path-segments.ts';
 import { Broker, connect } from '../../../../src/index.ts';
-import { RawConnection } from '../../../support/raw-client.ts';
+import { RawConnection } from '../../../support/clients/raw-client.ts';
 import { addressOf, call } from './http-client.ts';
 
 const TEXTS = [

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { startTestkit } from '../../../support/testkit.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 
 const binary = Buffer.from([0xff, 0x00]);
 const original = [

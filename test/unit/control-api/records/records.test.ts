@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
-import { first, PlainClient } from '../../../support/plain-client.ts';
+import { first, PlainClient } from '../../../support/clients/plain-client.ts';
 import { numbered, PATIENT, recordScenarios, texts } from './scenarios.ts';
 
 describe('over sockets', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Broker, connect } from '../../../../src/index.ts';
-import { clientCli } from '../../../support/client-cli.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { clientCli } from '../../../support/clients/client-cli.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { wireClient } from '../faults/wire-client.ts';
 
 const topics = [{ name: 'orders' }, { name: 'compacted', configs: { 'cleanup.policy': 'compact' } }];

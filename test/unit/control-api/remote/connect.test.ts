@@ -3,8 +3,8 @@ import { createServer as createHttpServer } from 'node:http';
 import { createServer, type Server } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Broker, connect, type RemoteBroker, type Testkit, TestkitError } from '../../../../src/index.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { freePort } from '../../../support/processes.ts';
-import { startTestkit } from '../../../support/testkit.ts';
 import { rawConnection } from '../http/http-client.ts';
 
 let broker: Broker;

@@ -2,7 +2,7 @@
 import { onTestFinished } from 'vitest';
 import type { Testkit } from '../../../../src/index.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
-import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../../support/plain-client.ts';
+import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../../support/clients/plain-client.ts';
 
 /** Small internal topics, so that they are created quickly. */
 export const CONFIG = { 'offsets.topic.num.partitions': 3, 'transaction.state.log.num.partitions': 3 };

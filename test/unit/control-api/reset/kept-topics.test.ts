@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
-import { clientCli, outputOf } from '../../../support/client-cli.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { CONFIG, clientOf, fetchFrom, read, transactionalProducer, write } from './clients.ts';
 
 const options = { topics: [{ name: 'orders' }, { name: 'state' }], config: CONFIG };

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { connect } from '../../../../src/index.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { CONFIG, read, write } from './clients.ts';
 
 it('resets brokers in separate processes through any of them, even one that has restarted', async () => {

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Broker, type Cluster } from '../../../../src/index.ts';
-import { first, type PlainClient } from '../../../support/plain-client.ts';
-import type { Body } from '../../../support/raw-client.ts';
-import { ShareClient } from '../../../support/share-client.ts';
-import { alterShareOffsets, ShareMember, shareOffsets } from '../../../support/share-member.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import { first, type PlainClient } from '../../../support/clients/plain-client.ts';
+import type { Body } from '../../../support/clients/raw-client.ts';
+import { ShareClient } from '../../../support/clients/share-client.ts';
+import { alterShareOffsets, ShareMember, shareOffsets } from '../../../support/clients/share-member.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { CONFIG, clientOf, coordinatorOf, write } from './clients.ts';
 
 const config = { ...CONFIG, 'share.coordinator.state.topic.num.partitions': 3 };

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Body } from '../../../support/raw-client.ts';
-import { PATIENT_STREAMS_GROUPS, RawStreamsMember } from '../../../support/streams-member.ts';
-import { startTestkit } from '../../../support/testkit.ts';
+import type { Body } from '../../../support/clients/raw-client.ts';
+import { PATIENT_STREAMS_GROUPS, RawStreamsMember } from '../../../support/clients/streams-member.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { CONFIG, clientOf, coordinatorOf, read, write } from './clients.ts';
 
 const REPARTITION = 'app-words-repartition';

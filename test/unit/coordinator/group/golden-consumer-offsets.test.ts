@@ -9,7 +9,7 @@ import type { PartitionWriter } from '../../../../src/coordinator/partition-writ
 import { attributes, isControl, lastOffset } from '../../../../src/wire/records/record-batch.ts';
 import { batches, readRecords } from '../../../../src/wire/records/records.ts';
 import { budgetOf } from '../../../support/budgets.ts';
-import { readExpectedDirectory, unpackDataDirectory } from '../../../support/data-directory.ts';
+import { readExpectedDirectory, unpackDataDirectory } from '../../../support/disks/data-directory.ts';
 import { countingRandom, MemoryPartitions, VirtualTime } from '../support.ts';
 import { testConfig } from './shard-fixture.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { groupMetadataHash } from '../../../../src/coordinator/group/consumer/metadata-hash.ts';
-import { xxh3 } from '../../../../src/coordinator/group/consumer/xxh3.ts';
+import { groupMetadataHash } from '../../../../src/coordinator/group/modern/metadata-hash.ts';
+import { xxh3 } from '../../../../src/coordinator/group/modern/xxh3.ts';
 import { imageOf } from './consumer-group-fixture.ts';
 
 test('the hash of a group is the one that Apache Kafka 4.3.1 stored', () => {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { newOffsetCommitRecord, newOffsetCommitTombstone } from '../../../../src/coordinator/group/group-records.ts';
 import { readRecords } from '../../../../src/wire/records/records.ts';
 import { allSettled, budgetOf, SteppedTurns } from '../../../support/budgets.ts';
-import { seededRandom } from '../../../support/logs.ts';
+import { seededRandom } from '../../../support/disks/logs.ts';
 import { ServiceFixture } from './service-fixture.ts';
 import { ShardFixture, testConfig } from './shard-fixture.ts';
 

@@ -6,7 +6,7 @@ import type {
   SharePartitionKey,
   ShareStateResult,
   ShareStateStore,
-} from '../../../../src/coordinator/share/share-state.ts';
+} from '../../../../src/coordinator/share-state/share-state.ts';
 import type { MetadataImage } from '../../../../src/metadata/metadata-image.ts';
 import { budgetOf } from '../../../support/budgets.ts';
 import type { MemoryPartitions } from '../support.ts';

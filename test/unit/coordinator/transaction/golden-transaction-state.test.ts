@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { transactionRecordCodec } from '../../../../src/coordinator/transaction/transaction-records.ts';
 import { lastOffset } from '../../../../src/wire/records/record-batch.ts';
 import { batches, readRecords } from '../../../../src/wire/records/records.ts';
-import { readExpectedDirectory, unpackDataDirectory } from '../../../support/data-directory.ts';
+import { readExpectedDirectory, unpackDataDirectory } from '../../../support/disks/data-directory.ts';
 import { MemoryPartitions } from '../support.ts';
 import { ServiceFixture } from './service-fixture.ts';
 

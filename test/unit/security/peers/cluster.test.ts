@@ -2,9 +2,9 @@
 import { type Consumer, Kafka, logLevel, Partitioners, type Producer } from 'kafkajs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loggerTo } from '../../../../src/base/logger.ts';
-import { TestCluster } from '../../../support/cluster.ts';
-import { NodeAdmin } from '../../../support/node-admin.ts';
-import { jaasOf, kafkajsSecurity, propertiesText, securedNodeSettings } from '../../../support/secured.ts';
+import { NodeAdmin } from '../../../support/clients/node-admin.ts';
+import { TestCluster } from '../../../support/clusters/cluster.ts';
+import { jaasOf, kafkajsSecurity, propertiesText, securedNodeSettings } from '../../../support/clusters/secured.ts';
 
 const NODE_IDS = [1, 2, 3];
 const PATIENT = { timeout: 60_000 };

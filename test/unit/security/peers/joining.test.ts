@@ -8,7 +8,7 @@ import { LocalCluster } from '../../../../src/local/local-cluster.ts';
 import { LocalSecurity } from '../../../../src/local/local-security.ts';
 import type { NodeOptions } from '../../../../src/node/node-options.ts';
 import { Node } from '../../../../src/node.ts';
-import { NodeAdmin } from '../../../support/node-admin.ts';
+import { NodeAdmin } from '../../../support/clients/node-admin.ts';
 import {
   jaasOf,
   newCertificates,
@@ -18,7 +18,7 @@ import {
   sharedCertificates,
   tlsSettings,
   trustSettings,
-} from '../../../support/secured.ts';
+} from '../../../support/clusters/secured.ts';
 
 const PATIENT = { timeout: 60_000 };
 const CONTROLLER_LOGIN = 'listener.name.controller.plain.sasl.jaas.config';

@@ -4,10 +4,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { LOGIN_MODULE_CLASSES } from '../../../../src/security/sasl/jaas.ts';
-import { batchOf } from '../../../support/logs.ts';
-import { first, until } from '../../../support/plain-client.ts';
+import { first, until } from '../../../support/clients/plain-client.ts';
+import { type Body, encodeRequest, type RawRequest, versionsOf } from '../../../support/clients/raw-client.ts';
+import { batchOf } from '../../../support/disks/logs.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
-import { type Body, encodeRequest, type RawRequest, versionsOf } from '../../../support/raw-client.ts';
 import { framed, RawClient } from '../../net/fakes.ts';
 import {
   authenticate,

@@ -4,7 +4,7 @@ import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { onTestFinished } from 'vitest';
 import { Broker, type BrokerOptions } from '../../../../src/index.ts';
 import { LOGIN_MODULE_CLASSES, type SaslMechanismName } from '../../../../src/security/sasl/jaas.ts';
-import { type Body, RawConnection, type RawRequest } from '../../../support/raw-client.ts';
+import { type Body, RawConnection, type RawRequest } from '../../../support/clients/raw-client.ts';
 
 export type Settings = Record<string, string>;
 

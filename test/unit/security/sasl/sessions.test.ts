@@ -9,7 +9,7 @@ import { plainExchange } from '../../../../src/security/sasl/plain-server.ts';
 import { SaslCounters } from '../../../../src/security/sasl/sasl-session.ts';
 import { ScramAccounts } from '../../../../src/security/sasl/scram-accounts.ts';
 import { scramExchange } from '../../../../src/security/sasl/scram-server.ts';
-import { encodeRequest, type RawRequest } from '../../../support/raw-client.ts';
+import { encodeRequest, type RawRequest } from '../../../support/clients/raw-client.ts';
 import { CollectingLogger, framed, ManualTime, RawClient, startServer, stopServers } from '../../net/fakes.ts';
 import { authenticate, handshake, plainMessage, SaslClient } from './sasl-client.ts';
 

@@ -13,7 +13,7 @@ import { BrokerSettings } from '../../../../src/config/broker-settings.ts';
 import { ListenerSettings } from '../../../../src/config/listener-settings.ts';
 import { JsonWebKeys } from '../../../../src/security/sasl/json-web-keys.ts';
 import { signedTokenValidator } from '../../../../src/security/sasl/signed-tokens.ts';
-import { sharedCertificates, trustSettings } from '../../../support/secured.ts';
+import { sharedCertificates, trustSettings } from '../../../support/clusters/secured.ts';
 import { CollectingLogger, ManualTime } from '../../net/fakes.ts';
 import { moduleSetting, type Settings, startSaslBroker, unsecuredToken } from './sasl-client.ts';
 

@@ -5,9 +5,9 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { silentLogger } from '../../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../../src/config/node-config.ts';
 import { Node } from '../../../../src/node.ts';
-import { first } from '../../../support/plain-client.ts';
+import { first } from '../../../support/clients/plain-client.ts';
+import { jaasOf } from '../../../support/clusters/secured.ts';
 import { freePort, temporaryFolder } from '../../../support/processes.ts';
-import { jaasOf } from '../../../support/secured.ts';
 import { PLAIN_SETTINGS, SaslClient, startSaslBroker } from './sasl-client.ts';
 
 const PATIENT = { timeout: 20_000 };

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readPemCertificates } from '../../../../src/security/tls/stores/pem.ts';
-import { sharedCertificates } from '../../../support/secured.ts';
+import { sharedCertificates } from '../../../support/clusters/secured.ts';
 
 test("a certificate with OpenSSL's trust settings is refused, because they may reject it", async () => {
   const { caPem, certificatePem } = await sharedCertificates();

@@ -13,7 +13,7 @@ import {
   createAuthority,
   issueCertificate,
 } from '../../../../src/security/tls/certificate-authority.ts';
-import { type Body, decodeResponse, encodeRequest } from '../../../support/raw-client.ts';
+import { type Body, decodeResponse, encodeRequest } from '../../../support/clients/raw-client.ts';
 
 const nowMs = Date.now();
 const authority = await createAuthority({ commonName: 'CA', nowMs });

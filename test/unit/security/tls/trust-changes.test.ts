@@ -9,8 +9,8 @@ import { loadNodeConfig } from '../../../../src/config/node-config.ts';
 import { Broker, type Settings } from '../../../../src/index.ts';
 import { Node } from '../../../../src/node.ts';
 import { createAuthority, issueCertificate } from '../../../../src/security/tls/certificate-authority.ts';
+import { type Body, decodeResponse, encodeRequest, type RawRequest } from '../../../support/clients/raw-client.ts';
 import { freePort } from '../../../support/processes.ts';
-import { type Body, decodeResponse, encodeRequest, type RawRequest } from '../../../support/raw-client.ts';
 
 const nowMs = Date.now();
 const folder = mkdtempSync(join(tmpdir(), 'ottla-trust-'));

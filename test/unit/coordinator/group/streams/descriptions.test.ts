@@ -4,14 +4,14 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { StreamsDescriptions } from '../../../../../src/coordinator/group/streams/description/streams-descriptions.ts';
 import { Broker } from '../../../../../src/index.ts';
 import { errorCode } from '../../../../../src/wire/errors.ts';
-import { temporaryFolder } from '../../../../support/processes.ts';
-import type { Body } from '../../../../support/raw-client.ts';
+import type { Body } from '../../../../support/clients/raw-client.ts';
 import {
   askBroker,
   IN_MEMORY_DESCRIPTIONS,
   PATIENT_STREAMS_GROUPS,
   RawStreamsMember,
-} from '../../../../support/streams-member.ts';
+} from '../../../../support/clients/streams-member.ts';
+import { temporaryFolder } from '../../../../support/processes.ts';
 
 const [NOT_STORED, AVAILABLE] = [1, 3];
 const topologyDescription = { subtopologies: [{ subtopologyId: '0', nodes: [{ name: 'source', nodeType: 1 }] }] };

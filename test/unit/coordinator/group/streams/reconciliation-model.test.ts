@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { type GroupRecord, groupRecordCodec } from '../../../../../src/coordinator/group/group-records.ts';
 import type { StreamsGroup } from '../../../../../src/coordinator/group/streams/streams-group.ts';
 import { NO_TASKS, type Tasks, taskLists, tasksFromLists } from '../../../../../src/coordinator/group/streams/tasks.ts';
-import { seededRandom } from '../../../../support/logs.ts';
+import { seededRandom } from '../../../../support/disks/logs.ts';
 import { StreamsFixture, World } from './streams-fixture.ts';
 
 const SEEDS = 25;

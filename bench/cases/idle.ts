@@ -1,0 +1,98 @@
+// What a broker costs that nobody uses, and how long it takes to be there: start to serving, memory, processor time.
+import { readdirSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
+import { runOrThrow } from '../../test/support/processes.ts';
+import { type BenchOptions, type BenchRow, median } from '../harness/bench.ts';
+import { profileArguments } from '../harness/profile.ts';
+import {
+  alternate,
+  ROUNDS,
+  residentMegabytes,
+  rowOf,
+  type Samples,
+  type ServerKind,
+  startServer,
+  together,
+} from '../harness/side-by-side.ts';
+import { untilIdle } from '../harness/watch.ts';
+
+/** Until the start has no after-effects: V8 collects what it left 8 s later, Java's compiles. */
+const SETTLE_MS = 12_000;
+const EMBEDDED_PROCESSES = 11;
+
+/** Milliseconds of the first start in a process, and of a later one. */
+async function embeddedStarts(): Promise<{ first: number; later: number }> {
+  const program = fileURLToPath(new URL('./embedded.js', import.meta.url));
+  const samples: number[][] = [];
+  for (let round = 0; round < EMBEDDED_PROCESSES; round++) {
+    const printed = await runOrThrow(process.execPath, [...profileArguments(), program]);
+    samples.push(printed.trim().split(' ').map(Number));
+  }
+  return { first: median(samples.map(([first]) => first!)), later: median(samples.map(([, later]) => later!)) };
+}
+
+/** Milliseconds that each thread has run. The process's own figure is in hundredths of a second, of which an idle broker needs four. */
+function threadTimes(pid: number): Map<string, number> {
+  const times = new Map<string, number>();
+  for (const thread of readdirSync(`/proc/${pid}/task`)) {
+    try {
+      // "run_ns wait_ns count"
+      const ran = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1').split(' ')[0];
+      times.set(thread, Number(ran) / 1e6);
+    } catch {
+      // It has ended meanwhile.
+    }
+  }
+  return times;
+}
+
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+
+/** The servers start in turn, and then are idle side by side. */
+async function idleRound(idleMs: number): Promise<Samples<'start' | 'cpu' | 'memory'>> {
+  const brokers = new Map<ServerKind, RunningBroker>();
+  try {
+    const starts = await alternate(1, async (kind) => {
+      // Nothing is in the process that a user's has not.
+      const broker = await startServer(kind, {}, { isProbed: false });
+      brokers.set(kind, broker);
+      await broker.stop();
+      const startMs = performance.now();
+      await broker.restart();
+      const start = performance.now() - startMs;
+      await untilIdle(broker.pid);
+      return { start };
+    });
+    await sleep(SETTLE_MS);
+    const sinceMs = performance.now();
+    const before = new Map([...brokers.values()].flatMap(({ pid }) => [...threadTimes(pid)]));
+    await sleep(idleMs);
+    return await alternate(1, async (kind) => {
+      const { pid } = brokers.get(kind)!;
+      let ranMs = 0;
+      for (const [thread, nowMs] of threadTimes(pid)) ranMs += nowMs - (before.get(thread) ?? 0);
+      const cpu = (ranMs * 1000) / (performance.now() - sinceMs);
+      return { ...starts[kind][0]!, cpu, memory: residentMegabytes(pid) };
+    });
+  } finally {
+    for (const broker of brokers.values()) await broker.remove();
+  }
+}
+
+export async function benchIdle({ size }: BenchOptions): Promise<BenchRow[]> {
+  const idleMs = { smoke: 1000, quick: 10_000, full: 60_000 }[size];
+  const rounds = [];
+  for (let round = 0; round < ROUNDS[size]; round++) rounds.push(await idleRound(idleMs));
+  const samples = together(rounds);
+  const { first, later } = await embeddedStarts();
+  const memory = rowOf(samples, 'memory', { name: 'resident memory, idle', unit: 'MB' });
+  return [
+    rowOf(samples, 'start', { name: 'start of the process to serving', unit: 'ms', target: 0.1 }),
+    rowOf(samples, 'cpu', { name: 'CPU time, idle', unit: 'ms/s', target: 0.2 }),
+    memory,
+    { name: 'resident memory, idle: absolute target', value: memory.value, unit: 'MB', target: 80 },
+    { name: 'embedded: the first Broker.start() of a process to serving', value: first, unit: 'ms', target: 50 },
+    { name: 'embedded: a later Broker.start()', value: later, unit: 'ms' },
+  ];
+}

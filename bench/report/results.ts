@@ -1,0 +1,121 @@
+// What a bench found, as a file: written, read, and compared with an earlier one.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpus, loadavg, release, tmpdir, totalmem } from 'node:os';
+import { dirname, join } from 'node:path';
+import { repositoryPath } from '../../test/support/processes.ts';
+import { type BenchRow, type BenchSize, isMoreBetter, ratioOf } from '../harness/bench.ts';
+
+export interface Result {
+  readonly bench: string;
+  readonly title: string;
+  readonly machine: string;
+  readonly size: BenchSize;
+  /** That the bench took. */
+  readonly seconds: number;
+  readonly rows: readonly BenchRow[];
+  /** What the clients printed, and every round's figures. */
+  readonly raw: readonly string[];
+}
+
+/** Worse than the baseline by more than this is named: these machines are noisy. */
+const TOLERANCE = 1.25;
+
+/** Ends `machine` of such a run. */
+export const COLD_CLIENTS_MARK = ', with --cold-clients';
+
+export const resultsPath = join(repositoryPath, 'bench', 'results');
+export const baselinesPath = join(repositoryPath, 'bench', 'baselines');
+
+/** Hardware and versions, and how busy the machine was before. */
+export function describeMachine(): string {
+  const [load = 0] = loadavg();
+  const memory = `${Math.round(totalmem() / 2 ** 30)} GiB`;
+  const java = /version "([^"]+)"/.exec(spawnSync('java', ['-version'], { encoding: 'utf8' }).stderr ?? '')?.[1];
+  return [
+    `${cpus().length} × ${cpus()[0]?.model.trim()}`,
+    ...[
+      memory,
+      `Linux ${release().split('-')[0]}`,
+      `Node ${process.version}`,
+      `Java ${java ?? '(none)'}`,
+      `Apache Kafka ${kafkaVersion()}`,
+    ],
+    // Where the brokers' data lies: a sync means nothing in memory.
+    `data on ${spawnSync('findmnt', ['-n', '-o', 'FSTYPE', '-T', tmpdir()], { encoding: 'utf8' }).stdout?.trim() || '(unknown)'}`,
+    ...[`Ottla ${commit()}`, `initial load average ${load.toFixed(1)}`],
+  ].join(', ');
+}
+
+function kafkaVersion(): string {
+  const pom = readFileSync(join(repositoryPath, 'test', 'compat', 'java', 'pom.xml'), 'utf8');
+  return /kafka_2\.13<\/artifactId><version>([^<]+)/.exec(pom)?.[1] ?? '(unknown)';
+}
+
+function commit(): string {
+  try {
+    // With a mark where the sources are not what was committed.
+    return execFileSync('git', ['describe', '--always', '--dirty', '--exclude', '*'], {
+      cwd: repositoryPath,
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'ignore'],
+    }).trim();
+  } catch {
+    return '(not from git)';
+  }
+}
+
+export function writeResult(path: string, result: Result): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, `${JSON.stringify(result, null, 2)}\n`);
+}
+
+/** None where there is no such folder. */
+export function readResults(folder: string): Result[] {
+  if (!existsSync(folder)) return [];
+  return readdirSync(folder)
+    .filter((name) => name.endsWith('.json'))
+    .sort()
+    .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as Result); // written by us
+}
+
+/** Prints what became worse; true where nothing is. */
+export function compare(folder: string): boolean {
+  const baselines = new Map(readResults(baselinesPath).map((result) => [result.bench, result]));
+  let [compared, worse] = [0, 0];
+  for (const { bench, size, rows, machine } of readResults(folder)) {
+    const baseline = baselines.get(bench);
+    if (baseline?.size !== size) {
+      console.log(`  ${bench} is left out: ${size} here, the baseline is ${baseline?.size ?? 'missing'}`);
+      continue;
+    }
+    if (machine.endsWith(COLD_CLIENTS_MARK) !== baseline.machine.endsWith(COLD_CLIENTS_MARK)) {
+      console.log(`  ${bench} is left out: only one of it and its baseline had --cold-clients`);
+      continue;
+    }
+    const old = new Map(baseline.rows.map((row) => [row.name, row]));
+    for (const row of rows) {
+      const then = old.get(row.name);
+      if (then === undefined) continue;
+      compared++;
+      if (!isWorse(row, then)) continue;
+      worse++;
+      const [before, now, unit] = judged(then, row);
+      console.log(`  ${row.name}: ${before.toFixed(2)} → ${now.toFixed(2)} ${unit}`);
+    }
+  }
+  console.log(`${worse} of ${compared} figures are worse than the baseline.`);
+  if (compared === 0) console.log(`There is nothing to compare in ${folder}: run a bench first.`);
+  return worse === 0 && compared > 0;
+}
+
+/** Both ratios, where Apache Kafka was measured both times; otherwise both values. */
+function judged(then: BenchRow, now: BenchRow): [before: number, now: number, unit: string] {
+  const [before, after] = [ratioOf(then), ratioOf(now)];
+  return before === null || after === null ? [then.value, now.value, now.unit] : [before, after, '× Apache Kafka'];
+}
+
+export function isWorse(row: BenchRow, then: BenchRow): boolean {
+  const [before, now] = judged(then, row);
+  return isMoreBetter(row) ? now * TOLERANCE < before : now > before * TOLERANCE;
+}

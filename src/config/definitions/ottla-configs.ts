@@ -1,0 +1,63 @@
+/**
+ * Ottla's own settings. Given the same properties file, Apache Kafka logs a warning about them and starts normally.
+ * They are kept out of Kafka's tables, so DescribeConfigs treats them like any other unknown name.
+ */
+import { type ConfigTable, key } from '../config-key.ts';
+
+export const ottlaConfigs = {
+  'ottla.ephemeral.max.bytes': key('LONG', null, 'MEDIUM', 'read-only', {
+    valid: '[1048576,...]',
+    acts: true,
+    doc: 'Maximum bytes that an ephemeral broker keeps in memory; above it, producers get KAFKA_STORAGE_ERROR. The default depends on the memory available to the process.',
+  }),
+  'ottla.gc.tuning.enable': key('BOOLEAN', 'true', 'LOW', 'read-only', {
+    acts: true,
+    doc: "Lets the CLI adjust V8's heap growth, which saves CPU time with large batches and uses more memory. An embedded broker never changes V8's flags.",
+  }),
+  'ottla.http.allowed.hosts': key('LIST', '', 'LOW', 'read-only', {
+    acts: true,
+    doc: "Further host names that the HTTP API, and a metrics port on loopback, accept in the Host header. They always accept localhost, IP addresses and the listeners' names.",
+  }),
+  'ottla.http.enable': key('BOOLEAN', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Serves the HTTP API on the broker listeners. By default, only loopback listeners in the developer profile serve it. --http also sets it.',
+  }),
+  'ottla.log.level': key('STRING', 'info', 'MEDIUM', 'read-only', {
+    valid: '[trace, debug, info, warn, error]',
+    acts: true,
+    doc: 'The initial log level. --log-level and KAFKA_LOG4J_ROOT_LOGLEVEL also set it.',
+  }),
+  'ottla.metrics.host': key('STRING', '127.0.0.1', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Address of the metrics and health endpoints; 0.0.0.0 or :: binds all interfaces.',
+  }),
+  'ottla.metrics.max.group.offsets': key('INT', '20000', 'LOW', 'read-only', {
+    valid: '[0,...]',
+    acts: true,
+    doc: 'Maximum number of committed offsets, across all groups, that /metrics reports with their lag. ottla_metrics_omitted_groups counts the groups affected.',
+  }),
+  'ottla.metrics.max.groups': key('INT', '2000', 'LOW', 'read-only', {
+    valid: '[0,...]',
+    acts: true,
+    doc: 'Maximum number of groups whose members, offsets and lag /metrics reports. ottla_metrics_omitted_groups counts the rest.',
+  }),
+  'ottla.metrics.port': key('INT', null, 'MEDIUM', 'read-only', {
+    valid: '[0,...,65535]',
+    acts: true,
+    doc: 'Port for /metrics, /healthz and /readyz; 0 picks a free port. They are disabled if it is not set.',
+  }),
+  'ottla.reset.enable': key('BOOLEAN', 'false', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: "Allows the control API's reset, which deletes all records, on a broker that keeps its data on disk. An ephemeral broker always allows it.",
+  }),
+  'ottla.sasl.jaas.file': key('STRING', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Path of a JAAS file with a KafkaServer section. -Djava.security.auth.login.config in KAFKA_OPTS also sets it.',
+  }),
+  'ottla.ssl.allow.weak.certificates': key('BOOLEAN', 'false', 'LOW', 'read-only', {
+    acts: true,
+    doc: "Accepts certificates with SHA-1 or MD5 signatures or small keys, by selecting OpenSSL's security level 0. Such certificates can be forged, so use it only for tests.",
+  }),
+} satisfies ConfigTable;
+
+export type OttlaConfigName = keyof typeof ottlaConfigs;

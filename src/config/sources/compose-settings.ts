@@ -1,0 +1,138 @@
+/**
+ * Merges the configuration sources into one map of settings, and chooses the profile that supplies the defaults.
+ *
+ * - `kafka` uses Kafka's defaults. It applies if there is a file or a `KAFKA_…` setting, and `process.roles` is set.
+ * - `developer` applies otherwise. Its defaults, `developerSettings`, make the node a single-node cluster.
+ *
+ * Precedence: overrides > flags > environment > file > profile > defaults.
+ */
+
+import { checkDirectories, type IsFormatted, warnOfDataLeftBehind } from '../checks/directory-settings.ts';
+import { applyImageSecurity, checkPlaintextAllowed } from '../containers/image-security.ts';
+import { readImageVariables, type StartTopic } from '../containers/image-variables.ts';
+import { isKnown } from '../definitions/setting-names.ts';
+import { type ConfigProviders, resolveGiven } from '../providers/config-providers.ts';
+import type { ProvidedValues } from '../providers/provided-values.ts';
+import type { ProviderAccess } from '../providers/provider.ts';
+import { bitnamiSettings, developerSettings, type Profile, withDefaults } from './developer-profile.ts';
+import { type Environment, givenInEnvironment, isBitnami, warnOfOverriddenVariables } from './environment.ts';
+import { ConfigFindings, type GivenSettings } from './given-settings.ts';
+import { dropObsolete, dropZooKeeper, fitToOneBroker, translateAddresses } from './legacy-settings.ts';
+import { applyListenerFlags, type ListenerFlags } from './listener-flags.ts';
+import {
+  checkEncoding,
+  givenInFile,
+  type PropertiesFile,
+  refuseUnrelatedFile,
+  refuseVariablesInFile,
+} from './properties-file.ts';
+import { applySecurityFlags, type SecurityFlags, securedName } from './security-flags.ts';
+
+export interface NodeConfigSources {
+  /** A properties file or its text, or null if none was given. */
+  readonly file?: PropertiesFile | string | null;
+  readonly environment?: Environment;
+  /** The settings that correspond to dedicated command-line flags, such as `--data-dir`. */
+  readonly flags?: ReadonlyMap<string, string>;
+  readonly listenerFlags?: ListenerFlags;
+  readonly securityFlags?: SecurityFlags | undefined;
+  /** `--override name=value`, and the settings of the embedded API. */
+  readonly overrides?: ReadonlyMap<string, string>;
+  /**
+   * The number of brokers, if the node is a member of a local cluster. Such a node uses the developer profile even
+   * though its flags set `process.roles`.
+   */
+  readonly clusterSize?: number;
+  /** Omit this to skip the directory checks, as for an ephemeral broker. */
+  readonly isFormatted?: IsFormatted | undefined;
+  /**
+   * Reads the files and environment variables that `config.providers` and the container images' security variables
+   * refer to. If it is omitted, every file and variable appears to be missing.
+   */
+  readonly providerAccess?: ProviderAccess;
+}
+
+export interface ComposedSettings {
+  readonly given: GivenSettings;
+  /** The given settings on top of the profile's defaults. They have not been validated yet. */
+  readonly settings: Map<string, string>;
+  readonly profile: Profile;
+  readonly clusterSize: number;
+  readonly clientListenerName: string | null;
+  /** Whether `--host` was given. */
+  readonly hasHostFlag: boolean;
+  readonly clusterId: string | undefined;
+  readonly topics: readonly StartTopic[];
+  readonly findings: ConfigFindings;
+  readonly providers: ConfigProviders;
+  readonly provided: ProvidedValues;
+}
+
+export function composeSettings(sources: NodeConfigSources): ComposedSettings {
+  const { file = null, environment = {}, clusterSize = 1, isFormatted } = sources;
+  const variables = givenInEnvironment(environment);
+  const given: GivenSettings = new Map([...(file === null ? [] : givenInFile(file)), ...variables]);
+  for (const [name, text] of sources.flags ?? []) given.set(name, { text, source: 'flag', typed: name, place: null });
+  for (const [name, text] of sources.overrides ?? [])
+    given.set(name, { text, source: 'override', typed: name, place: null });
+  refuseUnrelatedFile(given);
+  const findings = new ConfigFindings(given);
+  warnOfOverriddenVariables(environment, variables, findings);
+  const resolved = resolveGiven(given, sources.providerAccess, findings);
+
+  // Only variables that name a broker setting affect the choice of profile. Variables such as KAFKA_HOME or
+  // KAFKA_BOOTSTRAP_SERVERS are meant for other programs.
+  const isDeployment = file !== null || [...variables.keys()].some(isKnown);
+  // A configuration for ZooKeeper mode may set process.roles to an empty value.
+  if (given.get('process.roles')?.text.trim() === '' && given.has('zookeeper.connect')) given.delete('process.roles');
+  const isKraft = isDeployment && given.has('process.roles') && sources.clusterSize === undefined;
+  const profile: Profile = isKraft ? 'kafka' : 'developer';
+
+  const image = readImageVariables(environment, findings);
+  let { topics } = image;
+  if (!isKraft) {
+    refuseVariablesInFile(given, findings);
+    translateAddresses(given, findings);
+  }
+  const isAlone = !isKraft && clusterSize === 1;
+  if (dropZooKeeper(given, isAlone, findings) && isAlone) topics = fitToOneBroker(given, topics, findings);
+  dropObsolete(given, findings);
+  if (isFormatted !== undefined) {
+    checkDirectories(given, isFormatted, findings);
+    if (!isKraft) warnOfDataLeftBehind(given, isFormatted, findings);
+    if (file !== null && typeof file !== 'string') checkEncoding(file, given, isFormatted, findings);
+  }
+
+  const defaults = !isKraft
+    ? developerSettings(clusterSize)
+    : isBitnami(variables)
+      ? bitnamiSettings(given)
+      : new Map<string, string>();
+  if (image.logLevel !== null) defaults.set('ottla.log.level', image.logLevel);
+  const settings = withDefaults(defaults, new Map([...given].map(([name, { text }]) => [name, text])));
+  const { securityFlags, providerAccess: access } = sources;
+  const context = { given, settings, profile, findings, environment, access, isBitnami: isBitnami(variables) };
+  let chosen = applyListenerFlags(context, sources.listenerFlags ?? {});
+  applyImageSecurity(context);
+  if (securityFlags !== undefined) {
+    applySecurityFlags(context, securityFlags);
+    chosen &&= securedName(chosen, securityFlags);
+  }
+  checkPlaintextAllowed(context);
+  // A member of a local cluster serves clients on its first listener, which is what null selects.
+  const clientListenerName = sources.clusterSize === undefined ? chosen : null;
+  const hasHostFlag = (sources.listenerFlags?.host ?? null) !== null;
+  const { clusterId } = image;
+  return {
+    given,
+    settings,
+    profile,
+    clusterSize,
+    clientListenerName,
+    hasHostFlag,
+    clusterId,
+    topics,
+    findings,
+    ...resolved,
+  };
+}

@@ -1,0 +1,121 @@
+/** Translates or drops the settings of Kafka 3.9 and earlier, and those of vendors' builds. */
+
+import type { StartTopic } from '../containers/image-variables.ts';
+import { formatEndpoint } from '../listeners.ts';
+import { DEFAULT_HOST, DEFAULT_PORT, INTERNAL_MIN_ISRS, INTERNAL_REPLICATION_FACTORS } from './developer-profile.ts';
+import type { ConfigFindings, GivenSetting, GivenSettings } from './given-settings.ts';
+
+const ZOOKEEPER_SETTINGS = /^zookeeper\./;
+const OBSOLETE = new RegExp(
+  `^(${[
+    ...['inter.broker.protocol.version', 'log.message.format.version', 'log.message.downconversion.enable'],
+    ...['log.message.timestamp.difference.max.ms', 'broker.id.generation.enable', 'reserved.broker.max.id'],
+    ...['control.plane.listener.name', 'leader.imbalance.per.broker.percentage', 'offsets.commit.required.acks'],
+    ...['controlled.shutdown.max.retries', 'controlled.shutdown.retry.backoff.ms', 'password.encoder.*', 'confluent.*'],
+  ]
+    .join('|')
+    .replaceAll('.', '\\.')
+    .replaceAll('*', '.+')})$`,
+);
+const JMX_REPORTER = 'org.apache.kafka.common.metrics.JmxReporter';
+
+/** Removes the settings whose names match `pattern`, and returns their names as the user typed them. */
+function take(given: GivenSettings, pattern: RegExp): string[] {
+  const taken = [...given].filter(([name]) => pattern.test(name));
+  for (const [name] of taken) given.delete(name);
+  return taken.map(([, { typed }]) => typed);
+}
+
+/** Removes the ZooKeeper settings, and returns true if there were any. */
+export function dropZooKeeper(given: GivenSettings, isOwnCluster: boolean, findings: ConfigFindings): boolean {
+  const names = take(given, ZOOKEEPER_SETTINGS);
+  if (names.length === 0) return false;
+  const message = isOwnCluster
+    ? 'ZooKeeper is not needed: this node runs as a single-node cluster. For several brokers, run ottla --brokers 3 --data-dir ./cluster-data without this configuration'
+    : 'ZooKeeper is not needed: the cluster stores its metadata with KRaft';
+  findings.notes.push({ level: 'info', message, fields: { ignored: names } });
+  return true;
+}
+
+export function dropObsolete(given: GivenSettings, findings: ConfigFindings): void {
+  const names = take(given, OBSOLETE);
+  if (names.length > 0) {
+    const message = "settings of older Kafka releases or of Confluent's build are ignored";
+    findings.notes.push({ level: 'info', message, fields: { names } });
+  }
+  // Unlike other class-valued settings, a metrics reporter does not affect behaviour, so it can be ignored.
+  for (const name of ['metric.reporters', 'kafka.metrics.reporters']) {
+    const setting = given.get(name);
+    const classes = setting?.text.split(',').map((text) => text.trim()) ?? [];
+    const foreign = classes.filter((text) => text !== '' && (text !== JMX_REPORTER || name !== 'metric.reporters'));
+    if (setting === undefined || foreign.length === 0) continue;
+    // A list with an empty element is left unchanged, so that validation rejects it later, as Kafka does.
+    if (classes.includes('')) continue;
+    given.delete(name);
+    findings.warn(`${setting.typed} is ignored, because Ottla runs no Java classes; use --metrics-port instead`, {
+      classes: foreign,
+    });
+  }
+}
+
+/**
+ * Translates the legacy settings `port`, `host.name`, `advertised.port` and `advertised.host.name`. It also removes
+ * `broker.id=-1`, which asks ZooKeeper to generate an id.
+ */
+export function translateAddresses(given: GivenSettings, findings: ConfigFindings): void {
+  if (given.get('broker.id')?.text.trim() === '-1') given.delete('broker.id');
+  // Applications and Kubernetes also set KAFKA_PORT, so it is used only if other broker settings are present.
+  const isForBroker = [...given.keys()].some((name) => /^(zookeeper|advertised)\.|^broker\.id$/.test(name));
+  const read = (name: string): GivenSetting | undefined => {
+    const setting = given.get(name);
+    const isForeign = setting?.source === 'environment' && (!isForBroker || setting.text.startsWith('tcp://'));
+    if (setting === undefined || isForeign) return undefined;
+    given.delete(name);
+    const text = setting.text.trim();
+    if (!name.endsWith('port') || /^\d+$/.test(text)) return text === '' ? undefined : { ...setting, text };
+    findings.problem(`${setting.typed} must be a port number, not "${text}".`, []);
+    return undefined;
+  };
+  const [host, port] = [read('host.name'), read('port')];
+  const [advertisedHost, advertisedPort] = [read('advertised.host.name'), read('advertised.port')];
+  const set = (
+    name: string,
+    origin: GivenSetting | undefined,
+    hostText = DEFAULT_HOST,
+    portText = `${DEFAULT_PORT}`,
+  ): void => {
+    if (origin === undefined || given.has(name)) return;
+    given.set(name, { ...origin, text: `PLAINTEXT://${formatEndpoint({ host: hostText, port: Number(portText) })}` });
+  };
+  // As in Kafka, `listeners` and `advertised.listeners` take precedence over the legacy settings.
+  if (!given.has('advertised.listeners')) set('listeners', host ?? port, host?.text, port?.text);
+  const listenerPort = /PLAINTEXT:\/\/[^,]*:(\d+)/.exec(given.get('listeners')?.text ?? '')?.[1];
+  set(
+    'advertised.listeners',
+    advertisedHost ?? advertisedPort,
+    (advertisedHost ?? host)?.text,
+    advertisedPort?.text ?? listenerPort,
+  );
+}
+
+/**
+ * Lowers replica counts to 1. A broker that was configured for a ZooKeeper cluster runs as a single node in Ottla, so a
+ * partition cannot have more than one replica.
+ */
+export function fitToOneBroker(
+  given: GivenSettings,
+  topics: readonly StartTopic[],
+  findings: ConfigFindings,
+): StartTopic[] {
+  const names: string[] = [];
+  for (const name of [...INTERNAL_REPLICATION_FACTORS, ...INTERNAL_MIN_ISRS, 'default.replication.factor']) {
+    const setting = given.get(name);
+    if (setting === undefined || setting.source === 'override' || !(Number(setting.text) > 1)) continue;
+    given.set(name, { ...setting, text: '1' });
+    names.push(setting.typed);
+  }
+  if (topics.some(({ replicationFactor }) => replicationFactor > 1)) names.push('KAFKA_CREATE_TOPICS');
+  if (names.length > 0)
+    findings.warn('replica counts are lowered to 1, because this node is the only broker', { names });
+  return topics.map((topic) => ({ ...topic, replicationFactor: Math.min(topic.replicationFactor, 1) }));
+}

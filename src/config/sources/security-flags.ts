@@ -1,0 +1,122 @@
+/**
+ * Translates `--tls`, `--user` and `--acl` into Kafka's settings. Every listener gets the same protocol and the same
+ * users, including the controller and inter-broker listeners, so that a client cannot bypass security through another
+ * port.
+ */
+import { elementsOf } from '../config-value.ts';
+import { baseName } from '../definitions/setting-names.ts';
+import { listenerProtocols } from '../listener-protocols.ts';
+import type { SecurityProtocol } from '../listeners.ts';
+import type { ListenerContext } from './listener-flags.ts';
+import { type Login, loginModuleSetting, loginModuleText, PASSWORD_MECHANISMS } from './login-module-text.ts';
+
+/** The flags together with the secrets generated for them. A supervisor sends this to its brokers as JSON. */
+export interface SecurityFlags {
+  readonly tls: { readonly caPem: string; readonly certificatePem: string; readonly keyPem: string } | null;
+  /** `node` is the login with which the nodes authenticate to each other. */
+  readonly sasl: { readonly users: readonly Login[]; readonly node: Login } | null;
+  readonly acl: boolean;
+  /** The flags as the user typed them, for error messages. */
+  readonly names: SecurityFlagNames;
+}
+
+export type SecurityFlagNames = Readonly<Record<'tls' | 'sasl' | 'acl', string>>;
+
+const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+
+/** The settings that each flag determines, with or without a listener prefix. */
+const DETERMINED = {
+  tls: /^ssl\.(keystore\.|truststore\.|key\.password$|client\.auth$)/,
+  sasl: /^(ottla\.)?sasl\.(jaas\.(config|file)|enabled\.mechanisms|mechanism\..+|.*callback\.handler\.class)$/,
+  acl: /^authorizer\.class\.name$/,
+} as const;
+
+export function protocolOf({ tls, sasl }: Pick<SecurityFlags, 'tls' | 'sasl'>): SecurityProtocol {
+  if (sasl === null) return tls === null ? 'PLAINTEXT' : 'SSL';
+  return tls === null ? 'SASL_PLAINTEXT' : 'SASL_SSL';
+}
+
+/** Returns the name that a listener has once the flags are applied. */
+export function securedName(listenerName: string, flags: SecurityFlags): string {
+  return listenerName === 'PLAINTEXT' ? protocolOf(flags) : listenerName;
+}
+
+export function applySecurityFlags(context: ListenerContext, flags: SecurityFlags): void {
+  if (reportConflicts(context, flags)) return;
+  const { settings } = context;
+  const { tls, sasl, acl } = flags;
+  const protocol = protocolOf(flags);
+  renamePlaintextListener(settings, protocol);
+  const listenerNames = [...listenerProtocols(settings).keys()];
+  settings.set('listener.security.protocol.map', listenerNames.map((name) => `${name}:${protocol}`).join(','));
+  if (tls !== null) {
+    settings.set('ssl.keystore.type', 'PEM');
+    settings.set('ssl.keystore.key', tls.keyPem);
+    settings.set('ssl.keystore.certificate.chain', tls.certificatePem);
+    settings.set('ssl.truststore.type', 'PEM');
+    settings.set('ssl.truststore.certificates', tls.caPem);
+  }
+  if (sasl === null) return;
+  const { users, node } = sasl;
+  settings.set('sasl.enabled.mechanisms', PASSWORD_MECHANISMS.join(','));
+  // The nodes log in to each other with PLAIN. With SCRAM, a client could replace their credential through the admin
+  // API.
+  settings.set('sasl.mechanism.inter.broker.protocol', 'PLAIN');
+  settings.set('sasl.mechanism.controller.protocol', 'PLAIN');
+  for (const mechanism of PASSWORD_MECHANISMS) {
+    const text = loginModuleText(mechanism, mechanism === 'PLAIN' ? { own: node, users: [...users, node] } : { users });
+    for (const name of listenerNames) settings.set(loginModuleSetting(name, mechanism), text);
+  }
+  if (acl) settings.set('authorizer.class.name', STANDARD_AUTHORIZER);
+  // The nodes must be super users under any authorizer, including one that the user configured without --acl.
+  if (!settings.get('authorizer.class.name')?.trim()) return;
+  const superUsers = [...(acl ? users.slice(0, 1) : []), node].map(({ username }) => `User:${username}`);
+  settings.set('super.users', [...superUsers, settings.get('super.users')?.trim()].filter(Boolean).join(';'));
+}
+
+/** Renames the PLAINTEXT listener, because that name on a secured listener would be misleading in logs and metrics. */
+function renamePlaintextListener(settings: Map<string, string>, name: string): void {
+  for (const setting of ['listeners', 'advertised.listeners', 'inter.broker.listener.name', 'early.start.listeners']) {
+    const text = settings.get(setting);
+    if (text !== undefined) settings.set(setting, text.replace(/(?<=^\s*|,\s*)PLAINTEXT(?=:\/\/|\s*(,|$))/gi, name));
+  }
+  if (!settings.has('listeners')) settings.set('listeners', `${name}://:9092`);
+  if (!settings.has('inter.broker.listener.name')) settings.set('security.inter.broker.protocol', name);
+  const prefix = 'listener.name.plaintext.';
+  for (const [setting, text] of [...settings].filter(([each]) => each.startsWith(prefix))) {
+    settings.delete(setting);
+    settings.set(`listener.name.${name.toLowerCase()}.${setting.slice(prefix.length)}`, text);
+  }
+}
+
+/** Reports the settings that conflict with the flags, and returns true if there are any. */
+function reportConflicts({ given, settings, profile, findings }: ListenerContext, flags: SecurityFlags): boolean {
+  const used = (['tls', 'sasl', 'acl'] as const).filter((flag) => flags[flag]);
+  const all = used.map((flag) => flags.names[flag]).join(' and ');
+  const reasons: string[] = [];
+  for (const flag of used) {
+    const own = [...given].filter(([name, { text }]) => DETERMINED[flag].test(baseName(name)) && text.trim() !== '');
+    if (own.length === 0) continue;
+    const typed = [...new Set(own.map(([, setting]) => setting.typed))].join(', ');
+    reasons.push(
+      `${flags.names[flag]} cannot be combined with ${typed}, because it makes that choice itself. Remove one or the other.`,
+    );
+  }
+  const secured = [...listenerProtocols(settings)].find(([, protocol]) => protocol !== 'PLAINTEXT');
+  if (secured !== undefined) {
+    reasons.push(
+      `Listener ${secured[0]} is already configured for ${secured[1]}, so ${all} cannot secure it. ` +
+        `Use PLAINTEXT listeners, or leave out ${all}.`,
+    );
+  }
+  const quorum = settings.get('controller.quorum.voters') || settings.get('controller.quorum.bootstrap.servers') || '';
+  const isCombined = ['broker', 'controller'].every((role) => settings.get('process.roles')?.includes(role));
+  if (profile === 'kafka' && (!isCombined || elementsOf(quorum).length > 1)) {
+    reasons.push(
+      `This node is part of a larger cluster, whose other nodes would not have the secrets generated for ${all}. ` +
+        'Use the ssl.* and sasl.* settings instead, or start the whole cluster with --brokers.',
+    );
+  }
+  for (const reason of reasons) findings.problem(reason, []);
+  return reasons.length > 0;
+}
