@@ -11,7 +11,6 @@ import {
 } from '@platformatic/kafka';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { type EmbeddedBroker, fresh, startEmbedded } from '../support/clusters/embedded.ts';
-import { groupProtocols } from '../support/scope.ts';
 
 type Text = Message<string, string, string, string>;
 
@@ -110,7 +109,7 @@ describe('@platformatic/kafka', () => {
     });
   }
 
-  for (const protocol of groupProtocols) {
+  for (const protocol of ['classic', 'consumer'] as const) {
     test(`a group resumes behind what it committed (${protocol} protocol)`, async () => {
       const topic = fresh(`platformatic-${protocol}`);
       const groupId = fresh('group');

@@ -1,7 +1,6 @@
 // franz-go against the broker.
 
 import { expect, test } from 'vitest';
-import { scope } from '../../support/scope.ts';
 import { prepareGo, toolsOf } from '../../support/toolchain.ts';
 import {
   clientProgram,
@@ -24,15 +23,12 @@ clientSuite('franz-go', toolchain, (broker) => {
     expect(await program().run(broker(), 'version')).toEqual(['v4.4']);
   });
 
-  if (scope.consumerGroupProtocol)
-    test('a group of three under the KIP-848 protocol reads every record once', async () => {
-      await program().run(broker(), 'create', 'franz-848', 6);
-      for (const codec of codecs) await program().run(broker(), 'produce', 'franz-848', 40, codec);
-      const read = await program().run(broker(), 'group', 'franz-848', 'franz-848-group', 3, 200, 'consumer');
-      expectWholeTopic(read as SeenRecord[][], 40, codecs.length);
-    });
-
-  if (!scope.transactions) return;
+  test('a group of three under the KIP-848 protocol reads every record once', async () => {
+    await program().run(broker(), 'create', 'franz-848', 6);
+    for (const codec of codecs) await program().run(broker(), 'produce', 'franz-848', 40, codec);
+    const read = await program().run(broker(), 'group', 'franz-848', 'franz-848-group', 3, 200, 'consumer');
+    expectWholeTopic(read as SeenRecord[][], 40, codecs.length);
+  });
 
   copyScenario('franz', broker, program);
 

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { RunningBroker } from '../../support/clusters/brokers.ts';
 import { repositoryPath } from '../../support/processes.ts';
-import { scope } from '../../support/scope.ts';
 import { preparePython, toolsOf } from '../../support/toolchain.ts';
 import {
   type ClientProgram,
@@ -42,7 +41,7 @@ clientSuite('kafka-python', toolchain, (broker) => {
 
   commonScenarios('kafka-python', broker, program);
 
-  if (scope.transactions) transactionScenarios('kafka-python', broker, program);
+  transactionScenarios('kafka-python', broker, program);
 });
 
 clientSuite('confluent-kafka', toolchain, (broker) => {
@@ -50,15 +49,14 @@ clientSuite('confluent-kafka', toolchain, (broker) => {
 
   commonScenarios('confluent', broker, program);
 
-  if (scope.consumerGroupProtocol)
-    test('a group of three under the KIP-848 protocol reads every record once', async () => {
-      const topic = 'confluent-848';
-      await program().run(broker(), 'create', topic, 6);
-      for (const codec of codecs) await program().run(broker(), 'produce', topic, 40, codec);
-      const args = [topic, 'confluent-848-group', 3, 200, 'group.protocol=consumer'];
-      const read = (await program().run(broker(), 'group', ...args)) as SeenRecord[][];
-      expectWholeTopic(read, 40, codecs.length);
-    });
+  test('a group of three under the KIP-848 protocol reads every record once', async () => {
+    const topic = 'confluent-848';
+    await program().run(broker(), 'create', topic, 6);
+    for (const codec of codecs) await program().run(broker(), 'produce', topic, 40, codec);
+    const args = [topic, 'confluent-848-group', 3, 200, 'group.protocol=consumer'];
+    const read = (await program().run(broker(), 'group', ...args)) as SeenRecord[][];
+    expectWholeTopic(read, 40, codecs.length);
+  });
 
-  if (scope.transactions) transactionScenarios('confluent', broker, program);
+  transactionScenarios('confluent', broker, program);
 });

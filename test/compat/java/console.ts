@@ -1,9 +1,10 @@
 // kafka-console-producer and kafka-console-consumer
 
 import { describe, expect, test } from 'vitest';
-import { groupProtocols } from '../../support/scope.ts';
 import { expectSame, onBoth, type Side, type Sides, sortedLines } from './comparison.ts';
 import { formattedRecords } from './formatters.ts';
+
+const groupProtocols = ['classic', 'consumer'] as const;
 
 const everything = ['timestamp', 'partition', 'offset', 'headers', 'key'].flatMap((what) => [
   '--formatter-property',

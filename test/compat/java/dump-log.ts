@@ -4,7 +4,6 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { BARRIER_PREFIX } from '../../support/clients/metadata-barrier.ts';
-import { scope } from '../../support/scope.ts';
 import { onBoth, type Side, type Sides } from './comparison.ts';
 import { decodedLines } from './formatters.ts';
 import { runWrapper } from './tool-host.ts';
@@ -139,19 +138,18 @@ export function dumpLogSuite(sides: () => Sides): void {
       expect(ottla).toEqual(apache);
     });
 
-    if (scope.transactions)
-      test('the transaction log decodes', async () => {
-        const { ottla, apache } = await onBoth(sides(), async (side) => {
-          const folders = partitionFolders(side).filter((folder) => folder.startsWith('__transaction_state-'));
-          const logs = folders.flatMap((folder) => filesOf(side, folder, '.log'));
-          const text = await dump(side, logs, '--transaction-log-decoder');
-          expect(text).not.toMatch(/exception|failed to decode/i);
-          const ours = decodedLines(side, text);
-          expect(ours.join()).toContain('formatted');
-          return { states: [...new Set(text.match(/"transactionStatus":\d+/g))].sort(), ours };
-        });
-        expect(ottla).toEqual(apache);
+    test('the transaction log decodes', async () => {
+      const { ottla, apache } = await onBoth(sides(), async (side) => {
+        const folders = partitionFolders(side).filter((folder) => folder.startsWith('__transaction_state-'));
+        const logs = folders.flatMap((folder) => filesOf(side, folder, '.log'));
+        const text = await dump(side, logs, '--transaction-log-decoder');
+        expect(text).not.toMatch(/exception|failed to decode/i);
+        const ours = decodedLines(side, text);
+        expect(ours.join()).toContain('formatted');
+        return { states: [...new Set(text.match(/"transactionStatus":\d+/g))].sort(), ours };
       });
+      expect(ottla).toEqual(apache);
+    });
 
     test('the metadata log decodes and says the same', async () => {
       const { ottla, apache } = await onBoth(sides(), async (side) => {

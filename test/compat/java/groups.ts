@@ -2,7 +2,6 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { groupProtocols, scope } from '../../support/scope.ts';
 import { expectSame, onBoth, type Side, type Sides, sortedLines, words } from './comparison.ts';
 
 const tool = 'kafka-consumer-groups';
@@ -44,7 +43,7 @@ export function groupSuite(sides: () => Sides): void {
         const lines = Array.from({ length: 20 }, (_, index) => `k${index}\tv${index}`);
         await side.produce('grouped', lines, ['--reader-property', 'parse.key=true']);
         await consume(side, 'group-classic', 'grouped', 20);
-        if (scope.consumerGroupProtocol) await consume(side, 'group-consumer', 'grouped', 20, 'consumer');
+        await consume(side, 'group-consumer', 'grouped', 20, 'consumer');
       });
       const text = await expectSame(sides(), async (side) => {
         const own = (listed: string): string => listed.replace(/^(?!GROUP|group-).*\n?/gm, '');
@@ -57,10 +56,10 @@ export function groupSuite(sides: () => Sides): void {
         return seen;
       });
       expect(text).toContain('group-classic');
-      if (scope.consumerGroupProtocol) expect(text).toContain('group-consumer');
+      expect(text).toContain('group-consumer');
     });
 
-    for (const protocol of groupProtocols) {
+    for (const protocol of ['classic', 'consumer'] as const) {
       test(`describes offsets, members and state of an empty group (${protocol})`, async () => {
         await expectSame(sides(), async (side) => {
           const group = ['--describe', '--group', `group-${protocol}`];

@@ -1,7 +1,6 @@
 // kafka-verifiable-producer, kafka-verifiable-consumer, kafka-producer-perf-test, kafka-consumer-perf-test
 
 import { describe, expect, test } from 'vitest';
-import { groupProtocols, scope } from '../../support/scope.ts';
 import { expectSame, onBoth, type Sides } from './comparison.ts';
 
 /** Every number, since these tools print measurements. */
@@ -32,7 +31,7 @@ export function loadSuite(sides: () => Sides): void {
       });
     }
 
-    for (const protocol of groupProtocols) {
+    for (const protocol of ['classic', 'consumer'] as const) {
       test(`the consumer reads and commits them all (${protocol} protocol)`, async () => {
         const text = await expectSame(sides(), async (side) => {
           const seen = events(
@@ -73,30 +72,29 @@ export function loadSuite(sides: () => Sides): void {
       expect(text).toContain('records sent');
     });
 
-    if (scope.transactions)
-      test('producing in transactions', async () => {
-        await onBoth(sides(), (side) => side.output('kafka-topics', ['--create', '--topic', 'perf-txn']));
-        await expectSame(sides(), async (side) => {
-          const result = await side.host.run('kafka-producer-perf-test', [
-            ...['--bootstrap-server', side.broker.bootstrap, '--topic', 'perf-txn', '--num-records', '500'],
-            ...[
-              '--record-size',
-              '50',
-              '--throughput',
-              '2000',
-              '--transactional-id',
-              'perf',
-              '--transaction-duration-ms',
-              '50',
-            ],
-          ]);
-          const read = await side.outcome('kafka-console-consumer', [
-            ...['--topic', 'perf-txn', '--from-beginning', '--isolation-level', 'read_committed'],
-            ...['--max-messages', '500', '--timeout-ms', '60000'],
-          ]);
-          return `exit ${result.exitCode}\n${read.includes('Processed a total of 500 messages')}`;
-        });
+    test('producing in transactions', async () => {
+      await onBoth(sides(), (side) => side.output('kafka-topics', ['--create', '--topic', 'perf-txn']));
+      await expectSame(sides(), async (side) => {
+        const result = await side.host.run('kafka-producer-perf-test', [
+          ...['--bootstrap-server', side.broker.bootstrap, '--topic', 'perf-txn', '--num-records', '500'],
+          ...[
+            '--record-size',
+            '50',
+            '--throughput',
+            '2000',
+            '--transactional-id',
+            'perf',
+            '--transaction-duration-ms',
+            '50',
+          ],
+        ]);
+        const read = await side.outcome('kafka-console-consumer', [
+          ...['--topic', 'perf-txn', '--from-beginning', '--isolation-level', 'read_committed'],
+          ...['--max-messages', '500', '--timeout-ms', '60000'],
+        ]);
+        return `exit ${result.exitCode}\n${read.includes('Processed a total of 500 messages')}`;
       });
+    });
 
     test('consuming prints its table', async () => {
       const text = await expectSame(sides(), async (side) => {

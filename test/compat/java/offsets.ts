@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../support/processes.ts';
-import { scope } from '../../support/scope.ts';
 import { expectSame, onBoth, type Side, type Sides, sortedLines } from './comparison.ts';
 import { patientClient } from './tool-host.ts';
 
@@ -113,25 +112,24 @@ export function offsetSuite(sides: () => Sides): void {
       });
     });
 
-    if (scope.describeLogDirs)
-      test('log directories say how much each partition takes', async () => {
-        await expectSame(sides(), async (side: Side) => {
-          const text = await side.outcome('kafka-log-dirs', ['--describe', '--topic-list', 'measured,lines,acks-all']);
-          const json = /^\{.*\}$/m.exec(text)?.[0] ?? '{}';
-          const described = JSON.parse(json) as {
-            brokers?: { broker: number; logDirs: { error: string | null; partitions: { partition: string }[] }[] }[];
-          };
-          for (const broker of described.brokers ?? []) {
-            for (const directory of broker.logDirs) {
-              directory.partitions.sort((a, b) => (a.partition < b.partition ? -1 : 1));
-            }
+    test('log directories say how much each partition takes', async () => {
+      await expectSame(sides(), async (side: Side) => {
+        const text = await side.outcome('kafka-log-dirs', ['--describe', '--topic-list', 'measured,lines,acks-all']);
+        const json = /^\{.*\}$/m.exec(text)?.[0] ?? '{}';
+        const described = JSON.parse(json) as {
+          brokers?: { broker: number; logDirs: { error: string | null; partitions: { partition: string }[] }[] }[];
+        };
+        for (const broker of described.brokers ?? []) {
+          for (const directory of broker.logDirs) {
+            directory.partitions.sort((a, b) => (a.partition < b.partition ? -1 : 1));
           }
-          // How many batches the client cut its lines into, and so the sizes, depends on time where sends are not one by one.
-          return `${JSON.stringify(described, null, 1)}`.replace(
-            /("partition": "(?!measured)[\s\S]*?"size": )\d+/g,
-            '$1"any"',
-          );
-        });
+        }
+        // How many batches the client cut its lines into, and so the sizes, depends on time where sends are not one by one.
+        return `${JSON.stringify(described, null, 1)}`.replace(
+          /("partition": "(?!measured)[\s\S]*?"size": )\d+/g,
+          '$1"any"',
+        );
       });
+    });
   });
 }

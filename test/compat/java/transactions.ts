@@ -3,7 +3,6 @@
 import { describe, expect, test } from 'vitest';
 import { buildBatch } from '../../../src/wire/records/records.ts';
 import { RawConnection } from '../../support/clients/raw-client.ts';
-import { scope } from '../../support/scope.ts';
 import { expectSame, onBoth, type Side, type Sides, words } from './comparison.ts';
 
 const MESSAGES = Array.from({ length: 600 }, (_, index) => String(index));
@@ -35,8 +34,6 @@ async function produceInTransaction(side: Side, topic: string, timestamp: number
 }
 
 export function transactionSuite(sides: () => Sides): void {
-  if (!scope.transactions) return;
-
   describe('transactions', () => {
     test('TransactionalMessageCopier copies everything once, though it aborts at random', async () => {
       const read = await expectSame(sides(), async (side) => {

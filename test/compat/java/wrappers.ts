@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../support/processes.ts';
-import { scope } from '../../support/scope.ts';
 import type { JavaToolchain } from '../../support/toolchain.ts';
 import type { Sides } from './comparison.ts';
 import { patientClient, runWrapper, type ToolName } from './tool-host.ts';
@@ -32,7 +31,7 @@ export function wrapperSuite(sides: () => Sides, java: () => JavaToolchain): voi
         succeed('kafka-consumer-groups', ['--describe', '--group', 'scripts-group']),
         succeed('kafka-get-offsets', ['--topic', 'scripts']),
         succeed('kafka-broker-api-versions', patientClient),
-        scope.describeLogDirs ? succeed('kafka-log-dirs', ['--describe']) : '"partition":"scripts-0"',
+        succeed('kafka-log-dirs', ['--describe']),
       ]);
       expect(configs).toContain('retention.ms=');
       expect(groups).toMatch(/scripts-group +scripts +0 +2 +2 +0/);
