@@ -2,6 +2,8 @@
  * A small Kafka client that finds leaders and coordinators and retries. It caches nothing, so that a call never acts on
  * metadata from before the previous call. The brokers are reached through sockets or, inside a broker, through links.
  */
+
+import { pause, unlessAborted, type Waits } from '../base/abortable-waits.ts';
 import type { Clock } from '../base/clock.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { Operation, ResourceType } from '../security/authorization/acl-types.ts';
@@ -22,7 +24,6 @@ import type { BrokerInsight } from './broker-insight.ts';
 import { quoted, suggestion } from './checked-input.ts';
 import { assertSuccess, isRetriable, requestError } from './request-errors.ts';
 import { assertTopicName } from './topic-names.ts';
-import { pause, unlessAborted, type Waits } from './waiting.ts';
 
 export interface BrokerAddress {
   readonly nodeId: number;

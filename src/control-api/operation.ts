@@ -1,8 +1,9 @@
 /** The definition of one operation of the control API. */
 import type { GenericSchema } from 'valibot';
+import type { ClientSession } from '../client/client-session.ts';
 import type { Input, OperationName, Output } from '../public/operations.ts';
 import type { Operation as AclOperation } from '../security/authorization/acl-types.ts';
-import type { ClientSession, Session } from './session.ts';
+import type { Session } from './session.ts';
 
 export interface Operation<Name extends OperationName, Context extends ClientSession = Session> {
   /** Builds the schema of the input. It is a function, so that a broker that never uses it does not pay for it. */

@@ -1,27 +1,12 @@
 /** What an operation works with during one call. */
 import { setMaxListeners } from 'node:events';
-import type { Clock, Timer } from '../base/clock.ts';
-import type { Random } from '../base/random.ts';
+import type { ClientSession } from '../client/client-session.ts';
 import { ClusterClient } from '../client/cluster-client.ts';
 import { IdleProducers } from '../client/records/idle-producers.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { Permissions } from '../security/authorization/permissions.ts';
 import { brokerInsight } from './broker-insight.ts';
 import type { Caller, ClusterLinks } from './link/cluster-links.ts';
-
-/** The context of an operation that uses only the Kafka protocol, and therefore also works against Apache Kafka. */
-export interface ClientSession {
-  readonly client: ClusterClient;
-  readonly clock: Clock;
-  readonly timer: Timer;
-  readonly random: Random;
-  /** Aborts when the caller has gone or the broker stops. The reason is a TestkitError. */
-  readonly signal: AbortSignal;
-  /** Returns the producer IDs that sessions share. */
-  readonly idleProducers?: () => IdleProducers;
-  /** Receives the size of a large result whenever it changes, and throws a TestkitError if memory is short. */
-  readonly onResultBytes?: ((bytes: number) => void) | undefined;
-}
 
 /** The context of an operation inside an Ottla broker. Its `client` acts with the caller's permissions. */
 export interface Session extends ClientSession {

@@ -5,8 +5,9 @@
  * logins are therefore remembered, under a keyed hash of the header, for as long as the user's credential and the
  * listener's mechanisms stay the same.
  */
+
+import { pause } from '../base/abortable-waits.ts';
 import type { Random } from '../base/random.ts';
-import { pause } from '../client/waiting.ts';
 import type { Identity, ServerMechanism } from '../security/sasl/mechanism.ts';
 import { invalidCredentials, SaslError } from '../security/sasl/sasl-error.ts';
 import type { SaslListener } from '../security/sasl/sasl-session.ts';

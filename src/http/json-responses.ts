@@ -1,8 +1,8 @@
 /** Sends JSON of any size in pieces, so that neither a large result nor a slow client blocks or fills the broker. */
 import type { ServerResponse } from 'node:http';
+import type { Waits } from '../base/abortable-waits.ts';
 import type { Steps } from '../base/steps.ts';
-import { type Slices, timeSlices } from '../client/time-slices.ts';
-import type { Waits } from '../client/waiting.ts';
+import { type Slices, timeSlices } from '../base/time-slices.ts';
 import { BYTES_PER_STEP } from '../json/json-literals.ts';
 import { type JsonOutput, writeJson } from '../json/json-writer.ts';
 import { JSON_TYPE, startResponse, writePiece } from './responses.ts';

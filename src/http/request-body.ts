@@ -2,8 +2,8 @@
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { StringDecoder } from 'node:string_decoder';
+import { unlessAborted, type Waits } from '../base/abortable-waits.ts';
 import type { Steps } from '../base/steps.ts';
-import { unlessAborted, type Waits } from '../client/waiting.ts';
 import { BYTES_PER_STEP } from '../json/json-literals.ts';
 import { HttpError } from './responses.ts';
 

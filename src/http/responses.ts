@@ -1,8 +1,8 @@
 /** Writes responses: the headers that all of them share, JSON bodies, and errors with their statuses. */
 import type { ServerResponse } from 'node:http';
+import { unlessAborted, type Waits } from '../base/abortable-waits.ts';
 import type { OttlaErrorCode } from '../base/ottla-error.ts';
 import { isRetriable } from '../client/request-errors.ts';
-import { unlessAborted, type Waits } from '../client/waiting.ts';
 import { TestkitError } from '../public/errors.ts';
 
 export type Headers = Readonly<Record<string, string>>;

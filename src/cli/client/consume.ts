@@ -1,10 +1,10 @@
 /** `ottla consume`. It joins no group and commits no offsets, so it does not disturb the application. */
 import { type Command, Option } from 'commander';
+import { unlessAborted } from '../../base/abortable-waits.ts';
 import { quoted } from '../../client/checked-input.ts';
+import type { ClientSession } from '../../client/client-session.ts';
 import type { Isolation } from '../../client/records/partition-requests.ts';
 import { Reader, type ReadOptions } from '../../client/records/reader.ts';
-import { unlessAborted } from '../../client/waiting.ts';
-import type { ClientSession } from '../../control-api/session.ts';
 import { formatDuration } from '../../control-api/time/duration.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { addExamples, type Select } from './client-command.ts';

@@ -1,8 +1,8 @@
 /** What a client command works with while it runs. */
 import type { Readable } from 'node:stream';
+import type { ClientSession } from '../../client/client-session.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import type { adminOperations } from '../../control-api/admin/operations.ts';
-import type { ClientSession } from '../../control-api/session.ts';
 import type { Backend, Input, Output as Result } from '../../public/operations.ts';
 import type { ClientProperties } from './client-properties.ts';
 import type { Output } from './output.ts';

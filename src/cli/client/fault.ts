@@ -1,6 +1,6 @@
 /** `ottla fault` */
 import { type Command, InvalidArgumentError } from 'commander';
-import { WAIT_MAX_MS } from '../../client/waiting.ts';
+import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
 import type { FaultRule } from '../../public/faults.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';

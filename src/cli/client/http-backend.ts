@@ -1,9 +1,9 @@
 /** Calls Ottla's HTTP API with the CA, the client certificate and the login of a client properties file. */
 import { systemTimer } from '../../base/system.ts';
+import type { ClientSession } from '../../client/client-session.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { ApiClient } from '../../control-api/remote/api-client.ts';
 import { remoteBackend } from '../../control-api/remote/remote-backend.ts';
-import type { ClientSession } from '../../control-api/session.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Backend } from '../../public/operations.ts';
 import type { ClientProperties } from './client-properties.ts';

@@ -2,7 +2,7 @@
 import { type Command, Option } from 'commander';
 import { errorMessage } from '../../base/error-text.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
-import { WAIT_MAX_MS } from '../../client/waiting.ts';
+import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
 import { formatDuration } from '../../control-api/time/duration.ts';
 import { waitUntilServing } from '../../net/wait-until-serving.ts';

@@ -1,13 +1,13 @@
 /** The conditions of `waitFor`. Each check returns null if its condition holds, and otherwise what it saw instead. */
 
-import type { ClientSession } from '../../control-api/session.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { GroupPartition, WaitCondition } from '../../public/groups.ts';
 import { quoted } from '../checked-input.ts';
+import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
 import { requestError } from '../request-errors.ts';
 import { assertTopicName } from '../topic-names.ts';
-import { WAIT_DEFAULT_MS } from '../waiting.ts';
+import { WAIT_DEFAULT_MS } from '../wait-timeouts.ts';
 import { holdersOf } from './holders.ts';
 import { lagOf } from './lag.ts';
 import { locate } from './log-offsets.ts';

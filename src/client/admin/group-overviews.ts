@@ -5,11 +5,11 @@
 import { groupedBy } from '../../base/grouped-by.ts';
 import { clampLong } from '../../base/long.ts';
 import { mapInSteps, runTimeSliced } from '../../base/steps.ts';
-import type { ClientSession } from '../../control-api/session.ts';
+import { timeSlices } from '../../base/time-slices.ts';
 import type { GroupOverview, GroupSummary } from '../../public/groups.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../../wire/schema/offset-fetch.ts';
+import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
-import { timeSlices } from '../time-slices.ts';
 import { describeClassicGroups } from './classic-group.ts';
 import { describeConsumerGroups } from './consumer-group.ts';
 import type { GroupBatch, Membership } from './group-type.ts';

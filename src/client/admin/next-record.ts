@@ -5,13 +5,13 @@
  */
 import { groupedBy } from '../../base/grouped-by.ts';
 import { runToCompletion, type Steps } from '../../base/steps.ts';
+import { timeSlices } from '../../base/time-slices.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { RecordStream } from '../../wire/records/record-stream.ts';
 import { fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
 import type { ClusterClient } from '../cluster-client.ts';
-import { abortedBatchTest, batchesOf } from '../records/fetched-batches.ts';
+import { abortedBatchTest, batchesOf, readLargeBatch } from '../records/fetched-batches.ts';
 import type { FetchedPartition } from '../records/partition-requests.ts';
-import { readLargeBatch, timeSlices } from '../time-slices.ts';
 import type { LocatedPartition } from './log-offsets.ts';
 import { partitionName } from './phrases.ts';
 

@@ -1,10 +1,10 @@
 /** Changes the committed offsets, or a share group's start offsets, of a group that has no members. */
 
-import type { ClientSession } from '../../control-api/session.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { GroupPartition, SeekOptions } from '../../public/groups.ts';
 import type { Input } from '../../public/operations.ts';
 import { quoted } from '../checked-input.ts';
+import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
 import { requestError } from '../request-errors.ts';
 import { commitOffsets, type PartitionOffset } from './committed-offsets.ts';

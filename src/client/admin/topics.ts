@@ -1,7 +1,6 @@
 /** Lists, describes, creates and deletes topics. */
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { topicConfigs } from '../../config/definitions/topic-configs.ts';
-import type { ClientSession } from '../../control-api/session.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import type { TopicDetails, TopicSummary } from '../../public/topics.ts';
@@ -12,6 +11,7 @@ import { deleteTopicsRequest, deleteTopicsResponse } from '../../wire/schema/del
 import { describeConfigsRequest, describeConfigsResponse } from '../../wire/schema/describe-configs.ts';
 import type { MessageSchema, ValueOf } from '../../wire/schema.ts';
 import { quoted, suggestion } from '../checked-input.ts';
+import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
 import { assertSuccess } from '../request-errors.ts';
 import { assertTopicName } from '../topic-names.ts';

@@ -1,6 +1,7 @@
 /** Pages back through a topic, follows its end, and reads one record. */
 
 import { runTimeSliced, type Steps } from '../../base/steps.ts';
+import { timeSlices } from '../../base/time-slices.ts';
 import type { Session } from '../../control-api/session.ts';
 import type { JsonOutput } from '../../json/json-writer.ts';
 import type {
@@ -20,7 +21,6 @@ import { quoted } from '../checked-input.ts';
 import { RESULT_BYTES_MAX } from '../records/record-collection.ts';
 import { writeRecord } from '../records/record-to-json.ts';
 import { partitionError } from '../request-errors.ts';
-import { timeSlices } from '../time-slices.ts';
 import { decodeBookmark, encodeBookmark, type Place, type Start } from './bookmark.ts';
 import { browsedRecord, PREVIEW, type RecordLimits } from './browsed-record.ts';
 import { type ScanOptions, scanBackwards } from './merged-scan.ts';

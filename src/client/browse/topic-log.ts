@@ -2,8 +2,11 @@
  * One call's access to the partitions of a topic. A partition that cannot be read yields null after a short wait at
  * most, so that the other partitions are still shown.
  */
+
+import { pause } from '../../base/abortable-waits.ts';
 import { groupedBy } from '../../base/grouped-by.ts';
 import type { SliceBudget } from '../../base/steps.ts';
+import { timeSlices } from '../../base/time-slices.ts';
 import type { Session } from '../../control-api/session.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { errorName } from '../../wire/errors.ts';
@@ -22,8 +25,6 @@ import type { TopicMetadata } from '../cluster-client.ts';
 import { type FetchedPartition, type Isolation, readError } from '../records/partition-requests.ts';
 import { unknownPartition } from '../records/target-topics.ts';
 import { assertSuccess, isRetriable, requestError } from '../request-errors.ts';
-import { timeSlices } from '../time-slices.ts';
-import { pause } from '../waiting.ts';
 import { LEADER_TIMEOUT_MS, leaderOffsets, nullIfRetriable } from './leader-offsets.ts';
 
 /** A Kafka request needs several event-loop iterations, and waits for one slice of a search in each. */

@@ -1,6 +1,7 @@
 /** The figures of the topic list. They take three requests per broker, however many topics there are. */
 import { groupedBy } from '../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../base/steps.ts';
+import { timeSlices } from '../../base/time-slices.ts';
 import { effectiveTopicConfigs } from '../../config/topic-config.ts';
 import type { Session } from '../../control-api/session.ts';
 import type { TopicStatistics } from '../../public/browse.ts';
@@ -9,7 +10,6 @@ import { CLUSTER_RESOURCE_NAME } from '../../security/authorization/acl-types.ts
 import { describeLogDirsRequest, describeLogDirsResponse } from '../../wire/schema/describe-log-dirs.ts';
 import { EARLIEST, LATEST, type LocatedPartition, partitionsOf } from '../admin/log-offsets.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
-import { timeSlices } from '../time-slices.ts';
 import { LEADER_TIMEOUT_MS, leaderOffsets, nullIfRetriable } from './leader-offsets.ts';
 
 const CLEANUP_POLICY = 'cleanup.policy';

@@ -1,5 +1,6 @@
 /** Changes settings with IncrementalAlterConfigs. */
 
+import { unlessAborted } from '../../base/abortable-waits.ts';
 import { ottlaConfigs } from '../../config/definitions/ottla-configs.ts';
 import { isProviderSetting, likelySetting } from '../../config/definitions/setting-names.ts';
 import { topicConfigs } from '../../config/definitions/topic-configs.ts';
@@ -14,7 +15,6 @@ import {
 } from '../../wire/schema/incremental-alter-configs.ts';
 import { quoted, suggestion } from '../checked-input.ts';
 import { assertSuccess } from '../request-errors.ts';
-import { unlessAborted } from '../waiting.ts';
 import { type ConfigTarget, definitionOf, isTopic, sendAbout } from './config-target.ts';
 
 const PROPAGATION_TIMEOUT_MS = 5000;

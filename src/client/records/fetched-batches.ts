@@ -1,7 +1,11 @@
 /** Reads the batches of a Fetch response, and finds out which of them belong to aborted transactions. */
+
+import type { Waits } from '../../base/abortable-waits.ts';
 import type { Steps } from '../../base/steps.ts';
+import { runTimeSliced, type SliceBudget } from '../../base/steps.ts';
 import type { RecordData } from '../../public/records.ts';
 import { controlRecordType } from '../../wire/records/control-batch.ts';
+import { inLargeBatchQueue } from '../../wire/records/large-batch-queue.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { type LoadedRecords, loadedSize, RecordStream, recordsOf } from '../../wire/records/record-stream.ts';
 import { batches, ensureValidBatch, readRecords } from '../../wire/records/records.ts';
@@ -120,4 +124,16 @@ export function recordSize({ key, value, rawHeaders }: RecordData): number {
   let bytes = (key?.length ?? 0) + (value?.length ?? 0);
   for (const [name, item] of rawHeaders) bytes += name.length + (item?.length ?? 0);
   return bytes;
+}
+
+/** Runs steps that read a large batch. All sessions of a broker share its timer, and therefore one queue. */
+export function readLargeBatch<Result>(
+  { timer, signal }: Waits,
+  steps: Steps<Result>,
+  budget: SliceBudget,
+): Promise<Result> {
+  return inLargeBatchQueue(timer, async () => {
+    signal.throwIfAborted();
+    return runTimeSliced(steps, budget);
+  });
 }

@@ -4,7 +4,7 @@
  * acknowledged.
  */
 import { runTimeSliced, type SliceBudget } from '../../base/steps.ts';
-import type { ClientSession } from '../../control-api/session.ts';
+import { timeSlices } from '../../base/time-slices.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordPosition } from '../../public/records.ts';
 import { errorName } from '../../wire/errors.ts';
@@ -13,8 +13,8 @@ import { buildBatch } from '../../wire/records/records.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../../wire/schema/init-producer-id.ts';
 import { type ProduceResponse, produceRequest, produceResponse } from '../../wire/schema/produce.ts';
 import { quoted } from '../checked-input.ts';
+import type { ClientSession } from '../client-session.ts';
 import { assertSuccess, isRetriable, partitionError, requestError } from '../request-errors.ts';
-import { timeSlices } from '../time-slices.ts';
 import { type PlannedBatch, planBatches } from './batch-plan.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { IdleProducers, type ProducerIdentity } from './idle-producers.ts';

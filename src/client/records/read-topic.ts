@@ -1,14 +1,15 @@
 /** The `records` operation: reads what a topic holds, and waits for more if the caller expects more. */
 
-import type { ClientSession } from '../../control-api/session.ts';
+import { pause } from '../../base/abortable-waits.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import type { RecordData } from '../../public/records.ts';
 import { listTransactionsRequest, listTransactionsResponse } from '../../wire/schema/list-transactions.ts';
 import { LATEST } from '../admin/log-offsets.ts';
 import { quoted } from '../checked-input.ts';
+import type { ClientSession } from '../client-session.ts';
 import { isRetriable } from '../request-errors.ts';
-import { pause, WAIT_DEFAULT_MS } from '../waiting.ts';
+import { WAIT_DEFAULT_MS } from '../wait-timeouts.ts';
 import { partitionOffsets } from './partition-requests.ts';
 import { Reader } from './reader.ts';
 import { RecordCollection } from './record-collection.ts';

@@ -5,7 +5,7 @@
 
 import { groupedBy } from '../../base/grouped-by.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
-import type { ClientSession } from '../../control-api/session.ts';
+import { timeSlices } from '../../base/time-slices.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
 import { errorName } from '../../wire/errors.ts';
@@ -13,10 +13,10 @@ import * as header from '../../wire/records/record-batch.ts';
 import { RecordError } from '../../wire/records/record-error.ts';
 import { EARLIEST, LATEST } from '../admin/log-offsets.ts';
 import { quoted } from '../checked-input.ts';
+import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
-import { readLargeBatch, timeSlices } from '../time-slices.ts';
 import { assertTopicName } from '../topic-names.ts';
-import { abortedBatchTest, BatchDecoder, type BatchSource, batchesOf } from './fetched-batches.ts';
+import { abortedBatchTest, BatchDecoder, type BatchSource, batchesOf, readLargeBatch } from './fetched-batches.ts';
 import {
   type FetchedPartition,
   fetchPartitions,

@@ -7,9 +7,9 @@ import { listGroups } from '../../client/admin/list-groups.ts';
 import { seekGroup } from '../../client/admin/seek.ts';
 import { createTopic, deleteTopic, describeTopic, listTopics } from '../../client/admin/topics.ts';
 import { integer } from '../../client/checked-input.ts';
-import { timeoutField } from '../../client/waiting.ts';
+import type { ClientSession } from '../../client/client-session.ts';
+import { timeoutField } from '../../client/wait-timeouts.ts';
 import type { OperationTable } from '../operation.ts';
-import type { ClientSession } from '../session.ts';
 
 type AdminOperationName =
   | 'listTopics'

@@ -1,7 +1,8 @@
 /** Lists the Kafka clients of all brokers. It reads the open connections on demand, and keeps no state of its own. */
+
+import { unlessAborted } from '../../base/abortable-waits.ts';
 import { fieldText } from '../../base/event-log.ts';
 import { unlessUnreachable } from '../../client/request-errors.ts';
-import { unlessAborted } from '../../client/waiting.ts';
 import type { OpenConnection } from '../../net/socket-server.ts';
 import type { ClientList, ConnectedClient } from '../../public/clients.ts';
 import { isOttlaBroker } from '../faults/inter-broker-traffic.ts';

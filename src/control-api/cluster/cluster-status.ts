@@ -1,13 +1,14 @@
 /** Describes the brokers, the controllers and the partitions of the cluster. */
 
+import { unlessAborted } from '../../base/abortable-waits.ts';
+import type { ClientSession } from '../../client/client-session.ts';
 import { assertSuccess } from '../../client/request-errors.ts';
-import { unlessAborted } from '../../client/waiting.ts';
 import type { BrokerStatus, BrokerTraffic, ClusterStatus, PartitionState } from '../../public/cluster.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../security/authorization/acl-types.ts';
 import { describeClusterRequest, describeClusterResponse } from '../../wire/schema/describe-cluster.ts';
 import type { ClusterLinks, NodeOperation } from '../link/cluster-links.ts';
-import type { ClientSession, Session } from '../session.ts';
+import type { Session } from '../session.ts';
 
 /** A broker that hangs must not delay the report about the others for long. */
 const CALL_TIMEOUT_MS = 3000;

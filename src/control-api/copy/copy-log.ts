@@ -1,6 +1,7 @@
 /** Fills the empty log of a new partition with a snapshot's batches, at their original offsets. */
+
+import { unlessAborted } from '../../base/abortable-waits.ts';
 import { clampLong } from '../../base/long.ts';
-import { unlessAborted } from '../../client/waiting.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import { buildEndTransactionBatch } from '../../wire/records/control-batch.ts';

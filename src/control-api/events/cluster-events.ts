@@ -1,6 +1,6 @@
 /** Reads the events of all brokers, and waits for new ones. */
 
-import { pause, unlessAborted } from '../../client/waiting.ts';
+import { pause, unlessAborted } from '../../base/abortable-waits.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { EventFilter, EventPage, KafkaEvent } from '../../public/events.ts';
 import type { Input } from '../../public/operations.ts';

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { eventKinds } from '../../base/event-log.ts';
 import { integer } from '../../client/checked-input.ts';
-import { WAIT_MAX_MS } from '../../client/waiting.ts';
+import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
 import type { EventKind } from '../../public/events.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';

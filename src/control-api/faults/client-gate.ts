@@ -11,8 +11,8 @@
  */
 import type { Handler, RequestContext } from '../../apis/handler.ts';
 import { type Interceptor, ReplacedResponse } from '../../apis/pipeline/interception.ts';
+import { pause } from '../../base/abortable-waits.ts';
 import type { TimerHandle } from '../../base/clock.ts';
-import { pause } from '../../client/waiting.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 import { fetchRequest } from '../../wire/schema/fetch.ts';
 import { joinGroupRequest } from '../../wire/schema/join-group.ts';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { timeoutField } from '../../client/waiting.ts';
+import { timeoutField } from '../../client/wait-timeouts.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
 import { installFault, mergeCounts, numberMatch, releaseFaults, removeFaults, reportFaults } from './broker-faults.ts';

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { closestName, nearestName } from '../../base/closest-name.ts';
 import { integer, quoted } from '../../client/checked-input.ts';
-import { WAIT_MAX_MS } from '../../client/waiting.ts';
+import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { FaultRule } from '../../public/faults.ts';
 import { errors } from '../../wire/errors.ts';

@@ -1,6 +1,6 @@
 /** Serves `GET /events` as server-sent events, by following the cursor of the `events` operation. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { pause, type Waits } from '../../client/waiting.ts';
+import { pause, type Waits } from '../../base/abortable-waits.ts';
 import { errorJson, startResponse, writePiece } from '../../http/responses.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { EventPage } from '../../public/events.ts';

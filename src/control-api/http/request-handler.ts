@@ -3,12 +3,13 @@
  *
  *     guards → login → route → permission → limits → input → operation, as the client's principal → response
  */
+
+import { unlessAborted } from '../../base/abortable-waits.ts';
 import { runTimeSliced } from '../../base/steps.ts';
+import { type Slices, timeSlices } from '../../base/time-slices.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { checkedInput } from '../../client/checked-input.ts';
 import { produceRecords } from '../../client/records/producer.ts';
-import { type Slices, timeSlices } from '../../client/time-slices.ts';
-import { unlessAborted } from '../../client/waiting.ts';
 import { usesSasl, usesTls } from '../../config/listener-protocols.ts';
 import { BasicLogin } from '../../http/basic-login.ts';
 import { CallQueue } from '../../http/call-queue.ts';

@@ -1,7 +1,7 @@
 /** Implements ClusterLinks over one link per broker, and the link to a broker in this process. */
 import { decodeResponse, encodeRequest } from '../../apis/pipeline/embedded-requests.ts';
+import { unlessAborted } from '../../base/abortable-waits.ts';
 import type { Brokers, Sender } from '../../client/cluster-client.ts';
-import { unlessAborted } from '../../client/waiting.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { NodeUnavailableError, NodeVersionError } from '../../wire/node-client.ts';
 import { parseVersions } from '../../wire/versions.ts';

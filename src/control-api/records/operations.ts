@@ -1,6 +1,8 @@
 import * as v from 'valibot';
 import { CHEAP_ITEMS_PER_STEP, runTimeSliced, type Steps } from '../../base/steps.ts';
+import { timeSlices } from '../../base/time-slices.ts';
 import { integer } from '../../client/checked-input.ts';
+import type { ClientSession } from '../../client/client-session.ts';
 import {
   type EncodedRecord,
   encodeRecord,
@@ -10,11 +12,9 @@ import {
 } from '../../client/records/encoded-record.ts';
 import { produceRecords } from '../../client/records/producer.ts';
 import { readTopic } from '../../client/records/read-topic.ts';
-import { timeSlices } from '../../client/time-slices.ts';
-import { timeoutField } from '../../client/waiting.ts';
+import { timeoutField } from '../../client/wait-timeouts.ts';
 import type { NewRecord } from '../../public/records.ts';
 import type { OperationTable } from '../operation.ts';
-import type { ClientSession } from '../session.ts';
 
 const optional = (schema: v.GenericSchema, description: string) =>
   v.optional(v.pipe(schema, v.description(description)));

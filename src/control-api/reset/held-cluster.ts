@@ -1,8 +1,9 @@
 /** Runs an action while all brokers hold their clients, and repeats it if the cluster changes underneath it. */
+
+import { pause } from '../../base/abortable-waits.ts';
 import type { TimerHandle } from '../../base/clock.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { isRetriable } from '../../client/request-errors.ts';
-import { pause } from '../../client/waiting.ts';
 import { GROUP_METADATA_TOPIC } from '../../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-coordinator.ts';
 import { type MetadataImage, NO_LEADER } from '../../metadata/metadata-image.ts';

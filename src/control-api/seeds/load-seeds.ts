@@ -11,11 +11,11 @@ import { pollUntil } from '../../client/admin/polling.ts';
 import { leadersProblem } from '../../client/admin/topic-readiness.ts';
 import { createTopic, deleteTopic, describeTopic } from '../../client/admin/topics.ts';
 import { quoted } from '../../client/checked-input.ts';
+import type { ClientSession } from '../../client/client-session.ts';
 import { Producer, type TopicRecords } from '../../client/records/producer.ts';
 import { settingsOf } from '../../client/records/target-topics.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { TopicDetails } from '../../public/topics.ts';
-import type { ClientSession } from '../session.ts';
 import { recordName, type Seed } from './seed.ts';
 import type { JournalEntry, SeedJournal } from './seed-journal.ts';
 

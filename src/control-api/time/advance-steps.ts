@@ -1,7 +1,8 @@
 /** The steps of `advance` that run inside each broker. advance.ts has their order. */
+
+import { pause } from '../../base/abortable-waits.ts';
 import { type AgeTable, type LogRange, logKey } from '../../base/ages.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
-import { pause } from '../../client/waiting.ts';
 import { GROUP_METADATA_TOPIC } from '../../coordinator/group/group-coordinator.ts';
 import type { PartitionLog } from '../../log/partition-log.ts';
 import { TestkitError } from '../../public/errors.ts';

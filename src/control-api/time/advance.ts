@@ -7,9 +7,9 @@
  * sends the whole table of ages, so a broker that has lost it or missed an advance catches up.
  */
 
+import { pause } from '../../base/abortable-waits.ts';
 import { advanced, logKey } from '../../base/ages.ts';
 import { unlessUnreachable } from '../../client/request-errors.ts';
-import { pause } from '../../client/waiting.ts';
 import { GROUP_METADATA_TOPIC } from '../../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-coordinator.ts';
 import { TestkitError } from '../../public/errors.ts';

@@ -1,7 +1,6 @@
-import type { Clock } from '../base/clock.ts';
-import { runTimeSliced, type SliceBudget, type Steps } from '../base/steps.ts';
-import { inLargeBatchQueue } from '../wire/records/large-batch-queue.ts';
-import { pause, type Waits } from './waiting.ts';
+import { pause, type Waits } from './abortable-waits.ts';
+import type { Clock } from './clock.ts';
+import type { SliceBudget } from './steps.ts';
 
 const SLICE_MS = 10;
 
@@ -26,16 +25,4 @@ export function timeSlices(session: Slices, sliceMs = SLICE_MS): SliceBudget {
       endMs = clock.monotonicMs() + sliceMs;
     },
   };
-}
-
-/** Runs steps that read a large batch. All sessions of a broker share its timer, and therefore one queue. */
-export function readLargeBatch<Result>(
-  { timer, signal }: Waits,
-  steps: Steps<Result>,
-  budget: SliceBudget,
-): Promise<Result> {
-  return inLargeBatchQueue(timer, async () => {
-    signal.throwIfAborted();
-    return runTimeSliced(steps, budget);
-  });
 }

@@ -1,0 +1,18 @@
+import type { Clock, Timer } from '../base/clock.ts';
+import type { Random } from '../base/random.ts';
+import type { ClusterClient } from './cluster-client.ts';
+import type { IdleProducers } from './records/idle-producers.ts';
+
+/** The context of an operation that uses only the Kafka protocol, and therefore also works against Apache Kafka. */
+export interface ClientSession {
+  readonly client: ClusterClient;
+  readonly clock: Clock;
+  readonly timer: Timer;
+  readonly random: Random;
+  /** Aborts when the caller has gone or the broker stops. The reason is a TestkitError. */
+  readonly signal: AbortSignal;
+  /** Returns the producer IDs that sessions share. */
+  readonly idleProducers?: () => IdleProducers;
+  /** Receives the size of a large result whenever it changes, and throws a TestkitError if memory is short. */
+  readonly onResultBytes?: ((bytes: number) => void) | undefined;
+}
