@@ -1,8 +1,8 @@
 // kafka-console-producer and kafka-console-consumer
 
 import { describe, expect, test } from 'vitest';
+import { formattedRecords } from '../tools/suites/formatters.ts';
 import { expectSame, onBoth, type Side, type Sides, sortedLines } from './comparison.ts';
-import { formattedRecords } from './formatters.ts';
 
 const groupProtocols = ['classic', 'consumer'] as const;
 

@@ -1,10 +1,10 @@
 // kafka-streams-groups, and the topology descriptions that it prints. Both brokers have Apache Kafka's in-memory plugin.
 
 import { describe, expect, test } from 'vitest';
-import type { Body } from '../../support/clients/raw-client.ts';
-import { askBroker, RawStreamsMember } from '../../support/clients/streams-member.ts';
-import { withKafkasMessages } from '../../support/error-messages.ts';
-import { expectSame, onBoth, type Side, type Sides, sortedLines, words } from './comparison.ts';
+import type { Body } from '../../../support/clients/raw-client.ts';
+import { askBroker, RawStreamsMember } from '../../../support/clients/streams-member.ts';
+import { withKafkasMessages } from '../../../support/error-messages.ts';
+import { expectSame, onBoth, type Side, type Sides, sortedLines, words } from '../../java/comparison.ts';
 
 const groupId = 'counting';
 const group = ['--group', groupId];

@@ -1,8 +1,8 @@
 // kafka-share-groups
 
 import { describe, expect, test } from 'vitest';
-import { errorOf, PlainClient, until } from '../../support/clients/plain-client.ts';
-import { expectSame, onBoth, type Side, type Sides, sortedLines, words } from './comparison.ts';
+import { errorOf, PlainClient, until } from '../../../support/clients/plain-client.ts';
+import { expectSame, onBoth, type Side, type Sides, sortedLines, words } from '../../java/comparison.ts';
 
 const tool = 'kafka-share-groups';
 const TOPIC = 'queued';

@@ -3,10 +3,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { temporaryFolder } from '../../support/processes.ts';
-import type { JavaToolchain } from '../../support/toolchain.ts';
-import type { Sides } from './comparison.ts';
-import { patientClient, runWrapper, type ToolName } from './tool-host.ts';
+import { temporaryFolder } from '../../../support/processes.ts';
+import type { JavaToolchain } from '../../../support/toolchain.ts';
+import type { Sides } from '../../java/comparison.ts';
+import { patientClient, runWrapper, type ToolName } from '../../java/tool-host.ts';
 
 export function wrapperSuite(sides: () => Sides, java: () => JavaToolchain): void {
   async function succeed(tool: ToolName, args: readonly string[], stdin?: string): Promise<string> {

@@ -1,9 +1,9 @@
 // TransactionalMessageCopier (a consumer and a transactional producer with sendOffsetsToTransaction) and kafka-transactions
 
 import { describe, expect, test } from 'vitest';
-import { buildBatch } from '../../../src/wire/records/records.ts';
-import { RawConnection } from '../../support/clients/raw-client.ts';
-import { expectSame, onBoth, type Side, type Sides, words } from './comparison.ts';
+import { buildBatch } from '../../../../src/wire/records/records.ts';
+import { RawConnection } from '../../../support/clients/raw-client.ts';
+import { expectSame, onBoth, type Side, type Sides, words } from '../../java/comparison.ts';
 
 const MESSAGES = Array.from({ length: 600 }, (_, index) => String(index));
 

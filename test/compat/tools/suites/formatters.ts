@@ -3,8 +3,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { type Body, RawConnection } from '../../support/clients/raw-client.ts';
-import { expectSame, onBoth, type Side, type Sides } from './comparison.ts';
+import { type Body, RawConnection } from '../../../support/clients/raw-client.ts';
+import { expectSame, onBoth, type Side, type Sides } from '../../java/comparison.ts';
 
 const TOPIC = 'formatted';
 const TRIES = 600;

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { expectSame, onBoth, type Side, type Sides, sortedLines, words } from './comparison.ts';
+import { expectSame, onBoth, type Side, type Sides, sortedLines, words } from '../../java/comparison.ts';
 
 const tool = 'kafka-consumer-groups';
 

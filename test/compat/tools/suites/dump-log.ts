@@ -3,10 +3,10 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { BARRIER_PREFIX } from '../../support/clients/metadata-barrier.ts';
-import { onBoth, type Side, type Sides } from './comparison.ts';
+import { BARRIER_PREFIX } from '../../../support/clients/metadata-barrier.ts';
+import { onBoth, type Side, type Sides } from '../../java/comparison.ts';
+import { runWrapper } from '../../java/tool-host.ts';
 import { decodedLines } from './formatters.ts';
-import { runWrapper } from './tool-host.ts';
 
 /** What the tool says when something is wrong; a sound file yields none of it. */
 const complaints = /mismatch|corrupt|invalid|error|exception|could not|non-consecutive|isvalid: false/i;
