@@ -1,5 +1,6 @@
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
+import type { Permissions } from '../security/authorization/permissions.ts';
 import type { ClusterClient } from './cluster-client.ts';
 import type { IdleProducers } from './records/idle-producers.ts';
 
@@ -11,6 +12,8 @@ export interface ClientSession {
   readonly random: Random;
   /** Aborts when the caller has gone or the broker stops. The reason is a TestkitError. */
   readonly signal: AbortSignal;
+  /** Returns the caller's permissions, which only a client inside a broker knows. */
+  readonly permissions?: () => Permissions;
   /** Returns the producer IDs that sessions share. */
   readonly idleProducers?: () => IdleProducers;
   /** Receives the size of a large result whenever it changes, and throws a TestkitError if memory is short. */

@@ -12,7 +12,7 @@ import type { Caller, ClusterLinks } from './link/cluster-links.ts';
 export interface Session extends ClientSession {
   readonly cluster: ClusterLinks;
   readonly caller: Caller;
-  permissions(): Permissions;
+  readonly permissions: () => Permissions;
 }
 
 export interface SessionOptions extends Pick<Session, 'cluster' | 'caller' | 'onResultBytes'> {

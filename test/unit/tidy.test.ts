@@ -36,7 +36,7 @@ const rules: Record<string, readonly string[]> = {
   monitoring: SERVED,
   public: ['base'],
   json: ['base'],
-  client: ['base', 'wire', 'config', 'coordinator', 'security', 'public', 'json', 'control-api'],
+  client: ['base', 'wire', 'config', 'coordinator', 'security', 'public', 'json'],
   http: ['base', 'wire', 'net', 'security', 'public', 'json', 'client', 'control-api'],
   'control-api': [...SERVED, 'apis', 'io', 'log', 'net', 'public', 'json', 'client', 'http'],
   console: ['base', 'public', 'client', 'http', 'control-api'],

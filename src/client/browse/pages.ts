@@ -2,7 +2,6 @@
 
 import { runTimeSliced, type Steps } from '../../base/steps.ts';
 import { timeSlices } from '../../base/time-slices.ts';
-import type { Session } from '../../control-api/session.ts';
 import type { JsonOutput } from '../../json/json-writer.ts';
 import type {
   BrowsedRecord,
@@ -18,6 +17,7 @@ import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
 import type { LogRange } from '../admin/log-offsets.ts';
 import { quoted } from '../checked-input.ts';
+import type { ClientSession } from '../client-session.ts';
 import { RESULT_BYTES_MAX } from '../records/record-collection.ts';
 import { writeRecord } from '../records/record-to-json.ts';
 import { partitionError } from '../request-errors.ts';
@@ -33,13 +33,13 @@ const RECORD_HEADERS_MAX = 10_000;
 const UNKNOWN: Place = { offset: null, timestamp: null };
 const AT_ZERO: Place = { offset: 0, timestamp: null };
 
-export async function browseRecords(session: Session, options: PageOptions): Promise<RecordPage> {
+export async function browseRecords(session: ClientSession, options: PageOptions): Promise<RecordPage> {
   const { records, onRecord } = collector(PREVIEW);
   const { progress, position } = await readPage(session, options, onRecord);
   return { records, position, ...progress };
 }
 
-export async function exportRecords(session: Session, options: PageOptions): Promise<ExportPage> {
+export async function exportRecords(session: ClientSession, options: PageOptions): Promise<ExportPage> {
   const budget = timeSlices(session);
   const lines: string[] = [];
   let bytes = 0;
@@ -53,7 +53,7 @@ export async function exportRecords(session: Session, options: PageOptions): Pro
 }
 
 /** Escapes can make a line six times as long as its record, so the line is measured while it grows. */
-function* lineOf(session: Session, record: RecordData, heldBytes: number): Steps<string> {
+function* lineOf(session: ClientSession, record: RecordData, heldBytes: number): Steps<string> {
   const output: JsonOutput = { text: '' };
   let line = '';
   for (const _step of writeRecord(record, output)) {
@@ -71,7 +71,7 @@ function* lineOf(session: Session, record: RecordData, heldBytes: number): Steps
   return `${line}${output.text}\n`;
 }
 
-export async function tailRecords(session: Session, options: TailOptions): Promise<RecordTail> {
+export async function tailRecords(session: ClientSession, options: TailOptions): Promise<RecordTail> {
   const previous = decodeBookmark(options.position, 'position');
   const log = await TopicLog.open(session, options.topic);
   const recreated = previous.topicId !== log.id;
@@ -101,7 +101,7 @@ export async function tailRecords(session: Session, options: TailOptions): Promi
   };
 }
 
-export async function readRecord(session: Session, options: ReadRecordOptions): Promise<BrowsedRecord> {
+export async function readRecord(session: ClientSession, options: ReadRecordOptions): Promise<BrowsedRecord> {
   const { topic, partition, offset, maxBytes = RECORD_BYTES_MAX } = options;
   const log = await TopicLog.open(session, topic);
   const range = (await log.ranges(log.partitions(partition))).get(partition);
@@ -120,7 +120,7 @@ export async function readRecord(session: Session, options: ReadRecordOptions): 
 }
 
 async function readPage(
-  session: Session,
+  session: ClientSession,
   options: PageOptions,
   onRecord: ScanOptions['onRecord'],
 ): Promise<{ progress: PageProgress; position: string }> {

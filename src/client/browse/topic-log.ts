@@ -7,7 +7,6 @@ import { pause } from '../../base/abortable-waits.ts';
 import { groupedBy } from '../../base/grouped-by.ts';
 import type { SliceBudget } from '../../base/steps.ts';
 import { timeSlices } from '../../base/time-slices.ts';
-import type { Session } from '../../control-api/session.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { errorName } from '../../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../../wire/schema/describe-producers.ts';
@@ -21,6 +20,7 @@ import {
   partitionsOf,
 } from '../admin/log-offsets.ts';
 import { quoted } from '../checked-input.ts';
+import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { type FetchedPartition, type Isolation, readError } from '../records/partition-requests.ts';
 import { unknownPartition } from '../records/target-topics.ts';
@@ -40,7 +40,7 @@ export interface FetchLimits {
 }
 
 export class TopicLog {
-  readonly session: Session;
+  readonly session: ClientSession;
   readonly name: string;
   readonly id: string;
   readonly budget: SliceBudget;
@@ -49,7 +49,7 @@ export class TopicLog {
   #located: readonly LocatedPartition[];
   #retryCount = 0;
 
-  private constructor(session: Session, name: string, metadata: TopicMetadata) {
+  private constructor(session: ClientSession, name: string, metadata: TopicMetadata) {
     this.session = session;
     this.name = name;
     this.id = metadata.topicId;
@@ -58,11 +58,11 @@ export class TopicLog {
     this.#located = partitionsOf(metadata);
   }
 
-  static async open(session: Session, name: string): Promise<TopicLog> {
+  static async open(session: ClientSession, name: string): Promise<TopicLog> {
     const { client } = session;
     const metadata = await client.retrying(() => client.topic(name));
     // An empty topic is never fetched from, so the brokers would not refuse it.
-    if (!session.permissions().allows('READ', 'TOPIC', name)) {
+    if (session.permissions?.().allows('READ', 'TOPIC', name) === false) {
       throw requestError(`read topic ${quoted(name)}`, 'TOPIC_AUTHORIZATION_FAILED');
     }
     return new TopicLog(session, name, metadata);

@@ -2,21 +2,21 @@
 import { groupedBy } from '../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../base/steps.ts';
 import { timeSlices } from '../../base/time-slices.ts';
-import { effectiveTopicConfigs } from '../../config/topic-config.ts';
-import type { Session } from '../../control-api/session.ts';
 import type { TopicStatistics } from '../../public/browse.ts';
 import type { Input } from '../../public/operations.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../security/authorization/acl-types.ts';
 import { describeLogDirsRequest, describeLogDirsResponse } from '../../wire/schema/describe-log-dirs.ts';
 import { EARLIEST, LATEST, type LocatedPartition, partitionsOf } from '../admin/log-offsets.ts';
+import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { LEADER_TIMEOUT_MS, leaderOffsets, nullIfRetriable } from './leader-offsets.ts';
 
-const CLEANUP_POLICY = 'cleanup.policy';
-
-export async function topicStatistics(session: Session, input: Input<'topicStatistics'>): Promise<TopicStatistics[]> {
-  const { client, cluster } = session;
-  const permissions = session.permissions();
+export async function topicStatistics(
+  session: ClientSession,
+  input: Input<'topicStatistics'>,
+  cleanupPolicyOf: (topic: string) => string | null,
+): Promise<TopicStatistics[]> {
+  const { client } = session;
   const topics = await client.retrying(() => topicsOf(session, input));
   const located = new Map(topics.map((topic) => [topic, partitionsOf(topic)]));
   const all = [...located.values()].flat();
@@ -24,12 +24,8 @@ export async function topicStatistics(session: Session, input: Input<'topicStati
   const starts = (await leaderOffsets(client, all, EARLIEST)).offsets;
   const ends = (await leaderOffsets(client, [...starts.keys()], LATEST)).offsets;
   // A denied request would be logged and reported as an event at every poll.
-  const maySeeSizes = permissions.allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME);
+  const maySeeSizes = !client.isDenied('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME);
   const sizes = maySeeSizes ? await topicSizes(session, [...ends.keys()]) : null;
-  // DescribeConfigs would work out every setting of every topic, so this one is read from the metadata image.
-  const { configs } = cluster.home.image();
-  const defaults = effectiveTopicConfigs(cluster.home.brokerConfig.current, new Map());
-  const defaultPolicy = defaults.get(CLEANUP_POLICY)?.text ?? null;
 
   const statisticsOf = (topic: TopicMetadata): TopicStatistics => {
     const name = topic.name!;
@@ -42,9 +38,7 @@ export async function topicStatistics(session: Session, input: Input<'topicStati
       internal: topic.isInternal,
       partitionCount: partitions.length,
       replicas: partitions[0]?.replicaNodes.length ?? 0,
-      cleanupPolicy: permissions.allowsSilently('DESCRIBE_CONFIGS', 'TOPIC', name)
-        ? (configs.topic(name).get(CLEANUP_POLICY) ?? defaultPolicy)
-        : null,
+      cleanupPolicy: cleanupPolicyOf(name),
       records: known.reduce((sum, partition) => sum + Math.max(0, ends.get(partition)! - starts.get(partition)!), 0),
       bytes: sizes === null ? null : (sizes.get(name) ?? 0),
       endOffsetSum: known.length === partitions.length ? endOffsetSum : null,
@@ -56,13 +50,16 @@ export async function topicStatistics(session: Session, input: Input<'topicStati
   return statistics.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-async function topicsOf({ client }: Session, { topic, internal = false }: Input<'topicStatistics'>) {
+async function topicsOf({ client }: ClientSession, { topic, internal = false }: Input<'topicStatistics'>) {
   if (topic !== undefined) return [await client.topic(topic)];
   return (await client.metadata(null)).topics.filter(({ isInternal }) => internal || !isInternal);
 }
 
 /** Returns the size of the given partitions on their leaders, by topic. */
-async function topicSizes({ client }: Session, partitions: readonly LocatedPartition[]): Promise<Map<string, number>> {
+async function topicSizes(
+  { client }: ClientSession,
+  partitions: readonly LocatedPartition[],
+): Promise<Map<string, number>> {
   const sizes = new Map<string, number>();
   const exchange = { request: describeLogDirsRequest, response: describeLogDirsResponse };
   const requests = [...groupedBy(partitions, ({ leader }) => leader!)].map(async ([leader, led]) => {

@@ -1,12 +1,9 @@
 /** Changes settings with IncrementalAlterConfigs. */
 
-import { unlessAborted } from '../../base/abortable-waits.ts';
 import { ottlaConfigs } from '../../config/definitions/ottla-configs.ts';
 import { isProviderSetting, likelySetting } from '../../config/definitions/setting-names.ts';
 import { topicConfigs } from '../../config/definitions/topic-configs.ts';
 import { configOperation } from '../../config/incremental-configs.ts';
-import type { Session } from '../../control-api/session.ts';
-import { awaitMetadata } from '../../control-api/time/advance-steps.ts';
 import type { ConfigChanges } from '../../public/configs.ts';
 import { TestkitError } from '../../public/errors.ts';
 import {
@@ -14,15 +11,17 @@ import {
   incrementalAlterConfigsResponse,
 } from '../../wire/schema/incremental-alter-configs.ts';
 import { quoted, suggestion } from '../checked-input.ts';
+import type { ClientSession } from '../client-session.ts';
 import { assertSuccess } from '../request-errors.ts';
 import { type ConfigTarget, definitionOf, isTopic, sendAbout } from './config-target.ts';
 
-const PROPAGATION_TIMEOUT_MS = 5000;
-
-/** Applies all changes or none, and resolves when the running brokers have them. */
-export async function alterConfigs(session: Session, target: ConfigTarget, changes: ConfigChanges): Promise<null> {
-  const { resourceType, resourceName } = target.resource;
-  const stored = session.cluster.home.image().configs.resource(resourceType, resourceName);
+/** Applies all changes or none. `stored` has the names of the target's dynamic settings. */
+export async function alterConfigs(
+  session: ClientSession,
+  target: ConfigTarget,
+  changes: ConfigChanges,
+  stored: Pick<ReadonlySet<string>, 'has'>,
+): Promise<void> {
   const configs = Object.entries(changes).map(([name, value]) => {
     // Another client may have stored a setting with an unknown name, and it must be possible to remove that.
     if (value !== null || !stored.has(name)) assertChangeable(target, name);
@@ -39,8 +38,6 @@ export async function alterConfigs(session: Session, target: ConfigTarget, chang
     );
     assertSuccess(`change the settings of ${target.title}`, responses[0]!);
   });
-  await unlessAborted(propagated(session), session.signal);
-  return null;
 }
 
 /** A broker accepts any unknown name for the sake of plugins, which would hide a misspelling. */
@@ -57,18 +54,4 @@ function assertChangeable(target: ConfigTarget, name: string): void {
       : ` Did you mean ${quoted(likely)}?`;
   const kind = isTopic(target) ? 'topic' : 'broker';
   throw new TestkitError('OTTLA_INVALID_ARGUMENT', `There is no ${kind} setting ${quoted(name)}.${hint}`);
-}
-
-/** Waits until every broker has the newest metadata of any. The change is committed, so a broker's failure is ignored. */
-async function propagated({ cluster }: Session): Promise<void> {
-  const reach = (offset: number): Promise<number[]> =>
-    Promise.all(
-      cluster.brokerIds().map((nodeId) =>
-        cluster.call(nodeId, awaitMetadata, { offset }, PROPAGATION_TIMEOUT_MS).catch((error: unknown) => {
-          if (error instanceof TestkitError) return 0;
-          throw error;
-        }),
-      ),
-    );
-  await reach(Math.max(0, ...(await reach(0))));
 }

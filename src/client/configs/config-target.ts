@@ -6,11 +6,10 @@ import { brokerConfigs, dynamicOnlyConfigs } from '../../config/definitions/brok
 import { ottlaConfigs } from '../../config/definitions/ottla-configs.ts';
 import { baseName } from '../../config/definitions/setting-names.ts';
 import { topicConfigs } from '../../config/definitions/topic-configs.ts';
-import type { Session } from '../../control-api/session.ts';
-import { TestkitError } from '../../public/errors.ts';
 import type { Exchange, SendOptions } from '../../wire/node-client.ts';
 import type { MessageSchema, ValueOf } from '../../wire/schema.ts';
 import { quoted } from '../checked-input.ts';
+import type { ClientSession } from '../client-session.ts';
 import { assertTopicName } from '../topic-names.ts';
 
 export interface ConfigTarget {
@@ -21,7 +20,7 @@ export interface ConfigTarget {
   readonly nodeId: number | null;
 }
 
-export async function topicTarget({ client }: Session, topic: string): Promise<ConfigTarget> {
+export async function topicTarget({ client }: ClientSession, topic: string): Promise<ConfigTarget> {
   assertTopicName(topic);
   // This lookup names the nearest topic if there is no such topic. The settings themselves do not need Describe.
   if (!client.isDenied('DESCRIBE', 'TOPIC', topic)) await client.retrying(() => client.topic(topic));
@@ -30,19 +29,10 @@ export async function topicTarget({ client }: Session, topic: string): Promise<C
 }
 
 /** `broker` is a node ID, or "all" for the cluster-wide default. */
-export async function brokerTarget({ client, cluster }: Session, broker: string | number): Promise<ConfigTarget> {
+export function brokerTarget(broker: string | number): ConfigTarget {
   const resourceType = configResourceType.BROKER;
   if (broker === 'all') return { resource: { resourceType, resourceName: '' }, title: 'all brokers', nodeId: null };
   const nodeId = Number(broker);
-  const registered = [...cluster.home.image().brokers.keys()].sort((a, b) => a - b);
-  if (!registered.includes(nodeId)) {
-    const message = `There is no broker ${nodeId}. Choose from ${registered.join(', ')} and "all".`;
-    throw new TestkitError('OTTLA_NOT_FOUND', message);
-  }
-  const { brokers } = await client.retrying(() => client.metadata([]));
-  if (!cluster.brokerIds().includes(nodeId) || !brokers.some((listed) => listed.nodeId === nodeId)) {
-    throw new TestkitError('OTTLA_UNREACHABLE', `Broker ${nodeId} is down, and only it knows its settings.`);
-  }
   return { resource: { resourceType, resourceName: String(nodeId) }, title: `broker ${nodeId}`, nodeId };
 }
 
@@ -56,7 +46,7 @@ export function definitionOf(target: ConfigTarget, name: string): ConfigKey | un
 }
 
 export async function sendAbout<Req extends MessageSchema, Res extends MessageSchema>(
-  { client }: Session,
+  { client }: ClientSession,
   { nodeId }: ConfigTarget,
   exchange: Exchange<Req, Res>,
   options: SendOptions<Req>,

@@ -1,14 +1,13 @@
 /** Reads settings with DescribeConfigs, which authorizes the caller and conceals sensitive values. */
-import { topicEntries } from '../../config/config-entries.ts';
 import { configSource } from '../../config/config-resource.ts';
 import { baseName } from '../../config/definitions/setting-names.ts';
-import type { Session } from '../../control-api/session.ts';
 import type { ConfigEntry, ConfigSource } from '../../public/configs.ts';
 import {
   type DescribeConfigsResponse,
   describeConfigsRequest,
   describeConfigsResponse,
 } from '../../wire/schema/describe-configs.ts';
+import type { ClientSession } from '../client-session.ts';
 import { assertSuccess } from '../request-errors.ts';
 import { type ConfigTarget, definitionOf, isTopic, sendAbout } from './config-target.ts';
 
@@ -24,7 +23,15 @@ const SOURCES: Readonly<Record<number, ConfigSource>> = {
 /** DescribeConfigs reports these as writable, as Kafka does, but Ottla refuses to change them at run time. */
 const FIXED_AT_STARTUP = ['listeners', 'listener.security.protocol.map'];
 
-export async function describeConfigs(session: Session, target: ConfigTarget): Promise<ConfigEntry[]> {
+/**
+ * `topicDefaults` are the settings of a topic without overrides. The response cannot supply them, because a topic's
+ * synonyms omit a broker setting in another unit, such as log.retention.hours.
+ */
+export async function describeConfigs(
+  session: ClientSession,
+  target: ConfigTarget,
+  topicDefaults: readonly Pick<ConfigEntry, 'name' | 'value'>[] = [],
+): Promise<ConfigEntry[]> {
   const { results } = await sendAbout(
     session,
     target,
@@ -32,10 +39,8 @@ export async function describeConfigs(session: Session, target: ConfigTarget): P
     { body: { resources: [{ ...target.resource, configurationKeys: null }], includeSynonyms: true } },
   );
   assertSuccess(`read the settings of ${target.title}`, results[0]!);
-  // A topic's synonyms omit a broker setting in another unit, such as log.retention.hours, so they cannot be used here.
-  const ofPlainTopic = isTopic(target) ? topicEntries(session.cluster.home.brokerConfig, new Map()) : [];
   const inherited = ({ name, synonyms, configSource: own }: Described, source: ConfigSource): string | null => {
-    if (source === 'topic') return ofPlainTopic.find((entry) => entry.name === name)?.value ?? null;
+    if (source === 'topic') return topicDefaults.find((entry) => entry.name === name)?.value ?? null;
     if (isTopic(target) || (source !== 'broker' && source !== 'cluster')) return null;
     return synonyms.find((synonym) => synonym.name === name && synonym.source !== own)?.value ?? null;
   };
@@ -44,7 +49,7 @@ export async function describeConfigs(session: Session, target: ConfigTarget): P
       const { name, value, readOnly, isSensitive } = described;
       const definition = definitionOf(target, name);
       const defaultValue = definition?.defaultText ?? null;
-      // For the same reason, DescribeConfigs reports a value that comes from such a setting as a default.
+      // DescribeConfigs reports a value that comes from a broker setting in another unit as a default.
       const isInheritedSilently = isTopic(target) && value !== defaultValue;
       const source = SOURCES[described.configSource] ?? (isInheritedSilently ? 'startup' : 'default');
       return {

@@ -3,10 +3,13 @@ import { browseRecords, exportRecords, RECORD_BYTES_MAX, readRecord, tailRecords
 import { topicStatistics } from '../../client/browse/topic-statistics.ts';
 import { integer } from '../../client/checked-input.ts';
 import { PARTITION_MAX } from '../../client/records/encoded-record.ts';
+import { effectiveTopicConfigs } from '../../config/topic-config.ts';
 import type { OperationTable } from '../operation.ts';
+import type { Session } from '../session.ts';
 
 type Names = 'browseRecords' | 'tailRecords' | 'exportRecords' | 'readRecord' | 'topicStatistics';
 
+const CLEANUP_POLICY = 'cleanup.policy';
 const LIMIT_MAX = 500;
 const SEARCH_LENGTH_MAX = 1000;
 
@@ -78,6 +81,17 @@ export const browseOperations: OperationTable<Names> = {
         topic: optional(v.string('must be the name of a topic'), 'Returns only this topic.'),
       }),
     clusterAccess: null,
-    run: topicStatistics,
+    run: (session, input) => topicStatistics(session, input, cleanupPolicies(session)),
   },
 };
+
+/** DescribeConfigs would work out every setting of every topic, so this one is read from the metadata image. */
+function cleanupPolicies(session: Session): (topic: string) => string | null {
+  const { home } = session.cluster;
+  const permissions = session.permissions();
+  const defaultPolicy = effectiveTopicConfigs(home.brokerConfig.current, new Map()).get(CLEANUP_POLICY)?.text ?? null;
+  return (topic) =>
+    permissions.allowsSilently('DESCRIBE_CONFIGS', 'TOPIC', topic)
+      ? (home.image().configs.topic(topic).get(CLEANUP_POLICY) ?? defaultPolicy)
+      : null;
+}

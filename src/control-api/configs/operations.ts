@@ -1,15 +1,23 @@
 import * as v from 'valibot';
+import { unlessAborted } from '../../base/abortable-waits.ts';
 import { integer } from '../../client/checked-input.ts';
 import { alterConfigs } from '../../client/configs/alter-configs.ts';
+import type { ConfigTarget } from '../../client/configs/config-target.ts';
 import { brokerTarget, topicTarget } from '../../client/configs/config-target.ts';
 import { describeConfigs } from '../../client/configs/describe-configs.ts';
+import { topicEntries } from '../../config/config-entries.ts';
+import type { ConfigChanges } from '../../public/configs.ts';
+import { TestkitError } from '../../public/errors.ts';
 import type { OperationTable } from '../operation.ts';
+import type { Session } from '../session.ts';
+import { awaitMetadata } from '../time/advance-steps.ts';
 
 type ConfigOperationName = 'topicConfigs' | 'setTopicConfigs' | 'brokerConfigs' | 'setBrokerConfigs';
 
 /** A protocol string holds at most 32,767 bytes. */
 const TEXT_BYTES_MAX = 0x7fff;
 const NAME_LENGTH_MAX = 300;
+const PROPAGATION_TIMEOUT_MS = 5000;
 const BROKER_MESSAGE = 'must be the ID of a broker, or "all"';
 
 const topic = () => v.pipe(v.string('must be a string'), v.description('The name of the topic.'));
@@ -40,21 +48,64 @@ export const configOperations: OperationTable<ConfigOperationName> = {
   topicConfigs: {
     input: () => v.strictObject({ topic: topic() }),
     clusterAccess: null,
-    run: async (session, input) => describeConfigs(session, await topicTarget(session, input.topic)),
+    run: async (session, input) => {
+      const target = await topicTarget(session, input.topic);
+      return describeConfigs(session, target, topicEntries(session.cluster.home.brokerConfig, new Map()));
+    },
   },
   setTopicConfigs: {
     input: () => v.strictObject({ topic: topic(), configs: changes() }),
     clusterAccess: null,
-    run: async (session, input) => alterConfigs(session, await topicTarget(session, input.topic), input.configs),
+    run: async (session, input) => alterAndPropagate(session, await topicTarget(session, input.topic), input.configs),
   },
   brokerConfigs: {
     input: () => v.strictObject({ broker: broker() }),
     clusterAccess: 'DESCRIBE_CONFIGS',
-    run: async (session, input) => describeConfigs(session, await brokerTarget(session, input.broker)),
+    run: async (session, input) => describeConfigs(session, await runningBrokerTarget(session, input.broker)),
   },
   setBrokerConfigs: {
     input: () => v.strictObject({ broker: broker(), configs: changes() }),
     clusterAccess: 'ALTER_CONFIGS',
-    run: async (session, input) => alterConfigs(session, await brokerTarget(session, input.broker), input.configs),
+    run: async (session, input) =>
+      alterAndPropagate(session, await runningBrokerTarget(session, input.broker), input.configs),
   },
 };
+
+async function runningBrokerTarget({ client, cluster }: Session, broker: string | number): Promise<ConfigTarget> {
+  const target = brokerTarget(broker);
+  const { nodeId } = target;
+  if (nodeId === null) return target;
+  const registered = [...cluster.home.image().brokers.keys()].sort((a, b) => a - b);
+  if (!registered.includes(nodeId)) {
+    const message = `There is no broker ${nodeId}. Choose from ${registered.join(', ')} and "all".`;
+    throw new TestkitError('OTTLA_NOT_FOUND', message);
+  }
+  const { brokers } = await client.retrying(() => client.metadata([]));
+  if (!cluster.brokerIds().includes(nodeId) || !brokers.some((listed) => listed.nodeId === nodeId)) {
+    throw new TestkitError('OTTLA_UNREACHABLE', `Broker ${nodeId} is down, and only it knows its settings.`);
+  }
+  return target;
+}
+
+/** Resolves when the running brokers have the changes. */
+async function alterAndPropagate(session: Session, target: ConfigTarget, changes: ConfigChanges): Promise<null> {
+  const { resourceType, resourceName } = target.resource;
+  const stored = session.cluster.home.image().configs.resource(resourceType, resourceName);
+  await alterConfigs(session, target, changes, stored);
+  await unlessAborted(propagated(session), session.signal);
+  return null;
+}
+
+/** Waits until every broker has the newest metadata of any. The change is committed, so a broker's failure is ignored. */
+async function propagated({ cluster }: Session): Promise<void> {
+  const reach = (offset: number): Promise<number[]> =>
+    Promise.all(
+      cluster.brokerIds().map((nodeId) =>
+        cluster.call(nodeId, awaitMetadata, { offset }, PROPAGATION_TIMEOUT_MS).catch((error: unknown) => {
+          if (error instanceof TestkitError) return 0;
+          throw error;
+        }),
+      ),
+    );
+  await reach(Math.max(0, ...(await reach(0))));
+}
