@@ -40,14 +40,19 @@ export function assertSameSite({ headers, method }: IncomingMessage, { scheme, h
 
 /**
  * A browser sends a JSON content type or a DELETE to another site only after a CORS preflight, which never succeeds
- * here. A POST therefore needs the content type even without a body, and a DELETE needs none.
+ * here. A POST therefore needs the content type even without a body, and a DELETE needs none. `accepted` holds
+ * the service's media types in lower case, and must not hold one that a form can send.
  */
-export function assertJsonType({ headers, method }: IncomingMessage): void {
+export function assertJsonType(
+  { headers, method }: IncomingMessage,
+  accepted: readonly string[] = ['application/json'],
+): void {
   const type = headers['content-type'];
   if (method !== 'POST' && (method !== 'DELETE' || type === undefined)) return;
-  if (/^application\/json\s*(;\s*charset="?utf-?8"?\s*)?$/i.test(type ?? '')) return;
+  const mediaType = /^([^\s;]+)\s*(;\s*charset="?utf-?8"?\s*)?$/i.exec(type ?? '')?.[1];
+  if (mediaType !== undefined && accepted.includes(mediaType.toLowerCase())) return;
   const given = type === undefined ? ', even without a body' : `, not ${quoted(type)}`;
-  const message = `A ${method} request needs the header "Content-Type: application/json"${given}.`;
+  const message = `A ${method} request needs the header "Content-Type: ${accepted[0]}"${given}.`;
   throw new HttpError(415, 'OTTLA_INVALID_ARGUMENT', message);
 }
 

@@ -5,7 +5,7 @@ import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { HttpHandler } from '../net/http-connection.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { ConnectionContext } from '../wire/connection-context.ts';
-import { rawErrorResponse } from './responses.ts';
+import { type ErrorResponse, rawErrorResponse } from './responses.ts';
 
 /** One request with its response. */
 export interface Exchange {
@@ -35,7 +35,7 @@ export class HttpSession implements HttpHandler {
   readonly #queue: { readonly response: ServerResponse; readonly start: () => void }[] = [];
   #deadline: TimerHandle | null = null;
   /** The error for invalid input, which waits for the responses to the complete requests before it. */
-  #refusal: TestkitError | null = null;
+  #refusal: ErrorResponse | null = null;
 
   constructor(stream: Duplex, peer: ConnectionContext, timer: Timer) {
     this.#stream = stream;
@@ -76,7 +76,7 @@ export class HttpSession implements HttpHandler {
   }
 
   /** Closes the connection after input that is not valid HTTP. */
-  refuse(error: TestkitError): void {
+  refuse(error: ErrorResponse): void {
     if (!this.#stream.writable) return;
     const response = this.#queue[0]?.response;
     // A complete request is applied, so the client must not take the error for its response.

@@ -10,8 +10,13 @@ import { JSON_TYPE, startResponse, writePiece } from './responses.ts';
 export type JsonWriter = (output: JsonOutput) => Steps<void>;
 
 /** Converts the next piece only when the client has read the previous one. The caller accounts for the source. */
-export async function streamJson(response: ServerResponse, write: JsonWriter, slices: Slices): Promise<void> {
-  startResponse(response, 200, { 'content-type': JSON_TYPE });
+export async function streamJson(
+  response: ServerResponse,
+  write: JsonWriter,
+  slices: Slices,
+  contentType = JSON_TYPE,
+): Promise<void> {
+  startResponse(response, 200, { 'content-type': contentType });
   for await (const piece of piecesOf(write, slices)) await writePiece(response, piece, slices);
   response.end();
 }
@@ -51,11 +56,11 @@ function memoryOf(value: unknown): number {
 
 export async function sendPieces(
   response: ServerResponse,
-  { status, pieces }: { status: number; pieces: readonly Buffer[] },
+  { status, pieces, contentType = JSON_TYPE }: { status: number; pieces: readonly Buffer[]; contentType?: string },
   waits: Waits,
 ): Promise<void> {
   const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
-  startResponse(response, status, { 'content-type': JSON_TYPE, 'content-length': String(length) });
+  startResponse(response, status, { 'content-type': contentType, 'content-length': String(length) });
   for (const piece of pieces) await writePiece(response, piece, waits);
   response.end();
 }

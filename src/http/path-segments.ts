@@ -13,3 +13,8 @@ export function encodeSegment(value: string): string {
 export function decodeSegment(segment: string): string {
   return BRACKETED.find((value) => segment === `[${value}]`) ?? decodeURIComponent(segment);
 }
+
+/** Returns the name of the field for a path segment in braces, or null for a literal segment. */
+export function fieldOf(segment: string): string | null {
+  return segment.startsWith('{') ? segment.slice(1, -1) : null;
+}

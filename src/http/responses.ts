@@ -1,8 +1,7 @@
-/** Writes responses: the headers that all of them share, JSON bodies, and errors with their statuses. */
+/** Writes responses: the headers that all of them share, JSON bodies, and errors. */
 import type { ServerResponse } from 'node:http';
 import { unlessAborted, type Waits } from '../base/abortable-waits.ts';
 import type { OttlaErrorCode } from '../base/ottla-error.ts';
-import { isRetriable } from '../client/request-errors.ts';
 import { TestkitError } from '../public/errors.ts';
 
 export type Headers = Readonly<Record<string, string>>;
@@ -11,6 +10,12 @@ export interface Document {
   readonly body: string | Buffer;
   /** These replace the default headers, which are those of a JSON response that may load nothing. */
   readonly headers?: Headers;
+}
+
+/** An error in the format of a service. */
+export interface ErrorResponse extends Document {
+  readonly status: number;
+  readonly body: string;
 }
 
 export const JSON_TYPE = 'application/json; charset=utf-8';
@@ -37,34 +42,6 @@ export class HttpError extends TestkitError {
   }
 }
 
-export function statusOf(error: TestkitError): number {
-  if (error instanceof HttpError) return error.status;
-  switch (error.code) {
-    case 'OTTLA_INVALID_ARGUMENT':
-      return 400;
-    case 'OTTLA_NOT_AUTHORIZED':
-    case 'OTTLA_NOT_ENABLED':
-      return 403;
-    case 'OTTLA_NOT_FOUND':
-    case 'OTTLA_NO_SUCH_BROKER':
-      return 404;
-    case 'OTTLA_ALREADY_EXISTS':
-    case 'OTTLA_FAULT_NOT_HIT':
-      return 409;
-    case 'OTTLA_NOT_RUNNING':
-      return 503;
-    // Browsers silently repeat a request after a 408, so a wait that timed out does not use that status.
-    case 'OTTLA_TIMEOUT':
-      return 504;
-    default:
-      return isRetriable(error) ? 503 : 422;
-  }
-}
-
-export function errorJson({ code, message, kafkaError }: TestkitError): string {
-  return JSON.stringify({ code, message, kafkaError });
-}
-
 export function startResponse(response: ServerResponse, status: number, headers: Headers): void {
   response.writeHead(status, { ...SHARED_HEADERS, ...headers });
 }
@@ -75,21 +52,17 @@ export function send(response: ServerResponse, status: number, body: string | Bu
   response.end(body);
 }
 
-export function sendError(response: ServerResponse, error: TestkitError): void {
-  send(response, statusOf(error), `${errorJson(error)}\n`, error instanceof HttpError ? error.headers : {});
-}
-
 /** Returns a whole response that closes its connection, for a client whose request was not parsed. */
-export function rawErrorResponse(error: TestkitError): string {
-  const body = `${errorJson(error)}\n`;
+export function rawErrorResponse({ status, body, headers: ownHeaders }: ErrorResponse): string {
   const headers = {
     ...SHARED_HEADERS,
     'content-type': JSON_TYPE,
     'content-length': Buffer.byteLength(body),
+    ...ownHeaders,
     connection: 'close',
   };
   const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
-  return `HTTP/1.1 ${statusOf(error)} Error\r\n${lines.join('')}\r\n${body}`;
+  return `HTTP/1.1 ${status} Error\r\n${lines.join('')}\r\n${body}`;
 }
 
 /** Writes one piece of a streamed response, and waits until there is room for the next. Disconnects a stalled reader. */

@@ -1,5 +1,7 @@
 /** Decides who serves an HTTP connection to a broker listener. The HTTP server is created for the first one. */
 
+import { errorResponse } from '../control-api/http/error-responses.ts';
+import { RequestHandler } from '../control-api/http/request-handler.ts';
 import type { TestkitNode } from '../control-api/link/cluster-links.ts';
 import { HttpServer } from '../http/http-server.ts';
 import { HttpError, rawErrorResponse } from '../http/responses.ts';
@@ -14,12 +16,16 @@ export function httpService(context: NodeContext, testkit: () => TestkitNode): H
     const { config, addresses, sasl, events } = context;
     const { listenerName, clientAddress, clientPort } = peer;
     if (config.httpListenerNames.has(listenerName)) {
-      server ??= new HttpServer({
-        node: testkit(),
-        clusterId: context.clusterId,
-        hostNames: [...addresses.advertised.map(({ host }) => host), ...config.httpHostNames],
-        sasl: (name) => sasl.listener(name),
-      });
+      if (server === null) {
+        const node = testkit();
+        const handler = new RequestHandler({
+          node,
+          clusterId: context.clusterId,
+          hostNames: [...addresses.advertised.map(({ host }) => host), ...config.httpHostNames],
+          sasl: (name) => sasl.listener(name),
+        });
+        server = new HttpServer(handler, node.timer);
+      }
       return server.serve(stream, peer);
     }
     events.limitedLogger('net').warn('refusing an HTTP request: the HTTP API is off; --http turns it on', {
@@ -28,10 +34,12 @@ export function httpService(context: NodeContext, testkit: () => TestkitNode): H
     });
     const message =
       'This is a Kafka port, and its HTTP API is off. Start the broker with --http, or set ottla.http.enable=true.';
-    stream.resume().end(rawErrorResponse(new TestkitError('OTTLA_NOT_ENABLED', message)));
+    stream.resume().end(rawErrorResponse(errorResponse(new TestkitError('OTTLA_NOT_ENABLED', message))));
     return { isBusy: () => false, drain: () => undefined };
   };
   const tlsRequired = (): string =>
-    rawErrorResponse(new HttpError(400, 'OTTLA_NOT_ENABLED', 'This port uses TLS. Use https:// in place of http://.'));
+    rawErrorResponse(
+      errorResponse(new HttpError(400, 'OTTLA_NOT_ENABLED', 'This port uses TLS. Use https:// in place of http://.')),
+    );
   return { serve, tlsRequired };
 }

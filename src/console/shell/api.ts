@@ -1,7 +1,7 @@
 /** Calls the broker's HTTP API. */
 
-import { API_ROOT, fieldOf, ROUTES } from '../../control-api/http/routes.ts';
-import { encodeSegment } from '../../http/path-segments.ts';
+import { API_ROOT, ROUTES } from '../../control-api/http/routes.ts';
+import { encodeSegment, fieldOf } from '../../http/path-segments.ts';
 import type { Input, OperationName, Output } from '../../public/operations.ts';
 import { Store } from './store.ts';
 

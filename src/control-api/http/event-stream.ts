@@ -1,9 +1,10 @@
 /** Serves `GET /events` as server-sent events, by following the cursor of the `events` operation. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pause, type Waits } from '../../base/abortable-waits.ts';
-import { errorJson, startResponse, writePiece } from '../../http/responses.ts';
+import { startResponse, writePiece } from '../../http/responses.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { EventPage } from '../../public/events.ts';
+import { errorJson } from './error-responses.ts';
 
 /** A comment is sent after this long without an event, so that proxies and clients keep the connection open. */
 const KEEP_ALIVE_MS = 15_000;

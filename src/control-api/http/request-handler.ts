@@ -15,10 +15,13 @@ import { BasicLogin } from '../../http/basic-login.ts';
 import { CallQueue } from '../../http/call-queue.ts';
 import { Capacity, type Share } from '../../http/capacity.ts';
 import { assertJsonType, assertSameSite } from '../../http/guards.ts';
+import type { ExchangeHandler } from '../../http/http-server.ts';
 import type { Exchange } from '../../http/http-session.ts';
 import { jsonPieces, sendPieces, streamJson } from '../../http/json-responses.ts';
 import { MIB, readBody, utf8Of } from '../../http/request-body.ts';
-import { HttpError, send, sendError, startResponse } from '../../http/responses.ts';
+import type { ErrorResponse } from '../../http/responses.ts';
+import { HttpError, send, startResponse } from '../../http/responses.ts';
+import { wrongMethod } from '../../http/route-matching.ts';
 import { writeJson } from '../../json/json-writer.ts';
 import { loginDenied } from '../../net/refusal-events.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -31,13 +34,14 @@ import { OPERATIONS, runOperation } from '../operations.ts';
 import { sizeOf } from '../reset/stored-snapshot.ts';
 import { inSession, type Session } from '../session.ts';
 import { newDocuments } from './documents.ts';
+import { errorResponse } from './error-responses.ts';
 import { streamEvents, wantsEventStream } from './event-stream.ts';
 import { recordsOfBody, writeRecords } from './record-bodies.ts';
 import { assertNoQuery, inputOfBody, inputOfQuery, queryOf } from './request-input.ts';
 import { assertAccess } from './route-access.ts';
-import { matchRoute, type RouteMatch, wrongMethod } from './router.ts';
+import { matchRoute, type RouteMatch } from './router.ts';
 
-export interface RequestHandlerOptions {
+interface RequestHandlerOptions {
   readonly node: TestkitNode;
   readonly clusterId: string;
   /** The names that are accepted in the Host header, besides localhost and IP addresses. */
@@ -73,7 +77,7 @@ function memoryCapacity({ mibMax, heapShare }: { mibMax: number; heapShare: numb
   return new Capacity(mib * MIB, `${mib} MiB of ${what}`);
 }
 
-export class RequestHandler {
+export class RequestHandler implements ExchangeHandler {
   readonly #options: RequestHandlerOptions;
   readonly #node: TestkitNode;
   readonly #hostNames: ReadonlySet<string>;
@@ -95,24 +99,11 @@ export class RequestHandler {
     this.#hostNames = new Set(options.hostNames.map((name) => name.toLowerCase()));
   }
 
-  /** Never rejects. */
-  async handle(exchange: Exchange): Promise<void> {
-    const { request, response, disconnected } = exchange;
-    try {
-      await this.#serve(exchange);
-    } catch (thrown) {
-      const error = this.#errorOf(thrown);
-      if (disconnected.aborted || response.headersSent) {
-        response.destroy();
-        return;
-      }
-      // Node would otherwise read the rest of a refused body, however long it is.
-      if (!request.complete) response.setHeader('connection', 'close');
-      sendError(response, error);
-    }
+  errorResponse(error: unknown): ErrorResponse {
+    return errorResponse(this.#errorOf(error));
   }
 
-  async #serve(exchange: Exchange): Promise<void> {
+  async serve(exchange: Exchange): Promise<void> {
     const { request, response, peer } = exchange;
     const { clusterId } = this.#options;
     const scheme = usesTls(peer.securityProtocol) ? 'https' : 'http';

@@ -1,4 +1,6 @@
 /** The HTTP route of every operation. The server, the OpenAPI description and `connect()` all read this table. */
+
+import { fieldOf } from '../../http/path-segments.ts';
 import type { OperationName } from '../../public/operations.ts';
 
 export const API_ROOT = '/api/v1';
@@ -84,11 +86,6 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
   listClients: { method: 'GET', path: '/clients', summary: 'List the connected Kafka clients' },
   events: { method: 'GET', path: '/events', waits: true, summary: 'Read or follow the events' },
 };
-
-/** Returns the name of the field for a path segment in braces, or null for a literal segment. */
-export function fieldOf(segment: string): string | null {
-  return segment.startsWith('{') ? segment.slice(1, -1) : null;
-}
 
 export function pathFields({ path }: Route): string[] {
   return path.split('/').flatMap((segment) => fieldOf(segment) ?? []);

@@ -1,10 +1,10 @@
 /** Runs operations in another process, through the routes of the HTTP API. */
 
 import { checkedInput } from '../../client/checked-input.ts';
-import { encodeSegment } from '../../http/path-segments.ts';
+import { encodeSegment, fieldOf } from '../../http/path-segments.ts';
 import type { Backend, Input, OperationName, Output } from '../../public/operations.ts';
 import { bodyOfRecords, recordsOfResponse } from '../http/record-bodies.ts';
-import { API_ROOT, fieldOf, pathFields, ROUTES } from '../http/routes.ts';
+import { API_ROOT, pathFields, ROUTES } from '../http/routes.ts';
 import { OPERATIONS } from '../operations.ts';
 import type { ApiCall, ApiClient } from './api-client.ts';
 
