@@ -1,6 +1,6 @@
 /**
  * Tunes V8's garbage collector for a broker, which has few objects but passes gigabytes through buffers. Only the CLI
- * does this, because it owns its process. See docs/performance.md.
+ * does this, because it owns its process. See docs/internals/performance.md.
  *
  * V8 counts new buffers as heap growth, and lets a small heap grow by only a few megabytes between full collections.
  * Large or compressed batches would therefore trigger many full collections per second. To prevent that, a small heap

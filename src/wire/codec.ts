@@ -1,7 +1,7 @@
 /**
  * Encodes and decodes messages. On first use, a decoder and an encoder are generated as straight-line JavaScript for
  * each schema and version (codec-source.ts), so the hot path neither checks versions nor traverses a schema. See
- * docs/performance.md.
+ * docs/internals/performance.md.
  */
 import type { Steps } from '../base/steps.ts';
 import { compileDecoder, compileEncoder, compileStepDecoder, compileStepEncoder } from './codec-source.ts';

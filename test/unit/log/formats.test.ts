@@ -1,4 +1,4 @@
-// docs/formats.md and the code agree: files are written as the page's tables say and read by the code; the page's examples are what the
+// docs/internals/formats.md and the code agree: files are written as the page's tables say and read by the code; the page's examples are what the
 // code writes.
 
 import { readFileSync } from 'node:fs';
@@ -35,14 +35,14 @@ import { featureLevelRecord } from '../../../src/wire/schema/feature-level-recor
 import { Writer } from '../../../src/wire/writer.ts';
 import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../../docs/formats.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../../docs/internals/formats.md'), 'utf8');
 const checked = new Set<string>();
 
 /** The fenced block of this kind and name. */
 function block(kind: 'layout' | 'example', name: string): string {
   checked.add(`${kind} ${name}`);
   const match = new RegExp(`^\`\`\`${kind} ${name}\\n([\\s\\S]*?)^\`\`\``, 'm').exec(page);
-  if (match === null) throw new Error(`docs/formats.md has no ${kind} ${name}`);
+  if (match === null) throw new Error(`docs/internals/formats.md has no ${kind} ${name}`);
   return match[1]!;
 }
 
@@ -104,7 +104,7 @@ function diskWith(path: string, bytes: Buffer | string): SimulatedDisk {
   return disk;
 }
 
-describe('docs/formats.md', () => {
+describe('docs/internals/formats.md', () => {
   test('a batch', () => {
     const fields = layout('batch');
     expect(sizeOf(fields)).toBe(batch.RECORD_BATCH_OVERHEAD);
