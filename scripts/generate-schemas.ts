@@ -38,6 +38,7 @@ const messages: FactMessage[] = JSON.parse(readFileSync('test/golden/protocol/me
 
 /** The int64 fields that are decoded exactly (src/base/long.ts), by message. All others saturate. */
 const exactFields: Readonly<Record<string, string>> = {
+  ConsumerGroupMetadataValue: 'MetadataHash',
   DescribeProducersResponse: 'LastTimestamp',
   LegacyOffsetCommitValue: 'Offset',
   ListOffsetsRequest: 'Timestamp',
@@ -47,6 +48,8 @@ const exactFields: Readonly<Record<string, string>> = {
   OffsetFetchResponse: 'CommittedOffset',
   ProduceResponse: 'LogAppendTimeMs',
   ProducerSnapshot: 'Timestamp',
+  ShareGroupMetadataValue: 'MetadataHash',
+  StreamsGroupMetadataValue: 'MetadataHash',
   TxnOffsetCommitRequest: 'CommittedOffset',
 };
 

@@ -8,6 +8,7 @@
  * reconciled to the leader's last assignment. A downgrade starts a rebalance, unless a static member was replaced and
  * the target assignment is current.
  */
+
 import { KafkaError } from '../../wire/errors.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import { ClassicGroup, metadataOf } from './classic/classic-group.ts';
@@ -24,12 +25,12 @@ import {
   newTargetRecord,
   sortedUnique,
 } from './consumer/consumer-group.ts';
-import type { ConsumerGroupRecord } from './consumer/consumer-group-records.ts';
 import type { Migration, Replacement } from './consumer/consumer-groups.ts';
 import { hasUserData, readAssignment, readSubscription, writeAssignment } from './consumer/embedded-protocol.ts';
 import type { GroupConfig } from './group-config.ts';
 import { type GroupRecord, newGroupMetadataRecord } from './group-records.ts';
 import { groupMetadataHash } from './modern/metadata-hash.ts';
+import type { ConsumerGroupRecord } from './modern/modern-records.ts';
 
 export class GroupMigration implements Migration {
   readonly #config: GroupConfig;

@@ -3,14 +3,13 @@
  *
  *     type 0, 1  OffsetCommit      group, topic, partition → offset      (0 is the layout before 0.9)
  *     type 2     GroupMetadata     group → generation and members of a classic group
- *     type 3-8, 16  KIP-848 groups: consumer-group-records.ts
- *     type 10-15  share groups: share-group-records.ts
- *     type 17, 19-23  streams groups: streams-group-records.ts
+ *     type 3-8, 10-17, 19-23       consumer, share and streams groups: modern/modern-records.ts
  *     other      preserved as bytes
  *
  * A null value is a tombstone. Like Kafka 4.4.0, Ottla writes GroupMetadataValue version 3 and OffsetCommitValue
  * version 4. If the client set its own retention, it writes OffsetCommitValue version 1, the only one with that field.
  */
+
 import {
   decodeCoordinatorKey,
   decodeCoordinatorValue,
@@ -27,23 +26,7 @@ import { legacyOffsetCommitKey } from '../../wire/schema/legacy-offset-commit-re
 import { type OffsetCommitValue, offsetCommitKey, offsetCommitValue } from '../../wire/schema/offset-commit-record.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import type { RecordCodec } from '../shard.ts';
-import {
-  type ConsumerGroupRecord,
-  decodeConsumerGroupRecord,
-  encodeConsumerGroupRecord,
-} from './consumer/consumer-group-records.ts';
-import {
-  decodeShareGroupRecord,
-  encodeShareGroupRecord,
-  isShareGroupRecord,
-  type ShareGroupRecord,
-} from './share/share-group-records.ts';
-import {
-  decodeStreamsGroupRecord,
-  encodeStreamsGroupRecord,
-  isStreamsGroupRecord,
-  type StreamsGroupRecord,
-} from './streams/streams-group-records.ts';
+import { decodeModernRecord, encodeModernRecord, type ModernRecord } from './modern/modern-records.ts';
 
 export interface OffsetCommitRecord {
   readonly kind: 'offsetCommit';
@@ -72,13 +55,7 @@ export interface OtherGroupRecord {
   readonly value: Buffer | null;
 }
 
-export type GroupRecord =
-  | OffsetCommitRecord
-  | GroupMetadataRecord
-  | ConsumerGroupRecord
-  | ShareGroupRecord
-  | StreamsGroupRecord
-  | OtherGroupRecord;
+export type GroupRecord = OffsetCommitRecord | GroupMetadataRecord | ModernRecord | OtherGroupRecord;
 
 const GROUP_METADATA_VALUE_VERSION = 3;
 const OFFSET_COMMIT_VALUE_VERSION = 4;
@@ -143,9 +120,7 @@ export const groupRecordCodec: RecordCodec<GroupRecord> = {
       case 'other':
         return { key: record.key, value: record.value };
       default:
-        if (isShareGroupRecord(record)) return encodeShareGroupRecord(record);
-        if (isStreamsGroupRecord(record)) return encodeStreamsGroupRecord(record);
-        return encodeConsumerGroupRecord(record);
+        return encodeModernRecord(record);
     }
   },
 
@@ -187,11 +162,7 @@ function decodeKnown(key: Buffer, value: Buffer | null): GroupRecord | null {
       };
     }
     default:
-      return (
-        decodeConsumerGroupRecord(type, key, value) ??
-        decodeShareGroupRecord(type, key, value) ??
-        decodeStreamsGroupRecord(type, key, value)
-      );
+      return decodeModernRecord(type, key, value);
   }
 }
 

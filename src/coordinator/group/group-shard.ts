@@ -37,15 +37,14 @@ import { GroupLookup } from './group-lookup.ts';
 import { GroupMigration } from './group-migration.ts';
 import type { GroupRecord, OtherGroupRecord } from './group-records.ts';
 import { GroupStore } from './group-store.ts';
+import { isRecordOf } from './modern/modern-records.ts';
 import { GroupOffsets } from './offsets/group-offsets.ts';
 import { resetGroup } from './offsets/group-reset.ts';
 import { OffsetExpiry } from './offsets/offset-expiry.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
 import { isShareCommand } from './share/share-commands.ts';
-import { isShareGroupRecord } from './share/share-group-records.ts';
 import { ShareGroups } from './share/share-groups.ts';
 import type { StreamsGroup } from './streams/streams-group.ts';
-import { isStreamsGroupRecord } from './streams/streams-group-records.ts';
 import { StreamsGroups } from './streams/streams-groups.ts';
 
 const EXPIRY_KEY = 'expire offsets';
@@ -282,8 +281,8 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         this.#groups.replayOther(record);
         return;
       default:
-        if (isShareGroupRecord(record)) this.#groups.replayShare(record);
-        else if (isStreamsGroupRecord(record)) this.#groups.replayStreams(record);
+        if (isRecordOf('share', record)) this.#groups.replayShare(record);
+        else if (isRecordOf('streams', record)) this.#groups.replayStreams(record);
         else this.#groups.replayConsumer(record);
     }
   }

@@ -5,16 +5,15 @@
  * group, which has no members and no protocol type. Consumer, share and streams groups keep all their state
  * here. Records that cannot be decoded are preserved as bytes.
  */
+
 import type { Offset } from '../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
 import { ConsumerGroup } from './consumer/consumer-group.ts';
-import type { ConsumerGroupRecord } from './consumer/consumer-group-records.ts';
 import { subscribedTopicsOf } from './consumer/embedded-protocol.ts';
 import type { GroupMetadataRecord, OtherGroupRecord } from './group-records.ts';
+import type { ConsumerGroupRecord, ShareGroupRecord, StreamsGroupRecord } from './modern/modern-records.ts';
 import { ShareGroup } from './share/share-group.ts';
-import type { ShareGroupRecord } from './share/share-group-records.ts';
 import { StreamsGroup } from './streams/streams-group.ts';
-import type { StreamsGroupRecord } from './streams/streams-group-records.ts';
 
 export interface PersistedMember {
   readonly memberId: string;

@@ -1,4 +1,4 @@
-import { field, int32, int64, message, string, type ValueOf } from '../schema.ts';
+import { exactInt64, field, int32, message, string, type ValueOf } from '../schema.ts';
 
 export const shareGroupMetadataKey = message({
   name: 'ShareGroupMetadataKey',
@@ -21,7 +21,7 @@ export const shareGroupMetadataValue = message({
   flexibleVersions: '0+',
   fields: () => ({
     epoch: field(int32, '0+'),
-    metadataHash: field(int64, '0+'),
+    metadataHash: field(exactInt64, '0+'),
   }),
 });
 

@@ -1,4 +1,4 @@
-import { array, field, int32, int64, message, string, struct, type ValueOf } from '../schema.ts';
+import { array, exactInt64, field, int32, message, string, struct, type ValueOf } from '../schema.ts';
 
 export const streamsGroupMetadataKey = message({
   name: 'StreamsGroupMetadataKey',
@@ -30,7 +30,7 @@ export const streamsGroupMetadataValue = message({
   flexibleVersions: '0+',
   fields: () => ({
     epoch: field(int32, '0+'),
-    metadataHash: field(int64, '0+'),
+    metadataHash: field(exactInt64, '0+'),
     validatedTopologyEpoch: field(int32, '0+', { tag: 0, tagged: '0+', default: -1 }),
     lastAssignmentConfigs: field(array(streamsGroupMetadataValueLastAssignmentConfig), '0+', {
       nullable: '0+',

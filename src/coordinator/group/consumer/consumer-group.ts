@@ -6,12 +6,14 @@
  * Invariants: a member holds a partition as long as the partition is assigned to it or is pending revocation. No other
  * member receives the partition during that time. `staticMembers` maps each instance id to the member that has it.
  */
+
 import type { Offset } from '../../../base/flavor.ts';
+import type { Long } from '../../../base/long.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { ConsumerGroupCurrentMemberAssignmentValue } from '../../../wire/schema/consumer-group-current-member-assignment-record.ts';
 import type { ConsumerGroupMemberMetadataValue } from '../../../wire/schema/consumer-group-member-metadata-record.ts';
-import type { ConsumerGroupRecord } from './consumer-group-records.ts';
+import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
 
 /** A member's target assignment. */
 export type Assignment = ReadonlyMap<Uuid, ReadonlySet<number>>;
@@ -86,7 +88,7 @@ export function newConsumerMember(memberId: string): ConsumerMember {
 
 interface GroupEpochs {
   readonly groupEpoch: number;
-  readonly metadataHash: bigint;
+  readonly metadataHash: Long;
   readonly assignmentEpoch: number;
   /** When the target assignment was computed, or 0 if that is unknown. */
   readonly assignmentTimestampMs: number;
@@ -96,7 +98,7 @@ interface GroupEpochs {
 
 const FIRST_EPOCHS: GroupEpochs = {
   groupEpoch: FIRST_EPOCH,
-  metadataHash: 0n,
+  metadataHash: 0,
   assignmentEpoch: FIRST_EPOCH,
   assignmentTimestampMs: 0,
   hasPartitionMetadata: false,

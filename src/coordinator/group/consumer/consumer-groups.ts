@@ -10,6 +10,7 @@
  * metadata. If that set is lost, the groups are checked again.
  */
 
+import type { Long } from '../../../base/long.ts';
 import { SnapshotRegistry } from '../../../base/timeline-map.ts';
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
 import type { ConsumerHeartbeatCommand, DecisionBuilder } from '../commands.ts';
@@ -26,6 +27,7 @@ import {
 import { type GroupRecord, newGroupMetadataTombstone } from '../group-records.ts';
 import type { GroupStore } from '../group-store.ts';
 import { groupMetadataHash } from '../modern/metadata-hash.ts';
+import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
 import { assignors } from './assignors.ts';
 import { checkEpoch, checkStaticMember, dynamicMember, knownMember } from './consumer-fencing.ts';
 import {
@@ -43,7 +45,6 @@ import {
   sortedUnique,
 } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
-import type { ConsumerGroupRecord } from './consumer-group-records.ts';
 import { ConsumerRegexes } from './consumer-regexes.ts';
 import { type OwnedPartitions, reconcile, sameCurrentAssignment } from './reconciliation.ts';
 import {
@@ -599,7 +600,7 @@ export function preferredAssignor(members: Iterable<ConsumerMember>, config: Con
   return preferred;
 }
 
-function newEpochRecord(groupId: string, epoch: number, metadataHash: bigint): GroupRecord {
+function newEpochRecord(groupId: string, epoch: number, metadataHash: Long): GroupRecord {
   return { kind: 'consumerEpoch', groupId, value: { epoch, metadataHash } };
 }
 

@@ -2,8 +2,10 @@
  * Computes the target assignment of a KIP-848 group. It runs the assignor on the members as they will be after the
  * current request, and returns records for the assignments that changed.
  */
+
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
+import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
 import type { Assignor, MemberToAssign } from './assignors.ts';
 import {
   type Assignment,
@@ -12,7 +14,6 @@ import {
   newTargetRecord,
   type ResolvedRegex,
 } from './consumer-group.ts';
-import type { ConsumerGroupRecord } from './consumer-group-records.ts';
 import { sameAssignment } from './reconciliation.ts';
 
 export type Regexes = ReadonlyMap<string, ResolvedRegex>;

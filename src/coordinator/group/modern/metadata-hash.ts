@@ -7,6 +7,7 @@
  *
  * Numbers are little-endian. A string is its UTF-16 code units followed by their count. The hash of no topics is 0.
  */
+import { type Long, toLong } from '../../../base/long.ts';
 import type { MetadataImage, TopicImage } from '../../../metadata/metadata-image.ts';
 import { xxh3 } from './xxh3.ts';
 
@@ -16,7 +17,7 @@ import { xxh3 } from './xxh3.ts';
  */
 const knownHashes = new WeakMap<TopicImage, { readonly brokers: MetadataImage['brokers']; readonly hash: bigint }>();
 
-export function topicMetadataHash(topic: TopicImage, image: MetadataImage): bigint {
+function topicMetadataHash(topic: TopicImage, image: MetadataImage): bigint {
   const known = knownHashes.get(topic);
   if (known?.brokers === image.brokers) return known.hash;
   const hash = computeTopicHash(topic, image);
@@ -48,7 +49,7 @@ function computeTopicHash(topic: TopicImage, image: MetadataImage): bigint {
 }
 
 /** Hashes the named topics, skipping those that do not exist. */
-export function groupMetadataHash(names: Iterable<string>, image: MetadataImage): bigint {
+export function groupMetadataHash(names: Iterable<string>, image: MetadataImage): Long {
   const bytes = new HashedBytes();
   let empty = true;
   for (const name of [...new Set(names)].sort()) {
@@ -57,7 +58,7 @@ export function groupMetadataHash(names: Iterable<string>, image: MetadataImage)
     bytes.long(topicMetadataHash(topic, image));
     empty = false;
   }
-  return empty ? 0n : xxh3(bytes.toBuffer());
+  return empty ? 0 : toLong(xxh3(bytes.toBuffer()));
 }
 
 class HashedBytes {

@@ -4,11 +4,13 @@
  * Compaction keeps only the last record of each key, so records can arrive in any order. Any record of a member
  * therefore creates the member, and a tombstone for something that does not exist is ignored.
  */
+
 import type { Offset } from '../../../base/flavor.ts';
+import type { Long } from '../../../base/long.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import { type Assignment, LEAVE_GROUP_MEMBER_EPOCH, sortedUnique } from '../consumer/consumer-group.ts';
-import type { ShareGroupRecord } from './share-group-records.ts';
+import type { ShareGroupRecord } from '../modern/modern-records.ts';
 import { NO_SHARE_TOPICS, type ShareTopics, shareTopicsOf } from './share-topics.ts';
 
 export interface ShareMember {
@@ -27,7 +29,7 @@ export interface ShareMember {
 /** The state that belongs to the group as a whole. Every change replaces the object. */
 export interface ShareGroupHeader {
   readonly groupEpoch: number;
-  readonly metadataHash: bigint;
+  readonly metadataHash: Long;
   readonly assignmentEpoch: number;
   /** When the target assignment was computed, or 0 if the next one need not wait for the assignment interval. */
   readonly assignmentTimestampMs: number;
@@ -39,7 +41,7 @@ export const NO_PARTITIONS: Assignment = new Map();
 /** As in Kafka, a group starts at epoch 1 without a record. */
 const INITIAL_HEADER: ShareGroupHeader = {
   groupEpoch: 1,
-  metadataHash: 0n,
+  metadataHash: 0,
   assignmentEpoch: 1,
   assignmentTimestampMs: 0,
   topics: NO_SHARE_TOPICS,
@@ -177,7 +179,7 @@ export function topicPartitionsOf(assignment: Assignment): { topicId: Uuid; part
   }));
 }
 
-export function newEpochRecord(groupId: string, epoch: number, metadataHash: bigint): ShareGroupRecord {
+export function newEpochRecord(groupId: string, epoch: number, metadataHash: Long): ShareGroupRecord {
   return { kind: 'shareEpoch', groupId, value: { epoch, metadataHash } };
 }
 

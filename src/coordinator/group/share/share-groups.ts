@@ -8,7 +8,9 @@
  * There are two differences. Members may share a partition, so a member moves to its target in one step. And a
  * partition is assigned only after its share state has been initialized (share-state-changes.ts).
  */
+
 import type { Offset } from '../../../base/flavor.ts';
+import type { Long } from '../../../base/long.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { DecisionBuilder, GroupResponse, MemberExpiry } from '../commands.ts';
 import {
@@ -64,7 +66,7 @@ const MISSING_TOPIC_HEARTBEAT_INTERVAL_MS = 200;
 interface Survey extends SubscribedPartitions {
   readonly header: ShareGroupHeader;
   readonly topicsByName: MetadataImage['topicsByName'];
-  readonly metadataHash: bigint;
+  readonly metadataHash: Long;
   readonly hasUnassigned: boolean;
 }
 

@@ -8,10 +8,12 @@
  * Compaction keeps only the last record of each key, so a group's records may be replayed in any order, and a tombstone
  * may name something that does not exist. Replay therefore relies on no other record.
  */
+
 import type { Offset } from '../../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.ts';
+import type { StreamsGroupMetadataValue } from '../../../wire/schema/streams-group-metadata-record.ts';
 import type { StreamsGroupTopologyValue } from '../../../wire/schema/streams-group-topology-record.ts';
-import type { StreamsEpochValue, StreamsGroupRecord } from './streams-group-records.ts';
+import type { StreamsGroupRecord } from '../modern/modern-records.ts';
 import {
   assignmentFrom,
   isReconciledTo,
@@ -63,9 +65,9 @@ export interface StreamsSoftState {
 }
 
 const FIRST_EPOCH = 1;
-const FIRST_METADATA: StreamsEpochValue = {
+const FIRST_METADATA: StreamsGroupMetadataValue = {
   epoch: FIRST_EPOCH,
-  metadataHash: 0n,
+  metadataHash: 0,
   validatedTopologyEpoch: -1,
   lastAssignmentConfigs: [],
   storedDescriptionTopologyEpoch: -1,
@@ -83,7 +85,7 @@ export class StreamsGroup {
     reportedOffsets: new Map(),
     disagreesSinceMs: new Map(),
   };
-  readonly #metadata: TimelineMap<'value', StreamsEpochValue>;
+  readonly #metadata: TimelineMap<'value', StreamsGroupMetadataValue>;
   readonly #targetEpoch: TimelineMap<'value', TargetEpoch>;
   readonly #topology: TimelineMap<'value', StreamsGroupTopologyValue>;
   readonly #members: TimelineMap<string, StreamsMember>;
@@ -104,7 +106,7 @@ export class StreamsGroup {
   }
 
   /** Returns the group epoch, and the inputs for which it was last bumped. */
-  metadata(atOffset?: Offset): StreamsEpochValue {
+  metadata(atOffset?: Offset): StreamsGroupMetadataValue {
     return this.#metadata.get('value', atOffset) ?? FIRST_METADATA;
   }
 

@@ -1,7 +1,8 @@
 /** A member of a streams group, and its conversion to and from records. */
+
 import type { StreamsGroupCurrentMemberAssignmentValue } from '../../../wire/schema/streams-group-current-member-assignment-record.ts';
 import type { StreamsGroupMemberMetadataValue } from '../../../wire/schema/streams-group-member-metadata-record.ts';
-import type { StreamsGroupRecord } from './streams-group-records.ts';
+import type { StreamsGroupRecord } from '../modern/modern-records.ts';
 import { NO_TASKS, sameEntries, type TaskId, type Tasks, taskId, taskLists, tasksFromLists } from './tasks.ts';
 
 export type StreamsMemberState = 'STABLE' | 'UNREVOKED_TASKS' | 'UNRELEASED_TASKS' | 'UNKNOWN';

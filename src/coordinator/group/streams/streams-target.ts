@@ -1,18 +1,21 @@
 /** Resolves the topology of a streams group against the metadata, and computes the group's target assignment. */
+
+import type { Long } from '../../../base/long.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import { KafkaError } from '../../../wire/errors.ts';
+import type { StreamsGroupMetadataValue } from '../../../wire/schema/streams-group-metadata-record.ts';
 import { groupMetadataHash } from '../modern/metadata-hash.ts';
+import type { StreamsGroupRecord } from '../modern/modern-records.ts';
 import { assignTasks } from './assignor/sticky-assignor.ts';
 import type { StreamsGroup, TaskOffset } from './streams-group.ts';
 import type { StreamsGroupSettings } from './streams-group-config.ts';
-import type { StreamsEpochValue, StreamsGroupRecord } from './streams-group-records.ts';
 import { newTargetRecord, type StreamsMember } from './streams-member.ts';
 import { sameEntries, type Tasks } from './tasks.ts';
 import { type ConfiguredTopology, configureTopology } from './topology/configured-topology.ts';
 import { requiredTopicsOf, type Topology } from './topology/topology.ts';
 
 export interface ResolvedTopology {
-  readonly metadataHash: bigint;
+  readonly metadataHash: Long;
   readonly configured: ConfiguredTopology;
 }
 
@@ -33,7 +36,7 @@ export class TopologyResolver {
   }
 }
 
-type AssignmentConfigs = NonNullable<StreamsEpochValue['lastAssignmentConfigs']>;
+type AssignmentConfigs = NonNullable<StreamsGroupMetadataValue['lastAssignmentConfigs']>;
 
 /** The settings whose change causes a rebalance. They are stored in the group's record, under Kafka's names. */
 export function assignmentConfigsOf({ numStandbyReplicas, rackAwareTags }: StreamsGroupSettings): AssignmentConfigs {

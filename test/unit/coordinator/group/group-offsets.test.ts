@@ -387,7 +387,7 @@ describe('groups of other kinds', () => {
   test('an empty KIP-848 group becomes a classic one', () => {
     const f = new ShardFixture();
     f.load(
-      { kind: 'consumerEpoch', groupId: 'g', value: { epoch: 4, metadataHash: 0n } },
+      { kind: 'consumerEpoch', groupId: 'g', value: { epoch: 4, metadataHash: 0 } },
       { kind: 'consumerTargetEpoch', groupId: 'g', value: { assignmentEpoch: 3, assignmentTimestamp: 5 } },
     );
     commit(f);

@@ -17,7 +17,7 @@ test('two topics are hashed in the order of their names', () => {
 });
 
 test('no topic: 0', () => {
-  expect(groupMetadataHash([], imageOf())).toBe(0n);
+  expect(groupMetadataHash([], imageOf())).toBe(0);
 });
 
 test('XXH3 of empty input is the published value', () => {

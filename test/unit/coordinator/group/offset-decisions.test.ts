@@ -258,7 +258,7 @@ function consumerIn(...steps: readonly ('join' | 'second' | 'leave')[]): Fixture
 
 function shareIn(...memberIds: string[]): Fixture {
   const f = fresh();
-  f.replay({ kind: 'shareEpoch', groupId: 'g', value: { epoch: 2, metadataHash: 0n } });
+  f.replay({ kind: 'shareEpoch', groupId: 'g', value: { epoch: 2, metadataHash: 0 } });
   for (const memberId of memberIds) {
     const value = { rackId: null, clientId: 'c', clientHost: '/127.0.0.1', subscribedTopicNames: ['t'] };
     f.replay({ kind: 'shareMember', groupId: 'g', memberId, value });

@@ -1,5 +1,5 @@
 // The records of a streams group with the id `g`, for tests that need such a group but send it no heartbeat.
-import type { StreamsGroupRecord } from '../../../../src/coordinator/group/streams/streams-group-records.ts';
+import type { StreamsGroupRecord } from '../../../../src/coordinator/group/modern/modern-records.ts';
 import {
   newCurrentRecord,
   newMemberRecord,
@@ -27,7 +27,7 @@ export function streamsGroupRecords(...memberIds: string[]): StreamsGroupRecord[
   const groupId = 'g';
   const value = {
     epoch: 2,
-    metadataHash: 0n,
+    metadataHash: 0,
     validatedTopologyEpoch: 0,
     lastAssignmentConfigs: [],
     storedDescriptionTopologyEpoch: -1,
