@@ -1,4 +1,7 @@
-/** Phrases that the explanations of events share. */
+/** Phrases that error messages and the explanations of events share. */
+import { printable } from './printable.ts';
+
+export const QUOTED_LENGTH_MAX = 100;
 
 /** Names a client by its client id, or by its address if it sent none. */
 export function clientPhrase(clientId: string | null | undefined, clientAddress?: string): string {
@@ -19,6 +22,11 @@ export function abbreviatedList(items: readonly string[]): string {
 /** Cuts a client's text short, so that a message which quotes it stays readable and fits in a protocol string. */
 export function shortened(text: string, lengthMax = 200): string {
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax)}…`;
+}
+
+/** Quotes a user's text for an error message, with control characters escaped and a limit on its length. */
+export function quoted(text: string, lengthMax = QUOTED_LENGTH_MAX): string {
+  return JSON.stringify(shortened(text, lengthMax)).replace(/[\x7f-\x9f]/g, printable);
 }
 
 /** Returns the first sentence of an error message, without its full stop. */

@@ -1,12 +1,13 @@
 /** Validates an operation's input, and turns the first problem into a sentence that names the nearest valid choice. */
+
 import * as v from 'valibot';
 import { closestName } from '../base/closest-name.ts';
+import { QUOTED_LENGTH_MAX, quoted } from '../base/phrases.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { Input, OperationName } from '../public/operations.ts';
 
 type Definition = { readonly input: () => v.GenericSchema };
 
-const QUOTED_LENGTH_MAX = 100;
 const PREFIX_LENGTH_MIN = 3;
 const LISTED_CHOICES_MAX = 20;
 const schemas = new WeakMap<Definition, v.GenericSchema>();
@@ -40,12 +41,6 @@ export function checked<Schema extends v.GenericSchema>(
   // A field name at the start of the sentence keeps its spelling.
   const message = subject === null ? sentence.replace(/^t(?=he |here )/, 'T') : `${subject}: ${sentence}`;
   throw new TestkitError('OTTLA_INVALID_ARGUMENT', message);
-}
-
-/** Quotes a user's text for an error message, with control characters escaped and a limit on its length. */
-export function quoted(text: string): string {
-  const shown = text.length > QUOTED_LENGTH_MAX ? `${text.slice(0, QUOTED_LENGTH_MAX)}…` : text;
-  return JSON.stringify(shown).replace(/[\x7f-\x9f]/g, (c) => `\\u00${c.charCodeAt(0).toString(16)}`);
 }
 
 /** Returns a sentence, with a leading space, that suggests the nearest choice or lists a few choices. It may be empty. */

@@ -5,6 +5,7 @@
 
 import { pause, unlessAborted, type Waits } from '../base/abortable-waits.ts';
 import type { Clock } from '../base/clock.ts';
+import { quoted } from '../base/phrases.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { Operation, ResourceType } from '../security/authorization/acl-types.ts';
 import type { Permissions } from '../security/authorization/permissions.ts';
@@ -21,7 +22,7 @@ import { findCoordinatorRequest, findCoordinatorResponse } from '../wire/schema/
 import { type MetadataResponse, metadataRequest, metadataResponse } from '../wire/schema/metadata.ts';
 import type { MessageSchema } from '../wire/schema.ts';
 import type { BrokerInsight } from './broker-insight.ts';
-import { quoted, suggestion } from './checked-input.ts';
+import { suggestion } from './checked-input.ts';
 import { assertSuccess, isRetriable, requestError } from './request-errors.ts';
 import { assertTopicName } from './topic-names.ts';
 

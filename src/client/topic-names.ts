@@ -1,7 +1,8 @@
 /** Refuses an illegal topic name with the rule, which a broker's INVALID_TOPIC_EXCEPTION does not state. */
+
+import { quoted } from '../base/phrases.ts';
 import { topicNameProblem } from '../base/topic-name.ts';
 import { TestkitError } from '../public/errors.ts';
-import { quoted } from './checked-input.ts';
 
 export function assertTopicName(name: string): void {
   if (topicNameProblem(name) === null) return;

@@ -1,4 +1,5 @@
 /** Chooses the brokers for the replicas of new partitions. */
+import { counted } from '../base/phrases.ts';
 import type { ControlFailure } from './control-record.ts';
 import { failure } from './control-record.ts';
 
@@ -61,10 +62,6 @@ export function placeReplicas(
     placements.push(placePartition(racks, firstRack % racks.length, replicationFactor));
   }
   return placements;
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 function placePartition(racks: readonly Rack[], firstRack: number, replicationFactor: number): number[] {

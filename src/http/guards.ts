@@ -3,7 +3,7 @@
  * user's client certificate or remembered login to its requests.
  */
 import type { IncomingMessage } from 'node:http';
-import { quoted } from '../client/checked-input.ts';
+import { quoted } from '../base/phrases.ts';
 import { ALLOWED_HOSTS_SETTING, hostNameOf, isOwnHost } from '../net/host-header.ts';
 import { HttpError } from './responses.ts';
 

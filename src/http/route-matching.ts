@@ -1,6 +1,6 @@
 /** Matches a request against the route table of a service. */
 
-import { quoted } from '../client/checked-input.ts';
+import { quoted } from '../base/phrases.ts';
 import { decodeSegment, fieldOf } from './path-segments.ts';
 import { HttpError } from './responses.ts';
 

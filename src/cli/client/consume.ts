@@ -1,7 +1,7 @@
 /** `ottla consume`. It joins no group and commits no offsets, so it does not disturb the application. */
 import { type Command, Option } from 'commander';
 import { unlessAborted } from '../../base/abortable-waits.ts';
-import { quoted } from '../../client/checked-input.ts';
+import { counted, quoted } from '../../base/phrases.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import type { Isolation } from '../../client/records/partition-requests.ts';
 import { Reader, type ReadOptions } from '../../client/records/reader.ts';
@@ -10,7 +10,6 @@ import { TestkitError } from '../../public/errors.ts';
 import { addExamples, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { INT32_MAX, keySeparator, oneOf, separator, timeMs, timeoutMs, wholeNumber } from './flag-values.ts';
-import { counted } from './output.ts';
 import { FIELDS, type OutputFlags, recordFormatter } from './record-output.ts';
 
 interface ConsumeFlags extends OutputFlags {

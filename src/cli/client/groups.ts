@@ -1,7 +1,8 @@
 /** `ottla groups` */
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { quoted } from '../../base/phrases.ts';
 import { holdersOf } from '../../client/admin/holders.ts';
-import { quoted, suggestion } from '../../client/checked-input.ts';
+import { suggestion } from '../../client/checked-input.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { GroupDetails, GroupSummary, SeekOptions } from '../../public/groups.ts';
 import { table } from '../banner.ts';

@@ -2,7 +2,7 @@
 import { PassThrough, pipeline } from 'node:stream';
 import { type Command, Option } from 'commander';
 import { errorMessage } from '../../base/error-text.ts';
-import { quoted } from '../../client/checked-input.ts';
+import { counted, quoted } from '../../base/phrases.ts';
 import type { EncodedRecord } from '../../client/records/encoded-record.ts';
 import { Producer } from '../../client/records/producer.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -11,7 +11,7 @@ import type { Context } from './context.ts';
 import { collectPair, INT32_MAX, keySeparator, separator, timeMs, wholeNumber } from './flag-values.ts';
 import { asUtf8 } from './input-encoding.ts';
 import { splitJson } from './json-input.ts';
-import { counted, OutputClosedError } from './output.ts';
+import { OutputClosedError } from './output.ts';
 import { type InputFlags, type RecordParser, recordParser } from './record-input.ts';
 import { splitInput, textLines } from './split-input.ts';
 

@@ -1,6 +1,6 @@
 /** Turns one argument or line of `ottla produce` into a record. */
 import { isUtf8 } from 'node:buffer';
-import { quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
 import type { EncodedRecord } from '../../client/records/encoded-record.ts';
 import { newRecordFromJson } from '../../client/records/record-json.ts';
 import { TestkitError } from '../../public/errors.ts';

@@ -1,7 +1,7 @@
 /** `ottla snapshot` */
 import type { Command } from 'commander';
+import { counted } from '../../base/phrases.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
-import { counted } from './output.ts';
 
 export function defineSnapshot(snapshot: Command, select: Select): void {
   defaultSubcommand(snapshot, 'create')

@@ -1,13 +1,13 @@
 /** `ottla topics` */
 import type { Command } from 'commander';
-import { quoted } from '../../client/checked-input.ts';
+import { counted, quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { TopicDetails } from '../../public/topics.ts';
 import { table } from '../banner.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { collectPair, given, INT32_MAX, wholeNumber } from './flag-values.ts';
-import { counted, type Output } from './output.ts';
+import type { Output } from './output.ts';
 
 interface CreateFlags {
   partitions?: number;

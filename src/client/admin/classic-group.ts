@@ -1,4 +1,6 @@
 /** Describes a classic group. This type includes Kafka Connect's groups, and groups that only have offsets. */
+
+import { quoted } from '../../base/phrases.ts';
 import { decodeAssignment, readSubscription } from '../../coordinator/group/consumer/embedded-protocol.ts';
 import { errorName } from '../../wire/errors.ts';
 import type { ConsumerProtocolSubscription } from '../../wire/schema/consumer-protocol-subscription.ts';
@@ -8,7 +10,6 @@ import {
   describeGroupsResponse,
 } from '../../wire/schema/describe-groups.ts';
 import { WireError } from '../../wire/wire-error.ts';
-import { quoted } from '../checked-input.ts';
 import { assertSuccess } from '../request-errors.ts';
 import { type GroupAddress, type GroupBatch, type Membership, sortedAssignment } from './group-type.ts';
 import { partitionName } from './phrases.ts';

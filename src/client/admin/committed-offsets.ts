@@ -1,10 +1,10 @@
 /** Reads and writes the committed offsets of a group. */
 import { groupedBy } from '../../base/grouped-by.ts';
 import { clampLong } from '../../base/long.ts';
+import { quoted } from '../../base/phrases.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import { offsetCommitRequest, offsetCommitResponse } from '../../wire/schema/offset-commit.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../../wire/schema/offset-fetch.ts';
-import { quoted } from '../checked-input.ts';
 import { assertSuccess } from '../request-errors.ts';
 import type { GroupAddress } from './group-type.ts';
 import { partitionName } from './phrases.ts';

@@ -1,8 +1,8 @@
 /** The conditions of `waitFor`. Each check returns null if its condition holds, and otherwise what it saw instead. */
 
+import { counted, quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { GroupPartition, WaitCondition } from '../../public/groups.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
 import { requestError } from '../request-errors.ts';
@@ -12,7 +12,7 @@ import { holdersOf } from './holders.ts';
 import { lagOf } from './lag.ts';
 import { locate } from './log-offsets.ts';
 import { existingGroup, type FoundGroup } from './membership.ts';
-import { counted, listed, membersPhrase, partitionName } from './phrases.ts';
+import { listed, membersPhrase, partitionName } from './phrases.ts';
 import { type Poll, pollUntil } from './polling.ts';
 import { leadersProblem } from './topic-readiness.ts';
 

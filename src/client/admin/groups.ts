@@ -1,11 +1,11 @@
 /** Describes and deletes groups. */
 
+import { quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { GroupDetails } from '../../public/groups.ts';
 import type { Input } from '../../public/operations.ts';
 import { errorName } from '../../wire/errors.ts';
 import { deleteGroupsRequest, deleteGroupsResponse } from '../../wire/schema/delete-groups.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import { assertSuccess } from '../request-errors.ts';
 import type { Membership } from './group-type.ts';

@@ -1,6 +1,7 @@
 /** Measures how far a group is behind the end of each partition that it subscribes to or has committed an offset for. */
+
+import { quoted } from '../../base/phrases.ts';
 import type { GroupPartition } from '../../public/groups.ts';
-import { quoted } from '../checked-input.ts';
 import { partitionError } from '../request-errors.ts';
 import { committedOffsets } from './committed-offsets.ts';
 import { holdersOf } from './holders.ts';

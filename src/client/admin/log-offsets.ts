@@ -1,9 +1,9 @@
 /** Looks up the offsets of many partitions, with one ListOffsets request per leader. */
 import { groupedBy } from '../../base/grouped-by.ts';
+import { quoted } from '../../base/phrases.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import { errorName } from '../../wire/errors.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
 import { assertSuccess, partitionError } from '../request-errors.ts';
 import { partitionName } from './phrases.ts';

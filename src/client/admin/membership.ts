@@ -1,6 +1,8 @@
 /** Finds a group of any type, with its members. */
+
+import { quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
-import { quoted, suggestion } from '../checked-input.ts';
+import { suggestion } from '../checked-input.ts';
 import type { ClusterClient } from '../cluster-client.ts';
 import { describeClassicGroup } from './classic-group.ts';
 import { describeConsumerGroup } from './consumer-group.ts';

@@ -1,8 +1,8 @@
 /** Describes a group with an API that an older broker lacks, or that a feature level disables. */
 
+import { quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { errorName } from '../../wire/errors.ts';
-import { quoted } from '../checked-input.ts';
 import { assertSuccess } from '../request-errors.ts';
 
 /** Resolves with null if the broker has no group of the API's type with this ID. */

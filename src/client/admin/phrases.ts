@@ -1,13 +1,9 @@
 /** Parts of the messages about topics and groups. */
+import { counted, quoted } from '../../base/phrases.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import type { GroupMember } from '../../public/groups.ts';
-import { quoted } from '../checked-input.ts';
 
 const LISTED_MAX = 5;
-
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
-}
 
 /** Joins the first few items, and counts the rest. */
 export function listed<Item>(items: readonly Item[], phraseOf: (item: Item) => string, separator = ', '): string {

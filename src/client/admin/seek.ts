@@ -1,9 +1,9 @@
 /** Changes the committed offsets, or a share group's start offsets, of a group that has no members. */
 
+import { counted, quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { GroupPartition, SeekOptions } from '../../public/groups.ts';
 import type { Input } from '../../public/operations.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
 import { requestError } from '../request-errors.ts';
@@ -12,7 +12,7 @@ import { groupInUse } from './groups.ts';
 import { lagOf, progressOf } from './lag.ts';
 import { type LocatedPartition, locate, logRanges, offsetsAt, partitionsOf } from './log-offsets.ts';
 import { existingGroup, type FoundGroup, findGroup } from './membership.ts';
-import { counted, partitionName } from './phrases.ts';
+import { partitionName } from './phrases.ts';
 import { alterStartOffsets } from './share-offsets.ts';
 
 const ACTION = 'change the offsets of';

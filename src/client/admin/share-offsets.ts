@@ -1,6 +1,7 @@
 /** Reads and writes the start offsets of share groups, which have no committed offsets. */
 import { groupedBy } from '../../base/grouped-by.ts';
 import { clampLong } from '../../base/long.ts';
+import { quoted } from '../../base/phrases.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import { type ErrorName, errorName } from '../../wire/errors.ts';
 import {
@@ -12,7 +13,6 @@ import {
   describeShareGroupOffsetsRequest,
   describeShareGroupOffsetsResponse,
 } from '../../wire/schema/describe-share-group-offsets.ts';
-import { quoted } from '../checked-input.ts';
 import { assertSuccess } from '../request-errors.ts';
 import type { PartitionOffset } from './committed-offsets.ts';
 import type { GroupAddress, GroupBatch } from './group-type.ts';

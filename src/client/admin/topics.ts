@@ -1,4 +1,6 @@
 /** Lists, describes, creates and deletes topics. */
+
+import { quoted } from '../../base/phrases.ts';
 import { ZERO_UUID } from '../../base/uuid.ts';
 import { topicConfigs } from '../../config/definitions/topic-configs.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -10,7 +12,7 @@ import { createTopicsRequest, createTopicsResponse } from '../../wire/schema/cre
 import { deleteTopicsRequest, deleteTopicsResponse } from '../../wire/schema/delete-topics.ts';
 import { describeConfigsRequest, describeConfigsResponse } from '../../wire/schema/describe-configs.ts';
 import type { MessageSchema, ValueOf } from '../../wire/schema.ts';
-import { quoted, suggestion } from '../checked-input.ts';
+import { suggestion } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
 import { assertSuccess } from '../request-errors.ts';

@@ -1,5 +1,6 @@
 /** Pages back through a topic, follows its end, and reads one record. */
 
+import { quoted } from '../../base/phrases.ts';
 import { runTimeSliced, type Steps } from '../../base/steps.ts';
 import { timeSlices } from '../../base/time-slices.ts';
 import type { JsonOutput } from '../../json/json-writer.ts';
@@ -16,7 +17,6 @@ import type {
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
 import type { LogRange } from '../admin/log-offsets.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import { RESULT_BYTES_MAX } from '../records/record-collection.ts';
 import { writeRecord } from '../records/record-to-json.ts';

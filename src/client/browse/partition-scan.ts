@@ -3,6 +3,8 @@
  * at its position. The window grows while it fits in one response, which crosses the gaps of compaction in a few
  * requests, and shrinks when a response ends before the position.
  */
+
+import { quoted } from '../../base/phrases.ts';
 import { runTimeSliced, type Steps } from '../../base/steps.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
@@ -10,7 +12,6 @@ import * as header from '../../wire/records/record-batch.ts';
 import { RecordError } from '../../wire/records/record-error.ts';
 import { RecordStream } from '../../wire/records/record-stream.ts';
 import { ensureValidBatch, type Record } from '../../wire/records/records.ts';
-import { quoted } from '../checked-input.ts';
 import { batchesOf, markerIn, readLargeBatch } from '../records/fetched-batches.ts';
 import type { FetchedPartition } from '../records/partition-requests.ts';
 import { lastRecordsOf } from './batch-records.ts';

@@ -5,6 +5,7 @@
 
 import { pause } from '../../base/abortable-waits.ts';
 import { groupedBy } from '../../base/grouped-by.ts';
+import { quoted } from '../../base/phrases.ts';
 import type { SliceBudget } from '../../base/steps.ts';
 import { timeSlices } from '../../base/time-slices.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -19,7 +20,6 @@ import {
   type LogRange,
   partitionsOf,
 } from '../admin/log-offsets.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { type FetchedPartition, type Isolation, readError } from '../records/partition-requests.ts';

@@ -1,5 +1,6 @@
 /** Changes settings with IncrementalAlterConfigs. */
 
+import { quoted } from '../../base/phrases.ts';
 import { ottlaConfigs } from '../../config/definitions/ottla-configs.ts';
 import { isProviderSetting, likelySetting } from '../../config/definitions/setting-names.ts';
 import { topicConfigs } from '../../config/definitions/topic-configs.ts';
@@ -10,7 +11,7 @@ import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsResponse,
 } from '../../wire/schema/incremental-alter-configs.ts';
-import { quoted, suggestion } from '../checked-input.ts';
+import { suggestion } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import { assertSuccess } from '../request-errors.ts';
 import { type ConfigTarget, definitionOf, isTopic, sendAbout } from './config-target.ts';

@@ -1,5 +1,6 @@
 /** The topic or broker whose settings an operation reads or changes. */
 
+import { quoted } from '../../base/phrases.ts';
 import { type ConfigKey, findKey } from '../../config/config-key.ts';
 import { configResourceType } from '../../config/config-resource.ts';
 import { brokerConfigs, dynamicOnlyConfigs } from '../../config/definitions/broker-configs.ts';
@@ -8,7 +9,6 @@ import { baseName } from '../../config/definitions/setting-names.ts';
 import { topicConfigs } from '../../config/definitions/topic-configs.ts';
 import type { Exchange, SendOptions } from '../../wire/node-client.ts';
 import type { MessageSchema, ValueOf } from '../../wire/schema.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import { assertTopicName } from '../topic-names.ts';
 

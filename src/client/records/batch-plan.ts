@@ -1,8 +1,9 @@
 /** Divides records into the batches of each partition, and refuses records that the topic would reject. */
+
+import { quoted } from '../../base/phrases.ts';
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../../base/steps.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { RECORD_BATCH_OVERHEAD } from '../../wire/records/record-batch.ts';
-import { quoted } from '../checked-input.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 import { partitionOf } from './partitioner.ts';
 import { type TargetTopic, unknownPartition } from './target-topics.ts';

@@ -1,11 +1,11 @@
 /** The ListOffsets and Fetch requests of a reader. */
 
+import { quoted } from '../../base/phrases.ts';
 import type { RecordsOptions } from '../../public/records.ts';
 import { errorName } from '../../wire/errors.ts';
 import { type FetchResponse, fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
 import { ISOLATION_LEVELS, offsetsAt, partitionsOf } from '../admin/log-offsets.ts';
 import { partitionName } from '../admin/phrases.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
 import { assertSuccess, partitionError } from '../request-errors.ts';
 

@@ -3,6 +3,8 @@
  * change neither duplicates nor reorders records. A write is not atomic: if it fails, the error says how much of it was
  * acknowledged.
  */
+
+import { quoted } from '../../base/phrases.ts';
 import { runTimeSliced, type SliceBudget } from '../../base/steps.ts';
 import { timeSlices } from '../../base/time-slices.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -12,7 +14,6 @@ import { incrementSequence } from '../../wire/records/record-batch.ts';
 import { buildBatch } from '../../wire/records/records.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../../wire/schema/init-producer-id.ts';
 import { type ProduceResponse, produceRequest, produceResponse } from '../../wire/schema/produce.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import { assertSuccess, isRetriable, partitionError, requestError } from '../request-errors.ts';
 import { type PlannedBatch, planBatches } from './batch-plan.ts';

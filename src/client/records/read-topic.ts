@@ -1,12 +1,12 @@
 /** The `records` operation: reads what a topic holds, and waits for more if the caller expects more. */
 
 import { pause } from '../../base/abortable-waits.ts';
+import { counted, quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import type { RecordData } from '../../public/records.ts';
 import { listTransactionsRequest, listTransactionsResponse } from '../../wire/schema/list-transactions.ts';
 import { LATEST } from '../admin/log-offsets.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import { isRetriable } from '../request-errors.ts';
 import { WAIT_DEFAULT_MS } from '../wait-timeouts.ts';
@@ -114,7 +114,7 @@ function observations(reader: Reader, collection: RecordCollection): string[] {
       "Commit it, or read with isolation 'read_uncommitted'.",
     );
   }
-  if (reader.abortedCount > 0) sentences.push(`Aborted transactions hold ${counted(reader.abortedCount)}.`);
+  if (reader.abortedCount > 0) sentences.push(`Aborted transactions hold ${counted(reader.abortedCount, 'record')}.`);
   if (sentences.length === 0 && collection.count === 0 && reader.progress.some(({ offset }) => offset > 0)) {
     sentences.push('Its earlier records have been deleted.');
   }
@@ -134,10 +134,6 @@ async function failedWrites({ client }: ClientSession, name: string): Promise<st
 function timeout(query: Query, count: number, sentences: readonly string[]): TestkitError {
   const { topic, partition, atLeast = 0, timeoutMs = WAIT_DEFAULT_MS } = query;
   const place = `${partition === undefined ? '' : `partition ${partition} of `}topic ${quoted(topic)}`;
-  const summary = `Waited ${timeoutMs} ms for ${counted(atLeast)} in ${place}, but found ${count || 'none'}.`;
+  const summary = `Waited ${timeoutMs} ms for ${counted(atLeast, 'record')} in ${place}, but found ${count || 'none'}.`;
   return new TestkitError('OTTLA_TIMEOUT', [summary, ...sentences].join(' '));
-}
-
-function counted(count: number): string {
-  return count === 1 ? '1 record' : `${count} records`;
 }

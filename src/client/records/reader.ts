@@ -4,6 +4,7 @@
  */
 
 import { groupedBy } from '../../base/grouped-by.ts';
+import { quoted } from '../../base/phrases.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
 import { timeSlices } from '../../base/time-slices.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -12,7 +13,6 @@ import { errorName } from '../../wire/errors.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { RecordError } from '../../wire/records/record-error.ts';
 import { EARLIEST, LATEST } from '../admin/log-offsets.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { assertTopicName } from '../topic-names.ts';

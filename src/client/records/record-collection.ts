@@ -1,8 +1,8 @@
 /** Holds the result of `records` while it is read, in a defined order and within limits. */
 
+import { quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
-import { quoted } from '../checked-input.ts';
 import { RECORDS_MAX } from './encoded-record.ts';
 import { recordSize } from './fetched-batches.ts';
 

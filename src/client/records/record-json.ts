@@ -14,6 +14,7 @@
  * already have lost the digits of an integer beyond 2^53. A parsed record may share its memory with the text.
  */
 import { type Long, toLong } from '../../base/long.ts';
+import { quoted } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
 import { CHEAP_ITEMS_PER_STEP, runToCompletion, type Steps } from '../../base/steps.ts';
 import {
@@ -27,7 +28,7 @@ import {
 import { JsonLimitError, JsonReader, JsonSyntaxError, OPEN_ARRAY, OPEN_OBJECT } from '../../json/json-reader.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
-import { fieldSuggestion, quoted } from '../checked-input.ts';
+import { fieldSuggestion } from '../checked-input.ts';
 import {
   type EncodedRecord,
   isTimestamp,

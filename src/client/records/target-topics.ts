@@ -1,11 +1,11 @@
 /** Finds the topics that a producer writes to, and the settings that decide which records they accept. */
 
 import { pause } from '../../base/abortable-waits.ts';
+import { quoted } from '../../base/phrases.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { errorName } from '../../wire/errors.ts';
 import { describeConfigsRequest, describeConfigsResponse } from '../../wire/schema/describe-configs.ts';
-import { quoted } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { assertSuccess } from '../request-errors.ts';

@@ -18,8 +18,8 @@ export interface LoginModuleContent {
 export function loginModuleText(mechanism: string, { own, users = [] }: LoginModuleContent): string {
   const className = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule';
   const options = [
-    ...(own === undefined ? [] : [`username=${quoted(own.username)}`, `password=${quoted(own.password)}`]),
-    ...users.map(({ username, password }) => `${quoted(`user_${username}`)}=${quoted(password)}`),
+    ...(own === undefined ? [] : [`username=${jaasQuoted(own.username)}`, `password=${jaasQuoted(own.password)}`]),
+    ...users.map(({ username, password }) => `${jaasQuoted(`user_${username}`)}=${jaasQuoted(password)}`),
   ];
   return `${[`org.apache.kafka.common.security.${className}`, 'required', ...options].join(' ')};`;
 }
@@ -32,7 +32,7 @@ export function loginModuleSetting(listenerName: string, mechanism: string): str
  * Quotes a JAAS option value. The `$` of `${` is escaped too, because `config.providers` would otherwise treat it as
  * the start of a reference.
  */
-function quoted(text: string): string {
+function jaasQuoted(text: string): string {
   const octal = (character: string): string => `\\${character.charCodeAt(0).toString(8).padStart(3, '0')}`;
   return `"${text.replace(/["\\]/g, '\\$&').replace(/\p{Cc}|\$(?=\{)/gu, octal)}"`;
 }

@@ -4,9 +4,9 @@
  */
 import { errorMessage } from '../../base/error-text.ts';
 import { groupedBy } from '../../base/grouped-by.ts';
+import { quoted } from '../../base/phrases.ts';
 import { commitOffsets } from '../../client/admin/committed-offsets.ts';
 import type { GroupAddress } from '../../client/admin/group-type.ts';
-import { quoted } from '../../client/checked-input.ts';
 import { assertSuccess, requestError } from '../../client/request-errors.ts';
 import { configResourceType } from '../../config/config-resource.ts';
 import type { TopicSpec } from '../../config/sources/topic-spec.ts';

@@ -1,6 +1,7 @@
 /** A snapshot as plain JSON, which a program can store or hand to another process. */
 import * as v from 'valibot';
-import { checked, integer, quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
+import { checked, integer } from '../../client/checked-input.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { ExportedSnapshot } from '../../public/snapshots.ts';
 import * as batch from '../../wire/records/record-batch.ts';

@@ -1,6 +1,6 @@
 /** A cursor holds one position for each broker. Its text is safe in a URL and as the ID of a server-sent event. */
 
-import { quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 
 export interface Position {

@@ -1,7 +1,8 @@
 /** Adds, reads and removes faults on all running brokers. Any broker can do this. */
 
 import { pause } from '../../base/abortable-waits.ts';
-import { quoted, suggestion } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
+import { suggestion } from '../../client/checked-input.ts';
 import { WAIT_DEFAULT_MS } from '../../client/wait-timeouts.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { FaultRule, FaultStatus } from '../../public/faults.ts';

@@ -1,6 +1,6 @@
 /** Compares a request with the matchers of a rule, and explains a near miss. */
 import { closestName } from '../../base/closest-name.ts';
-import { quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
 import type { FaultRule } from '../../public/faults.ts';
 import { SUBJECT_KEYS, type Subject, type SubjectKey } from './request-subjects.ts';
 

@@ -1,7 +1,8 @@
 /** The schema of a fault rule, and the checks that refuse a rule that contradicts itself or can never be hit. */
 import * as v from 'valibot';
 import { closestName, nearestName } from '../../base/closest-name.ts';
-import { integer, quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
+import { integer } from '../../client/checked-input.ts';
 import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { FaultRule } from '../../public/faults.ts';

@@ -1,8 +1,9 @@
 /** Assembles an operation's input from the path, the query and the body. The operation validates it afterwards. */
 import * as v from 'valibot';
+import { quoted } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
 import type { Steps } from '../../base/steps.ts';
-import { inputSchema, quoted } from '../../client/checked-input.ts';
+import { inputSchema } from '../../client/checked-input.ts';
 import { HttpError } from '../../http/responses.ts';
 import { isWhitespace } from '../../json/json-literals.ts';
 import { assertJson, JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';

@@ -3,7 +3,7 @@
  * alone. The operation then makes the checks that depend on the rest of its input, as the Kafka APIs do.
  */
 
-import { quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { OperationName } from '../../public/operations.ts';
 import {

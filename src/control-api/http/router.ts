@@ -1,6 +1,6 @@
 /** Finds the route of a request, or else the route that the client probably meant. */
 import { nearestName } from '../../base/closest-name.ts';
-import { quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
 import { fieldOf } from '../../http/path-segments.ts';
 import { HttpError } from '../../http/responses.ts';
 import { type FoundRoute, findRoute } from '../../http/route-matching.ts';

@@ -1,6 +1,7 @@
 /** Checks the arguments of `connect()`, and makes its first call. */
 import type { Timer } from '../../base/clock.ts';
-import { fieldSuggestion, quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
+import { fieldSuggestion } from '../../client/checked-input.ts';
 import { type Endpoint, formatEndpoint, parseEndpoint } from '../../config/listeners.ts';
 import { type ClientTls, newTlsContext, tlsErrorText } from '../../net/tls-context.ts';
 import { TestkitError } from '../../public/errors.ts';

@@ -1,8 +1,8 @@
 /** Returns the topics and the dynamic configs to those of a snapshot. It sends no request if nothing has changed. */
 
 import { groupedBy } from '../../base/grouped-by.ts';
+import { quoted } from '../../base/phrases.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
-import { quoted } from '../../client/checked-input.ts';
 import type { ClusterClient } from '../../client/cluster-client.ts';
 import { assertSuccess } from '../../client/request-errors.ts';
 import { configResourceType } from '../../config/config-resource.ts';

@@ -3,7 +3,7 @@
  * every record from its first incomplete one on, with new delivery counts.
  */
 import { groupedBy } from '../../base/grouped-by.ts';
-import { quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
 import type { GroupReset } from '../../coordinator/group/commands.ts';
 import type { ShareResult } from '../../coordinator/group/share/share-commands.ts';
 import type { TopicStartOffsets } from '../../coordinator/group/share/share-state-driver.ts';

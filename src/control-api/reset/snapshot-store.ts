@@ -1,6 +1,6 @@
 /** Every broker keeps every snapshot in memory, so that a reset sends only an ID and survives the loss of a broker. */
 
-import { quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
 import { unlessUnreachable } from '../../client/request-errors.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Snapshot } from '../../public/snapshots.ts';

@@ -1,9 +1,9 @@
 /** The waits and errors that the steps of a reset or a snapshot share. After OTTLA_TIMEOUT, all steps are repeated. */
 
 import { pause } from '../../base/abortable-waits.ts';
+import { quoted } from '../../base/phrases.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
-import { quoted } from '../../client/checked-input.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Partition } from '../../replication/partition.ts';
 import type { ErrorName } from '../../wire/errors.ts';

@@ -7,10 +7,10 @@
  */
 
 import type { Logger } from '../../base/logger.ts';
+import { quoted } from '../../base/phrases.ts';
 import { pollUntil } from '../../client/admin/polling.ts';
 import { leadersProblem } from '../../client/admin/topic-readiness.ts';
 import { createTopic, deleteTopic, describeTopic } from '../../client/admin/topics.ts';
-import { quoted } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { Producer, type TopicRecords } from '../../client/records/producer.ts';
 import { settingsOf } from '../../client/records/target-topics.ts';

@@ -1,6 +1,7 @@
 /** The records that a topic receives at startup, from `--seed` or from the `topics` option. */
 import * as v from 'valibot';
-import { checked, quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
+import { checked } from '../../client/checked-input.ts';
 import { type EncodedRecord, encodeRecord, newRecordsSchema } from '../../client/records/encoded-record.ts';
 import { withCopiedRecords } from '../../public/copied-record.ts';
 import type { NewRecord } from '../../public/records.ts';

@@ -1,6 +1,6 @@
 /** Parses durations such as `8d`, `1h30m` and `500ms`. */
 import { nearestName } from '../../base/closest-name.ts';
-import { quoted } from '../../client/checked-input.ts';
+import { quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 
 const DAY_MS = 86_400_000;

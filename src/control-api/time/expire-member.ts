@@ -1,7 +1,8 @@
 /** Ends a group member's session through the coordinator's own handling of a session timeout. */
 
+import { quoted } from '../../base/phrases.ts';
 import { unknownGroup } from '../../client/admin/membership.ts';
-import { quoted, suggestion } from '../../client/checked-input.ts';
+import { suggestion } from '../../client/checked-input.ts';
 import { requestError } from '../../client/request-errors.ts';
 import type { MemberExpiry } from '../../coordinator/group/commands.ts';
 import { TestkitError } from '../../public/errors.ts';

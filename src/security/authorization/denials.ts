@@ -132,7 +132,7 @@ function resourcePhrase(type: ResourceType, name: string): EventText {
 
 function addCommand({ principal, apiName }: Caller, action: Action): string {
   const { operation, comment } = neededOperation(apiName, action);
-  const entry = `--allow-principal ${quoted(principal)} --operation ${displayName(operation)}`;
+  const entry = `--allow-principal ${shellQuoted(principal)} --operation ${displayName(operation)}`;
   const command = `kafka-acls.sh --add ${entry} ${resourceFlag(action.type, action.name)}`;
   return comment === undefined ? command : `${command} # ${comment}`;
 }
@@ -155,7 +155,7 @@ function neededOperation(apiName: string, { operation, type }: Action): { operat
 
 function removeCommand(acl: AclBinding, { operation, type }: Action): string {
   const operationName = acl.operation === ALL_OPERATIONS ? 'All' : displayName(operation);
-  const entry = `--deny-principal ${quoted(acl.principal)} --deny-host ${quoted(acl.host)} --operation ${operationName}`;
+  const entry = `--deny-principal ${shellQuoted(acl.principal)} --deny-host ${shellQuoted(acl.host)} --operation ${operationName}`;
   const pattern = acl.patternType === PATTERN_TYPES.PREFIXED ? ' --resource-pattern-type prefixed' : '';
   return `kafka-acls.sh --remove ${entry} ${resourceFlag(type, acl.resourceName)}${pattern}`;
 }
@@ -163,13 +163,13 @@ function removeCommand(acl: AclBinding, { operation, type }: Action): string {
 function resourceFlag(type: ResourceType, name: string): string {
   if (type === 'CLUSTER') return RESOURCE_FLAGS[type];
   // A separate argument that starts with a dash would be read as another option.
-  return `${RESOURCE_FLAGS[type]}${name.startsWith('-') ? '=' : ' '}${quoted(name)}`;
+  return `${RESOURCE_FLAGS[type]}${name.startsWith('-') ? '=' : ' '}${shellQuoted(name)}`;
 }
 
 /**
  * Quotes an argument for a shell, to prevent command injection. Clients choose the names that appear in a suggested
  * command, and an operator may paste the command without reading it.
  */
-function quoted(text: string): string {
+function shellQuoted(text: string): string {
   return /^[\w.:@/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -1,6 +1,6 @@
 /** The server side of PLAIN (RFC 4616). The only message is `authorization id NUL user name NUL password`. */
 import { type Identity, NO_CHALLENGE, type SaslExchange } from './mechanism.ts';
-import { foreignAuthorizationId, invalidCredentials, quoted, SaslError } from './sasl-error.ts';
+import { foreignAuthorizationId, invalidCredentials, loggedName, SaslError } from './sasl-error.ts';
 import { isSameSecret } from './scram-keys.ts';
 
 export function plainExchange(passwords: ReadonlyMap<string, string>): SaslExchange {
@@ -23,7 +23,7 @@ export function plainIdentity(
   const expected = passwords.get(userName);
   // The comparison also runs for an unknown user, so that the response time does not reveal which users exist.
   const isMatch = isSameSecret(password, expected ?? '');
-  if (expected === undefined) throw invalidCredentials(`unknown user ${quoted(userName)}`);
-  if (!isMatch) throw invalidCredentials(`wrong password for user ${quoted(userName)}`);
+  if (expected === undefined) throw invalidCredentials(`unknown user ${loggedName(userName)}`);
+  if (!isMatch) throw invalidCredentials(`wrong password for user ${loggedName(userName)}`);
   return { principal: `User:${userName}` };
 }

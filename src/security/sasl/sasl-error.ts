@@ -1,3 +1,4 @@
+import { quoted } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
 
 const NAME_LENGTH_MAX = 200;
@@ -20,10 +21,10 @@ export function invalidCredentials(cause: string): SaslError {
 }
 
 export function foreignAuthorizationId(userName: string): SaslError {
-  return new SaslError(`the authorization id differs from the user name ${quoted(userName)}`);
+  return new SaslError(`the authorization id differs from the user name ${loggedName(userName)}`);
 }
 
 /** Quotes a name that a client chose, for a log line. */
-export function quoted(name: string): string {
-  return printable(JSON.stringify(name.length > NAME_LENGTH_MAX ? `${name.slice(0, NAME_LENGTH_MAX)}…` : name));
+export function loggedName(name: string): string {
+  return printable(quoted(name, NAME_LENGTH_MAX));
 }

@@ -24,7 +24,7 @@ import { apiVersionsRequest } from '../../wire/schema/api-versions.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../wire/schema/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
 import type { Identity, SaslExchange, SaslStep, ServerMechanism } from './mechanism.ts';
-import { quoted, SaslError } from './sasl-error.ts';
+import { loggedName, SaslError } from './sasl-error.ts';
 import { apiKeyOf, frameOf, isApiVersionsSuccess, readRequest } from './sasl-frames.ts';
 
 export class SaslCounters {
@@ -158,7 +158,9 @@ export class SaslSession {
   #serve(frame: Buffer, { identity, endMs }: Login): Reply | Promise<Reply> {
     if (identity.isRevoked?.() === true) {
       this.#state = { kind: 'ended' };
-      return { close: `the credential from --add-scram of ${quoted(identity.principal)} has been changed or deleted` };
+      return {
+        close: `the credential from --add-scram of ${loggedName(identity.principal)} has been changed or deleted`,
+      };
     }
     if (endMs === null) return this.#dispatch(frame, this.#peer);
     const nowMs = this.#listener.clock.monotonicMs();
@@ -172,7 +174,7 @@ export class SaslSession {
     this.#state = { kind: 'ended' };
     this.#listener.counters.expiredSessions++;
     this.attempt.setting = 'connections.max.reauth.ms';
-    return { close: `the SASL session of ${quoted(identity.principal)} has expired without re-authentication` };
+    return { close: `the SASL session of ${loggedName(identity.principal)} has expired without re-authentication` };
   }
 
   #beforeHandshake(frame: Buffer): Reply | Promise<Reply> {
@@ -204,7 +206,7 @@ export class SaslSession {
       this.attempt.error = 'UNSUPPORTED_SASL_MECHANISM';
       this.attempt.setting = 'sasl.enabled.mechanisms';
       return this.#fail(
-        `the mechanism ${quoted(mechanismName)} is not enabled; sasl.enabled.mechanisms has ${mechanisms.join(', ')}`,
+        `the mechanism ${loggedName(mechanismName)} is not enabled; sasl.enabled.mechanisms has ${mechanisms.join(', ')}`,
         request.respond({ errorCode: errorCode('UNSUPPORTED_SASL_MECHANISM'), mechanisms }),
       );
     }
@@ -257,7 +259,9 @@ export class SaslSession {
     if (this.#state.kind !== 'exchange') throw new SaslError('the session has ended');
     const previous = this.#login?.identity.principal;
     if (previous !== undefined && previous !== identity.principal) {
-      throw new SaslError(`the principal cannot change from ${quoted(previous)} to ${quoted(identity.principal)}`);
+      throw new SaslError(
+        `the principal cannot change from ${loggedName(previous)} to ${loggedName(identity.principal)}`,
+      );
     }
     if (previous === undefined) counters.successfulAuthentications++;
     else counters.successfulReauthentications++;

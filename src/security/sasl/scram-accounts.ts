@@ -15,7 +15,7 @@ import { type MetadataImage, scramKey } from '../../metadata/metadata-image.ts';
 import type { ScramMechanism } from '../../metadata/scram-credential.ts';
 import type { UserScramCredentialRecord } from '../../wire/schema/user-scram-credential-record.ts';
 import type { Identity } from './mechanism.ts';
-import { invalidCredentials, quoted } from './sasl-error.ts';
+import { invalidCredentials, loggedName } from './sasl-error.ts';
 import { deriveScramKeys } from './scram-keys.ts';
 import type { TokenLookup } from './token-lookup.ts';
 
@@ -62,7 +62,7 @@ export class ScramAccounts {
     if (password !== undefined) return { credential: await this.#derive(`user ${name}`, password), identity };
     const bootstrap = this.#hasMetadata() ? [] : this.#sources.bootstrapCredentials();
     const credential = bootstrap.findLast((each) => each.name === name && each.mechanism === this.#mechanism.type);
-    if (credential === undefined) throw invalidCredentials(`unknown user ${quoted(name)}`);
+    if (credential === undefined) throw invalidCredentials(`unknown user ${loggedName(name)}`);
     const isRevoked = (): boolean =>
       this.#hasMetadata() && this.stored(name)?.storedKey.equals(credential.storedKey) !== true;
     return { credential, identity: { ...identity, isRevoked } };
@@ -71,10 +71,10 @@ export class ScramAccounts {
   /** Rejects with SaslError if there is no such token, or if it has expired. */
   async token(tokenId: string): Promise<ScramAccount> {
     const token = this.#sources.tokens(tokenId);
-    if (token === null) throw invalidCredentials(`unknown delegation token ${quoted(tokenId)}`);
+    if (token === null) throw invalidCredentials(`unknown delegation token ${loggedName(tokenId)}`);
     const { owner, password, expiresAtMs } = token;
     if (expiresAtMs < this.#sources.clock.nowMs()) {
-      throw invalidCredentials(`the delegation token ${quoted(tokenId)} has expired`);
+      throw invalidCredentials(`the delegation token ${loggedName(tokenId)} has expired`);
     }
     const credential = await this.#derive(`token ${tokenId}`, password);
     return { credential, identity: { principal: owner, isToken: true, expiresAtMs } };

@@ -1,7 +1,7 @@
 /** Checks a plain password against a user's SCRAM credential, for HTTP Basic authentication. */
 import type { ScramMechanism } from '../../metadata/scram-credential.ts';
 import type { PasswordCheck } from './mechanism.ts';
-import { invalidCredentials, quoted } from './sasl-error.ts';
+import { invalidCredentials, loggedName } from './sasl-error.ts';
 import type { ScramAccounts } from './scram-accounts.ts';
 import { deriveScramKeys, isSameSecret } from './scram-keys.ts';
 
@@ -15,7 +15,7 @@ export function scramPasswordCheck(mechanism: ScramMechanism, accounts: ScramAcc
     });
     const { storedKey } = await deriveScramKeys(mechanism, password, credential);
     if (!isSameSecret(storedKey, credential.storedKey)) {
-      throw invalidCredentials(`wrong password for user ${quoted(userName)}`);
+      throw invalidCredentials(`wrong password for user ${loggedName(userName)}`);
     }
     return { ...identity, isRevoked: () => accounts.stored(userName) !== stored || identity.isRevoked?.() === true };
   };

@@ -2,7 +2,7 @@
 import type { Random } from '../../base/random.ts';
 import type { ScramMechanism } from '../../metadata/scram-credential.ts';
 import type { SaslExchange, SaslStep } from './mechanism.ts';
-import { foreignAuthorizationId, invalidCredentials, quoted, SaslError } from './sasl-error.ts';
+import { foreignAuthorizationId, invalidCredentials, loggedName, SaslError } from './sasl-error.ts';
 import type { ScramAccounts } from './scram-accounts.ts';
 import { isClientProofValid, serverSignature } from './scram-keys.ts';
 import {
@@ -51,7 +51,7 @@ export function scramExchange(mechanism: ScramMechanism, accounts: ScramAccounts
       // final message, and log in long after its credential was changed or deleted.
       const { credential: current, identity } = await findAccount();
       if (!isClientProofValid(mechanism, { storedKey: current.storedKey, proof }, transcript)) {
-        throw invalidCredentials(`wrong password for ${isToken ? 'delegation token' : 'user'} ${quoted(userName)}`);
+        throw invalidCredentials(`wrong password for ${isToken ? 'delegation token' : 'user'} ${loggedName(userName)}`);
       }
       const serverFinal = formatServerFinal(serverSignature(mechanism, credential.serverKey, transcript));
       return { challenge: Buffer.from(serverFinal), identity };
