@@ -5,18 +5,17 @@
  *     open -> loadLogs -> (createLog, deleteLog, checkpoints) -> close
  *                    any disk failure -> offline; only close is allowed
  *
+ * The parts are directory-loader.ts (opening logs), folder-changes.ts (their folders), directory-space.ts (free disk
+ * space) and directory-checkpoints.ts.
+ *
  * `open` reads the clean-shutdown marker, `loadLogs` removes it before touching any log, and `close` writes it last. A
  * crash in between is therefore always detected, and a start that fails before `loadLogs` changes nothing. Checkpoints
  * may lag behind the logs but are never ahead of them. Idle logs need no timers: retention uses one timer for the whole
  * directory, and other timers run only while work is pending.
  */
-import type { Ages } from '../../base/ages.ts';
 import { assert } from '../../base/assert.ts';
-import type { Clock, Timer } from '../../base/clock.ts';
 import type { Offset } from '../../base/flavor.ts';
-import type { Logger } from '../../base/logger.ts';
 import { microtask } from '../../base/microtask.ts';
-import type { Random } from '../../base/random.ts';
 import { CLUSTER_METADATA_TOPIC } from '../../base/topic-name.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
@@ -33,96 +32,25 @@ import { MemoryRetention } from '../cleaner/memory-retention.ts';
 import { RetentionChecks, type RetentionOptions } from '../cleaner/retention-checks.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogEnvironment } from '../log-environment.ts';
-import { LOCK_FILE, parseDirectoryName, partitionDirectoryName, renamedDirectoryName } from '../log-files.ts';
+import { LOCK_FILE, partitionDirectoryName } from '../log-files.ts';
 import { TailBudget } from '../log-tail.ts';
-import { PartitionLog } from '../partition-log.ts';
-import { AppendAdmission, type IncomingBatch } from '../producers/append-admission.ts';
-import { type LoadedLog, type LogLoaderOptions, loadLog } from '../recovery/log-loader.ts';
-import { type FoundFolder, LogOpener } from '../recovery/log-opener.ts';
-import type { RecoveryThreads } from '../recovery/log-recovery.ts';
+import type { PartitionLog } from '../partition-log.ts';
+import type { IncomingBatch } from '../producers/append-admission.ts';
+import { LogOpener } from '../recovery/log-opener.ts';
 import { OpenFiles } from '../segment/open-files.ts';
-import { SegmentWrites, type SegmentWritesOptions } from '../segment/segment-writes.ts';
-import {
-  asStorageError,
-  isDiskError,
-  isFailedSync,
-  isHandleShortage,
-  isHeld,
-  isShortage,
-  LogDirectoryLockedError,
-  StorageError,
-} from '../storage-error.ts';
+import { SegmentWrites } from '../segment/segment-writes.ts';
+import { asStorageError, isDiskError, LogDirectoryLockedError, StorageError } from '../storage-error.ts';
 import { DirectoryCheckpoints } from './directory-checkpoints.ts';
-import {
-  readCleanShutdownMarker,
-  readPartitionMetadata,
-  removeCleanShutdownMarker,
-  writeCleanShutdownMarker,
-  writePartitionMetadata,
-} from './directory-files.ts';
-import { checkFolder, FolderTakenError, makeFolder } from './folder-claim.ts';
-import { FolderRetries } from './folder-retries.ts';
-import { folderContent, isLink, moveLogAway, removeEmptiedFolder, removeLogFolder } from './log-folders.ts';
-import type { MemoryLimit } from './memory-limit.ts';
+import { readCleanShutdownMarker, removeCleanShutdownMarker, writeCleanShutdownMarker } from './directory-files.ts';
+import { DirectoryLoader } from './directory-loader.ts';
+import { DirectorySpace } from './directory-space.ts';
+import type { CreateLogOptions, DirectoryHealth, FoundLog, LogDirectoryOptions } from './directory-types.ts';
+import { FolderChanges } from './folder-changes.ts';
 import { PendingRemovals } from './pending-removals.ts';
-import { APPEND_RESERVE_FRACTION, DiskSpaceGuard } from './reserved-space.ts';
-import { fullVolume, type SimulatedCondition } from './simulated-condition.ts';
+import type { SimulatedCondition } from './simulated-condition.ts';
 
-export type { RetentionOptions };
+export type { CreateLogOptions, FoundLog, LogDirectoryOptions, RetentionOptions };
 export { LogDirectoryLockedError };
-
-export interface LogDirectoryOptions extends SegmentWritesOptions {
-  /** One entry of `log.dirs`. The directory is created if it does not exist. */
-  readonly path: string;
-  readonly fileSystem: FileSystem;
-  readonly clock: Clock;
-  readonly timer: Timer;
-  readonly random: Random;
-  readonly logger: Logger;
-  /** `producer.id.expiration.ms` */
-  readonly producerIdExpirationMs: () => number;
-  readonly ages?: Ages;
-  /** `log.flush.offset.checkpoint.interval.ms`. No checkpoint is written unless an offset has changed. */
-  readonly recoveryPointCheckpointIntervalMs: number;
-  /** `log.flush.start.offset.checkpoint.interval.ms`. It applies only if it is below LOG_START_CHECKPOINT_DELAY_MS. */
-  readonly logStartOffsetCheckpointIntervalMs?: number;
-  /** The maximum size of the tail caches of all logs in this directory together. */
-  readonly tailCacheBytesMax: number;
-  /** The maximum size of one log's tail cache. */
-  readonly tailCacheBytesMaxPerLog: number;
-  /** The maximum number of idle files that stay open. */
-  readonly openFilesMax: number;
-  /** Schedules the start of queued writes; see LogEnvironment. The default is a microtask. */
-  readonly endOfIteration?: (action: () => void) => void;
-  /** The threads that recover logs after a crash. Without them, recovery runs on the event loop. */
-  readonly recovery?: RecoveryThreads;
-  /** Set only for an ephemeral broker. If it is set, the directory also frees deleted data without a delay. */
-  readonly memoryLimit?: MemoryLimit | undefined;
-  /** Called once if a read or write fails. All logs of this directory return KAFKA_STORAGE_ERROR from then on. */
-  readonly onOffline?: (error: Error) => void;
-  /**
-   * Called when a log's writes are paused for lack of disk space or file descriptors. Its pending appends cannot be
-   * acknowledged until the writes resume.
-   */
-  readonly onWritesPaused?: (log: PartitionLog) => void;
-}
-
-export interface CreateLogOptions {
-  readonly topic: string;
-  readonly partition: number;
-  readonly topicId: Uuid;
-  readonly config: LogConfig;
-}
-
-/** Identifies a log that `loadLogs` found on disk. */
-export interface FoundLog {
-  readonly topic: string;
-  readonly partition: number;
-  /** Whether this is a future log, left by an unfinished move into this directory. */
-  readonly isFuture: boolean;
-  /** ZERO_UUID if the folder has no valid `partition.metadata`. */
-  readonly topicId: Uuid;
-}
 
 /** The number of logs that are synced concurrently after recovery. */
 const CONCURRENT_FLUSHES = 8;
@@ -149,22 +77,16 @@ export class LogDirectory {
   /** From `meta.properties`. */
   #directoryId: Uuid = ZERO_UUID;
   #metadataLog: PartitionLog | null = null;
-  readonly #diskSpace = new DiskSpaceGuard(() => this.volumeSize(), APPEND_RESERVE_FRACTION);
-  /** The number of log folders created, and how many of them are known to be durable. */
-  #foldersCreated = 0;
-  #foldersSynced = 0;
-  readonly #admission: AppendAdmission;
-  /** Maps each log whose writes are paused (`topic-partition`) to the reason for the pause. */
-  readonly #heldLogs = new Map<string, string>();
   readonly #checkpoints: DirectoryCheckpoints;
   readonly #pendingRemovals: PendingRemovals;
-  readonly #retries: FolderRetries;
+  readonly #folders: FolderChanges;
+  readonly #space: DirectorySpace;
+  readonly #loader: DirectoryLoader;
   /** Null until `loadLogs` is called. */
   #opener: LogOpener | null = null;
   #retention: RetentionChecks | null = null;
   #memoryRetention: MemoryRetention | null = null;
   #cleaner: LogCleaner | null = null;
-  #simulatedFull: SimulatedCondition['full'] = null;
   #failure: StorageError | null = null;
   #closed = false;
 
@@ -185,16 +107,16 @@ export class LogDirectory {
       onFailure: (error) => this.#goOffline(error),
     });
     this.#pendingRemovals = new PendingRemovals({ ...options, skipsDelay: options.memoryLimit !== undefined });
-    this.#retries = new FolderRetries(options.timer);
-    const writes = new SegmentWrites(options);
-    this.#admission = new AppendAdmission({
-      path: options.path,
-      volumeSize: () => this.volumeSize(),
-      bytesInFlight: () => writes.bytesInFlight,
-      isSimulated: () => this.simulatesFullDisk,
-      clock: options.clock,
-      logger: options.logger,
+    const health: DirectoryHealth = { isOffline: () => this.offline, goOffline: (cause) => this.#goOffline(cause) };
+    this.#folders = new FolderChanges({
+      ...options,
+      ...health,
+      checkpoints: this.#checkpoints,
+      pendingRemovals: this.#pendingRemovals,
+      isCurrent: (log) => this.log(log.topicPartition.topic, log.topicPartition.partition) === log,
     });
+    const writes = new SegmentWrites(options);
+    this.#space = new DirectorySpace({ ...options, ...health }, writes);
     this.#environment = {
       fileSystem,
       clock: options.clock,
@@ -212,10 +134,10 @@ export class LogDirectory {
       storageFailed: (error) => this.#goOffline(error),
       reserveSpace: (bytes, log) => {
         this.checkMemoryRetention(log);
-        this.#diskSpace.take(bytes, writes.bytesInFlight);
+        this.#space.reserve(bytes);
       },
-      writesPaused: (log, error) => this.#writesPaused(log, error),
-      syncFolders: () => this.#syncFolders(),
+      writesPaused: (log, error) => this.#space.writesPaused(log, error, this.log(log.topic, log.partition)),
+      syncFolders: () => this.#folders.sync(),
       checkpointOutdated: () => this.#checkpoints.later(options.recoveryPointCheckpointIntervalMs),
       logStartOffsetAdvanced: (log) => {
         this.checkMemoryRetention(log);
@@ -226,6 +148,7 @@ export class LogDirectory {
       logTruncated: (log, logEndOffset) => this.#cleaner?.logTruncated(log, logEndOffset),
       checkpointNow: () => this.#checkpoints.write(),
     };
+    this.#loader = new DirectoryLoader(this.#environment, this.#checkpoints, this.#folders);
   }
 
   /** Locks the directory and reads its markers and checkpoints, but opens no log. Throws LogDirectoryLockedError. */
@@ -306,15 +229,16 @@ export class LogDirectory {
   async loadLogs(configOf: (log: FoundLog) => LogConfig | null): Promise<PartitionLog[]> {
     try {
       const { fileSystem, clock, timer, logger, recovery } = this.#options;
-      if (this.#cleanShutdownBrokerEpoch !== null) removeCleanShutdownMarker(fileSystem, this.path);
+      const cleanShutdown = this.#cleanShutdownBrokerEpoch !== null;
+      if (cleanShutdown) removeCleanShutdownMarker(fileSystem, this.path);
       const names = fileSystem.list(this.path);
-      const find = (name: string) => this.#findLog(name, configOf);
+      const scan = { path: this.path, cleanShutdown, configOf, logs: this.#logs, futureLogs: this.#futureLogs };
+      const find = (name: string) => this.#loader.find(name, scan);
       this.#opener = new LogOpener({ path: this.path, clock, timer, logger, names, find, recovery });
       await this.#opener.run();
       // Sync the recovered logs, so that a power loss can neither remove records that a consumer has read (KAFKA-10101)
       // nor restore truncated ones.
-      const afterCrash = this.#cleanShutdownBrokerEpoch === null;
-      const unsynced = [...this.#everyLog()].filter((log) => afterCrash || log.flushedEndOffset < log.logEndOffset);
+      const unsynced = [...this.#everyLog()].filter((log) => !cleanShutdown || log.flushedEndOffset < log.logEndOffset);
       for (let i = 0; i < unsynced.length; i += CONCURRENT_FLUSHES) {
         await Promise.all(unsynced.slice(i, i + CONCURRENT_FLUSHES).map((log) => log.flush()));
       }
@@ -326,112 +250,19 @@ export class LogDirectory {
     return [...this.#logs.values()];
   }
 
-  #findLog(name: string, configOf: (log: FoundLog) => LogConfig | null): FoundFolder | null {
-    const { fileSystem } = this.#options;
-    const parsed = parseDirectoryName(name);
-    if (parsed.kind === 'other' || parsed.kind === 'stray' || parsed.topic === CLUSTER_METADATA_TOPIC) return null;
-    const directory = `${this.path}/${name}`;
-    const content = folderContent(fileSystem, directory);
-    if (content === 'unusable') return null;
-    if (parsed.kind === 'delete') {
-      // The folder was marked for deletion before the restart, so it is removed without a further delay.
-      this.#pendingRemovals.removeDirectoryLater(directory, 0);
-      return null;
-    }
-    // Other programs may share the directory, so ignore a folder that is named like a partition (`app-2`) but holds no
-    // log.
-    if (content !== 'log') return null;
-    const { topic, partition } = parsed;
-    const isFuture = parsed.kind === 'future';
-    const topicId = readPartitionMetadata(fileSystem, directory) ?? ZERO_UUID;
-    const config = configOf({ topic, partition, topicId, isFuture });
-    if (config === null) {
-      this.#markStray(directory, { topic, partition, topicId, isFuture });
-      return null;
-    }
-    const found = { topic, partition, topicId, config };
-    return {
-      options: this.#loaderOptions(directory, found, this.#cleanShutdownBrokerEpoch !== null),
-      opened: (loaded) => {
-        const logs = isFuture ? this.#futureLogs : this.#logs;
-        const key = partitionDirectoryName(topic, partition);
-        const duplicate = logs.get(key);
-        if (duplicate !== undefined) {
-          throw new Error(`${directory} and ${duplicate.directory} hold the same partition. Move one of them away.`);
-        }
-        logs.set(key, this.#newLog(directory, found, loaded));
-      },
-    };
-  }
-
-  #markStray(directory: string, { topic, partition, topicId }: FoundLog): void {
-    const { fileSystem, logger } = this.#options;
-    if (isLink(fileSystem, directory)) {
-      logger.warn('ignoring a link to a log that is not in the cluster metadata', { directory, topicId });
-      return;
-    }
-    const renamedTo = this.#uniqueName({ topic, partition }, 'stray');
-    logger.warn('marked a log as stray: it is not in the cluster metadata', { directory, topicId, renamedTo });
-    moveLogAway(fileSystem, directory, `${this.path}/${renamedTo}`);
-  }
-
-  #uniqueName({ topic, partition }: TopicPartition, suffix: 'delete' | 'stray' | 'future'): string {
-    return renamedDirectoryName(topic, partition, this.#options.random.bytes(16).toString('hex'), suffix);
-  }
-
   /**
    * Opens or creates `__cluster_metadata-0`, and always recovers and syncs it. The quorum owns this log, so `logs()`
    * does not include it.
    */
   async openMetadataLog(config: LogConfig): Promise<PartitionLog> {
-    const name = partitionDirectoryName(CLUSTER_METADATA_TOPIC, 0);
-    const directory = `${this.path}/${name}`;
-    const { fileSystem } = this.#options;
-    const existed = fileSystem.exists(directory);
-    if (!existed) {
-      fileSystem.makeDirectory(directory);
-      this.#foldersCreated++;
-    }
-    if (readPartitionMetadata(fileSystem, directory) === null) {
-      writePartitionMetadata(fileSystem, directory, ONE_UUID);
-    }
-    const log = this.#load(
-      directory,
-      { topic: CLUSTER_METADATA_TOPIC, partition: 0, topicId: ONE_UUID, config },
-      false,
-    );
-    if (!existed) log.created();
+    const options = { topic: CLUSTER_METADATA_TOPIC, partition: 0, topicId: ONE_UUID, config };
+    const directory = `${this.path}/${partitionDirectoryName(options.topic, options.partition)}`;
+    const isNew = this.#folders.prepareMetadataLog(directory);
+    const log = this.#loader.load(directory, options, false);
+    if (isNew) log.created();
     this.#metadataLog = log;
     await log.flush();
     return log;
-  }
-
-  #load(directory: string, log: CreateLogOptions, cleanShutdown: boolean): PartitionLog {
-    return this.#newLog(directory, log, loadLog(this.#loaderOptions(directory, log, cleanShutdown)));
-  }
-
-  #loaderOptions(directory: string, log: CreateLogOptions, cleanShutdown: boolean): LogLoaderOptions {
-    const { topic, partition, config } = log;
-    const name = partitionDirectoryName(topic, partition);
-    const metadata = topic === CLUSTER_METADATA_TOPIC;
-    return {
-      topicPartition: { topic, partition },
-      environment: this.#environment,
-      directory,
-      config,
-      nowMs: this.#environment.clock.nowMs(),
-      cleanShutdown,
-      logStartOffsetCheckpoint: metadata ? 0 : this.#checkpoints.logStartOffset(name),
-      recoveryPointCheckpoint: metadata ? 0 : this.#checkpoints.recoveryPoint(name),
-      highWatermarkCheckpoint: metadata ? 0 : (this.#checkpoints.highWatermarks.get(name) ?? 0),
-      maybeCompacted: config.cleanupPolicy.compact || this.#checkpoints.wasCleaned(name),
-    };
-  }
-
-  #newLog(directory: string, log: CreateLogOptions, loaded: LoadedLog): PartitionLog {
-    const { topic, partition, topicId, config } = log;
-    const environment = this.#environment;
-    return new PartitionLog({ topicPartition: { topic, partition }, topicId, directory, config, environment, loaded });
   }
 
   log(topic: string, partition: number): PartitionLog | undefined {
@@ -452,14 +283,7 @@ export class LogDirectory {
 
   /** Returns the size of the volume. If the query fails, this takes the directory offline and returns null. */
   volumeSize(): VolumeSize | null {
-    if (this.#failure !== null) return null;
-    try {
-      const volume = this.#options.fileSystem.volumeSize(this.path);
-      return this.#simulatedFull === null ? volume : fullVolume(volume);
-    } catch (error) {
-      this.#goOffline(error);
-      return null;
-    }
+    return this.#space.volumeSize();
   }
 
   /**
@@ -467,32 +291,17 @@ export class LogDirectory {
    * writes to one of the target logs are paused, it returns the reason instead. No batch may then be appended.
    */
   admit(batches: readonly IncomingBatch[]): string | null {
-    const refusal = this.#refusalOf(batches);
-    if (refusal !== null) this.#simulatedFull?.refused();
-    return refusal;
-  }
-
-  #refusalOf(batches: readonly IncomingBatch[]): string | null {
-    let bytes = 0;
-    for (const { topic, partition, records } of batches) {
-      bytes += records?.length ?? 0;
-      const held = this.#heldLogs.size === 0 ? undefined : this.#heldLogs.get(partitionDirectoryName(topic, partition));
-      if (held !== undefined) return held;
-    }
-    return this.#admission.admit(bytes);
+    return this.#space.admit(batches);
   }
 
   /** Replaces the simulated condition of the disk. The change takes effect at once. */
-  simulate({ full, delay }: SimulatedCondition): void {
-    this.#simulatedFull = full;
-    this.#diskSpace.forgetMeasurement();
-    this.#admission.forgetMeasurement();
-    this.#environment.writes.delayBy(delay);
-    if (full === null) for (const log of this.#everyLog()) log.retryPausedWrites();
+  simulate(condition: SimulatedCondition): void {
+    this.#space.simulate(condition);
+    if (condition.full === null) for (const log of this.#everyLog()) log.retryPausedWrites();
   }
 
   get simulatesFullDisk(): boolean {
-    return this.#simulatedFull !== null;
+    return this.#space.simulatesFullDisk;
   }
 
   /** The number of current and future logs, which decides where a new log is placed. */
@@ -522,70 +331,15 @@ export class LogDirectory {
   }
 
   #create(options: CreateLogOptions, logs: Map<string, PartitionLog>): PartitionLog {
-    const { fileSystem } = this.#options;
     const name = partitionDirectoryName(options.topic, options.partition);
     if (this.#failure !== null) throw this.#failure;
     if (logs.has(name)) throw new Error(`log ${name} already exists in ${this.path}`);
-    if (this.#retries.has(`${this.path}/${name}`)) {
-      throw new FolderTakenError(`${this.path}/${name} is still being deleted. Close the program that uses its files.`);
-    }
-    let created: string | null = null;
-    try {
-      // Check the folder name without the `-future` suffix, because a future log is renamed to it after catching up.
-      const content = checkFolder(fileSystem, this.path, name, options.topicId);
-      // If the user has a folder of that name, the log lives under a future log's name, which a start also recognises.
-      const folder = logs === this.#logs && content !== 'foreign' ? name : this.#uniqueName(options, 'future');
-      const directory = `${this.path}/${folder}`;
-      if (folder !== name && content === 'foreign') this.#checkNameLength(options, folder);
-      if (folder !== name || content === 'missing') created = directory;
-      this.#checkpoints.forget(name);
-      makeFolder(fileSystem, this.path, folder);
-      this.#foldersCreated++;
-      writePartitionMetadata(fileSystem, directory, options.topicId);
-      const log = this.#load(directory, options, true);
+    return this.#folders.create(options, logs === this.#futureLogs, (directory) => {
+      const log = this.#loader.load(directory, options, true);
       log.created();
       logs.set(name, log);
-      if (logs === this.#logs && folder !== name) this.#warnOfTakenName(log);
       return log;
-    } catch (error) {
-      if (error instanceof FolderTakenError) throw error;
-      if (!isShortage(error)) throw this.#goOffline(error);
-      if (created !== null) this.#removeNow(created);
-      throw asStorageError(error);
-    }
-  }
-
-  /** A start could not find a log whose folder has only a part of the topic's name. */
-  #checkNameLength({ topic, partition }: TopicPartition, folder: string): void {
-    const name = partitionDirectoryName(topic, partition);
-    if (folder.startsWith(`${name}.`)) return;
-    throw new FolderTakenError(`${this.path}/${name} holds files that no broker wrote. Move the folder away.`);
-  }
-
-  #warnOfTakenName({ topicPartition: { topic, partition }, directory }: PartitionLog): void {
-    this.#options.logger.warn(
-      "a partition's folder name is taken by files that no broker wrote; using another folder",
-      {
-        taken: `${this.path}/${partitionDirectoryName(topic, partition)}`,
-        directory,
-      },
-    );
-  }
-
-  #syncFolders(): void {
-    const made = this.#foldersCreated;
-    if (made === this.#foldersSynced) return;
-    this.fileSystem.syncDirectory(this.path);
-    this.#foldersSynced = made;
-  }
-
-  #removeNow(directory: string): void {
-    try {
-      removeLogFolder(this.#options.fileSystem, directory);
-    } catch (error) {
-      if (isHeld(error) || isHandleShortage(error)) this.#retries.later(directory, () => this.#removeNow(directory));
-      else this.#goOffline(error);
-    }
+    });
   }
 
   /**
@@ -613,7 +367,7 @@ export class LogDirectory {
     const log = this.#logs.get(name);
     if (log === undefined) return undefined;
     this.#logs.delete(name);
-    this.#heldLogs.delete(name);
+    this.#space.logReleased(name);
     this.#releasedLogs.set(name, log);
     this.#cleaner?.logDeleted(name);
     return log;
@@ -622,25 +376,10 @@ export class LogDirectory {
   /** Stops a log that has been unregistered, and schedules the removal of its folder. */
   discard(log: PartitionLog): void {
     const { topic, partition } = log.topicPartition;
-    const { fileSystem } = this.#options;
     const name = partitionDirectoryName(topic, partition);
     if (this.#releasedLogs.get(name) === log) this.#releasedLogs.delete(name);
     log.stop(new StorageError(`${name} was deleted`));
-    if (this.#failure !== null) return;
-    const directory = `${this.path}/${this.#uniqueName(log.topicPartition, 'delete')}`;
-    try {
-      moveLogAway(fileSystem, log.directory, directory);
-    } catch (error) {
-      // A rename fails on a full disk, while another program holds a file on Windows, and if the folder is a link to
-      // another disk. Delete the files immediately instead, which also frees space.
-      if (isShortage(error) || isHeld(error) || (error as NodeJS.ErrnoException).code === 'EXDEV') {
-        for (const folder of [log.directory, directory]) this.#removeNow(folder);
-      } else this.#goOffline(error);
-      return;
-    }
-    log.moveTo(directory);
-    this.#pendingRemovals.removeDirectoryLater(directory, log.config.fileDeleteDelayMs);
-    this.#environment.checkpointOutdated();
+    if (this.#failure === null && this.#folders.removeLater(log)) this.#environment.checkpointOutdated();
   }
 
   /**
@@ -659,52 +398,10 @@ export class LogDirectory {
     return log;
   }
 
-  /**
-   * Renames the folder of an adopted future log to its final name. If the user has a folder of that name, the log stays
-   * where it is until the next start. If Windows refuses because a file is open, the rename is retried. The log is
-   * durable under either name.
-   */
+  /** Renames the folder of an adopted future log to its final name. */
   renameToCurrent(log: PartitionLog): void {
-    const { topic, partition } = log.topicPartition;
     if (this.#failure !== null) throw this.#failure;
-    const directory = `${this.path}/${partitionDirectoryName(topic, partition)}`;
-    const { fileSystem } = this.#options;
-    try {
-      if (fileSystem.exists(directory) && !removeEmptiedFolder(fileSystem, directory)) {
-        this.#warnOfTakenName(log);
-        return;
-      }
-      log.closeFiles();
-      fileSystem.rename(log.directory, directory);
-      log.moveTo(directory);
-    } catch (error) {
-      if (!isHeld(error) && !isHandleShortage(error)) throw this.#goOffline(error);
-      this.#retries.later(log.directory, () => this.#retryRename(log));
-      return;
-    }
-    this.#foldersCreated++;
-    log.created();
-    try {
-      this.#syncFolders();
-    } catch (error) {
-      // If the directory could not be synced for lack of disk space or file descriptors, the log's next sync makes the
-      // rename durable. A power loss before that sync is safe: it leaves a future log in the directory that the
-      // metadata names, and the next start adopts that log.
-      if (!isShortage(error) || isFailedSync(error)) throw this.#goOffline(error);
-    }
-  }
-
-  #retryRename(log: PartitionLog): void {
-    const { topic, partition } = log.topicPartition;
-    if (this.log(topic, partition) !== log) return;
-    // The log cleaner refers to files by path.
-    log.pauseCleaning();
-    try {
-      this.renameToCurrent(log);
-    } catch (error) {
-      this.#goOffline(error);
-    }
-    log.resumeCleaning();
+    this.#folders.renameToCurrent(log);
   }
 
   /** Returns the offset at which the log's last compaction ended, or null if it was never compacted. */
@@ -742,7 +439,7 @@ export class LogDirectory {
     this.#retention?.stop();
     this.#memoryRetention?.stop();
     this.#pendingRemovals.cancel();
-    this.#retries.stop();
+    this.#folders.stop();
   }
 
   /** Starts the log cleaner, which runs until `close`. */
@@ -778,25 +475,6 @@ export class LogDirectory {
   /** Checkpoints the recovery points and log start offsets synchronously. */
   checkpoint(): void {
     if (this.#failure === null) this.#checkpoints.checkpoint();
-  }
-
-  #writesPaused(topicPartition: TopicPartition, error: StorageError | null): void {
-    const { topic, partition } = topicPartition;
-    const name = partitionDirectoryName(topic, partition);
-    if (error === null) {
-      this.#heldLogs.delete(name);
-      this.#options.logger.info('writes resumed', { log: name });
-      return;
-    }
-    this.#simulatedFull?.refused();
-    this.#options.logger.error('writes paused: no disk space or file descriptors left', {
-      log: name,
-      reason: error.message,
-    });
-    const log = this.#logs.get(name);
-    if (log === undefined) return;
-    this.#heldLogs.set(name, error.message);
-    this.#options.onWritesPaused?.(log);
   }
 
   #goOffline(cause: unknown): StorageError {

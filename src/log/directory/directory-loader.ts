@@ -1,0 +1,102 @@
+/** Turns the folders of a log directory into logs. */
+import { CLUSTER_METADATA_TOPIC } from '../../base/topic-name.ts';
+import { ZERO_UUID } from '../../base/uuid.ts';
+import type { LogConfig } from '../log-config.ts';
+import type { LogEnvironment } from '../log-environment.ts';
+import { parseDirectoryName, partitionDirectoryName } from '../log-files.ts';
+import { PartitionLog } from '../partition-log.ts';
+import { type LoadedLog, type LogLoaderOptions, loadLog } from '../recovery/log-loader.ts';
+import type { FoundFolder } from '../recovery/log-opener.ts';
+import type { DirectoryCheckpoints } from './directory-checkpoints.ts';
+import { readPartitionMetadata } from './directory-files.ts';
+import type { CreateLogOptions, FoundLog } from './directory-types.ts';
+import type { FolderChanges } from './folder-changes.ts';
+import { folderContent } from './log-folders.ts';
+
+/** The inputs of the scan at start-up, and the maps that receive its logs. */
+interface DirectoryScan {
+  readonly path: string;
+  readonly cleanShutdown: boolean;
+  readonly configOf: (log: FoundLog) => LogConfig | null;
+  readonly logs: Map<string, PartitionLog>;
+  readonly futureLogs: Map<string, PartitionLog>;
+}
+
+export class DirectoryLoader {
+  readonly #environment: LogEnvironment;
+  readonly #checkpoints: DirectoryCheckpoints;
+  readonly #folders: FolderChanges;
+
+  constructor(environment: LogEnvironment, checkpoints: DirectoryCheckpoints, folders: FolderChanges) {
+    this.#environment = environment;
+    this.#checkpoints = checkpoints;
+    this.#folders = folders;
+  }
+
+  /** Returns how to open the folder `name`, or null if it holds no log to open. Disposes of deleted and stray logs. */
+  find(name: string, scan: DirectoryScan): FoundFolder | null {
+    const { fileSystem, pendingRemovals } = this.#environment;
+    const parsed = parseDirectoryName(name);
+    if (parsed.kind === 'other' || parsed.kind === 'stray' || parsed.topic === CLUSTER_METADATA_TOPIC) return null;
+    const directory = `${scan.path}/${name}`;
+    const content = folderContent(fileSystem, directory);
+    if (content === 'unusable') return null;
+    if (parsed.kind === 'delete') {
+      // The folder was marked for deletion before the restart, so it is removed without a further delay.
+      pendingRemovals.removeDirectoryLater(directory, 0);
+      return null;
+    }
+    // Other programs may share the directory, so ignore a folder that is named like a partition (`app-2`) but holds no
+    // log.
+    if (content !== 'log') return null;
+    const { topic, partition } = parsed;
+    const isFuture = parsed.kind === 'future';
+    const topicId = readPartitionMetadata(fileSystem, directory) ?? ZERO_UUID;
+    const config = scan.configOf({ topic, partition, topicId, isFuture });
+    if (config === null) {
+      this.#folders.markStray(directory, { topic, partition, topicId, isFuture });
+      return null;
+    }
+    const found = { topic, partition, topicId, config };
+    return {
+      options: this.#loaderOptions(directory, found, scan.cleanShutdown),
+      opened: (loaded) => {
+        const logs = isFuture ? scan.futureLogs : scan.logs;
+        const key = partitionDirectoryName(topic, partition);
+        const duplicate = logs.get(key);
+        if (duplicate !== undefined) {
+          throw new Error(`${directory} and ${duplicate.directory} hold the same partition. Move one of them away.`);
+        }
+        logs.set(key, this.#newLog(directory, found, loaded));
+      },
+    };
+  }
+
+  load(directory: string, log: CreateLogOptions, cleanShutdown: boolean): PartitionLog {
+    return this.#newLog(directory, log, loadLog(this.#loaderOptions(directory, log, cleanShutdown)));
+  }
+
+  #loaderOptions(directory: string, log: CreateLogOptions, cleanShutdown: boolean): LogLoaderOptions {
+    const { topic, partition, config } = log;
+    const name = partitionDirectoryName(topic, partition);
+    const metadata = topic === CLUSTER_METADATA_TOPIC;
+    return {
+      topicPartition: { topic, partition },
+      environment: this.#environment,
+      directory,
+      config,
+      nowMs: this.#environment.clock.nowMs(),
+      cleanShutdown,
+      logStartOffsetCheckpoint: metadata ? 0 : this.#checkpoints.logStartOffset(name),
+      recoveryPointCheckpoint: metadata ? 0 : this.#checkpoints.recoveryPoint(name),
+      highWatermarkCheckpoint: metadata ? 0 : (this.#checkpoints.highWatermarks.get(name) ?? 0),
+      maybeCompacted: config.cleanupPolicy.compact || this.#checkpoints.wasCleaned(name),
+    };
+  }
+
+  #newLog(directory: string, log: CreateLogOptions, loaded: LoadedLog): PartitionLog {
+    const { topic, partition, topicId, config } = log;
+    const environment = this.#environment;
+    return new PartitionLog({ topicPartition: { topic, partition }, topicId, directory, config, environment, loaded });
+  }
+}
