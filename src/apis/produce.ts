@@ -13,20 +13,16 @@
  * TRANSACTION_ABORTABLE, CONCURRENT_TRANSACTIONS (from version 12), NOT_ENOUGH_REPLICAS,
  * NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT or KAFKA_STORAGE_ERROR.
  *
- * Batches are normally appended before `handle` returns, so a connection's requests can be pipelined. The append is
- * deferred if a batch opens a transaction and must be verified by the coordinator (produce-verification.ts). It is also
- * deferred if a batch is large, or a request with several batches uses up its time budget (ordered-appends.ts). In all
- * these cases, later requests on the connection wait until the whole request is appended.
+ * Batches are normally appended before `handle` returns, so a connection's requests can be pipelined.
+ * produce-order.ts lists the exceptions, in which later requests on the connection wait.
  *
  * A request with acks=0 has no response, so an error is reported by closing the connection.
  */
 
 import { mayReportItem } from '../base/event-allowance.ts';
-import type { SliceBudget } from '../base/steps.ts';
 import { type AppendEntry, type EntryResult, failedEntry, type LargeBatch } from '../replication/append-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { InputOf } from '../wire/codec.ts';
-import type { ConnectionContext } from '../wire/connection-context.ts';
 import { type ErrorName, errorCode, errors, KafkaError } from '../wire/errors.ts';
 import { ATTRIBUTES_POSITION, attributes, isTransactional, MAGIC_POSITION } from '../wire/records/record-batch.ts';
 import { type ProduceRequest, produceRequest, produceResponse } from '../wire/schema/produce.ts';
@@ -35,24 +31,20 @@ import type { Handler, RequestContext } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import { type Appended, OrderedAppends } from './produce/ordered-appends.ts';
-import type { ProduceVerification } from './produce/produce-verification.ts';
+import { ProduceOrder, type ProduceOrderServices } from './produce/produce-order.ts';
 import { RejectedFirstBatches } from './produce/rejected-first-batches.ts';
 import { type Admit, rejectUnadmitted, rewindsWholeRequest } from './produce/whole-request-rewind.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
-export interface ProduceServices {
-  /** Briefly delays a request for partitions that this broker does not know yet. See new-topic-wait.ts. */
-  readonly waitForNewTopics?: (entries: readonly AppendEntry[]) => Promise<void> | undefined;
+export interface ProduceServices extends ProduceOrderServices {
   /** Decides whether the broker has capacity for each batch. If this function is absent, every batch is admitted. */
   readonly admit?: Admit;
   /** Called for each batch that fails, so that the failure can be logged. */
   readonly onBatchRejected?: (batch: RejectedBatch, context: RequestContext) => void;
   readonly partitions: Pick<HostedPartitions, 'append'>;
-  readonly verification: Pick<ProduceVerification, 'verify'>;
   readonly metadata: MetadataView;
   readonly quotas: Pick<ClientQuotas, 'chargeProduced'>;
-  readonly timeBudget: SliceBudget;
 }
 
 type Topic = ProduceRequest['topicData'][number];
@@ -68,19 +60,10 @@ const adminClientId = '__admin_client';
 const noEntries: readonly AppendEntry[] = [];
 
 export function produceHandler(services: ProduceServices): Handler<typeof produceRequest, typeof produceResponse> {
-  /** For each connection, the most recent request that has not been fully appended yet. */
-  const waiting = new WeakMap<ConnectionContext, Promise<unknown>>();
   const firstBatches = new RejectedFirstBatches();
-  const holdLaterRequests = (connection: ConnectionContext, appended: Promise<unknown>): void => {
-    // The map entry is removed a few microtasks after the append. A request that arrives in between waits for the entry
-    // needlessly, but only briefly.
-    const ended = appended
-      .catch(() => {})
-      .then(() => {
-        if (waiting.get(connection) === ended) waiting.delete(connection);
-      });
-    waiting.set(connection, ended);
-  };
+  const order = new ProduceOrder(services, (request, context, verified) =>
+    prepareAppends(services, firstBatches, request, context, verified),
+  );
   return {
     request: produceRequest,
     response: produceResponse,
@@ -104,12 +87,6 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
           firstBatches.rejected(connection, entry, 'UNKNOWN_TOPIC_ID');
         }
       }
-      const verified = services.verification.verify(request.transactionalId, context.apiVersion, entries.known);
-      const earlier = waiting.get(connection);
-      const topicsKnown = rewindsWholeRequest(context.apiVersion)
-        ? services.waitForNewTopics?.(entries.known)
-        : undefined;
-      const before = topicsKnown === undefined ? earlier : Promise.all([earlier, topicsKnown]);
       const complete = (appended: readonly Appended[]) => {
         const results = joined(appended);
         const finish = (known: readonly EntryResult[]) => {
@@ -124,18 +101,8 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
         };
         return results instanceof Promise ? results.then(finish) : finish(results);
       };
-      const appended =
-        before === undefined && !(verified instanceof Promise)
-          ? append(services, firstBatches, request, context, verified)
-          : Promise.all([verified, before]).then(async ([known]) => {
-              // This request resumes as soon as the previous request is appended, which bypasses the connection's own
-              // check of the time budget. The budget is therefore checked here.
-              if (services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
-              return append(services, firstBatches, request, context, known);
-            });
-      if (!(appended instanceof Promise)) return complete(appended);
-      holdLaterRequests(connection, appended);
-      return appended.then(complete);
+      const appended = order.append(request, context, entries.known);
+      return appended instanceof Promise ? appended.then(complete) : complete(appended);
     },
 
     failed(request, error, message) {
@@ -153,13 +120,13 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
   };
 }
 
-function append(
+function prepareAppends(
   services: ProduceServices,
   firstBatches: RejectedFirstBatches,
   request: ProduceRequest,
   context: RequestContext,
   verified: readonly AppendEntry[],
-): Appended[] | Promise<Appended[]> {
+): OrderedAppends {
   const { connection } = context;
   const rewinds = rewindsWholeRequest(context.apiVersion);
   const screened = rewinds ? verified : firstBatches.screen(connection, verified);
@@ -176,7 +143,7 @@ function append(
       onLargeBatch,
       onRejected: rewinds ? undefined : (entry, error) => firstBatches.rejected(connection, entry, error),
     });
-  return new OrderedAppends(entries, appendSome, services.timeBudget, context.usage).run();
+  return new OrderedAppends(entries, appendSome, services.timeBudget, context.usage);
 }
 
 /** An injected error is a rejection like any other, so a producer's second batch cannot overtake the failed one. */
