@@ -322,6 +322,10 @@ export class FakeLog implements ReplicaLog {
     return Math.min(this.firstUnstableOffset ?? highWatermark, highWatermark);
   }
 
+  async flush(): Promise<void> {
+    await this.#write?.promise;
+  }
+
   abortedTransactions(): AbortedTransaction[] {
     return this.aborted;
   }
