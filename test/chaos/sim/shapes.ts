@@ -82,7 +82,3 @@ export function shapeOf(seed: number): Shape {
   const name = `${shape.name}, with share groups`;
   return { ...shape, name, settings: `${shape.settings}${SHARE_SETTINGS}`, hasShareGroups: true };
 }
-
-export function shapeNamed(name: string): Shape {
-  return SHAPES.find((shape) => shape.name === name)!;
-}

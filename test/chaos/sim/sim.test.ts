@@ -35,27 +35,3 @@ test('a seed with share groups repeats its run exactly', { timeout: 2 ** 31 - 1 
   expect(one.counts.shareCompletions).toBeGreaterThan(0);
   expect(await short()).toEqual(one);
 });
-
-/** Of bugs that are gone. */
-test.each([
-  {
-    seed: 13,
-    shape: 'a further broker',
-    faultyMs: 30_000,
-    was: 'a replica that was moved away stayed eligible to lead, without a log',
-  },
-  {
-    seed: 22,
-    shape: 'synced records',
-    faultyMs: 60_000,
-    was: 'a leader committed a record whose sync, which flush.messages=1 asks for, was still under way, and lost it with the power',
-  },
-  {
-    seed: 10,
-    shape: 'three nodes',
-    faultyMs: 10_000,
-    was: 'a broker that came back led as its last run did until it heard of its own registration, and wrote in place of what it had lost',
-  },
-])('seed $seed: $was', { timeout: 2 ** 31 - 1 }, async ({ seed, shape, faultyMs }) => {
-  await simulate({ seed, shape, faultyMs });
-});

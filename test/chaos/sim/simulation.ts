@@ -16,7 +16,7 @@ import { History } from './history.ts';
 import { runLogKeeper } from './log-keeper.ts';
 import { runProducer, runWanderingProducer } from './producers.ts';
 import { runQuorumAdministrator } from './quorum-administrator.ts';
-import { type Shape, shapeNamed, shapeOf } from './shapes.ts';
+import { type Shape, shapeOf } from './shapes.ts';
 import { configureShareGroups, runShareMembers } from './share-members.ts';
 import { NO_SHARE_COUNTS, SHARE_GROUPS, type ShareCounts, ShareWatch } from './share-watch.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
@@ -47,8 +47,6 @@ export interface SimulationResult {
 export interface SimulationOptions {
   readonly seed: number;
   readonly faultyMs?: number;
-  /** By name; the seed's own when absent. */
-  readonly shape?: string;
   /** Gets what the nodes log and what is done to them. */
   readonly trace?: (text: string) => void;
 }
@@ -104,9 +102,9 @@ class World {
   #clientFailure: unknown = null;
   #votersAreBusy = false;
 
-  constructor({ seed, faultyMs = FAULTY_MS, shape, trace }: SimulationOptions) {
+  constructor({ seed, faultyMs = FAULTY_MS, trace }: SimulationOptions) {
     this.#random = new SeededRandom(seed);
-    this.#shape = shape === undefined ? shapeOf(seed) : shapeNamed(shape);
+    this.#shape = shapeOf(seed);
     this.#faultyMs = faultyMs;
     const time = this.#time;
     this.#trace = trace === undefined ? null : (text) => trace(`${(time.nowMs / 1000).toFixed(3)} ${text}`);
