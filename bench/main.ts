@@ -1,9 +1,4 @@
-// npm run bench -- <name> | all [--quick | --smoke] [--alone] [--cold-clients] [--json <file>]: figures beside the project's targets, and as JSON.
-//   --alone: without Apache Kafka beside. The JSON is in bench/results when no other file is named.
-//   --cold-clients: a new virtual machine for each run of a Java client.
-// npm run bench -- compare [<folder>]: what is slower in a folder of such JSON files than in bench/baselines.
-// npm run bench -- report [<folder>]: writes them into bench/last-run.md and docs/benchmarks.md, and makes them the baselines.
-// npm run profile -- <name>: see profile.ts.
+// The command line of `npm run bench`. bench/README.md describes the commands and flags.
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +11,6 @@ import { takeRaw } from './harness/raw.ts';
 import { leaveApacheKafkaOut } from './harness/side-by-side.ts';
 import { takeWatchRows } from './harness/watch.ts';
 import { printGoals } from './report/goals.ts';
-import { writeReport } from './report/report.ts';
 import {
   COLD_CLIENTS_MARK,
   compare,
@@ -196,6 +190,7 @@ async function runBench(name: string, { title, run, printSummary }: Bench, optio
   const seconds = Math.round((performance.now() - startMs) / 1000);
   printRows(`${title} (${seconds} s)`, rows);
   printSummary?.(rows);
+  console.log(`\nEnvironment: ${machine}`);
   if (options.size === 'smoke')
     console.log('\nA smoke run only shows that the benchmark works. Its figures mean nothing.');
   return { bench: name, title, machine, size: options.size, seconds, rows, raw: takeRaw() };
@@ -235,8 +230,8 @@ function profileThisProcess(args: readonly string[]): number {
 
 function printUsage(): void {
   console.log('npm run bench -- <name> | all [--quick | --smoke] [--alone] [--cold-clients] [--json <file>]');
-  console.log('npm run bench -- compare [<folder of JSON files>]\nnpm run bench -- report [<folder of JSON files>]');
-  console.log('npm run profile -- <name> [--quick | --smoke]\n');
+  console.log('npm run bench -- --profile <name> [--quick | --smoke]');
+  console.log('npm run bench -- compare <folder of earlier results> [<folder of later results>]\n');
   for (const [name, { title }] of Object.entries(benches))
     console.log(`  ${name.padEnd(20)} ${title.replace(`${name}: `, '')}`);
   console.log('\n`all` omits the benchmarks that are marked "run separately".');
@@ -249,11 +244,7 @@ async function runCommand(words: readonly string[]): Promise<number> {
   if (isProfiled || args.includes('--alone')) leaveApacheKafkaOut();
   if (args.includes('--cold-clients')) keepClientsCold();
   if (command === 'all') return (await runAll({ size })) ? 0 : 1;
-  if (command === 'compare') return compare(args[0] ?? resultsPath) ? 0 : 1;
-  if (command === 'report') {
-    writeReport(args[0] ?? resultsPath);
-    return 0;
-  }
+  if (command === 'compare' && args[0] !== undefined) return compare(args[0], args[1] ?? resultsPath) ? 0 : 1;
   const bench = command === undefined ? undefined : benches[command];
   if (command === undefined || bench === undefined) {
     printUsage();

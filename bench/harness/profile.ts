@@ -1,5 +1,5 @@
 /**
- * npm run profile -- <bench>: Ottla alone, each broker's process with V8's own profilers, which write a .cpuprofile and a .heapprofile
+ * npm run bench -- --profile <name>: Ottla alone, each broker's process with V8's own profilers, which write a .cpuprofile and a .heapprofile
  * when the process ends. Benches that measure in this process are run in one that is profiled.
  */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';

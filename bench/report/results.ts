@@ -25,7 +25,6 @@ const TOLERANCE = 1.25;
 export const COLD_CLIENTS_MARK = ', with --cold-clients';
 
 export const resultsPath = join(repositoryPath, 'bench', 'results');
-export const baselinesPath = join(repositoryPath, 'bench', 'baselines');
 
 /** Hardware and versions, and how busy the machine was before. */
 export function describeMachine(): string {
@@ -79,18 +78,18 @@ export function readResults(folder: string): Result[] {
     .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as Result); // written by us
 }
 
-/** Prints what became worse; true where nothing is. */
-export function compare(folder: string): boolean {
-  const baselines = new Map(readResults(baselinesPath).map((result) => [result.bench, result]));
+/** Prints the figures in `folder` that are worse than those in `baselineFolder`. Returns true if all compared figures pass. */
+export function compare(baselineFolder: string, folder: string): boolean {
+  const baselines = new Map(readResults(baselineFolder).map((result) => [result.bench, result]));
   let [compared, worse] = [0, 0];
   for (const { bench, size, rows, machine } of readResults(folder)) {
     const baseline = baselines.get(bench);
     if (baseline?.size !== size) {
-      console.log(`  ${bench} is left out: ${size} here, the baseline is ${baseline?.size ?? 'missing'}`);
+      console.log(`  Skipped ${bench}: this run is ${size}, but the baseline is ${baseline?.size ?? 'missing'}`);
       continue;
     }
     if (machine.endsWith(COLD_CLIENTS_MARK) !== baseline.machine.endsWith(COLD_CLIENTS_MARK)) {
-      console.log(`  ${bench} is left out: only one of it and its baseline had --cold-clients`);
+      console.log(`  Skipped ${bench}: only one of the two runs used --cold-clients`);
       continue;
     }
     const old = new Map(baseline.rows.map((row) => [row.name, row]));
@@ -105,7 +104,7 @@ export function compare(folder: string): boolean {
     }
   }
   console.log(`${worse} of ${compared} figures are worse than the baseline.`);
-  if (compared === 0) console.log(`There is nothing to compare in ${folder}: run a bench first.`);
+  if (compared === 0) console.log(`${baselineFolder} and ${folder} have no comparable results.`);
   return worse === 0 && compared > 0;
 }
 
