@@ -25,9 +25,9 @@ interface Bench {
   readonly title: string;
   readonly run: (options: BenchOptions) => Promise<BenchRow[]>;
   readonly printSummary?: (rows: readonly BenchRow[]) => void;
-  /** What is measured runs in this process. */
+  /** The measured code runs in the benchmark's own process, not in a broker process. */
   readonly isInProcess?: boolean;
-  /** `all --quick` has no time for it in its twenty minutes. */
+  /** `all` skips this benchmark, so that `all --quick` finishes within twenty minutes. */
   readonly isLong?: boolean;
 }
 
@@ -126,7 +126,7 @@ const benches: Record<string, Bench> = {
     isLong: true,
   },
   cost: {
-    title: 'cost: CPU time, memory and stalls for large inputs at every entry; --only <pattern> (run separately)',
+    title: 'cost: CPU time, memory and stalls for large Kafka, HTTP and file inputs; --only <pattern> (run separately)',
     run: async (options) => (await import('./cost/bench.ts')).benchCost(options),
     isLong: true,
   },
@@ -196,7 +196,7 @@ async function runBench(name: string, { title, run, printSummary }: Bench, optio
   return { bench: name, title, machine, size: options.size, seconds, rows, raw: takeRaw() };
 }
 
-/** Also what earlier runs left of the benches that are too long: it is one picture. */
+/** Runs the main set. The summary also includes earlier results of the long benchmarks from bench/results. */
 async function runAll(options: BenchOptions): Promise<boolean> {
   const failed: string[] = [];
   for (const [name, bench] of Object.entries(benches)) {
@@ -214,15 +214,15 @@ async function runAll(options: BenchOptions): Promise<boolean> {
   const results = readResults(resultsPath);
   const ran = results.filter(({ bench }) => benches[bench]?.isLong !== true);
   const total = ran.reduce((sum, { seconds }) => sum + seconds, 0);
-  console.log(`\n${ran.length} benches in ${Math.floor(total / 60)} min ${total % 60} s`);
+  console.log(`\n${ran.length} benchmarks ran in ${Math.floor(total / 60)} min ${total % 60} s`);
   printGoals(results);
   const earlier = results.filter((result) => !ran.includes(result)).map(({ bench }) => bench);
-  if (earlier.length > 0) console.log(`\nof earlier runs: ${earlier.join(', ')}`);
-  if (failed.length > 0) console.log(`\nfailed: ${failed.join(', ')}`);
+  if (earlier.length > 0) console.log(`\nIncluded from earlier runs: ${earlier.join(', ')}`);
+  if (failed.length > 0) console.log(`\nFailed: ${failed.join(', ')}`);
   return failed.length === 0;
 }
 
-/** An own process for what is measured in one. */
+/** Reruns an in-process benchmark in a child process that has the profilers enabled. */
 function profileThisProcess(args: readonly string[]): number {
   const main = fileURLToPath(import.meta.url);
   return spawnSync(process.execPath, [...profileArguments(), main, ...args], { stdio: 'inherit' }).status ?? 1;
@@ -251,7 +251,7 @@ async function runCommand(words: readonly string[]): Promise<number> {
     return command === undefined ? 0 : 1;
   }
   const jsonAt = args.indexOf('--json');
-  // What a profiled process needs is no result: it stands beside its profiles.
+  // Profiling distorts the figures, so they are stored with the profiles instead of with the results.
   const folder = isProfiled ? startProfiling(command) : resultsPath;
   const file = (jsonAt === -1 ? undefined : args[jsonAt + 1]) ?? join(folder, `${command}.json`);
   if (isProfiled && bench.isInProcess === true) {
@@ -269,6 +269,7 @@ async function runCommand(words: readonly string[]): Promise<number> {
   return 0;
 }
 
-// Some machines have it for everybody. Each Node process then reads all certificates before anything else, which takes as long as a start.
+// Some machines set this variable globally. Every Node.js process then loads all certificates first, which takes as long as starting a
+// broker.
 delete process.env['NODE_EXTRA_CA_CERTS'];
 process.exitCode = await runCommand(process.argv.slice(2)).finally(stopWarmClients);

@@ -1,4 +1,4 @@
-// Other people's clients, each with the defaults that its users have: kafkajs in this process, confluent-kafka (librdkafka) in Python.
+// Measures third-party clients with mostly default settings: kafkajs in this process, and confluent-kafka (librdkafka) in Python.
 import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
@@ -11,15 +11,15 @@ import { cpuSeconds } from '../harness/watch.ts';
 
 const RECORD_BYTES = 1000;
 const RECORDS_IN_SEND = 100;
-/** How many more records confluent-kafka gets, which is that much faster. */
+/** confluent-kafka gets this many times as many records, because it is about that much faster. */
 const CONFLUENT_TIMES = 5;
-/** Sends of kafkajs that wait at the same time. */
+/** The number of concurrent `send` calls of kafkajs. */
 const SENDS = 4;
 
 interface Rates {
   readonly produce: number;
   readonly consume: number;
-  /** Processor time of the broker for both, in microseconds per record. */
+  /** The broker's CPU time for producing and consuming, in microseconds per record. */
   readonly cpu: number;
 }
 
@@ -53,7 +53,7 @@ async function kafkajsRates(
   await consumer.connect();
   await consumer.subscribe({ topic, fromBeginning: true });
   let seen = 0;
-  // The first group of a broker waits for the offsets topic to be made: that is no part of consuming.
+  // The clock starts after the join, because a broker's first group must wait for the offsets topic to be created.
   let joinedMs = 0;
   consumer.on(consumer.events.GROUP_JOIN, () => {
     joinedMs = performance.now();
@@ -88,7 +88,7 @@ export async function benchClients({ size }: BenchOptions): Promise<BenchRow[]> 
     const more = records * CONFLUENT_TIMES;
     const rates = (broker: RunningBroker) => confluentRates(python.tools.python, broker, more);
     clients.push({ name: 'confluent', records: more, rates });
-  } else console.log(`  confluent-kafka is left out: ${python.what} missing`);
+  } else console.log(`  Skipped confluent-kafka: ${python.what} missing`);
   const rows: BenchRow[] = [];
   for (const { name, records: count, rates } of clients) {
     const samples = await alternate(ROUNDS[size], async (kind): Promise<Rates & Record<string, number>> => {
@@ -106,8 +106,8 @@ export async function benchClients({ size }: BenchOptions): Promise<BenchRow[]> 
     const client = name === 'kafkajs' ? 'kafkajs' : 'confluent-kafka';
     rows.push(
       rowOf(samples, 'produce', { name: `${client} produces ${RECORD_BYTES} B`, unit: 'records/s' }),
-      rowOf(samples, 'consume', { name: `${client} consumes them`, unit: 'records/s' }),
-      rowOf(samples, 'cpu', { name: `${client}: broker CPU for both, per record`, unit: 'µs' }),
+      rowOf(samples, 'consume', { name: `${client} consumes ${RECORD_BYTES} B`, unit: 'records/s' }),
+      rowOf(samples, 'cpu', { name: `${client}: broker CPU per record produced and consumed`, unit: 'µs' }),
     );
   }
   return rows;

@@ -1,5 +1,5 @@
-// Many partitions over three brokers, each with a replica on all of them: creating them, the loss of the broker that leads a third of
-// them, its return, and a restart of the whole cluster.
+// Measures many partitions that are replicated on all of three brokers: their creation, the loss of a broker that leads a third of them,
+// that broker's return, and a restart of the whole cluster.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BenchOptions, BenchRow } from '../harness/bench.ts';
 import { runCold } from '../harness/java-clients.ts';
@@ -18,7 +18,7 @@ interface LedPartition {
   readonly isr: number;
 }
 
-/** As one broker knows them; none while it does not answer. */
+/** Returns the partitions that have a leader in this broker's metadata, or an empty list if the broker does not respond. */
 async function partitionsOf(nodes: ThreeNodes, nodeId: number): Promise<LedPartition[]> {
   const body = { topics: null, allowAutoTopicCreation: false, includeTopicAuthorizedOperations: false };
   const answer = await request({ port: nodes.portOf(nodeId) }, 'Metadata', 12, body).catch(() => null);
@@ -41,7 +41,7 @@ async function activeController(nodes: ThreeNodes, nodeId: number): Promise<numb
   return topic!.partitions[0]!.leaderId;
 }
 
-/** Each leader tells where each of its partitions begins. */
+/** Returns whether every leader serves ListOffsets for all of its partitions. */
 async function allAnswer(nodes: ThreeNodes, partitions: readonly LedPartition[]): Promise<boolean> {
   for (const nodeId of nodes.nodeIds) {
     const byTopic = new Map<string, { partitionIndex: number; currentLeaderEpoch: number; timestamp: number }[]>();
@@ -61,7 +61,7 @@ async function allAnswer(nodes: ThreeNodes, partitions: readonly LedPartition[])
   return true;
 }
 
-/** Until `count` partitions are such that `isReady`, as `nodeId` knows them, and their leaders answer. */
+/** Waits until `count` partitions in the metadata of `nodeId` satisfy `isReady`, and their leaders serve them. */
 async function untilReady(
   nodes: ThreeNodes,
   nodeId: number,
@@ -75,7 +75,7 @@ async function untilReady(
   }
 }
 
-/** A machine that is too busy lets brokers lose what they led. */
+/** Restores the preferred leaders, because brokers can lose their leaderships on an overloaded machine. */
 async function electPreferred(nodes: ThreeNodes, nodeId: number): Promise<void> {
   const body = { electionType: 0, topicPartitions: null, timeoutMs: 60_000 };
   await request({ port: nodes.portOf(nodeId) }, 'ElectLeaders', 2, body);
@@ -91,7 +91,8 @@ async function measure(nodes: ThreeNodes, count: number) {
   const create = Number(printed.trim().split(' ')[0]);
   const createCpu = processorTime(nodes) - beforeCreate;
 
-  // One that dies with the quorum's leader is missed later, by an election and a session: the failover bench has that.
+  // The victim is not the active controller, whose loss would add an election and a session timeout. The failover benchmark covers that
+  // case.
   const activeId = await activeController(nodes, firstId);
   const victimId = nodes.nodeIds.find((nodeId) => nodeId !== firstId && nodeId !== activeId)!;
   const ledByVictim = async (): Promise<number> =>

@@ -1,5 +1,5 @@
-// What `ottla --brokers 3` costs: start to serving, memory of all its processes, and how long a partition cannot be written to
-// when its leader is killed.
+// Measures `ottla --brokers 3`: its start time, the memory of all its processes, and how long a partition is unavailable for writes after
+// its leader is killed.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,13 +15,13 @@ const PSS_TARGET_MB = 300;
 const SETTLE_MS = 3000;
 const TOPIC = 'failover';
 
-/** Proportional set size: what is shared counts for each process by its share. */
+/** Returns the proportional set size, which divides each shared page among the processes that map it. */
 function pssMegabytes(processId: number): number {
   const rollup = readFileSync(`/proc/${processId}/smaps_rollup`, 'utf8');
   return Number(/^Pss:\s+(\d+) kB/m.exec(rollup)?.[1] ?? Number.NaN) / 1024;
 }
 
-/** From kill -9 of the leader to the first record that is acknowledged afterwards. */
+/** Returns the time from killing the leader until the next record is acknowledged. */
 async function failoverMs(cluster: ProcessCluster): Promise<number> {
   const kafka = new Kafka({
     brokers: cluster.bootstrap.split(','),

@@ -1,5 +1,5 @@
-// One compaction of a log in which each key was written ten times, from the moment the topic becomes compacted until the checkpoint says
-// that it is clean; memory and answers meanwhile.
+// Measures one compaction of a log in which each key occurs ten times, from enabling compaction until the cleaner's checkpoint advances.
+// Memory and request latency are measured during that time.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,14 +16,14 @@ const PING_MS = 5;
 const ALTER_SET = 0;
 const TOPIC_RESOURCE = 2;
 
-/** What `cleaner-offset-checkpoint` says of the topic; -1 for nothing. */
+/** Returns the topic's offset in `cleaner-offset-checkpoint`, or -1 if there is none. */
 function cleanEnd(dataPath: string): number {
   const path = join(dataPath, 'cleaner-offset-checkpoint');
   if (!existsSync(path)) return -1;
   return Number(new RegExp(`^${TOPIC} 0 (\\d+)$`, 'm').exec(readFileSync(path, 'utf8'))?.[1] ?? -1);
 }
 
-/** Sends the smallest request again and again; how long answers took. */
+/** Sends ApiVersions requests until `stop` is called, which returns their latencies in ascending order. */
 function pings(broker: RunningBroker): { stop(): Promise<number[]> } {
   let running = true;
   const times: number[] = [];
@@ -97,7 +97,7 @@ export async function benchCompaction({ size }: BenchOptions): Promise<BenchRow[
   const memory = rowOf(samples, 'memory', { name: `${what}: peak extra memory`, unit: 'MB' });
   const p99 = rowOf(samples, 'p99', { name: `${what}: concurrent request latency, p99`, unit: 'ms' });
   return [
-    rowOf(samples, 'time', { name: `${what}: until it is clean`, unit: 'ms', target: 1 }),
+    rowOf(samples, 'time', { name: `${what}: duration`, unit: 'ms', target: 1 }),
     memory,
     { name: `${what}: peak extra memory of Ottla`, value: memory.value, unit: 'MB', target: DEDUPE_BUFFER_MB + 64 },
     p99,

@@ -40,7 +40,7 @@ def consume():
     while seen < count:
         messages = consumer.consume(1000, 10)
         if not messages:
-            raise RuntimeError(f"only {seen} records came")
+            raise RuntimeError(f"received only {seen} of {count} records")
         for message in messages:
             if message.error():
                 raise KafkaException(message.error())

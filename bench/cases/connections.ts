@@ -1,5 +1,5 @@
-// Thousands of connections that do nothing, and clients that ask and do not read: what they cost in memory, and what another client
-// notices of them.
+// Measures thousands of idle connections, and clients that send fetches but never read the responses: the memory that they cost, and their
+// effect on another client's latency.
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { encodeInto } from '../../src/wire/codec.ts';
@@ -24,12 +24,12 @@ import {
 } from '../harness/side-by-side.ts';
 import { untilIdle } from '../harness/watch.ts';
 
-/** Few enough that no listen queue overflows, which costs a second each time: Apache Kafka's holds 50. */
+/** This must not overflow a listen backlog, because each overflow costs a second. Apache Kafka's backlog is 50. */
 const OPENED_AT_ONCE = 50;
 const RECORD_BYTES = 900_000;
 const RECORDS = 8;
 const SLOW_READERS = 4;
-/** Each asks for all there is: 200 times 7 MB, read by nobody. */
+/** The number of fetches that each slow reader sends. Each fetch requests the whole 7 MB log. */
 const FETCHES_UNREAD = 200;
 const SETTLE_MS = 1500;
 const HEADER_VERSION = 1;
@@ -62,10 +62,10 @@ function askFetch(fetchOffset: number, maxBytes: number): Buffer {
   return frame(fetchRequest, 11, 3, { maxWaitMs: 0, minBytes: 0, maxBytes, topics: [{ topic: TOPIC, partitions }] });
 }
 
-/** One connection, one request at a time; of an answer only its length is looked at. */
+/** A connection with one request in flight. It parses only the length of a response. */
 class Client {
   readonly socket: Socket;
-  /** Bytes of the answer that are still to come; null before its length is known. */
+  /** The number of response bytes that have not arrived yet, or null before the length is known. */
   #missing: number | null = null;
   #answered: ((error: Error | null) => void) | null = null;
 
@@ -74,7 +74,7 @@ class Client {
     socket.on('error', () => undefined); // 'close' follows
     socket.on('close', () => this.#answered?.(new Error('the broker has closed the connection')));
     socket.on('data', (chunk) => {
-      // The length comes in one piece: it is the beginning of an answer's first packet.
+      // The length prefix is never split, because it begins the first packet of a response.
       this.#missing = (this.#missing ?? 4 + chunk.readInt32BE(0)) - chunk.length;
       if (this.#missing > 0) return;
       this.#missing = null;
@@ -101,7 +101,7 @@ interface Latency {
   readonly p99Ms: number;
 }
 
-/** One record written and one read, again and again. */
+/** Measures round trips that each consist of one Produce and one Fetch request. */
 async function latency(port: number, roundTrips: number): Promise<Latency> {
   const client = await Client.open(port);
   const [produce, fetch] = [askProduce(100), askFetch(RECORDS, 1000)];
@@ -121,7 +121,7 @@ const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
 
 type Alike = 'Alone' | 'AmongIdle' | 'BesideSlow';
 
-/** With the latencies that another client has, alone, among the idle connections and beside the slow readers. */
+/** The latency figures are those of one client in three situations: alone, with the idle connections, and with the slow readers. */
 type Figure =
   | 'held'
   | 'residentAlone'
@@ -169,7 +169,7 @@ async function measure(kind: ServerKind, connections: number, roundTrips: number
 
     const held = sockets.filter((socket) => !socket.destroyed).length;
 
-    // That all leave at once is work, too, and the event loop is watched until it is done.
+    // Closing all connections at once also loads the event loop, so the measurement continues until the broker is idle.
     for (const socket of sockets) socket.destroy();
     await untilIdle(pid);
 
@@ -195,10 +195,10 @@ export async function benchConnections({ size }: BenchOptions): Promise<BenchRow
   const samples = await alternate(ROUNDS[size], (kind) => measure(kind, connections, roundTrips));
   const latencyRows = (where: string, alike: Alike): BenchRow[] => [
     rowOf(samples, `median${alike}`, { name: `produce and fetch, median, ${where}`, unit: 'ms' }),
-    rowOf(samples, `p99${alike}`, { name: `produce and fetch, 99 %, ${where}`, unit: 'ms' }),
+    rowOf(samples, `p99${alike}`, { name: `produce and fetch, p99, ${where}`, unit: 'ms' }),
   ];
   return [
-    rowOf(samples, 'held', { name: `connections held, of ${connections + SLOW_READERS}`, unit: '' }),
+    rowOf(samples, 'held', { name: `connections still open, out of ${connections + SLOW_READERS}`, unit: '' }),
     rowOf(samples, 'residentAlone', { name: 'resident memory, one client', unit: 'MB' }),
     rowOf(samples, 'residentIdle', { name: `resident memory, ${connections} idle connections`, unit: 'MB' }),
     {
@@ -214,7 +214,7 @@ export async function benchConnections({ size }: BenchOptions): Promise<BenchRow
       target: SLOW_READER_TARGET_MB,
     },
     ...latencyRows('alone', 'Alone'),
-    ...latencyRows(`among ${connections} idle connections`, 'AmongIdle'),
-    ...latencyRows(`beside ${SLOW_READERS} slow readers`, 'BesideSlow'),
+    ...latencyRows(`with ${connections} idle connections`, 'AmongIdle'),
+    ...latencyRows(`with ${SLOW_READERS} slow readers`, 'BesideSlow'),
   ];
 }

@@ -1,4 +1,4 @@
-// kafka-consumer-perf-test against both servers: a log from its start, and its tail while a producer writes.
+// Runs kafka-consumer-perf-test against both servers: from the start of a log, and at its tail while a producer writes.
 import type { BenchOptions, BenchRow, BenchSize } from '../harness/bench.ts';
 import { type RunClient, runCold, runWarm } from '../harness/java-clients.ts';
 import {
@@ -15,23 +15,26 @@ import { produceRecords } from './produce.ts';
 
 const RECORD_BYTES = 1024;
 const GIGABYTE = 1e9;
-/** From the start, six hundred megabytes are but six hundred requests; at the tail, half a run has thousands. */
+/** Reading from the start needs more warm-up runs, because 600 MB take only 600 requests. Half a run at the tail takes thousands. */
 const WARM_UP_RUNS: Readonly<Record<BenchSize, { start: number; tail: number }>> = {
   smoke: { start: 1, tail: 0 },
   quick: { start: 2, tail: 1 },
   full: { start: 2, tail: 1 },
 };
-/** Of a warm broker, from the start: one takes half a second of processor time, and the next may take a third more or less. */
+/** The number of measured runs from the start. A run takes half a second of CPU time, which varies by a third between runs. */
 const START_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 5, full: 9 };
-/** At the tail, for Ottla and the floor: they are closer to each other than two runs of one of them. Apache Kafka has `ROUNDS`. */
+/**
+ * The number of runs at the tail for Ottla and the bare Node program, whose difference is smaller than the noise between runs. Apache Kafka
+ * runs `ROUNDS` times.
+ */
 const TAIL_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 3, full: 3 };
 const workload = { recordBytes: RECORD_BYTES, acks: 'all', batchBytes: 16_384, compression: 'none' } as const;
-/** For the log that is read from its start: large, or a consumer that comes and goes costs more than what it reads, and soon there. */
+/** Large batches fill the log quickly. The log must be large, or the consumer's startup would cost more than its reading. */
 const filling = { ...workload, batchBytes: 131_072 } as const;
 const LOG_BYTES: Readonly<Record<BenchSize, number>> = { smoke: 1e6, quick: 6.4e8, full: 1e9 };
 const TAIL_BYTES: Readonly<Record<BenchSize, number>> = { smoke: 1e6, quick: 1.6e8, full: 1e9 };
 
-/** Records per second while records were fetched, without the time of joining a group. */
+/** Returns the records per second while fetching, which excludes the time to join the group. */
 export async function consumeRecords(
   bootstrap: string,
   topic: string,
@@ -48,7 +51,7 @@ export async function consumeRecords(
   return fetchRate;
 }
 
-/** Records per second, and the server's processor seconds for a gigabyte of them. */
+/** Returns the records per second, and the server's CPU seconds per gigabyte. */
 async function measured(
   server: Contender,
   records: number,
@@ -64,7 +67,7 @@ export async function benchConsume({ size }: BenchOptions): Promise<BenchRow[]> 
   let tailCount = 0;
   const fromStart = ({ bootstrap }: Contender): Promise<number> =>
     consumeRecords(bootstrap, 'consumed', inLog, runWarm);
-  // Measured with cold clients: a warm producer is far ahead before the consumer has joined its group.
+  // The measured runs use cold clients, because a warm producer would be far ahead before the consumer joined its group.
   const follow = async ({ bootstrap }: Contender, records: number, run = runCold): Promise<number> => {
     const topic = `followed-${++tailCount}`;
     const consumed = consumeRecords(bootstrap, topic, records, run);

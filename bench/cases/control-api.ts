@@ -26,7 +26,7 @@ const names = Array.from({ length: TOPIC_COUNT }, (_, index) => `topic-${index}`
 const EMPTY_BROKER = { port: 0, ephemeral: true } as const;
 
 export async function benchTestkit({ size }: BenchOptions): Promise<BenchRow[]> {
-  // As users load it: the package's entry, which is not among the compiled modules.
+  // Import the bundled entry point that users get, instead of the separately compiled modules.
   const library = (await import(new URL('../../bundle/index.js', import.meta.url).href)) as Library;
   const usual = { brokers: 1, recordsPerTopic: 500, rounds: ROUNDS[size], hasTarget: true };
   const slow = { ...usual, rounds: SLOW_ROUNDS[size], hasTarget: false };
@@ -107,7 +107,7 @@ async function benchFrom({ Broker }: Library, load: Load): Promise<BenchRow[]> {
     rowsOf(`${label}: copy of ${(snapshot.bytes / 1e6).toFixed(1)} MB`, copies)[0],
     ...rowsOf(`${label}: start from a snapshot`, from),
     {
-      name: `${label}: from, relative to start and copy`,
+      name: `${label}: start from a snapshot, relative to fresh start plus copy`,
       value: warmMedian(from) / (warmMedian(fresh) + warmMedian(copies)),
       unit: '×',
       ...(load.hasTarget ? { target: 1 } : {}),

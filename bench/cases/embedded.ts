@@ -1,10 +1,10 @@
-// How long Broker.start() takes in a process of its own, as each file of tests has one. Prints the milliseconds of the first time and the
-// median of some more.
+// Times Broker.start() in a new process, as a test runner creates one for each test file. Prints the duration of the first start and the
+// median of the later ones, in milliseconds.
 import { median } from '../harness/bench.ts';
 
 const ROUNDS = 9;
 
-// As users load it: the package's entry, which is not among the compiled modules.
+// Import the bundled entry point that users get, instead of the separately compiled modules.
 const entry = new URL('../../bundle/index.js', import.meta.url).href;
 const { Broker } = (await import(entry)) as typeof import('../../src/index.ts');
 const times: number[] = [];

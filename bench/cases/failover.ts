@@ -1,5 +1,5 @@
-// How long three nodes cannot be used when one of them is killed: the leader of a partition, the active controller, a node that is
-// both. By the official Java clients, with the same timeouts on both servers.
+// Measures how long a three-node cluster is unavailable after a node is killed: a partition leader, the active controller, or a node that
+// is both. It uses the Java clients, and the same timeouts on both servers.
 import type { BenchOptions, BenchRow } from '../harness/bench.ts';
 import { runCold } from '../harness/java-clients.ts';
 import { alternate, KINDS_OF_THREE, rowOf } from '../harness/side-by-side.ts';
@@ -8,8 +8,8 @@ import { ThreeNodes } from '../harness/three-nodes.ts';
 type Victim = 'controller' | 'leader' | 'both';
 
 /**
- * Kafka's own, but for the session: a broker that is silent for nine seconds is fenced there. Heartbeats follow each other closely, so
- * that it matters little when in between the broker was killed.
+ * The session timeout is shorter than Kafka's default of nine seconds. Heartbeats are frequent, so that the result hardly depends on when
+ * the broker is killed between two of them.
  */
 const properties = { 'broker.session.timeout.ms': '3000', 'broker.heartbeat.interval.ms': '200' };
 
@@ -17,7 +17,8 @@ async function failoverMs(nodes: ThreeNodes, what: Victim): Promise<number> {
   await nodes.note();
   const printed = await runCold('FailoverProgram', [nodes.bootstrap, what, nodes.processList]);
   const [milliseconds, victim] = printed.trim().split(' ').map(Number);
-  if (milliseconds === undefined || victim === undefined) throw new Error(`not a time and a node: ${printed}`);
+  if (milliseconds === undefined || victim === undefined)
+    throw new Error(`expected a duration and a node id from FailoverProgram, but got: ${printed}`);
   await nodes.startAgain(victim);
   return milliseconds;
 }
@@ -44,6 +45,6 @@ export async function benchFailover({ size }: BenchOptions): Promise<BenchRow[]>
   return [
     rowOf(samples, 'leader', { name: 'kill -9 of a leader to the next acknowledged record', unit, target }),
     rowOf(samples, 'controller', { name: 'kill -9 of the active controller to the next created topic', unit, target }),
-    rowOf(samples, 'both', { name: 'kill -9 of a leader that is the active controller, too', unit, target }),
+    rowOf(samples, 'both', { name: 'kill -9 of a leader that is also the active controller', unit, target }),
   ];
 }

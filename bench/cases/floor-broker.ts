@@ -1,7 +1,7 @@
 /**
- * The least that a broker in Node could do, for the official clients: it writes what a producer sends to a file and sends a consumer what
- * is in it. One partition for each topic, one member for each group; no checks, no indexes, no state that outlives it. The clients are told
- * of versions only in which everything lies where it can be found with a few reads. Prints its port; ends when it is told.
+ * The bare Node program: a minimal broker for the Java clients, which appends produced batches to a file and serves them back. It supports
+ * one partition per topic and one member per group, and has no validation, index files or durable state. It advertises only API versions
+ * whose fields are cheap to locate. It prints its port, and exits on SIGTERM.
  */
 import { mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
@@ -17,7 +17,7 @@ import { type Body, schemaOf } from '../../test/support/clients/raw-client.ts';
 
 const FRAME_SIZE_MAX = 100_000_000;
 const [PRODUCE, FETCH, API_VERSIONS] = [0, 1, 18];
-/** What the clients are told of: name, key, newest version. None is flexible. */
+/** The advertised APIs, as name, key and maximum version. None of these versions is flexible. */
 const APIS = [
   ['Produce', PRODUCE, 8],
   ['Fetch', FETCH, 11],
@@ -34,9 +34,9 @@ const APIS = [
   ['InitProducerId', 22, 1],
 ] as const;
 const names = new Map<number, string>(APIS.map(([name, key]) => [key, name]));
-/** Of one answer to a fetch. */
+/** The maximum size of the records in a Fetch response. */
 const FETCH_BYTES = 1_048_576;
-/** Batches that are still in memory for a consumer at the tail. */
+/** The number of recent batches that stay in memory for a consumer at the tail. */
 const RECENT_BATCHES = 64;
 const LAST_OFFSET_DELTA_POSITION = 23;
 const NODE = { nodeId: 1, host: '127.0.0.1', rack: null };
@@ -49,7 +49,7 @@ process.on('SIGTERM', () => process.exit(0));
 class Topic {
   readonly name: string;
   readonly #descriptor: number;
-  /** Of each batch, ascending. */
+  /** The base offset of each batch, in ascending order. */
   readonly #offsets: number[] = [];
   readonly #positions: number[] = [];
   #recent: Buffer[] = [];
@@ -106,7 +106,7 @@ class Topic {
 }
 
 const spare: Buffer[] = [];
-/** What answers the fetch of a connection that waits: answers leave in the order of the requests. */
+/** Completes a connection's waiting fetch. The next request calls it, because responses must be sent in request order. */
 const waitingFetches = new WeakMap<Socket, () => void>();
 const topics = new Map<string, Topic>();
 
@@ -119,7 +119,7 @@ function topicOf(name: string): Topic {
   return topic;
 }
 
-/** Reads what stands in a request or an answer whose version is not flexible. */
+/** Reads the fields of a message whose version is not flexible. */
 class Cursor {
   readonly frame: Buffer;
   position: number;
@@ -146,7 +146,10 @@ class Cursor {
   }
 }
 
-/** Correlation id, and behind it topics: one; its name; partitions: one, 0. Gives where the rest begins. */
+/**
+ * Allocates a response for partition 0 of one topic, with `before` bytes between the correlation id and the topics. `at` is the position of
+ * the `after` bytes that follow the partition index.
+ */
 function answerFor(correlationId: number, before: number, name: string, after: number): { answer: Buffer; at: number } {
   const at = 8 + before + 4 + 2 + name.length + 4 + 4;
   const answer = Buffer.alloc(at + after);
@@ -175,7 +178,7 @@ function produce(frame: Buffer, correlationId: number, body: Cursor, socket: Soc
 function fetch(correlationId: number, body: Cursor, socket: Socket): void {
   const maxWaitMs = body.skip(4).int32();
   const name = body.skip(4 + 4 + 1 + 4 + 4 + 4).string();
-  // What a consumer asks for with no partition of its own is empty.
+  // `handle` passes only fetches that name a topic, so a partition's fetch offset follows.
   const offset = Number(body.frame.readBigInt64BE(body.skip(4 + 4 + 4).position));
   const topic = topicOf(name);
   const send = (): void => {
@@ -213,9 +216,9 @@ function fetch(correlationId: number, body: Cursor, socket: Socket): void {
   waitingFetches.set(socket, once);
 }
 
-/** What comes once, or a few times: with the codec. */
+/** Builds the response to an infrequent request, for which the general codec is fast enough. */
 function other(name: string, request: Body, port: number): Body {
-  const list = (field: string): Body[] => (request[field] ?? []) as Body[]; // the schemas say so
+  const list = (field: string): Body[] => (request[field] ?? []) as Body[]; // as the schema says
   const perPartition = (topic: Body, field: string, answer: (partition: Body) => Body): Body => ({
     name: topic['name'],
     partitions: (topic[field] as Body[]).map(answer),
@@ -301,7 +304,7 @@ function handle(frame: Buffer, socket: Socket): void {
     return;
   }
   const name = names.get(apiKey);
-  if (name === undefined) throw new Error(`no such API: ${apiKey}`);
+  if (name === undefined) throw new Error(`unsupported API key: ${apiKey}`);
   const reader = new Reader(frame.subarray(body.position));
   const request = decodeFrom(schemaOf(`${name}Request`), version, reader) as Body;
   socket.write(

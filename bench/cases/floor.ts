@@ -1,16 +1,16 @@
-// The least that a broker in Node needs for the same bytes from the same clients: the measure for one that does all its work.
+// Starts the "floor", a bare Node program that shows the minimum cost of serving the same clients and bytes in Node.js.
 import { fileURLToPath } from 'node:url';
 import { type RunningProcess, startProcess } from '../../test/support/processes.ts';
 import { profileArguments } from '../harness/profile.ts';
 
-/** What the clients, and who measures them, have to know of a server. */
+/** A running server, as the clients and the measuring code see it. */
 export interface Contender {
   readonly bootstrap: string;
   readonly pid: number;
   remove(): Promise<void>;
 }
 
-/** bench/cases/floor-broker.ts in a process of its own. */
+/** Starts floor-broker.ts in a separate process. */
 export async function startFloor(): Promise<Contender> {
   let answer: (port: number) => void = () => undefined;
   const port = new Promise<number>((resolve) => {

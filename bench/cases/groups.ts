@@ -1,6 +1,6 @@
 /**
- * Groups as many clients use them: a hundred members that join at once, and a thousand groups that commit offsets every second. The
- * clients are plain connections in this process, the same for both servers.
+ * Measures groups under load: 100 members that join at once, and 1,000 groups that each commit an offset every second. The clients are raw
+ * connections in this process, and are the same for both servers.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Body, RawConnection } from '../../test/support/clients/raw-client.ts';
@@ -11,13 +11,13 @@ import { alternate, ROUNDS, rowOf, startServer } from '../harness/side-by-side.t
 
 const TOPIC = 'grouped';
 const PARTITIONS = 100;
-/** How often a member that waits for its assignment asks again. */
+/** The heartbeat interval of a member that waits for its assignment. */
 const HEARTBEAT_MS = 50;
 const GROUPS_OF_COMMITS = 1000;
 const CONNECTIONS = 100;
 const COMMIT_P99_TARGET_MS = 5;
 const properties = {
-  // Neither server waits on purpose.
+  // Disable the deliberate rebalance delays on both servers.
   'group.initial.rebalance.delay.ms': '0',
   'group.consumer.assignment.interval.ms': '0',
 };
@@ -33,7 +33,7 @@ export async function benchGroups({ size }: BenchOptions): Promise<BenchRow[]> {
       await coordinator(broker, 'warm-up');
       const classic: number[] = [];
       const next: number[] = [];
-      // The first of each is not counted: the servers have not run the code yet.
+      // The first round warms up the servers. Only the fastest round is reported.
       for (const round of size === 'smoke' ? ['a'] : ['warm-up', 'a', 'b']) {
         classic.push(
           await together(broker, members, (member, ready) => member.joinClassic(`classic-${round}`, members, ready)),
@@ -47,11 +47,11 @@ export async function benchGroups({ size }: BenchOptions): Promise<BenchRow[]> {
       await broker.remove();
     }
   });
-  const commits = `${GROUPS_OF_COMMITS.toLocaleString('en')} groups, a commit a second each`;
+  const commits = `${GROUPS_OF_COMMITS.toLocaleString('en')} groups, each committing once per second`;
   const p99 = rowOf(samples, 'p99', { name: `${commits}: p99`, unit: 'ms' });
   return [
-    rowOf(samples, 'classic', { name: `a classic group of ${members} joins until it is stable`, unit: 'ms' }),
-    rowOf(samples, 'next', { name: `a KIP-848 group of ${members} joins until it is stable`, unit: 'ms' }),
+    rowOf(samples, 'classic', { name: `classic group of ${members} members: time until stable`, unit: 'ms' }),
+    rowOf(samples, 'next', { name: `KIP-848 group of ${members} members: time until stable`, unit: 'ms' }),
     rowOf(samples, 'p50', { name: `${commits}: p50`, unit: 'ms' }),
     p99,
     { name: `${commits}: p99 (absolute target)`, unit: 'ms', value: p99.value, target: COMMIT_P99_TARGET_MS },
@@ -63,10 +63,10 @@ export async function coordinator(broker: RunningBroker, groupId: string): Promi
   while ((await request(broker, 'FindCoordinator', 2, body))['errorCode'] !== 0) await sleep(20);
 }
 
-/** The members that are where they should be. All go on until all are: one that has its share may have to give it up again. */
+/** The members that have their final assignment. All members keep running until all are ready, because an assignment can still be revoked. */
 type Ready = Set<Member>;
 
-/** Milliseconds until the last of the members, each with a connection of its own, is where it should be. */
+/** Returns the milliseconds until all members are ready. Each member has its own connection. */
 async function together(
   broker: RunningBroker,
   count: number,
@@ -130,7 +130,7 @@ class Member {
       const others = joined['members'] as readonly Body[];
       const assignments = others.map((other) => ({
         memberId: other['memberId'],
-        // How many are in the generation: what the members have to know to be done.
+        // The assignment is the size of the generation, from which a member learns whether all have joined.
         assignment: Buffer.from([others.length]),
       }));
       const names = { protocolType: 'consumer', protocolName: 'range' };
@@ -144,7 +144,7 @@ class Member {
     }
   }
 
-  /** Beats until it has its share of the partitions. */
+  /** Sends heartbeats until every member has an equal share of the partitions. */
   async joinNext(groupId: string, members: number, ready: Ready): Promise<void> {
     const memberId = `member-${Math.random()}`;
     const share = PARTITIONS / members;
@@ -170,7 +170,7 @@ class Member {
   }
 }
 
-/** The time of each commit in milliseconds, ascending. */
+/** Returns the latency of each commit in milliseconds, in ascending order. */
 async function commitAll(broker: RunningBroker, seconds: number): Promise<number[]> {
   const connections = await Promise.all(
     Array.from({ length: CONNECTIONS }, () => RawConnection.open({ host: '127.0.0.1', port: broker.port })),
@@ -191,7 +191,7 @@ async function commitAll(broker: RunningBroker, seconds: number): Promise<number
     if (isCounted && partition!['errorCode'] !== 0) throw new Error(`OffsetCommit: error ${partition!['errorCode']}`);
   };
   const waiting: Promise<void>[] = [];
-  // Evenly over each second; the first two seconds are the warm-up.
+  // The commits are spread evenly over each second. The first two seconds are the warm-up.
   const startMs = performance.now();
   for (let count = 0; count < (seconds + 2) * GROUPS_OF_COMMITS; count++) {
     const dueMs = startMs + (count * 1000) / GROUPS_OF_COMMITS;

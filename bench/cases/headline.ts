@@ -66,7 +66,7 @@ export async function benchHeadline({ size }: BenchOptions): Promise<BenchRow[]>
   return cold === null ? warmRows : [...warmRows, ...(await measureCold(kinds, cold))];
 }
 
-/** All servers stay up. Each round runs every workload against each server in turn. */
+/** All servers stay up. Each round runs every workload against each server, one server at a time. */
 async function measureWarm(
   kinds: readonly Kind[],
   load: Load,

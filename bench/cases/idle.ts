@@ -1,4 +1,4 @@
-// What a broker costs that nobody uses, and how long it takes to be there: start to serving, memory, processor time.
+// Measures a broker's start time, and its memory and CPU time while it is idle.
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
@@ -17,11 +17,11 @@ import {
 } from '../harness/side-by-side.ts';
 import { untilIdle } from '../harness/watch.ts';
 
-/** Until the start has no after-effects: V8 collects what it left 8 s later, Java's compiles. */
+/** The wait for startup activity to end. V8 collects the startup's garbage after 8 s, and the JVM keeps compiling. */
 const SETTLE_MS = 12_000;
 const EMBEDDED_PROCESSES = 11;
 
-/** Milliseconds of the first start in a process, and of a later one. */
+/** Returns the median duration of the first and of a later Broker.start() in a process, in milliseconds. */
 async function embeddedStarts(): Promise<{ first: number; later: number }> {
   const program = fileURLToPath(new URL('./embedded.js', import.meta.url));
   const samples: number[][] = [];
@@ -32,7 +32,10 @@ async function embeddedStarts(): Promise<{ first: number; later: number }> {
   return { first: median(samples.map(([first]) => first!)), later: median(samples.map(([, later]) => later!)) };
 }
 
-/** Milliseconds that each thread has run. The process's own figure is in hundredths of a second, of which an idle broker needs four. */
+/**
+ * Returns each thread's CPU time in milliseconds. The figure for the process is too coarse, because an idle broker uses only about four of
+ * its 10 ms ticks.
+ */
 function threadTimes(pid: number): Map<string, number> {
   const times = new Map<string, number>();
   for (const thread of readdirSync(`/proc/${pid}/task`)) {
@@ -41,7 +44,7 @@ function threadTimes(pid: number): Map<string, number> {
       const ran = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1').split(' ')[0];
       times.set(thread, Number(ran) / 1e6);
     } catch {
-      // It has ended meanwhile.
+      // The thread has exited since the directory was listed.
     }
   }
   return times;
@@ -49,12 +52,12 @@ function threadTimes(pid: number): Map<string, number> {
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** The servers start in turn, and then are idle side by side. */
+/** The servers start one after the other, and are then measured while both are idle. */
 async function idleRound(idleMs: number): Promise<Samples<'start' | 'cpu' | 'memory'>> {
   const brokers = new Map<ServerKind, RunningBroker>();
   try {
     const starts = await alternate(1, async (kind) => {
-      // Nothing is in the process that a user's has not.
+      // The probe is off, because its timer would add to the idle CPU time.
       const broker = await startServer(kind, {}, { isProbed: false });
       brokers.set(kind, broker);
       await broker.stop();

@@ -1,4 +1,4 @@
-// Time from send to receipt of single records through the official clients, on an idle broker and beside 50 MB/s of other traffic.
+// Measures the end-to-end latency of single records with the Java clients, on an idle broker and with 50 MB/s of other traffic.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
 import type { BenchOptions, BenchRow, BenchSize } from '../harness/bench.ts';
@@ -14,15 +14,15 @@ const COUNTS: Readonly<Record<BenchSize, Record<'unloaded' | 'besideLoad', { war
   quick: { unloaded: { warmUp: 3000, records: 3000 }, besideLoad: { warmUp: 333, records: 1000 } },
   full: { unloaded: { warmUp: 3000, records: 20_000 }, besideLoad: { warmUp: 1000, records: 6667 } },
 };
-/** Brokers that are started for it: of single ones the p50 differed by a third. */
+/** The number of brokers that are started for the unloaded figures. The p50 differs by up to a third between brokers. */
 const UNLOADED_ROUNDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 3, full: 3 };
-/** After so many, Apache Kafka has compiled all of a record's way. */
+/** After this many records, Apache Kafka's JVM has compiled the whole produce and fetch path. */
 const LONG_WARM_UP: Readonly<Record<BenchSize, number>> = { smoke: 150, quick: 20_000, full: 50_000 };
 const OFFICIAL_RECORDS: Readonly<Record<BenchSize, number>> = { smoke: 50, quick: 1500, full: 20_000 };
 const LOAD_RECORDS_PER_SECOND = 50_000;
 const LOAD_SECONDS: Readonly<Record<BenchSize, number>> = { smoke: 9, quick: 15, full: 60 };
 const LOAD_SECONDS_MAX = 600;
-/** For producer and server to compile what the load needs. Not every server has reached its rate by then. */
+/** The time for the producer and the server to warm up under the load. A server may still be below the offered rate afterwards. */
 const LOAD_SETTLE_MS = 4000;
 const load = { recordBytes: 1000, acks: 'all', batchBytes: 16_384, compression: 'none' } as const;
 
@@ -33,11 +33,12 @@ async function quantiles(
 ): Promise<number[]> {
   const printed = await runWarm('LatencyProgram', [bootstrap, topic, String(warmUp), String(records)]);
   const figures = printed.trim().split(' ').map(Number);
-  if (figures.length !== 3 || figures.some(Number.isNaN)) throw new Error(`not three quantiles: ${printed}`);
+  if (figures.length !== 3 || figures.some(Number.isNaN))
+    throw new Error(`expected three percentiles from LatencyProgram, but got: ${printed}`);
   return figures;
 }
 
-/** The quantiles and the official average while a producer sends 50 MB/s, or what the server takes of it: `traffic`, in MB/s. */
+/** Measures the percentiles and the kafka-e2e-latency average while a producer offers 50 MB/s. `traffic` is the achieved load in MB/s. */
 async function measureBesideLoad(broker: RunningBroker, size: BenchSize) {
   const counts = COUNTS[size].besideLoad;
   const send = (seconds: number): Promise<number> =>
@@ -57,13 +58,13 @@ async function measureBesideLoad(broker: RunningBroker, size: BenchSize) {
     return { last, figures: { loadedP50: p50!, loadedP99: p99!, loadedP999: p999!, loadedAverage, traffic } };
   };
   await createTopic(broker, 'traffic', {});
-  // The tool cannot be told to stop, so it is asked for more until its load outlasts what is measured.
+  // The producer tool cannot be stopped early, so its duration is doubled until the load outlasts the measurement.
   for (let seconds = LOAD_SECONDS[size]; seconds <= LOAD_SECONDS_MAX; seconds *= 2) {
     const [{ last, figures }] = await Promise.all([measure(), send(seconds)]);
     if (last < (await endOffset())) return figures;
-    noteRaw('not counted: the load had ended before that');
+    noteRaw('discarded: the load ended before the measurement did');
   }
-  throw new Error(`the latencies under load took more than ${LOAD_SECONDS_MAX} s`);
+  throw new Error(`measuring the latency under load took more than ${LOAD_SECONDS_MAX} s`);
 }
 
 /** The average that kafka-e2e-latency prints, in microseconds. */
@@ -73,7 +74,7 @@ async function officialAverage({ bootstrap }: RunningBroker, records: number): P
     ...['--producer-acks', 'all', '--record-size', '100'],
   ]);
   const average = /Avg latency: ([\d.]+) ms/.exec(printed)?.[1];
-  if (average === undefined) throw new Error(`not an average: ${printed}`);
+  if (average === undefined) throw new Error(`found no average in the output of kafka-e2e-latency: ${printed}`);
   return 1000 * Number(average);
 }
 
@@ -92,7 +93,7 @@ async function measureAll(broker: RunningBroker, size: BenchSize) {
   return { ...first, average, warmP50: warmP50!, warmP99: warmP99!, ...loaded };
 }
 
-/** A new broker of each kind for each round. */
+/** Starts a new broker of each kind for each round. */
 function inRounds<Figure extends string>(rounds: number, measure: (broker: RunningBroker) => Promise<Sample<Figure>>) {
   return alternate(rounds, async (kind) => {
     const broker = await startServer(kind);

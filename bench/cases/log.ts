@@ -1,5 +1,5 @@
-// One partition's log, in this process: appends beside a bare loop that writes the same bytes, reads of the tail, and of the file beside a
-// bare loop that reads the same file.
+// Measures one partition's log in this process: appends, tail reads and reads from the file. Appends and file reads are compared with bare
+// loops that write and read the same bytes.
 import { closeSync, read as fsRead, fstatSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,18 +17,21 @@ const MIB = 1_048_576;
 const MEGABYTES: Readonly<Record<BenchSize, number>> = { smoke: 8, quick: 512, full: 1024 };
 const ROUNDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 3, full: 5 };
 interface Pace {
-  /** Requests that are handled in one turn of the event loop. */
+  /** The number of batches that are appended in one event-loop iteration. */
   readonly batchesPerTurn: number;
-  /** Turns whose writes may be under way: while those are waited for, no further batch comes. */
+  /** The number of iterations whose writes may be in flight. At this limit, appending waits for the oldest write. */
   readonly turnsUnderWay: number;
 }
 
-/** Five producers with five requests each under way, about: more than 256 KiB a turn, which the thread pool writes while the next come. */
+/**
+ * About five producers with five requests in flight each. An iteration appends more than 256 KiB, which the thread pool writes while the
+ * next batches arrive.
+ */
 const BUSY: Pace = { batchesPerTurn: 24, turnsUnderWay: 2 };
-/** Producers that all wait for the write before they send again: nothing happens beside it. */
+/** All producers wait for each write before they send again, so writes never overlap with appends. */
 const IN_STEP: Pace = { batchesPerTurn: 4, turnsUnderWay: 1 };
 const BATCHES_PER_SLICE = 512;
-/** Bytes that the log reads before the bare loop reads them. */
+/** The log and the bare loop alternate after this many bytes. */
 const READ_SLICE = 32 * MIB;
 
 interface Rates {
@@ -40,7 +43,7 @@ interface Rates {
   readonly bareRead: number;
 }
 
-/** Megabytes a second. */
+/** Returns MiB per second. */
 function rate(bytes: number, startMs: number): number {
   return bytes / MIB / ((performance.now() - startMs) / 1000);
 }
@@ -51,7 +54,7 @@ async function append(log: PartitionLog, batches: readonly Buffer[], pace: Pace)
     let written = Promise.resolve();
     for (let turn = 0; turn < pace.batchesPerTurn && i < batches.length; turn++, i++) {
       const batch = batches[i]!;
-      // As a client sends it; the last append has left its offset there.
+      // Reset the base offset to 0, as a client sends it. The previous append overwrote it.
       setBaseOffset(batch, 0, 0);
       const result = log.appendAsLeader(batch, { leaderEpoch: 0, origin: 'client' });
       if (result.kind !== 'appended') throw new Error(result.kind);
@@ -65,12 +68,12 @@ async function append(log: PartitionLog, batches: readonly Buffer[], pace: Pace)
 
 interface Reader {
   readonly log: PartitionLog;
-  /** The memory of answers that were sent is used again, as in the broker. */
+  /** Response buffers are reused, as in the broker. */
   readonly buffers: BufferPool;
   offset: number;
 }
 
-/** Up to the end of the log, or this many bytes; gives the bytes. */
+/** Reads to the end of the log or until `bytesMax` is reached, and returns the number of bytes read. */
 async function read(reader: Reader, bytesMax = Number.POSITIVE_INFINITY): Promise<number> {
   const { log, buffers } = reader;
   let bytes = 0;
@@ -86,20 +89,20 @@ async function read(reader: Reader, bytesMax = Number.POSITIVE_INFINITY): Promis
   return bytes;
 }
 
-/** The same bytes by as few calls as can be, into the same memory each time. */
+/** Reads a range of the file with plain reads into one reused buffer. */
 async function readBare(descriptor: number, from: number, to: number, target: Buffer): Promise<void> {
   for (let at = from; at < to; at += target.length) {
     const size = Math.min(target.length, to - at);
     await new Promise<void>((resolve, reject) => {
       fsRead(descriptor, target, 0, size, at, (error, count) => {
-        if (error !== null || count < size) reject(error ?? new Error(`${count} of ${size} bytes`));
+        if (error !== null || count < size) reject(error ?? new Error(`read only ${count} of ${size} bytes`));
         else resolve();
       });
     });
   }
 }
 
-/** The first segment. It was written just now: it is in the page cache. In slices, taken in turn. */
+/** Reads the first segment alternately through the log and with the bare loop. It was just written, so it is in the page cache. */
 async function readCold(log: PartitionLog, path: string): Promise<Pick<Rates, 'cold' | 'bareRead'>> {
   const reader: Reader = { log, buffers: new BufferPool(16 * MIB), offset: log.logStartOffset };
   const descriptor = openSync(path, 'r');
@@ -120,7 +123,7 @@ async function readCold(log: PartitionLog, path: string): Promise<Pick<Rates, 'c
 
 async function round(path: string, megabytes: number): Promise<Rates> {
   const shape = { count: BATCHES_PER_SLICE, batchSize: BATCH_SIZE, recordSize: 1024, keyCount: 0 };
-  // Each in a buffer of its own, as a request of one batch comes from the socket.
+  // Each batch gets its own buffer, like a one-batch request that arrives from a socket.
   const batches = batchesOf(shape).map((batch) => {
     const frame = Buffer.allocUnsafeSlow(batch.length);
     frame.set(batch);
@@ -135,7 +138,7 @@ async function round(path: string, megabytes: number): Promise<Rates> {
     { path: join(path, 'data'), tailCacheBytesMaxPerLog: 4 * MIB },
   );
   const descriptor = openSync(join(path, 'bare'), 'w');
-  // In slices, taken in turn: what else the machine does falls on both.
+  // The variants alternate in short slices, so that other load on the machine affects them equally.
   let [appendMs, inStepMs, bareMs] = [0, 0, 0];
   for (let slice = 0; slice < slices; slice++) {
     const appendStart = performance.now();
@@ -179,7 +182,7 @@ export async function benchLog({ size }: BenchOptions): Promise<BenchRow[]> {
     { name: 'a bare loop that writes 16 KiB at a time', value: of('bare'), unit: 'MiB/s' },
     { name: 'append 16 KiB batches, writes overlap with appends', value: of('append'), unit: 'MiB/s' },
     { name: 'append 16 KiB batches, all producers wait for each write', value: of('inStep'), unit: 'MiB/s' },
-    // The first where there is a processor for the thread pool; the second where there is none.
+    // Overlapping writes are faster if the thread pool has a free core. Otherwise, waiting for each write is faster.
     {
       name: 'the faster append mode, relative to the bare loop',
       value: Math.max(shareOf('append'), shareOf('inStep')),

@@ -1,4 +1,4 @@
-// A restart of a broker that holds a million committed offsets: until the last of its groups can be asked.
+// Measures the restart of a broker with a million committed offsets, until all groups serve OffsetFetch.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Body, RawConnection } from '../../test/support/clients/raw-client.ts';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
@@ -64,7 +64,7 @@ async function commitAll(broker: RunningBroker, groups: number): Promise<number>
   return performance.now() - startMs;
 }
 
-/** False while the server has not seen the topic or loaded the group's partition yet. */
+/** Returns false while the server does not know the topic or has not loaded the group's partition. */
 async function isCommitted(connection: RawConnection, body: Body): Promise<boolean> {
   const answer = await connection.send({ api: 'OffsetCommit', version: 9, body }, 60_000);
   if (answer.kind !== 'answer') throw new Error(`OffsetCommit: ${answer.kind}`);

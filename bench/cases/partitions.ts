@@ -1,4 +1,4 @@
-// Many partitions on one broker: creating them, describing them all, starting again with them, and what they cost while nobody uses them.
+// Measures many partitions on one broker: creating them, describing them, restarting with them, and their cost when idle.
 import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
@@ -8,7 +8,7 @@ import { request } from '../harness/log-data.ts';
 import { alternate, cpuSeconds, ROUNDS, residentMegabytes, rowOf, startServer } from '../harness/side-by-side.ts';
 
 const MANY = 10_000;
-/** Ottla's own limits for the many, whatever Apache Kafka needs. */
+/** Absolute targets for 10,000 partitions, which do not depend on Apache Kafka's figures. */
 const RESIDENT_MB_MAX = 250;
 const START_MS_MAX = 5000;
 const IDLE_MS = 2000;

@@ -1,4 +1,4 @@
-// kafka-producer-perf-test against both servers: records per second from a cold and from a warm broker, its processor time and memory.
+// Runs kafka-producer-perf-test against both servers, and measures cold and warm throughput, CPU time and memory.
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
 import type { BenchOptions, BenchRow, BenchSize } from '../harness/bench.ts';
 import { type RunClient, runCold, runWarm } from '../harness/java-clients.ts';
@@ -32,7 +32,7 @@ interface Workload {
 /** A broker is warm in the third run. */
 const RUNS = 3;
 const runsOf = (size: BenchSize): number => (size === 'smoke' ? 2 : RUNS);
-/** The second run makes a virtual machine compile again what the end of the first has refuted. */
+/** The client needs a second warm-up run, because the end of the first makes the JVM deoptimize some code. */
 const REHEARSALS = 2;
 const GIGABYTE = 1e9;
 
@@ -55,11 +55,11 @@ function allWorkloads(): Workload[] {
 interface ProducerLoad {
   readonly records: number;
   readonly recordsPerSecond?: number;
-  /** `runCold` unless it says otherwise. */
+  /** The default is `runCold`. */
   readonly run?: RunClient;
 }
 
-/** Gives records per second. */
+/** Returns the records per second. */
 export async function produceRecords(
   bootstrap: string,
   topic: string,
@@ -85,7 +85,7 @@ function producerArguments(
   ];
 }
 
-/** kafka-producer-perf-test, once. */
+/** Runs kafka-producer-perf-test once. */
 export async function runProducer(
   bootstrap: string,
   topic: string,
@@ -99,7 +99,7 @@ export async function runProducer(
   const rate = /records sent, ([\d.]+) records\/sec/.exec(summary)?.[1];
   const p99 = /(\d+) ms 99th/.exec(summary)?.[1];
   if (rate === undefined || p99 === undefined || !summary.startsWith(`${records} records sent`))
-    throw new Error(`not a summary: ${summary}`);
+    throw new Error(`unexpected last line from kafka-producer-perf-test: ${summary}`);
   return { recordsPerSecond: Number(rate), p99Ms: Number(p99) };
 }
 
@@ -113,12 +113,12 @@ interface Measuring {
 const nameOf = ({ recordBytes, acks, batchBytes, compression, partitions }: Workload): string =>
   `${recordBytes} B, acks=${acks}, batch ${batchBytes >> 10} KiB, ${compression}, ${partitions} partition${partitions === 1 ? '' : 's'}`;
 
-/** Gives records per second. */
+/** Returns the records per second. */
 function produceBytes({ bootstrap }: Contender, workload: Workload, bytes: number, run: RunClient): Promise<number> {
   return produceRecords(bootstrap, 'produced', workload, { records: Math.ceil(bytes / workload.recordBytes), run });
 }
 
-/** Or the server that comes first would wait for the client's compiler. */
+/** Warms up the client. Otherwise, its JIT compilation would slow down the first server that is measured. */
 function rehearseProducer(workload: Workload, bytes: number): Promise<void> {
   return rehearse(async (broker) => {
     await createServedTopic(broker, workload.partitions);
@@ -132,15 +132,15 @@ async function warmRun(server: Contender, workload: Workload, bytes: number) {
 }
 
 /**
- * Apache Kafka names the leaders of a new topic before all of them serve. Where it refuses a producer's first batch and takes the second,
- * the first is out of order until the producer gives it up.
+ * Creates the topic and waits until every partition serves, because Apache Kafka reports leaders before they are ready. If it rejects a
+ * producer's first batch and accepts the second, the first stays out of sequence until it expires.
  */
 async function createServedTopic(broker: RunningBroker, partitions: number): Promise<void> {
   await createTopic(broker, 'produced', {}, partitions);
   for (let partition = 0; partition < partitions; partition++) await waitForEnd(broker, 'produced', partition);
 }
 
-/** Each server by itself, for all its runs. */
+/** Measures one server at a time. Each completes all of its runs before the next one starts. */
 async function measureWorkload(
   workload: Workload,
   { rounds, runs, bytes, properties }: Measuring,
@@ -168,12 +168,12 @@ async function measureWorkload(
 }
 
 const RESIDENT_TARGET_MB = 200;
-/** Of one run: thousands of batches, so that a warm broker has compiled what it needs. */
+/** The bytes of one run. They make thousands of batches, so that a warm broker has compiled its hot path. */
 const BYTES: Readonly<Record<BenchSize, number>> = { smoke: 1e6, quick: 1e8, full: 4e8 };
-/** The third run and its neighbours. Of a server that gets faster the median is the third, unless the machine has disturbed that one. */
+/** The warm runs are the second to the fourth. If a server keeps getting faster, their median is the third run, barring noise. */
 const WARM_RUNS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 3, full: 3 };
 
-/** Both servers and the floor, run by run in turn. Ottla then goes on until it has had `residentAfterBytes`. */
+/** Alternates runs between both servers and the bare Node program. Ottla then receives more data until it has `residentAfterBytes` in total. */
 function judgedRound(workload: Workload, size: BenchSize, residentAfterBytes: number) {
   const bytes = BYTES[size];
   return withContenders({}, async (inTurn) => {
@@ -181,7 +181,7 @@ function judgedRound(workload: Workload, size: BenchSize, residentAfterBytes: nu
       cold: await produceBytes(server, workload, bytes, run),
     });
     const cold = await inTurn(1, firstRun(runCold), SERVER_KINDS);
-    // No row has the floor's first run, so it need not wait for a new virtual machine.
+    // The bare Node program's first run is not reported, so it can use the warm client instead of a new JVM.
     await inTurn(1, firstRun(runWarm), ['floor']);
     const warm = await inTurn(WARM_RUNS[size], (server) => warmRun(server, workload, bytes));
     const missingBytes = residentAfterBytes - (1 + WARM_RUNS[size]) * bytes;
@@ -220,7 +220,7 @@ export async function benchProduce({ size }: BenchOptions): Promise<BenchRow[]> 
   return rows;
 }
 
-/** Everything that a producer may be told to do, also what no line of goals.ts asks for. */
+/** Measures all combinations of producer settings, including those without a target in goals.ts. */
 export async function benchWorkloads({ size }: BenchOptions): Promise<BenchRow[]> {
   const workloads = size === 'smoke' ? allWorkloads().slice(-1) : allWorkloads();
   const options = { rounds: ROUNDS[size], runs: runsOf(size), bytes: BYTES[size] / 2 };
@@ -229,7 +229,7 @@ export async function benchWorkloads({ size }: BenchOptions): Promise<BenchRow[]
   return rows;
 }
 
-/** The same durability on both sides again, the stronger one: no acknowledgement before the disk has it. */
+/** Measures both servers with an fsync before each acknowledgement. */
 export async function benchFsync({ size }: BenchOptions): Promise<BenchRow[]> {
   const rows: BenchRow[] = [];
   for (const recordBytes of [100, 1024]) {

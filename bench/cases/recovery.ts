@@ -1,4 +1,5 @@
-// How long a start takes when a whole log has to be walked: no clean marker, no recovery points. Each server gets its own copy.
+// Measures a start that must scan the whole log, because the clean-shutdown marker and the recovery points are missing. Each server gets
+// its own copy of the data.
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BenchOptions, BenchRow, BenchSize } from '../harness/bench.ts';
@@ -10,7 +11,7 @@ const MIB = 1_048_576;
 const MEGABYTES: Readonly<Record<BenchSize, number>> = { smoke: 8, quick: 512, full: 10_240 };
 const START_TIMEOUT_MS = 600_000;
 
-/** How the same bytes are spread. */
+/** How the same total amount of data is spread over log directories and partitions. */
 interface Layout {
   readonly directories: number;
   readonly partitions: number;
@@ -19,7 +20,7 @@ interface Layout {
 export async function benchRecovery({ size }: BenchOptions): Promise<BenchRow[]> {
   const what = `of ${MEGABYTES[size].toLocaleString('en')} MiB`;
   const alone = await startsOf({ directories: 1, partitions: 1 }, size);
-  // The quick run has twenty minutes for everything.
+  // A quick run skips the second layout to save time.
   const spread = size === 'quick' ? null : await startsOf({ directories: 2, partitions: 8 }, size);
   const rowsOfSpread =
     spread === null
@@ -30,7 +31,7 @@ export async function benchRecovery({ size }: BenchOptions): Promise<BenchRow[]>
         ];
   return [
     rowOf(alone, 'unclean', { name: `recovery ${what}: start until the log serves`, unit: 'ms', target: 1 }),
-    rowOf(alone, 'rate', { name: `recovery ${what}: rate, with the start`, unit: 'MiB/s' }),
+    rowOf(alone, 'rate', { name: `recovery ${what}: rate, including startup`, unit: 'MiB/s' }),
     rowOf(alone, 'cpu', { name: `recovery ${what}: CPU time of the start`, unit: 's' }),
     rowOf(alone, 'memory', { name: `recovery ${what}: resident memory afterwards`, unit: 'MB' }),
     rowOf(alone, 'clean', { name: 'the same start after a clean stop', unit: 'ms' }),

@@ -1,4 +1,4 @@
-// Several brokers: three with replication factor 3 beside three of Apache Kafka's, and `--brokers N` for as many cores as there are.
+// Compares three brokers at replication factor 3 with Apache Kafka, and measures `--brokers N` with one broker per core.
 import { cpus } from 'node:os';
 import { ProcessCluster } from '../../test/support/clusters/process-cluster.ts';
 import { temporaryFolder } from '../../test/support/processes.ts';
@@ -11,7 +11,7 @@ import { produceRecords, runProducer } from './produce.ts';
 
 const RECORD_BYTES = 1024;
 const GIGABYTE = 1e9;
-/** A fraction of Apache Kafka's. */
+/** The target for CPU time, as a fraction of Apache Kafka's. */
 const CPU_TARGET = 0.5;
 const workload = { recordBytes: RECORD_BYTES, acks: 'all', batchBytes: 16_384, compression: 'none' } as const;
 
@@ -39,7 +39,7 @@ export async function benchReplicas({ size }: BenchOptions): Promise<BenchRow[]>
     rowOf(samples, 'rate', { name: what, unit: 'records/s', targetAtLeast: 1 }),
     rowOf(samples, 'p99', { name: `${what}: p99`, unit: 'ms', target: 1 }),
     rowOf(samples, 'cpu', { name: `${what}: CPU of all brokers`, unit: 's/GB', target: CPU_TARGET }),
-    rowOf(samples, 'memory', { name: `${what}: resident, all brokers`, unit: 'MB' }),
+    rowOf(samples, 'memory', { name: `${what}: resident memory of all brokers`, unit: 'MB' }),
   ];
 }
 
@@ -66,7 +66,7 @@ async function startBrokers(count: number, dataPath: string): Promise<Started> {
   return { bootstrap: cluster.bootstrap, processIds, stop };
 }
 
-/** What more brokers bring on this machine, whose cores the clients use, too. */
+/** Measures whether more brokers raise the throughput on one machine, whose cores the clients also use. */
 export async function benchBrokers({ size }: BenchOptions): Promise<BenchRow[]> {
   const records = Math.round({ smoke: 1e6, quick: 1e8, full: 1e9 }[size] / RECORD_BYTES);
   const rows: BenchRow[] = [];

@@ -1,5 +1,5 @@
-// The second client of the stalls bench. It runs in a worker thread, so that the bench's own work on large messages does not delay it.
-// It sends one ApiVersions request after another, a millisecond apart, and reports its longest wait when it is told to stop.
+// The second client of the stalls benchmark. It runs in a worker thread, so that encoding large messages on the main thread does not delay
+// it. It sends an ApiVersions request every millisecond, and reports its longest wait when it is stopped.
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -56,4 +56,4 @@ async function measure({ port, pid }: Target, parent: NonNullable<typeof parentP
   parent.postMessage(longest);
 }
 
-if (!isMainThread && parentPort !== null) await measure(workerData as Target, parentPort); // given above
+if (!isMainThread && parentPort !== null) await measure(workerData as Target, parentPort); // passed by `longestWaitDuring`

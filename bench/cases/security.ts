@@ -1,5 +1,5 @@
-// Produce and consume over SASL_SSL beside Apache Kafka, and what authorization with 10,000 ACLs adds to a Produce request.
-// Each broker keeps a plaintext listener for the set-up. The measured client is the user alice, who is not a super user.
+// Compares producing and consuming over SASL_SSL with Apache Kafka, and measures what 10,000 ACLs add to a Produce request. Each broker
+// keeps a plaintext listener for the setup. The measured client is the user alice, who is not a super user.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';

@@ -1,25 +1,22 @@
-// 200 producers, each with a connection of its own and one record a request.
+// Measures 200 producers that each have their own connection and send one record per request.
 import type { BenchOptions, BenchRow } from '../harness/bench.ts';
 import { startProgram } from '../harness/java-clients.ts';
 import { cpuSecondsOf, floorRateRows, rowOf, withContenders } from '../harness/side-by-side.ts';
 
 const PRODUCERS = 200;
-/** `records`: of each producer in each run. Two runs of one server may differ by a third, so there are many. */
+/** `records` is the count per producer and run. There are many runs, because two runs of one server may differ by a third. */
 const SIZES = {
   smoke: { records: 5, warmUpRuns: 0, runs: 1 },
   quick: { records: 125, warmUpRuns: 2, runs: 9 },
   full: { records: 1000, warmUpRuns: 2, runs: 9 },
 };
-/**
- * Callers wait for what is compiled. In the background the compiler is one of two hundred threads that want a core, and is not done for
- * minutes where many producers are answered at once.
- */
+/** Makes JIT compilation synchronous. A background compiler would compete with 200 busy threads for a core, and take minutes to finish. */
 const COMPILED_FIRST = ['-XX:-BackgroundCompilation'];
 
 export async function benchSmallProducers({ size }: BenchOptions): Promise<BenchRow[]> {
   const { records, warmUpRuns, runs } = SIZES[size];
   const samples = await withContenders({ 'num.partitions': '12' }, async (inTurn) => {
-    // One virtual machine for all: it compiles for longer than the runs take.
+    // All runs share one JVM, because its JIT compilation takes longer than a run.
     const args = ['small', String(PRODUCERS), String(records)];
     const program = await startProgram('SmallProducersProgram', args, COMPILED_FIRST);
     try {

@@ -1,4 +1,5 @@
-// A producer and a consumer for half an hour (SOAK_MINUTES, SOAK_RECORDS_PER_SECOND), with retention at work: memory has to stay flat.
+// Produces and consumes for half an hour while retention deletes segments, and checks that memory stays flat. SOAK_MINUTES and
+// SOAK_RECORDS_PER_SECOND change the load.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel } from 'kafkajs';
 import { type BenchOptions, type BenchRow, median } from '../harness/bench.ts';
@@ -10,7 +11,7 @@ import { produceRecords } from './produce.ts';
 const TOPIC = 'soaked';
 const RECORDS_PER_SECOND = Number(process.env['SOAK_RECORDS_PER_SECOND'] ?? 20_000);
 const SAMPLE_MS = 2000;
-/** What the heap does between two collections is not growth. */
+/** The allowed growth of memory. The margin covers the heap's variation between garbage collections. */
 const FLAT = 1.1;
 const workload = { recordBytes: 1000, acks: 'all', batchBytes: 16_384, compression: 'none' } as const;
 
@@ -19,7 +20,7 @@ export async function benchSoak({ size }: BenchOptions): Promise<BenchRow[]> {
   const broker = await startServer('ottla', { 'log.retention.check.interval.ms': '10000' });
   const consumer = new Kafka({ brokers: [broker.bootstrap], logLevel: logLevel.NOTHING }).consumer({ groupId: 'soak' });
   try {
-    // A few segments, so that files come and go all the time.
+    // Retention keeps only a few segments, so that files are constantly created and deleted.
     const configs = { 'retention.bytes': '268435456', 'segment.bytes': '67108864', 'file.delete.delay.ms': '1000' };
     await createTopic(broker, TOPIC, configs, 4);
     await waitForEnd(broker, TOPIC);
@@ -55,7 +56,7 @@ export async function benchSoak({ size }: BenchOptions): Promise<BenchRow[]> {
       { name: 'produced', value: rate, unit: 'records/s' },
       { name: 'share of the records consumed', value: (100 * consumed) / records, unit: '%' },
       { name: 'broker CPU', value: (cpu * 1000) / (minutes * 60), unit: 'ms/s' },
-      { name: 'resident memory in the second third, median', value: second, unit: 'MB' },
+      { name: 'resident memory in the middle third, median', value: second, unit: 'MB' },
       { name: 'resident memory in the last third, median', value: last, unit: 'MB' },
       { name: `${what}: last third relative to the middle third`, value: last / second, unit: '×', target: FLAT },
     ];

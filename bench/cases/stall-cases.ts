@@ -1,4 +1,4 @@
-// The long pieces of work that the stalls bench measures. Each case checks afterwards that the work was really done.
+// The long tasks that the stalls benchmark measures. Each case checks afterwards that its task was completed.
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -103,7 +103,7 @@ export async function compressedBatches(broker: RunningBroker, bytes: number, si
   ];
 }
 
-/** The segments are written while the broker is stopped, so it knows nothing about them but their names, as after any restart. */
+/** The segments are written while the broker is stopped, so it knows only their names, as after any restart. */
 export async function manySegments(broker: RunningBroker, count: number): Promise<Stall[]> {
   const retention = { name: 'retention.ms', configOperation: 0, value: '1' };
   const triggers: Record<string, (name: string) => Promise<Body>> = {
@@ -151,7 +151,7 @@ export async function manySegments(broker: RunningBroker, count: number): Promis
   return stalls;
 }
 
-/** Goes on for a moment after the condition holds: the rest of the work belongs to the measurement. */
+/** Waits for the condition and then 200 ms more, so that the measurement includes the end of the task. */
 async function until(condition: () => Promise<boolean>): Promise<void> {
   for (const deadlineMs = Date.now() + 600_000; !(await condition()); await sleep(50)) {
     check(Date.now() < deadlineMs, 'the work to end within ten minutes');
@@ -241,7 +241,7 @@ async function offsetsTopicRecords(broker: RunningBroker): Promise<number> {
   return listOf(listOf(body, 'topics')[0], 'partitions').reduce((sum, { offset }) => sum + Number(offset), 0);
 }
 
-/** None of the names exists. */
+/** Sends requests that name many groups, topics or ids, none of which exists. */
 export async function manyNames(broker: RunningBroker, count: number): Promise<Stall[]> {
   await coordinator(broker, 'group-0');
   const names = range(count).map((index) => `name-${index}`);

@@ -1,4 +1,4 @@
-// The longest wait of a second client while the broker does a long piece of work, at the usual size and at ten times that.
+// Measures the longest wait of a second client while the broker does a long task, at the usual size and at ten times that size.
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
 import type { BenchOptions, BenchRow, BenchSize } from '../harness/bench.ts';
 import { startServer } from '../harness/side-by-side.ts';
@@ -63,6 +63,8 @@ export async function benchStalls({ size }: BenchOptions): Promise<BenchRow[]> {
       target: Math.max(CPU_TARGET_MS, Math.ceil(oneBatchCpuMs ?? 0)),
     },
     { name: `${name}: wall time`, unit: 'ms', value: wallMs },
-    ...(oneBatchCpuMs === undefined ? [] : [{ name: `${name}: CPU time of one`, unit: 'ms', value: oneBatchCpuMs }]),
+    ...(oneBatchCpuMs === undefined
+      ? []
+      : [{ name: `${name}: CPU time of one batch`, unit: 'ms', value: oneBatchCpuMs }]),
   ]);
 }

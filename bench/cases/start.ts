@@ -1,4 +1,4 @@
-// How long a broker takes from `node main.cjs` to its first answer, and how much memory it then holds.
+// Measures the time from `node main.cjs` to the broker's first response, and its resident memory afterwards.
 import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { profileArguments } from '../harness/profile.ts';
 import { residentMegabytes } from '../harness/side-by-side.ts';
 
 const ROUNDS = 15;
-/** Pause before the broker is asked again, should its word come before its answer. */
+/** The retry interval, in case the broker logs "serving" before it responds. */
 const RETRY_MS = 2;
 const SERVING = '"msg":"serving"';
 const IDLE_MS = 3000;
@@ -26,14 +26,14 @@ async function stop(broker: ChildProcess): Promise<void> {
   await once(broker, 'exit');
 }
 
-/** Asking all the time would take from the broker a processor that it shares; so it is asked when it has said that it serves. */
+/** Waits for the "serving" log line. Polling the port instead would take CPU time from the starting broker. */
 async function saysServing({ stdout }: ChildProcessByStdio<null, Readable, null>): Promise<void> {
   let printed = '';
   while (!printed.includes(SERVING)) printed += String((await once(stdout, 'data'))[0]);
   stdout.resume();
 }
 
-/** `directory`: empty or that of an earlier run. Gives milliseconds to serving, and the running process. */
+/** Starts a broker on an empty or existing directory. Returns the process and the milliseconds until it served. */
 async function startBroker(directory: string): Promise<{ broker: ChildProcess; servingMs: number }> {
   const port = await freePort();
   const main = fileURLToPath(new URL('../../bundle/main.cjs', import.meta.url));
@@ -54,7 +54,7 @@ async function startBroker(directory: string): Promise<{ broker: ChildProcess; s
   return { broker, servingMs: performance.now() - startMs };
 }
 
-/** What of a start is the machine's. */
+/** Times an empty Node.js process, which is the part of a start that does not depend on Ottla. */
 async function bareNodeMs(): Promise<number> {
   const startMs = performance.now();
   await once(spawn(process.execPath, ['-e', '0'], { stdio: 'ignore' }), 'exit');
@@ -87,7 +87,7 @@ export async function benchStart(): Promise<BenchRow[]> {
   return [
     { name: 'start to serving, empty directory', value: median(empty), unit: 'ms', target: SERVING_TARGET_MS },
     { name: 'start to serving, existing directory', value: median(again), unit: 'ms' },
-    { name: 'a Node process that does nothing, start to end', value: median(bare), unit: 'ms' },
+    { name: 'a Node process that does nothing, start to exit', value: median(bare), unit: 'ms' },
     { name: 'resident memory, idle', value: median(resident), unit: 'MB', target: RESIDENT_TARGET_MB },
   ];
 }

@@ -1,4 +1,4 @@
-// A transactional producer of the official client: transactions of 100 records, one after the other.
+// Measures a transactional Java producer that commits transactions of 100 records, one at a time.
 import type { BenchOptions, BenchRow } from '../harness/bench.ts';
 import { runCold } from '../harness/java-clients.ts';
 import { alternate, ROUNDS, rowOf, startServer } from '../harness/side-by-side.ts';

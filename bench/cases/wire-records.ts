@@ -21,13 +21,13 @@ const options: ValidationOptions = {
   origin: 'client',
 };
 
-/** What the leader does with one batch that a client sent. */
+/** Measures the leader's validation of one produced batch, and its CRC. */
 export async function benchRecords(): Promise<BenchRow[]> {
   const rows: BenchRow[] = [];
   const plain = batchOf('none');
   rows.push({ name: 'validate 16 KiB, native CRC', value: validate(plain), unit: 'µs', target: 8 });
   nativeCrc32c.use(false);
-  rows.push({ name: 'validate 16 KiB, script CRC', value: validate(plain), unit: 'µs', target: 20 });
+  rows.push({ name: 'validate 16 KiB, JavaScript CRC', value: validate(plain), unit: 'µs', target: 20 });
   nativeCrc32c.use(true);
   for (const type of compressionTypes) {
     if (type !== 'none') rows.push({ name: `validate 16 KiB, ${type}`, value: validate(batchOf(type)), unit: 'µs' });
@@ -44,14 +44,14 @@ export async function benchRecords(): Promise<BenchRow[]> {
     unit: 'µs',
   });
   rows.push({
-    name: `crc32c of ${NATIVE_SIZE_MIN} bytes, script`,
+    name: `crc32c of ${NATIVE_SIZE_MIN} bytes, JavaScript`,
     value: measureMicroseconds(() => scriptCrc32c(bytes, 0, bytes.length)),
     unit: 'µs',
   });
   return rows;
 }
 
-/** 16 records of 1 KiB: text of which some repeats, as JSON has it. */
+/** Builds a batch of 16 records of 1 KiB. The values are partly repetitive, like JSON. */
 function batchOf(compressionType: header.CompressionType): Buffer {
   const records = Array.from({ length: 16 }, (_, i) => {
     let value = '';
@@ -64,7 +64,7 @@ function batchOf(compressionType: header.CompressionType): Buffer {
 function validate(batch: Buffer): number {
   let offset = 0;
   return measureMicroseconds(() => {
-    // The last call has left its offset there.
+    // Reset the base offset, which the previous call overwrote.
     header.setBaseOffset(batch, 0, 0);
     const result = validateAndAssignOffsets(batch, offset, nowMs, options);
     if (result.kind === 'invalid') throw new Error(result.reason);

@@ -39,7 +39,7 @@ function fetchBytes(partitions: number): Buffer {
   });
 }
 
-/** Encoding and decoding of the messages of the hot path. */
+/** Measures the encoding and decoding of the messages on the hot path. */
 export function benchCodec(): BenchRow[] {
   const produce12 = produceBytes(12);
   const produce13 = produceBytes(13);

@@ -65,7 +65,7 @@ async function measureRow(
   return measured;
 }
 
-/** A command has no other clients that it could stall. */
+/** The stall target applies only to brokers, because a CLI command has no other clients to stall. */
 const servesClients = ({ costCase }: Measured): boolean =>
   costCase.row.broker !== undefined && !costTable['files']!.includes(costCase.row);
 

@@ -9,7 +9,7 @@ const broker: BrokerSetup = { args: ['--override', 'message.max.bytes=40000000']
 const RESULT_LIMIT = /more than \d+ (records|headers|MiB)/;
 const MEMORY_LIMIT = /\d+ MiB of records and responses/;
 
-/** The topics that each broker has been given. */
+/** The topics that have already been filled on each broker. */
 const filledTopics = new WeakMap<CostBroker, Set<string>>();
 
 /** Sends the bodies to a topic, unless an earlier case has. */

@@ -21,8 +21,8 @@ const VALUES_LIMIT = { pastLimit: BODY_LIMITS.valuesMax, limit: /5000 values|at 
 type Shape = Omit<CostRow, 'entry' | 'run'> & { readonly calls: (size: number) => readonly HttpCall[] };
 
 /**
- * The routes that have joined the table. Before you add one, give it rows in `http-result-rows.ts` if its cost grows with
- * what the broker holds. The coverage test fails for a route that is not listed.
+ * The routes that the table covers. Before you add one, give it rows in `http-result-rows.ts` if its cost grows with the broker's data. The
+ * coverage test fails for a route that is not listed.
  */
 const COVERED: readonly OperationName[] = [
   'listTopics',

@@ -1,10 +1,10 @@
 /** The types of the cost table, which test/cost/ checks and `npm run bench -- cost` measures. */
 
-/** What became of one input. */
+/** The outcome of one input. */
 export type Outcome =
   /** The input got a regular response. That includes ordinary errors, such as an unknown topic or a missing ACL. */
   | { readonly kind: 'served' }
-  /** The input was rejected because of its size or shape. `message` is what the user or the log was told. */
+  /** The input was rejected because of its size or shape. `message` is the error that was returned or logged. */
   | { readonly kind: 'refused'; readonly message: string }
   /** The input caused an internal error, such as UNKNOWN_SERVER_ERROR or a 500, or it ended a process. */
   | { readonly kind: 'failed'; readonly message: string };

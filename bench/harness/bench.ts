@@ -1,4 +1,4 @@
-/** One figure of a bench. A target holds for the ratio where Apache Kafka was measured beside, otherwise for the value. */
+/** One figure of a benchmark. A target applies to the ratio if Apache Kafka was also measured, and otherwise to the value. */
 export interface BenchRow {
   readonly name: string;
   readonly value: number;
@@ -7,16 +7,16 @@ export interface BenchRow {
   readonly apache?: number;
   /** kfake's figure in the same run. */
   readonly kfake?: number;
-  /** The most that the figure may be, where the project has set itself that. */
+  /** The upper bound, if the figure has one. */
   readonly target?: number;
-  /** The least that it has to be. */
+  /** The lower bound, if the figure has one. */
   readonly targetAtLeast?: number;
 }
 
-/** `smoke` proves that a bench works and measures nothing; all of them `quick` are meant to take twenty minutes, see README.md. */
+/** `smoke` only checks that a benchmark works. `quick` is sized so that `all --quick` takes at most twenty minutes. */
 export type BenchSize = 'smoke' | 'quick' | 'full';
 
-/** What a bench is told by the command line. */
+/** The command-line options that a benchmark receives. */
 export interface BenchOptions {
   readonly size: BenchSize;
   /** Selects rows of the `cost` benchmark by name. */
@@ -42,28 +42,28 @@ function timeCalls(action: () => unknown, calls: number): number {
   return performance.now() - start;
 }
 
-/** The middle one; of an even number the mean of the two. */
+/** Returns the median. For an even count, that is the mean of the middle two samples. */
 export function median(samples: readonly number[]): number {
   const sorted = [...samples].sort((a, b) => a - b);
   const upper = sorted[sorted.length >> 1];
   const lower = sorted[(sorted.length - 1) >> 1];
-  if (upper === undefined || lower === undefined) throw new Error('the median of nothing');
+  if (upper === undefined || lower === undefined) throw new Error('cannot compute the median of zero samples');
   return (lower + upper) / 2;
 }
 
-/** Ottla's figure in units of Apache Kafka's; null where only Ottla was measured. */
+/** Returns Ottla's figure divided by Apache Kafka's, or null if only Ottla was measured. */
 export function ratioOf(row: BenchRow): number | null {
   return row.apache === undefined ? null : row.value / row.apache;
 }
 
 const UNITS_OF_MORE = new Set(['records/s', 'transactions/s', 'offsets/s', 'MB/s', 'MiB/s', '%', '']);
 
-/** Of rates, shares and counts, more is better; of everything else, less. */
+/** The row's bound decides the direction. Without one, higher is better only for rates, percentages and counts. */
 export function isMoreBetter({ unit, target, targetAtLeast }: BenchRow): boolean {
   return targetAtLeast !== undefined || (target === undefined && UNITS_OF_MORE.has(unit));
 }
 
-/** Null without a target. */
+/** Returns whether the row meets its target, or null if it has none. */
 export function isMet(row: BenchRow): boolean | null {
   const judged = ratioOf(row) ?? row.value;
   if (row.target !== undefined) return judged <= row.target;

@@ -1,20 +1,20 @@
 /**
- * Kafka's own tools, and our programs with its client (test/compat/java/programs), by their main classes. A new virtual machine spends
- * most of a run of seconds on compiling the client, whatever the server; see README.md.
+ * Runs Kafka's tools and our Java programs (test/compat/java/programs) by their main class. A new JVM spends most of a short run on JIT
+ * compilation of the client, whichever server it uses. See "Warm clients" in bench/README.md.
  */
 import { ToolHost, toolClasses } from '../../test/compat/java/tool-host.ts';
 import { runOrThrow, startProcess } from '../../test/support/processes.ts';
 import { type JavaToolchain, prepareJava, programArguments, toolsOf } from '../../test/support/toolchain.ts';
 import { noteRaw } from './raw.ts';
 
-/** Runs a main class to its end, which comes `expectedMs` later at the earliest; gives what it printed. Rejects where it fails. */
+/** Runs a main class and returns its output, or rejects if it fails. `expectedMs` is its minimum run time, which extends the timeout. */
 export type RunClient = (mainClass: string, args: readonly string[], expectedMs?: number) => Promise<string>;
 
 const CLIENT_TIMEOUT_MS = 600_000;
 const clientJvmOptions = ['-Xmx512m', '-Xms512m', '-server', '-XX:+UseG1GC'];
 
 let java: Promise<JavaToolchain> | undefined;
-/** By main class. */
+/** The long-lived JVM of each main class. */
 const hosts = new Map<string, ToolHost>();
 let areAllCold = false;
 
@@ -27,12 +27,12 @@ export function areClientsCold(): boolean {
   return areAllCold;
 }
 
-/** From now on `runWarm` is `runCold`. */
+/** Makes all later calls of `runWarm` behave like `runCold`. */
 export function keepClientsCold(): void {
   areAllCold = true;
 }
 
-/** In a new virtual machine, as Kafka's scripts do. */
+/** Runs the client in a new JVM, as Kafka's scripts do. */
 export const runCold: RunClient = async (mainClass, args, expectedMs = 0) => {
   const options = programArguments(await toolchain(), clientJvmOptions, mainClass, args);
   const printed = await runOrThrow('java', options, { timeoutMs: expectedMs + CLIENT_TIMEOUT_MS });
@@ -40,7 +40,7 @@ export const runCold: RunClient = async (mainClass, args, expectedMs = 0) => {
   return printed;
 };
 
-/** In the virtual machine that this class has for all its runs, against all servers. The first runs make it warm: they are no measure. */
+/** Runs the client in a JVM that all runs of this main class share, for all servers. Callers should discard the first runs, which warm it up. */
 export const runWarm: RunClient = async (mainClass, args, expectedMs = 0) => {
   if (areAllCold) return runCold(mainClass, args, expectedMs);
   const printed = await runHosted(mainClass, args, expectedMs, [...clientJvmOptions, '-Dottla.keep.classes=true']);
@@ -48,7 +48,7 @@ export const runWarm: RunClient = async (mainClass, args, expectedMs = 0) => {
   return printed;
 };
 
-/** kafka-storage, for which a new virtual machine would take half as long as the server's start. */
+/** Runs kafka-storage in a reused JVM, because starting a new one takes half as long as starting the server. */
 export function runStorageTool(args: readonly string[]): Promise<string> {
   return runHosted(toolClasses['kafka-storage'], args, 0);
 }
@@ -60,7 +60,7 @@ async function runHosted(mainClass: string, args: readonly string[], expectedMs:
   const timeoutMs = expectedMs + CLIENT_TIMEOUT_MS;
   const { exitCode, timedOut, stdout, stderr } = await host.runMain(mainClass, args, { timeoutMs });
   if (exitCode === 0 && !timedOut) return stdout;
-  const what = timedOut ? `was stopped after ${timeoutMs} ms` : `ended with ${exitCode}`;
+  const what = timedOut ? `timed out after ${timeoutMs} ms` : `exited with code ${exitCode}`;
   throw new Error(`${mainClass} ${args.join(' ')} ${what}:\n${stdout}${stderr}`);
 }
 
@@ -69,7 +69,7 @@ export async function stopWarmClients(): Promise<void> {
   hosts.clear();
 }
 
-/** One of ours that stays, and answers each line of its input with a line. `ask` rejects when it has ended. */
+/** Starts a long-running Java program that prints one line for each line of input. `ask` rejects if the program has exited. */
 export async function startProgram(
   program: string,
   args: readonly string[],
@@ -84,7 +84,7 @@ export async function startProgram(
     ask: (line) =>
       new Promise((resolve, reject) => {
         answer = resolve;
-        void running.exited.then(() => reject(new Error(`${program} has ended: ${running.output()}`)));
+        void running.exited.then(() => reject(new Error(`${program} has exited: ${running.output()}`)));
         running.child.stdin?.write(`${line}\n`);
       }),
     stop: () => running.stop(),

@@ -1,4 +1,4 @@
-// Data for the benches of the log: batches, and whole partitions written into a directory of a broker that is stopped.
+// Test data for the log benchmarks: record batches, and whole partitions written into the directory of a stopped broker.
 import { NodeFileSystem } from '../../src/io/node-file-system.ts';
 import type { LogConfig } from '../../src/log/log-config.ts';
 import { buildBatch } from '../../src/wire/records/records.ts';
@@ -10,17 +10,17 @@ import { isAlive } from './watch.ts';
 export interface BatchShape {
   readonly count: number;
   readonly batchSize: number;
-  /** Of each record's value, or with keys, of key and value together. */
+  /** The size of each record's key and value together, in bytes. */
   readonly recordSize: number;
-  /** 0: without keys. Otherwise they come one after the other, in an order that looks random, and begin again. */
+  /** The number of distinct keys, which repeat in a scattered but fixed order. With 0, records have no key. */
   readonly keyCount: number;
 }
 
-/** A step that is prime to any count of keys met here: each key comes once in `keyCount` records. */
+/** This step is coprime to every key count in use, so each key occurs once in `keyCount` consecutive records. */
 const KEY_STEP = 7_919;
 const RECORD_OVERHEAD = 10;
 
-/** Batches of about the size, made one at a time: `index` of the first record tells the keys. */
+/** Builds the batch at position `index`, of about `batchSize` bytes. The position determines its keys. */
 export function batchAt(shape: BatchShape, index: number): Buffer {
   const { batchSize, recordSize, keyCount } = shape;
   const recordCount = recordsPerBatch(shape);
@@ -80,10 +80,10 @@ export async function createTopic(
   if (topic?.errorCode !== 0) throw new Error(`CreateTopics: error ${topic?.errorCode}`);
 }
 
-/** Waits until the partition's leader tells its end, and gives it. Rejects when the broker has ended. */
+/** Waits until the partition's leader serves ListOffsets, and returns the end offset. Rejects if the broker has exited. */
 export async function waitForEnd(broker: RunningBroker, topic: string, partition = 0): Promise<number> {
   for (;;) {
-    if (!isAlive(broker.pid)) throw new Error(`${broker.kind} has ended:\n${broker.output()}`);
+    if (!isAlive(broker.pid)) throw new Error(`${broker.kind} has exited:\n${broker.output()}`);
     const answer = await request(broker, 'ListOffsets', 7, {
       replicaId: -1,
       isolationLevel: 0,
@@ -97,7 +97,7 @@ export async function waitForEnd(broker: RunningBroker, topic: string, partition
   }
 }
 
-/** Fills a partition of a topic of a stopped broker, and leaves the directory as a clean stop does. Gives the end offset. */
+/** Fills a partition of a stopped broker, and leaves the directory as after a clean shutdown. Returns the log end offset. */
 export async function fillPartition(
   dataPath: string,
   topic: string,
@@ -109,7 +109,7 @@ export async function fillPartition(
   const merged = { ...defaultLogConfig, ...config };
   await directory.loadLogs(() => merged);
   const log = directory.log(topic, partition);
-  if (log === undefined) throw new Error(`${topic}-${partition} is not there`);
+  if (log === undefined) throw new Error(`${dataPath} has no log for ${topic}-${partition}`);
   for (let index = 0; index < shape.count; index++) {
     const result = log.appendAsLeader(batchAt(shape, index), { leaderEpoch: 0, origin: 'client' });
     if (result.kind !== 'appended')

@@ -1,16 +1,16 @@
-// Loaded into a broker's process before its own code (node --import probe.js?path=…): measures how late the event loop is and writes it down whenever
-// SIGUSR2 asks, as one JSON file in the last one's place. Then it goes on, or begins anew where there is a file `<path>.anew`, or rests
-// while there is one `<path>.paused`.
+// Measures the event-loop delay inside a broker process: `node --import probe.js?path=<file>`. On SIGUSR2, the probe replaces that file
+// with its figures as JSON. It then discards its samples if `<file>.reset` exists, and pauses until the next signal if `<file>.paused`
+// exists.
 //
-// A turn is late for two reasons: the loop had much to do, or the machine gave the processor to others (clients on the same cores, a
-// host with other guests). The thread's own processor time from one tick to the next tells them apart: it is what a turn took.
+// A timer is late either because the event loop was busy or because the kernel ran other processes. The main thread's CPU time between two
+// ticks separates the two causes, because it counts only the event loop's own work.
 import { existsSync, openSync, readSync, renameSync, writeFileSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
 
 const RESOLUTION_MS = 10;
 const path = new URL(import.meta.url).searchParams.get('path');
 
-/** Processor time of this thread so far; without /proc, of the whole process. */
+/** Returns a function that reads the main thread's CPU time in milliseconds. Without /proc, it reads that of the whole process. */
 export function threadTimer(): () => number {
   const buffer = Buffer.alloc(128);
   try {
@@ -32,7 +32,7 @@ function percentile(values: number[], share: number): number {
 
 if (path !== null && isMainThread) {
   const threadMs = threadTimer();
-  // Not by `monitorEventLoopDelay`, which takes the time of a rest for a delay.
+  // `monitorEventLoopDelay` is not used, because it would count a pause of the probe as a delay.
   let delays: number[] = [];
   let timeBudget: number[] = [];
   let last = { wallMs: 0, threadMs: 0 };
@@ -55,7 +55,7 @@ if (path !== null && isMainThread) {
       turnP999Ms: percentile(timeBudget, 0.999),
       count: delays.length,
     };
-    if (existsSync(`${path}.anew`)) [delays, timeBudget] = [[], []];
+    if (existsSync(`${path}.reset`)) [delays, timeBudget] = [[], []];
     const goesOn = !existsSync(`${path}.paused`);
     writeFileSync(`${path}.written`, JSON.stringify(taken));
     renameSync(`${path}.written`, path);

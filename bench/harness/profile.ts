@@ -1,6 +1,6 @@
 /**
- * npm run bench -- --profile <name>: Ottla alone, each broker's process with V8's own profilers, which write a .cpuprofile and a .heapprofile
- * when the process ends. Benches that measure in this process are run in one that is profiled.
+ * `npm run bench -- --profile <name>` runs only Ottla, with V8's profilers enabled in each broker process. They write a .cpuprofile and a
+ * .heapprofile when the process exits. An in-process benchmark is rerun in a profiled child process.
  */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -13,7 +13,7 @@ export function isProfiling(): boolean {
   return folder !== null;
 }
 
-/** From now on, every process of Ottla's that a bench starts is profiled. Gives the folder of the profiles. */
+/** Enables profiling for every Ottla process that starts later, and returns the folder of the profiles. */
 export function startProfiling(bench: string): string {
   folder = join(resultsPath, 'profiles', bench);
   rmSync(folder, { recursive: true, force: true });
@@ -21,7 +21,7 @@ export function startProfiling(bench: string): string {
   return folder;
 }
 
-/** Options of Node; none unless profiles are wanted. */
+/** Returns the Node.js options for profiling, or an empty list if profiling is off. */
 export function profileArguments(): string[] {
   if (folder === null) return [];
   return ['--cpu-prof', '--heap-prof', `--cpu-prof-dir=${folder}`, `--heap-prof-dir=${folder}`];

@@ -1,11 +1,11 @@
-// The raw output of a bench: what its clients printed, each behind its command, and what its rounds measured.
+// Collects the raw output of a benchmark: each client's command and output, and the figures of each round.
 let raw: string[] = [];
 
 export function noteRaw(...lines: readonly string[]): void {
   raw.push(...lines);
 }
 
-/** Since the last call. */
+/** Returns the lines collected since the previous call. */
 export function takeRaw(): readonly string[] {
   const taken = raw;
   raw = [];

@@ -1,6 +1,6 @@
 /**
- * Apache Kafka 4.4.0 and Ottla in turn (A B A B …) on this machine, driven by the same official clients. Both run with the same
- * properties; Apache Kafka's virtual machine gets the options that its start script gives it.
+ * Measures Apache Kafka and Ottla alternately (A B A B …) on one machine, with the same clients and the same properties. Apache Kafka's JVM
+ * gets the options of its start script.
  */
 import { type RunningBroker, startApacheKafka, startOttla } from '../../test/support/clusters/brokers.ts';
 import { runOrThrow } from '../../test/support/processes.ts';
@@ -24,13 +24,13 @@ const shippedJvmOptions = [
   ...['-XX:InitiatingHeapOccupancyPercent=35', '-XX:+ExplicitGCInvokesConcurrent', '-XX:MaxInlineLevel=15'],
 ];
 
-/** Makes the arguments of `java` for Apache Kafka's server, as its start script gives them. */
+/** Returns a function that builds the `java` arguments for Apache Kafka, with the options of its start script. */
 export async function javaOfServer(): Promise<(configPath: string) => string[]> {
   const tools = await toolchain();
   return (configPath) => javaArguments(tools, shippedJvmOptions, 'kafka.Kafka', [configPath]);
 }
 
-/** A server that has just begun to serve. `properties` are the same for both. */
+/** Starts a server and waits until it serves. Both kinds of server accept the same `properties`. */
 export async function startServer(
   kind: ServerKind,
   properties: Readonly<Record<string, string>> = {},
@@ -46,14 +46,14 @@ export async function startServer(
   return watched(await startOttla({ ...options, nodeArguments }), probe);
 }
 
-/** One of the two servers, or what stands for the floor. */
+/** Apache Kafka, Ottla, or the "floor": the bare Node program in bench/cases/floor-broker.ts. */
 export type ContenderKind = ServerKind | 'floor';
 
 function startContender(kind: ContenderKind, properties?: Readonly<Record<string, string>>): Promise<Contender> {
   return kind === 'floor' ? startFloor() : startServer(kind, properties);
 }
 
-/** Lets a warm client compile what `work` needs, against a broker of which nothing is measured. */
+/** Warms up the client's JVM by running `work` against a temporary broker that is not measured. */
 export async function rehearse(work: (broker: RunningBroker) => Promise<unknown>): Promise<void> {
   if (areClientsCold()) return;
   const broker = await startOttla();
@@ -64,20 +64,20 @@ export async function rehearse(work: (broker: RunningBroker) => Promise<unknown>
   }
 }
 
-/** How often each server is measured: `all --quick` has twenty minutes for everything. */
+/** The number of times that each server is measured. `quick` has one round, so that `all --quick` fits into twenty minutes. */
 export const ROUNDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 1, full: 3 };
 
-/** Of the benches with three nodes: three virtual machines are too much for a proof that a bench works. */
+/** The servers that three-node benchmarks measure. A smoke run skips Apache Kafka, because three JVMs are too slow for it. */
 export const KINDS_OF_THREE: Readonly<Record<BenchSize, readonly ServerKind[]>> = {
   ...{ smoke: ['ottla'], quick: SERVER_KINDS, full: SERVER_KINDS },
 };
 
-/** What one run measured, by figure. */
+/** The figures of one run, by name. */
 export type Sample<Figure extends string> = Readonly<Record<Figure, number>>;
 
 export type Samples<Figure extends string> = Readonly<Record<ContenderKind, readonly Sample<Figure>[]>>;
 
-/** For who works on Ottla: nothing is judged, and it takes half the time. */
+/** Implements --alone. A run then takes half the time, but targets that are ratios to Apache Kafka are not checked. */
 export function leaveApacheKafkaOut(): void {
   isAlone = true;
 }
@@ -86,7 +86,7 @@ export function isOttlaAlone(): boolean {
   return isAlone;
 }
 
-/** Runs `measure` against each kind of server in turn, `rounds` times. */
+/** Runs `measure` against each kind of server alternately, `rounds` times. */
 export async function alternate<Figure extends string>(
   rounds: number,
   measure: (kind: ServerKind) => Promise<Sample<Figure>>,
@@ -100,7 +100,7 @@ export function together<Figure extends string>(parts: readonly Samples<Figure>[
   return { apache: of('apache'), ottla: of('ottla'), floor: of('floor') };
 }
 
-/** Runs `measure` against each of the servers in turn, `rounds` times. */
+/** Runs `measure` against each of the running servers alternately, `rounds` times. */
 export type InTurn = <Figure extends string>(
   rounds: number,
   measure: (server: Contender) => Promise<Sample<Figure>>,
@@ -108,8 +108,9 @@ export type InTurn = <Figure extends string>(
 ) => Promise<Samples<Figure>>;
 
 /**
- * Both servers and the floor, all there for as long as `use` takes, so that their short runs can follow each other: the speed of a shared
- * machine drifts by a third within a minute. Those whose turn it is not are idle, and that time is no part of the event loop's figures.
+ * Keeps both servers and the bare Node program running during `use`, so that their short runs can follow each other closely. This matters
+ * because the speed of a shared machine drifts by a third within a minute. A server's event-loop probe is paused while another server is
+ * measured.
  */
 export async function withContenders<Result>(
   properties: Readonly<Record<string, string>>,
@@ -150,7 +151,7 @@ async function take<Figure extends string, Kind extends ContenderKind>(
       const sample = await measure(kind).catch((cause: unknown) => {
         throw new Error(`round ${round + 1} against ${kind} failed`, { cause });
       });
-      // What it wrote and deleted is not to keep the disk busy under the next one.
+      // Flush this run's writes and deletions, so that they do not keep the disk busy during the next run.
       await runOrThrow('sync', []);
       samples[kind].push(sample);
       noteRaw(`${kind}, round ${round + 1}: ${JSON.stringify(sample)}`);
@@ -159,7 +160,7 @@ async function take<Figure extends string, Kind extends ContenderKind>(
   return samples;
 }
 
-/** One row: the medians of a figure on both sides. Where Ottla ran alone, there is nothing to judge. */
+/** Builds a row from both servers' medians of a figure. If Ottla ran alone, the row has no target. */
 export function rowOf<Figure extends string>(
   samples: Samples<Figure>,
   figure: Figure,
@@ -176,7 +177,7 @@ export function medianOf<Figure extends string>(samples: Samples<Figure>, kind: 
   return median(samples[kind].map((sample) => sample[figure]));
 }
 
-/** What the clients reach with a server that does next to nothing. */
+/** Returns a row with the clients' rate against the bare Node program, if that was measured. */
 export function floorRateRows<Figure extends string>(
   samples: Samples<Figure>,
   figure: Figure,
@@ -187,7 +188,7 @@ export function floorRateRows<Figure extends string>(
   return [{ name: `${name}, with a bare Node program in Ottla's place`, unit: 'records/s', value, apache }];
 }
 
-/** A figure of the floor, and Ottla's in units of it; nothing where there was none. */
+/** Returns rows with the bare Node program's figure and Ottla's ratio to it, if that program was measured. */
 export function floorRows<Figure extends string>(samples: Samples<Figure>, figure: Figure, name: string): BenchRow[] {
   if (samples.floor.length === 0) return [];
   const of = (kind: ContenderKind): number => medianOf(samples, kind, figure);

@@ -1,6 +1,6 @@
 /**
- * Three nodes, each broker and controller and a process of its own, of Apache Kafka's or of Ottla's, with the same properties. What
- * `watch.ts` tells of a broker is told of each of them.
+ * A cluster of three Apache Kafka or Ottla processes with the same properties. Each node is both a broker and a controller. The figures of
+ * `watch.ts` are collected for every node.
  */
 import { BrokerCluster, type ClusterServer } from '../../test/support/clusters/broker-cluster.ts';
 import { ottlaMainPath } from '../../test/support/clusters/brokers.ts';
@@ -10,7 +10,7 @@ import { isProfiling, profileArguments } from './profile.ts';
 import { javaOfServer, type ServerKind } from './side-by-side.ts';
 import { newProbe, noteProcess, noteServing, type Probe } from './watch.ts';
 
-/** Whoever is killed while it stops has more to do at its next start. */
+/** The timeout is long, because a node that is killed during its shutdown must recover its logs at the next start. */
 const STOP_TIMEOUT_MS = 180_000;
 
 export class ThreeNodes {
@@ -56,25 +56,25 @@ export class ThreeNodes {
     return this.#cluster.portOf(nodeId);
   }
 
-  /** As the Java programs take them: who may be killed. */
+  /** The running nodes as `nodeId=pid,…`, from which the Java programs choose the one to kill. */
   get processList(): string {
     return this.#cluster.runningIds.map((nodeId) => `${nodeId}=${this.processId(nodeId)}`).join(',');
   }
 
-  /** kill -9 */
+  /** Kills the node with SIGKILL. */
   async kill(nodeId: number): Promise<void> {
     await this.note();
     await this.#cluster.stopNode(nodeId, 'SIGKILL');
   }
 
-  /** A node that was killed, also by somebody else. */
+  /** Restarts a node that was killed, whether by `kill` or by a Java program. */
   async startAgain(nodeId: number): Promise<void> {
     await this.#cluster.stopNode(nodeId, 'SIGKILL');
     await this.#cluster.startNode(nodeId);
     await this.#forgetStart([nodeId]);
   }
 
-  /** All at once, cleanly. */
+  /** Shuts down all nodes cleanly and concurrently. */
   async stopAll(): Promise<void> {
     await this.note();
     await Promise.all(
@@ -82,13 +82,13 @@ export class ThreeNodes {
     );
   }
 
-  /** All at once; resolves when each of them answers. */
+  /** Starts all nodes concurrently, and resolves when all of them respond. */
   async startAll(): Promise<void> {
     await Promise.all(this.nodeIds.map((nodeId) => this.#cluster.startNode(nodeId)));
     await this.#forgetStart(this.nodeIds);
   }
 
-  /** What the processes that run have used: before they end. */
+  /** Records the resource usage of the running nodes. Call it before they exit. */
   async note(): Promise<void> {
     for (const nodeId of this.#cluster.runningIds) {
       await noteProcess(this.kind, this.processId(nodeId), this.#probes.get(nodeId) ?? null);
@@ -96,7 +96,7 @@ export class ThreeNodes {
   }
 
   async remove(): Promise<void> {
-    // A process that is killed leaves no profile.
+    // A killed process writes no profile.
     if (isProfiling()) await Promise.all(this.nodeIds.map((nodeId) => this.#cluster.stopNode(nodeId)));
     await this.#cluster.remove();
   }
@@ -106,7 +106,7 @@ export class ThreeNodes {
   }
 }
 
-/** `probes` is filled: one of each node. */
+/** Adds each node's probe to `probes` when the node is launched. */
 async function ottlaServer(probes: Map<number, Probe>): Promise<ClusterServer> {
   const mainPath = ottlaMainPath();
   return {

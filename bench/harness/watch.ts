@@ -1,6 +1,6 @@
 /**
- * What every bench tells of the brokers that it started, without doing anything for it: processor time, memory at its most, and how
- * late Ottla's event loop was once it served (bench/harness/probe.ts in its process).
+ * Collects the figures that every benchmark reports for its brokers: CPU time, peak memory, and Ottla's event-loop delay after startup.
+ * probe.ts measures the delay inside the broker process.
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,17 +10,17 @@ import { temporaryFolder } from '../../test/support/processes.ts';
 import type { BenchRow } from './bench.ts';
 import { isProfiling } from './profile.ts';
 
-/** Of the clock that /proc counts processor time in. */
+/** The unit of the CPU times in /proc/<pid>/stat (USER_HZ). */
 const CLOCK_TICKS_PER_SECOND = 100;
 const PROBE_TIMEOUT_MS = 5000;
 const IDLE_LOOK_MS = 150;
 const IDLE_LOOKS_MAX = 30;
 const EVENT_LOOP_TARGET_MS = 50;
 
-/** User and system time of the process so far. */
+/** Returns the user and system CPU time that the process has used so far. */
 export function cpuSeconds(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  // The name, the second field, may hold spaces; what follows its bracket does not.
+  // The second field is the process name in parentheses. It may contain spaces, so split only what follows it.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) / CLOCK_TICKS_PER_SECOND;
 }
@@ -33,7 +33,7 @@ export function peakResidentMegabytes(pid: number): number {
   return statusMegabytes(pid, 'VmHWM');
 }
 
-/** Of `VmRSS`, now, or `VmHWM`, the most that it ever was. */
+/** Reads the current (`VmRSS`) or the peak (`VmHWM`) resident memory. */
 function statusMegabytes(pid: number, field: 'VmRSS' | 'VmHWM'): number {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   return Number(new RegExp(`${field}:\\s+(\\d+) kB`).exec(status)?.[1]) / 1024;
@@ -43,32 +43,32 @@ interface Seen {
   readonly kind: RunningBroker['kind'];
   readonly cpuSeconds: number;
   readonly residentMegabytes: number;
-  /** Null for Apache Kafka, and where nothing was measured. */
+  /** Null for Apache Kafka, and for a broker whose event loop was not measured. */
   readonly loop: LoopTimes | null;
 }
 
-/** p99.9 of the event loop, in milliseconds. */
+/** The event-loop figures at p99.9, in milliseconds. */
 interface LoopTimes {
-  /** How late a timer was. */
+  /** How late a timer fired. */
   readonly delayMs: number;
-  /** What the loop's thread worked from one tick of a timer to the next; the rest of a delay, the machine gave to others. */
+  /** The main thread's CPU time between two timer ticks. The rest of a delay is spent waiting for a core or the disk. */
   readonly turnMs: number;
 }
 
-/** By process. */
+/** The latest figures of each broker, by process id. */
 let seen = new Map<number, Seen>();
 let probes = 0;
-/** Of the processes that run, those with one. */
+/** The probe of each running broker that has one, by process id. */
 const probeOf = new Map<number, Probe>();
 
-/** Of the process of a broker, or of several that are asked one after the other. */
+/** Controls probe.ts in a broker process. Several processes can share a probe if they are queried one at a time. */
 export interface Probe {
   readonly nodeArguments: readonly string[];
-  /** Since it was told to `forget`; null where the process does not answer, or has rested since. */
+  /** Returns the figures since the last `forget`. Returns null if the process does not respond or has no samples. */
   take(pid: number): Promise<LoopTimes | null>;
-  /** What was measured so far was the start. */
+  /** Discards the samples so far, which cover the broker's startup. */
   forget(pid: number): Promise<void>;
-  /** From the next `take` on it rests, or works again: a hundred wake-ups a second cost 10 to 20 ms of processor time. */
+  /** Pauses or resumes the probe at the next `take`. Its 100 wake-ups per second cost 10 to 20 ms of CPU time. */
   rest(isResting: boolean): void;
 }
 
@@ -92,9 +92,9 @@ export function newProbe(): Probe {
       return taken.count === 0 ? null : { delayMs: taken.p999Ms, turnMs: taken.turnP999Ms };
     },
     async forget(pid) {
-      writeFileSync(`${path}.anew`, '');
+      writeFileSync(`${path}.reset`, '');
       await probe.take(pid);
-      rmSync(`${path}.anew`);
+      rmSync(`${path}.reset`);
     },
     rest(isResting) {
       if (isResting) writeFileSync(`${path}.paused`, '');
@@ -105,8 +105,8 @@ export function newProbe(): Probe {
 }
 
 /**
- * The processor time that a server takes for `work`, without what watching it costs. At least what can be told: Linux counts in
- * hundredths of a second, and a smoke run may take less, which nothing could be divided by.
+ * Measures a server's CPU time during `work`, with its probe paused. The result is at least one clock tick (10 ms), because a smoke run may
+ * use less and callers divide by it.
  */
 export async function cpuSecondsOf<Result>(
   pid: number,
@@ -120,14 +120,14 @@ export async function cpuSecondsOf<Result>(
   return { result, seconds };
 }
 
-/** The probe of this process, where it has one, rests from now on, or works again. */
+/** Pauses or resumes the probe of this process, if it has one. */
 export async function restProbe(pid: number, isResting: boolean): Promise<void> {
   const probe = probeOf.get(pid);
   probe?.rest(isResting);
   await probe?.take(pid);
 }
 
-/** Until the process takes a tenth of a core at most, or for some seconds: a virtual machine goes on compiling when its clients are gone. */
+/** Waits a few seconds at most for the process to use no more than a tenth of a core. A JVM keeps compiling after its clients have left. */
 export async function untilIdle(pid: number): Promise<void> {
   for (let look = 0; look < IDLE_LOOKS_MAX; look++) {
     const before = cpuSeconds(pid);
@@ -145,7 +145,7 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-/** What a process has used so far: to be called before it ends, or more than once. */
+/** Records a process's resource usage so far. Call it before the process exits. A later call replaces the figures. */
 export async function noteProcess(kind: Seen['kind'], pid: number, probe: Probe | null): Promise<void> {
   if (!isAlive(pid)) return;
   const loop = (await probe?.take(pid)) ?? seen.get(pid)?.loop ?? null;
@@ -157,14 +157,14 @@ export async function noteProcess(kind: Seen['kind'], pid: number, probe: Probe 
   });
 }
 
-/** The process with this probe serves: what was measured so far was its start, and is forgotten. */
+/** Registers the probe of a broker that has begun to serve, and discards the samples from its startup. */
 export async function noteServing(pid: number, probe: Probe | null): Promise<void> {
   if (probe === null) return;
   probeOf.set(pid, probe);
   await probe.forget(pid);
 }
 
-/** The same broker, whose processes are noted when they end. */
+/** Wraps a broker so that its resource usage is recorded before each stop. */
 export async function watched(broker: RunningBroker, probe: Probe | null): Promise<RunningBroker> {
   const note = (): Promise<void> => noteProcess(broker.kind, broker.pid, probe);
   const serving = (): Promise<void> => noteServing(broker.pid, probe);
@@ -194,14 +194,14 @@ export async function watched(broker: RunningBroker, probe: Probe | null): Promi
     },
     async remove() {
       await note();
-      // A process that is killed leaves no profile.
+      // A killed process writes no profile.
       if (isProfiling()) await broker.stop();
       await broker.remove();
     },
   };
 }
 
-/** What was seen since the last call, as rows of the bench `name`. */
+/** Returns the figures recorded since the previous call, as rows of the benchmark `name`. */
 export function takeWatchRows(name: string): BenchRow[] {
   const taken = [...seen.values()];
   seen = new Map();

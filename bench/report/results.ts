@@ -1,4 +1,4 @@
-// What a bench found, as a file: written, read, and compared with an earlier one.
+// Writes, reads and compares the JSON files that hold benchmark results.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, release, tmpdir, totalmem } from 'node:os';
@@ -11,22 +11,22 @@ export interface Result {
   readonly title: string;
   readonly machine: string;
   readonly size: BenchSize;
-  /** That the bench took. */
+  /** The duration of the benchmark. */
   readonly seconds: number;
   readonly rows: readonly BenchRow[];
-  /** What the clients printed, and every round's figures. */
+  /** The clients' output and the figures of every round. */
   readonly raw: readonly string[];
 }
 
-/** Worse than the baseline by more than this is named: these machines are noisy. */
+/** A figure is a regression only if it is worse by more than this factor, because shared machines are noisy. */
 const TOLERANCE = 1.25;
 
-/** Ends `machine` of such a run. */
+/** The suffix of `Result.machine` for a run with --cold-clients. */
 export const COLD_CLIENTS_MARK = ', with --cold-clients';
 
 export const resultsPath = join(repositoryPath, 'bench', 'results');
 
-/** Hardware and versions, and how busy the machine was before. */
+/** Describes the hardware, the software versions and the current load average. */
 export function describeMachine(): string {
   const [load = 0] = loadavg();
   const memory = `${Math.round(totalmem() / 2 ** 30)} GiB`;
@@ -40,7 +40,7 @@ export function describeMachine(): string {
       `Java ${java ?? '(none)'}`,
       `Apache Kafka ${kafkaVersion()}`,
     ],
-    // Where the brokers' data lies: a sync means nothing in memory.
+    // The file system matters, because fsync costs nothing on tmpfs.
     `data on ${spawnSync('findmnt', ['-n', '-o', 'FSTYPE', '-T', tmpdir()], { encoding: 'utf8' }).stdout?.trim() || '(unknown)'}`,
     ...[`Ottla ${commit()}`, `initial load average ${load.toFixed(1)}`],
   ].join(', ');
@@ -53,7 +53,7 @@ function kafkaVersion(): string {
 
 function commit(): string {
   try {
-    // With a mark where the sources are not what was committed.
+    // The hash gets the suffix "-dirty" if there are uncommitted changes.
     return execFileSync('git', ['describe', '--always', '--dirty', '--exclude', '*'], {
       cwd: repositoryPath,
       encoding: 'utf8',
@@ -69,13 +69,13 @@ export function writeResult(path: string, result: Result): void {
   writeFileSync(path, `${JSON.stringify(result, null, 2)}\n`);
 }
 
-/** None where there is no such folder. */
+/** Returns an empty list if the folder does not exist. */
 export function readResults(folder: string): Result[] {
   if (!existsSync(folder)) return [];
   return readdirSync(folder)
     .filter((name) => name.endsWith('.json'))
     .sort()
-    .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as Result); // written by us
+    .map((name) => JSON.parse(readFileSync(join(folder, name), 'utf8')) as Result); // written by `writeResult`
 }
 
 /** Prints the figures in `folder` that are worse than those in `baselineFolder`. Returns true if all compared figures pass. */
@@ -108,7 +108,7 @@ export function compare(baselineFolder: string, folder: string): boolean {
   return worse === 0 && compared > 0;
 }
 
-/** Both ratios, where Apache Kafka was measured both times; otherwise both values. */
+/** Returns the two ratios if both runs measured Apache Kafka, and otherwise the two absolute values. */
 function judged(then: BenchRow, now: BenchRow): [before: number, now: number, unit: string] {
   const [before, after] = [ratioOf(then), ratioOf(now)];
   return before === null || after === null ? [then.value, now.value, now.unit] : [before, after, '× Apache Kafka'];

@@ -247,7 +247,7 @@ const controllerInputs: Readonly<Record<string, ApiInput>> = {
   ControllerRegistration: { values: { controllerId: 2 } },
 };
 
-/** These come last, because they change what the other rows name. */
+/** These APIs come last, because they change the resources that the other rows refer to. */
 const lastInputs: Readonly<Record<string, ApiInput>> = {
   DeleteGroups: {},
   DeleteTopics: { values: { topicId: undefined } },

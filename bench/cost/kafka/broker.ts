@@ -36,7 +36,7 @@ const settings = {
 const overrides = (values: Readonly<Record<string, string>>): string[] =>
   Object.entries(values).flatMap(([name, value]) => ['--override', `${name}=${value}`]);
 
-/** Its clients have no permissions. */
+/** A broker whose clients have no permissions. */
 export const lockedBroker: BrokerSetup = {
   args: overrides({ ...settings, 'super.users': 'User:admin', 'auto.create.topics.enable': 'true' }),
   async fill(broker) {

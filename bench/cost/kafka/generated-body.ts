@@ -12,8 +12,8 @@ export interface Shape {
   /** The lengths of arrays by path. Any other array has one element. */
   readonly lengths: Readonly<Record<string, number>>;
   /**
-   * What the elements of those arrays name: distinct things that do not exist, the existing things one after the other
-   * and then again, or the same existing thing every time.
+   * What the elements of those arrays refer to: distinct unknown resources, the existing resources in a cycle, or the same existing
+   * resource every time.
    */
   readonly names: 'unknown' | 'existing' | 'repeated';
   /** Returns the length to which a string is padded. */
@@ -41,7 +41,7 @@ export function pathsOf(fields: Fields, version: number, prefix = ''): FieldPath
   });
 }
 
-/** Whether the broker of the Kafka rows has things that this field can name. */
+/** Returns whether the broker of the Kafka rows has resources that this field can refer to. */
 export function canNameExisting({ path, field }: FieldPath): boolean {
   const isEntity = ['topicName', 'groupId', 'transactionalId'].includes(field.options.entityType ?? '');
   return isEntity || /\.(topicId|resourceName)$/.test(path);

@@ -7,11 +7,11 @@ import { factsOf, kafkaBroker, lockedBroker } from './broker.ts';
 import { connectFor, exchange } from './exchange.ts';
 import { canNameExisting, type FieldPath, generateBody, pathsOf, type Shape } from './generated-body.ts';
 
-/** Ten times as many, each with two elements of its own, are just within the limit for a request. */
+/** At ten times this count, with two nested elements each, a request is just within the element limit. */
 const USUAL_ELEMENTS = 1500;
 const STRING_BYTES_MAX = 32_767;
 const LONG_ID_LENGTH = STRING_BYTES_MAX - 100;
-/** Ten times as many are just within the limit, because a long id makes each element count 128 times. */
+/** At ten times this count, a request is just within the limit, because a long id makes each element count 128 times. */
 const USUAL_WITH_LONG_ID = 35;
 const USUAL_STRING_BYTES = Math.floor(STRING_BYTES_MAX / 10);
 /** A refusal must say that there is a limit, and give its number. */

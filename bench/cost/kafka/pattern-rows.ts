@@ -35,7 +35,7 @@ const limit = /the limit is .*\d+/;
 let lastGroup = 0;
 
 export const patternRows: readonly CostRow[] = Object.entries(expressions).flatMap(([name, { text, ...sizes }]) => [
-  // The response has no message, so its error code is all that it can say.
+  // The response has no error message, so only its error code can be checked.
   requestRow('ListTransactions', name, { ...sizes, limit: /INVALID_REGULAR_EXPRESSION/ }, (size) => ({
     transactionalIdPattern: text(size),
   })),
