@@ -29,7 +29,6 @@ import {
   syncGroupFailure,
 } from './commands.ts';
 import { noConsumerGroup } from './consumer/consumer-group-description.ts';
-import { heartbeatFailure } from './consumer/consumer-groups.ts';
 import { validateConsumerHeartbeat } from './consumer/consumer-heartbeat-check.ts';
 import { submitInChunks } from './group-chunks.ts';
 import type { GroupConfig } from './group-config.ts';
@@ -61,6 +60,7 @@ import {
 import { type GroupRecord, groupRecordCodec } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
 import type { GroupShards } from './group-shards.ts';
+import { heartbeatFailure } from './modern/heartbeat-errors.ts';
 
 export interface GroupCoordinatorOptions {
   readonly config: GroupConfig;

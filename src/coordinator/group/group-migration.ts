@@ -15,7 +15,6 @@ import { ClassicGroup, metadataOf } from './classic/classic-group.ts';
 import type { ClassicGroups } from './classic/classic-groups.ts';
 import { type DecisionBuilder, joinGroupFailure, syncGroupFailure } from './commands.ts';
 import {
-  type Assignment,
   type ConsumerGroup,
   type ConsumerMember,
   groupTombstones,
@@ -23,7 +22,6 @@ import {
   newCurrentRecord,
   newMemberRecord,
   newTargetRecord,
-  sortedUnique,
 } from './consumer/consumer-group.ts';
 import type { Migration, Replacement } from './consumer/consumer-groups.ts';
 import { hasUserData, readAssignment, readSubscription, writeAssignment } from './consumer/embedded-protocol.ts';
@@ -31,6 +29,7 @@ import type { GroupConfig } from './group-config.ts';
 import { type GroupRecord, newGroupMetadataRecord } from './group-records.ts';
 import { groupMetadataHash } from './modern/metadata-hash.ts';
 import type { ConsumerGroupRecord } from './modern/modern-records.ts';
+import { type Assignment, sortedUnique } from './modern/topic-assignment.ts';
 
 export class GroupMigration implements Migration {
   readonly #config: GroupConfig;

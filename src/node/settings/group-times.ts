@@ -1,9 +1,10 @@
 /** Resolves the timing settings of a group, in which the group's dynamic configs override the broker's settings. */
+
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import type { GroupConfigName } from '../../config/definitions/group-configs.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { effectiveGroupConfigs, withinBounds } from '../../config/group-config.ts';
-import type { ConsumerGroupTimes } from '../../coordinator/group/consumer/consumer-group-config.ts';
+import type { ConsumerGroupTimes } from '../../coordinator/group/modern/group-times.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 
 type GroupType = 'consumer' | 'share' | 'streams';

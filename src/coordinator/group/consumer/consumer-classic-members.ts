@@ -3,6 +3,7 @@
  * same steps as a KIP-848 heartbeat, the member epoch serves as their generation, and SyncGroup returns their
  * assignment. No request waits for other members. A member learns from its Heartbeat response that it must rejoin.
  */
+
 import type { Uuid } from '../../../base/uuid.ts';
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
 import { WireError } from '../../../wire/wire-error.ts';
@@ -15,8 +16,9 @@ import {
   syncGroupFailure,
 } from '../commands.ts';
 import type { HeartbeatInput, JoinGroupInput, LeaveGroupResult, LeavingMember } from '../group-coordinator.ts';
-import { checkStaticMember, knownMember } from './consumer-fencing.ts';
-import { type ConsumerGroup, type ConsumerMember, newConsumerMember, sortedUnique } from './consumer-group.ts';
+import { checkStaticMember, knownMember } from '../modern/member-checks.ts';
+import { sortedUnique } from '../modern/topic-assignment.ts';
+import { type ConsumerGroup, type ConsumerMember, newConsumerMember } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { type ConsumerGroups, joinKey, syncKey } from './consumer-groups.ts';
 import { readSubscription, writeAssignment } from './embedded-protocol.ts';

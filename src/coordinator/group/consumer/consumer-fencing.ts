@@ -2,24 +2,12 @@
  * Checks that a request comes from a current member of a KIP-848 group. The checks throw a KafkaError if the member is
  * unknown, the instance id belongs to another member, or the epoch is wrong. That error is returned to the client.
  */
+
 import { KafkaError } from '../../../wire/errors.ts';
 import type { ConsumerGroupHeartbeatInput } from '../group-coordinator.ts';
-import {
-  type ConsumerGroup,
-  type ConsumerMember,
-  JOIN_GROUP_MEMBER_EPOCH,
-  newConsumerMember,
-} from './consumer-group.ts';
+import { JOIN_GROUP_MEMBER_EPOCH, knownMember } from '../modern/member-checks.ts';
+import { type ConsumerGroup, type ConsumerMember, newConsumerMember } from './consumer-group.ts';
 import { ownsSubsetOf } from './reconciliation.ts';
-
-export function knownMember<Member>(
-  group: { readonly groupId: string; member(memberId: string): Member | undefined },
-  memberId: string,
-): Member {
-  const member = group.member(memberId);
-  if (member !== undefined) return member;
-  throw new KafkaError('UNKNOWN_MEMBER_ID', `Group ${group.groupId} has no member ${memberId}. Rejoin the group.`);
-}
 
 export function dynamicMember(
   group: ConsumerGroup,
@@ -35,23 +23,6 @@ export function dynamicMember(
   const member = knownMember(group, memberId);
   checkEpoch(member, input);
   return member;
-}
-
-export function checkStaticMember<Member extends { readonly memberId: string }>(
-  existing: Member | undefined,
-  memberId: string,
-  instanceId: string,
-): Member {
-  if (existing === undefined) {
-    throw new KafkaError('UNKNOWN_MEMBER_ID', `No member has the instance id ${instanceId}. Rejoin the group.`);
-  }
-  if (existing.memberId !== memberId) {
-    throw new KafkaError(
-      'FENCED_INSTANCE_ID',
-      `Member ${memberId} is fenced: instance id ${instanceId} belongs to member ${existing.memberId}. Give each consumer its own group.instance.id.`,
-    );
-  }
-  return existing;
 }
 
 /**

@@ -1,18 +1,10 @@
 /** The settings of KIP-848 groups. `src/config` defines their names, ranges and defaults. */
+
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
+import type { ConsumerGroupTimes } from '../modern/group-times.ts';
 import type { AssignorName } from './assignors.ts';
 
 export type MigrationPolicy = 'disabled' | 'downgrade' | 'upgrade' | 'bidirectional';
-
-/** The timing settings of one group. The group's dynamic configuration overrides the broker's settings. */
-export interface ConsumerGroupTimes {
-  readonly sessionTimeoutMs: number;
-  /** Whether the session timeout comes from the group's config, and not from the broker's. */
-  readonly hasOwnSessionTimeout?: boolean | undefined;
-  readonly heartbeatIntervalMs: number;
-  /** The minimum time between two target assignments. */
-  readonly assignmentIntervalMs: number;
-}
 
 /** Compiles an RE2 expression to a function that tests whether a whole name matches. Throws on a syntax error. */
 export type RegexCompiler = (expression: string) => (name: string) => boolean;

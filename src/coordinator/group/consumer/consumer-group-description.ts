@@ -1,8 +1,10 @@
 /** Builds the ConsumerGroupDescribe entry of a group from its committed state and the current topic names. */
+
 import type { Offset } from '../../../base/flavor.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { DescribedConsumerGroup, DescribedTopicPartitions } from '../group-coordinator.ts';
-import type { Assignment, ConsumerGroup, CurrentAssignment } from './consumer-group.ts';
+import type { Assignment } from '../modern/topic-assignment.ts';
+import type { ConsumerGroup, CurrentAssignment } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { preferredAssignor } from './consumer-groups.ts';
 

@@ -13,10 +13,10 @@ import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.t
 import type { Uuid } from '../../../base/uuid.ts';
 import type { ConsumerGroupCurrentMemberAssignmentValue } from '../../../wire/schema/consumer-group-current-member-assignment-record.ts';
 import type { ConsumerGroupMemberMetadataValue } from '../../../wire/schema/consumer-group-member-metadata-record.ts';
+import { LEAVE_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
 import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
+import { type Assignment, sortedUnique } from '../modern/topic-assignment.ts';
 
-/** A member's target assignment. */
-export type Assignment = ReadonlyMap<Uuid, ReadonlySet<number>>;
 /** A member's current partitions, each with the member epoch in which it was assigned (KIP-1251). */
 export type CurrentAssignment = ReadonlyMap<Uuid, ReadonlyMap<number, number>>;
 
@@ -57,9 +57,6 @@ export interface ResolvedRegex {
 
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
 
-export const JOIN_GROUP_MEMBER_EPOCH = 0;
-export const LEAVE_GROUP_MEMBER_EPOCH = -1;
-export const LEAVE_GROUP_STATIC_MEMBER_EPOCH = -2;
 const FIRST_EPOCH = 1;
 
 const NO_TARGET: Assignment = new Map();
@@ -471,8 +468,4 @@ export function groupTombstones(
   }
   records.push({ kind: 'consumerEpoch', groupId, value: null });
   return records;
-}
-
-export function sortedUnique(names: readonly string[]): readonly string[] {
-  return [...new Set(names)].sort();
 }

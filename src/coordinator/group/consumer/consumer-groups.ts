@@ -12,7 +12,7 @@
 
 import type { Long } from '../../../base/long.ts';
 import { SnapshotRegistry } from '../../../base/timeline-map.ts';
-import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
+import { KafkaError } from '../../../wire/errors.ts';
 import type { ConsumerHeartbeatCommand, DecisionBuilder } from '../commands.ts';
 import type { ConsumerGroupHeartbeatInput, ConsumerGroupHeartbeatResult, GroupClient } from '../group-coordinator.ts';
 import { groupNotFoundMessage } from '../group-errors.ts';
@@ -26,30 +26,34 @@ import {
 } from '../group-events.ts';
 import { type GroupRecord, newGroupMetadataTombstone } from '../group-records.ts';
 import type { GroupStore } from '../group-store.ts';
-import { groupMetadataHash } from '../modern/metadata-hash.ts';
-import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
-import { assignors } from './assignors.ts';
-import { checkEpoch, checkStaticMember, dynamicMember, knownMember } from './consumer-fencing.ts';
+import { isWithinAssignmentInterval } from '../modern/group-times.ts';
+import { heartbeatFailure } from '../modern/heartbeat-errors.ts';
 import {
-  type Assignment,
-  ConsumerGroup,
-  type ConsumerMember,
+  checkStaticMember,
   JOIN_GROUP_MEMBER_EPOCH,
+  knownMember,
   LEAVE_GROUP_MEMBER_EPOCH,
   LEAVE_GROUP_STATIC_MEMBER_EPOCH,
+} from '../modern/member-checks.ts';
+import { groupMetadataHash } from '../modern/metadata-hash.ts';
+import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
+import { type Assignment, sameNames, sortedUnique } from '../modern/topic-assignment.ts';
+import { assignors } from './assignors.ts';
+import { checkEpoch, dynamicMember } from './consumer-fencing.ts';
+import {
+  ConsumerGroup,
+  type ConsumerMember,
   memberTombstones,
   newConsumerMember,
   newCurrentRecord,
   newMemberRecord,
   newTargetRecord,
-  sortedUnique,
 } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { ConsumerRegexes } from './consumer-regexes.ts';
 import { type OwnedPartitions, reconcile, sameCurrentAssignment } from './reconciliation.ts';
 import {
   computeTarget,
-  isWithinAssignmentInterval,
   membersWith,
   type Regexes,
   subscribedTopicIds,
@@ -579,10 +583,6 @@ function reportStep(
   decision.events.push(rebalanceStarted(groupId, trigger));
 }
 
-export function heartbeatFailure(error: ErrorName, errorMessage: string | null): ConsumerGroupHeartbeatResult {
-  return { error, errorMessage, memberId: null, memberEpoch: 0, heartbeatIntervalMs: 0, assignment: null };
-}
-
 /** Returns the assignor that most members request, or the broker's default if none does. */
 export function preferredAssignor(members: Iterable<ConsumerMember>, config: ConsumerGroupConfig) {
   const votes = new Map<string, number>();
@@ -649,10 +649,6 @@ function sameClassic(a: ConsumerMember['classic'], b: ConsumerMember['classic'])
       return name === other.name && metadata.equals(other.metadata);
     })
   );
-}
-
-function sameNames(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((name, i) => name === b[i]);
 }
 
 function sameCurrent(a: ConsumerMember, b: ConsumerMember): boolean {

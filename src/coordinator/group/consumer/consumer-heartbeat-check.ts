@@ -1,7 +1,9 @@
 /** Validates a ConsumerGroupHeartbeat request independently of the group's state. The checks run in Kafka's order. */
+
 import type { ErrorName } from '../../../wire/errors.ts';
 import type { ConsumerGroupHeartbeatInput } from '../group-coordinator.ts';
-import { LEAVE_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from './consumer-group.ts';
+import { isBlank } from '../modern/heartbeat-errors.ts';
+import { LEAVE_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../modern/member-checks.ts';
 
 const FIRST_VERSION_WITH_CLIENT_GENERATED_ID = 1;
 
@@ -41,8 +43,4 @@ export function validateConsumerHeartbeat(
 
 function invalid(message: string): { readonly error: ErrorName; readonly message: string } {
   return { error: 'INVALID_REQUEST', message };
-}
-
-export function isBlank(text: string | null): boolean {
-  return text !== null && text.trim() === '';
 }

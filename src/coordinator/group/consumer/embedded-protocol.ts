@@ -17,7 +17,8 @@ import {
 } from '../../../wire/schema/consumer-protocol-subscription.ts';
 import { WireError } from '../../../wire/wire-error.ts';
 import { Writer } from '../../../wire/writer.ts';
-import type { Assignment, CurrentAssignment } from './consumer-group.ts';
+import type { Assignment } from '../modern/topic-assignment.ts';
+import type { CurrentAssignment } from './consumer-group.ts';
 
 const HIGHEST_VERSION = 3;
 /** A subscription or an assignment with more topics and partitions would not fit in a group's record of 1 MB. */

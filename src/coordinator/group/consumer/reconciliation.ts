@@ -8,9 +8,11 @@
  * Invariants: a member advances to the target epoch only when it has nothing left to revoke. It receives only
  * partitions that no other member holds.
  */
+
 import type { Uuid } from '../../../base/uuid.ts';
 import { KafkaError } from '../../../wire/errors.ts';
-import type { Assignment, ConsumerMember, CurrentAssignment } from './consumer-group.ts';
+import type { Assignment } from '../modern/topic-assignment.ts';
+import type { ConsumerMember, CurrentAssignment } from './consumer-group.ts';
 
 /** The partitions that a client reports as owned, by topic id, or null if the request omitted them. */
 export type OwnedPartitions = readonly { readonly topicId: Uuid; readonly partitions: readonly number[] }[] | null;
@@ -145,17 +147,6 @@ export function sameCurrentAssignment(a: CurrentAssignment, b: CurrentAssignment
     const others = b.get(topicId);
     if (others === undefined || others.size !== partitions.size) return false;
     for (const [partition, epoch] of partitions) if (others.get(partition) !== epoch) return false;
-  }
-  return true;
-}
-
-export function sameAssignment(a: Assignment, b: Assignment): boolean {
-  if (a === b) return true;
-  if (a.size !== b.size) return false;
-  for (const [topicId, partitions] of a) {
-    const others = b.get(topicId);
-    if (others === undefined || others.size !== partitions.size) return false;
-    for (const partition of partitions) if (!others.has(partition)) return false;
   }
   return true;
 }

@@ -6,15 +6,9 @@
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
+import { type Assignment, sameAssignment } from '../modern/topic-assignment.ts';
 import type { Assignor, MemberToAssign } from './assignors.ts';
-import {
-  type Assignment,
-  type ConsumerGroup,
-  type ConsumerMember,
-  newTargetRecord,
-  type ResolvedRegex,
-} from './consumer-group.ts';
-import { sameAssignment } from './reconciliation.ts';
+import { type ConsumerGroup, type ConsumerMember, newTargetRecord, type ResolvedRegex } from './consumer-group.ts';
 
 export type Regexes = ReadonlyMap<string, ResolvedRegex>;
 
@@ -53,18 +47,6 @@ export function membersWith(
   }
   if (!found) members.push(updated);
   return members;
-}
-
-/** Whether the last target assignment is so recent that the next one must wait. A timestamp of 0 means none. */
-export function isWithinAssignmentInterval(
-  assignmentTimestampMs: number,
-  { assignmentIntervalMs }: { readonly assignmentIntervalMs: number },
-  nowMs: number,
-): boolean {
-  // A timestamp in the future was taken from another broker's clock, or from this broker's clock before it was set
-  // back. Apache Kafka waits until its clock reaches the timestamp; Ottla ignores the timestamp.
-  const sinceMs = nowMs - assignmentTimestampMs;
-  return assignmentTimestampMs !== 0 && sinceMs >= 0 && sinceMs < assignmentIntervalMs;
 }
 
 export function computeTarget(input: {

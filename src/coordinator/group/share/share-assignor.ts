@@ -6,8 +6,9 @@
  * - Every member gets a partition, and the members' partition counts differ by at most one.
  * - A member keeps its partitions as far as these rules allow.
  */
+
 import type { Uuid } from '../../../base/uuid.ts';
-import type { Assignment } from '../consumer/consumer-group.ts';
+import type { Assignment } from '../modern/topic-assignment.ts';
 import type { SharedTopic } from './share-topics.ts';
 
 export const SHARE_ASSIGNOR_NAME = 'simple';

@@ -1,6 +1,7 @@
 /** The settings of share groups. `src/config` defines their names, ranges and defaults. */
+
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
-import type { ConsumerGroupTimes } from '../consumer/consumer-group-config.ts';
+import type { ConsumerGroupTimes } from '../modern/group-times.ts';
 
 export interface ShareGroupConfig {
   /** `group.share.max.size`. */

@@ -1,11 +1,12 @@
 /** Serves the requests of share groups on a broker. Errors are returned as values, and no method rejects. */
+
 import { hasShareGroups } from '../../../metadata/features.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { DeletedGroup } from '../commands.ts';
-import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
-import { heartbeatFailure } from '../consumer/consumer-groups.ts';
 import type { GroupClient } from '../group-coordinator.ts';
 import { toGroupError } from '../group-coordinator-service.ts';
+import { heartbeatFailure } from '../modern/heartbeat-errors.ts';
+import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
 import {
   type DescribedShareGroup,
   type ShareGroupHeartbeatInput,

@@ -8,9 +8,15 @@
 import type { Offset } from '../../../base/flavor.ts';
 import type { Long } from '../../../base/long.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.ts';
-import type { Uuid } from '../../../base/uuid.ts';
-import { type Assignment, LEAVE_GROUP_MEMBER_EPOCH, sortedUnique } from '../consumer/consumer-group.ts';
+import { LEAVE_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
 import type { ShareGroupRecord } from '../modern/modern-records.ts';
+import {
+  type Assignment,
+  assignmentOf,
+  NO_PARTITIONS,
+  sortedUnique,
+  topicPartitionsOf,
+} from '../modern/topic-assignment.ts';
 import { NO_SHARE_TOPICS, type ShareTopics, shareTopicsOf } from './share-topics.ts';
 
 export interface ShareMember {
@@ -35,8 +41,6 @@ export interface ShareGroupHeader {
   readonly assignmentTimestampMs: number;
   readonly topics: ShareTopics;
 }
-
-export const NO_PARTITIONS: Assignment = new Map();
 
 /** As in Kafka, a group starts at epoch 1 without a record. */
 const INITIAL_HEADER: ShareGroupHeader = {
@@ -164,19 +168,6 @@ export function subscribedNamesOf(members: readonly ShareMember[]): Set<string> 
   const names = new Set<string>();
   for (const { subscribedTopicNames } of members) for (const name of subscribedTopicNames) names.add(name);
   return names;
-}
-
-function assignmentOf(
-  topics: readonly { readonly topicId: Uuid; readonly partitions: readonly number[] }[],
-): Assignment {
-  return new Map(topics.map(({ topicId, partitions }) => [topicId, new Set(partitions)]));
-}
-
-export function topicPartitionsOf(assignment: Assignment): { topicId: Uuid; partitions: number[] }[] {
-  return [...assignment].map(([topicId, partitions]) => ({
-    topicId,
-    partitions: [...partitions].sort((a, b) => a - b),
-  }));
 }
 
 export function newEpochRecord(groupId: string, epoch: number, metadataHash: Long): ShareGroupRecord {

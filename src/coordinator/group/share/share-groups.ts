@@ -13,19 +13,20 @@ import type { Offset } from '../../../base/flavor.ts';
 import type { Long } from '../../../base/long.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { DecisionBuilder, GroupResponse, MemberExpiry } from '../commands.ts';
-import {
-  type Assignment,
-  JOIN_GROUP_MEMBER_EPOCH,
-  LEAVE_GROUP_MEMBER_EPOCH,
-  sortedUnique,
-} from '../consumer/consumer-group.ts';
-import { heartbeatFailure } from '../consumer/consumer-groups.ts';
-import { sameAssignment } from '../consumer/reconciliation.ts';
-import { isWithinAssignmentInterval } from '../consumer/target-assignment.ts';
 import type { GroupClient } from '../group-coordinator.ts';
 import { type Departure, memberJoined, memberLeft, type RebalanceTrigger, rebalanceStarted } from '../group-events.ts';
 import type { GroupStore } from '../group-store.ts';
+import { isWithinAssignmentInterval } from '../modern/group-times.ts';
+import { heartbeatFailure } from '../modern/heartbeat-errors.ts';
+import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
 import { groupMetadataHash } from '../modern/metadata-hash.ts';
+import {
+  type Assignment,
+  NO_PARTITIONS,
+  sameAssignment,
+  sortedUnique,
+  topicPartitionsOf,
+} from '../modern/topic-assignment.ts';
 import { assignShares, SHARE_ASSIGNOR_NAME } from './share-assignor.ts';
 import {
   type DescribedShareGroup,
@@ -38,7 +39,6 @@ import {
 } from './share-commands.ts';
 import {
   memberTombstones,
-  NO_PARTITIONS,
   newCurrentRecord,
   newEpochRecord,
   newMemberRecord,
@@ -49,7 +49,6 @@ import {
   type ShareGroupHeader,
   type ShareMember,
   subscribedNamesOf,
-  topicPartitionsOf,
 } from './share-group.ts';
 import type { ShareGroupConfig } from './share-group-config.ts';
 import { findOrNewShareGroup, findShareGroup } from './share-group-lookup.ts';

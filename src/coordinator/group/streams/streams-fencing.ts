@@ -1,7 +1,12 @@
 /** Finds the member that sent a heartbeat. Throws a KafkaError if the group does not accept the sender. */
+
 import { KafkaError } from '../../../wire/errors.ts';
-import { checkStaticMember, knownMember } from '../consumer/consumer-fencing.ts';
-import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
+import {
+  checkStaticMember,
+  JOIN_GROUP_MEMBER_EPOCH,
+  knownMember,
+  LEAVE_GROUP_STATIC_MEMBER_EPOCH,
+} from '../modern/member-checks.ts';
 import { ownedTasksOf, type StreamsHeartbeatInput } from './streams-commands.ts';
 import type { StreamsGroup } from './streams-group.ts';
 import { newStreamsMember, type StreamsMember } from './streams-member.ts';

@@ -2,16 +2,17 @@
  * The streams groups (KIP-1071) of a shard: heartbeats, leaving, and the timers that expire members.
  * streams-heartbeat.ts writes a heartbeat's records, and this class keeps the soft state and builds the response.
  */
+
 import { unreachable } from '../../../base/assert.ts';
 import { SnapshotRegistry } from '../../../base/timeline-map.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { ClassicGroups } from '../classic/classic-groups.ts';
 import type { DecisionBuilder } from '../commands.ts';
-import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
 import { groupNotFoundMessage } from '../group-errors.ts';
 import { type Departure, memberLeft, rebalanceStarted } from '../group-events.ts';
 import { newGroupMetadataTombstone } from '../group-records.ts';
 import type { GroupStore } from '../group-store.ts';
+import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../modern/member-checks.ts';
 import { HeartbeatPace, type MemberProgress } from './heartbeat-pace.ts';
 import {
   EMPTY_HEARTBEAT_RESULT,

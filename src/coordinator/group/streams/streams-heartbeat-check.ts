@@ -1,8 +1,9 @@
 /** Validates the fields of a StreamsGroupHeartbeat request. The checks of each function run in Kafka's order. */
+
 import { counted } from '../../../base/phrases.ts';
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
-import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
-import { isBlank } from '../consumer/consumer-heartbeat-check.ts';
+import { isBlank } from '../modern/heartbeat-errors.ts';
+import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../modern/member-checks.ts';
 import { ownedTasksOf, type StreamsHeartbeatInput } from './streams-commands.ts';
 import { reportSizeProblem } from './streams-limits.ts';
 import { TASK_ROLES, taskId } from './tasks.ts';

@@ -6,13 +6,14 @@
  *
  * Any step may throw a KafkaError, so soft state is changed only afterwards.
  */
+
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { DecisionBuilder } from '../commands.ts';
-import { JOIN_GROUP_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
-import { isWithinAssignmentInterval } from '../consumer/target-assignment.ts';
 import type { GroupClient } from '../group-coordinator.ts';
 import { memberJoined, type RebalanceTrigger, rebalanceStarted } from '../group-events.ts';
+import { isWithinAssignmentInterval } from '../modern/group-times.ts';
+import { JOIN_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
 import { ownedTasksOf, type StreamsHeartbeatInput } from './streams-commands.ts';
 import { eventMember, topologyBlocked } from './streams-events.ts';
 import type { Sender } from './streams-fencing.ts';

@@ -1,7 +1,8 @@
 /** Builds the parts of a heartbeat's response: the member's tasks, the statuses and the members' endpoints. */
+
 import { fieldText } from '../../../base/event-log.ts';
 import { abbreviatedList } from '../../../base/phrases.ts';
-import { JOIN_GROUP_MEMBER_EPOCH } from '../consumer/consumer-group.ts';
+import { JOIN_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
 import { type EndpointPartitions, ownedTasksOf } from './streams-commands.ts';
 import type { Heartbeat, HeartbeatOutcome } from './streams-heartbeat.ts';
 import { sameEntries, type TaskLists, taskLists, tasksBySubtopology, tasksFromLists } from './tasks.ts';

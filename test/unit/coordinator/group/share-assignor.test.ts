@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Assignment } from '../../../../src/coordinator/group/consumer/consumer-group.ts';
+import type { Assignment } from '../../../../src/coordinator/group/modern/topic-assignment.ts';
 import { assignShares } from '../../../../src/coordinator/group/share/share-assignor.ts';
 
 const range = (count: number) => Array.from({ length: count }, (_, i) => i);
