@@ -34,7 +34,7 @@ test.each([
   expect(() => stepsOf(page)).toThrow('Cannot run');
 });
 
-test.each(['README.md', 'docs/cluster.md', 'docs/embedding.md', 'docs/migrating.md'])(
+test.each(['README.md', 'docs/cluster.md', 'docs/embedding.md', 'docs/test-frameworks.md', 'docs/migrating.md'])(
   'every code block of %s can be run',
   (page) => {
     expect(stepsOf(readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8'))).not.toEqual([]);

@@ -74,6 +74,8 @@ describe.skipIf(kcat.kind === 'missing')(suiteTitle('the documented commands', k
 
   test('docs/embedding.md', () => follow('docs/embedding.md', 'my-app'));
 
+  test('docs/test-frameworks.md', () => follow('docs/test-frameworks.md', 'my-app'));
+
   // The page's other blocks are fragments, or commands for a broker that the reader has started.
   test('the complete programs of docs/testing-with-ottla.md', async () => {
     const text = readFileSync(join(repositoryPath, 'docs/testing-with-ottla.md'), 'utf8');
