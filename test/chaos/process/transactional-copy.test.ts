@@ -5,9 +5,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs, { type Kafka as KafkaClient } from 'kafkajs';
 import { afterEach, describe, expect, test } from 'vitest';
+import { SeededRandom } from '../../fuzz/seeded-random.ts';
 import { type RunningBroker, startTested } from '../../support/clusters/brokers.ts';
 import { type RunningProcess, startProcess } from '../../support/processes.ts';
 import { javaArguments, prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+
+const random = new SeededRandom(1);
 
 const { Kafka, Partitioners, logLevel } = kafkajs;
 
@@ -146,7 +149,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('TransactionalMessageCo
       while (copier.copied < target && exitCode !== 0) await sleep(5);
       expect(exitCode, 'the copier is at work when the kill comes').not.toBe(0);
       // Not always in the same moment of a transaction.
-      await sleep(Math.random() * 50);
+      await sleep(random.nextInt(50));
       if (victim !== 'broker') await copier.kill();
       if (victim !== 'copier') {
         await broker.kill();

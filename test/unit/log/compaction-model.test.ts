@@ -3,7 +3,7 @@
  * waits, cleanings, truncations, restarts and kills. After each cleaning, and after a crash at any point of one, a consumer
  * sees the same last value of each key, at the same offset, and nothing that was aborted.
  */
-import fc from 'fast-check';
+
 import { expect, test } from 'vitest';
 import type { FileSystem } from '../../../src/io/file-system.ts';
 import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
@@ -13,6 +13,7 @@ import { buildEndTransactionBatch } from '../../../src/wire/records/control-batc
 import { cleanerSettings, letClean, readCommitted, startCleaner } from '../../support/disks/compaction.ts';
 import { append, batchOf, openLog, readAll, VirtualTime } from '../../support/disks/logs.ts';
 import { CRASHES_IN_ORDER, crashPoints, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
+import { fc } from '../../support/seeded-check.ts';
 
 const DELETE_RETENTION_MS = 60_000;
 const CONFIG: Partial<LogConfig> = {

@@ -1,11 +1,11 @@
 // Random histories of appends, rolls, truncations, deletions, restarts and crashes, compared with a list of records.
 import { setImmediate } from 'node:timers/promises';
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { append, batchOf, openLog, readAll, VirtualTime } from '../../support/disks/logs.ts';
 import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
+import { fc } from '../../support/seeded-check.ts';
 
 type Step =
   | { kind: 'append'; sizes: number[]; timestamp: number }

@@ -1,6 +1,6 @@
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PersistentMap } from '../../../src/metadata/persistent-map.ts';
+import { fc } from '../../support/seeded-check.ts';
 
 test('it is a map, and every version of it stays as it was', () => {
   const step = fc.record({ key: fc.integer({ min: 0, max: 60 }), value: fc.option(fc.nat()) });

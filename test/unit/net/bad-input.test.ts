@@ -3,13 +3,13 @@
  * and serves another client all the while.
  */
 
-import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { createDispatch } from '../../../src/apis/pipeline/dispatch.ts';
 import { systemClock } from '../../../src/base/system.ts';
 import type { Dispatch } from '../../../src/net/connection.ts';
 import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.ts';
 import { readGolden } from '../../support/golden.ts';
+import { fc } from '../../support/seeded-check.ts';
 import { fakeTable, noQuotas } from '../apis/api-fakes.ts';
 import { CollectingLogger, framed, RawClient, startServer, stopServers } from './fakes.ts';
 

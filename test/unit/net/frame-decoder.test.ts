@@ -1,6 +1,6 @@
-import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { FrameDecoder, FrameError } from '../../../src/net/frame-decoder.ts';
+import { fc } from '../../support/seeded-check.ts';
 import { framed } from './fakes.ts';
 
 const MAX = 104_857_600;

@@ -1,5 +1,5 @@
 /** The indexed authorizer and the controller's filters, compared with implementations that scan every ACL. */
-import fc from 'fast-check';
+
 import { describe, expect, test } from 'vitest';
 import type { BrokerEvent } from '../../../src/base/event-log.ts';
 import { runToCompletion } from '../../../src/base/steps.ts';
@@ -13,6 +13,7 @@ import { javaHost } from '../../../src/security/authorization/java-host.ts';
 import { StandardAuthorizer } from '../../../src/security/authorization/standard-authorizer.ts';
 import type { ConnectionContext } from '../../../src/wire/connection-context.ts';
 import { ALL, ALLOW, acl, DENY, GROUP, LITERAL, PREFIXED, TOPIC } from '../../support/clients/acls.ts';
+import { fc } from '../../support/seeded-check.ts';
 
 const { READ, WRITE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS } = OPERATION_CODES;
 

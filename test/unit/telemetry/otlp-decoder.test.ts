@@ -1,6 +1,6 @@
-import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decodeOtlpMetrics, OtlpError } from '../../../src/telemetry/otlp-decoder.ts';
+import { fc } from '../../support/seeded-check.ts';
 import { bytes, encodeMetrics } from './otlp-encoder.ts';
 
 describe('OpenTelemetry metrics', () => {

@@ -1,4 +1,3 @@
-import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decode, encode } from '../../../src/wire/codec.ts';
 import { INT64_MAX, readInt64, writeInt64 } from '../../../src/wire/int64.ts';
@@ -11,6 +10,7 @@ import { WireError } from '../../../src/wire/wire-error.ts';
 import { Writer } from '../../../src/wire/writer.ts';
 import { readGolden } from '../../support/golden.ts';
 import { allSchemas } from '../../support/schemas.ts';
+import { fc } from '../../support/seeded-check.ts';
 
 describe('int64', () => {
   test('safe integers survive the two halves', () => {

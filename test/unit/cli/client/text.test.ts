@@ -1,7 +1,7 @@
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { splitInput } from '../../../../src/cli/client/split-input.ts';
 import { alignedLines } from '../../../../src/cli/client/table.ts';
+import { fc } from '../../../support/seeded-check.ts';
 
 async function split(chunks: readonly string[], delimiter: string, bytesMax?: number): Promise<string[]> {
   const pieces: string[] = [];

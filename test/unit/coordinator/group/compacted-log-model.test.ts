@@ -1,7 +1,7 @@
 // Generates random group histories with dynamic and static members of both protocols, ordinary and transactional
 // offsets, timers and deletions. The log is then compacted as the log cleaner would, possibly while a coordinator is
 // loading it, and must yield the same groups and offsets.
-import fc from 'fast-check';
+
 import { expect, test } from 'vitest';
 import { SnapshotRegistry } from '../../../../src/base/timeline-map.ts';
 import type { ConsumerGroup } from '../../../../src/coordinator/group/consumer/consumer-group.ts';
@@ -9,6 +9,7 @@ import type { JoinGroupResult } from '../../../../src/coordinator/group/group-co
 import { type GroupRecord, groupRecordCodec } from '../../../../src/coordinator/group/group-records.ts';
 import { GroupStore } from '../../../../src/coordinator/group/group-store.ts';
 import { OffsetStore } from '../../../../src/coordinator/group/offsets/offset-store.ts';
+import { fc } from '../../../support/seeded-check.ts';
 import { ConsumerGroupFixture, idOf, imageOf } from './consumer-group-fixture.ts';
 import { writeAssignment, writeSubscription } from './embedded-clients.ts';
 

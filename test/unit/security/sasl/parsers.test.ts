@@ -1,5 +1,5 @@
 /** The parsers of JAAS text, SCRAM messages and OAUTHBEARER messages, on good, bad and mutated input. */
-import fc from 'fast-check';
+
 import { describe, expect, test } from 'vitest';
 import { ConfigError } from '../../../../src/config/config-key.ts';
 import { scramMechanisms } from '../../../../src/metadata/scram-credential.ts';
@@ -14,6 +14,7 @@ import { SaslError } from '../../../../src/security/sasl/sasl-error.ts';
 import { clientProof, deriveScramKeys, serverSignature } from '../../../../src/security/sasl/scram-keys.ts';
 import * as scram from '../../../../src/security/sasl/scram-messages.ts';
 import { unsecuredTokenValidator } from '../../../../src/security/sasl/unsecured-tokens.ts';
+import { fc } from '../../../support/seeded-check.ts';
 import { unsecuredToken } from './sasl-client.ts';
 
 const { PLAIN } = LOGIN_MODULE_CLASSES;

@@ -1,4 +1,3 @@
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   childrenOf,
@@ -13,6 +12,7 @@ import {
   readElement,
   Tag,
 } from '../../../../src/security/tls/der.ts';
+import { fc } from '../../../support/seeded-check.ts';
 
 const read = (hex: string) => readElement(Buffer.from(hex.replaceAll(' ', ''), 'hex'));
 

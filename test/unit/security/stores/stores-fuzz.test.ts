@@ -1,9 +1,9 @@
 // Damaged stores either load or are refused with a ConfigError. OTTLA_FUZZ_SEED and OTTLA_FUZZ_COUNT select a longer run.
 import { X509Certificate } from 'node:crypto';
-import fc from 'fast-check';
 import { test } from 'vitest';
 import { ConfigError } from '../../../../src/config/config-key.ts';
 import { childrenOf, type DerElement, DerError, oidOf, readElement, Tag } from '../../../../src/security/tls/der.ts';
+import { fc } from '../../../support/seeded-check.ts';
 import { fixture, inlineKey, KEY_PASSWORD, keyStore, load, PEM_FILES, pem, type Settings } from './fixture.ts';
 
 const run = { seed: Number(process.env.OTTLA_FUZZ_SEED ?? 1), numRuns: Number(process.env.OTTLA_FUZZ_COUNT ?? 60) };

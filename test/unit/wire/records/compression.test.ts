@@ -1,10 +1,10 @@
-import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compress, decompress } from '../../../../src/wire/records/compression.ts';
 import { compressionTypes } from '../../../../src/wire/records/record-batch.ts';
 import { RecordError } from '../../../../src/wire/records/record-error.ts';
 import { REUSED_SIZE } from '../../../../src/wire/records/reused-memory.ts';
 import { xxHash32 } from '../../../../src/wire/records/xx-hash32.ts';
+import { fc } from '../../../support/seeded-check.ts';
 
 const text = Buffer.from(Array.from({ length: 30_000 }, (_, i) => `line ${i % 97} of ${i >> 5}`).join('\n'));
 const noise = Buffer.alloc(200_000);

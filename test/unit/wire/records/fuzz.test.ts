@@ -1,4 +1,3 @@
-import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { validateAndAssignOffsets, validateProduceRecords } from '../../../../src/log/log-validator.ts';
 import { decompress } from '../../../../src/wire/records/compression.ts';
@@ -6,6 +5,7 @@ import * as header from '../../../../src/wire/records/record-batch.ts';
 import { RecordError } from '../../../../src/wire/records/record-error.ts';
 import { batches, buildBatch, readRecords } from '../../../../src/wire/records/records.ts';
 import { readGoldenBatches } from '../../../support/golden-batches.ts';
+import { fc } from '../../../support/seeded-check.ts';
 
 const NUM_RUNS = 4000;
 const nowMs = 1_760_000_000_000;

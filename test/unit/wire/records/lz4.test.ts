@@ -1,12 +1,12 @@
 // A batch must get the same verdict on every platform, so the libraries and the JavaScript code must agree.
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
 import { compressSync } from 'lz4-napi';
 import { afterAll, expect, test } from 'vitest';
 import { compress, decompress } from '../../../../src/wire/records/compression.ts';
 import { nativeLz4 } from '../../../../src/wire/records/lz4-native.ts';
 import { decompressBlockInWasm, wasmLz4 } from '../../../../src/wire/records/lz4-wasm.ts';
 import { xxHash32 } from '../../../../src/wire/records/xx-hash32.ts';
+import { fc } from '../../../support/seeded-check.ts';
 import { agreedOutcome } from './both-decoders.ts';
 
 const MAX = 10_000_000;

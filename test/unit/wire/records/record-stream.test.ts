@@ -1,6 +1,5 @@
 // A batch must get the same verdict whether it is decompressed at once or as a stream.
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
 import { compressSync } from 'snappy';
 import { describe, expect, test } from 'vitest';
 import { runToCompletion } from '../../../../src/base/steps.ts';
@@ -15,6 +14,7 @@ import { RecordStream, recordsOf } from '../../../../src/wire/records/record-str
 import { buildBatch, readRecords, storedRecordBytes } from '../../../../src/wire/records/records.ts';
 import { snappyBlockChunks } from '../../../../src/wire/records/snappy-block-decoder.ts';
 import { codecs, withManyParts, withStoredRecords } from '../../../support/large-batches.ts';
+import { fc } from '../../../support/seeded-check.ts';
 
 const MIB = 1024 * 1024;
 const json = Buffer.from(Array.from({ length: 40_000 }, (_, i) => `{"id":${(i * 7919) % 100_003},"ok":true}`).join());

@@ -1,9 +1,10 @@
 // The summary is a shortcut for RecordCursor, so it may accept only what the cursor accepts, with the same result.
-import fc from 'fast-check';
+
 import { expect, test } from 'vitest';
 import { RecordCursor } from '../../../../src/wire/records/record-cursor.ts';
 import { summarizeRecords } from '../../../../src/wire/records/record-summary.ts';
 import { buildBatch, recordBytes } from '../../../../src/wire/records/records.ts';
+import { fc } from '../../../support/seeded-check.ts';
 
 const NOW_MS = 1_760_000_000_000;
 const field = fc.option(fc.oneof(fc.nat(3), fc.constantFrom(63, 64, 8191, 8192)).map((size) => Buffer.alloc(size)));

@@ -1,9 +1,10 @@
 // The native zstd decoder, and its agreement with the portable one.
-import fc from 'fast-check';
+
 import { afterEach, expect, test, vi } from 'vitest';
 import { compress, decompress } from '../../../../src/wire/records/compression.ts';
 import { withSmallWindow } from '../../../../src/wire/records/zstd.ts';
 import { nativeZstd } from '../../../../src/wire/records/zstd-native.ts';
+import { fc } from '../../../support/seeded-check.ts';
 import { agreedOutcome } from './both-decoders.ts';
 
 const MAX = 10_000_000;
