@@ -1,31 +1,26 @@
 import { defineConfig } from 'vitest/config';
 import { SlowestFirst } from './test/support/gate/sequencer.ts';
-import { filesOutside } from './test/support/gate/shards.ts';
+import { selectShard } from './test/support/gate/shards.ts';
 import { findSuites } from './test/support/gate/suites.ts';
 
 const suites = findSuites(import.meta.dirname);
 /** Makes test/support/toolchain.ts refuse to look for Java, Python, Go or kcat. */
 const env = { OTTLA_TEST_NODE_ONLY: '1' };
+const shard = selectShard(suites.compat, process.env['OTTLA_SHARD']);
+const repeats = (shard.repeats ?? []).map((path) => (path.endsWith('/') ? `${path}**/*.test.ts` : path));
+const ignoringCase = { env, isolate: false, setupFiles: ['test/support/disks/case-insensitive-disks.ts'] };
 
 export default defineConfig({
   test: {
-    // `npm run test:compat` runs the project `compat`, and `npm test` runs the others.
+    // `npm run test:compat` runs the projects whose names begin with `compat`, and `npm test` runs the others.
     projects: [
       { extends: true, test: { name: 'shared', include: suites.shared, env, isolate: false } },
       { extends: true, test: { name: 'isolated', include: suites.isolated, env } },
+      { extends: true, test: { name: 'case-insensitive', include: suites.caseInsensitive, ...ignoringCase } },
+      { extends: true, test: { name: 'compat', include: [...shard.files, ...repeats], env: { ...shard.env } } },
       {
         extends: true,
-        test: {
-          name: 'case-insensitive',
-          include: suites.caseInsensitive,
-          env,
-          isolate: false,
-          setupFiles: ['test/support/disks/case-insensitive-disks.ts'],
-        },
-      },
-      {
-        extends: true,
-        test: { name: 'compat', include: suites.compat, exclude: filesOutside(process.env['OTTLA_SHARD']) },
+        test: { name: 'compat-case-insensitive', include: [...(shard.caseInsensitive ?? [])], ...ignoringCase },
       },
     ],
     // Ends each run with one line, and makes a skip a failure in CI.
@@ -35,7 +30,8 @@ export default defineConfig({
     experimental: { fsModuleCache: process.env['CI'] !== 'true' },
     pool: 'forks',
     maxWorkers: 2,
-    // A net for what hangs; a busy machine is no reason to fail. A test says more only where it takes minutes by itself.
+    maxConcurrency: 2,
+    // These limits only catch hangs, so a busy machine must not reach them. A test that takes minutes sets its own.
     testTimeout: 300_000,
     hookTimeout: 300_000,
   },

@@ -1,5 +1,6 @@
-// The test phase of .ci/run. It runs `npm test` and `npm run test:compat`, reruns what test/support/gate/reruns.ts allows, lists the flaky
-// tests and prints `N passed, N failed`. Its two arguments are the numbers of earlier steps that passed and failed.
+// The test phase of .ci/run. It runs the core (`npm test` and most of `npm run test:compat`) and the chosen shards, reruns what
+// test/support/gate/reruns.ts allows, and prints each file's time, the failures and `N passed, N failed`.
+// --passed and --failed count the earlier steps of the gate.
 //
 // The unit of a rerun is the file, because the tests of a file share a broker and often do their work in `beforeAll`. A file is rerun
 // only if every failure in it qualifies, and then all of its tests must pass.
@@ -7,25 +8,34 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { pathWithNode } from './node-release.js';
+import { partsOf } from './parts.js';
 
 /** More failed files than this point to a real fault, and rerunning them would exceed the gate's time limit. */
 const RERUNS_MAX = 3;
 
-/** Runs an npm script and returns what test/support/gate/summary-reporter.ts wrote. */
-function runScript(script, ...files) {
+/**
+ * Runs a part of the gate, or some of its files, and returns what test/support/gate/summary-reporter.ts wrote.
+ * @param {import('./parts.js').Part} part
+ * @param {string[]} files
+ */
+function runPart({ title, script, shard, node }, ...files) {
   const args = ['run', script, ...(files.length > 0 ? ['--', ...files] : [])];
-  console.log(`\n== npm ${args.join(' ')}`);
+  console.log(`\n== ${title}: OTTLA_SHARD=${shard} npm ${args.join(' ')}`);
   const folder = mkdtempSync(join(tmpdir(), 'ottla-summary-'));
   try {
     const path = join(folder, 'summary.json');
-    const { status } = spawnSync('npm', args, { stdio: 'inherit', env: { ...process.env, OTTLA_TEST_SUMMARY: path } });
-    if (!existsSync(path)) {
-      console.log(`npm run ${script} ended without a summary`);
-      return { passed: 0, failed: 1, failedFiles: [] };
-    }
+    const env = { ...process.env, OTTLA_SHARD: shard, OTTLA_TEST_SUMMARY: path };
+    if (node !== undefined) env.PATH = pathWithNode(node);
+    const { status } = spawnSync('npm', args, { stdio: 'inherit', env });
+    if (!existsSync(path)) throw new Error(`npm run ${script} ended without a summary.`);
     const summary = JSON.parse(readFileSync(path, 'utf8'));
     // An exit code that no counted failure explains is a failure too.
     return status !== 0 && summary.failed === 0 ? { ...summary, failed: 1 } : summary;
+  } catch (error) {
+    console.log(error.message);
+    return { passed: 0, failed: 1, files: [] };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -33,19 +43,36 @@ function runScript(script, ...files) {
 
 const failuresOf = ({ file, brokenSuites, failedTests }) =>
   [...brokenSuites, ...failedTests].map((name) => (name === '' ? file : `${file} > ${name}`));
+const seconds = (ms) => `${(ms / 1000).toFixed(1).padStart(7)} s`;
 
-function list(title, names) {
-  if (names.length > 0) console.log(`\n${title}\n${names.map((name) => `  ${name}`).join('\n')}`);
+function list(title, lines) {
+  if (lines.length > 0) console.log(`\n${title}\n${lines.map((line) => `  ${line}`).join('\n')}`);
 }
 
-let passed = Number(process.argv[2] ?? 0);
-let failed = Number(process.argv[3] ?? 0);
+const options = { shard: { type: 'string', default: 'all' }, passed: { type: 'string' }, failed: { type: 'string' } };
+const { values } = parseArgs({ options });
+let passed = Number(values.passed ?? 0);
+let failed = Number(values.failed ?? 0);
+const parts = partsOf(values.shard, JSON.parse(readFileSync('test/support/gate/shards.json', 'utf8')));
+if (typeof parts === 'string') {
+  console.log(`${parts}\n${passed} passed, ${failed + 1} failed`);
+  process.exit(1);
+}
+
 const failedFiles = [];
-for (const script of ['test', 'test:compat']) {
-  const summary = runScript(script);
+const partTimes = [];
+for (const part of parts) {
+  const startMs = performance.now();
+  const summary = runPart(part);
   passed += summary.passed;
   failed += summary.failed;
-  failedFiles.push(...summary.failedFiles.map((result) => ({ ...result, script })));
+  failedFiles.push(...summary.files.filter((result) => result.failed > 0).map((result) => ({ ...result, part })));
+  partTimes.push(`${seconds(performance.now() - startMs)}  ${part.title} (${summary.failed} failed)`);
+  const slowestFirst = summary.files.toSorted((a, b) => b.durationMs - a.durationMs);
+  list(
+    'Time of each file:',
+    slowestFirst.map(({ file, durationMs }) => `${seconds(durationMs)}  ${file}`),
+  );
 }
 
 const candidates = failedFiles.filter((result) => result.mayRerun);
@@ -54,7 +81,7 @@ if (candidates.length > RERUNS_MAX) {
   console.log(`\nNothing is rerun, because more than ${RERUNS_MAX} files would need it.`);
 } else {
   for (const first of candidates) {
-    const second = runScript(first.script, first.file);
+    const second = runPart(first.part, first.file);
     // A test that was skipped the second time has not passed.
     if (second.failed > 0 || second.passed < Math.max(1, first.passed + first.failedTests.length)) continue;
     passed += second.passed - first.passed;
@@ -63,6 +90,12 @@ if (candidates.length > RERUNS_MAX) {
   }
 }
 
+list('Time of each part:', partTimes);
+// CI may keep only the end of the output, so the errors are repeated there.
+list(
+  'First error of each file:',
+  failedFiles.flatMap(({ file, firstError }) => [file, ...firstError.split('\n').map((line) => `  ${line}`)]),
+);
 list('Failed:', failedFiles.filter((result) => !flakyFiles.includes(result)).flatMap(failuresOf));
 list('Flaky (failed once, then passed):', flakyFiles.flatMap(failuresOf));
 console.log(`\n${passed} passed, ${failed} failed`);

@@ -19,6 +19,7 @@ async function runGate(files: Record<string, string>) {
   };
   const scripts = { test: 'vitest run --project quick', 'test:compat': 'vitest run --project compat' };
   write('package.json', JSON.stringify({ type: 'module', scripts }));
+  write('test/support/gate/shards.json', '[]');
   const projects = [
     { test: { name: 'quick', include: ['test/unit/**/*.test.ts'] } },
     { test: { name: 'compat', include: ['test/{compat,chaos,release}/**/*.test.ts'] } },
@@ -40,7 +41,7 @@ async function runGate(files: Record<string, string>) {
       ${body}`,
     );
   }
-  const { exitCode, stdout } = await run(process.execPath, [join(repositoryPath, '.ci/tests.js'), '3', '0'], {
+  const { exitCode, stdout } = await run(process.execPath, [join(repositoryPath, '.ci/tests.js'), '--passed', '3'], {
     cwd: folder.path,
     env: { ...process.env, CI: 'true' },
   });
@@ -83,6 +84,8 @@ test('unit, crash, simulation and data-loss tests are not rerun, even beside a t
   expect(runs).toEqual([1, 1, 1, 1, 1, 1]);
   expect(stdout).not.toContain('Flaky');
   expect(lines).toContain('  test/chaos/sim/sim.test.ts > seed 1');
+  expect(stdout).toMatch(/^ +\d+\.\d s {2}test\/chaos\/sim\/sim\.test\.ts$/m);
+  expect(stdout.split('First error of each file:')[1]).toContain('expected 1 to be greater than 1');
   expect(lines.at(-1)).toBe('4 passed, 7 failed');
   expect(exitCode).toBe(1);
 });

@@ -1,58 +1,104 @@
-// The split between `npm test` and `npm run test:compat`, as Vitest itself resolves the two commands.
+// The core and the shards together run every test file, seed range and benchmark smoke run. Vitest itself resolves each command.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { partsOf } from '../../.ci/parts.js';
+import { ALONE, benchMain, COMPARED } from '../compat/bench/smoke-runs.ts';
+import { SHARDS } from '../support/gate/shards.ts';
 import { listedFiles } from '../support/gate/suites.ts';
 import { repositoryPath, runOrThrow } from '../support/processes.ts';
 import { prepareGo, prepareJava, prepareKcat, preparePython } from '../support/toolchain.ts';
 
-const { scripts } = JSON.parse(readFileSync(join(repositoryPath, 'package.json'), 'utf8'));
+const read = (path: string) => readFileSync(join(repositoryPath, path), 'utf8');
+const { scripts } = JSON.parse(read('package.json'));
 
-async function filesRunBy(script: string) {
-  const [program, command, ...args] = scripts[script].split(' ');
-  expect([program, command]).toEqual(['vitest', 'run']);
+async function filesRunBy({ script, shard }) {
+  const [, filter] = /&& vitest run "(\S+)"$/.exec(scripts[script])!;
   const vitest = join(repositoryPath, 'node_modules', 'vitest', 'vitest.mjs');
-  const listing = await runOrThrow(process.execPath, [vitest, 'list', ...args, '--filesOnly', '--json'], {
-    env: { ...process.env, OTTLA_SHARD: 'all' },
+  const listing = await runOrThrow(process.execPath, [vitest, 'list', filter!, '--filesOnly', '--json'], {
+    env: { ...process.env, OTTLA_SHARD: shard },
   });
-  return (JSON.parse(listing) as { file: string; projectName: string }[]).map(({ file, projectName }) => ({
-    path: relative(repositoryPath, file).replaceAll('\\', '/'),
-    isSecondRun: projectName === 'case-insensitive',
-  }));
+  return (JSON.parse(listing) as { file: string; projectName: string }[]).map(({ file, projectName }) => {
+    const path = relative(repositoryPath, file).replaceAll('\\', '/');
+    const isRepeat = SHARDS[shard - 1]?.files.includes(path) === false;
+    return { path, shard, isRepeat, ignoresCase: projectName.endsWith('case-insensitive') };
+  });
 }
 
-function testFilesIn(folder: string): string[] {
+function filesIn(folder: string, pattern = /\.(test|spec)\.[cm]?[jt]s$/): string[] {
   return readdirSync(join(repositoryPath, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = `${folder}/${entry.name}`;
-    if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : testFilesIn(path);
-    return /\.(test|spec)\.[cm]?[jt]s$/.test(entry.name) ? [path] : [];
+    if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : filesIn(path, pattern);
+    return pattern.test(entry.name) ? [path] : [];
   });
 }
 
-const allFiles = ['src', 'bench', 'scripts', 'test'].flatMap(testFilesIn).sort();
-const paths = (files: { path: string }[]) => files.map(({ path }) => path).sort();
-let quick: Awaited<ReturnType<typeof filesRunBy>>;
-let compat: typeof quick;
+const runs: Awaited<ReturnType<typeof filesRunBy>> = [];
+const pathsOf = (isWanted: (run: (typeof runs)[0]) => boolean) =>
+  runs
+    .filter(isWanted)
+    .map(({ path }) => path)
+    .sort();
 
 beforeAll(async () => {
-  [quick, compat] = await Promise.all([filesRunBy('test'), filesRunBy('test:compat')]);
+  for (const part of partsOf('all', SHARDS)) runs.push(...(await filesRunBy(part)));
 });
 
-test('every test file is run by exactly one of the two commands', () => {
+test('every test file belongs to the core or to exactly one shard', () => {
+  const allFiles = ['src', 'bench', 'scripts', 'test'].flatMap((folder) => filesIn(folder)).sort();
   expect(allFiles).toContain('test/unit/suites.test.ts');
-  expect(paths([...quick.filter((file) => !file.isSecondRun), ...compat])).toEqual(allFiles);
+  expect(pathsOf((run) => !run.isRepeat && !run.ignoresCase)).toEqual(allFiles);
 });
 
-test("npm test runs the log's tests a second time on disks that ignore case, but for three slow ones", () => {
-  const slow = ['compaction-model', 'crash-points', 'faults'].map((name) => `test/unit/log/${name}.test.ts`);
-  expect([...paths(quick.filter((file) => file.isSecondRun)), ...slow].sort()).toEqual(
-    testFilesIn('test/unit/log').sort(),
+test("each of the log's test files runs once more on disks that ignore case", () => {
+  expect(pathsOf((run) => run.ignoresCase)).toEqual(filesIn('test/unit/log').sort());
+});
+
+test('a shard runs every process test on the release of Node.js that the Dockerfile ships', () => {
+  const major = Number(/^FROM node:(\d+)/m.exec(read('Dockerfile'))![1]);
+  const paths = pathsOf((run) => SHARDS[run.shard - 1]?.node === major);
+  expect(paths).toEqual(expect.arrayContaining(filesIn('test/chaos/process')));
+});
+
+test('every benchmark has a smoke run', async () => {
+  const usage = await runOrThrow(process.execPath, [benchMain]);
+  const names = [...usage.matchAll(/^ {2}([a-z][\w-]*) {2}/gm)].map(([, name]) => name);
+  expect(new Set([...ALONE, ...COMPARED.map(([name]) => name)])).toEqual(new Set(names));
+});
+
+test('no environment variable enables tests or seeds that the gate does not run', () => {
+  /** These let a developer narrow a run, record its output, or go beyond the seeds of the gate. */
+  const forDevelopers =
+    /^(CI|PATH|KAFKAJS_\w+|\w+_(DIR|RUNS|SEEDS|ONLY|DUMP|TIMES)|OTTLA_(TEST_\w+|FUZZ_\w+|RECORD|MAIN|CHROMIUM|SCREENSHOTS|COMPAT_SELFTEST))$/;
+  const wrong = filesIn('test', /\.ts$/).flatMap((path) =>
+    [...read(path).matchAll(/process\.env\['(\w+)'\]/g)].flatMap(([, name]) => {
+      const isSet = runs.some((run) => run.path === path && SHARDS[run.shard - 1]?.env?.[name!] !== undefined);
+      return isSet || forDevelopers.test(name!) ? [] : [`${path}: ${name}`];
+    }),
   );
-  for (const path of slow) expect(scripts['test:crash']).toContain(path);
+  expect(wrong).toEqual([]);
 });
 
-test('the lists of exceptions name only files that exist', () => {
-  expect(listedFiles.filter((path) => !existsSync(join(repositoryPath, path)))).toEqual([]);
+test('property tests use the fixed seed', () => {
+  const importers = filesIn('test', /\.ts$/).filter((path) => /from 'fast-check';$/m.test(read(path)));
+  expect(importers).toEqual(['test/support/seeded-check.ts']);
+});
+
+test('consecutive hashes choose each shard once, after the core', () => {
+  const chosen = SHARDS.map((_, index) => partsOf(index.toString(16).padStart(8, '0').padEnd(40, 'f'), SHARDS));
+  expect(chosen.map((parts) => parts.map(({ shard }) => shard))).toEqual(
+    SHARDS.map((_, index) => ['core', 'core', `${index + 1}`]),
+  );
+  expect(partsOf('99', SHARDS)).toContain(`Use a number from 1 to ${SHARDS.length}`);
+});
+
+test('the lists of exceptions and the shards name only files that exist', () => {
+  const sharded = SHARDS.flatMap(({ files, repeats = [], caseInsensitive = [] }) => [
+    ...files,
+    ...repeats,
+    ...caseInsensitive,
+  ]);
+  expect([...listedFiles, ...sharded].filter((path) => !existsSync(join(repositoryPath, path)))).toEqual([]);
 });
 
 test.each([prepareJava, preparePython, prepareGo, prepareKcat])(

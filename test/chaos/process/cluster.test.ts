@@ -1,7 +1,7 @@
 // Three brokers by `ottla --brokers 3`, and what may happen to them while producers write without pause with acks=all and idempotence:
 // kill -9, a stop for longer than a session, an empty disk, a leader that comes back with records that nobody else has, all at once.
 // Clients recover by themselves, every acknowledged record is there, at the offset that was acknowledged, once; the replicas are the same
-// to the byte. `npm run test:cluster` makes ten rounds of it; the number is in CLUSTER_ROUNDS.
+// to the byte. CLUSTER_ROUNDS sets the number of rounds, and a shard runs ten.
 
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,16 +1,19 @@
 // kill -9 under load: idempotent producers with acks=all write without pause while the broker is killed and started again. One topic keeps
 // everything, the other one is rolled and compacted all the time. Afterwards every acknowledged record is there, at the offset that was
 // acknowledged, once, and each producer's records are in order; of the compacted topic, the last one of each key, and nothing that nobody
-// wrote. `npm run test:kill` makes fifty rounds of it; the number is in KILL_ROUNDS.
+// wrote. KILL_ROUNDS sets the number of rounds, and a shard runs fifty.
 //
 // The producers are franz-go's: they keep their sequence numbers across the broker's restarts, so a record that was written but whose
 // acknowledgement was lost comes again, and only the broker's memory of the producer keeps it from being there twice.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
+import { SeededRandom } from '../../fuzz/seeded-random.ts';
 import { type RunningBroker, selfTest, startTested } from '../../support/clusters/brokers.ts';
 import { type RunningProcess, runOrThrow, startProcess } from '../../support/processes.ts';
 import { prepareGo, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+
+const random = new SeededRandom(1);
 
 const toolchain = await prepareGo();
 const rounds = Number(process.env['KILL_ROUNDS'] ?? (selfTest ? 3 : 20));
@@ -88,7 +91,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('kill -9', toolchain), 
       for (let round = 0; round < rounds; round++) {
         await Promise.all([load.advance(200), keyed.advance(200)]);
         // Not always in the same moment of the load.
-        await sleep(Math.random() * 600);
+        await sleep(random.nextInt(600));
         await broker.kill();
         const known = [...keyed.acknowledged];
         await broker.restart();

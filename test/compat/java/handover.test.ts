@@ -344,14 +344,9 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('a data directory chang
     // Ottla's default levels are those of 4.3, so that this release can take over a new directory.
     ['ottla', 'kill -9', '4.3.1'],
     ['apache', 'clean stop', '4.4.0'],
-    // Each case goes there and back, so those above cover both directions with both kinds of stop.
-    ...(process.env['OTTLA_JAVA_TESTS'] === 'full'
-      ? ([
-          ['ottla', 'kill -9', '4.4.0'],
-          ['ottla', 'clean stop', '4.4.0'],
-          ['apache', 'kill -9', '4.4.0'],
-        ] as const)
-      : []),
+    ['ottla', 'kill -9', '4.4.0'],
+    ['ottla', 'clean stop', '4.4.0'],
+    ['apache', 'kill -9', '4.4.0'],
   ] as const)('from %s and back, after a %s, with Apache Kafka %s', { timeout: 400_000 }, handOver);
 
   test.each([

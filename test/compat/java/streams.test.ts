@@ -11,7 +11,6 @@ import { StreamsApplication } from './streams-application.ts';
 import { CUSTOMERS, Shop } from './streams-shop.ts';
 
 const toolchain = await prepareJava();
-const isFullRun = process.env['OTTLA_JAVA_TESTS'] === 'full';
 const PATIENCE = { timeout: 240_000, interval: 200 };
 const PROPERTIES = {
   'group.min.session.timeout.ms': '500',
@@ -127,7 +126,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Streams', toolch
       return Number(await vi.waitUntil(async () => Math.max(0, Number(await find())), PATIENCE));
     };
 
-    for (let round = 0; round < (isFullRun ? 12 : 2); round++) {
+    for (let round = 0; round < 12; round++) {
       await shop.writeRound();
       await shop.untilBusy();
       if (round % 2 === 0) await instances[(round / 2) % 2]!.restart();

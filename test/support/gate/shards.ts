@@ -1,31 +1,28 @@
-// Divides the slowest files of `npm run test:compat` into shards. The gate runs every file that no shard names, and one shard,
-// which it chooses from the commit's hash. Without OTTLA_SHARD, `npm run test:compat` runs everything.
+// The gate runs a fixed core and one shard of shards.json. The table is JSON because .ci/tests.js reads it too.
+import { readFileSync } from 'node:fs';
 
-export const SHARDS: readonly (readonly string[])[] = [
-  [
-    'test/compat/java/tools.test.ts',
-    'test/compat/java/connect.test.ts',
-    'test/compat/java/quorum.test.ts',
-    'test/compat/security/authorization.test.ts',
-  ],
-  ['test/compat/java/handover.test.ts', 'test/compat/readme/readme.test.ts', 'test/compat/java/streams.test.ts'],
-  [
-    'test/compat/tools/tools.test.ts',
-    'test/chaos/sim/sim.test.ts',
-    'test/compat/java/mixed-cluster.test.ts',
-    'test/compat/install/npm.test.ts',
-  ],
-];
+export interface Shard {
+  readonly title: string;
+  /** The test files that the core leaves to this shard. */
+  readonly files: readonly string[];
+  /** Files, or folders with a trailing slash, that run again with this shard's `env` or `node`. */
+  readonly repeats?: readonly string[];
+  /** Files that the core runs once, and this shard repeats on disks that ignore case. */
+  readonly caseInsensitive?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** The major version of Node.js that the shard needs. */
+  readonly node?: number;
+}
 
-/** `choice` is a shard's number, counted from 1, a commit's full hash, or `all`. Returns the files that do not run. */
-export function filesOutside(choice = 'all'): string[] {
-  if (choice === 'all') return [];
-  const isHash = /^[0-9a-f]{40,}$/.test(choice);
-  const chosen = isHash ? Number.parseInt(choice.slice(0, 8), 16) % SHARDS.length : Number(choice) - 1;
-  if (SHARDS[chosen] === undefined) {
-    throw new Error(
-      `OTTLA_SHARD is "${choice}". Use a number from 1 to ${SHARDS.length}, a commit's full hash, or "all".`,
-    );
+export const SHARDS: readonly Shard[] = JSON.parse(readFileSync(new URL('./shards.json', import.meta.url), 'utf8'));
+
+/** Returns what `npm run test:compat` runs for a value of OTTLA_SHARD. `compat` lists all of that command's files. */
+export function selectShard(compat: readonly string[], choice = 'all'): Shard {
+  if (choice === 'all') return { title: 'All files', files: compat };
+  if (choice === 'core') {
+    return { title: 'Core', files: compat.filter((path) => !SHARDS.some(({ files }) => files.includes(path))) };
   }
-  return SHARDS.filter((_, index) => index !== chosen).flat();
+  const shard = SHARDS[Number(choice) - 1];
+  if (shard !== undefined) return shard;
+  throw new Error(`OTTLA_SHARD is "${choice}". Use a number from 1 to ${SHARDS.length}, "core" or "all".`);
 }

@@ -1,8 +1,9 @@
-// Assigns every test file to `npm test` or to `npm run test:compat`. `npm test` needs only Node.js and should take about four minutes
+// Assigns every test file to `npm test` or to `npm run test:compat`. `npm test` needs only Node.js and should take a few minutes
 // on two cores. A new file belongs to `npm test` unless it is under test/compat/.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { SHARDS } from './shards.ts';
 
 /** Files under test/compat/ that are quick and need only Node.js, so `npm test` runs them. */
 const QUICK_COMPAT_FILES = [
@@ -36,15 +37,17 @@ const OTHER_COMPAT_FILES = [
   'test/chaos/process/stop.test.ts',
   'test/chaos/process/terminal.test.ts',
   'test/chaos/sim/sim.test.ts',
+  'test/cost/slow-cases-even.test.ts',
+  'test/cost/slow-cases-odd.test.ts',
   'test/release/stored-data.test.ts',
 ];
 
-/** The files that take more than a minute, slowest first. */
+/** The slowest files, which start first. */
 export const SLOWEST_FILES = [
-  'test/compat/java/tools.test.ts',
+  'test/compat/tools/tools.test.ts',
   'test/compat/java/handover.test.ts',
   'test/compat/readme/readme.test.ts',
-  'test/compat/tools/tools.test.ts',
+  'test/chaos/process/cluster.test.ts',
   'test/chaos/sim/sim.test.ts',
   'test/compat/kafka-suite.test.ts',
   'test/compat/java/mixed-cluster.test.ts',
@@ -55,13 +58,11 @@ export const SLOWEST_FILES = [
   'test/compat/java/streams.test.ts',
   'test/compat/java/clients.test.ts',
   'test/compat/security/authorization.test.ts',
+  'test/chaos/process/kill-nine.test.ts',
   'test/compat/clients/python.test.ts',
   'test/chaos/process/transactional-copy.test.ts',
   'test/cost/cost.test.ts',
 ];
-
-/** Only `npm run test:crash` runs these a second time on disks that ignore case. */
-const SLOW_CRASH_TESTS = /\/(crash-points|faults|compaction-model)\.test\.ts$/;
 
 /** A file that patches or measures its process must not share that process with other files. */
 const USES_PROCESS_STATE =
@@ -91,7 +92,7 @@ export function findSuites(root: string): Suites {
     }
     const canShare = path.startsWith('test/unit/') && !USES_PROCESS_STATE.test(readFileSync(join(root, path), 'utf8'));
     (canShare ? suites.shared : suites.isolated).push(path);
-    const isRepeated = process.env['OTTLA_CRASH_TESTS'] === 'full' || !SLOW_CRASH_TESTS.test(path);
+    const isRepeated = !SHARDS.some(({ caseInsensitive }) => caseInsensitive?.includes(path));
     if (/^test\/unit\/log\/[^/]+$/.test(path) && isRepeated) suites.caseInsensitive.push(path);
   }
   return suites;

@@ -1,6 +1,6 @@
 // Ends a test run with one line, `N passed, N failed`, over everything that ran. A suite or file that breaks outside of its tests counts
 // as a failure, and with CI=true so does a test that was skipped: there, everything has to run.
-// If OTTLA_TEST_SUMMARY names a file, the counts and the failed files are written there as JSON for .ci/tests.js.
+// If OTTLA_TEST_SUMMARY names a file, the counts and each file's result are written there as JSON for .ci/tests.js.
 
 import { writeFileSync } from 'node:fs';
 import type { Reporter, TestModule } from 'vitest/node';
@@ -18,6 +18,10 @@ interface FileResult {
   readonly brokenSuites: readonly string[];
   readonly skippedTests: readonly string[];
   readonly mayRerun: boolean;
+  /** The time of the file's imports, hooks and tests. */
+  readonly durationMs: number;
+  /** The beginning of the first error, or an empty string. */
+  readonly firstError: string;
 }
 
 function resultOf(module: TestModule): FileResult {
@@ -35,8 +39,15 @@ function resultOf(module: TestModule): FileResult {
     else (state === 'failed' ? failedTests : skippedTests).push(test.fullName);
   }
   const failures = [...brokenSuites, ...failedTests];
+  const [error] = [
+    ...[module, ...module.children.allSuites()].flatMap((suite) => suite.errors()),
+    ...[...module.children.allTests()].flatMap((test) => test.result().errors ?? []),
+  ];
+  const { collectDuration, duration } = module.diagnostic();
   return {
     file,
+    durationMs: collectDuration + duration,
+    firstError: [error?.message, error?.['diff']].join('\n').trim().slice(0, 3000).split('\n', 40).join('\n'),
     passed,
     failed: failures.length + (ci ? skippedTests.length : 0),
     failedTests,
@@ -57,12 +68,9 @@ export default class SummaryReporter implements Reporter {
       for (const name of skipped) console.log(`  ${name}`);
     }
     const path = process.env['OTTLA_TEST_SUMMARY'];
-    if (path !== undefined) {
-      const failedFiles = results.filter((result) => result.failed > 0);
-      writeFileSync(path, JSON.stringify({ passed, failed, failedFiles }));
-    }
+    if (path !== undefined) writeFileSync(path, JSON.stringify({ passed, failed, files: results }));
     if (failed > 0) process.exitCode = 1;
-    // Behind whatever the other reporters and vitest itself still have to say.
+    // The line must follow the output of the other reporters and of Vitest itself.
     process.once('exit', () => process.stdout.write(`${passed} passed, ${failed} failed\n`));
   }
 }

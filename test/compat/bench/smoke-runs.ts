@@ -1,0 +1,70 @@
+// Smoke runs use almost no data. They show that a benchmark works, and their figures mean nothing.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import type { BenchRow } from '../../../bench/harness/bench.ts';
+import { goals } from '../../../bench/report/goals.ts';
+import type { Result } from '../../../bench/report/results.ts';
+import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
+
+/** The benchmarks that run against both brokers, each with the least number of rows that have Apache Kafka's figure. */
+export const COMPARED: readonly [string, number][] = [
+  ['headline', 14],
+  ['produce', 4],
+  ['consume', 4],
+  ['share', 4],
+  ['latency', 7],
+  ['small-producers', 2],
+  ['idle', 3],
+  ['partitions', 4],
+  ['recovery', 3],
+  ['compaction', 2],
+];
+
+/** These run without Apache Kafka, whose starts would take most of the time. */
+export const ALONE: readonly string[] = [
+  'stalls',
+  'cluster-partitions',
+  'failover',
+  'security',
+  'replicas',
+  'brokers',
+  'connections',
+  'start',
+  'fsync',
+  'wire',
+  'testkit',
+  'console',
+  'headline',
+  'clients',
+  'cluster',
+  'groups',
+  'transactions',
+  'log',
+  'workloads',
+  'offsets',
+  'cost',
+  'soak',
+];
+
+export const benchMain: string = join(repositoryPath, 'dist', 'bench', 'main.js');
+
+export const goalsOf = (name: string): typeof goals => goals.filter(({ bench }) => bench === name);
+
+/** Runs a benchmark, checks that it printed a number for each row, and returns the rows. */
+export async function smokeRows(name: string, ...options: string[]): Promise<readonly BenchRow[]> {
+  const folder = temporaryFolder('bench');
+  try {
+    const file = join(folder.path, `${name}.json`);
+    const args = [benchMain, name, '--smoke', '--json', file, ...options];
+    const printed = await runOrThrow(process.execPath, args, { timeoutMs: 580_000 });
+    const { rows } = JSON.parse(readFileSync(file, 'utf8')) as Result;
+    for (const row of rows) {
+      expect(printed).toContain(row.name);
+      expect(row.value, row.name).toSatisfy((value) => Number.isFinite(value) && Number(value) >= 0);
+    }
+    return rows;
+  } finally {
+    folder.remove();
+  }
+}
