@@ -26,7 +26,7 @@ export type RebalanceCause =
 export interface RebalanceTrigger {
   readonly cause: RebalanceCause;
   /** The member that caused the rebalance. */
-  readonly member?: Member | undefined;
+  readonly member?: EventMember | undefined;
   /** The length of the timeout that the member missed. */
   readonly timeoutMs?: number | undefined;
   readonly hasOwnSessionTimeout?: boolean | undefined;
@@ -45,7 +45,7 @@ export interface Departure {
 }
 
 /** A classic member stores its instance id in `groupInstanceId`, and a member of a KIP-848 group in `instanceId`. */
-interface Member {
+export interface EventMember {
   readonly memberId: string;
   readonly clientId: string;
   readonly groupInstanceId?: string | null;
@@ -58,7 +58,7 @@ interface Member {
   readonly protocol?: 'share' | 'streams';
 }
 
-export function memberJoined(groupId: string, member: Member, replaces: string | null = null): BrokerEvent {
+export function memberJoined(groupId: string, member: EventMember, replaces: string | null = null): BrokerEvent {
   const protocol = protocolOf(member);
   const replacement =
     replaces === null ? '' : text`, and replaced member ${plain(replaces)}, which had the same group.instance.id`;
@@ -70,7 +70,7 @@ export function memberJoined(groupId: string, member: Member, replaces: string |
   };
 }
 
-export function memberLeft(groupId: string, member: Member, departure: Departure): BrokerEvent {
+export function memberLeft(groupId: string, member: EventMember, departure: Departure): BrokerEvent {
   const { cause, timeoutMs, reason, hasOwnSessionTimeout } = departure;
   const fields = { ...memberFields(groupId, member), cause, reason };
   if (cause === 'left') {
@@ -166,7 +166,11 @@ function settingOf({ cause, member, hasOwnSessionTimeout }: RebalanceTrigger): s
     : null;
 }
 
-function missed(cause: Exclude<LeaveCause, 'left'>, member: Member | undefined, timeoutMs: number | undefined): string {
+function missed(
+  cause: Exclude<LeaveCause, 'left'>,
+  member: EventMember | undefined,
+  timeoutMs: number | undefined,
+): string {
   if (cause === 'session-timeout' && member?.isNew) return `was still waiting to join at the limit of ${timeoutMs} ms`;
   const length = timeoutMs === undefined ? '' : ` of ${timeoutMs} ms`;
   // A classic group waits for the longest rebalance timeout of its members.
@@ -174,7 +178,7 @@ function missed(cause: Exclude<LeaveCause, 'left'>, member: Member | undefined, 
   return `missed ${isOfOthers ? "the group's" : 'its'} ${cause === 'session-timeout' ? 'session' : 'rebalance'} timeout${length}`;
 }
 
-function timeoutSetting(cause: Exclude<LeaveCause, 'left'>, member: Member, isOfGroup = false): string | null {
+function timeoutSetting(cause: Exclude<LeaveCause, 'left'>, member: EventMember, isOfGroup = false): string | null {
   if (cause === 'rebalance-timeout') return 'max.poll.interval.ms';
   if (member.isNew) return null;
   return speaksClassic(member)
@@ -186,15 +190,15 @@ function givenReason(reason: string | null | undefined): EventText {
   return reason ? text` (the client's reason: ${unchecked(reason)})` : text``;
 }
 
-function speaksClassic(member: Member): boolean {
+function speaksClassic(member: EventMember): boolean {
   return protocolOf(member) === 'classic';
 }
 
-function protocolOf(member: Member): 'classic' | 'consumer' | 'share' | 'streams' {
+function protocolOf(member: EventMember): 'classic' | 'consumer' | 'share' | 'streams' {
   return member.protocol ?? (member.classic === null ? 'consumer' : 'classic');
 }
 
-function memberFields(group: string, member: Member): Readonly<Record<string, unknown>> {
+function memberFields(group: string, member: EventMember): Readonly<Record<string, unknown>> {
   const instanceId = member.groupInstanceId ?? member.instanceId;
   return { group, member: member.memberId, instanceId, clientId: member.clientId };
 }

@@ -17,7 +17,6 @@ import { type DecisionBuilder, joinGroupFailure, syncGroupFailure } from './comm
 import {
   type ConsumerGroup,
   type ConsumerMember,
-  groupTombstones,
   newConsumerMember,
   newCurrentRecord,
   newMemberRecord,
@@ -138,7 +137,7 @@ export class GroupMigration implements Migration {
     const rest = [...group.members()].filter(({ memberId }) => !leaving.has(memberId));
     if (!this.mayDowngrade(group, leaving, rest.length)) return false;
     const classic = this.#convert(group, rest, group.target.bind(group), decision);
-    decision.records.push(...groupTombstones(group), this.#adopt(classic, decision));
+    decision.records.push(...group.tombstones(), this.#adopt(classic, decision));
     this.#classic.rebalance.prepare(classic, { cause: 'protocol-downgraded' }, decision);
     return true;
   }
@@ -154,7 +153,7 @@ export class GroupMigration implements Migration {
     const ids = [...group.members()].map(({ memberId }) =>
       memberId === replaced.memberId ? joining.memberId : memberId,
     );
-    decision.records.push(...groupTombstones(group, ids), this.#adopt(classic, decision));
+    decision.records.push(...group.tombstones(ids), this.#adopt(classic, decision));
     // The joining member inherits the replaced member's partitions, so a rebalance is needed only if the assignment is
     // stale.
     if (isStale) this.#classic.rebalance.prepare(classic, { cause: 'protocol-downgraded' }, decision);

@@ -4,7 +4,7 @@ import type { BrokerSettings } from '../../config/broker-settings.ts';
 import type { GroupConfigName } from '../../config/definitions/group-configs.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { effectiveGroupConfigs, withinBounds } from '../../config/group-config.ts';
-import type { ConsumerGroupTimes } from '../../coordinator/group/modern/group-times.ts';
+import type { GroupTimes } from '../../coordinator/group/modern/group-times.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 
 type GroupType = 'consumer' | 'share' | 'streams';
@@ -13,8 +13,8 @@ export function groupTimes(
   type: GroupType,
   brokerConfig: DynamicBrokerConfig,
   image: () => MetadataImage,
-): (groupId: string) => ConsumerGroupTimes {
-  let defaults: { readonly settings: BrokerSettings; readonly times: ConsumerGroupTimes } | null = null;
+): (groupId: string) => GroupTimes {
+  let defaults: { readonly settings: BrokerSettings; readonly times: GroupTimes } | null = null;
   return (groupId) => {
     const overrides = image().configs.group(groupId);
     if (overrides.size > 0) return timesOf(type, brokerConfig.current, overrides);
@@ -26,11 +26,7 @@ export function groupTimes(
   };
 }
 
-function timesOf(
-  type: GroupType,
-  settings: BrokerSettings,
-  overrides: ReadonlyMap<string, string>,
-): ConsumerGroupTimes {
+function timesOf(type: GroupType, settings: BrokerSettings, overrides: ReadonlyMap<string, string>): GroupTimes {
   const effective = effectiveGroupConfigs(settings, overrides);
   const number = (name: GroupConfigName) => withinBounds(settings, name, Number(effective.get(name)?.value));
   return {

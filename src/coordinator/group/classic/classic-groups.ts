@@ -17,7 +17,6 @@ import {
   type SyncGroupCommand,
   syncGroupFailure,
 } from '../commands.ts';
-import { groupTombstones } from '../consumer/consumer-group.ts';
 import type { GroupConfig } from '../group-config.ts';
 import type { HeartbeatInput, LeaveGroupResult, LeavingMember, SyncGroupInput } from '../group-coordinator.ts';
 import type { RebalanceTrigger } from '../group-events.ts';
@@ -108,8 +107,9 @@ export class ClassicGroups {
       decision.replyToJoin(requestId, joinGroupFailure(input.memberId, 'UNKNOWN_MEMBER_ID'));
       return;
     }
-    if (persisted?.kind === 'consumer') decision.records.push(...groupTombstones(persisted));
-    if (persisted?.kind === 'streams') decision.records.push(...persisted.tombstones());
+    if (persisted?.kind === 'consumer' || persisted?.kind === 'streams') {
+      decision.records.push(...persisted.tombstones());
+    }
     const group = new ClassicGroup(groupId, decision.nowMs);
     this.#groups.set(groupId, group);
     joinClassicGroup(group, command, parts, decision);

@@ -1,7 +1,7 @@
 /** The settings of KIP-848 groups. `src/config` defines their names, ranges and defaults. */
 
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
-import type { ConsumerGroupTimes } from '../modern/group-times.ts';
+import type { GroupTimes } from '../modern/group-times.ts';
 import type { AssignorName } from './assignors.ts';
 
 export type MigrationPolicy = 'disabled' | 'downgrade' | 'upgrade' | 'bidirectional';
@@ -25,7 +25,7 @@ export interface ConsumerGroupConfig {
    * stops a consumer for good. On a developer's machine the usual cause is a broker that restarted without its data.
    */
   readonly rejoinsLostGroups?: boolean;
-  readonly timesOf: (groupId: string) => ConsumerGroupTimes;
+  readonly timesOf: (groupId: string) => GroupTimes;
   readonly compileRegex: RegexCompiler;
   /** Returns the current cluster metadata. */
   readonly image: () => MetadataImage;

@@ -3,19 +3,25 @@
  *
  *     Empty ──join──▶ Assigning (group epoch > assignment epoch) ──▶ Reconciling (members converge) ──▶ Stable
  *
- * Invariants: a member holds a partition as long as the partition is assigned to it or is pending revocation. No other
- * member receives the partition during that time. `staticMembers` maps each instance id to the member that has it.
+ * Invariant: a member holds a partition as long as the partition is assigned to it or is pending revocation. No other
+ * member receives the partition during that time.
  */
 
 import type { Offset } from '../../../base/flavor.ts';
-import type { Long } from '../../../base/long.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { ConsumerGroupCurrentMemberAssignmentValue } from '../../../wire/schema/consumer-group-current-member-assignment-record.ts';
 import type { ConsumerGroupMemberMetadataValue } from '../../../wire/schema/consumer-group-member-metadata-record.ts';
 import { LEAVE_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
+import { ModernGroup, type ReconciliationState, reconciliationState } from '../modern/modern-group.ts';
 import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
-import { type Assignment, sortedUnique } from '../modern/topic-assignment.ts';
+import {
+  type Assignment,
+  assignmentOf,
+  NO_PARTITIONS,
+  sortedUnique,
+  topicPartitionsOf,
+} from '../modern/topic-assignment.ts';
 
 /** A member's current partitions, each with the member epoch in which it was assigned (KIP-1251). */
 export type CurrentAssignment = ReadonlyMap<Uuid, ReadonlyMap<number, number>>;
@@ -55,11 +61,6 @@ export interface ResolvedRegex {
   readonly timestampMs: number;
 }
 
-export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
-
-const FIRST_EPOCH = 1;
-
-const NO_TARGET: Assignment = new Map();
 const NOTHING: CurrentAssignment = new Map();
 const NO_REGEXES: ReadonlyMap<string, ResolvedRegex> = new Map();
 
@@ -83,31 +84,9 @@ export function newConsumerMember(memberId: string): ConsumerMember {
   };
 }
 
-interface GroupEpochs {
-  readonly groupEpoch: number;
-  readonly metadataHash: Long;
-  readonly assignmentEpoch: number;
-  /** When the target assignment was computed, or 0 if that is unknown. */
-  readonly assignmentTimestampMs: number;
-  /** Whether the group has a type 4 record from an older Kafka release, which needs a tombstone. */
-  readonly hasPartitionMetadata: boolean;
-}
-
-const FIRST_EPOCHS: GroupEpochs = {
-  groupEpoch: FIRST_EPOCH,
-  metadataHash: 0,
-  assignmentEpoch: FIRST_EPOCH,
-  assignmentTimestampMs: 0,
-  hasPartitionMetadata: false,
-};
-
-export class ConsumerGroup {
+export class ConsumerGroup extends ModernGroup<ConsumerMember, Assignment> {
   readonly kind = 'consumer';
-  readonly groupId: string;
-  readonly #epochs: TimelineMap<'epochs', GroupEpochs>;
-  readonly #members: TimelineMap<string, ConsumerMember>;
-  readonly #staticMembers: TimelineMap<string, string>;
-  readonly #targets: TimelineMap<string, Assignment>;
+  readonly #hasPartitionMetadata: TimelineMap<'value', boolean>;
   /** The id of the member that holds each partition, keyed by `partitionKey`. */
   readonly #holders: TimelineMap<string, string>;
   readonly #regexes: TimelineMap<string, ResolvedRegex>;
@@ -118,43 +97,20 @@ export class ConsumerGroup {
   readonly #regexSubscribers: TimelineMap<string, number>;
 
   constructor(groupId: string, registry: SnapshotRegistry) {
-    this.groupId = groupId;
-    this.#epochs = new TimelineMap(registry);
-    this.#members = new TimelineMap(registry);
-    this.#staticMembers = new TimelineMap(registry);
-    this.#targets = new TimelineMap(registry);
+    super(groupId, registry, NO_PARTITIONS);
+    this.#hasPartitionMetadata = new TimelineMap(registry);
     this.#holders = new TimelineMap(registry);
     this.#regexes = new TimelineMap(registry);
     this.#regexSubscribers = new TimelineMap(registry);
   }
 
-  epochs(atOffset?: Offset): GroupEpochs {
-    return this.#epochs.get('epochs', atOffset) ?? FIRST_EPOCHS;
+  memberOrNew(memberId: string): ConsumerMember {
+    return this.member(memberId) ?? newConsumerMember(memberId);
   }
 
-  get memberCount(): number {
-    return this.#members.size;
-  }
-
-  member(memberId: string, atOffset?: Offset): ConsumerMember | undefined {
-    return this.#members.get(memberId, atOffset);
-  }
-
-  members(atOffset?: Offset): IterableIterator<ConsumerMember> {
-    return this.#members.values(atOffset);
-  }
-
-  staticMember(instanceId: string): ConsumerMember | undefined {
-    const memberId = this.#staticMembers.get(instanceId);
-    return memberId === undefined ? undefined : this.#members.get(memberId);
-  }
-
-  target(memberId: string, atOffset?: Offset): Assignment {
-    return this.#targets.get(memberId, atOffset) ?? NO_TARGET;
-  }
-
-  hasTarget(memberId: string): boolean {
-    return this.#targets.has(memberId);
+  /** Whether the group has a record of partition metadata from an older Kafka release, which needs a tombstone. */
+  get hasPartitionMetadata(): boolean {
+    return this.#hasPartitionMetadata.get('value') ?? false;
   }
 
   regexes(): ReadonlyMap<string, ResolvedRegex> {
@@ -179,59 +135,58 @@ export class ConsumerGroup {
     return this.#holders.get(partitionKey(topicId, partition));
   }
 
-  state(atOffset?: Offset): ConsumerGroupState {
-    const { groupEpoch, assignmentEpoch } = this.epochs(atOffset);
-    let empty = true;
-    let reconciled = true;
-    for (const member of this.#members.values(atOffset)) {
-      empty = false;
-      if (!isReconciledTo(member, assignmentEpoch)) reconciled = false;
-    }
-    if (empty) return 'Empty';
-    if (groupEpoch > assignmentEpoch) return 'Assigning';
-    return reconciled ? 'Stable' : 'Reconciling';
+  state(atOffset?: Offset): ReconciliationState {
+    return reconciliationState(this, atOffset);
   }
 
   subscribesTo(topic: string): boolean {
-    for (const member of this.#members.values()) {
+    for (const member of this.members()) {
       if (member.subscribedTopicNames.includes(topic)) return true;
       if (this.#regexes.get(member.subscribedTopicRegex)?.topics.has(topic) === true) return true;
     }
     return false;
   }
 
+  /** Pass `memberIds` if earlier records of the same command change the group's members. */
+  tombstones(
+    memberIds: readonly string[] = [...this.members()].map(({ memberId }) => memberId),
+  ): ConsumerGroupRecord[] {
+    const { groupId } = this;
+    const records: ConsumerGroupRecord[] = [];
+    for (const memberId of memberIds) records.push({ kind: 'consumerCurrent', groupId, memberId, value: null });
+    for (const memberId of memberIds) records.push({ kind: 'consumerTarget', groupId, memberId, value: null });
+    records.push({ kind: 'consumerTargetEpoch', groupId, value: null });
+    for (const memberId of memberIds) records.push({ kind: 'consumerMember', groupId, memberId, value: null });
+    // Like Kafka, write the tombstone for the partition metadata even if the group has no such record.
+    records.push({ kind: 'consumerPartitionMetadata', groupId, value: null });
+    for (const regularExpression of this.regexes().keys()) {
+      records.push({ kind: 'consumerRegex', groupId, regularExpression, value: null });
+    }
+    records.push({ kind: 'consumerEpoch', groupId, value: null });
+    return records;
+  }
+
   replay(record: ConsumerGroupRecord): void {
     switch (record.kind) {
       case 'consumerEpoch':
-        if (record.value !== null) {
-          this.#updateEpochs({ groupEpoch: record.value.epoch, metadataHash: record.value.metadataHash });
-        }
+        this.replayEpoch(record.value);
         return;
       case 'consumerPartitionMetadata':
-        this.#updateEpochs({ hasPartitionMetadata: record.value !== null });
+        this.#hasPartitionMetadata.set('value', record.value !== null);
         return;
       case 'consumerMember':
         if (record.value === null) this.#removeMember(record.memberId);
         else this.#putSubscription(record.memberId, subscriptionFrom(record.value));
         return;
       case 'consumerTargetEpoch':
-        this.#updateEpochs({
-          assignmentEpoch: record.value?.assignmentEpoch ?? -1,
-          assignmentTimestampMs: record.value?.assignmentTimestamp ?? 0,
-        });
+        this.replayTargetEpoch(record.value);
         return;
       case 'consumerTarget':
-        if (record.value === null) this.#targets.delete(record.memberId);
-        else {
-          this.#targets.set(
-            record.memberId,
-            new Map(record.value.topicPartitions.map(({ topicId, partitions }) => [topicId, new Set(partitions)])),
-          );
-        }
+        this.replayTarget(record.memberId, record.value && assignmentOf(record.value.topicPartitions));
         return;
       case 'consumerCurrent':
         if (record.value !== null) this.#putCurrent(record.memberId, currentFrom(record.value));
-        else if (this.#members.has(record.memberId)) this.#putCurrent(record.memberId, LEFT);
+        else if (this.member(record.memberId) !== undefined) this.#putCurrent(record.memberId, LEFT);
         return;
       case 'consumerRegex':
         if (record.value === null) this.#regexes.delete(record.regularExpression);
@@ -243,51 +198,29 @@ export class ConsumerGroup {
     }
   }
 
-  #updateEpochs(changed: Partial<GroupEpochs>): void {
-    this.#epochs.set('epochs', { ...this.epochs(), ...changed });
-  }
-
-  #memberOrNew(memberId: string): ConsumerMember {
-    return this.#members.get(memberId) ?? newConsumerMember(memberId);
-  }
-
-  /*
-   * If the log is compacted while it is being loaded, the record in which a member released a partition or an instance
-   * id may be missing. A record that gives a partition or instance id to a member therefore always takes effect. A
-   * record that releases a partition or instance id takes effect only if the releasing member still holds it.
-   */
-
   #putSubscription(memberId: string, subscription: ReturnType<typeof subscriptionFrom>): void {
-    const old = this.#memberOrNew(memberId);
-    const { instanceId, subscribedTopicRegex } = subscription;
-    if (old.instanceId !== instanceId) this.#freeInstance(old);
-    this.#members.set(memberId, { ...old, ...subscription });
-    this.#countRegex(old.subscribedTopicRegex, subscribedTopicRegex);
-    if (instanceId !== null && this.#staticMembers.get(instanceId) !== memberId) {
-      this.#staticMembers.set(instanceId, memberId);
-    }
+    this.#countRegex(this.memberOrNew(memberId).subscribedTopicRegex, subscription.subscribedTopicRegex);
+    this.updateMember(memberId, subscription);
   }
 
+  /**
+   * If the log is compacted while it is being loaded, the record in which a member released a partition may be missing.
+   * A record that gives a partition to a member therefore always takes effect. A record that releases a partition takes
+   * effect only if the releasing member still holds it.
+   */
   #putCurrent(memberId: string, current: ReturnType<typeof currentFrom> | typeof LEFT): void {
-    const old = this.#memberOrNew(memberId);
-    const member = { ...old, ...current };
-    this.#freePartitions(old);
-    this.#members.set(memberId, member);
-    for (const [topicId, partition] of partitionsHeld(member)) {
+    this.#freePartitions(this.memberOrNew(memberId));
+    this.updateMember(memberId, current);
+    for (const [topicId, partition] of partitionsHeld(current)) {
       this.#holders.set(partitionKey(topicId, partition), memberId);
     }
   }
 
   #removeMember(memberId: string): void {
-    const member = this.#members.delete(memberId);
+    const member = this.deleteMember(memberId);
     if (member === undefined) return;
     this.#freePartitions(member);
     this.#countRegex(member.subscribedTopicRegex, '');
-    this.#freeInstance(member);
-  }
-
-  #freeInstance({ memberId, instanceId }: ConsumerMember): void {
-    if (instanceId !== null && this.#staticMembers.get(instanceId) === memberId) this.#staticMembers.delete(instanceId);
   }
 
   #countRegex(before: string, after: string): void {
@@ -320,14 +253,12 @@ function partitionKey(topicId: Uuid, partition: number): string {
   return `${topicId}:${partition}`;
 }
 
-function* partitionsHeld(member: ConsumerMember): Generator<readonly [Uuid, number]> {
+function* partitionsHeld(
+  member: Pick<ConsumerMember, 'assigned' | 'pendingRevocation'>,
+): Generator<readonly [Uuid, number]> {
   for (const held of [member.assigned, member.pendingRevocation]) {
     for (const [topicId, partitions] of held) for (const partition of partitions.keys()) yield [topicId, partition];
   }
-}
-
-export function isReconciledTo(member: ConsumerMember, assignmentEpoch: number): boolean {
-  return member.state === 'STABLE' && member.memberEpoch === assignmentEpoch;
 }
 
 /** A record stores a member's state as an index into this array. */
@@ -400,17 +331,7 @@ export function newMemberRecord(groupId: string, member: ConsumerMember): Consum
 }
 
 export function newTargetRecord(groupId: string, memberId: string, target: Assignment): ConsumerGroupRecord {
-  return {
-    kind: 'consumerTarget',
-    groupId,
-    memberId,
-    value: {
-      topicPartitions: [...target].map(([topicId, partitions]) => ({
-        topicId,
-        partitions: [...partitions].sort((a, b) => a - b),
-      })),
-    },
-  };
+  return { kind: 'consumerTarget', groupId, memberId, value: { topicPartitions: topicPartitionsOf(target) } };
 }
 
 export function newCurrentRecord(groupId: string, member: ConsumerMember): ConsumerGroupRecord {
@@ -436,36 +357,4 @@ function currentAssignmentValue(
     const partitions = [...epochs.keys()].sort((a, b) => a - b);
     return { topicId, partitions, assignmentEpochs: partitions.map((partition) => epochs.get(partition)!) };
   });
-}
-
-/** Returns the tombstones that delete a member, in the order that Kafka's replay requires. */
-export function memberTombstones(groupId: string, memberId: string): ConsumerGroupRecord[] {
-  return [
-    { kind: 'consumerCurrent', groupId, memberId, value: null },
-    { kind: 'consumerTarget', groupId, memberId, value: null },
-    { kind: 'consumerMember', groupId, memberId, value: null },
-  ];
-}
-
-/**
- * Returns the tombstones that delete a group, in the order that Kafka's replay requires. Pass `memberIds` if earlier
- * records of the same command change the group's members.
- */
-export function groupTombstones(
-  group: ConsumerGroup,
-  memberIds: readonly string[] = [...group.members()].map(({ memberId }) => memberId),
-): ConsumerGroupRecord[] {
-  const { groupId } = group;
-  const records: ConsumerGroupRecord[] = [];
-  for (const memberId of memberIds) records.push({ kind: 'consumerCurrent', groupId, memberId, value: null });
-  for (const memberId of memberIds) records.push({ kind: 'consumerTarget', groupId, memberId, value: null });
-  records.push({ kind: 'consumerTargetEpoch', groupId, value: null });
-  for (const memberId of memberIds) records.push({ kind: 'consumerMember', groupId, memberId, value: null });
-  // Like Kafka, write the tombstone for the partition metadata even if the group has no such record.
-  records.push({ kind: 'consumerPartitionMetadata', groupId, value: null });
-  for (const regularExpression of group.regexes().keys()) {
-    records.push({ kind: 'consumerRegex', groupId, regularExpression, value: null });
-  }
-  records.push({ kind: 'consumerEpoch', groupId, value: null });
-  return records;
 }

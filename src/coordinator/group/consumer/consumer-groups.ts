@@ -10,7 +10,6 @@
  * metadata. If that set is lost, the groups are checked again.
  */
 
-import type { Long } from '../../../base/long.ts';
 import { SnapshotRegistry } from '../../../base/timeline-map.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { ConsumerHeartbeatCommand, DecisionBuilder } from '../commands.ts';
@@ -24,7 +23,7 @@ import {
   type RebalanceTrigger,
   rebalanceStarted,
 } from '../group-events.ts';
-import { type GroupRecord, newGroupMetadataTombstone } from '../group-records.ts';
+import { newGroupMetadataTombstone } from '../group-records.ts';
 import type { GroupStore } from '../group-store.ts';
 import { isWithinAssignmentInterval } from '../modern/group-times.ts';
 import { heartbeatFailure } from '../modern/heartbeat-errors.ts';
@@ -35,15 +34,16 @@ import {
   LEAVE_GROUP_MEMBER_EPOCH,
   LEAVE_GROUP_STATIC_MEMBER_EPOCH,
 } from '../modern/member-checks.ts';
+import { finishRemoval, memberKey } from '../modern/membership.ts';
 import { groupMetadataHash } from '../modern/metadata-hash.ts';
 import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
-import { type Assignment, sameNames, sortedUnique } from '../modern/topic-assignment.ts';
+import { memberTombstones, newEpochRecord } from '../modern/modern-records.ts';
+import { type Assignment, sameNames, sortedUnique, topicPartitionsOf } from '../modern/topic-assignment.ts';
 import { assignors } from './assignors.ts';
 import { checkEpoch, dynamicMember } from './consumer-fencing.ts';
 import {
   ConsumerGroup,
   type ConsumerMember,
-  memberTombstones,
   newConsumerMember,
   newCurrentRecord,
   newMemberRecord,
@@ -52,19 +52,12 @@ import {
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { ConsumerRegexes } from './consumer-regexes.ts';
 import { type OwnedPartitions, reconcile, sameCurrentAssignment } from './reconciliation.ts';
-import {
-  computeTarget,
-  membersWith,
-  type Regexes,
-  subscribedTopicIds,
-  subscribedTopicNames,
-} from './target-assignment.ts';
+import { computeTarget, type Regexes, subscribedTopicIds, subscribedTopicNames } from './target-assignment.ts';
 
-const sessionKey = (groupId: string, memberId: string) => `consumer session ${groupId.length} ${groupId} ${memberId}`;
-const rebalanceKey = (groupId: string, memberId: string) =>
-  `consumer rebalance ${groupId.length} ${groupId} ${memberId}`;
-export const joinKey = (groupId: string, memberId: string) => `consumer join ${groupId.length} ${groupId} ${memberId}`;
-export const syncKey = (groupId: string, memberId: string) => `consumer sync ${groupId.length} ${groupId} ${memberId}`;
+const sessionKey = (groupId: string, memberId: string) => `consumer session ${memberKey(groupId, memberId)}`;
+const rebalanceKey = (groupId: string, memberId: string) => `consumer rebalance ${memberKey(groupId, memberId)}`;
+export const joinKey = (groupId: string, memberId: string) => `consumer join ${memberKey(groupId, memberId)}`;
+export const syncKey = (groupId: string, memberId: string) => `consumer sync ${memberKey(groupId, memberId)}`;
 
 /** Online migration between classic and KIP-848 groups, implemented by group-migration.ts. */
 export interface Migration {
@@ -166,13 +159,7 @@ export class ConsumerGroups {
       memberId,
       memberEpoch: after.memberEpoch,
       heartbeatIntervalMs: this.#config.timesOf(groupId).heartbeatIntervalMs,
-      assignment:
-        sendsFullAssignment || !samePartitions(before, after)
-          ? [...after.assigned].map(([topicId, partitions]) => ({
-              topicId,
-              partitions: [...partitions.keys()].sort((a, b) => a - b),
-            }))
-          : null,
+      assignment: sendsFullAssignment || !samePartitions(before, after) ? topicPartitionsOf(after.assigned) : null,
     };
   }
 
@@ -237,21 +224,21 @@ export class ConsumerGroups {
 
   #groupEpoch(step: Step, bump: boolean, regexes: Regexes, decision: DecisionBuilder): number {
     const { group, updated, replacedId } = step;
-    const { groupEpoch, metadataHash, hasPartitionMetadata } = group.epochs();
+    const { groupEpoch, metadataHash } = group.epochs();
     const refreshedEpoch = this.#refreshed.get(group.groupId);
     // A group epoch below `refreshedEpoch` means that the records of the last metadata check were rolled back. The
     // subscriptions must then be checked against the metadata again.
     if (!bump && refreshedEpoch !== undefined && groupEpoch >= refreshedEpoch) return groupEpoch;
     const names = new Set<string>();
-    for (const member of membersWith(group, updated, replacedId)) {
+    for (const member of group.membersWith(updated, replacedId)) {
       for (const name of subscribedTopicNames(member, regexes)) names.add(name);
     }
     const hash = groupMetadataHash(names, this.#config.image());
     let epoch = groupEpoch;
     if (bump || hash !== metadataHash) {
       epoch++;
-      decision.records.push(newEpochRecord(group.groupId, epoch, hash));
-      if (hasPartitionMetadata) {
+      decision.records.push(newEpochRecord(group, epoch, hash));
+      if (group.hasPartitionMetadata) {
         decision.records.push({ kind: 'consumerPartitionMetadata', groupId: group.groupId, value: null });
       }
     }
@@ -274,7 +261,7 @@ export class ConsumerGroups {
       groupEpoch,
       updated,
       replacedId,
-      assignor: assignors[preferredAssignor(membersWith(group, updated, replacedId), this.#config)],
+      assignor: assignors[preferredAssignor(group.membersWith(updated, replacedId), this.#config)],
       regexes,
       image: this.#config.image(),
       nowMs: decision.nowMs,
@@ -288,13 +275,12 @@ export class ConsumerGroups {
    * join in quick succession share one new assignment, so that partitions do not move after every join.
    */
   isAssignmentDelayed(group: ConsumerGroup, nowMs: number): boolean {
-    const { assignmentTimestampMs } = group.epochs();
-    return isWithinAssignmentInterval(assignmentTimestampMs, this.#config.timesOf(group.groupId), nowMs);
+    return isWithinAssignmentInterval(group, this.#config.timesOf(group.groupId), nowMs);
   }
 
   #changesAssignor({ group, before, updated, replacedId }: Step): boolean {
     if (before.serverAssignor === updated.serverAssignor) return false;
-    const after = preferredAssignor(membersWith(group, updated, replacedId), this.#config);
+    const after = preferredAssignor(group.membersWith(updated, replacedId), this.#config);
     return after !== preferredAssignor(group.members(), this.#config);
   }
 
@@ -389,7 +375,7 @@ export class ConsumerGroups {
     const { groupId } = group;
     const member: ConsumerMember = { ...existing, memberId, memberEpoch: 0, previousMemberEpoch: 0 };
     decision.records.push(
-      ...memberTombstones(groupId, existing.memberId),
+      ...memberTombstones(group, existing.memberId),
       newMemberRecord(groupId, member),
       newTargetRecord(groupId, memberId, group.target(existing.memberId)),
       newCurrentRecord(groupId, member),
@@ -449,7 +435,7 @@ export class ConsumerGroups {
       for (const { memberId } of group.members()) this.#cancelTimers(groupId, memberId, decision);
       return;
     }
-    for (const memberId of leaving) decision.records.push(...memberTombstones(groupId, memberId));
+    for (const memberId of leaving) decision.records.push(...memberTombstones(group, memberId));
     const rest = [...group.members()].filter(({ memberId }) => !leaving.has(memberId));
     const unusedRegexes = new Set(members.map(({ subscribedTopicRegex }) => subscribedTopicRegex));
     for (const { subscribedTopicRegex } of rest) unusedRegexes.delete(subscribedTopicRegex);
@@ -462,15 +448,8 @@ export class ConsumerGroups {
     for (const member of rest) for (const name of subscribedTopicNames(member, regexes)) names.add(name);
     const hash = groupMetadataHash(names, this.#config.image());
     const groupEpoch = group.epochs().groupEpoch + 1;
-    decision.records.push(newEpochRecord(groupId, groupEpoch, hash));
-    if (rest.length === 0) {
-      // An empty group has nothing to assign. The zero timestamp spares its next member the assignment interval.
-      const value = { assignmentEpoch: groupEpoch, assignmentTimestamp: 0 };
-      decision.records.push({ kind: 'consumerTargetEpoch', groupId, value });
-      return;
-    }
-    const cause = departure.cause === 'left' ? 'member-left' : departure.cause;
-    decision.events.push(rebalanceStarted(groupId, { ...departure, cause, member: members[0] }));
+    decision.records.push(newEpochRecord(group, groupEpoch, hash));
+    finishRemoval(group, { removed: members, departure, groupEpoch }, decision);
   }
 
   // Timers.
@@ -598,10 +577,6 @@ export function preferredAssignor(members: Iterable<ConsumerMember>, config: Con
     }
   }
   return preferred;
-}
-
-function newEpochRecord(groupId: string, epoch: number, metadataHash: Long): GroupRecord {
-  return { kind: 'consumerEpoch', groupId, value: { epoch, metadataHash } };
 }
 
 /** Applies a heartbeat to a member. Fields that the request omits keep their values. */

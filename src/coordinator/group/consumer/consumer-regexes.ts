@@ -18,6 +18,7 @@ import { KafkaError } from '../../../wire/errors.ts';
 import type { DecisionBuilder } from '../commands.ts';
 import type { GroupClient } from '../group-coordinator.ts';
 import { groupMetadataHash } from '../modern/metadata-hash.ts';
+import { newEpochRecord } from '../modern/modern-records.ts';
 import type { ConsumerGroup, ConsumerMember } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { matchInSteps, type RegexMatches } from './regex-matches.ts';
@@ -152,11 +153,7 @@ export class ConsumerRegexes {
       for (const name of regexes.get(member.subscribedTopicRegex)?.topics ?? []) names.add(name);
     }
     const epoch = group.epochs().groupEpoch + 1;
-    decision.records.push({
-      kind: 'consumerEpoch',
-      groupId,
-      value: { epoch, metadataHash: groupMetadataHash(names, image) },
-    });
+    decision.records.push(newEpochRecord(group, epoch, groupMetadataHash(names, image)));
     return epoch;
   }
 

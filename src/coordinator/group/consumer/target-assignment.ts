@@ -5,14 +5,12 @@
 
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
-import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
-import { type Assignment, sameAssignment } from '../modern/topic-assignment.ts';
+import { type ModernRecord, newTargetEpochRecord } from '../modern/modern-records.ts';
+import { type Assignment, NO_PARTITIONS, sameAssignment } from '../modern/topic-assignment.ts';
 import type { Assignor, MemberToAssign } from './assignors.ts';
 import { type ConsumerGroup, type ConsumerMember, newTargetRecord, type ResolvedRegex } from './consumer-group.ts';
 
 export type Regexes = ReadonlyMap<string, ResolvedRegex>;
-
-const NO_TOPICS: Assignment = new Map();
 
 export function* subscribedTopicNames(member: ConsumerMember, regexes: Regexes): Generator<string> {
   yield* member.subscribedTopicNames;
@@ -29,26 +27,6 @@ export function subscribedTopicIds(member: ConsumerMember, regexes: Regexes, ima
   return topicIds;
 }
 
-/**
- * Returns the group's members after the current request: `updated` is added or replaces its old entry. If `updated` is
- * a returning static member, the entry with its previous member id is removed.
- */
-export function membersWith(
-  group: ConsumerGroup,
-  updated: ConsumerMember,
-  replacedId: string | null,
-): ConsumerMember[] {
-  const members: ConsumerMember[] = [];
-  let found = false;
-  for (const member of group.members()) {
-    if (member.memberId === replacedId && replacedId !== updated.memberId) continue;
-    if (member.memberId === updated.memberId) found = true;
-    members.push(member.memberId === updated.memberId ? updated : member);
-  }
-  if (!found) members.push(updated);
-  return members;
-}
-
 export function computeTarget(input: {
   readonly group: ConsumerGroup;
   readonly groupEpoch: number;
@@ -59,10 +37,10 @@ export function computeTarget(input: {
   readonly regexes: Regexes;
   readonly image: MetadataImage;
   readonly nowMs: number;
-}): { readonly records: ConsumerGroupRecord[]; readonly target: Assignment } {
+}): { readonly records: ModernRecord[]; readonly target: Assignment } {
   const { group, updated, replacedId, image } = input;
   const { groupId } = group;
-  const members = membersWith(group, updated, replacedId).map((member): MemberToAssign => {
+  const members = group.membersWith(updated, replacedId).map((member): MemberToAssign => {
     const isReplacement = member === updated && replacedId !== null;
     return {
       memberId: member.memberId,
@@ -75,17 +53,13 @@ export function computeTarget(input: {
     members,
     partitionCount: (topicId) => image.topicsById.get(topicId)?.partitions.size ?? 0,
   });
-  const records: ConsumerGroupRecord[] = [];
+  const records: ModernRecord[] = [];
   for (const { memberId } of members) {
-    const target = targets.get(memberId) ?? NO_TOPICS;
+    const target = targets.get(memberId) ?? NO_PARTITIONS;
     if (!group.hasTarget(memberId) || !sameAssignment(target, group.target(memberId))) {
       records.push(newTargetRecord(groupId, memberId, target));
     }
   }
-  records.push({
-    kind: 'consumerTargetEpoch',
-    groupId,
-    value: { assignmentEpoch: input.groupEpoch, assignmentTimestamp: input.nowMs },
-  });
-  return { records, target: targets.get(updated.memberId) ?? NO_TOPICS };
+  records.push(newTargetEpochRecord(group, input.groupEpoch, input.nowMs));
+  return { records, target: targets.get(updated.memberId) ?? NO_PARTITIONS };
 }

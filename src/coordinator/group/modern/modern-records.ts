@@ -8,6 +8,7 @@
  *     Target       group, member → target assignment
  *     Current      group, member → member epoch, current assignment
  */
+import type { Long } from '../../../base/long.ts';
 import {
   decodeCoordinatorKey,
   decodeCoordinatorValue,
@@ -156,4 +157,35 @@ export function decodeModernRecord(type: number, key: Buffer, bytes: Buffer | nu
   const value = bytes === null ? null : decodeCoordinatorValue(row.value, Buffer.from(bytes)).value;
   // The cast is safe because the kind, the key and the value come from the same row of SCHEMAS.
   return { kind: row.kind, ...decodeCoordinatorKey(row.key, key), value } as ModernRecord;
+}
+
+interface GroupKey<Kind = ModernGroupKind> {
+  readonly kind: Kind;
+  readonly groupId: string;
+}
+
+/** The epoch record of a streams group has further fields. */
+export function newEpochRecord(
+  { kind, groupId }: GroupKey<'consumer' | 'share'>,
+  epoch: number,
+  metadataHash: Long,
+): ModernRecord {
+  return { kind: `${kind}Epoch`, groupId, value: { epoch, metadataHash } };
+}
+
+export function newTargetEpochRecord(
+  { kind, groupId }: GroupKey,
+  assignmentEpoch: number,
+  nowMs: number,
+): ModernRecord {
+  return { kind: `${kind}TargetEpoch`, groupId, value: { assignmentEpoch, assignmentTimestamp: nowMs } };
+}
+
+/** Returns the tombstones that delete a member, in the order that Kafka's replay requires. */
+export function memberTombstones({ kind, groupId }: GroupKey, memberId: string): ModernRecord[] {
+  return [
+    { kind: `${kind}Current`, groupId, memberId, value: null },
+    { kind: `${kind}Target`, groupId, memberId, value: null },
+    { kind: `${kind}Member`, groupId, memberId, value: null },
+  ];
 }

@@ -12,10 +12,12 @@ export function assignmentOf(
   return new Map(topics.map(({ topicId, partitions }) => [topicId, new Set(partitions)]));
 }
 
-export function topicPartitionsOf(assignment: Assignment): { topicId: Uuid; partitions: number[] }[] {
+export function topicPartitionsOf(
+  assignment: ReadonlyMap<Uuid, { keys(): Iterable<number> }>,
+): { topicId: Uuid; partitions: number[] }[] {
   return [...assignment].map(([topicId, partitions]) => ({
     topicId,
-    partitions: [...partitions].sort((a, b) => a - b),
+    partitions: [...partitions.keys()].sort((a, b) => a - b),
   }));
 }
 
@@ -35,5 +37,5 @@ export function sortedUnique(names: readonly string[]): readonly string[] {
 }
 
 export function sameNames(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((name, i) => name === b[i]);
+  return a === b || (a.length === b.length && a.every((name, i) => name === b[i]));
 }

@@ -1,7 +1,7 @@
 /** The settings of share groups. `src/config` defines their names, ranges and defaults. */
 
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
-import type { ConsumerGroupTimes } from '../modern/group-times.ts';
+import type { GroupTimes } from '../modern/group-times.ts';
 
 export interface ShareGroupConfig {
   /** `group.share.max.size`. */
@@ -13,7 +13,7 @@ export interface ShareGroupConfig {
    * partitions regardless of the assignment interval. In Apache Kafka they arrive one heartbeat interval after the join.
    */
   readonly assignsEagerly: boolean;
-  readonly timesOf: (groupId: string) => ConsumerGroupTimes;
+  readonly timesOf: (groupId: string) => GroupTimes;
   /** Returns the current cluster metadata. */
   readonly image: () => MetadataImage;
 }

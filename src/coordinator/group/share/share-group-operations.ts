@@ -26,7 +26,7 @@ export class ShareGroupOperations implements GroupOperations {
    */
   checkDelete(): ErrorName {
     if (this.#group.memberCount > 0) return 'NON_EMPTY_GROUP';
-    return topicNamesOf(this.#group.header().topics).size > 0 ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE';
+    return topicNamesOf(this.#group.topics()).size > 0 ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE';
   }
 
   canExpire(): boolean {
@@ -54,7 +54,7 @@ export class ShareGroupOperations implements GroupOperations {
   }
 
   isSubscribedTo(topic: string): boolean {
-    return this.#group.members().some(({ subscribedTopicNames }) => subscribedTopicNames.includes(topic));
+    return [...this.#group.members()].some(({ subscribedTopicNames }) => subscribedTopicNames.includes(topic));
   }
 
   offsetRetentionStart(): null {

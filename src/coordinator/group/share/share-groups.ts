@@ -19,11 +19,14 @@ import type { GroupStore } from '../group-store.ts';
 import { isWithinAssignmentInterval } from '../modern/group-times.ts';
 import { heartbeatFailure } from '../modern/heartbeat-errors.ts';
 import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
+import { finishRemoval, memberKey } from '../modern/membership.ts';
 import { groupMetadataHash } from '../modern/metadata-hash.ts';
+import type { GroupEpochs } from '../modern/modern-group.ts';
+import { memberTombstones, newEpochRecord, newTargetEpochRecord } from '../modern/modern-records.ts';
 import {
   type Assignment,
-  NO_PARTITIONS,
   sameAssignment,
+  sameNames,
   sortedUnique,
   topicPartitionsOf,
 } from '../modern/topic-assignment.ts';
@@ -38,15 +41,10 @@ import {
   shareFailure,
 } from './share-commands.ts';
 import {
-  memberTombstones,
   newCurrentRecord,
-  newEpochRecord,
   newMemberRecord,
-  newShareMember,
-  newTargetEpochRecord,
   newTargetRecord,
   type ShareGroup,
-  type ShareGroupHeader,
   type ShareMember,
   subscribedNamesOf,
 } from './share-group.ts';
@@ -54,16 +52,17 @@ import type { ShareGroupConfig } from './share-group-config.ts';
 import { findOrNewShareGroup, findShareGroup } from './share-group-lookup.ts';
 import { ShareStateChanges } from './share-state-changes.ts';
 import { hasUnassigned, type SubscribedPartitions, subscribedPartitions } from './share-subscriptions.ts';
-import type { SharedTopic } from './share-topics.ts';
+import type { SharedTopic, ShareTopics } from './share-topics.ts';
 
 /** With `assignsEagerly`, the heartbeat interval while the group is about to get a new assignment. */
 const ASSIGNING_HEARTBEAT_INTERVAL_MS = 50;
 /** With `assignsEagerly`, the heartbeat interval of a member that subscribes to a topic that does not exist. */
 const MISSING_TOPIC_HEARTBEAT_INTERVAL_MS = 200;
 
-/** How a group's subscriptions compare with the metadata. It holds until the header or the topics are replaced. */
+/** How a group's subscriptions compare with the metadata. It holds until one of its three inputs is replaced. */
 interface Survey extends SubscribedPartitions {
-  readonly header: ShareGroupHeader;
+  readonly epochs: GroupEpochs;
+  readonly topics: ShareTopics;
   readonly topicsByName: MetadataImage['topicsByName'];
   readonly metadataHash: Long;
   readonly hasUnassigned: boolean;
@@ -104,22 +103,22 @@ export class ShareGroups {
     if (group.kind === 'failed') return heartbeatFailure(group.error, group.message);
     const refusal = this.#checkMember(group, input);
     if (refusal !== null) return heartbeatFailure(refusal.error, refusal.message);
-    const before = group.member(memberId) ?? newShareMember(memberId);
+    const before = group.memberOrNew(memberId);
     if (memberEpoch === LEAVE_GROUP_MEMBER_EPOCH) {
       this.#remove(group, before, { cause: 'left' }, decision);
       return { error: 'NONE', errorMessage: null, memberId, memberEpoch, heartbeatIntervalMs: 0, assignment: null };
     }
 
     const updated = withSubscription(before, input, client);
-    const namesChanged = !sameNames(before, updated);
+    const namesChanged = !sameNames(before.subscribedTopicNames, updated.subscribedTopicNames);
     if (namesChanged || !sameClient(before, updated)) decision.records.push(newMemberRecord(groupId, updated));
     if (group.member(memberId) === undefined) decision.events.push(memberJoined(groupId, updated));
 
-    const survey = namesChanged ? this.#newSurvey(group, membersWith(group, updated)) : this.#surveyOf(group);
+    const survey = namesChanged ? this.#newSurvey(group, group.membersWith(updated)) : this.#surveyOf(group);
     const trigger = triggerOf(group, survey, namesChanged ? updated : null);
-    const groupEpoch = group.header().groupEpoch + (trigger === null ? 0 : 1);
+    const groupEpoch = group.epochs().groupEpoch + (trigger === null ? 0 : 1);
     if (trigger !== null) {
-      decision.records.push(newEpochRecord(groupId, groupEpoch, survey.metadataHash));
+      decision.records.push(newEpochRecord(group, groupEpoch, survey.metadataHash));
       decision.events.push(rebalanceStarted(groupId, trigger));
     }
 
@@ -177,19 +176,21 @@ export class ShareGroups {
 
   #surveyOf(group: ShareGroup): Survey {
     const known = this.#surveys.get(group);
-    if (known?.header === group.header() && known.topicsByName === this.#config.image().topicsByName) return known;
-    const survey = this.#newSurvey(group, group.members());
+    const isCurrent = known?.epochs === group.epochs() && known.topics === group.topics();
+    if (isCurrent && known.topicsByName === this.#config.image().topicsByName) return known;
+    const survey = this.#newSurvey(group, [...group.members()]);
     this.#surveys.set(group, survey);
     return survey;
   }
 
   #newSurvey(group: ShareGroup, members: readonly ShareMember[]): Survey {
-    const header = group.header();
+    const topics = group.topics();
     const image = this.#config.image();
-    const partitions = subscribedPartitions(members, header.topics, image);
+    const partitions = subscribedPartitions(members, topics, image);
     return {
       ...partitions,
-      header,
+      epochs: group.epochs(),
+      topics,
       topicsByName: image.topicsByName,
       metadataHash: groupMetadataHash(subscribedNamesOf(members), image),
       hasUnassigned: hasUnassigned(group, partitions.initialized),
@@ -204,26 +205,25 @@ export class ShareGroups {
     decision: DecisionBuilder,
   ): { readonly targetEpoch: number; readonly target: Assignment } {
     const { groupId } = group;
-    const { assignmentEpoch, assignmentTimestampMs } = group.header();
+    const { assignmentEpoch } = group.epochs();
     const isUrgent = this.#config.assignsEagerly && member.assigned.size === 0;
     const mustWait = () =>
-      !isUrgent && isWithinAssignmentInterval(assignmentTimestampMs, this.#config.timesOf(groupId), decision.nowMs);
+      !isUrgent && isWithinAssignmentInterval(group, this.#config.timesOf(groupId), decision.nowMs);
     if (groupEpoch <= assignmentEpoch || mustWait()) {
-      return { targetEpoch: assignmentEpoch, target: group.target(member.memberId) ?? NO_PARTITIONS };
+      return { targetEpoch: assignmentEpoch, target: group.target(member.memberId) };
     }
-    const members = membersWith(group, member).map(({ memberId, subscribedTopicNames }) => ({
+    const members = group.membersWith(member).map(({ memberId, subscribedTopicNames }) => ({
       memberId,
       subscribedTopicNames,
-      assignment: group.target(memberId) ?? NO_PARTITIONS,
+      assignment: group.target(memberId),
     }));
     const targets = assignShares(members, topics);
     for (const [memberId, target] of targets) {
-      const old = group.target(memberId);
-      if (old === undefined || !sameAssignment(old, target)) {
+      if (!group.hasTarget(memberId) || !sameAssignment(group.target(memberId), target)) {
         decision.records.push(newTargetRecord(groupId, memberId, target));
       }
     }
-    decision.records.push(newTargetEpochRecord(groupId, groupEpoch, decision.nowMs));
+    decision.records.push(newTargetEpochRecord(group, groupEpoch, decision.nowMs));
     return { targetEpoch: groupEpoch, target: targets.get(member.memberId)! };
   }
 
@@ -253,19 +253,14 @@ export class ShareGroups {
    */
   #remove(group: ShareGroup, member: ShareMember, departure: Departure, decision: DecisionBuilder): void {
     const { groupId } = group;
-    const rest = group.members().filter((each) => each !== member);
-    const groupEpoch = group.header().groupEpoch + 1;
+    const rest = [...group.members()].filter((each) => each !== member);
+    const groupEpoch = group.epochs().groupEpoch + 1;
     decision.records.push(
-      ...memberTombstones(groupId, member.memberId),
-      newEpochRecord(groupId, groupEpoch, groupMetadataHash(subscribedNamesOf(rest), this.#config.image())),
+      ...memberTombstones(group, member.memberId),
+      newEpochRecord(group, groupEpoch, groupMetadataHash(subscribedNamesOf(rest), this.#config.image())),
     );
     decision.events.push(memberLeft(groupId, member, departure));
-    // No heartbeat follows that could bring the assignment epoch of an empty group up to date.
-    if (rest.length === 0) decision.records.push(newTargetEpochRecord(groupId, groupEpoch, 0));
-    else {
-      const cause = departure.cause === 'left' ? 'member-left' : departure.cause;
-      decision.events.push(rebalanceStarted(groupId, { ...departure, cause, member }));
-    }
+    finishRemoval(group, { removed: [member], departure, groupEpoch }, decision);
   }
 
   /** Removes a member whose session has timed out. */
@@ -273,7 +268,8 @@ export class ShareGroups {
     const group = findShareGroup(this.#store, groupId);
     if (group.kind === 'failed') return { kind: 'unknownGroup' };
     const member = group.member(memberId);
-    if (member === undefined) return { kind: 'unknownMember', memberIds: group.members().map((each) => each.memberId) };
+    if (member === undefined)
+      return { kind: 'unknownMember', memberIds: [...group.members()].map((each) => each.memberId) };
     const { sessionTimeoutMs: timeoutMs, hasOwnSessionTimeout } = this.#config.timesOf(groupId);
     this.#remove(group, member, { cause: 'session-timeout', timeoutMs, hasOwnSessionTimeout }, decision);
     return { kind: 'expired' };
@@ -290,7 +286,7 @@ export class ShareGroups {
   }
 
   #scheduleSession(groupId: string, memberId: string, decision: DecisionBuilder): void {
-    const key = `share session ${groupId.length} ${groupId} ${memberId}`;
+    const key = `share session ${memberKey(groupId, memberId)}`;
     const { sessionTimeoutMs } = this.#config.timesOf(groupId);
     decision.schedule(key, sessionTimeoutMs, { kind: 'shareMemberExpired', groupId, memberId });
   }
@@ -305,15 +301,15 @@ export class ShareGroups {
     const group = findShareGroup(this.#store, groupId, atOffset);
     if (group.kind === 'failed') return [];
     const { topicsById } = this.#config.image();
-    return [...group.header(atOffset).topics.initialized.values()].filter(({ topicId }) => topicsById.has(topicId));
+    return [...group.topics(atOffset).initialized.values()].filter(({ topicId }) => topicsById.has(topicId));
   }
 
   describe(groupId: string, atOffset: Offset): ShareResult<DescribedShareGroup> {
     const group = findShareGroup(this.#store, groupId, atOffset);
     if (group.kind === 'failed') return group;
-    const { groupEpoch, assignmentEpoch } = group.header(atOffset);
+    const { groupEpoch, assignmentEpoch } = group.epochs(atOffset);
     const { topicsById } = this.#config.image();
-    const members = group.members(atOffset).map((member) => {
+    const members = [...group.members(atOffset)].map((member) => {
       const { memberId, rackId, memberEpoch, clientId, clientHost, subscribedTopicNames } = member;
       const assignment = topicPartitionsOf(member.assigned).flatMap((topic) => {
         const topicName = topicsById.get(topic.topicId)?.name;
@@ -335,16 +331,10 @@ function triggerOf(group: ShareGroup, survey: Survey, changed: ShareMember | nul
     const isNew = group.member(changed.memberId) === undefined;
     return { cause: isNew ? 'member-joined' : 'subscription-changed', member: changed };
   }
-  const { groupEpoch, assignmentEpoch, metadataHash } = group.header();
+  const { groupEpoch, assignmentEpoch, metadataHash } = group.epochs();
   if (survey.metadataHash !== metadataHash) return { cause: 'topics-changed' };
   // If the assignment is behind the group epoch, the next one includes the new partitions anyway.
   return survey.hasUnassigned && assignmentEpoch >= groupEpoch ? { cause: 'partitions-initialized' } : null;
-}
-
-/** Returns the group's members after the current request. */
-function membersWith(group: ShareGroup, updated: ShareMember): ShareMember[] {
-  const members = group.members().map((member) => (member.memberId === updated.memberId ? updated : member));
-  return group.member(updated.memberId) === undefined ? [...members, updated] : members;
 }
 
 function withSubscription(member: ShareMember, input: ShareGroupHeartbeatInput, client: GroupClient): ShareMember {
@@ -356,10 +346,6 @@ function withSubscription(member: ShareMember, input: ShareGroupHeartbeatInput, 
     clientId: client.clientId,
     clientHost: client.clientHost,
   };
-}
-
-function sameNames({ subscribedTopicNames: a }: ShareMember, { subscribedTopicNames: b }: ShareMember): boolean {
-  return a === b || (a.length === b.length && a.every((name, index) => name === b[index]));
 }
 
 function sameClient(a: ShareMember, b: ShareMember): boolean {

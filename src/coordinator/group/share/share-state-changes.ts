@@ -3,10 +3,12 @@
  * and returns the work. share-state-driver.ts then calls the share coordinator, and a second command records what
  * succeeded. share-topics.ts describes the states.
  */
+
 import type { Uuid } from '../../../base/uuid.ts';
 import type { DecisionBuilder } from '../commands.ts';
 import { NON_EMPTY_GROUP_MESSAGE } from '../group-errors.ts';
 import type { GroupStore } from '../group-store.ts';
+import { newEpochRecord } from '../modern/modern-records.ts';
 import {
   type Initialization,
   type ShareResponses,
@@ -14,7 +16,7 @@ import {
   type ShareStateCommand,
   shareFailure,
 } from './share-commands.ts';
-import { newEpochRecord, type ShareGroup } from './share-group.ts';
+import type { ShareGroup } from './share-group.ts';
 import type { ShareGroupConfig } from './share-group-config.ts';
 import { findOrNewShareGroup, findShareGroup } from './share-group-lookup.ts';
 import { subscribedPartitions } from './share-subscriptions.ts';
@@ -51,7 +53,7 @@ export class ShareStateChanges {
     if (mustBeEmpty && group.memberCount > 0) {
       return shareFailure('NON_EMPTY_GROUP', NON_EMPTY_GROUP_MESSAGE);
     }
-    const { topics, groupEpoch } = group.header();
+    const topics = group.topics();
     switch (kind) {
       case 'shareBeginInitialization':
         return done(this.#beginInitialization(group, decision));
@@ -59,7 +61,7 @@ export class ShareStateChanges {
         if (command.topics.length > 0) {
           decision.records.push(newTopicsRecord(groupId, markInitializing(topics, command.topics)));
         }
-        return done(groupEpoch);
+        return done(group.epochs().groupEpoch);
       case 'shareInitialized': {
         // A topic that was deleted in the meantime is not initializing any more.
         const current = command.topics.filter(({ topicId }) => topics.initializing.has(topicId));
@@ -78,12 +80,13 @@ export class ShareStateChanges {
 
   #beginInitialization(group: ShareGroup, decision: DecisionBuilder): Initialization {
     const { groupId } = group;
-    const { topics, groupEpoch, metadataHash } = group.header();
+    const topics = group.topics();
+    const { groupEpoch, metadataHash } = group.epochs();
     const { uninitialized } = subscribedPartitions(group.members(), topics, this.#config.image());
     // A request of an earlier attempt, possibly from an earlier coordinator, may still be in flight. It would erase the
     // group's progress if it arrived late, so a retry uses a higher state epoch, which fences that request.
     const isRetry = uninitialized.some(({ topicId }) => topics.initializing.has(topicId));
-    if (isRetry) decision.records.push(newEpochRecord(groupId, groupEpoch + 1, metadataHash));
+    if (isRetry) decision.records.push(newEpochRecord(group, groupEpoch + 1, metadataHash));
     if (uninitialized.length > 0) {
       decision.records.push(newTopicsRecord(groupId, markInitializing(topics, uninitialized)));
     }
@@ -98,7 +101,7 @@ export class ShareStateChanges {
   }
 
   #beginDeletion(group: ShareGroup, topicIds: readonly Uuid[] | null, decision: DecisionBuilder): SharedTopic[] {
-    const { topics } = group.header();
+    const topics = group.topics();
     const wanted = topicIds === null ? null : new Set(topicIds);
     const names = new Map([...topicNamesOf(topics)].filter(([topicId]) => wanted?.has(topicId) ?? true));
     if (names.size > 0) decision.records.push(newTopicsRecord(group.groupId, markDeleting(topics, names)));
@@ -116,7 +119,7 @@ export class ShareStateChanges {
     let changed: ReadonlySet<string> | undefined;
     for (const group of this.#store.shareGroups()) {
       changed ??= new Set(names);
-      const { topics } = group.header();
+      const topics = group.topics();
       const deleted: Uuid[] = [];
       for (const [topicId, name] of topicNamesOf(topics)) {
         if (changed.has(name) && !this.#config.image().topicsById.has(topicId)) deleted.push(topicId);

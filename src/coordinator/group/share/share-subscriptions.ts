@@ -11,7 +11,7 @@ export interface SubscribedPartitions {
 
 /** Topics are matched by id, so the state of a deleted topic never applies to a new topic with the same name. */
 export function subscribedPartitions(
-  members: readonly ShareMember[],
+  members: Iterable<ShareMember>,
   topics: ShareTopics,
   image: MetadataImage,
 ): SubscribedPartitions {
@@ -36,7 +36,7 @@ export function subscribedPartitions(
 export function hasUnassigned(group: ShareGroup, topics: readonly SharedTopic[]): boolean {
   const missing = new Map(topics.map(({ topicId, partitions }) => [topicId, new Set(partitions)]));
   for (const { memberId } of group.members()) {
-    for (const [topicId, partitions] of group.target(memberId) ?? []) {
+    for (const [topicId, partitions] of group.target(memberId)) {
       for (const partition of partitions) missing.get(topicId)?.delete(partition);
     }
   }

@@ -9,10 +9,13 @@ import { KafkaError } from '../../../wire/errors.ts';
 import type { ClassicGroups } from '../classic/classic-groups.ts';
 import type { DecisionBuilder } from '../commands.ts';
 import { groupNotFoundMessage } from '../group-errors.ts';
-import { type Departure, memberLeft, rebalanceStarted } from '../group-events.ts';
+import { type Departure, memberLeft } from '../group-events.ts';
 import { newGroupMetadataTombstone } from '../group-records.ts';
 import type { GroupStore } from '../group-store.ts';
 import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../modern/member-checks.ts';
+import { finishRemoval, memberKey } from '../modern/membership.ts';
+import { isReconciledTo } from '../modern/modern-group.ts';
+import { memberTombstones } from '../modern/modern-records.ts';
 import { HeartbeatPace, type MemberProgress } from './heartbeat-pace.ts';
 import {
   EMPTY_HEARTBEAT_RESULT,
@@ -26,22 +29,10 @@ import { currentMember, identifySender } from './streams-fencing.ts';
 import { StreamsGroup } from './streams-group.ts';
 import type { StreamsGroupConfig } from './streams-group-config.ts';
 import { advance, type Heartbeat, type HeartbeatOutcome } from './streams-heartbeat.ts';
-import {
-  isReconciledTo,
-  memberTombstones,
-  newCurrentRecord,
-  type StreamsMember,
-  sameEndpoint,
-} from './streams-member.ts';
+import { newCurrentRecord, type StreamsMember, sameEndpoint } from './streams-member.ts';
 import { endpointsOf, statusesOf, tasksToSend } from './streams-response.ts';
 import { computeTargets, type ResolvedTopology, TopologyResolver } from './streams-target.ts';
-import {
-  cancelRebalanceEnd,
-  memberKey,
-  scheduleInitialDelay,
-  scheduleRebalanceEnd,
-  scheduleSession,
-} from './streams-timers.ts';
+import { cancelRebalanceEnd, scheduleInitialDelay, scheduleRebalanceEnd, scheduleSession } from './streams-timers.ts';
 import { NO_TASKS, sameEntries } from './tasks.ts';
 import { STREAMS_STATUS } from './topology/topology-status.ts';
 
@@ -238,18 +229,11 @@ export class StreamsGroups {
   #remove(group: StreamsGroup, member: StreamsMember, departure: Departure, decision: DecisionBuilder): void {
     const { groupId } = group;
     const epoch = group.metadata().epoch + 1;
-    decision.records.push(...memberTombstones(groupId, member.memberId));
+    decision.records.push(...memberTombstones(group, member.memberId));
     decision.records.push({ kind: 'streamsEpoch', groupId, value: { ...group.metadata(), epoch } });
     cancelRebalanceEnd(groupId, member.memberId, decision);
     decision.events.push(memberLeft(groupId, eventMember(member), departure));
-    if (group.memberCount === 1) {
-      // An empty group has nothing to assign. The zero timestamp spares its next member the assignment interval.
-      const value = { assignmentEpoch: epoch, assignmentTimestamp: 0 };
-      decision.records.push({ kind: 'streamsTargetEpoch', groupId, value });
-    } else {
-      const cause = departure.cause === 'left' ? 'member-left' : departure.cause;
-      decision.events.push(rebalanceStarted(groupId, { ...departure, cause, member: eventMember(member) }));
-    }
+    finishRemoval(group, { removed: [eventMember(member)], departure, groupEpoch: epoch }, decision);
   }
 
   /** Computes the first target assignment, unless the topics have changed. The next heartbeat then does so. */
@@ -258,7 +242,7 @@ export class StreamsGroups {
     const group = this.get(groupId);
     const topology = group?.topology();
     if (group === undefined || topology === undefined || group.memberCount === 0) return;
-    const { epoch, metadataHash } = group.metadata();
+    const { groupEpoch, metadataHash, assignmentEpoch } = group.epochs();
     let resolved: ResolvedTopology;
     try {
       resolved = this.#topologies.resolve(topology, this.#config.image());
@@ -266,10 +250,10 @@ export class StreamsGroups {
       if (error instanceof KafkaError) return;
       throw error;
     }
-    if (resolved.metadataHash !== metadataHash || epoch <= group.targetEpoch().assignmentEpoch) return;
+    if (resolved.metadataHash !== metadataHash || groupEpoch <= assignmentEpoch) return;
     const { records } = computeTargets({
       group,
-      groupEpoch: epoch,
+      groupEpoch,
       sender: null,
       topology: resolved.configured,
       numStandbyReplicas: this.#config.settingsOf(groupId).numStandbyReplicas,

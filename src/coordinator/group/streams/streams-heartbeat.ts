@@ -14,6 +14,7 @@ import type { GroupClient } from '../group-coordinator.ts';
 import { memberJoined, type RebalanceTrigger, rebalanceStarted } from '../group-events.ts';
 import { isWithinAssignmentInterval } from '../modern/group-times.ts';
 import { JOIN_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
+import { memberTombstones } from '../modern/modern-records.ts';
 import { ownedTasksOf, type StreamsHeartbeatInput } from './streams-commands.ts';
 import { eventMember, topologyBlocked } from './streams-events.ts';
 import type { Sender } from './streams-fencing.ts';
@@ -21,7 +22,6 @@ import type { StreamsGroup } from './streams-group.ts';
 import type { StreamsGroupSettings } from './streams-group-config.ts';
 import { checkReportedTasks } from './streams-heartbeat-check.ts';
 import {
-  memberTombstones,
   newCurrentRecord,
   newMemberRecord,
   newTargetRecord,
@@ -72,7 +72,7 @@ export function advance(beat: Heartbeat, topologies: TopologyResolver, decision:
   checkReportedTasks(input, configured);
   const groupEpoch = updateGroupEpoch(beat, { updated, topology, resolved }, decision);
 
-  let targetEpoch = group.targetEpoch().assignmentEpoch;
+  let targetEpoch = group.epochs().assignmentEpoch;
   let target = group.target(storedId);
   let delayedBy: HeartbeatOutcome['delayedBy'] = null;
   if (beat.isInInitialDelay) delayedBy = 'initial-delay';
@@ -133,7 +133,7 @@ function updateMember({ group, input, client, before, replacedId }: Heartbeat, d
   };
   if (replacedId !== null) {
     decision.records.push(
-      ...memberTombstones(groupId, replacedId),
+      ...memberTombstones(group, replacedId),
       newMemberRecord(groupId, updated),
       newTargetRecord(groupId, updated.memberId, group.target(replacedId)),
       newCurrentRecord(groupId, updated),
@@ -206,7 +206,7 @@ function updateGroupEpoch(
 
 /** The interval lets members that join in quick succession share one new assignment. */
 function mustWaitToAssign({ group, settings }: Heartbeat, nowMs: number): boolean {
-  if (!isWithinAssignmentInterval(group.targetEpoch().assignmentTimestamp, settings, nowMs)) return false;
+  if (!isWithinAssignmentInterval(group, settings, nowMs)) return false;
   // An assignment without tasks, made while topics were missing, is not worth keeping.
   return !settings.hasFastHeartbeats || [...group.members()].some(({ memberId }) => group.target(memberId).size > 0);
 }

@@ -75,10 +75,6 @@ export function newStreamsMember(memberId: string): StreamsMember {
   };
 }
 
-export function isReconciledTo(member: StreamsMember, assignmentEpoch: number): boolean {
-  return member.state === 'STABLE' && member.memberEpoch === assignmentEpoch;
-}
-
 /** Compares the metadata that an assignor may use. */
 export function samePlacement(a: StreamsMemberMetadata, b: StreamsMemberMetadata): boolean {
   return (
@@ -196,13 +192,4 @@ export function newCurrentRecord(groupId: string, member: StreamsMember): Stream
       warmupTasksPendingRevocation: revoking.warmupTasks.map(withoutEpochs),
     },
   };
-}
-
-/** Returns the tombstones that delete a member, in the order that Kafka's replay requires. */
-export function memberTombstones(groupId: string, memberId: string): StreamsGroupRecord[] {
-  return [
-    { kind: 'streamsCurrent', groupId, memberId, value: null },
-    { kind: 'streamsTarget', groupId, memberId, value: null },
-    { kind: 'streamsMember', groupId, memberId, value: null },
-  ];
 }

@@ -5,7 +5,7 @@ import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { StreamsGroupMetadataValue } from '../../../wire/schema/streams-group-metadata-record.ts';
 import { groupMetadataHash } from '../modern/metadata-hash.ts';
-import type { StreamsGroupRecord } from '../modern/modern-records.ts';
+import { type ModernRecord, newTargetEpochRecord } from '../modern/modern-records.ts';
 import { assignTasks } from './assignor/sticky-assignor.ts';
 import type { StreamsGroup, TaskOffset } from './streams-group.ts';
 import type { StreamsGroupSettings } from './streams-group-config.ts';
@@ -67,7 +67,7 @@ export function computeTargets(input: {
   readonly topology: ConfiguredTopology;
   readonly numStandbyReplicas: number;
   readonly nowMs: number;
-}): { readonly records: StreamsGroupRecord[]; readonly targets: ReadonlyMap<string, Tasks> } {
+}): { readonly records: ModernRecord[]; readonly targets: ReadonlyMap<string, Tasks> } {
   const { group, sender } = input;
   const { groupId } = group;
   const members: MemberToAssign[] = sender === null ? [] : [sender];
@@ -86,14 +86,13 @@ export function computeTargets(input: {
     topology: input.topology,
     numStandbyReplicas: input.numStandbyReplicas,
   });
-  const records: StreamsGroupRecord[] = [];
+  const records: ModernRecord[] = [];
   for (const { member, storedId } of members) {
     const target = targets.get(member.memberId)!;
     if (!group.hasTarget(storedId) || !sameEntries(target, group.target(storedId))) {
       records.push(newTargetRecord(groupId, member.memberId, target));
     }
   }
-  const value = { assignmentEpoch: input.groupEpoch, assignmentTimestamp: input.nowMs };
-  records.push({ kind: 'streamsTargetEpoch', groupId, value });
+  records.push(newTargetEpochRecord(group, input.groupEpoch, input.nowMs));
   return { records, targets };
 }

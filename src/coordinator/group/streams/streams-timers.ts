@@ -1,8 +1,9 @@
 /** The timers of streams groups. Each one sends a command to the shard when it fires. */
+
 import type { DecisionBuilder } from '../commands.ts';
+import { memberKey } from '../modern/membership.ts';
 import type { StreamsMember } from './streams-member.ts';
 
-export const memberKey = (groupId: string, memberId: string) => `${groupId.length} ${groupId} ${memberId}`;
 const rebalanceKey = (groupId: string, memberId: string) => `streams rebalance ${memberKey(groupId, memberId)}`;
 
 /**

@@ -13,9 +13,11 @@
  *
  * A member that changes the role of a task keeps the task open, so that its state stays in memory.
  */
+
 import { KafkaError } from '../../../wire/errors.ts';
+import { isReconciledTo } from '../modern/modern-group.ts';
 import type { TaskHolder } from './streams-group.ts';
-import { isReconciledTo, type StreamsMember } from './streams-member.ts';
+import type { StreamsMember } from './streams-member.ts';
 import { listedTasks, NO_TASKS, sameEntries, type TaskId, type TaskLists, type TaskRole, type Tasks } from './tasks.ts';
 
 export interface Reconciliation {

@@ -265,6 +265,7 @@ function consumerState(group: ConsumerGroup) {
   const members = [...group.members()].sort((a, b) => (a.memberId < b.memberId ? -1 : 1));
   return {
     epochs: group.epochs(),
+    hasPartitionMetadata: group.hasPartitionMetadata,
     members,
     targets: members.map(({ memberId }) => group.target(memberId)),
     instances: INSTANCES.map((instanceId) => group.staticMember(instanceId)?.memberId),

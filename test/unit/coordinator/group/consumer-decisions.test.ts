@@ -1,13 +1,15 @@
 // Each command in each state of a KIP-848 group, including groups with classic members (online migration): the exact
 // records, responses and effects.
+
 import { expect, test } from 'vitest';
 import type { GroupCommand } from '../../../../src/coordinator/group/commands.ts';
-import type { ConsumerGroupState, MemberState } from '../../../../src/coordinator/group/consumer/consumer-group.ts';
+import type { MemberState } from '../../../../src/coordinator/group/consumer/consumer-group.ts';
 import { writeAssignment } from '../../../../src/coordinator/group/consumer/embedded-protocol.ts';
 import type {
   ConsumerGroupHeartbeatInput,
   JoinGroupInput,
 } from '../../../../src/coordinator/group/group-coordinator.ts';
+import type { ReconciliationState } from '../../../../src/coordinator/group/modern/modern-group.ts';
 import { type Commands, expectRecorded, type Situation, textOfTable } from '../decision-table.ts';
 import { ConsumerGroupFixture, idOf, imageOf, owned } from './consumer-group-fixture.ts';
 import { subscription } from './shard-fixture.ts';
@@ -341,7 +343,7 @@ function stableMixed(): Fixture {
 
 type Stage = Situation<Fixture> & { readonly members: Readonly<Record<string, MemberState>> };
 
-const stages: Readonly<Record<ConsumerGroupState, readonly Stage[]>> = {
+const stages: Readonly<Record<ReconciliationState, readonly Stage[]>> = {
   Empty: [
     {
       title: 'Empty: its members have left',

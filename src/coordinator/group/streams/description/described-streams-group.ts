@@ -26,7 +26,7 @@ export function describeStreamsGroup(
   return {
     groupState: group.state(atOffset),
     groupEpoch: epoch,
-    assignmentEpoch: group.targetEpoch(atOffset).assignmentEpoch,
+    assignmentEpoch: group.epochs(atOffset).assignmentEpoch,
     assignorName: STICKY_ASSIGNOR,
     topology: topology === undefined ? null : describeTopology(topology, validatedTopologyEpoch, image),
     members: [...group.members(atOffset)].map((member) => describeMember(group, member, atOffset)),

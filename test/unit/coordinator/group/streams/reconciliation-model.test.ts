@@ -36,7 +36,7 @@ function stateOf(group: StreamsGroup) {
   const members = new Map(
     [...group.members()].map((member) => [member.memberId, [member, group.target(member.memberId)]]),
   );
-  return [group.metadata(), group.targetEpoch(), group.topology(), members];
+  return [group.metadata(), group.epochs(), group.topology(), members];
 }
 
 class Run {
