@@ -591,11 +591,6 @@ export class ProducerState {
     return first;
   }
 
-  /** Returns the first offset of the oldest open transaction, or null if no transaction is open. */
-  firstUndecidedOffset(): Offset | null {
-    return this.#ongoing.length === 0 ? null : this.#ongoing[0]!.firstOffset;
-  }
-
   removeExpired(nowMs: number, addedAgeMs?: (entry: ProducerEntry) => number): void {
     for (const entry of this.producers()) {
       if (this.#isExpired(entry, nowMs + (addedAgeMs?.(entry) ?? 0))) this.#producers?.delete(entry.producerId);

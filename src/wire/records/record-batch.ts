@@ -31,7 +31,6 @@ export const LOG_OVERHEAD = 12;
 export const RECORD_BATCH_OVERHEAD = 61;
 export const CURRENT_MAGIC = 2;
 
-export const NO_OFFSET = -1;
 export const NO_TIMESTAMP = -1;
 export const NO_PRODUCER_ID = -1;
 export const NO_PRODUCER_EPOCH = -1;
