@@ -25,8 +25,8 @@ export function shortened(text: string, lengthMax = 200): string {
 }
 
 /** Quotes a user's text for an error message, with control characters escaped and a limit on its length. */
-export function quoted(text: string, lengthMax = QUOTED_LENGTH_MAX): string {
-  return JSON.stringify(shortened(text, lengthMax)).replace(/[\x7f-\x9f]/g, printable);
+export function quoted(text: string): string {
+  return JSON.stringify(shortened(text, QUOTED_LENGTH_MAX)).replace(/[\x7f-\x9f]/g, printable);
 }
 
 /** Returns the first sentence of an error message, without its full stop. */

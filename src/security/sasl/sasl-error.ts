@@ -1,4 +1,4 @@
-import { quoted } from '../../base/phrases.ts';
+import { shortened } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
 
 const NAME_LENGTH_MAX = 200;
@@ -26,5 +26,5 @@ export function foreignAuthorizationId(userName: string): SaslError {
 
 /** Quotes a name that a client chose, for a log line. */
 export function loggedName(name: string): string {
-  return printable(quoted(name, NAME_LENGTH_MAX));
+  return printable(JSON.stringify(shortened(name, NAME_LENGTH_MAX)));
 }
