@@ -34,6 +34,38 @@ export function partitionsOf({ name, partitions }: TopicMetadata): LocatedPartit
     .sort((a, b) => a.partition - b.partition);
 }
 
+export interface OffsetQuery {
+  readonly timestamp: number;
+  readonly isolation: keyof typeof ISOLATION_LEVELS;
+  readonly timeoutMs?: number;
+}
+
+/** Sends one ListOffsets request, and returns the result of each partition. */
+export async function sendListOffsets(
+  client: ClusterClient,
+  leader: number,
+  partitions: readonly LocatedPartition[],
+  { timestamp, isolation, ...sendOptions }: OffsetQuery,
+): Promise<{ located: LocatedPartition; errorCode: number; offset: number }[]> {
+  const byTopic = groupedBy(partitions, ({ topic }) => topic);
+  const topics = [...byTopic].map(([name, ofTopic]) => ({
+    name,
+    partitions: ofTopic.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
+  }));
+  const { body } = await client.send(
+    leader,
+    { request: listOffsetsRequest, response: listOffsetsResponse },
+    { ...sendOptions, body: { replicaId: CONSUMER_REPLICA_ID, isolationLevel: ISOLATION_LEVELS[isolation], topics } },
+  );
+  return body.topics.flatMap(({ name, partitions: results }) => {
+    const requested = new Map(byTopic.get(name)?.map((each) => [each.partition, each]));
+    return results.flatMap(({ partitionIndex, errorCode, offset }) => {
+      const located = requested.get(partitionIndex);
+      return located === undefined ? [] : { located, errorCode, offset };
+    });
+  });
+}
+
 /**
  * Returns the first offset at or after a timestamp, by partition name. The result omits a partition that has no leader,
  * or no record that is recent enough.
@@ -47,23 +79,12 @@ export async function offsetsAt(
   const offsets = new Map<string, number>();
   const requests = [...groupedBy(partitions, ({ leader }) => leader)].map(async ([leader, led]) => {
     if (leader === null) return;
-    const topics = [...groupedBy(led, ({ topic }) => topic)].map(([name, ofTopic]) => ({
-      name,
-      partitions: ofTopic.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
-    }));
-    const { body } = await client.send(
-      leader,
-      { request: listOffsetsRequest, response: listOffsetsResponse },
-      { body: { replicaId: CONSUMER_REPLICA_ID, isolationLevel: ISOLATION_LEVELS[isolation], topics } },
-    );
-    for (const { name: topic, partitions: results } of body.topics) {
-      for (const { partitionIndex, errorCode, offset } of results) {
-        const name = partitionName({ topic, partition: partitionIndex });
-        if (errorCode !== 0) {
-          throw partitionError(`read the offsets of ${name} from broker ${leader}`, errorName(errorCode));
-        }
-        if (offset >= 0) offsets.set(name, offset);
+    for (const { located, errorCode, offset } of await sendListOffsets(client, leader, led, { timestamp, isolation })) {
+      const name = partitionName(located);
+      if (errorCode !== 0) {
+        throw partitionError(`read the offsets of ${name} from broker ${leader}`, errorName(errorCode));
       }
+      if (offset >= 0) offsets.set(name, offset);
     }
   });
   await Promise.all(requests);

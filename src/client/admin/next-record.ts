@@ -8,10 +8,10 @@ import { runToCompletion, type Steps } from '../../base/steps.ts';
 import { timeSlices } from '../../base/time-slices.ts';
 import * as header from '../../wire/records/record-batch.ts';
 import { RecordStream } from '../../wire/records/record-stream.ts';
-import { fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
 import type { ClusterClient } from '../cluster-client.ts';
 import { abortedBatchTest, batchesOf, readLargeBatch } from '../records/fetched-batches.ts';
 import type { FetchedPartition } from '../records/partition-requests.ts';
+import { sendFetch } from '../records/partition-requests.ts';
 import type { LocatedPartition } from './log-offsets.ts';
 import { partitionName } from './phrases.ts';
 
@@ -21,9 +21,6 @@ const PARTITION_BYTES = 1024 * 1024;
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024;
 /** The limit per leader. Offsets that were not scanned count as records. */
 const SCANNED_BYTES_MAX = 64 * 1024 * 1024;
-/** Version 13 replaces topic names with IDs. */
-const FETCH_VERSIONS = { min: 4, max: 12 };
-const READ_COMMITTED = 1;
 
 export interface LogPosition extends LocatedPartition {
   readonly offset: number;
@@ -59,13 +56,10 @@ async function scanAt(client: ClusterClient, leader: number, scans: readonly Sca
   for (let scannedBytes = 0; unfinished.size > 0 && scannedBytes < SCANNED_BYTES_MAX; ) {
     const topics = [...groupedBy(unfinished.values(), ({ topic }) => topic)].map(([topic, ofTopic]) => ({
       topic,
-      partitions: ofTopic.map(({ partition, offset }) => ({ partition, fetchOffset: offset, partitionMaxBytes })),
+      offsets: ofTopic.map(({ partition, offset }) => [partition, offset] as const),
     }));
-    const { body } = await client.send(
-      leader,
-      { request: fetchRequest, response: fetchResponse },
-      { versions: FETCH_VERSIONS, body: { maxBytes: RESPONSE_BYTES_MAX, isolationLevel: READ_COMMITTED, topics } },
-    );
+    const limits = { maxBytes: RESPONSE_BYTES_MAX, partitionMaxBytes };
+    const body = await sendFetch(client, leader, { topics, isolation: 'read_committed', ...limits });
     let hasProgressed = false;
     for (const { topic, partitions } of body.responses) {
       for (const fetched of partitions) {

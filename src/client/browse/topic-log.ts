@@ -11,18 +11,10 @@ import { timeSlices } from '../../base/time-slices.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { errorName } from '../../wire/errors.ts';
 import { describeProducersRequest, describeProducersResponse } from '../../wire/schema/describe-producers.ts';
-import { fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
-import {
-  EARLIEST,
-  ISOLATION_LEVELS,
-  LATEST,
-  type LocatedPartition,
-  type LogRange,
-  partitionsOf,
-} from '../admin/log-offsets.ts';
+import { EARLIEST, LATEST, type LocatedPartition, type LogRange, partitionsOf } from '../admin/log-offsets.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
-import { type FetchedPartition, type Isolation, readError } from '../records/partition-requests.ts';
+import { type FetchedPartition, type Isolation, readError, sendFetch } from '../records/partition-requests.ts';
 import { unknownPartition } from '../records/target-topics.ts';
 import { assertSuccess, isRetriable, requestError } from '../request-errors.ts';
 import { LEADER_TIMEOUT_MS, leaderOffsets, nullIfRetriable } from './leader-offsets.ts';
@@ -142,23 +134,16 @@ export class TopicLog {
     offsets: readonly (readonly [number, number])[],
     { maxBytes, isolation = 'read_uncommitted' }: FetchLimits,
   ): Promise<readonly FetchedPartition[]> {
-    const partitions = offsets.map(([partition, fetchOffset]) => ({
-      partition,
-      fetchOffset,
+    const query = {
+      topics: [{ topic: this.name, topicId: this.id, offsets }],
+      isolation,
+      maxBytes: maxBytes * offsets.length,
       partitionMaxBytes: maxBytes,
-    }));
-    const body = {
-      maxWaitMs: 0,
-      minBytes: 0,
-      maxBytes: maxBytes * partitions.length,
-      isolationLevel: ISOLATION_LEVELS[isolation],
-      topics: [{ topic: this.name, topicId: this.id, partitions }],
+      timeoutMs: LEADER_TIMEOUT_MS,
     };
-    const exchange = { request: fetchRequest, response: fetchResponse };
     for (;;) {
-      const request = this.session.client.send(leader, exchange, { body, timeoutMs: LEADER_TIMEOUT_MS });
-      const response = (await nullIfRetriable(request))?.body;
-      if (response === undefined) {
+      const response = await nullIfRetriable(sendFetch(this.session.client, leader, query));
+      if (response === null) {
         this.#unreachable.add(leader);
         return [];
       }

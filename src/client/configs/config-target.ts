@@ -10,6 +10,7 @@ import { topicConfigs } from '../../config/definitions/topic-configs.ts';
 import type { Exchange, SendOptions } from '../../wire/node-client.ts';
 import type { MessageSchema, ValueOf } from '../../wire/schema.ts';
 import type { ClientSession } from '../client-session.ts';
+import type { ClusterClient } from '../cluster-client.ts';
 import { assertTopicName } from '../topic-names.ts';
 
 export interface ConfigTarget {
@@ -46,8 +47,8 @@ export function definitionOf(target: ConfigTarget, name: string): ConfigKey | un
 }
 
 export async function sendAbout<Req extends MessageSchema, Res extends MessageSchema>(
-  { client }: ClientSession,
-  { nodeId }: ConfigTarget,
+  client: ClusterClient,
+  nodeId: ConfigTarget['nodeId'],
   exchange: Exchange<Req, Res>,
   options: SendOptions<Req>,
 ): Promise<ValueOf<Res>> {

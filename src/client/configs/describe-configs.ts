@@ -33,8 +33,8 @@ export async function describeConfigs(
   topicDefaults: readonly Pick<ConfigEntry, 'name' | 'value'>[] = [],
 ): Promise<ConfigEntry[]> {
   const { results } = await sendAbout(
-    session,
-    target,
+    session.client,
+    target.nodeId,
     { request: describeConfigsRequest, response: describeConfigsResponse },
     { body: { resources: [{ ...target.resource, configurationKeys: null }], includeSynonyms: true } },
   );

@@ -1,6 +1,7 @@
 /** The ListOffsets and Fetch requests of a reader. */
 
 import { quoted } from '../../base/phrases.ts';
+import type { Uuid } from '../../base/uuid.ts';
 import type { RecordsOptions } from '../../public/records.ts';
 import { errorName } from '../../wire/errors.ts';
 import { type FetchResponse, fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
@@ -14,6 +15,8 @@ export type FetchedPartition = FetchResponse['responses'][number]['partitions'][
 
 const PARTITION_BYTES = 1024 * 1024;
 const RESPONSE_BYTES = 4 * 1024 * 1024;
+/** Version 13 replaces topic names with IDs. */
+const FETCH_BY_NAME_VERSIONS = { min: 4, max: 12 };
 
 export function readError(topic: TopicMetadata, partition: number, errorCode: number): Error {
   return partitionError(`read partition ${partition} of topic ${quoted(topic.name ?? '')}`, errorName(errorCode));
@@ -46,30 +49,44 @@ export interface FetchOptions {
   readonly waitMs: number;
 }
 
-/** Sends one Fetch request without a session. The result may contain errors of single partitions. */
+/** Fetches from the partitions of one topic and one leader. The result may contain errors of single partitions. */
 export async function fetchPartitions(
   client: ClusterClient,
   topic: TopicMetadata,
   { leaderId, offsets, isolation, waitMs }: FetchOptions,
 ): Promise<readonly FetchedPartition[]> {
-  const partitions = [...offsets].map(([partition, fetchOffset]) => ({
-    partition,
-    fetchOffset,
+  const body = await sendFetch(client, leaderId, {
+    topics: [{ topic: topic.name ?? '', topicId: topic.topicId, offsets }],
+    isolation,
+    maxWaitMs: waitMs,
+    minBytes: 1,
+    maxBytes: RESPONSE_BYTES,
     partitionMaxBytes: PARTITION_BYTES,
-  }));
-  const { body } = await client.send(
-    leaderId,
-    { request: fetchRequest, response: fetchResponse },
-    {
-      body: {
-        maxWaitMs: waitMs,
-        minBytes: 1,
-        maxBytes: RESPONSE_BYTES,
-        isolationLevel: ISOLATION_LEVELS[isolation],
-        topics: [{ topic: topic.name ?? '', topicId: topic.topicId, partitions }],
-      },
-    },
-  );
+  });
   assertSuccess(`read topic ${quoted(topic.name ?? '')}`, body);
   return body.responses[0]?.partitions ?? [];
+}
+
+export interface FetchQuery {
+  /** Each item of `offsets` is a partition and the offset to fetch from. */
+  readonly topics: readonly { topic: string; topicId?: Uuid; offsets: Iterable<readonly [number, number]> }[];
+  readonly isolation: Isolation;
+  readonly maxBytes: number;
+  readonly partitionMaxBytes: number;
+  readonly maxWaitMs?: number;
+  readonly minBytes?: number;
+  readonly timeoutMs?: number;
+}
+
+/** Sends one Fetch request without a session. By default, the broker responds at once. */
+export async function sendFetch(client: ClusterClient, leader: number, query: FetchQuery): Promise<FetchResponse> {
+  const { topics: wanted, isolation, maxBytes, partitionMaxBytes, maxWaitMs = 0, minBytes = 0, ...sendOptions } = query;
+  const topics = wanted.map(({ offsets, ...topic }) => ({
+    ...topic,
+    partitions: Array.from(offsets, ([partition, fetchOffset]) => ({ partition, fetchOffset, partitionMaxBytes })),
+  }));
+  const versions = wanted.some(({ topicId }) => topicId === undefined) ? { versions: FETCH_BY_NAME_VERSIONS } : {};
+  const body = { maxWaitMs, minBytes, maxBytes, isolationLevel: ISOLATION_LEVELS[isolation], topics };
+  const exchange = { request: fetchRequest, response: fetchResponse };
+  return (await client.send(leader, exchange, { ...sendOptions, ...versions, body })).body;
 }

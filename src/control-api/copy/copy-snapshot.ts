@@ -7,6 +7,7 @@ import { groupedBy } from '../../base/grouped-by.ts';
 import { quoted } from '../../base/phrases.ts';
 import { commitOffsets } from '../../client/admin/committed-offsets.ts';
 import type { GroupAddress } from '../../client/admin/group-type.ts';
+import { sendConfigChanges } from '../../client/configs/alter-configs.ts';
 import { assertSuccess, requestError } from '../../client/request-errors.ts';
 import { configResourceType } from '../../config/config-resource.ts';
 import type { TopicSpec } from '../../config/sources/topic-spec.ts';
@@ -15,10 +16,6 @@ import {
   alterShareGroupOffsetsRequest,
   alterShareGroupOffsetsResponse,
 } from '../../wire/schema/alter-share-group-offsets.ts';
-import {
-  incrementalAlterConfigsRequest,
-  incrementalAlterConfigsResponse,
-} from '../../wire/schema/incremental-alter-configs.ts';
 import { ClientGate } from '../faults/client-gate.ts';
 import { type ClusterLinks, callAll, type TestkitNode } from '../link/cluster-links.ts';
 import type { StoredConfigs, StoredPartition, StoredSnapshot, StoredStartOffset } from '../reset/stored-snapshot.ts';
@@ -28,7 +25,6 @@ import { copyLog } from './copy-log.ts';
 const HOLD_KEY = 'copy';
 const HOLD_LIMIT_MS = 600_000;
 const GROUPS_IN_FLIGHT_MAX = 256;
-const SET = 0;
 
 /** A topic cannot have more replicas than the copy has brokers, and the settings of other brokers do not apply. */
 export function fittedTo(
@@ -87,17 +83,14 @@ export async function copySnapshot(cluster: ClusterLinks, from: StoredSnapshot):
 }
 
 async function copyConfigs({ client, cluster }: Session, stored: readonly StoredConfigs[]): Promise<void> {
-  const exchange = { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse };
   for (const resource of stored) {
     const { resourceType, resourceName, configs } = resource;
     // Only a broker itself can validate its own settings.
     const nodeId = brokerOf(resource) ?? cluster.home.nodeId;
-    const changes = Object.entries(configs).map(([name, value]) => ({ name, value, configOperation: SET }));
+    const changes = [{ resourceType, resourceName, configs: Object.entries(configs) }];
     await client.retrying(async () => {
       await client.metadata([]);
-      const resources = [{ resourceType, resourceName, configs: changes }];
-      const { body } = await client.send(nodeId, exchange, { body: { resources } });
-      assertSuccess(`set ${Object.keys(configs).join(', ')}`, body.responses[0]!);
+      await sendConfigChanges(client, nodeId, changes, () => `set ${Object.keys(configs).join(', ')}`);
     });
   }
 }

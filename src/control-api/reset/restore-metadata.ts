@@ -4,6 +4,7 @@ import { groupedBy } from '../../base/grouped-by.ts';
 import { quoted } from '../../base/phrases.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import type { ClusterClient } from '../../client/cluster-client.ts';
+import { sendConfigChanges } from '../../client/configs/alter-configs.ts';
 import { assertSuccess } from '../../client/request-errors.ts';
 import { configResourceType } from '../../config/config-resource.ts';
 import { type MetadataImage, resourceKey } from '../../metadata/metadata-image.ts';
@@ -11,17 +12,11 @@ import { errorName } from '../../wire/errors.ts';
 import { createPartitionsRequest, createPartitionsResponse } from '../../wire/schema/create-partitions.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../wire/schema/create-topics.ts';
 import { deleteTopicsRequest, deleteTopicsResponse } from '../../wire/schema/delete-topics.ts';
-import {
-  incrementalAlterConfigsRequest,
-  incrementalAlterConfigsResponse,
-} from '../../wire/schema/incremental-alter-configs.ts';
 import type { TestkitNode } from '../link/cluster-links.ts';
 import { restorableConfigs, storedConfigs } from './restorable-configs.ts';
 import { STEP_TIMEOUT_MS, untilClear } from './step-waits.ts';
 import type { StoredSnapshot, StoredTopic } from './stored-snapshot.ts';
 
-const SET = 0;
-const DELETE = 1;
 const timeoutMs = STEP_TIMEOUT_MS;
 
 export interface TopicChoices {
@@ -70,10 +65,8 @@ function changedConfigs(image: MetadataImage, snapshot: StoredSnapshot) {
     const changes = [
       ...Object.keys(current)
         .filter((name) => !Object.hasOwn(configs, name))
-        .map((name) => ({ name, configOperation: DELETE, value: null })),
-      ...Object.entries<string>(configs)
-        .filter(([name, value]) => current[name] !== value)
-        .map(([name, value]) => ({ name, configOperation: SET, value })),
+        .map((name) => [name, null] as const),
+      ...Object.entries<string>(configs).filter(([name, value]) => current[name] !== value),
     ];
     if (changes.length === 0) return [];
     const isOfBroker = resourceType === configResourceType.BROKER && resourceName !== '';
@@ -84,16 +77,14 @@ function changedConfigs(image: MetadataImage, snapshot: StoredSnapshot) {
 }
 
 async function alterConfigs(client: ClusterClient, changes: ReturnType<typeof changedConfigs>): Promise<void> {
-  const exchange = { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse };
   for (const [nodeId, resources] of groupedBy(changes, (change) => change.nodeId)) {
     if (nodeId !== null) await client.metadata([]);
-    const options = { body: { resources } };
-    const { body } = await (nodeId === null
-      ? client.sendToAny(exchange, options)
-      : client.send(nodeId, exchange, options));
-    for (const result of body.responses) {
-      assertSuccess(`restore the configs of ${quoted(result.resourceName || 'the cluster')}`, result);
-    }
+    await sendConfigChanges(
+      client,
+      nodeId,
+      resources,
+      (name) => `restore the configs of ${quoted(name || 'the cluster')}`,
+    );
   }
 }
 
