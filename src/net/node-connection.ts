@@ -17,8 +17,9 @@ import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { asError, errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
-import { decodeFrom, encodeInto } from '../wire/codec.ts';
+import { decodeFrom } from '../wire/codec.ts';
 import { errorCode, errorName } from '../wire/errors.ts';
+import { frameRequest, openResponse } from '../wire/message-framing.ts';
 import {
   type Answer,
   type Exchange,
@@ -28,13 +29,10 @@ import {
   type NodeVersions,
   type SendOptions,
 } from '../wire/node-client.ts';
-import { Reader } from '../wire/reader.ts';
+import type { Reader } from '../wire/reader.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../wire/schema/api-versions.ts';
-import { requestHeader } from '../wire/schema/request-header.ts';
-import { responseHeader } from '../wire/schema/response-header.ts';
-import type { MessageSchema, ValueOf } from '../wire/schema.ts';
-import { includesVersion, parseVersions, type VersionRange } from '../wire/versions.ts';
-import { Writer } from '../wire/writer.ts';
+import type { MessageSchema } from '../wire/schema.ts';
+import { parseVersions, type VersionRange } from '../wire/versions.ts';
 import { isDenial } from './denied-responses.ts';
 import { FrameDecoder } from './frame-decoder.ts';
 import type { NodeSocket, NodeSocketFactory } from './node-socket.ts';
@@ -301,28 +299,12 @@ export class NodeConnection implements NodeClient {
   ): void {
     const correlationId = this.#nextCorrelationId;
     this.#nextCorrelationId = (this.#nextCorrelationId + 1) & 0x7fff_ffff;
-    const isFlexible = includesVersion(schema.flexibleVersions, apiVersion);
-    const writer = new Writer();
-    writer.int32(0); // the size, known only at the end
-    const header = { requestApiKey: schema.apiKey ?? -1, requestApiVersion: apiVersion, correlationId };
-    encodeInto(requestHeader, isFlexible ? 2 : 1, { ...header, clientId: this.#options.clientId }, writer);
-    encodeInto(schema, apiVersion, body, writer);
-    const { size } = writer;
-    const chunks = writer.chunks();
-    chunks[0]!.writeInt32BE(size - 4, 0);
-    // An ApiVersions response uses header version 0 in every API version.
-    const headerVersion = isFlexible && schema.apiKey !== apiVersionsRequest.apiKey ? 1 : 0;
+    const header = { apiVersion, correlationId, clientId: this.#options.clientId };
+    const chunks = frameRequest(schema, header, body);
     this.#inFlight.push({
       correlationId,
       request,
-      onResponse: (frame) => {
-        const reader = new Reader(frame);
-        const found: ValueOf<typeof responseHeader> = decodeFrom(responseHeader, headerVersion, reader);
-        if (found.correlationId !== correlationId) {
-          throw new Error(`correlation id ${found.correlationId}, expected ${correlationId}`);
-        }
-        onResponse(reader);
-      },
+      onResponse: (frame) => onResponse(openResponse(schema, header, frame)),
     });
     this.#socket!.write(chunks);
   }

@@ -10,16 +10,13 @@ import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
 import type { SaslLogin } from '../security/sasl/client/sasl-login.ts';
 import { SaslError } from '../security/sasl/sasl-error.ts';
-import { decodeFrom, encodeInto } from '../wire/codec.ts';
+import { decodeFrom } from '../wire/codec.ts';
 import { errorName } from '../wire/errors.ts';
+import { frameRequest, openResponse } from '../wire/message-framing.ts';
 import type { Exchange } from '../wire/node-client.ts';
-import { Reader } from '../wire/reader.ts';
-import { requestHeader } from '../wire/schema/request-header.ts';
-import { responseHeader } from '../wire/schema/response-header.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../wire/schema/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../wire/schema/sasl-handshake.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../wire/schema.ts';
-import { Writer } from '../wire/writer.ts';
 import { FrameDecoder } from './frame-decoder.ts';
 import type { NodeSocket, NodeSocketFactory, SocketEvents } from './node-socket.ts';
 
@@ -111,23 +108,12 @@ class SaslSocket implements NodeSocket {
     { request, response }: Exchange<Req, Res>,
     body: InputOf<Req>,
   ): Promise<ValueOf<Res>> {
-    const correlationId = this.#correlationId++;
-    const header = { requestApiKey: request.apiKey ?? -1, requestApiVersion: VERSION, correlationId };
-    const writer = new Writer();
-    writer.int32(0); // the size, known only at the end
-    encodeInto(requestHeader, 1, { ...header, clientId: this.#options.clientId }, writer);
-    encodeInto(request, VERSION, body, writer);
-    const frame = writer.toBuffer();
-    frame.writeInt32BE(frame.length - 4, 0);
+    const header = { apiVersion: VERSION, correlationId: this.#correlationId++, clientId: this.#options.clientId };
+    const chunks = frameRequest(request, header, body);
     return new Promise((resolve) => {
       if (this.#state === 'closed') return;
-      this.#onResponse = (received) => {
-        const reader = new Reader(received);
-        if (decodeFrom(responseHeader, 0, reader).correlationId !== correlationId)
-          throw new Error('wrong correlation id');
-        resolve(decodeFrom(response, VERSION, reader));
-      };
-      this.#socket.write([frame]);
+      this.#onResponse = (frame) => resolve(decodeFrom(response, VERSION, openResponse(request, header, frame)));
+      this.#socket.write(chunks);
     });
   }
 

@@ -2,13 +2,9 @@
 import { connect, isIP, type Socket } from 'node:net';
 import type { Clock, Timer } from '../base/clock.ts';
 import { sleep } from '../base/sleep.ts';
-import { decodeFrom, encodeInto } from '../wire/codec.ts';
 import { errorName } from '../wire/errors.ts';
-import { Reader } from '../wire/reader.ts';
+import { decodeResponse, frameRequest } from '../wire/message-framing.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../wire/schema/api-versions.ts';
-import { requestHeader } from '../wire/schema/request-header.ts';
-import { responseHeader } from '../wire/schema/response-header.ts';
-import { Writer } from '../wire/writer.ts';
 
 const DEFAULT_RETRY_MS = 50;
 const ATTEMPT_MS = 2000;
@@ -97,26 +93,14 @@ function requestApiVersions({ host, port, timer }: WaitOptions, isTls: boolean):
 }
 
 function apiVersionsFrame(): Buffer {
-  const writer = new Writer();
-  const header = {
-    requestApiKey: apiVersionsRequest.apiKey,
-    requestApiVersion: API_VERSIONS_VERSION,
-    correlationId: 1,
-    clientId: 'ottla-wait',
-  };
-  encodeInto(requestHeader, 1, header, writer);
-  encodeInto(apiVersionsRequest, API_VERSIONS_VERSION, {}, writer);
-  const body = writer.toBuffer();
-  const size = Buffer.alloc(4);
-  size.writeInt32BE(body.length);
-  return Buffer.concat([size, body]);
+  const header = { apiVersion: API_VERSIONS_VERSION, correlationId: 1, clientId: 'ottla-wait' };
+  return Buffer.concat(frameRequest(apiVersionsRequest, header, {}));
 }
 
 function errorOf(frame: Buffer): Error | null {
   try {
-    const reader = new Reader(frame);
-    decodeFrom(responseHeader, 0, reader);
-    const { errorCode } = decodeFrom(apiVersionsResponse, API_VERSIONS_VERSION, reader);
+    const exchange = { request: apiVersionsRequest, response: apiVersionsResponse };
+    const { errorCode } = decodeResponse(exchange, API_VERSIONS_VERSION, frame);
     return errorCode === 0 ? null : new Error(`ApiVersions failed with ${errorName(errorCode)}`);
   } catch (error) {
     return error as Error; // the codec throws nothing but errors

@@ -19,19 +19,17 @@ import { AssertionError } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage, errorStack } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
-import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
+import { runTimeSliced, type SliceBudget } from '../../base/steps.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../security/authorization/acl-types.ts';
 import type { Authorizer } from '../../security/authorization/permissions.ts';
-import { decodeFrom, decodeInSteps, encodeInSteps, encodeInto } from '../../wire/codec.ts';
+import { decodeFrom, decodeInSteps } from '../../wire/codec.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
 import { type ErrorName, errorCode, KafkaError } from '../../wire/errors.ts';
+import { frameResponse, frameResponseInSteps, readRequestHeader } from '../../wire/message-framing.ts';
 import { ElementLimitError, Reader } from '../../wire/reader.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../wire/schema/api-versions.ts';
-import { requestHeader } from '../../wire/schema/request-header.ts';
-import { responseHeader } from '../../wire/schema/response-header.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
 import { includesVersion, parseVersions, type VersionRange } from '../../wire/versions.ts';
-import { Writer } from '../../wire/writer.ts';
 import { unsupportedApiVersionsResponse } from '../api-versions.ts';
 import type { ResponseObserver } from '../events/response-observer.ts';
 import type { Handler, RequestContext } from '../handler.ts';
@@ -55,8 +53,6 @@ export interface Api {
   readonly advertised: VersionRange;
   /** The ACLs that the handler declares, for the documentation. */
   readonly access: Access<never>;
-  /** The first version that uses request header v2, or infinity if there is none. */
-  readonly flexibleFrom: number;
   serve(reader: Reader, context: RequestContext, dependencies: DispatchDependencies): Reply | Promise<Reply>;
 }
 
@@ -149,13 +145,8 @@ export function createDispatch(
       // A client sends ApiVersions in the newest version that it knows, so an unsupported version of this API gets a
       // response instead of a disconnect (KIP-511).
       if (apiKey === apiVersionsRequest.apiKey) {
-        return encodeResponse(
-          apiVersionsResponse,
-          0,
-          0,
-          frame.readInt32BE(4),
-          unsupportedApiVersionsResponse(api.versions),
-        );
+        const to = { apiVersion: 0, correlationId: frame.readInt32BE(4) };
+        return frameResponse(apiVersionsResponse, to, unsupportedApiVersionsResponse(api.versions));
       }
       return {
         close:
@@ -168,7 +159,7 @@ export function createDispatch(
     if (times !== null) connection.requestTimes = times;
     let context: RequestContext;
     try {
-      const header = decodeFrom(requestHeader, apiVersion >= api.flexibleFrom ? 2 : 1, reader);
+      const header = readRequestHeader(api.request, apiVersion, reader);
       connection.clientId = header.clientId;
       context = {
         apiVersion,
@@ -201,13 +192,8 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
   const { request, response } = handler;
   const name = request.name.replace(/Request$/, '');
   const versions = handler.versions ?? stableVersions(request);
-  const flexible = parseVersions(request.flexibleVersions);
-  const flexibleFrom = flexible.max < flexible.min ? Number.POSITIVE_INFINITY : flexible.min;
   if (request.apiKey === undefined) throw new Error(`${request.name} has no API key`);
   const apiKey = request.apiKey;
-  // ApiVersions always uses response header v0, because the client does not know the broker's versions yet.
-  const responseHeaderVersion = (version: number): number =>
-    apiKey !== apiVersionsRequest.apiKey && version >= flexibleFrom ? 1 : 0;
 
   const errorCodes = errorCodesOf(response);
 
@@ -218,7 +204,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     context: RequestContext,
     { monitor, quotas, timeBudget }: DispatchDependencies,
   ): Reply | Promise<Reply> => {
-    const { apiVersion, correlationId, times, usage } = context;
+    const { times, usage } = context;
     if (body !== null && !handler.exemptFromQuota) {
       usage.throttleTimeMs = Math.max(usage.throttleTimeMs, quotas.chargeTime(context));
     }
@@ -227,19 +213,10 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     if (body === null) return throttleTimeMs === 0 ? null : { throttled: null, throttleTimeMs };
     // The encoder ignores the throttle time if the response has no such field.
     const outgoing = throttleTimeMs === 0 ? body : { ...body, throttleTimeMs };
-    const headerVersion = responseHeaderVersion(apiVersion);
     if (!isSliceable || timeBudget === null || !isLargeResponse(outgoing, usage)) {
-      return replyOf(
-        encodeResponse(response, apiVersion, headerVersion, correlationId, outgoing),
-        outgoing,
-        context,
-        monitor,
-      );
+      return replyOf(frameResponse(response, context, outgoing), outgoing, context, monitor);
     }
-    const frame = runTimeSliced(
-      encodeResponseInSteps(response, apiVersion, headerVersion, correlationId, outgoing),
-      timeBudget,
-    );
+    const frame = runTimeSliced(frameResponseInSteps(response, context, outgoing), timeBudget);
     return Promise.resolve(frame).then((chunks) => replyOf(chunks, outgoing, context, monitor));
   };
 
@@ -384,7 +361,6 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     versions,
     advertised: handler.advertised ?? versions,
     access: handler.access,
-    flexibleFrom,
     serve(reader, context, dependencies) {
       const { apiVersion, usage } = context;
       const { timeBudget } = dependencies;
@@ -415,45 +391,6 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
 function enforceLogin(apiKey: number, { loginPhase }: ConnectionContext): void {
   if (loginPhase === 'handshake' && apiKey === apiVersionsRequest.apiKey) return;
   throw new KafkaError('ILLEGAL_SASL_STATE', 'Finish the SASL authentication before sending other requests.');
-}
-
-/** Encodes a complete frame: int32 size, header and body. Record batches are referenced, not copied. */
-function encodeResponse<Res extends MessageSchema>(
-  schema: Res,
-  version: number,
-  headerVersion: number,
-  correlationId: number,
-  body: InputOf<Res>,
-): Buffer[] {
-  const writer = beginFrame(headerVersion, correlationId);
-  encodeInto(schema, version, body, writer);
-  return endFrame(writer);
-}
-
-function* encodeResponseInSteps<Res extends MessageSchema>(
-  schema: Res,
-  version: number,
-  headerVersion: number,
-  correlationId: number,
-  body: InputOf<Res>,
-): Steps<Buffer[]> {
-  const writer = beginFrame(headerVersion, correlationId);
-  yield* encodeInSteps(schema, version, body, writer);
-  return endFrame(writer);
-}
-
-function beginFrame(headerVersion: number, correlationId: number): Writer {
-  const writer = new Writer();
-  writer.int32(0); // the size, known only at the end
-  encodeInto(responseHeader, headerVersion, { correlationId }, writer);
-  return writer;
-}
-
-function endFrame(writer: Writer): Buffer[] {
-  const size = writer.size;
-  const chunks = writer.chunks();
-  chunks[0]!.writeInt32BE(size - 4, 0);
-  return chunks;
 }
 
 /** Returns the versions that Kafka supports when `unstable.api.versions.enable` is off. */

@@ -10,13 +10,13 @@ import type { Controller } from '../../controller/controller.ts';
 import type { ControllerChannel } from '../../peers/controller-channel.ts';
 import { encode } from '../../wire/codec.ts';
 import { errorName, KafkaError } from '../../wire/errors.ts';
+import { decodeResponse, encodeRequest } from '../../wire/message-framing.ts';
 import type { Exchange } from '../../wire/node-client.ts';
 import { defaultPrincipalData } from '../../wire/schema/default-principal-data.ts';
 import { envelopeRequest, envelopeResponse } from '../../wire/schema/envelope.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
 import type { VersionRange } from '../../wire/versions.ts';
 import type { RequestContext } from '../handler.ts';
-import { decodeResponse, encodeRequest } from './embedded-requests.ts';
 import type { Forwarding } from './forwarding.ts';
 
 export interface ForwardedRequestsOptions {

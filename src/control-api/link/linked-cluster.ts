@@ -1,8 +1,9 @@
 /** Implements ClusterLinks over one link per broker, and the link to a broker in this process. */
-import { decodeResponse, encodeRequest } from '../../apis/pipeline/embedded-requests.ts';
+
 import { unlessAborted } from '../../base/abortable-waits.ts';
 import type { Brokers, Sender } from '../../client/cluster-client.ts';
 import { TestkitError } from '../../public/errors.ts';
+import { decodeResponse, encodeRequest, LENGTH_BYTES } from '../../wire/message-framing.ts';
 import { NodeUnavailableError, NodeVersionError } from '../../wire/node-client.ts';
 import { parseVersions } from '../../wire/versions.ts';
 import type { Caller, ClusterLinks, NodeOperation, TestkitNode } from './cluster-links.ts';
@@ -25,7 +26,6 @@ export interface LinkSource {
 
 /** The client ID of the control API's own requests, which events and the request log show. */
 export const TESTKIT_CLIENT_ID = 'ottla-testkit';
-const LENGTH_BYTES = 4;
 
 export class LinkedCluster implements ClusterLinks {
   readonly #source: LinkSource;

@@ -20,12 +20,13 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
 import { type ErrorName, errorCode } from '../../wire/errors.ts';
+import { frameBytes } from '../../wire/message-framing.ts';
 import { apiVersionsRequest } from '../../wire/schema/api-versions.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../wire/schema/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
 import type { Identity, SaslExchange, SaslStep, ServerMechanism } from './mechanism.ts';
 import { loggedName, SaslError } from './sasl-error.ts';
-import { apiKeyOf, frameOf, isApiVersionsSuccess, readRequest } from './sasl-frames.ts';
+import { apiKeyOf, isApiVersionsSuccess, readRequest } from './sasl-frames.ts';
 
 export class SaslCounters {
   successfulAuthentications = 0;
@@ -246,7 +247,7 @@ export class SaslSession {
         request?.respond({ errorCode: errorCode('SASL_AUTHENTICATION_FAILED'), errorMessage: clientMessage }),
       );
     }
-    const response = request?.respond({ authBytes: step.challenge, sessionLifetimeMs }) ?? frameOf(step.challenge);
+    const response = request?.respond({ authBytes: step.challenge, sessionLifetimeMs }) ?? frameBytes(step.challenge);
     if (step.failure === undefined) return response;
     this.#announcedFailure = step.failure;
     await this.#delayFailure();

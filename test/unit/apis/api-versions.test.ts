@@ -3,6 +3,7 @@ import { everyApi } from '../../../scripts/generate-api-table.ts';
 import { apiVersionsHandler, type FeatureView } from '../../../src/apis/api-versions.ts';
 import { type ControllerApiServices, createControllerApiTable } from '../../../src/apis/index.ts';
 import { errorCode } from '../../../src/wire/errors.ts';
+import { requestHeaderVersion } from '../../../src/wire/message-framing.ts';
 import { readFacts } from '../../support/golden.ts';
 import { contextOf } from './api-fakes.ts';
 
@@ -79,7 +80,7 @@ describe('ApiVersions', () => {
       for (const [range, header] of Object.entries(fact.requestHeader!)) {
         const [min, max] = range.split('-').map(Number) as [number, number | undefined];
         for (let version = min; version <= (max ?? min); version++) {
-          expect([api.name, version, version >= api.flexibleFrom ? 2 : 1]).toEqual([fact.name, version, header]);
+          expect([api.name, version, requestHeaderVersion(api.request, version)]).toEqual([fact.name, version, header]);
         }
       }
     }

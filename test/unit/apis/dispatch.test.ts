@@ -8,6 +8,7 @@ import { NO_AUTHORIZER } from '../../../src/security/authorization/permissions.t
 import { decode, encode } from '../../../src/wire/codec.ts';
 import type { Reply } from '../../../src/wire/connection-context.ts';
 import { errorCode, KafkaError } from '../../../src/wire/errors.ts';
+import { requestHeaderVersion } from '../../../src/wire/message-framing.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../../../src/wire/schema/api-versions.ts';
 import { heartbeatRequest, heartbeatResponse } from '../../../src/wire/schema/heartbeat.ts';
 import { requestHeader } from '../../../src/wire/schema/request-header.ts';
@@ -130,7 +131,7 @@ describe('dispatch and the frames of the official classes', () => {
       const golden = Buffer.from(row.hex, 'hex');
       const request = schemas.get(row.name.replace(/Response$/, 'Request'))!;
       next = decode(schemas.get(row.name)!, row.version, golden.subarray(row.headerVersion === 1 ? 9 : 8));
-      const header = row.version >= table.get(row.apiKey)!.flexibleFrom ? 2 : 1;
+      const header = requestHeaderVersion(table.get(row.apiKey)!.request, row.version);
       const body = encode(request, row.version, {});
       const reply = dispatch(
         frame({ apiKey: row.apiKey, apiVersion: row.version, header, body, correlationId: row.correlationId }),
