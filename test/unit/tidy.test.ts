@@ -37,7 +37,7 @@ const rules: Record<string, readonly string[]> = {
   public: ['base'],
   json: ['base'],
   client: ['base', 'wire', 'config', 'coordinator', 'security', 'public', 'json'],
-  http: ['base', 'wire', 'net', 'security', 'public', 'json', 'client'],
+  http: ['base', 'wire', 'net', 'security', 'public', 'json'],
   'control-api': [...SERVED, 'apis', 'io', 'log', 'net', 'public', 'json', 'client', 'http'],
   console: ['base', 'public', 'client', 'http', 'control-api'],
   net: ['base', 'wire', 'security', 'metrics'],
