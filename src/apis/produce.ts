@@ -14,7 +14,8 @@
  * NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT or KAFKA_STORAGE_ERROR.
  *
  * Batches are normally appended before `handle` returns, so a connection's requests can be pipelined.
- * produce-order.ts lists the exceptions, in which later requests on the connection wait.
+ * The append is deferred for a batch that opens a transaction, a topic that is not known yet, a large batch, or a spent
+ * time budget. Later requests on the connection then wait (produce-order.ts).
  *
  * A request with acks=0 has no response, so an error is reported by closing the connection.
  */
