@@ -240,6 +240,9 @@ class ScriptRun {
       case 'DeleteAcls':
         if (succeeded('results').length + succeeded('filterResults').length > 0) await this.#untilConfigsSeen();
         break;
+      case 'UpdateFeatures':
+        if (response['errorCode'] === 0) await this.#untilConfigsSeen();
+        break;
       case 'AlterClientQuotas':
         if (succeeded('entries').length > 0) await this.#untilConfigsSeen();
     }

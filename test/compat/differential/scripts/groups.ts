@@ -293,6 +293,8 @@ const staticMembers: readonly Script[] = STATIC_VERSIONS.map((version): Script =
 
 const lists: Script = {
   name: 'group-lists',
+  // It deletes the group with the empty id, so it must run after `offsets` has created that group.
+  alone: true,
   steps: [
     createTopic('@t'),
     ...join('a member', '@live', 9, 'member'),

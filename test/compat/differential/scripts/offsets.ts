@@ -32,6 +32,8 @@ const fetchT = (...partitionIndexes: number[]) => [{ name: '@t', topicId: '$tId'
 
 const offsets: Script = {
   name: 'offsets',
+  // It creates the group with the empty id, which other scripts describe.
+  alone: true,
   steps: [
     createTopic('@t', { partitions: 3 }),
     ...eachVersion('OffsetCommit', (version) => ({

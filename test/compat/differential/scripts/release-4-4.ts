@@ -133,6 +133,8 @@ const unregisterController: Script = {
     ]),
     { name: 'a later version', api: 'UnregisterController', version: 1, body: { controllerId: 2 } },
     { name: 'truncated', api: 'UnregisterController', version: 0, body: { controllerId: 2 }, cut: 1 },
+    // A later script lists the controllers, and Apache Kafka updates that list after it has responded.
+    { settled: true },
   ],
 };
 

@@ -1,6 +1,7 @@
 // ShareFetch and ShareAcknowledge (KIP-932). A leader does not check the membership of a share group, so the scripts initialize
 // the state directly, and need no heartbeats.
 
+import { errorCode } from '../../../../src/wire/errors.ts';
 import type { Body } from '../../../support/clients/raw-client.ts';
 import { type Acknowledge, acknowledgementBatches } from '../../../support/clients/share-client.ts';
 import { ask, batch, createTopic, produce, type RequestStep, type Script, UNKNOWN_ID } from '../script.ts';
@@ -113,7 +114,11 @@ function sessions(): Script {
       a.fetch('no bytes wanted', { maxBytes: 0 }),
       a.fetch('opening again', at(0, { maxBytes: 1, ...about([], 1) })),
       a.acknowledge('a lock from the replaced session', at(1, acknowledging([0, 1, 'accept']))),
-      a.fetch('a group without state', at(0, { ...briefly, groupId: '@unknown' })),
+      {
+        ...a.fetch('a group without state', at(0, { ...briefly, groupId: '@unknown' })),
+        // The response is empty if the wait ends before the share coordinator has reported the missing state.
+        until: { path: 'responses.0.partitions.0.errorCode', is: errorCode('UNKNOWN_SERVER_ERROR') },
+      },
       a.fetch('an unknown acquire mode', at(0, { shareAcquireMode: 2 })),
     ],
   };

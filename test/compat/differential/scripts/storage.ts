@@ -64,9 +64,14 @@ const offsets = (name: string, timestamps: readonly number[], more: Partial<Requ
 const start = -2;
 const places = [-1, start, -3, -4, -5, -6];
 
-/** The answer to the first timestamp is this offset. */
-const becomes = (name: string, timestamp: number, offset: number): RequestStep =>
-  offsets(name, [timestamp], { until: { path: 'topics.0.partitions.0.offset', is: offset } });
+/**
+ * Waits until retention or compaction has moved the timestamp to this offset. Apache Kafka reports the new offset while
+ * it is still removing the old segments under the log's lock, and DescribeProducers waits for that lock.
+ */
+const becomes = (name: string, timestamp: number, offset: number): RequestStep[] => [
+  offsets(name, [timestamp], { until: { path: 'topics.0.partitions.0.offset', is: offset } }),
+  { ...producers(name), setup: true },
+];
 
 const read = (name: string, ...fetchOffsets: readonly number[]): RequestStep[] =>
   fetchOffsets.map((fetchOffset) => ({
@@ -154,12 +159,12 @@ const retention: Script = {
     ...[0, 1, 2].map((index) => append('three segments', large(index))),
     size('three segments'),
     set({ 'retention.bytes': '700000' }),
-    becomes('the first goes by size', start, 1),
+    ...becomes('the first goes by size', start, 1),
     ...read('what is left', 0, 1, 2),
     offsets('what is left', [...places, RECORD_TIMESTAMP, RECORD_TIMESTAMP + 2]),
     size('what is left'),
     set({ 'retention.bytes': null, 'retention.ms': '1000' }),
-    becomes('the rest goes by time', start, 3),
+    ...becomes('the rest goes by time', start, 3),
     ...read('nothing is left', 2, 3),
     offsets('nothing is left', [...places, 0, RECORD_TIMESTAMP]),
     size('nothing is left'),
@@ -167,9 +172,9 @@ const retention: Script = {
     append('and it goes on', { count: 2 }),
     ...read('and it goes on', 3, 4),
     set({ 'retention.bytes': '0' }),
-    becomes('all goes by size', start, 5),
+    ...becomes('all goes by size', start, 5),
     append('it goes on once more', {}),
-    becomes('but not for long', start, 6),
+    ...becomes('but not for long', start, 6),
   ],
 };
 
@@ -215,7 +220,7 @@ const knownProducers: Script = {
     ),
     producers('in order'),
     set({ 'retention.ms': '1000' }),
-    becomes('all is gone', start, 7),
+    ...becomes('all is gone', start, 7),
     producers('when all is gone'),
     append('again', { count: 2, firstTimestamp: RECORD_TIMESTAMP + 4 * HOUR_MS, ...numbered(5) }),
     append('behind a gap', numbered(9)),
@@ -241,17 +246,17 @@ const compaction: Script = {
     ),
     set({ 'cleanup.policy': 'compact' }),
     // The third record of the first batch has a younger one with its key.
-    becomes('what is superseded goes', RECORD_TIMESTAMP, 3),
+    ...becomes('what is superseded goes', RECORD_TIMESTAMP, 3),
     ...read('the rest', 0, 1, 2, 3, 4, 5, 7, 10, 11, 12, 13, 14, 15, 16),
     offsets('the rest', [...places, 0, RECORD_TIMESTAMP + 1, RECORD_TIMESTAMP + 4, RECORD_TIMESTAMP + 9 * HOUR_MS]),
     size('the rest'),
     append('more', { count: 5, firstTimestamp: RECORD_TIMESTAMP + 20 * HOUR_MS, compressionType: 'gzip' }),
     append('and more', { count: 1, firstTimestamp: RECORD_TIMESTAMP + 22 * HOUR_MS }),
-    becomes('the older ones go, too', RECORD_TIMESTAMP, 15),
+    ...becomes('the older ones go, too', RECORD_TIMESTAMP, 15),
     ...read('in the end', 0, 14, 15, 17, 20, 21),
     offsets('in the end', places),
     set({ 'cleanup.policy': 'compact,delete', 'retention.ms': '1000' }),
-    becomes('retention takes the rest', start, 21),
+    ...becomes('retention takes the rest', start, 21),
     append('without a key', { keyless: true }),
     set({ 'cleanup.policy': 'delete', 'retention.ms': '-1' }),
     append('without a key, not compacted', { keyless: true }),

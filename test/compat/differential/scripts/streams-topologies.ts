@@ -38,6 +38,8 @@ const describe = (groupId: string): RequestStep => ask(groupId, 'StreamsGroupDes
 function resolve(groupId: string, subtopologies: readonly object[]): Step[] {
   return [
     join(`${groupId}-creator`, subtopologies, { setup: true, until: { path: 'status.length', is: 0 } }),
+    // The second group may belong to a coordinator shard that has not seen the new topics yet.
+    { settled: true },
     join(groupId, subtopologies, { unordered: ['activeTasks'] }),
     // Apache Kafka describes the resolved counts only after a second heartbeat, and only once it has written another record.
     ask('', 'StreamsGroupHeartbeat', joining(groupId, subtopologies, { rackId: 'moved' }), { setup: true }),

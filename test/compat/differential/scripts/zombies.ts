@@ -421,6 +421,13 @@ const filters: Script = {
     transactionCoordinator,
     initialise('a producer', 'epoch'),
     { name: 'adds', api: 'AddPartitionsToTxn', version: 3, body: addPartitions('$epoch') },
+    // A duration filter of 0 omits a transaction during the millisecond in which it started.
+    ask(
+      'the transaction has a duration',
+      'ListTransactions',
+      { durationFilter: 0, producerIdFilters: ['$producer'] },
+      { setup: true, ...settled('transactionStates.length', 1) },
+    ),
     ...[
       { stateFilters: ['Ongoing'], transactionalIdPattern: '.*id' },
       { stateFilters: ['Empty'], transactionalIdPattern: '.*id' },
