@@ -16,9 +16,9 @@ import {
   syncGroupFailure,
 } from '../commands.ts';
 import type { HeartbeatInput, JoinGroupInput, LeaveGroupResult, LeavingMember } from '../group-coordinator.ts';
-import { checkStaticMember, knownMember } from '../modern/member-checks.ts';
+import { checkCapacity, currentMember, successorOf } from '../modern/member-checks.ts';
 import { sortedUnique } from '../modern/topic-assignment.ts';
-import { type ConsumerGroup, type ConsumerMember, newConsumerMember } from './consumer-group.ts';
+import { type ConsumerGroup, type ConsumerMember, replacementRecords } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { type ConsumerGroups, joinKey, syncKey } from './consumer-groups.ts';
 import { readSubscription, writeAssignment } from './embedded-protocol.ts';
@@ -58,7 +58,7 @@ export class ConsumerClassicMembers {
     }
     const isUnknown = input.memberId === '';
     const memberId = isUnknown ? command.newMemberId : input.memberId;
-    this.#groups.checkCapacity(group, memberId, groupInstanceId);
+    checkCapacity(group, { memberId, instanceId: groupInstanceId }, this.#config.groupSizeMax);
     if (!supportsProtocols(group, input)) {
       throw new KafkaError(
         'INCONSISTENT_GROUP_PROTOCOL',
@@ -69,14 +69,15 @@ export class ConsumerClassicMembers {
       decision.replyToJoin(requestId, joinGroupFailure(memberId, 'MEMBER_ID_REQUIRED'));
       return;
     }
-    let before = group.member(memberId) ?? newConsumerMember(memberId);
+    let before = group.memberOrNew(memberId);
     let replacedId: string | null = null;
     const existing = groupInstanceId === null ? undefined : group.staticMember(groupInstanceId);
     if (groupInstanceId !== null) {
-      if (!isUnknown) before = checkStaticMember(existing, memberId, groupInstanceId);
+      if (!isUnknown) before = currentMember(group, { memberId, instanceId: groupInstanceId });
       else if (existing !== undefined) {
-        before = this.#groups.replaceStatic(group, existing, memberId, decision);
+        before = successorOf(existing, memberId);
         replacedId = existing.memberId;
+        decision.records.push(...replacementRecords(group, replacedId, before));
       }
     }
     const subscription = subscriptionOf(input);
@@ -288,13 +289,8 @@ function checkMember(
  * and may identify a static member by its instance id alone.
  */
 function leavingMember(group: ConsumerGroup, memberId: string, instanceId: string | null): ConsumerMember {
-  if (instanceId === null) return knownMember(group, memberId);
-  const existing = group.staticMember(instanceId);
-  return checkStaticMember(
-    existing,
-    memberId === '' && existing !== undefined ? existing.memberId : memberId,
-    instanceId,
-  );
+  const holder = memberId === '' && instanceId !== null ? group.staticMember(instanceId) : undefined;
+  return holder ?? currentMember(group, { memberId, instanceId });
 }
 
 function waitsForOthers(group: ConsumerGroup, member: ConsumerMember): boolean {

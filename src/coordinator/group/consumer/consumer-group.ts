@@ -15,6 +15,7 @@ import type { ConsumerGroupMemberMetadataValue } from '../../../wire/schema/cons
 import { LEAVE_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
 import { ModernGroup, type ReconciliationState, reconciliationState } from '../modern/modern-group.ts';
 import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
+import { type ModernRecord, memberTombstones } from '../modern/modern-records.ts';
 import {
   type Assignment,
   assignmentOf,
@@ -357,4 +358,18 @@ function currentAssignmentValue(
     const partitions = [...epochs.keys()].sort((a, b) => a - b);
     return { topicId, partitions, assignmentEpochs: partitions.map((partition) => epochs.get(partition)!) };
   });
+}
+
+/** Returns the records that move a static member and its assignments from `replacedId` to the id of `successor`. */
+export function replacementRecords(
+  group: ConsumerGroup,
+  replacedId: string,
+  successor: ConsumerMember,
+): ModernRecord[] {
+  return [
+    ...memberTombstones(group, replacedId),
+    newMemberRecord(group.groupId, successor),
+    newTargetRecord(group.groupId, successor.memberId, group.target(replacedId)),
+    newCurrentRecord(group.groupId, successor),
+  ];
 }

@@ -26,13 +26,15 @@ import {
 import { newGroupMetadataTombstone } from '../group-records.ts';
 import type { GroupStore } from '../group-store.ts';
 import { isWithinAssignmentInterval } from '../modern/group-times.ts';
-import { heartbeatFailure } from '../modern/heartbeat-errors.ts';
+import { groupNotFoundError, heartbeatFailure, lostGroupError } from '../modern/heartbeat-errors.ts';
 import {
-  checkStaticMember,
+  checkCapacity,
+  currentMember,
+  identifySender,
   JOIN_GROUP_MEMBER_EPOCH,
-  knownMember,
   LEAVE_GROUP_MEMBER_EPOCH,
   LEAVE_GROUP_STATIC_MEMBER_EPOCH,
+  type Sender,
 } from '../modern/member-checks.ts';
 import { finishRemoval, memberKey } from '../modern/membership.ts';
 import { groupMetadataHash } from '../modern/metadata-hash.ts';
@@ -40,18 +42,16 @@ import type { ConsumerGroupRecord } from '../modern/modern-records.ts';
 import { memberTombstones, newEpochRecord } from '../modern/modern-records.ts';
 import { type Assignment, sameNames, sortedUnique, topicPartitionsOf } from '../modern/topic-assignment.ts';
 import { assignors } from './assignors.ts';
-import { checkEpoch, dynamicMember } from './consumer-fencing.ts';
 import {
   ConsumerGroup,
   type ConsumerMember,
-  newConsumerMember,
   newCurrentRecord,
   newMemberRecord,
-  newTargetRecord,
+  replacementRecords,
 } from './consumer-group.ts';
 import type { ConsumerGroupConfig } from './consumer-group-config.ts';
 import { ConsumerRegexes } from './consumer-regexes.ts';
-import { type OwnedPartitions, reconcile, sameCurrentAssignment } from './reconciliation.ts';
+import { type OwnedPartitions, ownsSubsetOf, reconcile, sameCurrentAssignment } from './reconciliation.ts';
 import { computeTarget, type Regexes, subscribedTopicIds, subscribedTopicNames } from './target-assignment.ts';
 
 const sessionKey = (groupId: string, memberId: string) => `consumer session ${memberKey(groupId, memberId)}`;
@@ -81,15 +81,11 @@ export interface Replacement {
 }
 
 /** The state of one member while a request is being handled. */
-export interface Step {
+export interface Step extends Sender<ConsumerMember> {
   readonly group: ConsumerGroup;
   readonly client: GroupClient;
-  /** The member before the request. For a new member, this has default values. */
-  readonly before: ConsumerMember;
   /** The member with the request's changes applied. */
   readonly updated: ConsumerMember;
-  /** The previous member id of a returning static member. */
-  readonly replacedId: string | null;
   readonly owned: OwnedPartitions;
   /**
    * The existing static member, if a joining classic member replaces it. The group may be downgraded if the replaced
@@ -135,21 +131,27 @@ export class ConsumerGroups {
     { input, client, newMemberId }: ConsumerHeartbeatCommand,
     decision: DecisionBuilder,
   ): ConsumerGroupHeartbeatResult {
-    const { groupId } = input;
+    const { groupId, instanceId, memberEpoch } = input;
     const memberId = input.memberId === '' ? newMemberId : input.memberId;
-    const group = this.#getOrCreate(groupId, input.memberEpoch === JOIN_GROUP_MEMBER_EPOCH, decision);
-    this.checkCapacity(group, memberId, input.instanceId);
-    const { before, replacedId } =
-      input.instanceId === null
-        ? { before: dynamicMember(group, memberId, input), replacedId: null }
-        : this.#staticMember(group, memberId, input.instanceId, input, decision);
+    const group = this.#getOrCreate(groupId, memberEpoch === JOIN_GROUP_MEMBER_EPOCH, decision);
+    checkCapacity(group, { memberId, instanceId }, this.#config.groupSizeMax);
+    const { before, replacedId } = identifySender(
+      group,
+      { memberId, instanceId, memberEpoch },
+      {
+        ownsOnlyAssigned: (member) => ownsSubsetOf(input.topicPartitions, member.assigned),
+        // A classic member does not announce that it leaves temporarily.
+        isReplaceable: (holder) => holder.classic !== null,
+      },
+    );
+    if (replacedId !== null) decision.records.push(...replacementRecords(group, replacedId, before));
     const updated = withSubscription(before, input, client);
     const step = { group, client, before, updated, replacedId, owned: input.topicPartitions, replacedByClassic: null };
     const after = this.advance(step, decision);
     this.scheduleSession(groupId, memberId, decision);
     if (this.get(groupId) !== group) this.#upgraded(group, decision);
     const sendsFullAssignment =
-      input.memberEpoch === JOIN_GROUP_MEMBER_EPOCH ||
+      memberEpoch === JOIN_GROUP_MEMBER_EPOCH ||
       (input.rebalanceTimeoutMs !== -1 &&
         (input.subscribedTopicNames !== null || input.subscribedTopicRegex !== null) &&
         input.topicPartitions !== null);
@@ -297,7 +299,7 @@ export class ConsumerGroups {
     const created = new ConsumerGroup(groupId, new SnapshotRegistry());
     if (persisted === undefined) return created;
     if (!joins || persisted.kind !== 'classic') {
-      throw new KafkaError('GROUP_ID_NOT_FOUND', groupNotFoundMessage(groupId, 'consumer', true));
+      throw groupNotFoundError(groupId, 'consumer', true);
     }
     const records = this.#migration.upgrade(groupId);
     decision.records.push(newGroupMetadataTombstone(groupId), ...records);
@@ -310,77 +312,7 @@ export class ConsumerGroups {
     const persisted = this.#store.get(groupId);
     // An offset commit may have created an empty classic group with the same id in the meantime.
     const isLost = persisted === undefined || (persisted.kind === 'classic' && persisted.members.length === 0);
-    if (!isLost || this.#config.rejoinsLostGroups !== true) return;
-    throw new KafkaError('UNKNOWN_MEMBER_ID', `${groupNotFoundMessage(groupId, 'consumer', false)} Rejoin the group.`);
-  }
-
-  /** Enforces `group.consumer.max.size`. A static member that returns with a new member id needs no extra capacity. */
-  checkCapacity(group: ConsumerGroup, memberId: string, instanceId: string | null): void {
-    const { groupSizeMax } = this.#config;
-    const isMember =
-      group.member(memberId) !== undefined || (instanceId !== null && group.staticMember(instanceId) !== undefined);
-    if (group.memberCount >= groupSizeMax && !isMember) {
-      throw new KafkaError(
-        'GROUP_MAX_SIZE_REACHED',
-        `The group is full: it may have at most ${groupSizeMax} members. Remove a member or raise group.consumer.max.size.`,
-      );
-    }
-  }
-
-  #staticMember(
-    group: ConsumerGroup,
-    memberId: string,
-    instanceId: string,
-    input: ConsumerGroupHeartbeatInput,
-    decision: DecisionBuilder,
-  ): { readonly before: ConsumerMember; readonly replacedId: string | null } {
-    const existing = group.staticMember(instanceId);
-    if (input.memberEpoch !== JOIN_GROUP_MEMBER_EPOCH) {
-      const member = checkStaticMember(existing, memberId, instanceId);
-      checkEpoch(member, input);
-      return { before: member, replacedId: null };
-    }
-    const known = group.member(memberId);
-    if (existing === undefined) return { before: known ?? newConsumerMember(memberId), replacedId: null };
-    const hasLeft = existing.memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
-    // The member is joining again because it was fenced or missed its join response. Treat it like a dynamic member.
-    if (existing.memberId === memberId && !hasLeft) return { before: existing, replacedId: null };
-    // The existing member keeps the instance id. Another member can take the id only after the existing member has
-    // left.
-    if (existing.classic === null && !hasLeft) {
-      throw new KafkaError(
-        'UNRELEASED_INSTANCE_ID',
-        `Member ${memberId} cannot use instance id ${instanceId} while member ${existing.memberId} holds it. Stop that consumer, or give each consumer its own group.instance.id.`,
-      );
-    }
-    // Replacing the other member would overwrite this member's assignment and leave its partitions without a consumer.
-    if (known !== undefined && known.instanceId !== instanceId) {
-      throw new KafkaError(
-        'INVALID_REQUEST',
-        `Member ${memberId} did not join with instance id ${instanceId}. Leave the group before changing the instance id.`,
-      );
-    }
-    return { before: this.replaceStatic(group, existing, memberId, decision), replacedId: existing.memberId };
-  }
-
-  /**
-   * Gives a static member a new member id. It keeps its subscription and assignments, so other members are unaffected.
-   */
-  replaceStatic(
-    group: ConsumerGroup,
-    existing: ConsumerMember,
-    memberId: string,
-    decision: DecisionBuilder,
-  ): ConsumerMember {
-    const { groupId } = group;
-    const member: ConsumerMember = { ...existing, memberId, memberEpoch: 0, previousMemberEpoch: 0 };
-    decision.records.push(
-      ...memberTombstones(group, existing.memberId),
-      newMemberRecord(groupId, member),
-      newTargetRecord(groupId, memberId, group.target(existing.memberId)),
-      newCurrentRecord(groupId, member),
-    );
-    return member;
+    if (isLost && this.#config.rejoinsLostGroups === true) throw lostGroupError(groupId, 'consumer');
   }
 
   #leave(input: ConsumerGroupHeartbeatInput, decision: DecisionBuilder): ConsumerGroupHeartbeatResult {
@@ -388,13 +320,9 @@ export class ConsumerGroups {
     const group = this.get(groupId);
     if (group === undefined) {
       this.#checkNotLost(groupId);
-      const exists = this.#store.get(groupId) !== undefined;
-      throw new KafkaError('GROUP_ID_NOT_FOUND', groupNotFoundMessage(groupId, 'consumer', exists));
+      throw groupNotFoundError(groupId, 'consumer', this.#store.get(groupId) !== undefined);
     }
-    const member =
-      instanceId === null
-        ? knownMember(group, memberId)
-        : checkStaticMember(group.staticMember(instanceId), memberId, instanceId);
+    const member = currentMember(group, input);
     if (instanceId !== null && memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH) {
       // The member is expected to return, so it keeps its partitions until its session expires.
       const departed = {

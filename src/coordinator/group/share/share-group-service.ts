@@ -5,7 +5,7 @@ import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { DeletedGroup } from '../commands.ts';
 import type { GroupClient } from '../group-coordinator.ts';
 import { toGroupError } from '../group-coordinator-service.ts';
-import { heartbeatFailure } from '../modern/heartbeat-errors.ts';
+import { checkHeartbeatIds, heartbeatFailure, invalidRequest, type Rejection } from '../modern/heartbeat-errors.ts';
 import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
 import {
   type DescribedShareGroup,
@@ -45,7 +45,7 @@ export class ShareGroupService {
 
   async heartbeat(input: ShareGroupHeartbeatInput, client: GroupClient): Promise<ShareGroupHeartbeatResult> {
     const invalid = validateHeartbeat(input);
-    if (invalid !== null) return heartbeatFailure('INVALID_REQUEST', invalid);
+    if (invalid !== null) return heartbeatFailure(invalid.error, invalid.message);
     const outcome = await this.#options.shards.submit(input.groupId, { kind: 'shareHeartbeat', input, client });
     if (outcome.kind === 'failed') return heartbeatFailure(toGroupError(outcome.error), null);
     if (outcome.value.rebalanced === true) this.rebalanceCount++;
@@ -72,16 +72,17 @@ export class ShareGroupService {
   }
 }
 
-/** Returns the message for an INVALID_REQUEST error, or null if the request is valid. */
-function validateHeartbeat(input: ShareGroupHeartbeatInput): string | null {
-  if (input.memberId.trim() === '') return 'MemberId is blank. Send a member id.';
-  if (input.groupId.trim() === '') return 'GroupId is blank. Set group.id.';
-  if (input.rackId?.trim() === '') return 'RackId is blank. Send the name of a rack, or null.';
+/** Makes the checks that do not depend on the group's state. */
+function validateHeartbeat(input: ShareGroupHeartbeatInput): Rejection | null {
+  const blank = checkHeartbeatIds('share', input);
+  if (blank !== null) return blank;
   if (input.memberEpoch === JOIN_GROUP_MEMBER_EPOCH && (input.subscribedTopicNames ?? []).length === 0) {
-    return 'A joining member needs a subscription. Name at least one topic in SubscribedTopicNames.';
+    return invalidRequest('A joining member needs a subscription. Name at least one topic in SubscribedTopicNames.');
   }
   if (input.memberEpoch < LEAVE_GROUP_MEMBER_EPOCH) {
-    return 'MemberEpoch is out of range. Send the current epoch, or one that joins or leaves the group.';
+    return invalidRequest(
+      'MemberEpoch is out of range. Send the current epoch, or one that joins or leaves the group.',
+    );
   }
   return null;
 }

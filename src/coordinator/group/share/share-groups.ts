@@ -11,14 +11,22 @@
 
 import type { Offset } from '../../../base/flavor.ts';
 import type { Long } from '../../../base/long.ts';
+import { SnapshotRegistry } from '../../../base/timeline-map.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
+import { KafkaError } from '../../../wire/errors.ts';
 import type { DecisionBuilder, GroupResponse, MemberExpiry } from '../commands.ts';
 import type { GroupClient } from '../group-coordinator.ts';
 import { type Departure, memberJoined, memberLeft, type RebalanceTrigger, rebalanceStarted } from '../group-events.ts';
 import type { GroupStore } from '../group-store.ts';
 import { isWithinAssignmentInterval } from '../modern/group-times.ts';
-import { heartbeatFailure } from '../modern/heartbeat-errors.ts';
-import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
+import { groupNotFoundError, heartbeatFailure, lostGroupError } from '../modern/heartbeat-errors.ts';
+import {
+  checkCapacity,
+  currentMember,
+  identifySender,
+  JOIN_GROUP_MEMBER_EPOCH,
+  LEAVE_GROUP_MEMBER_EPOCH,
+} from '../modern/member-checks.ts';
 import { finishRemoval, memberKey } from '../modern/membership.ts';
 import { groupMetadataHash } from '../modern/metadata-hash.ts';
 import type { GroupEpochs } from '../modern/modern-group.ts';
@@ -31,25 +39,23 @@ import {
   topicPartitionsOf,
 } from '../modern/topic-assignment.ts';
 import { assignShares, SHARE_ASSIGNOR_NAME } from './share-assignor.ts';
-import {
-  type DescribedShareGroup,
-  type ShareCommand,
-  type ShareFailure,
-  type ShareGroupHeartbeatInput,
-  type ShareGroupHeartbeatResult,
-  type ShareResult,
-  shareFailure,
+import type {
+  DescribedShareGroup,
+  ShareCommand,
+  ShareGroupHeartbeatInput,
+  ShareGroupHeartbeatResult,
+  ShareResult,
 } from './share-commands.ts';
 import {
   newCurrentRecord,
   newMemberRecord,
   newTargetRecord,
-  type ShareGroup,
+  ShareGroup,
   type ShareMember,
   subscribedNamesOf,
 } from './share-group.ts';
 import type { ShareGroupConfig } from './share-group-config.ts';
-import { findOrNewShareGroup, findShareGroup } from './share-group-lookup.ts';
+import { findShareGroup } from './share-group-lookup.ts';
 import { ShareStateChanges } from './share-state-changes.ts';
 import { hasUnassigned, type SubscribedPartitions, subscribedPartitions } from './share-subscriptions.ts';
 import type { SharedTopic, ShareTopics } from './share-topics.ts';
@@ -84,7 +90,13 @@ export class ShareGroups {
   handle(command: ShareCommand, decision: DecisionBuilder): GroupResponse {
     switch (command.kind) {
       case 'shareHeartbeat':
-        return this.#heartbeat(command.input, command.client, decision);
+        try {
+          return this.#heartbeat(command.input, command.client, decision);
+        } catch (error) {
+          if (!(error instanceof KafkaError)) throw error;
+          decision.discard();
+          return heartbeatFailure(error.error, error.message);
+        }
       case 'shareMemberExpired':
         this.expireMember(command.groupId, command.memberId, decision);
         return null;
@@ -100,15 +112,14 @@ export class ShareGroups {
   ): ShareGroupHeartbeatResult {
     const { groupId, memberId, memberEpoch } = input;
     const group = this.#groupOf(input);
-    if (group.kind === 'failed') return heartbeatFailure(group.error, group.message);
-    const refusal = this.#checkMember(group, input);
-    if (refusal !== null) return heartbeatFailure(refusal.error, refusal.message);
-    const before = group.memberOrNew(memberId);
     if (memberEpoch === LEAVE_GROUP_MEMBER_EPOCH) {
-      this.#remove(group, before, { cause: 'left' }, decision);
+      this.#remove(group, currentMember(group, { memberId }), { cause: 'left' }, decision);
       return { error: 'NONE', errorMessage: null, memberId, memberEpoch, heartbeatIntervalMs: 0, assignment: null };
     }
 
+    checkCapacity(group, { memberId }, this.#config.groupSizeMax);
+    // Partitions are not exclusive, so it does not matter which ones a member with its previous epoch still owns.
+    const { before } = identifySender(group, { memberId, memberEpoch }, { ownsOnlyAssigned: () => true });
     const updated = withSubscription(before, input, client);
     const namesChanged = !sameNames(before.subscribedTopicNames, updated.subscribedTopicNames);
     if (namesChanged || !sameClient(before, updated)) decision.records.push(newMemberRecord(groupId, updated));
@@ -144,34 +155,15 @@ export class ShareGroups {
     };
   }
 
-  #groupOf({ groupId, memberEpoch }: ShareGroupHeartbeatInput): ShareGroup | ShareFailure {
-    if (memberEpoch === JOIN_GROUP_MEMBER_EPOCH) return findOrNewShareGroup(this.#store, groupId);
-    const group = findShareGroup(this.#store, groupId);
-    const isLost = group.kind === 'failed' && this.#config.rejoinsLostGroups && this.#store.get(groupId) === undefined;
-    return isLost ? shareFailure('UNKNOWN_MEMBER_ID', `${group.message} Rejoin the group.`) : group;
-  }
-
-  /** The checks run in Kafka's order. */
-  #checkMember(group: ShareGroup, { memberId, memberEpoch }: ShareGroupHeartbeatInput): ShareFailure | null {
-    const member = group.member(memberId);
-    const { groupSizeMax } = this.#config;
-    if (member === undefined && memberEpoch !== LEAVE_GROUP_MEMBER_EPOCH && group.memberCount >= groupSizeMax) {
-      return shareFailure(
-        'GROUP_MAX_SIZE_REACHED',
-        `The group is full: it may have at most ${groupSizeMax} members. Remove a member or raise group.share.max.size.`,
-      );
-    }
-    if (memberEpoch === JOIN_GROUP_MEMBER_EPOCH) return null;
-    if (member === undefined) {
-      return shareFailure('UNKNOWN_MEMBER_ID', `Group ${group.groupId} has no member ${memberId}. Rejoin the group.`);
-    }
-    // The previous epoch is accepted, because the response that carried the current one may have been lost.
-    const isPrevious = memberEpoch === member.previousMemberEpoch && memberEpoch < member.memberEpoch;
-    if (memberEpoch === LEAVE_GROUP_MEMBER_EPOCH || memberEpoch === member.memberEpoch || isPrevious) return null;
-    return shareFailure(
-      'FENCED_MEMBER_EPOCH',
-      `The member sent epoch ${memberEpoch}, but its current epoch is ${member.memberEpoch} and its previous one was ${member.previousMemberEpoch}. Rejoin the group with epoch 0.`,
-    );
+  /** A group of another type is never converted, even if it is empty. */
+  #groupOf({ groupId, memberEpoch }: ShareGroupHeartbeatInput): ShareGroup {
+    const persisted = this.#store.get(groupId);
+    if (persisted?.kind === 'share') return persisted;
+    if (persisted !== undefined) throw groupNotFoundError(groupId, 'share', true);
+    if (memberEpoch === JOIN_GROUP_MEMBER_EPOCH) return new ShareGroup(groupId, new SnapshotRegistry());
+    throw this.#config.rejoinsLostGroups
+      ? lostGroupError(groupId, 'share')
+      : groupNotFoundError(groupId, 'share', false);
   }
 
   #surveyOf(group: ShareGroup): Survey {

@@ -8,11 +8,17 @@ import { SnapshotRegistry } from '../../../base/timeline-map.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { ClassicGroups } from '../classic/classic-groups.ts';
 import type { DecisionBuilder } from '../commands.ts';
-import { groupNotFoundMessage } from '../group-errors.ts';
 import { type Departure, memberLeft } from '../group-events.ts';
 import { newGroupMetadataTombstone } from '../group-records.ts';
 import type { GroupStore } from '../group-store.ts';
-import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../modern/member-checks.ts';
+import { groupNotFoundError, lostGroupError } from '../modern/heartbeat-errors.ts';
+import {
+  checkCapacity,
+  currentMember,
+  identifySender,
+  JOIN_GROUP_MEMBER_EPOCH,
+  LEAVE_GROUP_STATIC_MEMBER_EPOCH,
+} from '../modern/member-checks.ts';
 import { finishRemoval, memberKey } from '../modern/membership.ts';
 import { isReconciledTo } from '../modern/modern-group.ts';
 import { memberTombstones } from '../modern/modern-records.ts';
@@ -25,10 +31,10 @@ import {
   streamsHeartbeatFailure,
 } from './streams-commands.ts';
 import { eventMember, shutdownRequested } from './streams-events.ts';
-import { currentMember, identifySender } from './streams-fencing.ts';
 import { StreamsGroup } from './streams-group.ts';
 import type { StreamsGroupConfig } from './streams-group-config.ts';
 import { advance, type Heartbeat, type HeartbeatOutcome } from './streams-heartbeat.ts';
+import { runsOnlyAssignedTasks } from './streams-heartbeat-check.ts';
 import { newCurrentRecord, type StreamsMember, sameEndpoint } from './streams-member.ts';
 import { endpointsOf, statusesOf, tasksToSend } from './streams-response.ts';
 import { computeTargets, type ResolvedTopology, TopologyResolver } from './streams-target.ts';
@@ -122,10 +128,11 @@ export class StreamsGroups {
     const { groupId, memberId } = input;
     const isJoining = input.memberEpoch === JOIN_GROUP_MEMBER_EPOCH;
     const group = isJoining ? this.#getOrCreate(groupId, decision) : this.#existing(groupId);
+    if (isJoining) checkCapacity(group, input, this.#config.groupSizeMax);
     const settings = this.#config.settingsOf(groupId);
     const startsDelay = group.memberCount === 0 && settings.initialRebalanceDelayMs > 0 && !this.#delayed.has(groupId);
     const beat: Heartbeat = {
-      ...identifySender(group, input, this.#config.groupSizeMax),
+      ...identifySender(group, input, { ownsOnlyAssigned: (member) => runsOnlyAssignedTasks(input, member) }),
       group,
       input,
       client,
@@ -198,9 +205,9 @@ export class StreamsGroups {
     if (persisted?.kind === 'streams') return persisted;
     // An offset commit may have created an empty classic group with the id of a lost group.
     if (this.#config.rejoinsLostGroups && (persisted === undefined || this.#isEmptyClassic(groupId))) {
-      throw new KafkaError('UNKNOWN_MEMBER_ID', `${groupNotFoundMessage(groupId, 'streams', false)} Rejoin the group.`);
+      throw lostGroupError(groupId, 'streams');
     }
-    throw new KafkaError('GROUP_ID_NOT_FOUND', groupNotFoundMessage(groupId, 'streams', persisted !== undefined));
+    throw groupNotFoundError(groupId, 'streams', persisted !== undefined);
   }
 
   #isEmptyClassic(groupId: string): boolean {

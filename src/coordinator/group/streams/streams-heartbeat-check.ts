@@ -1,51 +1,51 @@
 /** Validates the fields of a StreamsGroupHeartbeat request. The checks of each function run in Kafka's order. */
 
 import { counted } from '../../../base/phrases.ts';
-import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
-import { isBlank } from '../modern/heartbeat-errors.ts';
+import { KafkaError } from '../../../wire/errors.ts';
+import { checkHeartbeatIds, invalidRequest, type Rejection } from '../modern/heartbeat-errors.ts';
 import { JOIN_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../modern/member-checks.ts';
 import { ownedTasksOf, type StreamsHeartbeatInput } from './streams-commands.ts';
 import { reportSizeProblem } from './streams-limits.ts';
-import { TASK_ROLES, taskId } from './tasks.ts';
+import type { StreamsMember } from './streams-member.ts';
+import { listedTasks, TASK_ROLES, taskId } from './tasks.ts';
 import type { ConfiguredTopology } from './topology/configured-topology.ts';
 import { checkChangelogTopics, checkNoSourcePatterns } from './topology/topology.ts';
-
-interface Rejection {
-  readonly error: ErrorName;
-  readonly message: string;
-}
 
 /** Makes the checks that do not depend on the group's state. */
 export function validateStreamsHeartbeat(input: StreamsHeartbeatInput): Rejection | null {
   const { memberEpoch, topology } = input;
   const unsupported = topology && checkNoSourcePatterns(topology);
   if (unsupported !== null) return unsupported;
-  if (isBlank(input.memberId)) return invalid('MemberId is blank. Send a member id.');
-  if (isBlank(input.groupId)) return invalid('GroupId is blank. Set application.id.');
-  if (isBlank(input.instanceId)) return invalid('InstanceId is blank. Send an id, or null for a dynamic member.');
-  if (isBlank(input.rackId)) return invalid('RackId is blank. Send the name of a rack, or null.');
+  const blank = checkHeartbeatIds('streams', input);
+  if (blank !== null) return blank;
   const tooLarge = reportSizeProblem(input);
-  if (tooLarge !== null) return invalid(tooLarge);
+  if (tooLarge !== null) return invalidRequest(tooLarge);
   const lists = [input.activeTasks, input.standbyTasks, input.warmupTasks];
   if (memberEpoch === JOIN_GROUP_MEMBER_EPOCH) {
-    if (input.rebalanceTimeoutMs === -1) return invalid('A joining member must set RebalanceTimeoutMs.');
+    if (input.rebalanceTimeoutMs === -1) return invalidRequest('A joining member must set RebalanceTimeoutMs.');
     if (lists.some((list) => list?.length !== 0)) {
-      return invalid('A joining member runs no tasks. Send empty lists in ActiveTasks, StandbyTasks and WarmupTasks.');
+      return invalidRequest(
+        'A joining member runs no tasks. Send empty lists in ActiveTasks, StandbyTasks and WarmupTasks.',
+      );
     }
-    return topology === null ? invalid('A joining member must send its Topology.') : checkChangelogTopics(topology);
+    return topology === null
+      ? invalidRequest('A joining member must send its Topology.')
+      : checkChangelogTopics(topology);
   }
   if (memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH && input.instanceId === null) {
-    return invalid('Only a static member can leave temporarily. Set InstanceId.');
+    return invalidRequest('Only a static member can leave temporarily. Set InstanceId.');
   }
   if (memberEpoch < LEAVE_GROUP_STATIC_MEMBER_EPOCH) {
-    return invalid(
+    return invalidRequest(
       `MemberEpoch ${memberEpoch} is out of range. Send the current epoch, 0 to join, or -1 or -2 to leave.`,
     );
   }
   if (lists.some((list) => list !== null) && lists.includes(null)) {
-    return invalid('A task-type is missing. Send all of ActiveTasks, StandbyTasks and WarmupTasks, or none.');
+    return invalidRequest('A task-type is missing. Send all of ActiveTasks, StandbyTasks and WarmupTasks, or none.');
   }
-  return topology === null ? null : invalid('Only a joining member sends a Topology. Send null in later heartbeats.');
+  return topology === null
+    ? null
+    : invalidRequest('Only a joining member sends a Topology. Send null in later heartbeats.');
 }
 
 /** Throws if the member reports a task that the topology does not have, or two offsets for one task. */
@@ -74,6 +74,8 @@ export function checkReportedTasks(input: StreamsHeartbeatInput, { status, subto
   }
 }
 
-function invalid(message: string): Rejection {
-  return { error: 'INVALID_REQUEST', message };
+/** Returns false if the heartbeat does not report the member's tasks. */
+export function runsOnlyAssignedTasks(input: StreamsHeartbeatInput, member: StreamsMember): boolean {
+  const owned = ownedTasksOf(input);
+  return owned !== null && [...listedTasks(owned)].every(([task, role]) => member.assigned.get(task) === role);
 }

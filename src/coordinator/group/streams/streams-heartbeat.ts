@@ -13,11 +13,10 @@ import type { DecisionBuilder } from '../commands.ts';
 import type { GroupClient } from '../group-coordinator.ts';
 import { memberJoined, type RebalanceTrigger, rebalanceStarted } from '../group-events.ts';
 import { isWithinAssignmentInterval } from '../modern/group-times.ts';
-import { JOIN_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';
+import { JOIN_GROUP_MEMBER_EPOCH, type Sender } from '../modern/member-checks.ts';
 import { memberTombstones } from '../modern/modern-records.ts';
 import { ownedTasksOf, type StreamsHeartbeatInput } from './streams-commands.ts';
 import { eventMember, topologyBlocked } from './streams-events.ts';
-import type { Sender } from './streams-fencing.ts';
 import type { StreamsGroup } from './streams-group.ts';
 import type { StreamsGroupSettings } from './streams-group-config.ts';
 import { checkReportedTasks } from './streams-heartbeat-check.ts';
@@ -42,7 +41,7 @@ import { reconcile } from './task-reconciliation.ts';
 import type { ConfiguredTopology } from './topology/configured-topology.ts';
 import { isSameTopology, type Topology } from './topology/topology.ts';
 
-export interface Heartbeat extends Sender {
+export interface Heartbeat extends Sender<StreamsMember> {
   readonly group: StreamsGroup;
   readonly input: StreamsHeartbeatInput;
   readonly client: GroupClient;

@@ -3,8 +3,9 @@
  * client chooses, such as subtopologies times partitions. Apache Kafka has no such limits, but with default settings it
  * cannot store a much larger group either, because a heartbeat's records must fit into one batch.
  */
+import type { Rejection } from '../modern/heartbeat-errors.ts';
 import type { StreamsHeartbeatInput } from './streams-commands.ts';
-import { invalidTopology, type Topology, type TopologyError, topologySize } from './topology/topology.ts';
+import { invalidTopology, type Topology, topologySize } from './topology/topology.ts';
 
 /** The limit for the entries of a topology, and for the tasks or offsets in one list of a heartbeat. */
 const ENTRIES_MAX = 100_000;
@@ -13,7 +14,7 @@ const SUBTOPOLOGY_ID_LENGTH_MAX = 255;
 
 const LONG_ID = `A subtopology id has more than ${SUBTOPOLOGY_ID_LENGTH_MAX} characters. Use shorter ids.`;
 
-export function checkTopologySize(topology: Topology): TopologyError | null {
+export function checkTopologySize(topology: Topology): Rejection | null {
   if (topologySize(topology) > ENTRIES_MAX) {
     return invalidTopology(
       `The topology lists more than ${ENTRIES_MAX} subtopologies, topics and configs. Split the application.`,

@@ -5,12 +5,14 @@
  * A description belongs to the group's state object, so it is dropped when the group is deleted or its coordinator
  * moves. The next coordinator asks a member for it again.
  */
+
 import type { Clock } from '../../../../base/clock.ts';
 import type { Offset } from '../../../../base/flavor.ts';
 import type { ErrorName } from '../../../../wire/errors.ts';
 import type { StreamsGroupTopologyDescriptionUpdateRequest } from '../../../../wire/schema/streams-group-topology-description-update.ts';
 import { toGroupError } from '../../group-coordinator-service.ts';
 import type { GroupShards } from '../../group-shards.ts';
+import { invalidRequest } from '../../modern/heartbeat-errors.ts';
 import type { StreamsGroup } from '../streams-group.ts';
 import type { StreamsGroupConfig } from '../streams-group-config.ts';
 import { type DescribedStreamsGroup, describeStreamsGroup } from './described-streams-group.ts';
@@ -120,8 +122,4 @@ export class StreamsDescriptions {
     });
     return outcome.kind === 'done' ? outcome.value : { error: toGroupError(outcome.error), message: null };
   }
-}
-
-function invalidRequest(message: string): DescriptionFailure {
-  return { error: 'INVALID_REQUEST', message };
 }

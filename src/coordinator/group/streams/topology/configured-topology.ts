@@ -2,8 +2,10 @@
  * Resolves a topology against the cluster's topics. The result says how many tasks each subtopology has, or why tasks
  * cannot be assigned yet. It stays valid for as long as the group's metadata hash is unchanged.
  */
+
 import { abbreviatedList, counted } from '../../../../base/phrases.ts';
 import type { MetadataImage } from '../../../../metadata/metadata-image.ts';
+import type { Rejection } from '../../modern/heartbeat-errors.ts';
 import { type ExistingCount, largest, repartitionCounts } from './partition-counts.ts';
 import {
   type InternalTopic,
@@ -13,7 +15,6 @@ import {
   type Subtopology,
   sortedSubtopologies,
   type Topology,
-  type TopologyError,
 } from './topology.ts';
 import { type StreamsStatus, streamsStatus } from './topology-status.ts';
 
@@ -42,7 +43,7 @@ const INPUT_PARTITIONS_MAX = 100_000;
 export function configureTopology(
   topology: Topology,
   image: Pick<MetadataImage, 'topicsByName'>,
-): ConfiguredTopology | TopologyError {
+): ConfiguredTopology | Rejection {
   const defect = structuralDefect(topology);
   // No Kafka Streams client sends such a topology, and Kafka has no specific error code for it.
   if (defect !== null) return { error: 'INVALID_REQUEST', message: `The topology is malformed: ${defect}.` };

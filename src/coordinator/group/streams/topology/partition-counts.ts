@@ -8,10 +8,12 @@
  * The counts must equal Kafka's exactly. Otherwise a group that moves between Ottla and Apache Kafka would find its
  * existing topics incorrectly partitioned.
  */
+
 import { MinHeap } from '../../../../base/min-heap.ts';
 import { abbreviatedList, counted } from '../../../../base/phrases.ts';
 import { javaHashCode } from '../../../partition-for-key.ts';
-import { invalidTopology, type Subtopology, type Topology, type TopologyError } from './topology.ts';
+import type { Rejection } from '../../modern/heartbeat-errors.ts';
+import { invalidTopology, type Subtopology, type Topology } from './topology.ts';
 import { type StreamsStatus, streamsStatus } from './topology-status.ts';
 
 /** Returns the partition count of a topic, or undefined if the topic does not exist. */
@@ -21,7 +23,7 @@ export type ExistingCount = (topic: string) => number | undefined;
 export function repartitionCounts(
   topology: Topology,
   existing: ExistingCount,
-): Map<string, number> | StreamsStatus | TopologyError {
+): Map<string, number> | StreamsStatus | Rejection {
   const subtopologies = inKafkasOrder(topology.subtopologies);
   const topics = subtopologies.flatMap((each) => each.repartitionSourceTopics);
   const specified = new Map(topics.filter((each) => each.partitions !== 0).map((each) => [each.name, each.partitions]));

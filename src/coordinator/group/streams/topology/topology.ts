@@ -2,23 +2,18 @@
  * The topology of a streams group (KIP-1071): the topics that each subtopology reads and writes. It has the same shape in
  * a heartbeat and in the group's record. This file holds the checks that need no metadata.
  */
+
 import { abbreviatedList } from '../../../../base/phrases.ts';
 import { isInternalTopic, topicNameProblem } from '../../../../base/topic-name.ts';
-import type { ErrorName } from '../../../../wire/errors.ts';
 import type { StreamsGroupTopologyValue } from '../../../../wire/schema/streams-group-topology-record.ts';
+import type { Rejection } from '../../modern/heartbeat-errors.ts';
 
 export type Topology = StreamsGroupTopologyValue;
 export type Subtopology = Topology['subtopologies'][number];
 /** A repartition or changelog topic. A partition count or replication factor of 0 means that none was specified. */
 export type InternalTopic = Subtopology['stateChangelogTopics'][number];
 
-/** The reason why a heartbeat with this topology fails. */
-export interface TopologyError {
-  readonly error: ErrorName;
-  readonly message: string;
-}
-
-export function invalidTopology(message: string): TopologyError {
+export function invalidTopology(message: string): Rejection {
   return { error: 'STREAMS_INVALID_TOPOLOGY', message };
 }
 
@@ -61,7 +56,7 @@ export function topologySize({ subtopologies }: Topology): number {
 }
 
 /** Checks the result of `namedTopicsOf`. Kafka does so before it authorizes the topics. */
-export function checkTopicNames(topics: ReadonlySet<string>): TopologyError | null {
+export function checkTopicNames(topics: ReadonlySet<string>): Rejection | null {
   const reserved = [...topics].filter(isInternalTopic);
   if (reserved.length > 0) {
     return invalidTopology(`A topology cannot use the broker's own topics. Remove ${abbreviatedList(reserved)}.`);
@@ -74,7 +69,7 @@ export function checkTopicNames(topics: ReadonlySet<string>): TopologyError | nu
 }
 
 /** Kafka makes this check before any other check of a heartbeat's fields. */
-export function checkNoSourcePatterns({ subtopologies }: Topology): TopologyError | null {
+export function checkNoSourcePatterns({ subtopologies }: Topology): Rejection | null {
   if (subtopologies.every(({ sourceTopicRegex }) => sourceTopicRegex.length === 0)) return null;
   const message =
     'A streams group cannot subscribe by regular expression. Name the source topics, or set group.protocol=classic.';
@@ -82,7 +77,7 @@ export function checkNoSourcePatterns({ subtopologies }: Topology): TopologyErro
 }
 
 /** Kafka makes this check after the other checks of a joining member's fields. */
-export function checkChangelogTopics({ subtopologies }: Topology): TopologyError | null {
+export function checkChangelogTopics({ subtopologies }: Topology): Rejection | null {
   const sized = subtopologies.flatMap((each) => each.stateChangelogTopics).find(({ partitions }) => partitions !== 0);
   if (sized === undefined) return null;
   return invalidTopology(
