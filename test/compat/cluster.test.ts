@@ -4,6 +4,7 @@ import { afterEach, expect, test } from 'vitest';
 import { errorCode } from '../../src/wire/errors.ts';
 import { RawConnection } from '../support/clients/raw-client.ts';
 import { TestCluster } from '../support/clusters/cluster.ts';
+import { until } from '../support/until.ts';
 
 let cluster: TestCluster | null = null;
 let kafka: Kafka;
@@ -22,7 +23,7 @@ afterEach(async () => {
 
 /** Not every broker has heard of a new topic yet. */
 async function metadataOf(admin: Admin, ...topics: string[]) {
-  return until(
+  return untilSuccessful(
     () => admin.fetchTopicMetadata({ topics }),
     () => true,
   );
@@ -38,14 +39,12 @@ async function coordinatorOf(admin: Admin, topic: string, id: string): Promise<n
   return partitions.find(({ partitionId }) => partitionId === partition)!.leader;
 }
 
-/** No answer is none yet: the admin client of kafkajs does not ask another broker when the one that it asked dies. */
-async function until<T>(ask: () => Promise<T>, holds: (answer: T) => boolean): Promise<T> {
-  for (;;) {
-    const answer = await ask().catch(() => null);
-    if (answer !== null && holds(answer)) return answer;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-}
+/** Like `until`, but also repeats a request that fails, as requests do while a broker is down. */
+const untilSuccessful = (request, isDone) =>
+  until(
+    () => request().catch(() => null),
+    (response) => response !== null && isDone(response),
+  );
 
 test('a leader dies under acks=all: nothing acknowledged is lost, and it comes back in sync', async () => {
   const running = await start();
@@ -53,7 +52,7 @@ test('a leader dies under acks=all: nothing acknowledged is lost, and it comes b
   await admin.connect();
   await admin.createTopics({ topics: [{ topic: 't', numPartitions: 1, replicationFactor: 3 }], waitForLeaders: true });
   const partition = async () => (await admin.fetchTopicMetadata({ topics: ['t'] })).topics[0]!.partitions[0]!;
-  await until(partition, ({ isr }) => isr.length === 3);
+  await untilSuccessful(partition, ({ isr }) => isr.length === 3);
   const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 });
   await producer.connect();
   const acknowledged: string[] = [];
@@ -65,9 +64,9 @@ test('a leader dies under acks=all: nothing acknowledged is lost, and it comes b
   const { leader } = await partition();
   await running.killNode(leader);
   for (let i = 0; i < 20; i++) await send(`after-${i}`);
-  await until(partition, (moved) => moved.leader !== leader);
+  await untilSuccessful(partition, (moved) => moved.leader !== leader);
   await running.startNode(leader);
-  await until(partition, ({ isr }) => isr.length === 3);
+  await untilSuccessful(partition, ({ isr }) => isr.length === 3);
   await producer.disconnect();
   await admin.disconnect();
 
@@ -110,7 +109,7 @@ test('a group and a transaction go on when their coordinator dies', async () => 
       consumed.add(message.value!.toString());
     },
   });
-  await until(
+  await untilSuccessful(
     async () => consumed.size,
     (count) => count === 3,
   );
@@ -125,14 +124,14 @@ test('a group and a transaction go on when their coordinator dies', async () => 
   await aborted.send({ topic: 't', messages: [{ value: 'never', partition: 0 }] });
   await aborted.abort();
   await commit(['b0', 'b1', 'b2']);
-  await until(
+  await untilSuccessful(
     async () => consumed.size,
     (count) => count === 6,
   );
   expect([...consumed].sort()).toEqual(['a0', 'a1', 'a2', 'b0', 'b1', 'b2']);
   await running.startNode(coordinator);
   await commit(['c0', 'c1', 'c2']);
-  await until(
+  await untilSuccessful(
     async () => consumed.size,
     (count) => count === 9,
   );
@@ -151,7 +150,7 @@ test('offsets go into a transaction that another broker coordinates than their g
   // These make the internal topics.
   await (await producer.transaction()).abort();
   // The coordinator may not have applied the new topic yet, and this call of kafkajs does not retry NOT_COORDINATOR.
-  await until(
+  await untilSuccessful(
     () => admin.fetchOffsets({ groupId: 'g0', topics: ['t'] }),
     () => true,
   );
@@ -167,7 +166,7 @@ test('offsets go into a transaction that another broker coordinates than their g
     const topics = [{ topic: 't', partitions: [{ partition: 0, offset: '1' }] }];
     await transaction.sendOffsets({ consumerGroupId, topics });
     await transaction.commit();
-    await until(
+    await untilSuccessful(
       async () => (await admin.fetchOffsets({ groupId: consumerGroupId, topics: ['t'] }))[0]?.partitions[0]?.offset,
       (offset) => offset === '1',
     );
@@ -186,7 +185,7 @@ test('every broker takes what only the controller can decide; replicas move; too
     const configs = [{ type: 2, name, configEntries: [{ name: 'retention.ms', value: '1234567' }] }];
     await admin.alterConfigs({ validateOnly: false, resources: configs });
     // The broker hears of it a moment later than the controller that carried it out.
-    await until(
+    await untilSuccessful(
       () => admin.describeConfigs({ includeSynonyms: false, resources: [{ type: 2, name }] }),
       ({ resources }) =>
         resources[0]!.configEntries.some(
@@ -209,22 +208,25 @@ test('every broker takes what only the controller can decide; replicas move; too
   await admin.deleteTopicRecords({ topic: 'by-0', partitions: [{ partition: 0, offset: '1' }] });
   const partitionAssignment = [{ partition: 0, replicas: [3, 2] }];
   await admin.alterPartitionReassignments({ topics: [{ topic: 'by-0', partitionAssignment }] });
-  const moved = await until(partitionOf('by-0'), ({ replicas, isr }) => replicas.length === 2 && isr.includes(3));
+  const moved = await untilSuccessful(
+    partitionOf('by-0'),
+    ({ replicas, isr }) => replicas.length === 2 && isr.includes(3),
+  );
   expect([moved.leader, ...moved.replicas]).toEqual([3, 3, 2]);
   expect((await admin.listPartitionReassignments({})).topics).toEqual([]);
   // A new leader hears a moment later what is committed.
-  await until(
+  await untilSuccessful(
     () => admin.fetchTopicOffsets('by-0'),
     ([offsets]) => offsets?.low === '1' && offsets.high === '3',
   );
 
   const configEntries = [{ name: 'min.insync.replicas', value: '3' }];
   await admin.createTopics({ topics: [{ topic: 'strict', replicationFactor: 3, numPartitions: 1, configEntries }] });
-  await until(partitionOf('strict'), ({ isr }) => isr.length === 3);
+  await untilSuccessful(partitionOf('strict'), ({ isr }) => isr.length === 3);
   await producer.send({ topic: 'strict', acks: -1, messages: [{ value: 'all three' }] });
   const { leader } = await partitionOf('strict')();
   await running.killNode([1, 2, 3].find((id) => id !== leader)!);
-  await until(partitionOf('strict'), ({ isr }) => isr.length === 2);
+  await untilSuccessful(partitionOf('strict'), ({ isr }) => isr.length === 2);
   const once = new Kafka({
     brokers: [running.bootstrap[leader - 1]!],
     logLevel: logLevel.NOTHING,
@@ -237,7 +239,7 @@ test('every broker takes what only the controller can decide; replicas move; too
       (error: { cause?: { type?: string } }) => error.cause?.type,
     );
   // The leader may be the last to hear of it.
-  await until(refusal, (type) => type === 'NOT_ENOUGH_REPLICAS');
+  await untilSuccessful(refusal, (type) => type === 'NOT_ENOUGH_REPLICAS');
   await once.send({ topic: 'strict', acks: 1, messages: [{ value: 'one is enough' }] });
   await once.disconnect();
   await producer.disconnect();

@@ -4,7 +4,7 @@ import { configResourceType } from '../../src/config/config-resource.ts';
 import { Broker, type Cluster } from '../../src/index.ts';
 import { errorCode } from '../../src/wire/errors.ts';
 import { RawConnection, type RawRequest } from '../support/clients/raw-client.ts';
-import { until } from '../support/clusters/process-cluster.ts';
+import { until } from '../support/until.ts';
 
 let cluster: Cluster | null = null;
 

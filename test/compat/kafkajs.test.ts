@@ -4,6 +4,7 @@ import kafkajs, { type Consumer, type EachMessagePayload, type Kafka as KafkaCli
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { compress, decompress } from '../../src/wire/records/compression.ts';
 import { type EmbeddedBroker, fresh, startEmbedded } from '../support/clusters/embedded.ts';
+import { until } from '../support/until.ts';
 
 const { CompressionCodecs, CompressionTypes, ConfigResourceTypes, Kafka, logLevel } = kafkajs;
 
@@ -48,31 +49,23 @@ describe('kafkajs', () => {
     expect(await admin.createTopics({ topics: [{ topic, numPartitions }] })).toBe(true);
   }
 
-  /** A consumer's records as they come; `until` waits for a number of them. */
+  /** Collects a consumer's records. `untilSeen` waits for a number of them. */
   async function collect(
     consumer: Consumer,
     topic: string,
     autoCommit = true,
-  ): Promise<{ seen: EachMessagePayload[]; until(count: number): Promise<void> }> {
+  ): Promise<{ seen: EachMessagePayload[]; untilSeen(count: number): Promise<unknown> }> {
     const seen: EachMessagePayload[] = [];
-    let arrived = (): void => undefined;
     await consumer.subscribe({ topic, fromBeginning: true });
     await consumer.run({
       autoCommit,
       eachMessage: async (payload) => {
         seen.push(payload);
-        arrived();
       },
     });
     return {
       seen,
-      until: (count) =>
-        new Promise((resolve) => {
-          arrived = () => {
-            if (seen.length >= count) resolve();
-          };
-          arrived();
-        }),
+      untilSeen: (count) => until(() => seen.length >= count),
     };
   }
 
@@ -96,11 +89,11 @@ describe('kafkajs', () => {
       const written = await producer.send({ topic, acks: -1, compression, messages });
       expect(written).toMatchObject([{ topicName: topic, partition: 0, errorCode: 0, baseOffset: '0' }]);
 
-      const { seen, until } = await collect(
+      const { seen, untilSeen } = await collect(
         await connected(kafka.consumer({ groupId: fresh('group'), maxWaitTimeInMs: 200 })),
         topic,
       );
-      await until(messages.length);
+      await untilSeen(messages.length);
       expect(
         seen.map(({ message }) => ({
           key: message.key?.toString() ?? null,
@@ -121,16 +114,6 @@ describe('kafkajs', () => {
     const processed = new Set<string>();
     const assignments = new Map<number, readonly number[]>();
     let produced = 0;
-    let changed = (): void => undefined;
-
-    async function until(condition: () => boolean): Promise<void> {
-      await new Promise<void>((resolve) => {
-        changed = () => {
-          if (condition()) resolve();
-        };
-        changed();
-      });
-    }
 
     async function produce(): Promise<void> {
       const messages = Array.from({ length: 60 }, (_, index) => ({
@@ -145,14 +128,12 @@ describe('kafkajs', () => {
       const consumer = await connected(kafka.consumer({ groupId, heartbeatInterval: 100, maxWaitTimeInMs: 200 }));
       consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
         assignments.set(member, payload.memberAssignment[topic] ?? []);
-        changed();
       });
       await consumer.subscribe({ topic, fromBeginning: true });
       await consumer.run({
         autoCommitThreshold: 1,
         eachMessage: async ({ message }) => {
           processed.add(message.value?.toString() ?? '');
-          changed();
         },
       });
       return consumer;
@@ -191,7 +172,7 @@ describe('kafkajs', () => {
 
     const first = await connected(kafka.consumer({ groupId, maxWaitTimeInMs: 200 }));
     const reading = await collect(first, topic, false);
-    await reading.until(10);
+    await reading.untilSeen(10);
     await first.commitOffsets([{ topic, partition: 0, offset: '4', metadata: 'half way' }]);
     const admin = await connected(kafka.admin());
     expect(await admin.fetchOffsets({ groupId, topics: [topic] })).toMatchObject([
@@ -203,7 +184,7 @@ describe('kafkajs', () => {
       { topic, partitions: [{ partition: 0, offset: '6' }] },
     ]);
     const second = await collect(await connected(kafka.consumer({ groupId, maxWaitTimeInMs: 200 })), topic);
-    await second.until(4);
+    await second.untilSeen(4);
     expect(second.seen.map(({ message }) => message.value?.toString())).toEqual(['6', '7', '8', '9']);
   });
 
@@ -218,11 +199,11 @@ describe('kafkajs', () => {
       await transaction.send({ topic, messages: [{ value: `${word} 1` }, { value: `${word} 2` }] });
       await (word === 'dropped' ? transaction.abort() : transaction.commit());
     }
-    const { seen, until } = await collect(
+    const { seen, untilSeen } = await collect(
       await connected(kafka.consumer({ groupId: fresh('group'), maxWaitTimeInMs: 200 })),
       topic,
     );
-    await until(4);
+    await untilSeen(4);
     expect(seen.map(({ message }) => message.value?.toString())).toEqual([
       'kept 1',
       'kept 2',
@@ -272,8 +253,8 @@ describe('kafkajs', () => {
       consumer.on(consumer.events.CRASH, ({ payload }) => reject(payload.error));
     });
     const reader = await connected(kafka.consumer({ groupId: fresh('group'), maxWaitTimeInMs: 200 }));
-    const { seen, until } = await collect(reader, target);
-    await until(values.length);
+    const { seen, untilSeen } = await collect(reader, target);
+    await untilSeen(values.length);
     expect(seen.map(({ message }) => String(message.value))).toEqual(values);
     const admin = await connected(kafka.admin());
     expect(await admin.fetchOffsets({ groupId, topics: [source] })).toMatchObject([

@@ -8,8 +8,9 @@ import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { Broker, type Cluster, type ClusterOptions } from '../../src/index.ts';
 import { RawConnection } from '../support/clients/raw-client.ts';
-import { describeQuorum, until } from '../support/clusters/process-cluster.ts';
+import { describeQuorum } from '../support/clusters/process-cluster.ts';
 import { freePort, freePortRow, temporaryFolder } from '../support/processes.ts';
+import { until } from '../support/until.ts';
 
 const clusters: Cluster[] = [];
 const closed: (() => Promise<unknown>)[] = [];

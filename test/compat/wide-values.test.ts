@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { Broker, type Settings } from '../../src/index.ts';
-import { errorOf, first, PlainClient, until } from '../support/clients/plain-client.ts';
+import { errorOf, first, PlainClient } from '../support/clients/plain-client.ts';
+import { until } from '../support/until.ts';
 import { type WideRecord, wideBatch } from '../support/wide-batches.ts';
 
 const LONG_MAX = 2n ** 63n - 1n;

@@ -5,8 +5,9 @@ import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
-import { ProcessCluster, refusalOf, until } from '../../support/clusters/process-cluster.ts';
+import { ProcessCluster, refusalOf } from '../../support/clusters/process-cluster.ts';
 import { freePort, startProcess, temporaryFolder } from '../../support/processes.ts';
+import { until } from '../../support/until.ts';
 
 const OTHER_CLUSTER_ID = 'AAAAAAAAQ4CAAAAAAAAAAg';
 const folder = temporaryFolder('refusals');

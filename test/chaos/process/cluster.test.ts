@@ -17,9 +17,10 @@ import {
   librdkafkaLoads,
   PARTITIONS,
 } from '../../support/clients/cluster-loads.ts';
-import { type PartitionView, ProcessCluster, until } from '../../support/clusters/process-cluster.ts';
+import { type PartitionView, ProcessCluster } from '../../support/clusters/process-cluster.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 import { prepareJava, preparePython, suiteTitle } from '../../support/toolchain.ts';
+import { until } from '../../support/until.ts';
 
 const java = await prepareJava();
 const python = await preparePython();

@@ -7,6 +7,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { batches, buildBatch, readRecords } from '../../../src/wire/records/records.ts';
 import { type Body, RawConnection } from '../../support/clients/raw-client.ts';
 import { type RunningBroker, startOttla } from '../../support/clusters/brokers.ts';
+import { until } from '../../support/until.ts';
 
 const KEYS = 50;
 const VALUE_SIZE = 2000;
@@ -99,15 +100,6 @@ function cleanedTo(dataPath: string, topic: string): number {
   return Number(new RegExp(`^${topic} 0 (\\d+)$`, 'm').exec(readFileSync(path, 'utf8'))?.[1] ?? 0);
 }
 
-async function until(condition: () => boolean | Promise<boolean>, what: string): Promise<void> {
-  const deadline = performance.now() + WAIT_MS;
-  while (!(await condition())) {
-    if (performance.now() > deadline)
-      throw new Error(`not ${what}: ${readdirSync(broker!.dataPath)}\n${broker!.output()}`);
-    await sleep(20);
-  }
-}
-
 describe('the compaction thread', () => {
   test('compacts while the broker is asked, and again after a restart', { timeout: 4 * WAIT_MS }, async () => {
     broker = await startOttla({ properties: { 'log.cleaner.backoff.ms': '50' } });
@@ -116,7 +108,7 @@ describe('the compaction thread', () => {
     const rounds = 60;
     for (let round = 0; round < rounds; round++) await client.writeRound('t', round);
     const { dataPath } = broker;
-    await until(() => cleanedTo(dataPath, 't') > KEYS * 20, 'it was compacted');
+    await until(() => cleanedTo(dataPath, 't') > KEYS * 20);
     const newest = new Map(Array.from({ length: KEYS }, (_, key) => [`key-${key}`, String(rounds - 1)]));
     const { offsets, last } = await client.readAll('t', rounds * KEYS);
     expect(last).toEqual(newest);
@@ -131,7 +123,7 @@ describe('the compaction thread', () => {
     client = await Client.open(broker);
     const before = cleanedTo(dataPath, 't');
     for (let round = rounds; round < 2 * rounds; round++) await client.writeRound('t', round);
-    await until(() => cleanedTo(dataPath, 't') > before, 'it was compacted again');
+    await until(() => cleanedTo(dataPath, 't') > before);
     for (const key of newest.keys()) newest.set(key, String(2 * rounds - 1));
     expect((await client.readAll('t', 2 * rounds * KEYS)).last).toEqual(newest);
     client.close();
@@ -154,12 +146,12 @@ describe('the compaction thread', () => {
       readdirSync(join(dataPath, `${topic}-0`)).some((name) => name.endsWith('.cleaned'));
     for (const topic of ['deleted', 'kept']) await client.create(topic);
     for (let round = 0; round < 30; round++) await client.writeRound('deleted', round);
-    await until(() => isCleaning('deleted'), 'a cleaning is under way');
+    await until(() => isCleaning('deleted'));
     await client.ask('DeleteTopics', 5, { topicNames: ['deleted'], timeoutMs: WAIT_MS });
-    await until(() => readdirSync(dataPath).every((name) => !name.startsWith('deleted-0')), 'the folder is gone');
+    await until(() => readdirSync(dataPath).every((name) => !name.startsWith('deleted-0')));
 
     for (let round = 0; round < 30; round++) await client.writeRound('kept', round);
-    await until(() => isCleaning('kept'), 'another cleaning is under way');
+    await until(() => isCleaning('kept'));
     client.close();
     await broker.stop();
     expect(readdirSync(join(dataPath, 'kept-0')).filter((name) => /\.(cleaned|swap|deleted)$/.test(name))).toEqual([]);
@@ -174,7 +166,7 @@ describe('the compaction thread', () => {
       await again.ask('IncrementalAlterConfigs', 1, { resources, validateOnly: false });
       if (limit === '1000') await sleep(300);
     }
-    await until(() => cleanedTo(dataPath, 'kept') > 0, 'it was compacted in the end');
+    await until(() => cleanedTo(dataPath, 'kept') > 0);
     again.close();
   });
 });

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
-import { until } from '../../support/clusters/process-cluster.ts';
 import { startProcess } from '../../support/processes.ts';
+import { until } from '../../support/until.ts';
 
 test("an application's KAFKA_ variables do not stop the start, and one that is no setting is named", async () => {
   const environment = { KAFKA_CLIENT_ID: 'shop', KAFKA_COMPRESSION_TYPE: 'gzip' };

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, describe, expect, test } from 'vitest';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
-import { ProcessCluster, until } from '../../support/clusters/process-cluster.ts';
+import { ProcessCluster } from '../../support/clusters/process-cluster.ts';
 import {
   freePort,
   type RunningProcess,
@@ -12,6 +12,7 @@ import {
   startProcess,
   temporaryFolder,
 } from '../../support/processes.ts';
+import { until } from '../../support/until.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const NODE_IDS = [1, 2, 3];

@@ -5,7 +5,6 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { isRunning } from '../../../src/io/process-identity.ts';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
-import { until } from '../../support/clusters/process-cluster.ts';
 import {
   freePort,
   freePortRow,
@@ -14,6 +13,7 @@ import {
   startProcess,
   temporaryFolder,
 } from '../../support/processes.ts';
+import { until } from '../../support/until.ts';
 
 let folder: ReturnType<typeof temporaryFolder>;
 let project: string;

@@ -2,9 +2,10 @@
 
 import { LONG_MAX } from '../../../src/base/long.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { errorOf, first, isCoordinatorStarting, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, isCoordinatorStarting } from '../../support/clients/plain-client.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
 import { createToken, describeTokens, TOKEN_SETTINGS } from '../../support/clients/token-clients.ts';
+import { until } from '../../support/until.ts';
 import { type WideBatchOptions, wideBatch } from '../../support/wide-batches.ts';
 import { GROUP, type Scene, type Texts, TOPIC } from './scene.ts';
 

@@ -6,7 +6,8 @@ import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { Broker, type Cluster } from '../../../src/index.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import { Node } from '../../../src/node.ts';
-import { PlainClient, until } from '../../support/clients/plain-client.ts';
+import { PlainClient } from '../../support/clients/plain-client.ts';
+import { until } from '../../support/until.ts';
 
 export type Texts = Readonly<Record<string, string>>;
 

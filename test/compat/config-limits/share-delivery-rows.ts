@@ -1,9 +1,10 @@
 // The rows of the settings that govern the delivery to share consumers.
 
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { errorOf, first, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first } from '../../support/clients/plain-client.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
 import { acknowledgementBatches } from '../../support/clients/share-client.ts';
+import { until } from '../../support/until.ts';
 import type { Probe } from './probes.ts';
 import type { End, Row, Rows } from './rows.ts';
 import { GROUP, type Scene, TOPIC } from './scene.ts';

@@ -1,6 +1,7 @@
 // The rows of the settings that the group coordinator applies to share groups.
 
-import { errorOf, first, isCoordinatorStarting, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, isCoordinatorStarting } from '../../support/clients/plain-client.ts';
+import { until } from '../../support/until.ts';
 import type { Probe } from './probes.ts';
 import type { Rows } from './rows.ts';
 import { GROUP, TOPIC } from './scene.ts';

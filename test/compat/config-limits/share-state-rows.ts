@@ -1,7 +1,8 @@
 // The rows of the share coordinator's settings.
 
-import { errorOf, first, isCoordinatorStarting, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, isCoordinatorStarting } from '../../support/clients/plain-client.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
+import { until } from '../../support/until.ts';
 import { Outcome, type Probe } from './probes.ts';
 import type { Row, Rows } from './rows.ts';
 import { GROUP, type Scene, TOPIC } from './scene.ts';

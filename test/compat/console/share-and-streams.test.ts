@@ -1,9 +1,10 @@
 import { describe, onTestFinished, test } from 'vitest';
 import { browser, expectTexts, openConsole, rowsOf } from '../../support/clients/browser.ts';
-import { errorOf, until } from '../../support/clients/plain-client.ts';
+import { errorOf } from '../../support/clients/plain-client.ts';
 import { ShareClient } from '../../support/clients/share-client.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
+import { until } from '../../support/until.ts';
 
 /** The raw members send no further heartbeats. */
 const config = { 'group.share.session.timeout.ms': 60_000, 'group.streams.session.timeout.ms': 60_000 };

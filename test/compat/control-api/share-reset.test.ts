@@ -1,10 +1,11 @@
 // Resets under franz-go's share consumer. Its group has share.auto.offset.reset=latest, and it exits on any error.
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { errorOf, first, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
 import { shareOffsets } from '../../support/clients/share-member.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { runOrThrow } from '../../support/processes.ts';
 import { prepareGo, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { until } from '../../support/until.ts';
 
 const go = await prepareGo();
 const ROUNDS = 5;

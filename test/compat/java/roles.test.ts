@@ -8,9 +8,9 @@ import kafkajs, { type Kafka as KafkaClient } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type RunningBroker, startOttla } from '../../support/clusters/brokers.ts';
 import { ControllerQuorum } from '../../support/clusters/controllers.ts';
-import { until } from '../../support/clusters/process-cluster.ts';
 import { freePort, temporaryFolder } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { until } from '../../support/until.ts';
 import { ToolHost, type ToolName } from './tool-host.ts';
 
 const { Kafka, logLevel } = kafkajs;

@@ -1,10 +1,11 @@
 // Share groups survive kill -9, and Apache Kafka replays the records that Ottla wrote for them.
 
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, isCoordinatorStarting, PlainClient } from '../../support/clients/plain-client.ts';
 import { alterShareOffsets, ShareMember, shareOffsets } from '../../support/clients/share-member.ts';
 import { type RunningBroker, startApacheKafka, startOttla } from '../../support/clusters/brokers.ts';
 import { prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { until } from '../../support/until.ts';
 
 const toolchain = await prepareJava();
 const properties = {

@@ -4,10 +4,11 @@
 import { expect } from 'vitest';
 import { buildBatch } from '../../../src/wire/records/records.ts';
 import { acquire, append, configureGroup, createTopic } from '../../support/clients/dead-letters.ts';
-import { errorOf, first, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
 import { type Acknowledge, ShareClient } from '../../support/clients/share-client.ts';
 import type { RunningBroker } from '../../support/clusters/brokers.ts';
+import { until } from '../../support/until.ts';
 
 const PER_ROUND = 4;
 

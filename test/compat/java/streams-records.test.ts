@@ -2,10 +2,11 @@
 // which would leave the whole partition of __consumer_offsets without a coordinator.
 
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, isCoordinatorStarting, PlainClient } from '../../support/clients/plain-client.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
 import { type RunningBroker, startApacheKafka, startOttla } from '../../support/clusters/brokers.ts';
 import { prepareJava, previousRelease, suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { until } from '../../support/until.ts';
 
 const toolchain = await prepareJava();
 const properties = {

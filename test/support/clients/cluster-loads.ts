@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs, { type Kafka as KafkaClient, type KafkaConfig } from 'kafkajs';
 import { expect } from 'vitest';
-import { until } from '../clusters/process-cluster.ts';
 import { type RunningProcess, repositoryPath, startProcess } from '../processes.ts';
 import { type JavaToolchain, programArguments } from '../toolchain.ts';
+import { until } from '../until.ts';
 
 const { Kafka, logLevel } = kafkajs;
 

@@ -1,7 +1,8 @@
 // Dead-letter queues over raw requests, so that the same steps run against Ottla and Apache Kafka.
 
 import { batches, readRecords } from '../../../src/wire/records/records.ts';
-import { errorOf, first, type PlainClient, until } from './plain-client.ts';
+import { until } from '../until.ts';
+import { errorOf, first, type PlainClient } from './plain-client.ts';
 import type { Body } from './raw-client.ts';
 import type { ShareClient, ShareFetched } from './share-client.ts';
 

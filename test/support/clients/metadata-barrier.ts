@@ -1,7 +1,7 @@
 // Apache Kafka answers a change when its controller has it; its broker hears of it a moment later, which on a busy machine is long enough
 // to be seen. A broker takes changes over in their order, so one that shows a later change shows all before it.
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../until.ts';
 import { type Body, RawConnection } from './raw-client.ts';
 
 /** How the groups begin whose settings come and go; nothing else uses such names. */
@@ -11,7 +11,6 @@ const SET = 0;
 const DELETE = 1;
 const name = 'consumer.session.timeout.ms';
 const changed = '50000';
-const TIMEOUT_MS = 30_000;
 let barriers = 0;
 
 /** Resolves when the broker has seen every change that was answered before the call. Leaves nothing but records in the metadata log. */
@@ -42,13 +41,5 @@ export async function metadataBarrier(port: number): Promise<void> {
     await until(async () => (await shown()) !== changed);
   } finally {
     connection.close();
-  }
-}
-
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  const deadlineMs = performance.now() + TIMEOUT_MS;
-  while (!(await holds())) {
-    if (performance.now() > deadlineMs) throw new Error('the broker did not hear of a change');
-    await sleep(10);
   }
 }

@@ -1,8 +1,8 @@
 // The most common requests to a single broker, as methods on one connection. Nothing is retried, and errors are returned by name.
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Long } from '../../../src/base/long.ts';
 import { type ErrorName, errorName } from '../../../src/wire/errors.ts';
+import { until } from '../until.ts';
 import { readWideBatches, type WideBatch } from '../wide-batches.ts';
 import { type Body, RawConnection } from './raw-client.ts';
 
@@ -17,19 +17,6 @@ export function first(body: Body, ...path: readonly string[]): Body {
 
 export function errorOf(body: Body): ErrorName {
   return errorName(body['errorCode'] as number);
-}
-
-/** Repeats `attempt` until `isDone` accepts its result, and throws with the last result if that takes too long. */
-export async function until<T>(attempt: () => Promise<T>, isDone: (result: T) => boolean): Promise<T> {
-  const deadlineMs = Date.now() + PATIENCE_MS;
-  for (;;) {
-    const result = await attempt();
-    if (isDone(result)) return result;
-    if (Date.now() > deadlineMs) {
-      throw new Error(`gave up waiting: ${JSON.stringify(result, (_, v) => (typeof v === 'bigint' ? `${v}` : v))}`);
-    }
-    await sleep(3);
-  }
 }
 
 export class PlainClient {

@@ -3,7 +3,8 @@
 
 import { ACKNOWLEDGE_TYPES, type AcknowledgeType } from '../../../src/share-delivery/acknowledgements.ts';
 import { type ErrorName, errorName } from '../../../src/wire/errors.ts';
-import { errorOf, first, PlainClient, until } from './plain-client.ts';
+import { until } from '../until.ts';
+import { errorOf, first, PlainClient } from './plain-client.ts';
 import type { Body } from './raw-client.ts';
 
 /** A single type applies to the whole range. */

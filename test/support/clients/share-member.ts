@@ -1,7 +1,8 @@
 // A member of a share group that only sends heartbeats, and the admin requests for its group.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorOf, first, isCoordinatorStarting, type PlainClient, until } from './plain-client.ts';
+import { until } from '../until.ts';
+import { errorOf, first, isCoordinatorStarting, type PlainClient } from './plain-client.ts';
 import type { Body } from './raw-client.ts';
 
 /** `client` must be connected to the group's coordinator. */

@@ -146,11 +146,3 @@ export async function moveTo({ ask }: StartedNode, path: string, partition: numb
   });
   return errorName(answer.results[0]!.partitions[0]!.errorCode);
 }
-
-export async function until(holds: () => Promise<boolean>): Promise<void> {
-  for (let tries = 0; tries < 1000; tries++) {
-    if (await holds()) return;
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-  throw new Error('it did not come to pass');
-}

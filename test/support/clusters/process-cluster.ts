@@ -10,6 +10,7 @@ import { describeQuorumRequest, describeQuorumResponse } from '../../../src/wire
 import { metadataRequest, metadataResponse } from '../../../src/wire/schema/metadata.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../../src/wire/schema.ts';
 import { freePortRow, type RunningProcess, startProcess } from '../processes.ts';
+import { until } from '../until.ts';
 import { ottlaMainPath } from './brokers.ts';
 
 export interface QuorumView {
@@ -68,10 +69,6 @@ async function knownPartitions(address: string, topics: readonly string[]): Prom
   return answer.topics.flatMap(({ name, partitions }) =>
     partitions.map((partition) => ({ ...partition, topic: name ?? '' })),
   );
-}
-
-export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await holds())) await sleep(20);
 }
 
 /** A cluster that could not be started, with all that was printed. */

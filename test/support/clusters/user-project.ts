@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path';
 import kafkajs, { type Admin, type Kafka } from 'kafkajs';
 import { expect, onTestFinished } from 'vitest';
 import { type RunningProcess, startProcess, temporaryFolder } from '../processes.ts';
+import { until } from '../until.ts';
 import { ottlaMainPath } from './brokers.ts';
-import { until } from './process-cluster.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 

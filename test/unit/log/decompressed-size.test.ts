@@ -4,7 +4,8 @@ import { Broker } from '../../../src/index.ts';
 import type { CompressionType } from '../../../src/wire/records/record-batch.ts';
 import { RecordStream, recordsOf } from '../../../src/wire/records/record-stream.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { errorOf, first, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
+import { until } from '../../support/until.ts';
 
 const LIMIT = 'max.decompressed.message.bytes';
 /** The bytes of a record besides a value of 64 to 8191 bytes: the key `k`, three lengths, two deltas and two counts. */

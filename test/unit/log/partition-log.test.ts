@@ -17,6 +17,7 @@ import {
   VirtualTime,
 } from '../../support/disks/logs.ts';
 import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
+import { until } from '../../support/until.ts';
 
 const client = { leaderEpoch: 0, origin: 'client' } as const;
 
@@ -86,10 +87,6 @@ function observed(): { fileSystem: FileSystem; counted: Counted; holdSyncs: () =
     Object.defineProperty(fileSystem, name, { value: (...args: unknown[]) => method.apply(inner, args) });
   }
   return { fileSystem, counted, holdSyncs };
-}
-
-async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await new Promise((resolve) => setImmediate(resolve));
 }
 
 describe('appending', () => {

@@ -4,6 +4,7 @@ import { BufferPool } from '../../../src/base/buffer-pool.ts';
 import type { Dispatch } from '../../../src/net/connection.ts';
 import type { Reply } from '../../../src/wire/connection-context.ts';
 import { budgetOf } from '../../support/budgets.ts';
+import { until } from '../../support/until.ts';
 import { CollectingLogger, framed, ManualTime, RawClient, request, startServer, stopServers, textOf } from './fakes.ts';
 
 const PRODUCE = 0;
@@ -27,10 +28,6 @@ function slowDispatch(): { dispatch: Dispatch; waiting: Waiting[] } {
         waiting.push({ text, answer: (reply = [framed(Buffer.from(text))]) => resolve(reply) });
       }),
   };
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 }
 
 /** Long enough for bytes to cross the loopback and be handled. */

@@ -3,15 +3,12 @@ import type { Dispatch } from '../../../src/net/connection.ts';
 import { ServerMemory, SLOW_READER_MS, type SlowReader } from '../../../src/net/server-memory.ts';
 import type { Reply } from '../../../src/wire/connection-context.ts';
 import { budgetOf, SteppedTurns } from '../../support/budgets.ts';
+import { until } from '../../support/until.ts';
 import { framed, ManualTime, memoryOf, RawClient, request, startServer, stopServers, textOf } from './fakes.ts';
 
 const FETCH = 1;
 
 afterEach(stopServers);
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
-}
 
 /** Answers when told to. */
 function slowDispatch(): { dispatch: Dispatch; waiting: { readonly text: string; answer(): void }[] } {

@@ -8,9 +8,9 @@ import {
   type StartedNode,
   startNode,
   stopNodes,
-  until,
 } from '../../support/clusters/jbod-node.ts';
 import { batchOf } from '../../support/disks/logs.ts';
+import { until } from '../../support/until.ts';
 
 afterEach(stopNodes);
 

@@ -1,8 +1,9 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import { errorName } from '../../../src/wire/errors.ts';
-import { produceTo, type StartedNode, startNode, stopNodes, until } from '../../support/clusters/jbod-node.ts';
+import { produceTo, type StartedNode, startNode, stopNodes } from '../../support/clusters/jbod-node.ts';
 import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
+import { until } from '../../support/until.ts';
 
 afterEach(stopNodes);
 

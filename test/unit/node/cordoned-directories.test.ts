@@ -1,16 +1,9 @@
 // A node with a cordoned log directory (KIP-1066).
 import { afterEach, expect, test } from 'vitest';
 import { formatStorage } from '../../../src/quorum/format.ts';
-import {
-  createTopic,
-  moveTo,
-  newDisk,
-  replicasOf,
-  startNode,
-  stopNodes,
-  until,
-} from '../../support/clusters/jbod-node.ts';
+import { createTopic, moveTo, newDisk, replicasOf, startNode, stopNodes } from '../../support/clusters/jbod-node.ts';
 import { seededRandom } from '../../support/disks/logs.ts';
+import { until } from '../../support/until.ts';
 
 afterEach(stopNodes);
 

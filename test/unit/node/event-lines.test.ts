@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { expect, onTestFinished, test } from 'vitest';
 import { Broker, type BrokerOptions } from '../../../src/index.ts';
-import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, isCoordinatorStarting, PlainClient } from '../../support/clients/plain-client.ts';
 import { batchOf } from '../../support/disks/logs.ts';
+import { until } from '../../support/until.ts';
 
 type Line = Readonly<Record<string, unknown>>;
 

@@ -13,10 +13,10 @@ import {
   replicasOf,
   startNode,
   stopNodes,
-  until,
 } from '../../support/clusters/jbod-node.ts';
 import { batchOf, seededRandom } from '../../support/disks/logs.ts';
 import type { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
+import { until } from '../../support/until.ts';
 
 afterEach(stopNodes);
 

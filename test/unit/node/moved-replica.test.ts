@@ -1,7 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
-import { errorOf, first, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
+import { until } from '../../support/until.ts';
 
 test('a fetch that waits on a replica that is reassigned is directed to the new leader', async () => {
   const cluster = await Broker.start({ brokers: 2, port: 0, ephemeral: true });

@@ -8,8 +8,9 @@ import type { BrokerParts } from '../../../src/node/broker.ts';
 import type { NodeOptions } from '../../../src/node/node-options.ts';
 import { Node } from '../../../src/node.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { errorOf, first, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
+import { until } from '../../support/until.ts';
 
 async function open(address: string): Promise<PlainClient> {
   const client = await PlainClient.open(address);

@@ -2,15 +2,9 @@
 import { afterEach, expect, test } from 'vitest';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import { errorName } from '../../../src/wire/errors.ts';
-import {
-  createTopic,
-  newDisk,
-  type StartedNode,
-  startNode,
-  stopNodes,
-  until,
-} from '../../support/clusters/jbod-node.ts';
+import { createTopic, newDisk, type StartedNode, startNode, stopNodes } from '../../support/clusters/jbod-node.ts';
 import { batchOf } from '../../support/disks/logs.ts';
+import { until } from '../../support/until.ts';
 
 afterEach(stopNodes);
 

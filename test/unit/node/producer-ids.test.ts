@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Broker, type BrokerOptions } from '../../../src/index.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { errorOf, until } from '../../support/clients/plain-client.ts';
+import { errorOf } from '../../support/clients/plain-client.ts';
+import { until } from '../../support/until.ts';
 import { CONFIG, clientOf, read, transactionalProducer } from '../control-api/reset/clients.ts';
 
 async function start(options: BrokerOptions & { readonly brokers?: number }) {

@@ -9,10 +9,10 @@ import {
   type StartedNode,
   startNode,
   stopNodes,
-  until,
 } from '../../support/clusters/jbod-node.ts';
 import { batchOf } from '../../support/disks/logs.ts';
 import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
+import { until } from '../../support/until.ts';
 
 afterEach(stopNodes);
 

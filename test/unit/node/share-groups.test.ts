@@ -4,9 +4,10 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { Broker } from '../../../src/index.ts';
 import { Node } from '../../../src/node.ts';
-import { errorOf, first, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
 import { alterShareOffsets, ShareMember, shareOffsets } from '../../support/clients/share-member.ts';
 import { readServerProperties, unpackDataDirectory } from '../../support/disks/data-directory.ts';
+import { until } from '../../support/until.ts';
 
 const config = { 'offsets.topic.num.partitions': '1', 'share.coordinator.state.topic.num.partitions': '3' };
 const subscription = { groupId: 'g', memberId: 'm', subscribedTopicNames: ['t'] };

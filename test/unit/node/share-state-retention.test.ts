@@ -2,8 +2,9 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
-import { first, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { first, PlainClient } from '../../support/clients/plain-client.ts';
 import { alterShareOffsets, shareOffsets } from '../../support/clients/share-member.ts';
+import { until } from '../../support/until.ts';
 
 test("the broker's log.retention.bytes does not delete share state", async () => {
   const config = {

@@ -12,16 +12,9 @@ import type { NodeOptions } from '../../../src/node/node-options.ts';
 import { type Platform, systemPlatform } from '../../../src/node/platform.ts';
 import { Node } from '../../../src/node.ts';
 import type { MetadataQuorum } from '../../../src/quorum/metadata-quorum.ts';
-import {
-  connectTo,
-  createTopic,
-  newDisk,
-  produce,
-  startNode,
-  stopNodes,
-  until,
-} from '../../support/clusters/jbod-node.ts';
+import { connectTo, createTopic, newDisk, produce, startNode, stopNodes } from '../../support/clusters/jbod-node.ts';
 import type { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
+import { until } from '../../support/until.ts';
 
 /** A start has over a hundred operations on the disk. */
 const EVERY_POINT = 7;

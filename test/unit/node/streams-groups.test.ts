@@ -3,8 +3,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { Node } from '../../../src/node.ts';
-import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, isCoordinatorStarting, PlainClient } from '../../support/clients/plain-client.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
+import { until } from '../../support/until.ts';
 
 async function start(...properties: string[]) {
   const file = ['listeners=PLAINTEXT://127.0.0.1:0', 'offsets.topic.num.partitions=1', ...properties].join('\n');

@@ -8,7 +8,7 @@ import { systemPlatform } from '../../../src/node/platform.ts';
 import { Node } from '../../../src/node.ts';
 import { OPERATION_CODES, RESOURCE_TYPE_CODES } from '../../../src/security/authorization/acl-types.ts';
 import { mayManageTokens } from '../../../src/security/tokens/token-access.ts';
-import { errorOf, first, PlainClient, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
 import {
   createToken,
@@ -23,6 +23,7 @@ import {
   user,
 } from '../../support/clients/token-clients.ts';
 import { lastMetadataMs, readServerProperties, unpackDataDirectory } from '../../support/disks/data-directory.ts';
+import { until } from '../../support/until.ts';
 import { wideBatch } from '../../support/wide-batches.ts';
 import { connection } from '../apis/api-fakes.ts';
 import { startTokenCluster, type TokenCluster } from './token-cluster.ts';

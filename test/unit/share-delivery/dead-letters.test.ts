@@ -10,8 +10,9 @@ import {
   lettersIn,
   queueConfigs,
 } from '../../support/clients/dead-letters.ts';
-import { first, until } from '../../support/clients/plain-client.ts';
+import { first } from '../../support/clients/plain-client.ts';
 import { ShareClient } from '../../support/clients/share-client.ts';
+import { until } from '../../support/until.ts';
 
 const config = { 'share.coordinator.state.topic.num.partitions': 1, 'offsets.topic.num.partitions': 1 };
 let shared: Broker;

@@ -4,9 +4,10 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { Broker } from '../../../src/index.ts';
 import { UNKNOWN_PARTITIONS_MAX } from '../../../src/share-delivery/share-sessions.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
-import { errorOf, first, until } from '../../support/clients/plain-client.ts';
+import { errorOf, first } from '../../support/clients/plain-client.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
 import { ShareClient } from '../../support/clients/share-client.ts';
+import { until } from '../../support/until.ts';
 import { readWideBatches } from '../../support/wide-batches.ts';
 
 const briefly = { fields: { maxWaitMs: 20 } };

@@ -11,8 +11,9 @@ import {
   lettersIn,
   queueConfigs,
 } from '../../support/clients/dead-letters.ts';
-import { PlainClient, until } from '../../support/clients/plain-client.ts';
+import { PlainClient } from '../../support/clients/plain-client.ts';
 import { ShareClient } from '../../support/clients/share-client.ts';
+import { until } from '../../support/until.ts';
 
 const STATE_TOPIC = '__share_group_state';
 let cluster: Cluster;

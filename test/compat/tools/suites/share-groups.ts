@@ -1,7 +1,8 @@
 // kafka-share-groups
 
 import { describe, expect, test } from 'vitest';
-import { errorOf, PlainClient, until } from '../../../support/clients/plain-client.ts';
+import { errorOf, PlainClient } from '../../../support/clients/plain-client.ts';
+import { until } from '../../../support/until.ts';
 import { expectSame, onBoth, type Side, type Sides, sortedLines, words } from '../../java/comparison.ts';
 
 const tool = 'kafka-share-groups';

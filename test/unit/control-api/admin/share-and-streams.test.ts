@@ -2,10 +2,11 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Broker } from '../../../../src/index.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
-import { errorOf, isCoordinatorStarting, PlainClient, until } from '../../../support/clients/plain-client.ts';
+import { errorOf, isCoordinatorStarting, PlainClient } from '../../../support/clients/plain-client.ts';
 import type { Body } from '../../../support/clients/raw-client.ts';
 import { ShareClient } from '../../../support/clients/share-client.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { until } from '../../../support/until.ts';
 import { call } from '../http/http-client.ts';
 
 type Kafka = Pick<Broker, 'bootstrapServers'>;

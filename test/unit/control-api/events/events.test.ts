@@ -1,9 +1,10 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { Broker, type EventOptions, type KafkaEvent } from '../../../../src/index.ts';
-import { errorOf, isCoordinatorStarting, PlainClient, until } from '../../../support/clients/plain-client.ts';
+import { errorOf, isCoordinatorStarting, PlainClient } from '../../../support/clients/plain-client.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { batchOf } from '../../../support/disks/logs.ts';
+import { until } from '../../../support/until.ts';
 
 const waitMs = 30_000;
 const messagesOf = (events: readonly KafkaEvent[]): string[] => events.map(({ message }) => message);

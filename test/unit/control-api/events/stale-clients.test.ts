@@ -7,9 +7,10 @@ import { connect, type KafkaEvent } from '../../../../src/index.ts';
 import { systemPlatform } from '../../../../src/node/platform.ts';
 import { Node } from '../../../../src/node.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
-import { errorOf, first, isCoordinatorStarting, until } from '../../../support/clients/plain-client.ts';
+import { errorOf, first, isCoordinatorStarting } from '../../../support/clients/plain-client.ts';
 import { RawConnection } from '../../../support/clients/raw-client.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { until } from '../../../support/until.ts';
 import { CONFIG, clientOf } from '../reset/clients.ts';
 
 const transactionalId = 'tx';

@@ -5,9 +5,9 @@ import { silentLogger } from '../../../../src/base/logger.ts';
 import { EventView, isVisible } from '../../../../src/control-api/events/visibility.ts';
 import { Broker, connect, type KafkaEvent } from '../../../../src/index.ts';
 import { ALL_PERMISSIONS, SUPER_USER_PERMISSIONS } from '../../../../src/security/authorization/permissions.ts';
-import { until } from '../../../support/clients/plain-client.ts';
 import { askBroker } from '../../../support/clients/streams-member.ts';
 import { VirtualTime } from '../../../support/disks/logs.ts';
+import { until } from '../../../support/until.ts';
 import { wireClient } from '../faults/wire-client.ts';
 
 describe('events with an authorizer', () => {

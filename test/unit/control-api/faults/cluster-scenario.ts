@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest';
 import type { Testkit } from '../../../../src/public/testkit.ts';
-import { until } from '../../../support/clients/plain-client.ts';
+import { until } from '../../../support/until.ts';
 import { PATIENT, wireClient } from './wire-client.ts';
 
 export interface FaultCluster {

@@ -4,9 +4,10 @@ import { Broker, connect } from '../../../../src/index.ts';
 import { decodeFrom } from '../../../../src/wire/codec.ts';
 import { errorName } from '../../../../src/wire/errors.ts';
 import { Reader } from '../../../../src/wire/reader.ts';
-import { PlainClient, until } from '../../../support/clients/plain-client.ts';
+import { PlainClient } from '../../../support/clients/plain-client.ts';
 import { encodeBody, schemaOf } from '../../../support/clients/raw-client.ts';
 import { batchOf } from '../../../support/disks/logs.ts';
+import { until } from '../../../support/until.ts';
 import { errorsOf, newTopic, PATIENT, removeFaults, valuesOf, wireClient } from './wire-client.ts';
 
 let kafka: Broker;

@@ -2,7 +2,8 @@
 import { onTestFinished } from 'vitest';
 import type { Testkit } from '../../../../src/index.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
-import { errorOf, first, isCoordinatorStarting, PlainClient, until } from '../../../support/clients/plain-client.ts';
+import { errorOf, first, isCoordinatorStarting, PlainClient } from '../../../support/clients/plain-client.ts';
+import { until } from '../../../support/until.ts';
 
 /** Small internal topics, so that they are created quickly. */
 export const CONFIG = { 'offsets.topic.num.partitions': 3, 'transaction.state.log.num.partitions': 3 };

@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { Broker, type BrokerOptions, connect } from '../../../../src/index.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
-import { errorOf, first, until } from '../../../support/clients/plain-client.ts';
+import { errorOf, first } from '../../../support/clients/plain-client.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
+import { until } from '../../../support/until.ts';
 import { CONFIG, clientOf, fetchFrom, read, transactionalProducer, write } from './clients.ts';
 
 const TOPICS = [

@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Broker, type Testkit } from '../../../../src/index.ts';
-import { errorOf, first, until } from '../../../support/clients/plain-client.ts';
+import { errorOf, first } from '../../../support/clients/plain-client.ts';
 import { createToken, describeTokens, logIn, logInWithToken } from '../../../support/clients/token-clients.ts';
 import { passwordOf } from '../../../support/clusters/secured.ts';
+import { until } from '../../../support/until.ts';
 import { openClient } from './group-members.ts';
 
 const HOUR_MS = 3_600_000;

@@ -1,7 +1,8 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
-import { errorOf, until } from '../../../support/clients/plain-client.ts';
+import { errorOf } from '../../../support/clients/plain-client.ts';
+import { until } from '../../../support/until.ts';
 import { joinClassicGroup, joinConsumerGroup, openClient } from './group-members.ts';
 
 let broker: Broker;

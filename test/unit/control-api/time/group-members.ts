@@ -1,7 +1,8 @@
 // Group members that send only the requests that a test asks for.
 
 import { onTestFinished } from 'vitest';
-import { errorOf, isCoordinatorStarting, PlainClient, until } from '../../../support/clients/plain-client.ts';
+import { errorOf, isCoordinatorStarting, PlainClient } from '../../../support/clients/plain-client.ts';
+import { until } from '../../../support/until.ts';
 
 export async function openClient(address: string): Promise<PlainClient> {
   const client = await PlainClient.open(address);

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
-import { until } from '../../../support/clients/plain-client.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { until } from '../../../support/until.ts';
 import { joinConsumerGroup, openClient } from './group-members.ts';
 
 it('advance, expireMember and from work on `ottla --brokers 3`, also after a broker has lost its memory', async () => {

@@ -4,10 +4,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { LOGIN_MODULE_CLASSES } from '../../../../src/security/sasl/jaas.ts';
-import { first, until } from '../../../support/clients/plain-client.ts';
+import { first } from '../../../support/clients/plain-client.ts';
 import { type Body, encodeRequest, type RawRequest, versionsOf } from '../../../support/clients/raw-client.ts';
 import { batchOf } from '../../../support/disks/logs.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
+import { until } from '../../../support/until.ts';
 import { framed, RawClient } from '../../net/fakes.ts';
 import {
   authenticate,
