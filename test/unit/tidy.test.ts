@@ -52,9 +52,12 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:tls': ['net/'],
   'node:dns': ['net/'],
   'node:dns/promises': ['net/'],
-  'node:fs': ['io/', 'cli/'],
+  // The codecs read their own WebAssembly files, which are no part of a broker's disk.
+  // The console only shows the import in a code example.
+  'node:fs': ['io/', 'cli/', 'wire/records/wasm-module.ts', 'console/topics/snippets.ts'],
   'node:fs/promises': ['io/'],
-  'node:http': ['monitoring/', 'http/', 'control-api/remote/', 'net/http-post.ts'],
+  'node:http': ['monitoring/', 'http/', 'control-api/remote/', 'net/http-get.ts', 'net/http-post.ts'],
+  'node:https': ['control-api/remote/', 'net/http-get.ts', 'net/http-post.ts'],
   'node:child_process': ['cli/', 'io/'],
   'node:timers': [],
   'node:timers/promises': ['base/real-timers.ts'],
@@ -94,15 +97,16 @@ function withoutComments(text: string): string {
   return text.replace(/\/\*[\s\S]*?\*\//g, '').replace(/(^|\s)\/\/.*$/gm, '$1');
 }
 
+/** Any mention of a built-in module counts, because `getBuiltinModule` may be given an expression. */
 function importsOf(text: string): Import[] {
   const found: Import[] = [];
   const pattern =
-    /^(?:import|export)\s+(type\s+)?([^;'"]*?)\s*from\s*'([^']+)'|^import\s+'([^']+)'|\b(?:import|getBuiltinModule)\('([^']+)'\)/gm;
-  for (const [, type, names, from, bare, dynamic] of withoutComments(text).matchAll(pattern)) {
+    /^(?:import|export)\s+(type\s+)?([^;'"]*?)\s*from\s*'([^']+)'|^import\s+'([^']+)'|(?:\bimport|\brequire|\brequireFrom\([^)]*\))\(\s*'([^']+)'|'(node:[\w/]+)'/gm;
+  for (const [, type, names, from, bare, dynamic, builtIn] of withoutComments(text).matchAll(pattern)) {
     const braces = /^\{([\s\S]*)\}$/.exec(names ?? '');
     const typeOnly =
       type !== undefined || (braces !== null && braces[1]!.split(',').every((name) => /^\s*(type\s|$)/.test(name)));
-    found.push({ specifier: from ?? bare ?? dynamic ?? '', typeOnly });
+    found.push({ specifier: from ?? bare ?? dynamic ?? builtIn ?? '', typeOnly });
   }
   return found;
 }
@@ -167,7 +171,7 @@ describe('tidy:', () => {
     const wrong: string[] = [];
     for (const file of sources) {
       for (const { specifier, typeOnly } of file.imports) {
-        const owners = restrictedModules[specifier];
+        const owners = restrictedModules[specifier] ?? restrictedModules[`node:${specifier}`];
         if (owners === undefined || typeOnly) continue;
         if (!owners.some((owner) => file.path === owner || (owner.endsWith('/') && file.path.startsWith(owner)))) {
           wrong.push(`${file.path} imports ${specifier}`);
@@ -175,6 +179,15 @@ describe('tidy:', () => {
       }
     }
     expect(wrong).toEqual([]);
+  });
+
+  it.each([
+    "import { get } from 'node:https';",
+    "const { get } = require('node:https');",
+    "requireFrom(import.meta.url)('node:https');",
+    "process.getBuiltinModule(isSecure ? 'node:https' : other);",
+  ])('finds the module in %s', (code) => {
+    expect(importsOf(code)).toEqual([{ specifier: 'node:https', typeOnly: false }]);
   });
 
   it('nothing reads the clock, throws dice or waits by itself', () => {
