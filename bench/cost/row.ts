@@ -59,8 +59,8 @@ export interface CostRow {
   /** Matches the words that name the limit. A refusal at any size fails the row unless it matches. */
   readonly limit?: RegExp;
   /**
-   * The cases that `npm test` runs. The default is `usual` and `pastLimit`; OTTLA_COST=full and the benchmark run all
-   * cases.
+   * The cases that `npm test` runs. The default is `usual` and `pastLimit`; a shard runs the others, and the
+   * benchmark runs all.
    */
   readonly quick?: readonly Scale[];
   /** Creates the state or the files that the input needs. It is not measured. */
