@@ -76,9 +76,12 @@ function readPropertiesFile(path: string): PropertiesFile {
   try {
     return { path, bytes: readLimited(path, PROPERTIES_BYTES_MAX) };
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const reason =
-      code === 'ENOENT' ? `there is no such file in ${process.cwd()}` : message.replace(`${path} is`, 'it is');
-    throw new ConfigError(`cannot read ${path}: ${reason}`);
+    throw new ConfigError(`cannot read ${path}: ${readProblem(error)}`);
   }
+}
+
+function readProblem(error: unknown): string {
+  const { code, message, limit } = error as NodeJS.ErrnoException & { limit?: string };
+  if (code === 'ENOENT') return `there is no such file in ${process.cwd()}`;
+  return code === 'EFBIG' ? `it is larger than the limit of ${limit} (EFBIG)` : message;
 }

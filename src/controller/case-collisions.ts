@@ -6,11 +6,15 @@ import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
 import { CLUSTER_METADATA_TOPIC, isInternalTopic } from '../base/topic-name.ts';
 import { type ControlFailure, failure } from './control-record.ts';
 
+const DIFFERS_IN_CASE = 'only in case';
+
 /**
- * A fragment of the error message for a case collision. A broker looks for this text to distinguish a case collision
- * from other INVALID_TOPIC_EXCEPTION errors.
+ * Whether the error message in a CreateTopics response reports a case collision. The controller may be on another node,
+ * and the protocol has only the message to distinguish this from other causes of INVALID_TOPIC_EXCEPTION.
  */
-export const DIFFERS_IN_CASE = 'only in case';
+export function isCaseCollision(errorMessage: string): boolean {
+  return errorMessage.includes(DIFFERS_IN_CASE);
+}
 
 export class CaseCollisions {
   /** The names of all topics, by their lower-case form. */

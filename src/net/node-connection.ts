@@ -28,6 +28,7 @@ import {
   NodeVersionError,
   type NodeVersions,
   type SendOptions,
+  type Unavailability,
 } from '../wire/node-client.ts';
 import type { Reader } from '../wire/reader.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../wire/schema/api-versions.ts';
@@ -201,7 +202,9 @@ export class NodeConnection implements NodeClient {
   #connect(): void {
     const { host, port, openSocket, requestTimeoutMs, timer } = this.#options;
     this.#decoder = new FrameDecoder(FRAME_SIZE_MAX);
-    this.#setup = timer.schedule(requestTimeoutMs, () => this.#failed(`no connection within ${requestTimeoutMs} ms`));
+    this.#setup = timer.schedule(requestTimeoutMs, () =>
+      this.#failed(`no connection within ${requestTimeoutMs} ms`, { isConnectTimeout: true }),
+    );
     let current = true;
     const socket = openSocket(
       { host, port },
@@ -215,7 +218,7 @@ export class NodeConnection implements NodeClient {
           if (current) this.#onData(chunk);
         },
         closed: (reason, isRefused) => {
-          if (current) this.#failed(reason, isRefused);
+          if (current) this.#failed(reason, { isRefused });
         },
       },
     );
@@ -346,7 +349,7 @@ export class NodeConnection implements NodeClient {
   }
 
   /** Closes the failed connection and sets the reconnect backoff. */
-  #failed(reason: string, isRefused = false): void {
+  #failed(reason: string, cause: Partial<Unavailability> = {}): void {
     const { clock, random, reconnectBackoffMs, reconnectBackoffMaxMs } = this.#options;
     const backoffMs = Math.min(reconnectBackoffMaxMs, reconnectBackoffMs * 2 ** Math.min(this.#failedAttempts, 30));
     this.#failedAttempts++;
@@ -354,16 +357,16 @@ export class NodeConnection implements NodeClient {
     const spread = 0.8 + (0.4 * random.nextInt(1000)) / 1000;
     this.#notBeforeMs = clock.monotonicMs() + backoffMs * spread;
     this.#options.logger.debug('the connection to another node failed', { node: this.#address, reason });
-    this.#disconnect(reason, isRefused);
+    this.#disconnect(reason, cause);
   }
 
-  #disconnect(reason: string, isRefused = false): void {
+  #disconnect(reason: string, cause: Partial<Unavailability> = {}): void {
     this.#setup?.cancel();
     this.#setup = null;
     this.#socket?.destroy();
     this.#socket = null;
     this.#versions = null;
-    const error = this.#unavailable(reason, isRefused);
+    const error = this.#unavailable(reason, cause);
     const lost = [
       ...this.#inFlight.splice(0).flatMap(({ request }) => (request === null ? [] : [request])),
       ...this.#waiting,
@@ -374,8 +377,15 @@ export class NodeConnection implements NodeClient {
     for (const { reject } of waiters) reject(error);
   }
 
-  #unavailable(reason: string, isRefused = false): NodeUnavailableError {
-    return new NodeUnavailableError(`no response from ${this.#address}: ${reason}`, { isRefused });
+  #unavailable(
+    reason: string,
+    { isRefused = false, isConnectTimeout = false }: Partial<Unavailability> = {},
+  ): NodeUnavailableError {
+    return new NodeUnavailableError(`no response from ${this.#address}: ${reason}`, {
+      isRefused,
+      isConnectTimeout,
+      reason,
+    });
   }
 }
 

@@ -4,7 +4,7 @@ import type { SaslLogin } from '../security/sasl/client/sasl-login.ts';
 import type { NodeSocketFactory, SocketAddress } from './node-socket.ts';
 import { saslSockets } from './sasl-sockets.ts';
 import type { ClientTls } from './tls-context.ts';
-import { describeServerAlert } from './tls-refusals.ts';
+import { describeServerAlert, isAlert } from './tls-refusals.ts';
 
 export interface ClientSecurity {
   /** Returns the TLS settings. It is called for each connection, because the key store and trust store can change. */
@@ -17,6 +17,8 @@ export interface SecurityFailure {
   readonly layer: 'tls' | 'sasl';
   readonly address: SocketAddress;
   readonly reason: string;
+  /** Whether the server ended the handshake with a TLS alert, as it does when it rejects the client's certificate. */
+  readonly isServerAlert?: boolean;
 }
 
 export interface SecuredSocketOptions extends ClientSecurity {
@@ -51,7 +53,8 @@ function tlsSockets(tls: () => ClientTls, { openSocket, onFailure }: SecuredSock
   const resetCounts = new Map<string, number>();
   return ({ host, port }, events) => {
     const key = `${host}:${port}`;
-    const fail = (reason: string): void => onFailure({ layer: 'tls', address: { host, port }, reason });
+    const fail = (reason: string, isServerAlert = false): void =>
+      onFailure({ layer: 'tls', address: { host, port }, reason, isServerAlert });
     const settings = tls();
     let isConnected = false;
     return openSocket(
@@ -70,7 +73,7 @@ function tlsSockets(tls: () => ClientTls, { openSocket, onFailure }: SecuredSock
           if (resetCount >= RESETS_OF_A_PLAINTEXT_LISTENER) fail('it closes every TLS handshake, and may not use TLS');
           // In TLS 1.3, a server's rejection of the client certificate arrives only after the handshake has completed.
           else if (error !== undefined && isTlsError(error))
-            fail(`TLS failed: ${describeServerAlert(reason, settings.context)}`);
+            fail(`TLS failed: ${describeServerAlert(reason, settings.context)}`, isAlert(reason));
           events.closed(reason, isRefused, error);
         },
       },

@@ -51,6 +51,11 @@ export function explainRefusal(transport: Socket, context: TlsContext): void {
   });
 }
 
+/** Whether OpenSSL's text for a TLS error reports an alert from the peer. */
+export function isAlert(text: string): boolean {
+  return /^(ssl|tls)\S* alert /.test(text);
+}
+
 /** Whether the text of a TLS error is an alert with which a peer refuses a certificate, or the lack of one. */
 export function isCertificateAlert(text: string): boolean {
   return /^\S+ alert .*(certificate|unknown ca|access denied)/.test(text);

@@ -49,15 +49,27 @@ export interface NodeClient {
   close(): void;
 }
 
+export interface Unavailability {
+  readonly isRefused: boolean;
+  readonly isConnectTimeout?: boolean;
+  readonly reason?: string;
+}
+
 /** The connection failed, the request timed out, or the response could not be decoded. */
 export class NodeUnavailableError extends Error {
   override name = 'NodeUnavailableError';
   /** Whether the connection was refused: the host is reachable, but no process listens on the port. */
   readonly isRefused: boolean;
+  /** Whether the connection was not ready for requests within the request timeout. */
+  readonly isConnectTimeout: boolean;
+  /** What went wrong, for a caller that names the node itself. Defaults to the message. */
+  readonly reason: string;
 
-  constructor(message: string, { isRefused }: { readonly isRefused: boolean }) {
+  constructor(message: string, { isRefused, isConnectTimeout = false, reason = message }: Unavailability) {
     super(message);
     this.isRefused = isRefused;
+    this.isConnectTimeout = isConnectTimeout;
+    this.reason = reason;
   }
 }
 

@@ -2,7 +2,7 @@
 
 import type { Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
-import { DIFFERS_IN_CASE } from '../../controller/case-collisions.ts';
+import { isCaseCollision } from '../../controller/case-collisions.ts';
 import type { Controller } from '../../controller/controller.ts';
 import { type ErrorName, errorName, errors, KafkaError } from '../../wire/errors.ts';
 import type { RequestContext } from '../handler.ts';
@@ -88,7 +88,7 @@ export class AutoTopics implements AutoTopicCreation {
         topics: topics.slice(0, LOGGED_TOPICS_MAX),
         error: String(error),
       });
-      if (error instanceof TopicCreationError && error.message.includes(DIFFERS_IN_CASE)) return new Set([error.topic]);
+      if (error instanceof TopicCreationError && isCaseCollision(error.reason)) return new Set([error.topic]);
     }
     return new Set();
   }

@@ -54,7 +54,7 @@ function readFile(path: string): Buffer {
   try {
     return readLimited(path, PROPERTIES_BYTES_MAX);
   } catch (error) {
-    throw new ConfigError(readFailure(error).replace("The broker's user", 'This user'));
+    throw new ConfigError(readFailure(error, 'This user'));
   }
 }
 

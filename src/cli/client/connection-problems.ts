@@ -14,6 +14,9 @@ import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/s
 import { invocation } from '../invocation.ts';
 import type { ClientProperties } from './client-properties.ts';
 
+/** The system error codes for a host that cannot be resolved or reached. Node.js puts them in its messages. */
+const NO_ROUTE_CODES = /ENOTFOUND|EAI_AGAIN|UNREACH/;
+
 export interface Probes {
   readonly properties: ClientProperties;
   /** Returns a connection with the TLS and SASL settings of the properties file. */
@@ -48,7 +51,7 @@ export async function bootstrapProblem(
   const noResponse = unreachable(
     `No Kafka broker responds at ${formatEndpoint(address)}: ${reasonOf(failure)}. Check the address in --bootstrap.`,
   );
-  if (/no connection within|ENOTFOUND|EAI_AGAIN|UNREACH/.test(failure.error.message)) return noResponse;
+  if (failure.error.isConnectTimeout || NO_ROUTE_CODES.test(failure.error.reason)) return noResponse;
   if (security === null && (await succeeds(probes.configured(address).versions()))) {
     const mechanisms = sasl === null ? await saslMechanismsOf(probes.configured(address)) : null;
     if (mechanisms === null) return null;
@@ -69,7 +72,7 @@ export async function bootstrapProblem(
     );
   }
   if (security === null) return noResponse;
-  const isClientRejected = /(^TLS failed: |\()(ssl|tls)\S* alert /.test(security.reason);
+  const isClientRejected = security.isServerAlert === true;
   return new TestkitError(
     isClientRejected ? 'OTTLA_NOT_AUTHENTICATED' : 'OTTLA_UNREACHABLE',
     `Cannot connect to ${formatEndpoint(address)}. ${reasonOf(failure)}. ` +
@@ -95,7 +98,7 @@ export async function advertisedProblem(
     .send({ request: metadataRequest, response: metadataResponse }, { body: { topics: [] } })
     .catch(() => null);
   if (metadata === null) return null;
-  const hasTimedOut = failure.error.message.includes('no connection within');
+  const hasTimedOut = failure.error.isConnectTimeout;
   const candidates = metadata.body.brokers.filter((broker) => !hasTimedOut || formatEndpoint(broker) !== failed);
   if (await succeeds(Promise.any(candidates.map((broker) => probes.configured(broker).versions())))) return null;
   return unreachable(
@@ -122,7 +125,7 @@ function settingsAdvice(path: string | null, protocol: string): string {
 
 function reasonOf({ error, security }: FailedAddress): string {
   if (error.isRefused) return 'the connection was refused';
-  return (security?.reason ?? error.message.replace(/^no response from \S+ /, '')).replace(/\.$/, '');
+  return (security?.reason ?? error.reason).replace(/\.$/, '');
 }
 
 function unreachable(message: string): TestkitError {

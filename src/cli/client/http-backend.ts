@@ -2,7 +2,7 @@
 import { systemTimer } from '../../base/system.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import type { Endpoint } from '../../config/listeners.ts';
-import { ApiClient } from '../../control-api/remote/api-client.ts';
+import { ApiClient, InterruptedCallError } from '../../control-api/remote/api-client.ts';
 import { remoteBackend } from '../../control-api/remote/remote-backend.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Backend } from '../../public/operations.ts';
@@ -38,7 +38,7 @@ export function httpBackend({ bootstrap, properties: { tls, sasl }, session }: H
       if (error.code !== 'OTTLA_UNREACHABLE' && error.code !== 'OTTLA_NOT_AUTHENTICATED') throw error;
       // HTTP shares the Kafka port and its settings. If those are wrong, a Kafka request aborts the session with the
       // same explanation that the other commands give.
-      if (!error.message.includes('may have been applied')) await session.client.metadata([]).catch(() => null);
+      if (!(error instanceof InterruptedCallError)) await session.client.metadata([]).catch(() => null);
       throw session.signal.aborted ? session.signal.reason : error;
     }
   };

@@ -2,6 +2,7 @@
 import { type Command, Option } from 'commander';
 import { errorMessage } from '../../base/error-text.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
+import { PollTimeoutError } from '../../client/admin/polling.ts';
 import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
 import { formatDuration } from '../../control-api/time/duration.ts';
@@ -110,10 +111,7 @@ async function waitUntilMet(
       if (!(error instanceof TestkitError) || error.code !== 'OTTLA_TIMEOUT') throw error;
       if (restMs > WAIT_MAX_MS) continue;
       // The call knows only the part of --timeout that was left for it.
-      throw new TestkitError(
-        error.code,
-        error.message.replace(/(?<=^Timed out after )\d+ ms/, formatDuration(limitMs)),
-      );
+      throw error instanceof PollTimeoutError ? error.after(formatDuration(limitMs)) : error;
     }
   }
 }

@@ -18,6 +18,20 @@ export interface Poll {
   check(): Promise<string | null>;
 }
 
+export class PollTimeoutError extends TestkitError {
+  readonly #detail: string;
+
+  constructor(duration: string, detail: string) {
+    super('OTTLA_TIMEOUT', `Timed out after ${duration} ${detail}`);
+    this.#detail = detail;
+  }
+
+  /** Returns the same failure with another duration, for a caller that waited in several calls. */
+  after(duration: string): PollTimeoutError {
+    return new PollTimeoutError(duration, this.#detail);
+  }
+}
+
 /** Rejects with OTTLA_TIMEOUT on time, even if a broker does not respond to the check that is in flight. */
 export async function pollUntil(session: ClientSession, { goal, timeoutMs, check }: Poll): Promise<void> {
   const { clock, timer } = session;
@@ -25,10 +39,7 @@ export async function pollUntil(session: ClientSession, { goal, timeoutMs, check
   const expired = new AbortController();
   let seen: string | null = null;
   const timeoutError = (): TestkitError =>
-    new TestkitError(
-      'OTTLA_TIMEOUT',
-      `Timed out after ${timeoutMs} ms waiting for ${goal}. ${seen ?? 'A broker did not respond.'}`,
-    );
+    new PollTimeoutError(`${timeoutMs} ms`, `waiting for ${goal}. ${seen ?? 'A broker did not respond.'}`);
   const expireAfter = (delayMs: number) => timer.schedule(delayMs, () => expired.abort(timeoutError()));
 
   let expiry = expireAfter(timeoutMs + FIRST_CHECK_GRACE_MS);

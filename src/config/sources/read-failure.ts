@@ -1,5 +1,5 @@
 /** Explains in one sentence why a file that a setting names could not be read. */
-export function readFailure(error: unknown): string {
+export function readFailure(error: unknown, user = "The broker's user"): string {
   const { code, limit } = (error ?? {}) as { code?: string; limit?: string };
   switch (code) {
     case 'ENOENT':
@@ -13,7 +13,7 @@ export function readFailure(error: unknown): string {
       return `The file is too large${limit === undefined ? '' : `: the limit is ${limit}`}.`;
     case 'EACCES':
     case 'EPERM':
-      return "The broker's user has no permission to read the file.";
+      return `${user} has no permission to read the file.`;
     default:
       return `The file cannot be read${code === undefined ? '' : ` (${code})`}.`;
   }

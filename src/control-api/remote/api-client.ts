@@ -26,6 +26,9 @@ const CONNECT_HINTS: OptionHints = {
   login: '{ username, password }',
 };
 
+/** The connection failed after a call that changes something was sent, so the change may have been applied. */
+export class InterruptedCallError extends TestkitError {}
+
 export class ApiClient {
   readonly #options: ApiClientOptions;
   readonly #hints: OptionHints;
@@ -63,7 +66,7 @@ export class ApiClient {
           const message =
             `The connection to ${formatEndpoint(target.address)} failed during the call (${result.error.message}). ` +
             'The call may have been applied, so it was not repeated.';
-          throw new TestkitError('OTTLA_UNREACHABLE', message, { cause: result.error });
+          throw new InterruptedCallError('OTTLA_UNREACHABLE', message, { cause: result.error });
         }
         failures.push(() => explainFailure(target, result, this.#hints));
         continue;
