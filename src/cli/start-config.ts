@@ -1,19 +1,13 @@
 /** Builds a node's configuration from the command line, the environment and the properties file. */
-import { existsSync } from 'node:fs';
 import { ConfigError } from '../config/config-key.ts';
 import { type BoundListener, loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../config/node-config.ts';
 import { PROPERTIES_BYTES_MAX, type PropertiesFile } from '../config/sources/properties-file.ts';
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import { readLimited } from '../io/limited-read.ts';
 import { providerAccess } from '../io/regular-file.ts';
+import { isFormatted } from '../local/formatted-directory.ts';
 import { LocalSecurity, placeOfNode } from '../local/local-security.ts';
-import { META_PROPERTIES } from '../log/directory/directory-files.ts';
-import { CLUSTER_FILE } from '../quorum/directory-contents.ts';
 import type { StartCommand } from './command-line.ts';
-
-export function isFormatted(path: string): boolean {
-  return existsSync(`${path}/${META_PROPERTIES}`) || existsSync(`${path}/${CLUSTER_FILE}`);
-}
 
 /** For a cluster, `config` is what all its brokers have in common. Rejects with ConfigError or StartError. */
 export async function loadStartConfig(command: StartCommand): Promise<{ config: NodeConfig; security: LocalSecurity }> {

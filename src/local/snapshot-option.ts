@@ -7,6 +7,7 @@ import { StartError } from '../node/public-errors.ts';
 import { downloadOf } from '../public/snapshot-origins.ts';
 import type { ExportedSnapshot, Snapshot } from '../public/snapshots.ts';
 import { invalidOption } from './checked-options.ts';
+import { isFormatted } from './formatted-directory.ts';
 
 /** Returns the content to copy into brokers with these IDs. Rejects with StartError. */
 export async function snapshotOption(
@@ -39,8 +40,8 @@ async function storedSnapshot(from: Snapshot | ExportedSnapshot): Promise<Stored
 }
 
 /** Throws StartError if one of the directories already belongs to a broker or a cluster. */
-export function refuseCopyInto(directories: readonly string[], isFormatted: (path: string) => boolean): void {
-  const used = directories.find((path) => isFormatted(path));
+export function refuseCopyInto(directories: readonly string[]): void {
+  const used = directories.find(isFormatted);
   if (used === undefined) return;
   throw invalidOption(
     `'from' needs a new data directory, but ${used} already has data. Choose another dataDir, use ephemeral: true, or ` +

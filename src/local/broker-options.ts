@@ -1,0 +1,123 @@
+/** The options of `Broker.start`. The package publishes this module's declarations, so it imports only published types. */
+import type { LogSink } from '../base/logger.ts';
+import type { Policies } from '../controller/policies.ts';
+import type { NewRecord } from '../public/records.ts';
+import type { ExportedSnapshot, Snapshot } from '../public/snapshots.ts';
+import type { AuthorizerFunction } from '../security/authorization/authorization-request.ts';
+
+/**
+ * Kafka settings by name, such as `{ 'num.partitions': 3 }`. Numbers and booleans are converted to strings, and entries
+ * whose value is `undefined` are ignored.
+ */
+export type Settings = Readonly<Record<string, string | number | boolean | undefined>>;
+
+/** A topic to create during startup. If the topic already exists, it is left unchanged. */
+export interface BrokerTopic {
+  readonly name: string;
+  /** The number of partitions. Defaults to the broker's `num.partitions`. */
+  readonly partitions?: number;
+  /** The replication factor. Defaults to the broker's `default.replication.factor`. */
+  readonly replicas?: number;
+  /** Topic-level settings, such as `{ 'cleanup.policy': 'compact' }`. */
+  readonly configs?: Settings;
+  /**
+   * Records to write before `Broker.start` resolves, in the form that `produce` takes. They are written only if the topic
+   * has never had a record, so a restart does not repeat them. `reset()` restores them.
+   */
+  readonly records?: readonly NewRecord[];
+}
+
+/** A user who can log in with SASL. It has the same fields as the `sasl` option of kafkajs. */
+export interface BrokerUser {
+  /** It consists of letters, digits and the characters `_ . @ + -`. */
+  readonly username: string;
+  /** It may contain any character except NUL. */
+  readonly password: string;
+}
+
+/** The options of `Broker.start` for a single broker. Unknown options are rejected. */
+export interface BrokerOptions {
+  /** The port to listen on. Pass 0 to pick a free port, and read it from `bootstrapServers`. Defaults to 9092. */
+  readonly port?: number;
+  /** The address to listen on. Defaults to `127.0.0.1`. */
+  readonly host?: string;
+  /**
+   * Keeps all data in memory. No files are written, and the data is discarded by `stop()`. Cannot be combined with
+   * `dataDir`. Defaults to `false`.
+   */
+  readonly ephemeral?: boolean;
+  /**
+   * The directory that holds the data. It is created and formatted on first use, and its data survives restarts.
+   * Cannot be combined with `ephemeral`. Defaults to `./data`.
+   */
+  readonly dataDir?: string;
+  /**
+   * The Apache Kafka release whose feature levels new data gets, such as `'4.4'`. An ephemeral broker defaults to the
+   * newest release. A `dataDir` defaults to `'4.3'`, so that Apache Kafka 4.3 can take it over. `Broker.start` rejects
+   * if `dataDir` already has the levels of another release; `kafka-features.sh upgrade` raises those.
+   */
+  readonly releaseVersion?: string;
+  /**
+   * Broker settings under their Kafka names, such as `{ 'num.partitions': 3 }`. An unknown name or an invalid value
+   * makes `Broker.start` reject with a `ConfigError`.
+   */
+  readonly config?: Settings;
+  /**
+   * Encrypts all connections with TLS. Clients must trust `Broker.caCertificate`, which is generated on first use
+   * and kept in `dataDir`. Defaults to `false`.
+   */
+  readonly tls?: boolean;
+  /** Requires every client to log in as one of these users, with SASL PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. */
+  readonly users?: readonly BrokerUser[];
+  /**
+   * Enforces ACLs. The first of `users` is a super user, and the others can do nothing until an ACL allows it. Defaults
+   * to `false`.
+   */
+  readonly acl?: boolean;
+  /**
+   * Decides whether a client may perform an operation. It takes the place of ACLs or of a Java class in
+   * `authorizer.class.name`. It is not called for `super.users`, or for the requests that the brokers of a cluster send
+   * each other. Cannot be combined with `acl`.
+   */
+  readonly authorizer?: AuthorizerFunction;
+  /** Topics to create before `Broker.start` resolves. */
+  readonly topics?: readonly BrokerTopic[];
+  /**
+   * Starts as a copy of a snapshot, with the same topics, configs, records, offsets and committed group offsets.
+   * `reset()` returns to it. Its topics replace those of the same name in `topics`. A `dataDir` must be new. A
+   * snapshot has no feature levels, so the copy gets those of `releaseVersion`.
+   */
+  readonly from?: Snapshot | ExportedSnapshot;
+  /**
+   * Functions that validate topic creation and config changes. To reject a request, throw an error: the client receives
+   * `POLICY_VIOLATION` with the error's message. They replace Kafka's `create.topic.policy.class.name` and
+   * `alter.config.policy.class.name`.
+   */
+  readonly policies?: Policies;
+  /**
+   * Serves `/metrics`, `/healthz` and `/readyz` over HTTP on this port of `127.0.0.1`. Pass 0 to pick a free port, and
+   * read it from `Broker.metricsPort`. By default, no HTTP server is started.
+   */
+  readonly metricsPort?: number;
+  /**
+   * Receives the log messages. For example, pass `console`. By default, a single broker reports errors with
+   * `process.emitWarning` and discards all other messages, and a cluster reports only failures of the `authorizer`
+   * function.
+   */
+  readonly logger?: LogSink;
+}
+
+/**
+ * The options of `Broker.start` for a cluster. They have the same meaning as for a single broker, except that:
+ *
+ * - `port` is the first broker's port, and the others use the ports after it. With 0, each broker picks a free port.
+ * - `dataDir` has one subdirectory per broker.
+ * - `config` applies to every broker, so it cannot contain per-broker settings such as `node.id` or `listeners`.
+ */
+export interface ClusterOptions extends Omit<BrokerOptions, 'metricsPort'> {
+  /**
+   * The number of brokers, from 1 to 1000. Node IDs start at 1. Brokers 1 to 3 are also the KRaft controllers; in a
+   * cluster of one or two brokers, only broker 1 is.
+   */
+  readonly brokers: number;
+}

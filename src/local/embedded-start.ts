@@ -1,0 +1,93 @@
+/** Starts the broker or the cluster behind `Broker.start`. The options must have passed `checkStartOptions`. */
+import { inspect } from 'node:util';
+import { type LogSink, loggerTo } from '../base/logger.ts';
+import { loadNodeConfig } from '../config/node-config.ts';
+import { copySnapshot } from '../control-api/copy/copy-snapshot.ts';
+import { providerAccess } from '../io/regular-file.ts';
+import { Node } from '../node.ts';
+import type { BrokerOptions, ClusterOptions } from './broker-options.ts';
+import { isFormatted } from './formatted-directory.ts';
+import { LocalCluster } from './local-cluster.ts';
+import { LocalSecurity, placeOfNode } from './local-security.ts';
+import { securityOf, settingsOf, startupOf } from './start-options.ts';
+
+/**
+ * The default logger of a single broker. A cluster does not use it, because tests kill a cluster's brokers on purpose,
+ * and the resulting errors should not become process warnings.
+ */
+const ERRORS_AS_WARNINGS: LogSink = {
+  error: (message, fields) =>
+    process.emitWarning(message, { type: 'OttlaWarning', detail: fields === undefined ? '' : inspect(fields) }),
+};
+
+/** The default logger of a cluster. It reports only the failures of the program's own authorizer function. */
+const AUTHORIZER_ERRORS_AS_WARNINGS: LogSink = {
+  error: (message, fields) => {
+    if (fields !== undefined && 'event' in fields && fields.event === 'access-denied') {
+      ERRORS_AS_WARNINGS.error?.(message, fields);
+    }
+  },
+};
+
+export async function startBroker(options: BrokerOptions): Promise<{ node: Node; caCertificate: string | null }> {
+  const host = options.host ?? '127.0.0.1';
+  const flags = new Map([
+    ['listeners', `PLAINTEXT://${host.includes(':') ? `[${host}]` : host}:${options.port ?? 9092}`],
+  ]);
+  if (options.dataDir !== undefined) flags.set('log.dirs', options.dataDir);
+  if (options.metricsPort !== undefined) flags.set('ottla.metrics.port', String(options.metricsPort));
+  const { ephemeral = false } = options;
+  const sources = {
+    flags,
+    overrides: settingsOf(options),
+    providerAccess,
+    isFormatted: ephemeral ? undefined : isFormatted,
+  };
+  const security = await LocalSecurity.prepare(securityOf(options), () => placeOfNode(sources, ephemeral));
+  const config = loadNodeConfig({ ...sources, securityFlags: security.flags });
+  const logger = loggerTo(options.logger ?? ERRORS_AS_WARNINGS);
+  const startup = await startupOf(
+    options,
+    { count: 1, firstId: config.nodeId },
+    ephemeral ? [] : [config.metadataLogDir, ...config.logDirs],
+  );
+  const node = await Node.start({
+    config,
+    ephemeral,
+    format: true,
+    releaseVersion: options.releaseVersion,
+    topics: startup.topics,
+    seeds: startup.seeds,
+    startup,
+    logger,
+    ...(ephemeral ? {} : { onDirectoriesLocked: () => security.save(config.metadataLogDir, logger) }),
+    ...(options.policies === undefined ? {} : { policies: options.policies }),
+    authorizer: options.authorizer && { authorize: options.authorizer },
+  });
+  if (startup.from !== undefined) {
+    await copySnapshot(node.testkit.cluster, startup.from).catch(async (error: unknown) => {
+      await node.stop();
+      throw error;
+    });
+  }
+  return { node, caCertificate: security.caCertificate };
+}
+
+export async function startCluster(options: ClusterOptions): Promise<LocalCluster> {
+  const { brokers, port = 9092, host = '127.0.0.1', ephemeral, dataDir = './data', policies } = options;
+  const directory = ephemeral === true ? null : dataDir;
+  const startup = await startupOf(options, { count: brokers, firstId: 1 }, directory === null ? [] : [directory]);
+  return LocalCluster.start({
+    brokers,
+    port,
+    host,
+    dataDir: directory,
+    releaseVersion: options.releaseVersion,
+    security: await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host] })),
+    settings: settingsOf(options),
+    ...startup,
+    policies,
+    authorizer: options.authorizer,
+    logger: loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS),
+  });
+}

@@ -1,0 +1,150 @@
+/** Checks the options of `Broker.start`, and converts them to what a node or a cluster starts with. */
+import { ConfigError } from '../config/config-key.ts';
+import { likelySetting, unknownNames } from '../config/definitions/setting-names.ts';
+import type { TopicSpec } from '../config/sources/topic-spec.ts';
+import { hasTopic, topicsOfCopy } from '../control-api/copy/copy-snapshot.ts';
+import type { StartupState } from '../control-api/reset/startup-state.ts';
+import { type Seed, seedOf } from '../control-api/seeds/seed.ts';
+import { metadataVersionLevel, releaseChoices } from '../metadata/features.ts';
+import { rejectSeeds } from '../node/startup-seeds.ts';
+import type { BrokerOptions, BrokerTopic, ClusterOptions, Settings } from './broker-options.ts';
+import { checkOptions, invalidOption, type OptionType, typeName } from './checked-options.ts';
+import { type SecurityOptions, securityOptionsProblem } from './local-security.ts';
+import { refuseCopyInto, snapshotOption } from './snapshot-option.ts';
+
+const OPTION_TYPES = {
+  brokers: 'number',
+  port: 'number',
+  host: 'string',
+  ephemeral: 'boolean',
+  dataDir: 'string',
+  releaseVersion: 'string',
+  config: 'object',
+  tls: 'boolean',
+  users: 'object',
+  acl: 'boolean',
+  authorizer: 'function',
+  topics: 'object',
+  from: 'object',
+  policies: 'object',
+  metricsPort: 'number',
+  logger: 'object',
+} satisfies Record<keyof (BrokerOptions & ClusterOptions), OptionType>;
+
+const TOPIC_OPTION_TYPES = {
+  name: 'string',
+  partitions: 'number',
+  replicas: 'number',
+  configs: 'object',
+  records: 'object',
+} satisfies Record<keyof BrokerTopic, OptionType>;
+
+export function isCluster(options: BrokerOptions | ClusterOptions): options is ClusterOptions {
+  return 'brokers' in options && options.brokers !== undefined;
+}
+
+/** Throws StartError if an option is unknown, has the wrong type, or conflicts with another. */
+export function checkStartOptions(options: BrokerOptions | ClusterOptions): void {
+  // `users` and `tls` are checked first. `checkOptions` quotes a value of the wrong type in its error message, and
+  // could therefore reveal a password.
+  checkUsers(options?.users);
+  checkTls(options?.tls);
+  checkOptions('Broker.start', options, OPTION_TYPES);
+  if (options.ephemeral === true && options.dataDir !== undefined) {
+    throw invalidOption('ephemeral and dataDir cannot be combined, because an ephemeral broker writes no files');
+  }
+  if (options.releaseVersion !== undefined && metadataVersionLevel(options.releaseVersion) === null) {
+    throw invalidOption(`'releaseVersion' must be ${releaseChoices()}, not ${JSON.stringify(options.releaseVersion)}`);
+  }
+  if (options.acl === true && options.authorizer !== undefined) {
+    throw invalidOption('acl and authorizer cannot be combined, because the authorizer function replaces ACLs');
+  }
+  if (isCluster(options) && 'metricsPort' in options && options.metricsPort !== undefined) {
+    throw invalidOption('metricsPort cannot be combined with brokers; it is supported only for a single broker');
+  }
+}
+
+function checkUsers(users: unknown): void {
+  if (users === undefined) return;
+  if (!Array.isArray(users) || users.some((user) => typeof user !== 'object' || user === null)) {
+    throw invalidOption("'users' must be an array, such as [{ username: 'alice', password: '…' }]");
+  }
+  if (users.length === 0) {
+    throw invalidOption("'users' is empty. Add a user, or omit the option to start a broker that requires no login");
+  }
+  for (const [index, user] of users.entries()) {
+    for (const field of ['username', 'password']) {
+      const value: unknown = user?.[field];
+      if (typeof value === 'string') continue;
+      const fault = value === undefined || value === null ? `no ${field}` : `a ${field} that is not a string`;
+      throw invalidOption(`user ${index + 1} in 'users' has ${fault}`);
+    }
+  }
+}
+
+function checkTls(tls: unknown): void {
+  if (tls === undefined || typeof tls === 'boolean') return;
+  throw invalidOption(
+    `'tls' must be of type boolean, not ${typeName(tls)}. To use your own certificate, omit 'tls' and give 'config' ` +
+      'an SSL listener and the ssl.* settings, such as ssl.keystore.key and ssl.keystore.certificate.chain',
+  );
+}
+
+export function securityOf({ tls = false, users = [], acl = false }: BrokerOptions): SecurityOptions {
+  const logins = users.map(({ username, password }) => ({ username, password }));
+  const security = { tls, users: logins, acl, names: { tls: "'tls'", sasl: "'users'", acl: "'acl'" } };
+  const problem = securityOptionsProblem(security);
+  if (problem !== null) throw invalidOption(problem);
+  return security;
+}
+
+/** Returns what the brokers start with. `directories` is empty if they are ephemeral. */
+export async function startupOf(
+  options: Pick<BrokerOptions, 'topics' | 'from'>,
+  brokers: { readonly count: number; readonly firstId: number },
+  directories: readonly string[],
+): Promise<StartupState & { readonly seeds: readonly Seed[] }> {
+  const topics = topicsOf(options);
+  const seeds = seedsOf(options);
+  if (options.from === undefined) return { topics, seeds };
+  refuseCopyInto(directories);
+  const from = await snapshotOption(options.from, brokers);
+  return { from, topics: topicsOfCopy(from, topics), seeds: seeds.filter(({ topic }) => !hasTopic(from, topic)) };
+}
+
+function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {
+  if (!Array.isArray(topics)) throw invalidOption("'topics' must be an array, such as [{ name: 'orders' }]");
+  return topics.map((topic: BrokerTopic) => {
+    if (typeof topic === 'string') {
+      throw invalidOption(`a topic takes an object, not ${JSON.stringify(topic)}. Write { name: '${topic}' }`);
+    }
+    checkOptions('a topic', topic, TOPIC_OPTION_TYPES);
+    if (topic.name === undefined) throw invalidOption('a topic needs a name');
+    const { name, partitions = -1, replicas = -1, configs } = topic;
+    return { name, partitions, replicationFactor: replicas, configs: textOf(configs) };
+  });
+}
+
+/** Call this after `topicsOf`, which checks the other fields. */
+function seedsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): Seed[] {
+  try {
+    return topics.flatMap(({ name, records }) => (records === undefined ? [] : [seedOf(name, records)]));
+  } catch (error) {
+    return rejectSeeds(error);
+  }
+}
+
+/** Rejects unknown settings. The CLI only logs a warning, as Kafka does, but an embedded broker often has no log. */
+export function settingsOf({ config }: Pick<BrokerOptions, 'config'>): Map<string, string> {
+  const settings = textOf(config);
+  const [unknown] = unknownNames(settings.keys());
+  if (unknown === undefined) return settings;
+  const likely = likelySetting(unknown);
+  throw new ConfigError(`Kafka has no setting '${unknown}'${likely === null ? '' : `; did you mean '${likely}'?`}`);
+}
+
+function textOf(settings: Settings = {}): Map<string, string> {
+  return new Map(
+    Object.entries(settings).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]])),
+  );
+}
