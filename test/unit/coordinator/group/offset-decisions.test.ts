@@ -24,6 +24,8 @@ type OffsetCommand = Of<
   | 'deleteGroups'
   | 'topicsDeleted'
   | 'expireOffsets'
+  | 'expireOffsetsNow'
+  | 'resetGroups'
 >;
 type Fixture = ConsumerGroupFixture;
 
@@ -198,6 +200,23 @@ const commands: Commands<Fixture, OffsetCommand> = {
       f.nowMs += DAYS_8_MS;
       return { kind: 'expireOffsets' };
     },
+  },
+  expireOffsetsNow: {
+    'after eight days': (f) => {
+      f.nowMs += DAYS_8_MS;
+      return { kind: 'expireOffsetsNow', isFirstSlice: true };
+    },
+  },
+  resetGroups: {
+    't was emptied, and one offset is restored': () => ({
+      kind: 'resetGroups',
+      groupIds: ['g'],
+      reset: {
+        topics: new Map([['t', { topicId: idOf('t'), startOffsets: [20, 20, 20] }]]),
+        offsets: new Map([['g', [{ topic: 't', partition: 0, offset: 21, metadata: '' }]]]),
+        keptTopics: new Set(['u']),
+      },
+    }),
   },
 };
 

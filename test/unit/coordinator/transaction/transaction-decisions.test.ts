@@ -157,6 +157,7 @@ const commands: Commands<Fixture, TransactionCommand> = {
   },
   abortAllTimedOut: { '': () => ({ kind: 'abortAllTimedOut' }) },
   removeExpired: { '': () => ({ kind: 'removeExpired' }) },
+  removeExpiredNow: { 'first slice': () => ({ kind: 'removeExpiredNow', isFirstSlice: true }) },
   decided: {
     written: decided(null),
     'not in time': decided('REQUEST_TIMED_OUT'),
@@ -233,8 +234,13 @@ const states: Readonly<
   PrepareEpochFence: [],
 };
 
-/** The timer commands, which are the only ones that a transaction's age affects. */
-const timers: readonly TransactionCommand['kind'][] = ['abortTimedOut', 'abortAllTimedOut', 'removeExpired'];
+/** The only commands that a transaction's age affects. */
+const timers: readonly TransactionCommand['kind'][] = [
+  'abortTimedOut',
+  'abortAllTimedOut',
+  'removeExpired',
+  'removeExpiredNow',
+];
 
 function configOf(transactionVersion: number): TransactionConfig {
   return {

@@ -17,7 +17,7 @@ import { ShardFixture, testConfig } from '../shard-fixture.ts';
 import { subtopology } from '../streams-records.ts';
 
 const changelog = { name: 'log', partitions: 0, replicationFactor: 0, topicConfigs: [] };
-const TOPOLOGY = {
+export const TOPOLOGY = {
   epoch: 0,
   subtopologies: [subtopology('0', { sourceTopics: ['t'], stateChangelogTopics: [changelog] })],
 };
@@ -25,6 +25,22 @@ const TOPOLOGY = {
 export function running(active: number[] = [], standby: number[] = []) {
   const list = (partitions: number[]) => (partitions.length === 0 ? [] : [{ subtopologyId: '0', partitions }]);
   return { activeTasks: list(active), standbyTasks: list(standby), warmupTasks: [] };
+}
+
+/** The fields that a member must send when it joins. */
+export function joining(memberId: string): Partial<StreamsHeartbeatInput> {
+  return { rebalanceTimeoutMs: 60_000, processId: memberId, topology: TOPOLOGY, ...running() };
+}
+
+export function heartbeatOf(memberId: string, memberEpoch: number, more: Partial<StreamsHeartbeatInput>) {
+  const input: StreamsHeartbeatInput = {
+    ...{ groupId: 'g', memberId, memberEpoch, endpointInformationEpoch: 0, rebalanceTimeoutMs: -1 },
+    ...{ instanceId: null, rackId: null, topology: null, processId: null, userEndpoint: null, clientTags: null },
+    ...{ activeTasks: null, standbyTasks: null, warmupTasks: null, taskOffsets: null, taskEndOffsets: null },
+    shutdownApplication: false,
+    ...more,
+  };
+  return { kind: 'streamsHeartbeat', input, client: { clientId: 'c', clientHost: '/127.0.0.1' } } as const;
 }
 
 /** What a shard reads from outside. A restarted shard shares it with its predecessor. */
@@ -62,21 +78,12 @@ export class StreamsFixture extends ShardFixture {
 
   beat(memberId: string, memberEpoch: number, more: Partial<StreamsHeartbeatInput> = {}): StreamsHeartbeatResult {
     this.written.length = 0;
-    const input: StreamsHeartbeatInput = {
-      ...{ groupId: 'g', memberId, memberEpoch, endpointInformationEpoch: 0, rebalanceTimeoutMs: -1 },
-      ...{ instanceId: null, rackId: null, topology: null, processId: null, userEndpoint: null, clientTags: null },
-      ...{ activeTasks: null, standbyTasks: null, warmupTasks: null, taskOffsets: null, taskEndOffsets: null },
-      shutdownApplication: false,
-      ...more,
-    };
-    const client = { clientId: 'c', clientHost: '/127.0.0.1' };
     // The kind of command determines the response type (see GroupResponses).
-    return this.handle({ kind: 'streamsHeartbeat', input, client }).response as StreamsHeartbeatResult;
+    return this.handle(heartbeatOf(memberId, memberEpoch, more)).response as StreamsHeartbeatResult;
   }
 
   joins(memberId: string, more: Partial<StreamsHeartbeatInput> = {}): StreamsHeartbeatResult {
-    const joining = { rebalanceTimeoutMs: 60_000, processId: memberId, topology: TOPOLOGY, ...running() };
-    return this.beat(memberId, 0, { ...joining, ...more });
+    return this.beat(memberId, 0, { ...joining(memberId), ...more });
   }
 
   get group(): StreamsGroup {
