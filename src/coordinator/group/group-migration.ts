@@ -8,7 +8,6 @@
  * reconciled to the leader's last assignment. A downgrade starts a rebalance, unless a static member was replaced and
  * the target assignment is current.
  */
-
 import { KafkaError } from '../../wire/errors.ts';
 import { WireError } from '../../wire/wire-error.ts';
 import { ClassicGroup, metadataOf } from './classic/classic-group.ts';

@@ -4,6 +4,7 @@
  *
  * To add a group type, replay its records in group-store.ts, implement this interface, and add a case to
  * group-lookup.ts. The type's own protocol (heartbeats, timers) consists of commands that group-shard.ts dispatches.
+ * `modern/` has the base classes and the record table for a type whose coordinator computes the assignment.
  */
 import type { Offset } from '../../base/flavor.ts';
 import type { ErrorName } from '../../wire/errors.ts';

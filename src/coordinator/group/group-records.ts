@@ -9,7 +9,6 @@
  * A null value is a tombstone. Like Kafka 4.4.0, Ottla writes GroupMetadataValue version 3 and OffsetCommitValue
  * version 4. If the client set its own retention, it writes OffsetCommitValue version 1, the only one with that field.
  */
-
 import {
   decodeCoordinatorKey,
   decodeCoordinatorValue,

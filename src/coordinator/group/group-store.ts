@@ -5,7 +5,6 @@
  * group, which has no members and no protocol type. Consumer, share and streams groups keep all their state
  * here. Records that cannot be decoded are preserved as bytes.
  */
-
 import type { Offset } from '../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../base/timeline-map.ts';
 import { ConsumerGroup } from './consumer/consumer-group.ts';

@@ -6,7 +6,6 @@
  *     range    gives each member a contiguous range of each topic, in member id order, so that topics with the same
  *              partition count are split the same way (co-partitioning)
  */
-
 import { assert } from '../../../base/assert.ts';
 import type { Uuid } from '../../../base/uuid.ts';
 import type { Assignment } from '../modern/topic-assignment.ts';

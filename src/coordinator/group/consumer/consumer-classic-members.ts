@@ -3,7 +3,6 @@
  * same steps as a KIP-848 heartbeat, the member epoch serves as their generation, and SyncGroup returns their
  * assignment. No request waits for other members. A member learns from its Heartbeat response that it must rejoin.
  */
-
 import type { Uuid } from '../../../base/uuid.ts';
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
 import { WireError } from '../../../wire/wire-error.ts';

@@ -1,5 +1,4 @@
 /** The settings of KIP-848 groups. `src/config` defines their names, ranges and defaults. */
-
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { GroupTimes } from '../modern/group-times.ts';
 import type { AssignorName } from './assignors.ts';

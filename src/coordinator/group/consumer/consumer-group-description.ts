@@ -1,5 +1,4 @@
 /** Builds the ConsumerGroupDescribe entry of a group from its committed state and the current topic names. */
-
 import type { Offset } from '../../../base/flavor.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { DescribedConsumerGroup, DescribedTopicPartitions } from '../group-coordinator.ts';

@@ -1,5 +1,4 @@
 /** The operations of a KIP-848 consumer group. */
-
 import type { Offset } from '../../../base/flavor.ts';
 import type { DescribedConsumerGroup } from '../group-coordinator.ts';
 import { type CommittedTopic, ModernGroupOperations } from '../modern/modern-group-operations.ts';

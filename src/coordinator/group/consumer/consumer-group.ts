@@ -6,7 +6,6 @@
  * Invariant: a member holds a partition as long as the partition is assigned to it or is pending revocation. No other
  * member receives the partition during that time.
  */
-
 import type { Offset } from '../../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.ts';
 import type { Uuid } from '../../../base/uuid.ts';

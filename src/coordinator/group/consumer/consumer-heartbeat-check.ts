@@ -1,5 +1,4 @@
 /** Validates a ConsumerGroupHeartbeat request independently of the group's state. The checks run in Kafka's order. */
-
 import type { ConsumerGroupHeartbeatInput } from '../group-coordinator.ts';
 import { checkHeartbeatIds, invalidRequest, type Rejection } from '../modern/heartbeat-errors.ts';
 import { LEAVE_GROUP_MEMBER_EPOCH, LEAVE_GROUP_STATIC_MEMBER_EPOCH } from '../modern/member-checks.ts';

@@ -8,7 +8,6 @@
  * Invariants: a member advances to the target epoch only when it has nothing left to revoke. It receives only
  * partitions that no other member holds.
  */
-
 import type { Uuid } from '../../../base/uuid.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { Assignment } from '../modern/topic-assignment.ts';

@@ -2,7 +2,6 @@
  * Computes the target assignment of a KIP-848 group. It runs the assignor on the members as they will be after the
  * current request, and returns records for the assignments that changed.
  */
-
 import type { Uuid } from '../../../base/uuid.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import { type ModernRecord, newTargetEpochRecord } from '../modern/modern-records.ts';

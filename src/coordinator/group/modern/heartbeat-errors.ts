@@ -2,7 +2,6 @@
  * The errors of heartbeats. A check that needs only the request returns a `Rejection`. A check that needs the group
  * runs in the shard and throws a KafkaError, which the group's heartbeat handler turns into its response.
  */
-
 import { type ErrorName, KafkaError } from '../../../wire/errors.ts';
 import type { ConsumerGroupHeartbeatResult } from '../group-coordinator.ts';
 import { groupNotFoundMessage } from '../group-errors.ts';
@@ -30,8 +29,9 @@ export function checkHeartbeatIds(
   const setting = kind === 'streams' ? 'application.id' : 'group.id';
   if (ids.memberId?.trim() === '') return invalidRequest('MemberId is blank. Send a member id.');
   if (ids.groupId.trim() === '') return invalidRequest(`GroupId is blank. Set ${setting}.`);
-  if (ids.instanceId?.trim() === '')
+  if (ids.instanceId?.trim() === '') {
     return invalidRequest('InstanceId is blank. Send an id, or null for a dynamic member.');
+  }
   if (ids.rackId?.trim() === '') return invalidRequest('RackId is blank. Send the name of a rack, or null.');
   return null;
 }

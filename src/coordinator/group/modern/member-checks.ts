@@ -2,7 +2,6 @@
  * Checks that a request comes from a member of a group, or from a client that may join it. A failed check throws a
  * KafkaError, whose error code and message are returned to the client.
  */
-
 import { KafkaError } from '../../../wire/errors.ts';
 import type { ModernGroup, ModernMember } from './modern-group.ts';
 import type { ModernGroupKind } from './modern-records.ts';
@@ -44,15 +43,17 @@ export function identifySender<Member extends ModernMember>(
     const member = currentMember(group, claim);
     // A member that missed one response sends its previous epoch.
     const isPrevious = memberEpoch === member.previousMemberEpoch && memberEpoch < member.memberEpoch;
-    if (memberEpoch === member.memberEpoch || (isPrevious && rules.ownsOnlyAssigned(member)))
+    if (memberEpoch === member.memberEpoch || (isPrevious && rules.ownsOnlyAssigned(member))) {
       return { before: member, replacedId: null };
+    }
     throw new KafkaError('FENCED_MEMBER_EPOCH', fencedMessage(group.kind, member, memberEpoch));
   }
   const holder = instanceId === null ? undefined : group.staticMember(instanceId);
   const hasLeft = holder?.memberEpoch === LEAVE_GROUP_STATIC_MEMBER_EPOCH;
   // A member may join again under the same id, because it was fenced or missed its join response.
-  if (holder === undefined || (holder.memberId === memberId && !hasLeft))
+  if (holder === undefined || (holder.memberId === memberId && !hasLeft)) {
     return { before: group.memberOrNew(memberId), replacedId: null };
+  }
   if (!hasLeft && rules.isReplaceable?.(holder) !== true) {
     const client = group.kind === 'streams' ? 'instance' : 'consumer';
     throw new KafkaError(

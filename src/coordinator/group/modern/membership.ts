@@ -1,5 +1,4 @@
 /** The steps that consumer, share and streams groups take in the same way for their members. */
-
 import type { DecisionBuilder } from '../commands.ts';
 import { type Departure, type EventMember, rebalanceStarted } from '../group-events.ts';
 import type { ModernGroup } from './modern-group.ts';

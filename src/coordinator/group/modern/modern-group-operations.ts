@@ -2,7 +2,6 @@
  * The operations of the groups whose members commit offsets with their member epoch: consumer and streams groups. Other
  * clients may fetch offsets at any time, but commit them only while the group is empty.
  */
-
 import type { Offset } from '../../../base/flavor.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
 import type {
@@ -53,8 +52,9 @@ export abstract class ModernGroupOperations<Member extends ModernMember> impleme
     if (epoch < 0 && this.group.memberCount === 0) return 'NONE';
     const member = this.group.member(input.memberId);
     if (member === undefined) return 'UNKNOWN_MEMBER_ID';
-    if (input.apiVersion < FIRST_VERSION_WITH_MEMBER_EPOCH && !this.usesClassicProtocol(member))
+    if (input.apiVersion < FIRST_VERSION_WITH_MEMBER_EPOCH && !this.usesClassicProtocol(member)) {
       return 'UNSUPPORTED_VERSION';
+    }
     return this.#mayCommit(member, epoch, input.topics) ? 'NONE' : this.#epochError(member);
   }
 

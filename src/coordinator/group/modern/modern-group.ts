@@ -9,7 +9,6 @@
  * Compaction keeps only the last record of each key, so a group's records may be replayed in any order, and a tombstone
  * may name something that does not exist. Replay therefore relies on no other record.
  */
-
 import type { Offset } from '../../../base/flavor.ts';
 import type { Long } from '../../../base/long.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.ts';

@@ -6,7 +6,6 @@
  * - Every member gets a partition, and the members' partition counts differ by at most one.
  * - A member keeps its partitions as far as these rules allow.
  */
-
 import type { Uuid } from '../../../base/uuid.ts';
 import type { Assignment } from '../modern/topic-assignment.ts';
 import type { SharedTopic } from './share-topics.ts';

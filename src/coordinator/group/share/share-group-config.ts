@@ -1,5 +1,4 @@
 /** The settings of share groups. `src/config` defines their names, ranges and defaults. */
-
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { GroupTimes } from '../modern/group-times.ts';
 

@@ -1,5 +1,4 @@
 /** Serves the requests of share groups on a broker. Errors are returned as values, and no method rejects. */
-
 import { hasShareGroups } from '../../../metadata/features.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { DeletedGroup } from '../commands.ts';

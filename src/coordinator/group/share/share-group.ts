@@ -1,5 +1,4 @@
 /** The state of a share group (KIP-932). All of it is replayed from the log. */
-
 import type { Offset } from '../../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.ts';
 import { LEAVE_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';

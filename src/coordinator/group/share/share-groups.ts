@@ -8,7 +8,6 @@
  * There are two differences. Members may share a partition, so a member moves to its target in one step. And a
  * partition is assigned only after its share state has been initialized (share-state-changes.ts).
  */
-
 import type { Offset } from '../../../base/flavor.ts';
 import type { Long } from '../../../base/long.ts';
 import { SnapshotRegistry } from '../../../base/timeline-map.ts';
@@ -65,7 +64,7 @@ const ASSIGNING_HEARTBEAT_INTERVAL_MS = 50;
 /** With `assignsEagerly`, the heartbeat interval of a member that subscribes to a topic that does not exist. */
 const MISSING_TOPIC_HEARTBEAT_INTERVAL_MS = 200;
 
-/** How a group's subscriptions compare with the metadata. It holds until one of its three inputs is replaced. */
+/** How a group's subscriptions compare with the metadata. It is valid while its first three fields are current. */
 interface Survey extends SubscribedPartitions {
   readonly epochs: GroupEpochs;
   readonly topics: ShareTopics;

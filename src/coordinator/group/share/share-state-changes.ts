@@ -3,7 +3,6 @@
  * and returns the work. share-state-driver.ts then calls the share coordinator, and a second command records what
  * succeeded. share-topics.ts describes the states.
  */
-
 import type { Uuid } from '../../../base/uuid.ts';
 import type { DecisionBuilder } from '../commands.ts';
 import { NON_EMPTY_GROUP_MESSAGE } from '../group-errors.ts';

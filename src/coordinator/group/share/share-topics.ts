@@ -7,7 +7,6 @@
  * Only initialized partitions are assigned. A partition whose offset is being altered is both initializing and
  * initialized. Values are immutable.
  */
-
 import type { Uuid } from '../../../base/uuid.ts';
 import type { ShareGroupStatePartitionMetadataValue } from '../../../wire/schema/share-group-state-partition-metadata-record.ts';
 import type { ShareGroupRecord } from '../modern/modern-records.ts';

@@ -5,7 +5,6 @@
  *     Empty ──join──▶ NotReady (topics are missing or do not fit the topology) ──▶ Assigning (group epoch >
  *     assignment epoch) ──▶ Reconciling (members converge) ──▶ Stable
  */
-
 import type { Offset } from '../../../base/flavor.ts';
 import { type SnapshotRegistry, TimelineMap } from '../../../base/timeline-map.ts';
 import type { StreamsGroupMetadataValue } from '../../../wire/schema/streams-group-metadata-record.ts';

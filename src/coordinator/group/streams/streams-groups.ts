@@ -2,7 +2,6 @@
  * The streams groups (KIP-1071) of a shard: heartbeats, leaving, and the timers that expire members.
  * streams-heartbeat.ts writes a heartbeat's records, and this class keeps the soft state and builds the response.
  */
-
 import { unreachable } from '../../../base/assert.ts';
 import { SnapshotRegistry } from '../../../base/timeline-map.ts';
 import { KafkaError } from '../../../wire/errors.ts';

@@ -1,5 +1,4 @@
 /** Validates the fields of a StreamsGroupHeartbeat request. The checks of each function run in Kafka's order. */
-
 import { counted } from '../../../base/phrases.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import { checkHeartbeatIds, invalidRequest, type Rejection } from '../modern/heartbeat-errors.ts';

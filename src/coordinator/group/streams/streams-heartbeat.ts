@@ -6,7 +6,6 @@
  *
  * Any step may throw a KafkaError, so soft state is changed only afterwards.
  */
-
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { DecisionBuilder } from '../commands.ts';

@@ -1,5 +1,4 @@
 /** A member of a streams group, and its conversion to and from records. */
-
 import type { StreamsGroupCurrentMemberAssignmentValue } from '../../../wire/schema/streams-group-current-member-assignment-record.ts';
 import type { StreamsGroupMemberMetadataValue } from '../../../wire/schema/streams-group-member-metadata-record.ts';
 import type { StreamsGroupRecord } from '../modern/modern-records.ts';

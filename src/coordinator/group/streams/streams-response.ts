@@ -1,5 +1,4 @@
 /** Builds the parts of a heartbeat's response: the member's tasks, the statuses and the members' endpoints. */
-
 import { fieldText } from '../../../base/event-log.ts';
 import { abbreviatedList } from '../../../base/phrases.ts';
 import { JOIN_GROUP_MEMBER_EPOCH } from '../modern/member-checks.ts';

@@ -1,5 +1,4 @@
 /** Resolves the topology of a streams group against the metadata, and computes the group's target assignment. */
-
 import type { Long } from '../../../base/long.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import { KafkaError } from '../../../wire/errors.ts';

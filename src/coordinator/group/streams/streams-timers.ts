@@ -1,5 +1,4 @@
 /** The timers of streams groups. Each one sends a command to the shard when it fires. */
-
 import type { DecisionBuilder } from '../commands.ts';
 import { memberKey } from '../modern/membership.ts';
 import type { StreamsMember } from './streams-member.ts';

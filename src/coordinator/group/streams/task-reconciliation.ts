@@ -13,7 +13,6 @@
  *
  * A member that changes the role of a task keeps the task open, so that its state stays in memory.
  */
-
 import { KafkaError } from '../../../wire/errors.ts';
 import { isReconciledTo } from '../modern/modern-group.ts';
 import type { TaskHolder } from './streams-group.ts';

@@ -5,7 +5,6 @@
  * A description belongs to the group's state object, so it is dropped when the group is deleted or its coordinator
  * moves. The next coordinator asks a member for it again.
  */
-
 import type { Clock } from '../../../../base/clock.ts';
 import type { Offset } from '../../../../base/flavor.ts';
 import type { ErrorName } from '../../../../wire/errors.ts';

@@ -2,7 +2,6 @@
  * Resolves a topology against the cluster's topics. The result says how many tasks each subtopology has, or why tasks
  * cannot be assigned yet. It stays valid for as long as the group's metadata hash is unchanged.
  */
-
 import { abbreviatedList, counted } from '../../../../base/phrases.ts';
 import type { MetadataImage } from '../../../../metadata/metadata-image.ts';
 import type { Rejection } from '../../modern/heartbeat-errors.ts';

@@ -8,7 +8,6 @@
  * The counts must equal Kafka's exactly. Otherwise a group that moves between Ottla and Apache Kafka would find its
  * existing topics incorrectly partitioned.
  */
-
 import { MinHeap } from '../../../../base/min-heap.ts';
 import { abbreviatedList, counted } from '../../../../base/phrases.ts';
 import { javaHashCode } from '../../../partition-for-key.ts';

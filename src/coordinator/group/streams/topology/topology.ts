@@ -2,7 +2,6 @@
  * The topology of a streams group (KIP-1071): the topics that each subtopology reads and writes. It has the same shape in
  * a heartbeat and in the group's record. This file holds the checks that need no metadata.
  */
-
 import { abbreviatedList } from '../../../../base/phrases.ts';
 import { isInternalTopic, topicNameProblem } from '../../../../base/topic-name.ts';
 import type { StreamsGroupTopologyValue } from '../../../../wire/schema/streams-group-topology-record.ts';
