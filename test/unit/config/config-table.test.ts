@@ -35,7 +35,7 @@ const facts: Record<string, readonly Fact[]> = JSON.parse(
   readFileSync(new URL('../../golden/protocol/configs.json', import.meta.url), 'utf8'),
 );
 
-/** A row in the form of the facts, where what is false or empty is left out. */
+/** Converts a row to the format of the facts, which omits false and empty fields. */
 function asFact(name: string, key: ConfigKey, withUpdateMode: boolean): Fact {
   return {
     name,
@@ -114,7 +114,7 @@ test('every default is valid by its own rule and prints as it is written', () =>
   }
 });
 
-test('a setting that is acted on has documentation, unless it is internal', () => {
+test('every setting that has an effect is documented, unless it is internal', () => {
   for (const table of [brokerConfigs, topicConfigs, groupConfigs] as ConfigTable[]) {
     for (const [name, key] of Object.entries(table)) {
       if (key.acts && !key.internal) expect(key.documentation, name).not.toBeNull();
@@ -122,11 +122,11 @@ test('a setting that is acted on has documentation, unless it is internal', () =
   }
 });
 
-test('a setting that is said to act is asked for by its name', () => {
-  // Made of parts where they are asked for.
+test('every setting that is marked as having an effect is read by name in the source', () => {
+  // The source builds these names from parts.
   const composed =
     /^(leader|follower)\.replication\.throttled\.|replication\.quota\.window\.|^group\.(consumer|share|streams)\.(min|max)\.(assignment|heartbeat|session)\./;
-  // That it is set at all is refused.
+  // Setting this one at all is an error.
   const refused = ['client.quota.callback.class'];
   const tables = /^src\/config\/(broker\/.*|\w+-configs)\.ts$/;
   const sources = readdirSync(join(repositoryPath, 'src'), { recursive: true, encoding: 'utf8' })

@@ -35,7 +35,7 @@ describe('values are parsed as Kafka parses them', () => {
     ['LIST', ' ', [], ''],
     ['PASSWORD', ' secret ', 'secret', 'secret'],
   ] as const)('%s %j', (type, text, value, shown) => {
-    // An empty list is allowed where the default is one.
+    // An empty list is allowed if the default is empty.
     expect(parseConfig('x', key(type, '', 'LOW', 'read-only'), text)).toEqual({ value, text: shown });
   });
 
@@ -47,7 +47,7 @@ describe('values are parsed as Kafka parses them', () => {
     ['LONG', '9223372036854775808', 'x cannot be "9223372036854775808". Use an integer that fits the type LONG.'],
     ['LONG', '', 'x cannot be "". Use an integer that fits the type LONG.'],
     ['DOUBLE', '0x1', 'x cannot be "0x1". Use a decimal number (type DOUBLE).'],
-  ] as const)('%s %j is refused in words that name key and value', (type, text, message) => {
+  ] as const)('%s %j is refused with a message that names the key and the value', (type, text, message) => {
     expect(refusal(() => parse(type, text))).toBe(message);
   });
 
@@ -121,7 +121,7 @@ describe('values are validated as Kafka validates them', () => {
     }
   });
 
-  test('a class that Ottla has not built in is refused with a sentence', () => {
+  test('a class that is not built into Ottla is refused with an explanation', () => {
     const name = 'principal.builder.class';
     expect(refusal(() => parseConfig(name, brokerConfigs[name], 'com.example.Mine'))).toBe(
       'principal.builder.class cannot be "com.example.Mine". ' +
@@ -131,7 +131,7 @@ describe('values are validated as Kafka validates them', () => {
   });
 });
 
-test('a long value is refused, and holds nobody up', () => {
+test('a very long value is refused without blocking the event loop', () => {
   const length = 1_000_000;
   const [spaces, digits] = [' '.repeat(length), '1'.repeat(length)];
   for (const [name, text] of [

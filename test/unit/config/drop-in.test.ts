@@ -1,4 +1,4 @@
-// Configurations in the shapes that people have. test/chaos/process/drop-in.test.ts starts brokers from them.
+// Typical existing configurations. test/chaos/process/drop-in.test.ts starts brokers from them.
 import { describe, expect, test } from 'vitest';
 import { formatListener } from '../../../src/config/listeners.ts';
 import { loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../../../src/config/node-config.ts';
@@ -168,7 +168,7 @@ describe('addresses', () => {
     expect(addressesOf(loadNodeConfig(sources))).toEqual([listeners, advertised]);
   });
 
-  test('an advertised host that is not local earns a warning that names --host, unless that is given', () => {
+  test('an advertised host that is not local causes a warning that names --host, unless that is given', () => {
     expect(notesOf(fromEnvironment(TWO_ADVERTISED))).toMatch(/--host 0\.0\.0\.0.*A:\/\/kafka:29092/);
     expect(notesOf(fromEnvironment(TWO_ADVERTISED, { listenerFlags: { host: '0.0.0.0' } }))).not.toContain('--host');
   });
@@ -204,11 +204,11 @@ describe("the images' variables", () => {
     ],
     [{ KAFKA_SSL_KEYSTORE_FILENAME: 'k.jks' }, /^TLS .*KAFKA_SSL_KEYSTORE_FILENAME/],
     [{ ALLOW_PLAINTEXT_LISTENER: 'no' }, /ALLOW_PLAINTEXT_LISTENER=no/],
-  ])('that ask for security stop the start, also with --port: %j', (environment, message) => {
+  ])('that require security stop the start, even with --port: %j', (environment, message) => {
     expect(() => fromEnvironment(environment, { listenerFlags: { port: 0 } })).toThrow(message);
   });
 
-  test('that ask for TLS keep it, also with --port', () => {
+  test('that require TLS keep it, even with --port', () => {
     const config = fromEnvironment(
       { KAFKA_ADVERTISED_LISTENERS: 'SSL://localhost:9093' },
       { listenerFlags: { port: 0 } },
@@ -249,7 +249,7 @@ describe("the images' variables", () => {
 });
 
 describe('messages', () => {
-  test('list every problem, each with its place', () => {
+  test('list every problem with its location', () => {
     const file = named(
       '# mine\nnum.partitions=many\nadvertised.listeners=localhost:9092\nlog.retention.ms=0\nlog.dirs=~/k',
     );
@@ -284,7 +284,7 @@ describe('messages', () => {
       { file: KRAFT, environment: { KAFKA_PROCESS_ROLES: 'broker,controller' } },
       'set KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR=1',
     ],
-  ])('warn in the spelling of the user (%#)', (sources, warning) => {
+  ])('spell a setting as the user did (%#)', (sources, warning) => {
     expect(notesOf(loadNodeConfig(sources))).toContain(warning);
   });
 

@@ -18,7 +18,7 @@ function refusal(config: DynamicBrokerConfig, configs: Record<string, string>, s
   return 'accepted';
 }
 
-test("this broker's value wins over the cluster default, and that over the file", () => {
+test('a per-broker value overrides the cluster default, which overrides the file', () => {
   const config = testBrokerConfig('message.max.bytes=1');
   expect(config.current.number('message.max.bytes')).toBe(1);
   config.update({ broker: none, clusterDefault: map({ 'message.max.bytes': '2' }) });
@@ -34,13 +34,13 @@ test("this broker's value wins over the cluster default, and that over the file"
   expect(config.node.number('message.max.bytes')).toBe(1);
 });
 
-test('a dynamic value takes the place of a static synonym', () => {
+test('a dynamic value overrides a static synonym', () => {
   const config = testBrokerConfig('log.retention.ms=5');
   config.update({ broker: none, clusterDefault: map({ 'log.retention.ms': '7' }) });
   expect(logRetentionMs(config.current)).toBe(7);
 });
 
-test('a stored value that cannot take effect is left out and told', () => {
+test('a stored value that cannot take effect is skipped and reported', () => {
   const config = testBrokerConfig();
   const { ignored } = config.update({
     broker: none,
@@ -63,7 +63,7 @@ test('a new list with duplicates is refused, and a stored one stays in effect', 
   expect(refusal(config, { ...repeated, 'message.max.bytes': '2' }, 'broker')).toBe('accepted');
 });
 
-describe('changes are refused by the rules of Kafka', () => {
+describe("changes are validated by Kafka's rules", () => {
   const config = testBrokerConfig();
 
   test.each([
@@ -107,7 +107,7 @@ describe('changes are refused by the rules of Kafka', () => {
     ['broker', { listeners: 'PLAINTEXT://127.0.0.1:1' }, 'controller.listener.names'],
   ] as const)('%s %j', (scope, configs, message) => {
     const answer = refusal(config, configs, scope);
-    // Listeners of a KRaft broker cannot be changed at all; which sentence says so does not matter.
+    // The listeners of a KRaft broker cannot be changed at all, so the exact message does not matter.
     if ('listeners' in configs) expect(answer).not.toBe('accepted');
     else expect(answer).toBe(message);
   });
@@ -116,7 +116,7 @@ describe('changes are refused by the rules of Kafka', () => {
 describe('incremental changes', () => {
   const start = map({ 'log.cleanup.policy': 'compact', 'message.max.bytes': '1' });
 
-  test('set, delete, append without repetition, subtract', () => {
+  test('support SET, DELETE, APPEND without duplicates, and SUBTRACT', () => {
     const result = applyBrokerChanges(start, [
       { name: 'message.max.bytes', operation: 1, value: null },
       { name: 'log.segment.bytes', operation: 0, value: '2097152' },

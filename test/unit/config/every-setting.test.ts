@@ -1,12 +1,12 @@
-// Every broker setting of Apache Kafka, from a file and from the environment. What the official classes make of good and bad values is
-// compared in test/compat/config.
+// Loads every broker setting of Apache Kafka from a file and from the environment. test/compat/config compares the handling of good and bad
+// values with Kafka's classes.
 
 import { describe, expect, test } from 'vitest';
 import type { BrokerConfigName } from '../../../src/config/definitions/broker-configs.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { readFacts } from '../../support/golden.ts';
 
-// The names are those of our table; another test says so.
+// The cast is safe, because config-table.test.ts checks that these names match Ottla's table.
 const { broker } = readFacts<{ broker: { name: BrokerConfigName; default?: string | null }[] }>('configs.json');
 
 const base: Readonly<Record<string, string>> = {
@@ -17,12 +17,12 @@ const base: Readonly<Record<string, string>> = {
   'controller.quorum.bootstrap.servers': '127.0.0.1:9093',
 };
 
-/** As the official image names it. */
+/** Returns the variable name that the official image uses. */
 function variableOf(name: string): string {
   return `KAFKA_${name.replaceAll('_', '__').replaceAll('-', '___').replaceAll('.', '_').toUpperCase()}`;
 }
 
-/** Settings that cannot stand beside the others with their default, because the base sets what they follow. */
+/** The defaults of these settings conflict with the base configuration. */
 const bound = new Set(['listeners', 'node.id', 'broker.id', 'listener.security.protocol.map']);
 const settings = broker.filter(({ name }) => !(name in base) && !bound.has(name));
 

@@ -9,7 +9,7 @@ const nodeProperties = [
   'controller.quorum.bootstrap.servers=127.0.0.1:21093',
 ].join('\n');
 
-/** A broker with number 1 and, but for `extra` lines of properties, Kafka's defaults. */
+/** Returns the config of broker 1, with Kafka's defaults and the `extra` property lines. */
 export function testBrokerConfig(extra = ''): DynamicBrokerConfig {
   return new DynamicBrokerConfig(loadNodeConfig({ file: `${nodeProperties}\n${extra}` }));
 }

@@ -29,7 +29,7 @@ function refusal(extra: string): string {
 describe('with nothing configured', () => {
   const config = loadNodeConfig({ environment: { PATH: '/bin', KAFKA_OPTS: '-Dx' } });
 
-  test('a node is a whole cluster of its own, on both loopback addresses and nowhere else', () => {
+  test('a node is a single-node cluster that listens only on the two loopback addresses', () => {
     expect(config.profile).toBe('developer');
     expect([...config.processRoles]).toEqual(['broker', 'controller']);
     expect(config.brokerListeners).toEqual([
@@ -45,21 +45,21 @@ describe('with nothing configured', () => {
     expect(config.advertisedListenersConfigured).toBe(false);
   });
 
-  test('internal topics get the replicas that one broker can hold, and groups do not wait', () => {
+  test('internal topics have a single replica, and groups have no initial rebalance delay', () => {
     expect(config.number('offsets.topic.replication.factor')).toBe(1);
     expect(config.number('transaction.state.log.replication.factor')).toBe(1);
     expect(config.number('transaction.state.log.min.isr')).toBe(1);
     expect(config.number('group.initial.rebalance.delay.ms')).toBe(0);
   });
 
-  test('three brokers hold three replicas and elect sooner', () => {
+  test('three brokers use three replicas and shorter election timeouts', () => {
     const three = loadNodeConfig({ clusterSize: 3 });
     expect(three.number('offsets.topic.replication.factor')).toBe(3);
     expect(three.number('transaction.state.log.min.isr')).toBe(2);
     expect(three.number('controller.quorum.election.timeout.ms')).toBeLessThan(1000);
   });
 
-  test('a variable of another program changes nothing but earns a warning', () => {
+  test("another program's variable only causes a warning", () => {
     const other = loadNodeConfig({ environment: { KAFKA_HOME: '/opt/kafka' } });
     expect(other.profile).toBe('developer');
     expect(other.unknownNames).toEqual(['home']);
@@ -76,7 +76,7 @@ describe('with nothing configured', () => {
 });
 
 describe('precedence', () => {
-  test('override, flag, environment, file, default', () => {
+  test('is override, flag, environment, file, then default', () => {
     const sources = { environment: { KAFKA_NUM_PARTITIONS: '3' } };
     expect(load('num.partitions=2').number('num.partitions')).toBe(2);
     expect(load('num.partitions=2', sources).number('num.partitions')).toBe(3);
@@ -94,7 +94,7 @@ describe('precedence', () => {
   });
 });
 
-describe('what several settings must say together', () => {
+describe('validation across settings', () => {
   test.each([
     ['log.cleaner.threads=0', 'log.cleaner.threads must be at least 1.'],
     [
@@ -122,13 +122,13 @@ describe('what several settings must say together', () => {
     expect(refusal(setting)).toBe(expected);
   });
 
-  test('a list keeps one of equal elements', () => {
+  test('duplicates are removed from a list', () => {
     expect(load('log.dirs=/a,/b,/a').list('log.dirs')).toEqual(['/a', '/b']);
   });
 });
 
 describe('listeners', () => {
-  test('an IPv6 address stands in brackets', () => {
+  test('an IPv6 address is written in brackets', () => {
     const config = load('listeners=PLAINTEXT://[::1]:9092,CONTROLLER://[fe80::1%eth0]:9093\nlog.dirs=/a');
     expect(config.listeners.map(({ host, port, bindAddresses }) => ({ host, port, bindAddresses }))).toEqual([
       { host: '::1', port: 9092, bindAddresses: ['::1'] },
@@ -143,7 +143,7 @@ describe('listeners', () => {
     });
   });
 
-  test('what is not advertised separately is advertised as it listens', () => {
+  test('a listener without an advertised address advertises the address that it binds', () => {
     const config = load('advertised.listeners=PLAINTEXT://broker.example:19092');
     expect(config.advertisedListenersConfigured).toBe(true);
     expect(config.advertisedBrokerListeners).toMatchObject([{ host: 'broker.example', port: 19092 }]);
@@ -207,12 +207,12 @@ describe('listeners', () => {
   });
 });
 
-describe('a setting that promises security and cannot be kept stops the start', () => {
+describe('a security setting that cannot be enforced stops the start', () => {
   test('an authorizer that is not built in', () => {
     expect(refusal('authorizer.class.name=com.example.Authorizer')).toContain('cannot enforce access rules');
   });
 
-  test('a security protocol that is only named in the map is no promise', () => {
+  test('a security protocol that appears only in the protocol map is accepted', () => {
     expect(refusal('listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL:SASL_PLAINTEXT')).toBe(
       'accepted',
     );
@@ -235,7 +235,7 @@ test('unknown names are reported, and so are known ones without effect', () => {
   expect(config.ignoredNames).toEqual(['num.io.threads', 'listener.name.plaintext.num.network.threads']);
 });
 
-test('the finer unit speaks for the same time', () => {
+test('the finer time unit takes precedence', () => {
   expect(logRetentionMs(load(''))).toBe(168 * 3_600_000);
   expect(logRetentionMs(load('log.retention.minutes=2\nlog.retention.hours=1'))).toBe(120_000);
   expect(logRetentionMs(load('log.retention.ms=-1\nlog.retention.minutes=2'))).toBe(-1);
@@ -250,7 +250,7 @@ test('log directories', () => {
   expect(config.metadataLogDir).toBe('/m');
 });
 
-test('reading the whole configuration is a matter of milliseconds', () => {
+test('loading the whole configuration takes only milliseconds', () => {
   const durationsMs = Array.from({ length: 5 }, () => {
     const started = performance.now();
     load('');
@@ -259,7 +259,7 @@ test('reading the whole configuration is a matter of milliseconds', () => {
   expect(Math.min(...durationsMs)).toBeLessThan(10);
 });
 
-test('a directory may be cordoned under another name than log.dirs has for it', () => {
+test('a cordoned directory may be spelled differently than in log.dirs', () => {
   for (const name of ['./data', 'data', resolve('data'), `${resolve('data')}/`]) {
     const config = load(`log.dirs=./data,/b\ncordoned.log.dirs=${name}`);
     expect(config.list('cordoned.log.dirs')).toEqual([name]);

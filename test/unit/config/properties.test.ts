@@ -39,7 +39,7 @@ test('a continued line may look like a comment', () => {
   expect(parse('a=1,\\\n#2')).toEqual({ a: '1,#2' });
 });
 
-test('escapes, in names as well as in values', () => {
+test('escapes work in names and in values', () => {
   expect(parse('a\\ b\\=c=x\\ty\\u00e9\\q\nC\\:\\\\dir=\\ v')).toEqual({ 'a b=c': 'x\ty\u00e9q', 'C:\\dir': ' v' });
 });
 
@@ -47,7 +47,7 @@ test('a broken \\u escape is refused', () => {
   expect(() => parse('a=\\u12')).toThrow('Line 1 has a \\u escape without four hexadecimal digits');
 });
 
-test('the last of several values of a name counts', () => {
+test('the last value of a repeated name wins', () => {
   expect(parse('a=1\na=2')).toEqual({ a: '2' });
 });
 

@@ -10,10 +10,10 @@ import { testBrokerConfig } from './fixture.ts';
 const map = (configs: Record<string, string>) => new Map(Object.entries(configs));
 const none = new Map<string, string>();
 
-describe('a topic obeys its own configs and below them those of the broker', () => {
+describe("a topic uses its own configs, and falls back to the broker's", () => {
   const broker = testBrokerConfig('log.retention.hours=2\nlog.roll.ms=9\nlog.flush.scheduler.interval.ms=77');
 
-  test('defaults of the broker, in whatever unit they are given', () => {
+  test('broker defaults apply in any unit', () => {
     const config = resolveTopicConfig(broker.current, none);
     expect(config).toMatchObject({
       retentionMs: 7_200_000,
@@ -43,17 +43,17 @@ describe('a topic obeys its own configs and below them those of the broker', () 
     ['log.roll.jitter.hours=2\nlog.roll.jitter.ms=0', { segmentJitterMs: 0 }],
     ['log.flush.scheduler.interval.ms=9', { flushMs: 9 }],
     ['log.flush.scheduler.interval.ms=9\nlog.flush.interval.ms=4', { flushMs: 4 }],
-  ])('the smaller unit before the larger: %j', (lines, wanted) => {
+  ])('the smaller unit takes precedence: %j', (lines, wanted) => {
     const given = testBrokerConfig(lines);
     expect(resolveTopicConfig(given.current, none)).toMatchObject(wanted);
-    // What is set while the broker runs takes the place of all of them; when it is taken away they are back.
+    // A dynamic value overrides all static synonyms, which apply again when it is deleted.
     given.update({ broker: none, clusterDefault: map({ 'log.retention.ms': '77', 'log.roll.ms': '78' }) });
     expect(resolveTopicConfig(given.current, none)).toMatchObject({ retentionMs: 77, segmentMs: 78 });
     given.update({ broker: none, clusterDefault: none });
     expect(resolveTopicConfig(given.current, none)).toMatchObject(wanted);
   });
 
-  test('overrides', () => {
+  test('topic overrides win', () => {
     const config = resolveTopicConfig(
       broker.current,
       map({ 'cleanup.policy': 'compact', 'retention.ms': '-1', 'segment.bytes': '2097152', 'max.message.bytes': 'x' }),
@@ -73,13 +73,13 @@ describe('a topic obeys its own configs and below them those of the broker', () 
     expect(resolveTopicConfig(broker.current, overrides).segmentBytes).toBe(100);
   });
 
-  test('it is all that a log asks for', () => {
+  test('the result is a complete LogConfig', () => {
     const config: LogConfig = resolveTopicConfig(broker.current, none);
     expect(config.segmentIndexBytes).toBe(10_485_760);
   });
 });
 
-describe('validation of configs that the controller is told to store', () => {
+describe("the controller's validation of configs", () => {
   const broker = testBrokerConfig();
   const validator = new ConfigValidator(() => broker.current);
   const validate = (kind: Parameters<ConfigValidator['validate']>[0], name: string, configs: Record<string, string>) =>
@@ -189,7 +189,7 @@ describe('validation of configs that the controller is told to store', () => {
     });
   });
 
-  test('what APPEND and SUBTRACT need to know', () => {
+  test("APPEND and SUBTRACT can look up a config's type and default", () => {
     expect(validator.isList('topic', 'cleanup.policy')).toBe(true);
     expect(validator.isList('topic', 'retention.ms')).toBe(false);
     expect(validator.isList('topic', 'toString')).toBe(false);
@@ -199,11 +199,11 @@ describe('validation of configs that the controller is told to store', () => {
   });
 });
 
-test('what a group was given obeys the bounds that the broker has now', () => {
+test("a group's stored config is clamped to the broker's current bounds", () => {
   const overrides = new Map([['consumer.session.timeout.ms', '60000']]);
   const timesOf = (max: number) => {
     const brokerConfig = testBrokerConfig(`group.consumer.max.session.timeout.ms=${max}`);
-    const image = { configs: { group: () => overrides } } as unknown as MetadataImage; // nothing else is asked for
+    const image = { configs: { group: () => overrides } } as unknown as MetadataImage; // no other field is read
     return consumerGroupConfig({ config: brokerConfig.node, brokerConfig }, () => image).timesOf('g');
   };
   expect(timesOf(60_000).sessionTimeoutMs).toBe(60_000);

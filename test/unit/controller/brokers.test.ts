@@ -23,7 +23,7 @@ test('activation of an empty log writes the bootstrap records in a transaction, 
   expect(controller.machine.activationRecords(bootstrapRecords())).toEqual([]);
 });
 
-test('a transaction that a predecessor left open is aborted, and what it did is forgotten', () => {
+test('aborts a transaction that the previous controller left open, and discards its changes', () => {
   const controller = TestController.withBroker();
   const { machine } = controller;
   machine.replay({ type: 'BeginTransactionRecord', version: 0, value: { name: 'x' } }, controller.endOffset++);
@@ -35,7 +35,7 @@ test('a transaction that a predecessor left open is aborted, and what it did is 
   expect(machine.topics.topicId('t')).toBeUndefined();
 });
 
-test('a first registration is fenced; the first heartbeat names cordoned directories and unfences', () => {
+test('a new broker starts fenced; its first heartbeat reports cordoned directories and unfences it', () => {
   const controller = new TestController();
   const registered = controller.run('registerBroker', {
     registration: registration(),
@@ -67,7 +67,7 @@ test.each([
     'INVALID_REGISTRATION',
     'A log directory has a reserved directory.id. Check its meta.properties.',
   ],
-  // Apache Kafka's nodes, which read the record, too, die of it.
+  // This record would crash the Apache Kafka nodes that replay it.
   [
     { listeners: [{ name: 'ODD', host: 'h', port: 1, securityProtocol: 4 }] },
     'INVALID_REGISTRATION',
@@ -106,7 +106,7 @@ test('the registration of a controller with an unknown security protocol is refu
   expect(records).toEqual([]);
 });
 
-test('an earlier run of a broker cannot speak for the present one', () => {
+test('a stale broker epoch cannot allocate producer ids', () => {
   const controller = TestController.withBroker();
   const { brokerEpoch } = controller.machine.brokers.broker(1)!;
   const allocate = (id: number, epoch: number) =>
@@ -149,7 +149,7 @@ test('a controlled shutdown leaves partitions without a leader and the broker el
   ]);
 });
 
-test('a broker that comes back from a crash is neither in sync nor eligible, but the last leader (KIP-966)', () => {
+test('a broker that restarts after a crash is in neither the ISR nor the ELR, but is the last known leader (KIP-966)', () => {
   const controller = TestController.withBroker();
   controller.createTopic('t');
   const restarted = registration({ incarnationId: 'yql3JG_fSJaKpMlOZfenhg' });
@@ -167,7 +167,7 @@ test('a broker that comes back from a crash is neither in sync nor eligible, but
   ]);
 });
 
-test('a broker that was unregistered and comes back is not eligible either (KIP-966)', () => {
+test('a broker that was unregistered and registers again is not in the ELR (KIP-966)', () => {
   const controller = TestController.withBroker();
   controller.createTopic('t');
   controller.run('unregisterBroker', { brokerId: 1 });
@@ -184,7 +184,7 @@ test('a broker that was unregistered and comes back is not eligible either (KIP-
   ]);
 });
 
-test('of two brokers, the one that stays takes over, without a gap', () => {
+test('when one of two brokers shuts down, the other takes over without a leaderless interval', () => {
   const controller = TestController.withBroker();
   controller.addBroker(2);
   controller.createTopic('t', {

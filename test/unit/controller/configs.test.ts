@@ -22,7 +22,7 @@ const change = (name: string, configOperation: number, value: string | null): Co
   value,
 });
 
-test('lists grow and shrink from their default', () => {
+test('APPEND and SUBTRACT start from the default of a list', () => {
   const controller = TestController.withBroker();
   controller.createTopic('t');
   const value = () => controller.machine.configs.resource(2, 't').get('cleanup.policy');
@@ -38,7 +38,7 @@ test('lists grow and shrink from their default', () => {
   });
 });
 
-test('a value that stays the same makes a record for brokers alone, which load it again', () => {
+test('an unchanged value writes a record only for broker configs, so that brokers reload it', () => {
   const controller = TestController.withBroker();
   controller.createTopic('t');
   alter(controller, 2, 't', change('retention.ms', SET, '1'));
@@ -49,7 +49,7 @@ test('a value that stays the same makes a record for brokers alone, which load i
   ]);
 });
 
-test('a resource is changed whole or not at all, and the others in the request do not mind', () => {
+test('each resource is altered atomically, independently of the others in the request', () => {
   const controller = TestController.withBroker();
   controller.createTopic('t');
   const resources = [
@@ -66,7 +66,7 @@ test('a resource is changed whole or not at all, and the others in the request d
   expect(records).toEqual([['ConfigRecord', 0, { resourceType: 32, resourceName: 'g', name: 'a', value: '1' }]]);
 });
 
-test('with ELR the minimum of in-sync replicas stays in one place (KIP-966)', () => {
+test('with ELR, min.insync.replicas cannot be deleted for the cluster or set per broker (KIP-966)', () => {
   const controller = TestController.withBroker();
   const name = 'min.insync.replicas';
   expect(alter(controller, 4, '', change(name, DELETE, null))).toMatchObject({
@@ -86,7 +86,7 @@ test('with ELR the minimum of in-sync replicas stays in one place (KIP-966)', ()
   ]);
 });
 
-test('APPEND makes no value that is longer than the protocol has', () => {
+test('APPEND cannot make a value longer than the protocol allows', () => {
   const controller = TestController.withBroker();
   controller.createTopic('t');
   const half = 'x'.repeat(20_000);
@@ -97,7 +97,7 @@ test('APPEND makes no value that is longer than the protocol has', () => {
   });
 });
 
-test('directories are cordoned from metadata.version 4.3-IV0 on', () => {
+test('cordoning directories requires metadata.version 4.3-IV0', () => {
   const controller = TestController.withBroker();
   const cordon = change('cordoned.log.dirs', SET, '/data');
   expect(alter(controller, 4, '1', cordon).error).toBe('NONE');

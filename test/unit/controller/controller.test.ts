@@ -20,7 +20,7 @@ class FakeLog implements MetadataLog {
   endOffset = 0;
   failure: Error | null = null;
   readonly appended: (readonly Buffer[])[] = [];
-  /** Called for each step in which records are put together. */
+  /** Called at each step of building a batch. */
   onStep: () => void = () => {};
   readonly kraft = { level: 1, configuredVoters: [], isMember: () => true, problem: () => null, raise: () => {} };
 
@@ -71,7 +71,7 @@ async function activeController(time: Clock & Timer = new VirtualTime(), logger:
   return { controller, log };
 }
 
-test('a broker that is down is fenced before its session is over, and may register again; not for an earlier run of it', async () => {
+test('a dead broker is fenced before its session expires and may register again, but a report with a stale epoch is ignored', async () => {
   const { controller, log } = await activeController();
   const isFenced = () => controller.machine.brokers.broker(1)!.fenced;
   await controller.brokerIsDown({ brokerId: 1, brokerEpoch: 8 });
@@ -89,11 +89,11 @@ test('a broker that is down is fenced before its session is over, and may regist
   expect(await again).toEqual({ brokerEpoch });
   const { length } = log.appended;
   await controller.brokerIsDown({ brokerId: 1, brokerEpoch });
-  // Fenced as it is until it is ready.
+  // The new incarnation is still fenced, so no record is written.
   expect(log.appended).toHaveLength(length);
 });
 
-test('a command waits for the image, and sees what earlier ones did before it is committed', async () => {
+test('a command waits for the image, and sees the uncommitted changes of earlier commands', async () => {
   const { controller, log } = await activeController();
   let answered = 0;
   const first = controller.createTopics({ topics: [topic], validateOnly: false }).then((results) => {
@@ -122,7 +122,7 @@ test('an append that the log refuses leaves no trace', async () => {
   expect((await created)[0]).toMatchObject({ errorCode: 0 });
 });
 
-test('when leadership is lost, what was not committed is taken back and its commands fail', async () => {
+test('losing leadership reverts uncommitted changes and fails their commands', async () => {
   const { controller, log } = await activeController();
   const committedEndOffset = log.endOffset;
   const created = controller.createTopics({ topics: [topic], validateOnly: false });
@@ -134,7 +134,7 @@ test('when leadership is lost, what was not committed is taken back and its comm
   });
 });
 
-test('a broker that was let go cleanly registers again at once; one that fell silent waits for its session to end', async () => {
+test('a new incarnation can register at once after an approved shutdown, but not during a live session', async () => {
   const { controller, log } = await activeController();
   const settled = async <T>(answer: Promise<T>): Promise<T> => {
     controller.published(log.endOffset - 1);
@@ -154,7 +154,7 @@ test('a broker that was let go cleanly registers again at once; one that fell si
   expect(await run('again-qdNvkTxeNhbDxUXQ')).toEqual({ brokerEpoch: log.endOffset - 1 });
 });
 
-test('the session of a previous run is not waited for where it cannot be alive', async () => {
+test('registration does not wait for the session of a previous incarnation that cannot be alive', async () => {
   const { controller, log } = await activeController();
   const register = async (change: Parameters<typeof registration>[0]) => {
     const answer = controller.registerBroker(registration(change), { replaces: false });
@@ -163,14 +163,15 @@ test('the session of a previous run is not waited for where it cannot be alive',
   };
   const isDuplicate = expect.objectContaining({ error: 'DUPLICATE_BROKER_REGISTRATION' });
   expect(await register({ incarnationId: 'again-qdNvkTxeNhbDxUXQ', previousBrokerEpoch: 8 })).toEqual(isDuplicate);
-  // It stopped cleanly, and told nobody: there was no controller any more.
+  // The broker stopped cleanly, but no controller was left to notify.
   const brokerEpoch = log.endOffset;
   expect(await register({ incarnationId: 'again-qdNvkTxeNhbDxUXQ', previousBrokerEpoch: 9 })).toEqual({ brokerEpoch });
   const unfenced = controller.unfenceBroker({ brokerId: 1, brokerEpoch, cordonedLogDirs: [] });
   controller.published(log.endOffset - 1);
   await unfenced;
   expect(await register({ incarnationId: 'third-qdNvkTxeNhbDxUXQ' })).toEqual(isDuplicate);
-  // A new controller has not heard of it, and each run locks its directories: killed with all the others.
+  // A new controller has had no heartbeat from the broker. Each incarnation locks its directories, so the same directories prove that the
+  // old one is dead.
   controller.restartSessions();
   const elsewhere = { incarnationId: 'third-qdNvkTxeNhbDxUXQ', logDirs: ['NF1rp7FnSuiNsb-8Sfrd3A'] };
   expect(await register(elsewhere)).toEqual(isDuplicate);
@@ -178,7 +179,7 @@ test('the session of a previous run is not waited for where it cannot be alive',
   expect(await register({ incarnationId: 'third-qdNvkTxeNhbDxUXQ' })).toEqual({ brokerEpoch: killedEpoch });
 });
 
-test('a broker whose heartbeat is not answered yet is not silent: its session begins anew with the answer', async () => {
+test('a session does not expire while a heartbeat is in flight, and restarts with the response', async () => {
   const time = new VirtualTime();
   const { controller, log } = await activeController(time);
   const isFencedAfter = (ms: number) => {
@@ -206,7 +207,7 @@ test('a broker whose heartbeat is not answered yet is not silent: its session be
   expect(isFencedAfter(1)).toBe(true);
 });
 
-test('a record that says nothing is written like any other, and changes nothing', async () => {
+test('a NoOpRecord is appended like any other record', async () => {
   const { controller, log } = await activeController();
   const { endOffset } = log;
   const written = controller.writeNoOp();
@@ -220,7 +221,7 @@ describe('a command that makes many records', () => {
   const PARTITIONS = 40;
   const many = { ...topic, name: 'many', numPartitions: PARTITIONS };
 
-  /** With a broker's session that outlasts the hurry, and an image that shows at once what is appended. */
+  /** The broker's session outlasts the fast clock, and appended records are published at once. */
   async function hurriedController(logger?: Logger) {
     const time = new HurriedTime(5);
     const { controller, log } = await activeController(time, logger);
@@ -244,7 +245,7 @@ describe('a command that makes many records', () => {
     return { controller, log, watch, settled };
   }
 
-  test('takes turns of the event loop, is appended whole, and nobody comes in between', async () => {
+  test('is time-sliced and appended atomically, with no other command interleaved', async () => {
     const { controller, log, watch, settled } = await hurriedController();
     const before = log.endOffset;
     const seen: unknown[] = [];
@@ -276,7 +277,7 @@ describe('a command that makes many records', () => {
     expect(warnings).toEqual(['fencing a broker whose process has exited']);
   });
 
-  test('fails whole when another controller becomes active between two turns, and so do those behind it', async () => {
+  test('fails entirely, along with the queued commands, if leadership is lost between two time slices', async () => {
     const { controller, log, watch, settled } = await hurriedController();
     const before = log.endOffset;
     watch((turn) => {
@@ -294,7 +295,7 @@ describe('a command that makes many records', () => {
     });
   });
 
-  test('is given up when this controller is active again in another epoch', async () => {
+  test('is abandoned if this controller becomes active again in a later epoch', async () => {
     const { controller, log, watch, settled } = await hurriedController();
     const before = log.endOffset;
     watch((turn) => {
@@ -307,7 +308,7 @@ describe('a command that makes many records', () => {
     expect(controller.machine.topics.topicCount).toBe(0);
   });
 
-  test('is put together in turns, and appended whole in a later one', async () => {
+  test('builds its batch over several event-loop iterations, and then appends it atomically', async () => {
     const { controller, log, watch, settled } = await hurriedController();
     const before = log.endOffset;
     let turn = 0;
@@ -329,7 +330,7 @@ describe('a command that makes many records', () => {
     expect(log.appended.map(({ length }) => length)).toEqual([4001, 2]);
   });
 
-  test('of which some could not be put together before another controller is active is not appended', async () => {
+  test('is not appended if leadership is lost while its batch is being built', async () => {
     const { controller, log, settled } = await hurriedController();
     const before = log.endOffset;
     let steps = 0;
@@ -342,7 +343,7 @@ describe('a command that makes many records', () => {
     expect(log.endOffset).toBe(before);
   });
 
-  test('in several batches has a turn for each, and nobody comes in between', async () => {
+  test('yields between its batches, with no other command interleaved', async () => {
     const { controller, log, watch, settled } = await hurriedController();
     for (const name of ['a', 'b']) {
       const created = controller.createTopics({
@@ -362,7 +363,7 @@ describe('a command that makes many records', () => {
     expect(appendedBefore).toContain(1);
   });
 
-  test('a broker that registers behind it has the offset of its own registration for an epoch', async () => {
+  test('does not keep a broker that registers after it from getting its registration offset as its epoch', async () => {
     const { controller, log, settled } = await hurriedController();
     const first = controller.createTopics({ topics: [many], validateOnly: false });
     const directory = `${registration().logDirs[0]!.slice(0, -2)}2A`;
@@ -371,9 +372,9 @@ describe('a command that makes many records', () => {
     expect(await settled(second)).toEqual({ brokerEpoch: log.endOffset - 1 });
   });
 
-  test('when it fails, those behind it go on', async () => {
+  test('does not block the queued commands when it fails', async () => {
     const { controller, log, settled } = await hurriedController();
-    // As many partitions as there may be, and with the topics' own records more than a batch takes.
+    // The partition count is at the limit, so the topic records make the batch too large.
     const tooMany = ['a', 'b'].map((name) => ({ ...many, name, numPartitions: 5000 }));
     const refused = controller.createTopics({ topics: tooMany, validateOnly: false });
     const behind = controller.createTopics({ topics: [topic], validateOnly: false });
@@ -382,7 +383,7 @@ describe('a command that makes many records', () => {
     expect(log.appended.map(({ length }) => length)).toEqual([2]);
   });
 
-  test('a standby replays it in turns, too', async () => {
+  test('is also time-sliced when a standby replays it', async () => {
     const time = new HurriedTime(5);
     const { controller, log } = await activeController(time);
     controller.deactivate(log.endOffset);

@@ -1,4 +1,4 @@
-// Log directories as the controller sees them (KIP-858, KIP-1066); what a heartbeat does with them is in heartbeats.test.ts.
+// The controller's handling of log directories (KIP-858, KIP-1066). heartbeats.test.ts covers the directories in heartbeats.
 import { expect, test } from 'vitest';
 import { TestController, TOPIC_IDS } from './fixture.ts';
 
@@ -23,7 +23,7 @@ function withTwoDirectories() {
   return { controller, self, heartbeat };
 }
 
-test('a partition whose directory failed gets no leader until its replica lies elsewhere', () => {
+test('a partition whose directory failed has no leader until its replica is assigned to another directory', () => {
   const { controller, self, heartbeat } = withTwoDirectories();
   controller.createTopic('t', {
     numPartitions: -1,
@@ -45,7 +45,7 @@ test('a partition whose directory failed gets no leader until its replica lies e
   expect(partition()).toMatchObject({ leader: 2, isr: [2], directories: [here] });
 });
 
-test('a replica whose directory is no entry of log.dirs any more is begun anew, and may not lead without its records', () => {
+test('a replica whose directory was removed from log.dirs starts empty, and may not lead without its records', () => {
   const { controller, self } = withTwoDirectories();
   controller.createTopic('t', {
     numPartitions: -1,

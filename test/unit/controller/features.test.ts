@@ -26,7 +26,7 @@ test('a feature is lowered and raised again, each with a record', () => {
   expect(controller.machine.features.level('streams.version')).toBe(1);
 });
 
-test('of several updates all succeed or none', () => {
+test('several updates in one request are atomic', () => {
   const controller = TestController.withBroker();
   const { records, response } = update(
     controller,
@@ -40,7 +40,7 @@ test('of several updates all succeed or none', () => {
   expect(records).toEqual([]);
 });
 
-test('a feature that nobody knows cannot be switched off', () => {
+test('an unknown feature cannot be disabled', () => {
   const controller = TestController.withBroker();
   expect(update(controller, { name: 'nonsense', level: 0, upgradeType: 'safe downgrade' }).response).toMatchObject({
     error: 'INVALID_UPDATE_VERSION',
@@ -48,7 +48,7 @@ test('a feature that nobody knows cannot be switched off', () => {
   });
 });
 
-test('a level that some broker does not know is refused', () => {
+test('a level that a broker does not support is refused', () => {
   const controller = TestController.withBroker();
   update(controller, { name: 'share.version', level: 0, upgradeType: 'safe downgrade' });
   const { 'share.version': _, ...withoutShareVersion } = supportedFeatures;
@@ -58,7 +58,7 @@ test('a level that some broker does not know is refused', () => {
   );
 });
 
-test('a configured controller that has never registered may know less', () => {
+test('a configured controller that has never registered blocks an upgrade', () => {
   const controller = TestController.withBroker();
   const raise = () =>
     controller.run('updateFeatures', {
@@ -79,7 +79,7 @@ test('a configured controller that has never registered may know less', () => {
   expect(raise().error).toBe('NONE');
 });
 
-test('a controller of the quorum that does not know a level holds it up; one that has left does not', () => {
+test('a controller that does not support a level blocks the upgrade, unless it has left the quorum', () => {
   const controller = TestController.withBroker();
   const { incarnationId, listeners } = registration();
   controller.run('registerController', {
@@ -100,7 +100,7 @@ test('a controller of the quorum that does not know a level holds it up; one tha
   expect(raise(false).error).toBe('NONE');
 });
 
-test('a metadata.version that would lose what is written is refused', () => {
+test('a metadata.version downgrade that would lose metadata is refused', () => {
   const controller = TestController.withBroker();
   expect(update(controller, { name: 'metadata.version', level: 29, upgradeType: 'safe downgrade' }).response).toEqual({
     error: 'INVALID_UPDATE_VERSION',
@@ -110,7 +110,7 @@ test('a metadata.version that would lose what is written is refused', () => {
   });
 });
 
-test('turning ELR on moves min.insync.replicas into the log, the same for all brokers (KIP-966)', () => {
+test('enabling ELR writes a cluster-wide min.insync.replicas to the log (KIP-966)', () => {
   const controller = TestController.withBroker();
   const elr = 'eligible.leader.replicas.version';
   update(controller, { name: elr, level: 0, upgradeType: 'safe downgrade' });
@@ -130,7 +130,7 @@ test('turning ELR on moves min.insync.replicas into the log, the same for all br
   ]);
 });
 
-test('the quorum is raised by records of its own; the controller waits for a record behind them', () => {
+test('a kraft.version upgrade uses control records, so the controller waits for a NoOpRecord after them', () => {
   const controller = TestController.withBroker();
   const raise = (level: number, upgradeType: FeatureUpdate['upgradeType'], ready: boolean) =>
     controller.run('updateFeatures', {
@@ -152,7 +152,7 @@ test('the quorum is raised by records of its own; the controller waits for a rec
   );
 });
 
-test('of the levels of 4.4, only 4.4-IV0 and share.version can be lowered again', () => {
+test('among the levels of 4.4, only 4.4-IV0 and share.version can be downgraded', () => {
   const controller = TestController.withBroker();
   const lower = (name: string, level: number) =>
     update(controller, { name, level, upgradeType: 'safe downgrade' }).response.error;

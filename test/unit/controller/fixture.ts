@@ -8,7 +8,7 @@ import type { Policies } from '../../../src/controller/policies.ts';
 import { bootstrapFeatureLevels, LATEST_METADATA_VERSION, supportedFeatures } from '../../../src/metadata/features.ts';
 import { featureLevelRecord } from '../../../src/wire/schema/feature-level-record.ts';
 
-/** Knows `list.key` as a list and refuses the value 'bad'. */
+/** Treats `list.key` as a list and rejects the value 'bad'. */
 export const permissiveRules: ConfigRules = {
   validate: (_kind, _name, configs) =>
     [...configs.values()].includes('bad') ? { error: 'INVALID_CONFIG', message: 'bad is bad' } : null,
@@ -68,7 +68,7 @@ export class TestController {
     });
   }
 
-  /** With the features of this release and broker 1, unfenced. */
+  /** Creates a controller with this release's features and an unfenced broker 1. */
   static withBroker(options: ConstructorParameters<typeof TestController>[0] = {}): TestController {
     const controller = new TestController(options);
     controller.replay(controller.machine.activationRecords(bootstrapRecords()));
@@ -89,12 +89,12 @@ export class TestController {
     return response.brokerEpoch;
   }
 
-  /** Handles a command and replays its records; they come back as [type, version, what is not default]. */
+  /** Handles a command and replays its records, which it returns as [type, version, non-default fields]. */
   run<K extends CommandKind>(
     kind: K,
     command: Omit<CommandOf<K>, 'kind'>,
   ): { response: ResponseOf<K>; records: unknown[] } {
-    // The parts are those of the command of this kind.
+    // The cast is safe because the fields belong to a command of this kind.
     const { records, response } = this.machine.handle<K>({ kind, ...command } as unknown as CommandOf<K>);
     this.replay(records);
     return { response, records: records.map(shown) };

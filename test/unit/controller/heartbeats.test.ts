@@ -33,7 +33,7 @@ function registered(): { controller: TestController; registrationOffset: number 
   return { controller, registrationOffset };
 }
 
-test('a broker is unfenced when it asks for it and has read its own registration', () => {
+test('a broker is unfenced when it requests it and has replayed its own registration', () => {
   const { controller, registrationOffset } = registered();
   const brokerId = 2;
   expect(heartbeat(controller, { brokerId, currentMetadataOffset: registrationOffset - 1 })).toEqual({
@@ -51,7 +51,7 @@ test('a broker is unfenced when it asks for it and has read its own registration
   expect(heartbeat(controller, { brokerId }).records).toEqual([]);
 });
 
-test('a broker stops in two steps: its partitions move, then, when all know, it may go', () => {
+test('a controlled shutdown first moves the partitions, and is approved once all brokers have seen the move', () => {
   const controller = TestController.withBroker();
   controller.addBroker(2);
   const assignments = [{ partitionIndex: 0, brokerIds: [1, 2] }];
@@ -71,7 +71,7 @@ test('a broker stops in two steps: its partitions move, then, when all know, it 
   });
 });
 
-test('a broker that leads nothing, or is fenced already, may go at once', () => {
+test('a broker that leads nothing, or is already fenced, may shut down at once', () => {
   const controller = TestController.withBroker();
   expect(heartbeat(controller, { wantShutDown: true })).toMatchObject({
     records: [['BrokerRegistrationChangeRecord', 0, { fenced: 1 }]],
@@ -83,24 +83,24 @@ test('a broker that leads nothing, or is fenced already, may go at once', () => 
   });
 });
 
-test('an earlier run of the broker gets no heartbeat', () => {
+test('a heartbeat from an earlier incarnation is rejected', () => {
   const controller = TestController.withBroker();
   expect(heartbeat(controller, { brokerEpoch: 1 }).response).toMatchObject({ error: 'STALE_BROKER_EPOCH' });
   expect(heartbeat(controller, { brokerId: 7 }).response).toMatchObject({ error: 'STALE_BROKER_EPOCH' });
 });
 
-test('another run of a broker is registered only when the session of the one before is over', () => {
+test('a new incarnation can register only after the previous session has expired', () => {
   const controller = TestController.withBroker();
   const again = registration({ incarnationId: 'yql3JG_fSJaKpMlOZfenhg' });
   const register = (hasValidSession: boolean) =>
     controller.run('registerBroker', { registration: again, newBrokerEpoch: 90, hasValidSession });
   expect(register(true)).toMatchObject({ records: [], response: { error: 'DUPLICATE_BROKER_REGISTRATION' } });
   expect(register(false).response).toEqual({ brokerEpoch: 90 });
-  // The same run again, as after a lost answer, keeps its epoch.
+  // The same incarnation keeps its epoch when it retries, for example after a lost response.
   expect(register(true).response).toEqual({ brokerEpoch: 90 });
 });
 
-test('a broker with the directory of another one is refused', () => {
+test("a broker that registers another broker's directory is refused", () => {
   const controller = TestController.withBroker();
   const { response } = controller.run('registerBroker', {
     registration: registration({ brokerId: 2 }),
@@ -113,7 +113,7 @@ test('a broker with the directory of another one is refused', () => {
   });
 });
 
-test('what lies in a directory that failed moves away from it (KIP-858)', () => {
+test('leadership moves away from the replicas in a failed directory (KIP-858)', () => {
   const controller = TestController.withBroker();
   controller.addBroker(2, { logDirs: [OTHER_DIRECTORY, 'NF1rp7FnSuiNsb-8Sfrd3A'] });
   const assignments = [
@@ -138,7 +138,7 @@ test('what lies in a directory that failed moves away from it (KIP-858)', () => 
     ['PartitionChangeRecord', 2, { partitionId: 0, isr: [1], leader: 1 }],
     ['BrokerRegistrationChangeRecord', 2, { brokerId: 2, logDirs: ['NF1rp7FnSuiNsb-8Sfrd3A'] }],
   ]);
-  // The other partition turns out to lie in the directory that is gone.
+  // The other partition turns out to be in the failed directory.
   assign(OTHER_DIRECTORY, 1);
   expect(partition(1)).toMatchObject({ isr: [1], leader: 1 });
   const unknown = assign(DIRECTORY_ID, 7).response;
@@ -153,7 +153,7 @@ test('a session lasts until the broker has been silent for longer than the timeo
   expect(sessions.isValid(2, 0)).toBe(false);
 });
 
-test('a broker may stop once every active broker has read that its partitions moved', () => {
+test('a broker may shut down once every active broker has replayed the move of its partitions', () => {
   const sessions = new BrokerSessions(9_000);
   for (const brokerId of [1, 2, 3]) sessions.touch({ brokerId, brokerEpoch: 5 }, 0, 10);
   const active = (brokerId: number): boolean => brokerId === 2;

@@ -52,7 +52,7 @@ function alter(change: {
   return { records, error: errorName(answer.errorCode ?? 0), answer };
 }
 
-test('a leader shrinks and expands its in-sync replicas; each change counts the partition epoch up, not the leader epoch', () => {
+test('each ISR shrink or expansion bumps the partition epoch, but not the leader epoch', () => {
   expect(alter({ isr: [1, 2] })).toMatchObject({
     records: [['PartitionChangeRecord', 2, { isr: [1, 2], leader: -2 }]],
     answer: { leaderId: 1, leaderEpoch: 0, isr: [1, 2], partitionEpoch: 1 },
@@ -63,7 +63,7 @@ test('a leader shrinks and expands its in-sync replicas; each change counts the 
   });
 });
 
-test('a replica that falls out below min.insync.replicas stays eligible, and back above it nobody needs to be (KIP-966)', () => {
+test('a replica that leaves an ISR below min.insync.replicas joins the ELR, which is cleared when the ISR recovers (KIP-966)', () => {
   const configs = [{ name: 'min.insync.replicas', value: '2' }];
   const assignments = [{ partitionIndex: 0, brokerIds: [1, 2, 3] }];
   controller = TestController.withBroker();
@@ -74,7 +74,7 @@ test('a replica that falls out below min.insync.replicas stays eligible, and bac
   alter({ isr: [1] });
   expect(partition()).toMatchObject({ isr: [1], elr: [2] });
   fence(1);
-  // Broker 2 had every acknowledged record when it left: it leads, cleanly.
+  // Broker 2 had every acknowledged record when it left the ISR, so its election is clean.
   expect(partition()).toMatchObject({ isr: [2], elr: [1], leader: 2, leaderRecoveryState: 'RECOVERED' });
   unfence(1);
   alter({ isr: [2, 3] });
@@ -101,18 +101,18 @@ test.each<[string, Parameters<typeof alter>[0], ErrorName]>([
   expect(records).toEqual([]);
 });
 
-test('a broker that is fenced or stops cannot come in sync', () => {
+test('a broker that is fenced or shutting down cannot join the ISR', () => {
   alter({ isr: [1, 2] });
   fence(3);
   expect(alter({ isr: [1, 2, 3] }).error).toBe('INELIGIBLE_REPLICA');
 });
 
-test('an earlier run of the leader is refused as a whole', () => {
+test('a request from an earlier incarnation of the leader is rejected entirely', () => {
   const answered = controller.run('alterPartition', { brokerId: 1, brokerEpoch: epochOf(1) - 1, topics: [] });
   expect(answered.response).toMatchObject({ error: 'STALE_BROKER_EPOCH' });
 });
 
-test('a fenced leader is replaced by the first of the in-sync replicas, and gets its place back when asked for', () => {
+test('a fenced leader is replaced by the first ISR member, and leads again after a preferred election', () => {
   fence(1);
   expect(partition()).toMatchObject({ leader: 2, isr: [2, 3], leaderEpoch: 1 });
   unfence(1);
@@ -126,7 +126,7 @@ test('a fenced leader is replaced by the first of the in-sync replicas, and gets
   expect(elect()).toBe('ELECTION_NOT_NEEDED');
 });
 
-test('leadership returns to preferred replicas by itself, where they are in sync', () => {
+test('leadership returns automatically to preferred replicas that are in the ISR', () => {
   create([1, 2], [], 'u', 1);
   fence(1);
   unfence(1);
@@ -137,11 +137,11 @@ test('leadership returns to preferred replicas by itself, where they are in sync
   expect(partition(1).leader).toBe(2);
 });
 
-test('an unclean election needs the permission of the topic, or of the one who asks for it', () => {
+test('an unclean election must be enabled for the topic or requested explicitly', () => {
   const unclean = [{ name: 'unclean.leader.election.enable', value: 'true' }];
   create([2, 3], unclean, 'u', 1);
   create([2, 3], [], 'v', 2);
-  // Broker 3 lags behind in both, then broker 2 is lost.
+  // Broker 3 lags in both topics, and then broker 2 fails.
   fence(3);
   unfence(3);
   fence(2);
@@ -156,9 +156,9 @@ test('an unclean election needs the permission of the topic, or of the one who a
   ]);
 });
 
-test('a partition remembers its last leader while a replica that cannot lead yet is in sync, and after that (KIP-966)', () => {
+test('a partition keeps its last known leader while an ISR member cannot lead yet, and afterwards (KIP-966)', () => {
   create([1, 2], [], 'u', 1);
-  // Broker 2 comes with an empty disk and copies all; the controller does not know yet in which directory the copy lies.
+  // Broker 2 returns with an empty disk and catches up. The controller does not know the replica's directory yet.
   const logDirs = ['xxxxxxxxxxxxxxxxxxxxxA'];
   controller.addBroker(2, { logDirs, incarnationId: 'aaaaaaaaaaaaaaaaaaaaaA' });
   alter({ topic: 1, isr: [1, 2] });
@@ -172,23 +172,23 @@ test('a partition remembers its last leader while a replica that cannot lead yet
   expect(partition(1)).toMatchObject({ leader: 1, isr: [1], elr: [], lastKnownElr: [] });
 });
 
-test('an eligible replica that leads while others are in sync and cannot is elected uncleanly, too', () => {
+test('electing an ELR member is unclean if the ISR still has members that cannot lead', () => {
   const configs = [
     { name: 'unclean.leader.election.enable', value: 'true' },
     { name: 'min.insync.replicas', value: '3' },
   ];
   create([1, 2, 3], configs, 'u', 1);
   alter({ topic: 1, isr: [1] });
-  // Broker 2 comes with an empty disk and copies all; the controller does not know yet in which directory the copy lies.
+  // Broker 2 returns with an empty disk and catches up. The controller does not know the replica's directory yet.
   controller.addBroker(2, { logDirs: ['xxxxxxxxxxxxxxxxxxxxxA'], incarnationId: 'aaaaaaaaaaaaaaaaaaaaaA' });
   alter({ topic: 1, isr: [1, 2] });
   expect(partition(1)).toMatchObject({ leader: 1, isr: [1, 2], elr: [3] });
   fence(1);
-  // Broker 2 may have more than broker 3.
+  // Broker 2 may have more records than broker 3.
   expect(partition(1)).toMatchObject({ leader: 3, isr: [3], leaderRecoveryState: 'RECOVERING' });
 });
 
-test('an unclean leader says when it has recovered', () => {
+test('an uncleanly elected leader reports when it has recovered', () => {
   create([2, 3], [{ name: 'unclean.leader.election.enable', value: 'true' }], 't2', 1);
   fence(3);
   unfence(3);
@@ -203,7 +203,7 @@ test('an unclean leader says when it has recovered', () => {
   expect(records).toMatchObject([['PartitionChangeRecord', 2, { leaderRecoveryState: 0, leader: -2 }]]);
 });
 
-test('an unregistered broker is neither in sync nor eligible any more', () => {
+test('an unregistered broker leaves the ISR and the ELR', () => {
   expect(controller.run('unregisterBroker', { brokerId: 2 }).records).toMatchObject([
     ['PartitionChangeRecord', 2, { isr: [1, 3] }],
     ['UnregisterBrokerRecord', 0, { brokerId: 2 }],
@@ -214,7 +214,7 @@ test('an unregistered broker is neither in sync nor eligible any more', () => {
   });
 });
 
-test('who is enough by a new minimum leaves nobody eligible who may lack what it commits (KIP-966)', () => {
+test('the ELR is cleared when the new ISR meets a lowered min.insync.replicas (KIP-966)', () => {
   create([1, 2], [{ name: 'min.insync.replicas', value: '2' }], 'two', 1);
   fence(2);
   fence(1);
@@ -226,7 +226,7 @@ test('who is enough by a new minimum leaves nobody eligible who may lack what it
   expect(partition(1)).toMatchObject({ leader: 1, isr: [1], elr: [] });
 });
 
-test('a partition whose broker is away gets its leader back after min.insync.replicas has changed (KIP-966)', () => {
+test('an offline partition gets its leader back after min.insync.replicas has changed (KIP-966)', () => {
   create([2], [], 'single', 1);
   fence(2);
   expect(partition(1)).toMatchObject({ leader: -1, isr: [], elr: [2] });

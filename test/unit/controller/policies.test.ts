@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ChangedConfigs, NewTopic, Policies } from '../../../src/controller/policies.ts';
 import { TestController } from './fixture.ts';
 
-/** Writes down what it is asked, and refuses what is called 'no' or set to 'no'. */
+/** Records each call, and rejects anything that is named 'no' or set to 'no'. */
 function recordingPolicies(): { policies: Policies; asked: (NewTopic | ChangedConfigs)[] } {
   const asked: (NewTopic | ChangedConfigs)[] = [];
   return {
@@ -20,7 +20,7 @@ function recordingPolicies(): { policies: Policies; asked: (NewTopic | ChangedCo
   };
 }
 
-test('a policy is asked about a topic as it would become, and its message is told', () => {
+test('a policy sees the topic as it would be created, and its message is returned to the client', () => {
   const { policies, asked } = recordingPolicies();
   const controller = TestController.withBroker({ policies });
   controller.createTopic('t', { numPartitions: -1, replicationFactor: -1, configs: [{ name: 'a', value: '1' }] });
@@ -39,13 +39,13 @@ test('a policy sees the brokers that the client chose', () => {
   expect(asked).toMatchObject([{ partitions: null, replicationFactor: null, assignments: new Map([[0, [1]]]) }]);
 });
 
-test('a policy is not asked about what is wrong anyway', () => {
+test('a policy is not called for a request that is already invalid', () => {
   const { policies, asked } = recordingPolicies();
   TestController.withBroker({ policies }).createTopic('no', { replicationFactor: 3 });
   expect(asked).toEqual([]);
 });
 
-test('a policy is asked about what a client changes, not about what it leaves out (KAFKA-14195)', () => {
+test('a policy sees the configs that a client sets, not those that it omits (KAFKA-14195)', () => {
   const { policies, asked } = recordingPolicies();
   const controller = TestController.withBroker({ policies });
   controller.createTopic('t', { configs: [{ name: 'old', value: '1' }] });
@@ -60,7 +60,7 @@ test('a policy is asked about what a client changes, not about what it leaves ou
   expect(asked.map(({ configs }) => [...configs])).toEqual([[['new', 'yes']], [['new', 'no']]]);
 });
 
-test('a policy cannot change its mind later', () => {
+test('an asynchronous policy is rejected', () => {
   const policies: Policies = { createTopic: async () => {} };
   expect(TestController.withBroker({ policies }).createTopic('t').response[0]).toMatchObject({
     errorMessage: "The broker's policy returned a promise. Policies must be synchronous.",

@@ -18,7 +18,7 @@ function alter(controller: TestController, ...entries: ClientQuotaAlteration[]) 
   return controller.run('alterClientQuotas', { entries, unknownHosts: new Set(['nowhere']), validateOnly: false });
 }
 
-test('each key of an entity is a record of its own, and one that stays the same is none', () => {
+test('each changed key of an entity writes one record, and an unchanged key writes none', () => {
   const controller = TestController.withBroker();
   const both = [...user('u'), { entityType: 'client-id', entityName: null }];
   const entity = [{ entityType: 'client-id', entityName: null }, ...user('u')];
@@ -38,7 +38,7 @@ test('each key of an entity is a record of its own, and one that stays the same 
   expect([...controller.machine.quotas.values(entity)]).toEqual([['request_percentage', 1]]);
 });
 
-test('an entity is changed whole or not at all, and the others do not mind', () => {
+test('each entity is altered atomically, independently of the others', () => {
   const { records, response } = alter(
     TestController.withBroker(),
     entry(user('bad'), { consumer_byte_rate: 1, producer_byte_rate: 1.5 }),
@@ -55,7 +55,7 @@ test('an entity is changed whole or not at all, and the others do not mind', () 
   ]);
 });
 
-test('an entity that is named twice is changed as it was named first, and told an error', () => {
+test('a duplicate entity gets an error, and only its first entry is applied', () => {
   const controller = TestController.withBroker();
   const { response } = alter(
     controller,
@@ -67,7 +67,7 @@ test('an entity that is named twice is changed as it was named first, and told a
   expect([...controller.machine.quotas.values(user(null))]).toEqual([['producer_byte_rate', 5]]);
 });
 
-test('what is only to be checked makes no records', () => {
+test('validateOnly writes no records', () => {
   const controller = TestController.withBroker();
   const entries = [entry(user('u'), { producer_byte_rate: 5 })];
   const { records, response } = controller.run('alterClientQuotas', {
@@ -78,7 +78,7 @@ test('what is only to be checked makes no records', () => {
   expect([records, response[0]!.error]).toEqual([[], 'NONE']);
 });
 
-test('a change that is taken back leaves what was there', () => {
+test('reverting a change restores the previous quota', () => {
   const controller = TestController.withBroker();
   alter(controller, entry(user('u'), { producer_byte_rate: 5 }));
   const { endOffset } = controller;

@@ -28,7 +28,7 @@ function reassign(controller: TestController, replicas: number[] | null, allowRe
   return { records, result: response[0]!.partitions[0]! };
 }
 
-/** The leader says who is in sync, as it does when followers have caught up. */
+/** Reports a new ISR, as the leader does when followers have caught up. */
 function alterIsr(controller: TestController, ...newIsr: number[]) {
   const { leader, leaderEpoch, partitionEpoch } = controller.machine.topics.partition(topicId, 0)!;
   const { brokerEpoch } = controller.machine.brokers.broker(leader)!;
@@ -55,7 +55,7 @@ function alterIsr(controller: TestController, ...newIsr: number[]) {
   return { records, partition: response[0]!.partitions![0]! };
 }
 
-test('a replica is moved: it is added, catches up, and only then the old one leaves', () => {
+test('a reassignment removes the old replica only after the new one has caught up', () => {
   const controller = withTopic(1, 2, 3);
   expect(reassign(controller, [1, 2, 4])).toMatchObject({
     result: { error: 'NONE' },
@@ -71,7 +71,7 @@ test('a replica is moved: it is added, catches up, and only then the old one lea
   ]);
   const { records, partition } = alterIsr(controller, 1, 2, 3, 4);
   expect(records).toMatchObject([
-    // The leader stays, but its epoch rises: broker 3 holds the partition no longer.
+    // The leader stays, but its epoch is bumped because broker 3 is no longer a replica.
     ['PartitionChangeRecord', 2, { replicas: [1, 2, 4], isr: [1, 2, 4], removingReplicas: [], leader: 1 }],
   ]);
   expect(partition).toMatchObject({ leaderId: 1, leaderEpoch: 1, isr: [1, 2, 4] });
@@ -79,7 +79,7 @@ test('a replica is moved: it is added, catches up, and only then the old one lea
   expect(controller.run('listPartitionReassignments', { topics: null }).response).toEqual([]);
 });
 
-test('when the leader itself is moved away, the change that completes it names a new leader', () => {
+test('when the leader is reassigned away, the change that completes the reassignment elects a new leader', () => {
   const controller = withTopic(1, 2);
   reassign(controller, [2, 3]);
   const { records, partition } = alterIsr(controller, 1, 2, 3);
@@ -87,7 +87,7 @@ test('when the leader itself is moved away, the change that completes it names a
   expect(partition).toMatchObject({ partitionIndex: 0, errorCode: errorCode('NEW_LEADER_ELECTED') });
 });
 
-test('another order of the same replicas is there at once', () => {
+test('reordering the same replicas completes at once', () => {
   const controller = withTopic(1, 2, 3);
   expect(reassign(controller, [3, 2, 1]).records).toMatchObject([
     ['PartitionChangeRecord', 2, { replicas: [3, 2, 1], leader: -2 }],
@@ -95,8 +95,8 @@ test('another order of the same replicas is there at once', () => {
   expect(controller.machine.topics.partition(topicId, 0)).toMatchObject({ leader: 1, leaderEpoch: 0 });
 });
 
-// Found by seed 13 of the simulation: it deletes its log, and could lead without one if it came back before enough others are in sync.
-test('a replica that is moved away is not eligible any more (KIP-966)', () => {
+// Simulation seed 13 found this. The replica deletes its log, so it could lead without data if it returned before the ISR was large enough.
+test('a replica that is reassigned away leaves the ELR (KIP-966)', () => {
   const controller = withConfiguredTopic([2, 3], [{ name: 'min.insync.replicas', value: '2' }]);
   const partition = () => controller.machine.topics.partition(topicId, 0);
   controller.run('fenceBroker', { brokerId: 3, brokerEpoch: controller.machine.brokers.broker(3)!.brokerEpoch });
@@ -125,7 +125,7 @@ test('a replica that stays need not be in sync for the new ones to take over', (
   ]);
 });
 
-test('fewer replicas than before are all in sync before the others leave', () => {
+test('reducing the replication factor waits until all remaining replicas are in the ISR', () => {
   const controller = withTopic(1, 2, 3);
   alterIsr(controller, 1, 3);
   reassign(controller, [1, 2]);
@@ -139,15 +139,12 @@ test.each([
   { target: [3, 1], becomes: { replicas: [3, 1, 2, 4], addingReplicas: [3], removingReplicas: [2, 4] } },
   { target: [1, 2, 3], becomes: { replicas: [1, 2, 3, 4], addingReplicas: [3], removingReplicas: [4] } },
   { target: [2, 1], becomes: { replicas: [2, 1], addingReplicas: [], removingReplicas: [] } },
-])(
-  'of a reassignment that another takes the place of, what is still wanted stays new: $target',
-  ({ target, becomes }) => {
-    const controller = withTopic(1, 2);
-    reassign(controller, [3, 4]);
-    expect(reassign(controller, target).result.error).toBe('NONE');
-    expect(controller.machine.topics.partition(topicId, 0)).toMatchObject({ ...becomes, isr: [1, 2], leader: 1 });
-  },
-);
+])('a reassignment that replaces another keeps adding the replicas that both want: $target', ({ target, becomes }) => {
+  const controller = withTopic(1, 2);
+  reassign(controller, [3, 4]);
+  expect(reassign(controller, target).result.error).toBe('NONE');
+  expect(controller.machine.topics.partition(topicId, 0)).toMatchObject({ ...becomes, isr: [1, 2], leader: 1 });
+});
 
 test('a reassignment whose old replicas are all out of sync is not cancelled without an unclean election', () => {
   const controller = withTopic(1, 2);
@@ -161,7 +158,7 @@ test('a reassignment whose old replicas are all out of sync is not cancelled wit
   expect(reassign(controller, null).result).toMatchObject({ error: 'INVALID_REPLICA_ASSIGNMENT' });
 });
 
-test('a reassignment away from a broker that went down before it was copied can be cancelled (KIP-966)', () => {
+test('a reassignment away from a broker that failed before its data was replicated can be cancelled (KIP-966)', () => {
   const controller = withTopic(1);
   reassign(controller, [3]);
   const { brokerEpoch } = controller.machine.brokers.broker(1)!;
@@ -173,7 +170,7 @@ test('a reassignment away from a broker that went down before it was copied can 
   expect(controller.machine.topics.partition(topicId, 0)).toMatchObject(after);
 });
 
-test('who led last before a reassignment was cancelled leads no more when it is no replica', () => {
+test('cancelling a reassignment removes the leader if it is no longer a replica', () => {
   const controller = withConfiguredTopic([1, 2], [{ name: 'unclean.leader.election.enable', value: 'true' }]);
   reassign(controller, [3, 4]);
   alterIsr(controller, 1, 2, 3);
@@ -187,7 +184,7 @@ test('who led last before a reassignment was cancelled leads no more when it is 
   expect(controller.machine.topics.partition(topicId, 0)).toMatchObject({ leader: 1, isr: [1] });
 });
 
-test('the replication factor is kept where the request says so, counted by the target of one under way (KIP-860)', () => {
+test('a request can forbid changing the replication factor, which is that of the target during a reassignment (KIP-860)', () => {
   const controller = withTopic(1, 2);
   expect(reassign(controller, [1], false).result).toMatchObject({
     error: 'INVALID_REPLICATION_FACTOR',

@@ -25,7 +25,7 @@ test.each([1, 2, 3, 42, 99_999])('leaders and replicas are spread evenly, start 
 });
 
 test.each([1, 7, 4242])(
-  'the replicas of a partition are in different racks as long as there are some, start %i',
+  'the replicas of a partition are in different racks while unused racks remain, start %i',
   (start) => {
     const racks: Record<number, string> = { 1: 'a', 2: 'a', 3: 'b', 4: 'b', 5: 'c', 6: 'c' };
     const brokers = Object.entries(racks).map(([id, rack]) => broker(Number(id), rack));
@@ -35,12 +35,12 @@ test.each([1, 7, 4242])(
   },
 );
 
-test('racks of different size get their turns alike', () => {
+test('racks of different sizes are used equally', () => {
   const brokers = [broker(1, 'a'), broker(2, 'b'), broker(3, 'b'), broker(4, 'b')];
   for (const replicas of place(brokers, 20, 2)) expect(replicas).toContain(1);
 });
 
-test('a fenced broker never leads, and is taken only where there are too few others', () => {
+test('a fenced broker never leads, and gets a replica only if there are too few other brokers', () => {
   const brokers = [broker(1), broker(2), broker(3, null, true)];
   for (const replicas of place(brokers, 20, 2)) expect(replicas).not.toContain(3);
   for (const [leader, ...others] of place(brokers, 20, 3)) {
@@ -49,12 +49,12 @@ test('a fenced broker never leads, and is taken only where there are too few oth
   }
 });
 
-test('the same draw gives the same placement', () => {
+test('the same random value gives the same placement', () => {
   const brokers = [broker(1), broker(2), broker(3)];
   expect(place(brokers, 9, 2, 5)).toEqual(place(brokers, 9, 2, 5));
 });
 
-test('a lone broker holds everything', () => {
+test('a single broker gets every partition', () => {
   expect(place([broker(7)], 3, 1)).toEqual([[7], [7], [7]]);
 });
 
@@ -66,7 +66,7 @@ test.each([
     'needs 1 replica of each partition, but every broker is fenced, shutting down or cordoned.',
   ],
   [[broker(1)], 2, 'needs 2 replicas of each partition, but only 1 broker can take new replicas.'],
-])('what cannot be placed is refused: %j, factor %i', (brokers, replicationFactor, message) => {
+])('an impossible placement is refused: %j, factor %i', (brokers, replicationFactor, message) => {
   const refused = placeReplicas(brokers, { topicName: 't', partitionCount: 1, replicationFactor, start: 0 });
   expect('error' in refused && refused.message).toContain(message);
 });

@@ -16,27 +16,27 @@ const upsertion = (name: string) => {
 const alter = (controller: TestController, ...names: string[]) =>
   controller.run('alterScramCredentials', { deletions: [], upsertions: names.map(upsertion) });
 
-test('a credential has the keys of the password, not what the client sent', () => {
+test('a credential stores the derived keys, not the salted password that the client sent', () => {
   const { records, response } = alter(TestController.withBroker(), 'ann');
   const credential = newScramCredential('ann', sha256!, { salt, iterations, password: { text: 'secret' } });
   expect(records).toEqual([['UserScramCredentialRecord', 0, credential]]);
   expect([...response]).toEqual([['ann', { error: 'NONE', message: null }]]);
 });
 
-test('an empty salted password is no credential', () => {
+test('an empty salted password is rejected', () => {
   const upsertions = [{ ...upsertion('ann'), saltedPassword: Buffer.alloc(0) }, upsertion('ben')];
   const { records, response } = TestController.withBroker().run('alterScramCredentials', { deletions: [], upsertions });
   expect(records).toMatchObject([['UserScramCredentialRecord', 0, { name: 'ben' }]]);
   expect(response.get('ann')!.error).toBe('UNACCEPTABLE_CREDENTIAL');
 });
 
-test('a user who is named twice is not changed, and the others are', () => {
+test('a user who appears twice in a request is not changed, but the other users are', () => {
   const { records, response } = alter(TestController.withBroker(), 'ann', 'ben', 'ann', 'ann');
   expect(records).toMatchObject([['UserScramCredentialRecord', 0, { name: 'ben' }]]);
   expect(response.get('ann')!.error).toBe('DUPLICATE_RESOURCE');
 });
 
-test('a metadata log that cannot hold credentials gets none', () => {
+test('credentials are rejected if metadata.version does not support SCRAM', () => {
   const controller = TestController.withBroker();
   controller.replay([newControlRecord(featureLevelRecord, 0, { name: METADATA_VERSION, featureLevel: 10 })]);
   const { records, response } = alter(controller, 'ann');

@@ -8,7 +8,7 @@ function refusal(result: ReturnType<TestController['createTopic']>): [string, st
   return [errorName(topic!.errorCode!), topic!.errorMessage];
 }
 
-test('a new topic is a topic record, its configs, and its partitions', () => {
+test('creating a topic writes a topic record, its configs and its partitions', () => {
   const controller = TestController.withBroker();
   const { records, response } = controller.createTopic('codec-none', {
     numPartitions: 1,
@@ -46,13 +46,13 @@ test('a new topic is a topic record, its configs, and its partitions', () => {
   ]);
 });
 
-test('-1 takes the defaults of the broker', () => {
+test("-1 selects the broker's defaults", () => {
   const controller = TestController.withBroker({ settings: { numPartitions: 3 } });
   const { records } = controller.createTopic('t', { numPartitions: -1, replicationFactor: -1 });
   expect(records).toHaveLength(1 + 3);
 });
 
-test('topics of more than 10,000 partitions in one request are all refused', () => {
+test('a request for more than 10,000 partitions fails for all its topics', () => {
   const topic = (name: string, numPartitions: number) => {
     return { name, numPartitions, replicationFactor: 1, assignments: [], configs: [] };
   };
@@ -69,7 +69,7 @@ test('topics of more than 10,000 partitions in one request are all refused', () 
   ]);
 });
 
-test('validateOnly answers as if, and writes nothing', () => {
+test('validateOnly returns the usual response and writes nothing', () => {
   const controller = TestController.withBroker();
   const { records, response } = controller.run('createTopics', {
     topics: [{ name: 't', numPartitions: 2, replicationFactor: 1, assignments: [], configs: [] }],
@@ -81,7 +81,7 @@ test('validateOnly answers as if, and writes nothing', () => {
   expect(response).toMatchObject([{ errorCode: 0, numPartitions: 2 }]);
 });
 
-test('topics with more records than the metadata log takes at once are refused, also by validateOnly, and without a look at the rest', () => {
+test('topics whose records exceed one metadata batch are refused without examining the rest, also with validateOnly', () => {
   const controller = TestController.withBroker();
   const topics = Array.from({ length: 9000 }, (_, index) => ({
     name: `t${index}`,
@@ -101,7 +101,7 @@ test('topics with more records than the metadata log takes at once are refused, 
   expect(create).toThrow(
     'The request makes too many metadata changes at once: the limit is 10000. Split it into smaller requests.',
   );
-  // Each has a record of its own and one of its partition.
+  // Each topic needs one topic record and one partition record.
   expect(looks).toBe(5001);
 });
 
@@ -184,7 +184,7 @@ test.each([
   expect(refusal(result)).toEqual(['INVALID_REPLICA_ASSIGNMENT', message]);
 });
 
-test('a deleted topic takes its configs along, and its name may be used again', () => {
+test('deleting a topic deletes its configs and frees its name', () => {
   const controller = TestController.withBroker();
   controller.createTopic('t.x', { configs: [{ name: 'retention.ms', value: '1' }] });
   const { records, response } = controller.run('deleteTopics', {
@@ -197,7 +197,7 @@ test('a deleted topic takes its configs along, and its name may be used again', 
   expect(controller.createTopic('t_x', {}, 1).response[0]?.errorCode).toBe(0);
 });
 
-test('partitions are added behind the present ones', () => {
+test('new partitions are added after the existing ones', () => {
   const controller = TestController.withBroker();
   controller.createTopic('t');
   const grow = (count: number) =>
@@ -220,7 +220,7 @@ test('partitions are added behind the present ones', () => {
   );
 });
 
-test('without an unfenced broker there are no topics', () => {
+test('a topic cannot be created without an unfenced broker', () => {
   const controller = TestController.withBroker();
   const { brokerEpoch } = controller.machine.brokers.broker(1)!;
   controller.run('fenceBroker', { brokerId: 1, brokerEpoch });
@@ -231,7 +231,7 @@ test('without an unfenced broker there are no topics', () => {
   ]);
 });
 
-test('a broker that is about to stop gets no replica; one that has stopped may, for when it is back', () => {
+test('a broker in controlled shutdown gets no new replica, but a stopped broker may', () => {
   const controller = TestController.withBroker();
   const brokerEpoch = controller.addBroker(2);
   controller.run('controlledShutdown', { brokerId: 2, brokerEpoch });

@@ -13,8 +13,8 @@ function newFile(): { disk: SlowDisk; file: ReplacedFile; text: () => string } {
   return { disk, file: new ReplacedFile(disk, PATH), text: () => String(disk.readFile(PATH)) };
 }
 
-describe('a file that is replaced beside other work', () => {
-  test('says the old until the new is synced', async () => {
+describe('a file that is replaced asynchronously', () => {
+  test('keeps its old content until the new content is synced', async () => {
     const { disk, file, text } = newFile();
     disk.holdSyncs();
     const written = file.write('new');
@@ -25,7 +25,7 @@ describe('a file that is replaced beside other work', () => {
     expect(text()).toBe('new');
   });
 
-  test('is replaced by the youngest, in whatever order the disk is done', async () => {
+  test('ends with the latest write, in whatever order the disk completes them', async () => {
     const { disk, file, text } = newFile();
     disk.holdSyncs();
     const first = file.write('first, which is the longest');
@@ -36,7 +36,7 @@ describe('a file that is replaced beside other work', () => {
     expect(text()).toBe('second');
   });
 
-  test('is not replaced again by what was begun before it was written at once, or given up', async () => {
+  test('is not overwritten by a write that was superseded by writeNow or cancelled', async () => {
     const { disk, file, text } = newFile();
     disk.holdSyncs();
     const first = file.write('first');
@@ -50,7 +50,7 @@ describe('a file that is replaced beside other work', () => {
     expect(text()).toBe('now');
   });
 
-  test('is the old one or the new one, whenever the machine stops', async () => {
+  test('has either the old or the new content after a crash at any point', async () => {
     const disk = new SimulatedDisk();
     disk.makeDirectory('/d');
     disk.syncDirectory('/');
@@ -64,7 +64,7 @@ describe('a file that is replaced beside other work', () => {
     );
     const found = points.map((point) => String(point.disk.readFile(PATH)));
     expect(new Set(found)).toEqual(new Set(['old', 'new']));
-    // Durable when it says so.
+    // The content is durable once the write has resolved.
     expect(new Set(found.slice(-CRASHES.length))).toEqual(new Set(['new']));
   });
 });

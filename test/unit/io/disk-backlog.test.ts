@@ -15,8 +15,8 @@ function watched(clock: Clock) {
   return { queue, hasBacklog: watchDiskBacklog(clock, path) };
 }
 
-describe.runIf(process.platform === 'linux')('the backlog of the disks', () => {
-  test('is megabytes on their way, not pages that are only dirty, and lasts a moment longer than they do', () => {
+describe.runIf(process.platform === 'linux')('the disk write backlog', () => {
+  test('means megabytes under writeback, not merely dirty pages, and is reported briefly after they drain', () => {
     const time = new VirtualTime();
     const { queue, hasBacklog } = watched(time);
     const after = (ms: number, kilobytes: number) => {
@@ -28,7 +28,7 @@ describe.runIf(process.platform === 'linux')('the backlog of the disks', () => {
     expect([after(100, 0), after(200, 0)]).toEqual([true, false]);
   });
 
-  test('is not looked for at each write', () => {
+  test('is not checked on every write', () => {
     const time = new VirtualTime();
     const { queue, hasBacklog } = watched(time);
     queue(0);
@@ -40,7 +40,7 @@ describe.runIf(process.platform === 'linux')('the backlog of the disks', () => {
     expect(hasBacklog()).toBe(true);
   });
 
-  test('is looked for seldom where each look takes a millisecond', () => {
+  test('is checked rarely if each check takes a millisecond', () => {
     let nowMs = 0;
     const { queue, hasBacklog } = watched({ nowMs: () => 0, monotonicMs: () => ++nowMs });
     queue(0);
@@ -51,7 +51,7 @@ describe.runIf(process.platform === 'linux')('the backlog of the disks', () => {
     expect(nowMs).toBeLessThan(120);
   });
 
-  test('is none while the file is missing', () => {
+  test('is not reported while the file is missing', () => {
     const time = new VirtualTime();
     const { queue, hasBacklog } = watched(time);
     expect(hasBacklog()).toBe(false);

@@ -23,7 +23,7 @@ function take() {
   return lock;
 }
 
-/** Writes the lock that a process like this one would leave elsewhere. Its socket is a closed one, or absent. */
+/** Writes the lock that a similar process would leave elsewhere. Its socket is closed or absent. */
 function leaveLock(place: object, socket: 'closed' | 'none') {
   const lock = take();
   const own = JSON.parse(readFileSync(path, 'utf8'));
@@ -33,7 +33,7 @@ function leaveLock(place: object, socket: 'closed' | 'none') {
   writeFileSync(path, JSON.stringify(left));
 }
 
-/** A disk without a free block: new files stay empty. */
+/** Simulates a full disk, on which new files stay empty. */
 function onFullDisk<Result>(act: () => Result): Result {
   const write = fs.writeFileSync;
   fs.writeFileSync = (path) => {
@@ -57,7 +57,7 @@ describe('a file lock', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  test('of a living process is respected', () => {
+  test('of a live process is respected', () => {
     const child = spawn('sleep', ['30']);
     try {
       const startTime = null;
@@ -71,7 +71,7 @@ describe('a file lock', () => {
   // Slim container images have no ps.
   const hasPs = spawnSync('ps').error === undefined;
 
-  test.runIf(hasPs)('of a process whose id a younger one has is taken over, also where /proc does not tell', () => {
+  test.runIf(hasPs)('whose process id was reused is taken over, even without /proc', () => {
     const child = spawn('sleep', ['30']);
     try {
       writeFileSync(path, JSON.stringify({ pid: child.pid, startTime: null, nonce: 0 }));
@@ -115,7 +115,7 @@ describe('a file lock', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  test('of a living process is respected on a full disk, too', () => {
+  test('of a live process is respected on a full disk, too', () => {
     const held = JSON.stringify({ pid: process.ppid, startTime: null, nonce: 0 });
     writeFileSync(path, held);
     expect(onFullDisk(() => acquireFileLock(path))).toMatchObject({ isCertain: true });
@@ -123,7 +123,7 @@ describe('a file lock', () => {
     expect(readFileSync(path, 'utf8')).toBe(held);
   });
 
-  test('is the same by whatever path the folder is named', () => {
+  test('is the same lock through any path to the directory', () => {
     const lock = take();
     expect(acquireFileLock(join(folder, '..', folder.split('/').pop()!, '.lock'))).toMatchObject({ isCertain: true });
     lock.release();
@@ -140,7 +140,7 @@ describe.runIf(process.platform === 'linux')('a lock that was written elsewhere'
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  test('in another PID namespace, without a socket, is refused with the way to clear it', () => {
+  test('in another PID namespace, without a socket, is refused with instructions to clear it', () => {
     leaveLock(container, 'none');
     expect(take).toThrow(/another container or PID namespace, on host "kafka-1".*delete .*\.lock and start again/);
     rmSync(path);

@@ -62,7 +62,7 @@ describe.each(kinds)('the %s file system', (_name, make) => {
     expect(fileSystem.stat(`${root}/f`)).toMatchObject({ size: 300_000, isDirectory: false });
   });
 
-  test('writes more buffers than one call of the system takes', async () => {
+  test('writes more buffers than one system call accepts', async () => {
     const { fileSystem, root } = make();
     const handle = fileSystem.open(`${root}/f`, 'write');
     const buffers = Array.from({ length: 2500 }, (_, i) => Buffer.from([i % 256, (i + 1) % 256]));
@@ -73,7 +73,7 @@ describe.each(kinds)('the %s file system', (_name, make) => {
     expect(fileSystem.readFile(`${root}/f`).equals(Buffer.concat([...buffers, ...buffers]))).toBe(true);
   });
 
-  test('truncates, and what is later skipped reads as zeros', () => {
+  test('truncates, and reads a later hole as zeros', () => {
     const { fileSystem, root } = make();
     const handle = fileSystem.open(`${root}/f`, 'write');
     handle.writevSync([Buffer.alloc(100_000, 1)], 0);
@@ -85,7 +85,7 @@ describe.each(kinds)('the %s file system', (_name, make) => {
     handle.close();
   });
 
-  test('lists, renames over files, and removes what may be absent', () => {
+  test('lists, renames over existing files, and removes files that may be missing', () => {
     const { fileSystem, root } = make();
     fileSystem.makeDirectory(`${root}/a/b`);
     fileSystem.makeDirectory(`${root}/a/b`);
@@ -113,7 +113,7 @@ describe.each(kinds)('the %s file system', (_name, make) => {
     expect(fileSystem.list(root)).toEqual(['f']);
   });
 
-  test('gives a lock once until it is released', () => {
+  test('grants a lock only once until it is released', () => {
     const { fileSystem, root } = make();
     const lock = fileSystem.lock(`${root}/.lock`);
     expect(fileSystem.lock(`${root}/.lock`)).toEqual(HELD_BY_THIS_PROCESS);
@@ -131,7 +131,7 @@ describe('a crash of the simulated disk', () => {
     return made;
   }
 
-  test('kill keeps what was written, a power loss what was synced, under names that were synced', () => {
+  test('keeps all writes after a kill, but only synced data and directory entries after a power loss', () => {
     const fileSystem = disk();
     const handle = fileSystem.open('/d/f', 'write');
     handle.writevSync([Buffer.from('safe')], 0);
@@ -148,7 +148,7 @@ describe('a crash of the simulated disk', () => {
     }
   });
 
-  test('renames and removals are forgotten until the directory is synced', () => {
+  test('loses renames and removals until the directory is synced', () => {
     const fileSystem = disk();
     for (const name of ['a', 'b', 'c']) atomicWriteFile(fileSystem, `/d/${name}`, name);
     fileSystem.rename('/d/a', '/d/b');
@@ -160,7 +160,7 @@ describe('a crash of the simulated disk', () => {
     expect(fileSystem.crashClone('power-loss').readFile('/d/b').toString()).toBe('a');
   });
 
-  test('what is written while a sync runs is not promised by it', async () => {
+  test('may lose data that was written during a sync', async () => {
     const fileSystem = disk();
     const handle = fileSystem.open('/d/f', 'write');
     fileSystem.syncDirectory('/d');
@@ -171,7 +171,7 @@ describe('a crash of the simulated disk', () => {
     expect(fileSystem.crashClone('power-loss').readFile('/d/f').toString()).toBe('early');
   });
 
-  test('of unsynced writes any may survive: whole, torn, as zeros, a later one without an earlier', () => {
+  test('may keep any unsynced write: whole, torn, zeroed or out of order', () => {
     const fileSystem = disk();
     const handle = fileSystem.open('/d/f', 'write');
     fileSystem.syncDirectory('/d');
@@ -188,7 +188,7 @@ describe('a crash of the simulated disk', () => {
     }
   });
 
-  test('names survive in their order, or in any', () => {
+  test('keeps unsynced directory entries in order or in any order, as configured', () => {
     const fileSystem = disk();
     for (const name of ['a', 'b', 'c']) fileSystem.writeFile(`/d/${name}`, '');
     const survivors = (names: 'ordered' | 'any') => {
@@ -202,7 +202,7 @@ describe('a crash of the simulated disk', () => {
     expect(survivors('any')).toEqual(['', 'a', 'ab', 'abc', 'ac', 'b', 'bc', 'c']);
   });
 
-  test('fails where the predicate says so; a write that fails has left a part', () => {
+  test('fails the operations that the predicate selects, and a failed write is partial', () => {
     const fileSystem = new SimulatedDisk({
       seed: 3,
       fault: ({ kind, path }) => {
@@ -225,7 +225,7 @@ describe('a crash of the simulated disk', () => {
   });
 });
 
-test('what somebody else holds for a moment is tried again, and anything else is not', () => {
+test('an operation on a file that another process briefly holds is retried, but other errors are not', () => {
   const codes = ['EBUSY', 'EPERM', 'EACCES'];
   const failNext = (): void => {
     const code = codes.shift();

@@ -23,35 +23,39 @@ function disk() {
 }
 
 // Only Linux lists the open files of a process in /proc.
-describe.runIf(process.platform === 'linux')('a file that is freed later', { timeout: 60_000 }, () => {
-  test('is what a checkpoint replaces', async () => {
-    const { fileSystem, root, held, allClosed } = disk();
-    const behindRenames: string[][] = [];
-    vi.spyOn(fileSystem, 'syncDirectoryAsync').mockImplementation(async () => void behindRenames.push(held()));
-    const file = new ReplacedFile(fileSystem, `${root}/a`);
-    await file.write('first');
-    await file.write('second');
-    expect(behindRenames).toEqual([[], [`${root}/a (deleted)`]]);
-    await allClosed();
-    expect(String(fileSystem.readFile(`${root}/a`))).toBe('second');
-  });
+describe.runIf(process.platform === 'linux')(
+  'a replaced file whose blocks are freed later',
+  { timeout: 60_000 },
+  () => {
+    test('stays open during the rename of a checkpoint, and is closed afterwards', async () => {
+      const { fileSystem, root, held, allClosed } = disk();
+      const behindRenames: string[][] = [];
+      vi.spyOn(fileSystem, 'syncDirectoryAsync').mockImplementation(async () => void behindRenames.push(held()));
+      const file = new ReplacedFile(fileSystem, `${root}/a`);
+      await file.write('first');
+      await file.write('second');
+      expect(behindRenames).toEqual([[], [`${root}/a (deleted)`]]);
+      await allClosed();
+      expect(String(fileSystem.readFile(`${root}/a`))).toBe('second');
+    });
 
-  test('stays, and is closed, where the rename fails', async () => {
-    const { fileSystem, root, allClosed } = disk();
-    fileSystem.writeFile(`${root}/a`, 'old');
-    expect(() => fileSystem.rename(`${root}/absent`, `${root}/a`, 'later')).toThrow('ENOENT');
-    await allClosed();
-    expect(fileSystem.list(root)).toEqual(['a']);
-  });
+    test('is kept and closed if the rename fails', async () => {
+      const { fileSystem, root, allClosed } = disk();
+      fileSystem.writeFile(`${root}/a`, 'old');
+      expect(() => fileSystem.rename(`${root}/absent`, `${root}/a`, 'later')).toThrow('ENOENT');
+      await allClosed();
+      expect(fileSystem.list(root)).toEqual(['a']);
+    });
 
-  test('does not take all descriptors, however many there are', async () => {
-    const { fileSystem, root, held, allClosed } = disk();
-    for (let index = 0; index < 100; index++) {
-      fileSystem.writeFile(`${root}/${index}`, '');
-      fileSystem.rename(`${root}/${index}`, `${root}/a`, 'later');
-    }
-    expect(fileSystem.list(root)).toEqual(['a']);
-    expect(held().length).toBeLessThanOrEqual(64);
-    await allClosed();
-  });
-});
+    test('does not exhaust the file descriptors, however many files are replaced', async () => {
+      const { fileSystem, root, held, allClosed } = disk();
+      for (let index = 0; index < 100; index++) {
+        fileSystem.writeFile(`${root}/${index}`, '');
+        fileSystem.rename(`${root}/${index}`, `${root}/a`, 'later');
+      }
+      expect(fileSystem.list(root)).toEqual(['a']);
+      expect(held().length).toBeLessThanOrEqual(64);
+      await allClosed();
+    });
+  },
+);

@@ -24,14 +24,14 @@ describe('the size of a volume', () => {
     expect(volumeWith(() => ({ ...real, frsize: 512, bsize: 1 << 20 })).totalBytes).toBe(real.blocks * 512);
   });
 
-  test('is unknown, and no failure of the disk, where statfs fails', () => {
+  test('is unknown if statfs fails, which is not a disk failure', () => {
     const unsupported = () => {
       throw Object.assign(new Error('ENOSYS'), { code: 'ENOSYS', syscall: 'statfs' });
     };
     expect(volumeWith(unsupported)).toEqual({ totalBytes: -1, usableBytes: -1, freeBytes: -1 });
   });
 
-  test('is an error where the directory is gone', () => {
+  test('is an error if the directory is missing', () => {
     expect(() => new NodeFileSystem().volumeSize(`${tmpdir()}/ottla-no-such-directory`)).toThrow('ENOENT');
   });
 });

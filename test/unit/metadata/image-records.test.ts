@@ -1,4 +1,4 @@
-// A snapshot's records give the image back: every kind of record, and those that this release does not know.
+// Replaying a snapshot's records restores the image, for every record type, including unknown ones.
 import { expect, test } from 'vitest';
 import { imageRecords } from '../../../src/metadata/image-records.ts';
 import { MetadataDelta } from '../../../src/metadata/metadata-delta.ts';
@@ -24,7 +24,7 @@ function replayed(records: readonly Buffer[]): MetadataImage {
   return delta.finish(provenance).image;
 }
 
-/** Maps as sorted lists, so that the order of iteration does not matter. */
+/** Converts maps to sorted lists, so that iteration order does not matter. */
 function plain(value: unknown): unknown {
   if (Buffer.isBuffer(value)) return value.toString('hex');
   if (Array.isArray(value)) return value.map(plain);
@@ -87,11 +87,11 @@ test('every kind of record is kept', () => {
   expect(image.unknownRecords).toHaveLength(1);
   const again = replayed([...imageRecords(image)]);
   expect(plain(again)).toEqual(plain(image));
-  // The level that the others are read in the light of comes first.
+  // metadata.version comes first, because it determines how the other records are read.
   expect(decodeMetadataRecord([...imageRecords(image)][0]!)).toMatchObject({ value: { name: 'metadata.version' } });
 });
 
-test('records of an older metadata.version have its versions', () => {
+test('an older metadata.version is written with its own record versions', () => {
   const older = allKinds.with(
     1,
     encodeMetadataRecord(featureLevelRecord, 0, { name: 'metadata.version', featureLevel: 16 }),

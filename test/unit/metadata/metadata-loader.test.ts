@@ -58,7 +58,7 @@ class Fixture {
   }
 }
 
-test('listeners learn what a batch changed, and the image before stays as it was', async () => {
+test('listeners receive the changes of a batch, and the previous image is not modified', async () => {
   const fixture = new Fixture();
   const created = await fixture.commit([topic('t', T), partition(T, 0), partition(T, 1)]);
   expect(created?.createdTopics.map(({ name }) => name)).toEqual(['t']);
@@ -84,7 +84,7 @@ test('listeners learn what a batch changed, and the image before stays as it was
   expect(image).toMatchObject({ highestOffset: 3, highestEpoch: 1, highestTimestampMs: 5 });
 });
 
-test('a topic that is deleted takes its configs along; one of the same name is another', async () => {
+test('deleting a topic deletes its configs, and a new topic with its name is a different topic', async () => {
   const fixture = new Fixture();
   const config = record(configRecord, { resourceType: 2, resourceName: 't', name: 'retention.ms', value: '1' });
   await fixture.commit([topic('t', T), config, partition(T, 0)]);
@@ -99,13 +99,13 @@ test('a topic that is deleted takes its configs along; one of the same name is a
   expect(image.configs.topic('t').size).toBe(0);
 });
 
-test('a topic that lives within one batch is never seen', async () => {
+test('a topic that is created and deleted in one batch is never published', async () => {
   const fixture = new Fixture();
   const changes = await fixture.commit([topic('t', T), partition(T, 0), record(removeTopicRecord, { topicId: T })]);
   expect(changes).toMatchObject({ createdTopics: [], deletedTopics: [], changedPartitions: [] });
 });
 
-test('a transaction shows all at once (KIP-868)', async () => {
+test('a transaction is published atomically (KIP-868)', async () => {
   const fixture = new Fixture();
   await fixture.commit([topic('before', U), record(beginTransactionRecord, { name: 'x' }), topic('t', T)]);
   expect([...fixture.loader.image.topicsByName.keys()]).toEqual(['before']);
@@ -116,14 +116,14 @@ test('a transaction shows all at once (KIP-868)', async () => {
   expect(fixture.told).toHaveLength(2);
 });
 
-test('an aborted transaction never shows', async () => {
+test('an aborted transaction is never published', async () => {
   const fixture = new Fixture();
   await fixture.commit([record(beginTransactionRecord, { name: 'x' }), topic('t', T)]);
   await fixture.commit([record(abortTransactionRecord, { reason: 'y' }), topic('u', U)]);
   expect([...fixture.loader.image.topicsByName.keys()]).toEqual(['u']);
 });
 
-test('a snapshot replaces everything, and listeners learn the difference', async () => {
+test('a snapshot replaces the image, and listeners receive the difference', async () => {
   const fixture = new Fixture();
   await fixture.commit([topic('t', T), partition(T, 0), partition(T, 1)]);
   await fixture.loader.handleSnapshot({
@@ -149,7 +149,7 @@ test('ClearElr without a name means every topic', async () => {
   expect(changes?.changedPartitions.map(({ current }) => current.elr)).toEqual([[], []]);
 });
 
-test('quotas are kept by entity, and records of the future as they came', async () => {
+test('quotas are stored by entity, and unknown records are kept unchanged', async () => {
   const fixture = new Fixture();
   const quota = (key: string, remove: boolean) =>
     record(clientQuotaRecord, { entity: [{ entityType: 'user', entityName: null }], key, value: 5, remove });
@@ -162,7 +162,7 @@ test('quotas are kept by entity, and records of the future as they came', async 
   expect(fixture.loader.image.clientQuotas.size).toBe(0);
 });
 
-test('a topic of its own costs little among ten thousand', async () => {
+test('changing one of ten thousand topics shares all the others with the previous image', async () => {
   const fixture = new Fixture();
   const id = (index: number) => Buffer.from(String(index).padStart(16, '0')).toString('base64url');
   await fixture.commit(Array.from({ length: 10_000 }, (_, i) => [topic(`t${i}`, id(i)), partition(id(i), 0)]).flat());
@@ -175,7 +175,7 @@ test('a topic of its own costs little among ten thousand', async () => {
   expect(shared).toBe(9_999);
 });
 
-test('many records take turns of the event loop, and show all at once', async () => {
+test('a large batch is time-sliced and published atomically', async () => {
   const time = new HurriedTime(5);
   const fixture = new Fixture(time);
   const partitions = Array.from({ length: 40 }, (_, index) => partition(T, index));

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { PersistentMap } from '../../../src/metadata/persistent-map.ts';
 import { fc } from '../../support/seeded-check.ts';
 
-test('it is a map, and every version of it stays as it was', () => {
+test('behaves like a Map, and never modifies an earlier version', () => {
   const step = fc.record({ key: fc.integer({ min: 0, max: 60 }), value: fc.option(fc.nat()) });
   fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
@@ -30,7 +30,7 @@ test('it is a map, and every version of it stays as it was', () => {
   );
 });
 
-test('keys of the same hash live side by side', () => {
+test('keeps keys whose hashes collide', () => {
   // Two pairs of 32-bit FNV-1a collisions.
   const colliding = ['costarring', 'liquid', 'declinate', 'macallums'];
   let map = PersistentMap.from(colliding.map((key, index) => [key, index] as const));
@@ -39,7 +39,7 @@ test('keys of the same hash live side by side', () => {
   expect([...map]).toEqual([]);
 });
 
-test('numbers are keys, too', () => {
+test('accepts numbers as keys', () => {
   let map = PersistentMap.empty<number, string>();
   for (let i = 0; i < 10_000; i++) map = map.set(i, String(i));
   expect(map.size).toBe(10_000);

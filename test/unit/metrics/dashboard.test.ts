@@ -15,7 +15,7 @@ const dashboard = JSON.parse(
   readFileSync(new URL('../../../docs/grafana/ottla.json', import.meta.url), 'utf8'),
 ) as Dashboard;
 
-/** Names that a scrape shows, with the labels that each has. */
+/** The metric names in a scrape, with the labels of each. */
 const shown = new Map<string, readonly string[]>();
 for (const [name, { kind, labels }] of Object.entries<MetricRow>(metricTable)) {
   if (kind !== 'histogram') shown.set(name, labels);
@@ -31,7 +31,7 @@ const expressions = [
   ...dashboard.templating.list.flatMap(({ definition }) => (definition === undefined ? [] : [definition])),
 ];
 
-test('every expression of the dashboard asks for metrics and labels that exist', () => {
+test('every expression of the dashboard uses metrics and labels that exist', () => {
   const wrong: string[] = [];
   let metricCount = 0;
   for (const expression of expressions) {

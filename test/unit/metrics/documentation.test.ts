@@ -5,7 +5,7 @@ import { type MetricRow, metricTable } from '../../../src/metrics/metric-table.t
 
 const root = new URL('../../../', import.meta.url);
 
-test('docs/metrics.md says what the code says (npm run docs)', () => {
+test('docs/metrics.md matches the definitions (npm run docs)', () => {
   expect(readFileSync(new URL('docs/metrics.md', root), 'utf8')).toBe(renderMetrics());
 });
 
@@ -17,7 +17,7 @@ test('each metric of the table is collected somewhere', () => {
   expect(Object.keys(metricTable).filter((name) => !new RegExp(`\\b${name}\\b`).test(source))).toEqual([]);
 });
 
-test('names are of a form that Prometheus takes, and counters end as counters do', () => {
+test('names are valid in Prometheus, and counters have a counter suffix', () => {
   for (const [name, { kind }] of Object.entries<MetricRow>(metricTable)) {
     expect(name).toMatch(/^[a-z][a-z0-9_]*$/);
     if (kind === 'counter') expect(name).toMatch(/_(total|count)$/);

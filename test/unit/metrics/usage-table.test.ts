@@ -4,7 +4,7 @@ import { UsageTable } from '../../../src/metrics/usage-table.ts';
 
 const newTable = () => new UsageTable(() => new SampledRate({ sampleCount: 11, sampleMs: 1000 }));
 
-test('whoever has used nothing for an hour is forgotten', () => {
+test('an entry that is idle for an hour is removed', () => {
   const table = newTable();
   const [idle, busy] = [table.of('idle', 1), table.of('busy', 1)];
   idle.record(1, 1);
@@ -13,7 +13,7 @@ test('whoever has used nothing for an hour is forgotten', () => {
   expect(table.of('idle', 3_600_002)).not.toBe(idle);
 });
 
-test('a client that calls itself by another name each time does not fill the memory', () => {
+test('a client that keeps changing its id does not exhaust memory', () => {
   const table = newTable();
   const first = table.of('first', 1);
   const second = table.of('second', 1);

@@ -4,7 +4,7 @@ import { groupMetrics } from '../../../src/monitoring/group-metrics.ts';
 import { OneStepTurns } from '../../support/budgets.ts';
 import { ServiceFixture } from '../coordinator/group/service-fixture.ts';
 
-test('a scrape of many groups leaves the event loop to others between them', async () => {
+test('a scrape of many groups yields to the event loop between them', async () => {
   const fixture = new ServiceFixture();
   await fixture.service.load(0, 1);
   for (const groupId of ['a', 'b', 'c']) await fixture.commit(5, { groupId });

@@ -79,7 +79,7 @@ describe('the monitoring port', () => {
 
   afterAll(() => broker?.stop());
 
-  test('tells what producers and consumers moved, by topic and in all', async () => {
+  test('reports produced and consumed traffic, per topic and in total', async () => {
     const found = await scrape(port);
     expect(found.value('kafka_server_brokertopicmetrics_messagesin_total', { topic: 'orders' })).toBe(10);
     const bytesIn = found.value('kafka_server_brokertopicmetrics_bytesin_total', { topic: 'orders' });
@@ -90,7 +90,7 @@ describe('the monitoring port', () => {
     expect(found.value('kafka_server_brokertopicmetrics_failedproducerequests_total', {})).toBe(0);
   });
 
-  test('tells requests by version, their errors and their times', async () => {
+  test('reports requests by version, with their errors and latencies', async () => {
     const found = await scrape(port);
     const produced = found.all('kafka_network_requestmetrics_requests_total', { request: 'Produce' });
     expect(produced.map(({ value }) => value)).toEqual([1]);
@@ -110,7 +110,7 @@ describe('the monitoring port', () => {
     );
   });
 
-  test('tells replicas, logs, controller and groups', async () => {
+  test('reports replicas, logs, the controller and groups', async () => {
     const found = await scrape(port);
     expect(found.value('kafka_log_log_logendoffset', { topic: 'orders', partition: '0' })).toBe(10);
     expect(found.value('kafka_log_log_size', { topic: 'orders', partition: '0' })).toBeGreaterThan(100);
@@ -164,7 +164,7 @@ describe('the monitoring port', () => {
     ).toEqual([]);
   });
 
-  test('health and readiness', async () => {
+  test('serves health and readiness checks', async () => {
     expect(await ask(port, '/healthz')).toMatchObject({ status: 200, body: 'ok\n' });
     expect(await ask(port, '/readyz')).toMatchObject({ status: 200, body: 'ok\n' });
     expect(await ask(port, '/healthz', 'HEAD')).toMatchObject({ status: 200, body: '' });
@@ -178,7 +178,7 @@ describe('the monitoring port', () => {
     expect((await ask(port, '/metrics?a=b')).status).toBe(200);
   });
 
-  test('what is no HTTP closes its connection, and the next one is served', async () => {
+  test('closes a connection that does not speak HTTP, and serves the next one', async () => {
     const answer = await new Promise<string>((resolve, reject) => {
       let text = '';
       const socket = connect(port, '127.0.0.1', () => socket.write(Buffer.from([0, 0, 0, 4, 1, 2, 3, 4])));
@@ -217,7 +217,7 @@ describe('the monitoring port', () => {
     expect(found.value('kafka_server_brokertopicmetrics_messagesin_total', {})).toBe(0);
   });
 
-  test('a port that is taken stops the start with a sentence', async () => {
+  test('a port that is in use stops the start with an explanation', async () => {
     await expect(Broker.start({ port: 0, ephemeral: true, metricsPort: port })).rejects.toThrow(
       /Cannot serve metrics on 127\.0\.0\.1, port \d+: .*EADDRINUSE/,
     );

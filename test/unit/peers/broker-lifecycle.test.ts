@@ -46,7 +46,7 @@ class Fixture {
   }
 }
 
-test('a broker registers again until the session of its last run is over', async () => {
+test('a broker retries its registration until the session of its previous incarnation expires', async () => {
   const fixture = new Fixture();
   const refused = { error: 'DUPLICATE_BROKER_REGISTRATION', message: null } as const;
   fixture.registrations = [refused, new Error('no controller'), refused, { brokerEpoch: 9 }];
@@ -56,7 +56,7 @@ test('a broker registers again until the session of its last run is over', async
   expect(fixture.lifecycle.brokerEpoch).toBe(9);
 });
 
-test('a refusal that waiting does not mend, and too long a wait, end the start with the reason', async () => {
+test('a non-retriable error or a timeout fails the start with the reason', async () => {
   const wrong = new Fixture();
   wrong.registrations = [{ error: 'INCONSISTENT_CLUSTER_ID', message: 'another cluster' }];
   await expect(wrong.lifecycle.register()).rejects.toThrow(
@@ -72,7 +72,7 @@ test('a refusal that waiting does not mend, and too long a wait, end the start w
   );
 });
 
-test('it is ready when a controller says so, and then keeps its session', async () => {
+test('a broker is ready when the controller unfences it, and then keeps its session alive', async () => {
   const fixture = new Fixture();
   await fixture.lifecycle.register();
   fixture.reply = new Error('no controller');
@@ -95,7 +95,7 @@ test('it is ready when a controller says so, and then keeps its session', async 
   fixture.lifecycle.close();
 });
 
-test('it stops when the controller lets it go, or when none does in time', async () => {
+test('a broker stops when the controller approves the shutdown, or after a timeout', async () => {
   const fixture = new Fixture();
   await fixture.lifecycle.register();
   const stopped = fixture.lifecycle.shutDown();
@@ -114,7 +114,7 @@ test('it stops when the controller lets it go, or when none does in time', async
   await given;
 });
 
-test('the last broker of a cluster that stops does not wait for controllers that are gone, also where one has the heartbeat', async () => {
+test('the last broker of a stopping cluster does not wait for stopped controllers, even with a heartbeat in flight', async () => {
   const fixture = new Fixture();
   await fixture.lifecycle.register();
   fixture.reply = new Promise<never>(() => undefined);
@@ -174,7 +174,7 @@ class Duties {
   }
 }
 
-test('the active controller fences all that are silent at once, and balances until there is nothing left to do', async () => {
+test('the active controller fences all expired brokers at once, and balances leaders until none is left to move', async () => {
   const fixture = new Duties();
   fixture.duties.start();
   fixture.time.advance(1000);
@@ -190,7 +190,7 @@ test('the active controller fences all that are silent at once, and balances unt
   expect(fixture.time.scheduled).toBe(0);
 });
 
-test('the active controller writes a record that says nothing, and the next when that one is committed', async () => {
+test('the active controller writes the next NoOpRecord only after the previous one is committed', async () => {
   const fixture = new Duties(500);
   const count = () => fixture.done.filter((duty) => duty === 'no-op').length;
   const pass = async (steps: number): Promise<void> => {

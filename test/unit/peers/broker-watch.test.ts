@@ -38,7 +38,7 @@ function presenceFrame(brokerEpoch: number): Buffer {
 class World {
   readonly connections = new BrokerConnections();
   readonly time = new FakeTime();
-  /** By port. */
+  /** The open sockets, by port. */
   readonly open = new Map<number, SocketEvents>();
   readonly down: number[] = [];
   readonly #openSocket: NodeSocketFactory = ({ port }, events) => {
@@ -75,7 +75,7 @@ class World {
     return () => this.connections.closed(peer);
   }
 
-  /** Until it tries again. */
+  /** Advances time until the watch reconnects, and returns the new socket. */
   again(port: number): SocketEvents {
     this.time.advance(1000);
     return this.open.get(port)!;
@@ -88,7 +88,7 @@ test('a broker is down when its connection has closed and its port, which accept
   expect([...world.open.keys()]).toEqual([9002]);
   world.open.get(9002)!.connected();
   world.inbound(presenceFrame(12))();
-  // A connection that is lost says nothing.
+  // A lost connection alone does not prove that the broker is down.
   world.close(9002, false);
   world.again(9002).connected();
   world.close(9002, false);
@@ -102,7 +102,7 @@ test('a broker is down when its connection has closed and its port, which accept
   world.watch.controllerActivated();
   expect(world.down).toEqual([12, 12]);
   expect([2, 3].map((brokerId) => world.watch.isRefusing(brokerId))).toEqual([true, false]);
-  // It was another machine's fault: the broker is there.
+  // The refusal came from another machine, and the broker is still up.
   world.again(9002).connected();
   expect(world.watch.isRefusing(2)).toBe(false);
   world.watch.controllerActivated();
@@ -111,7 +111,7 @@ test('a broker is down when its connection has closed and its port, which accept
   expect(world.open.size).toBe(0);
 });
 
-test('a port that never let this node in says nothing of its broker', () => {
+test('a broker is not considered down if its port never accepted a connection from this node', () => {
   const world = new World();
   world.update(broker(2));
   world.inbound(presenceFrame(12))();
@@ -124,7 +124,7 @@ test('a port that never let this node in says nothing of its broker', () => {
   expect(world.time.scheduled).toBe(0);
 });
 
-test('each run of a broker is looked at anew, and one that is fenced not at all', () => {
+test('the watch starts over for each incarnation of a broker, and ignores fenced brokers', () => {
   const world = new World();
   world.update(broker(2));
   world.open.get(9002)!.connected();

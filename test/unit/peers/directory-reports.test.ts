@@ -1,4 +1,4 @@
-// What a broker tells the controller of its directories, and what becomes of it when the controller does not listen.
+// How a broker reports its log directories to the controller, and what happens when the reports fail.
 import { expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import type { Controller } from '../../../src/controller/controller.ts';
@@ -45,7 +45,7 @@ const settle = async () => {
   for (let i = 0; i < 20; i++) await Promise.resolve();
 };
 
-test('nothing is said before the broker is registered; then failures first, and the newest word on each replica', async () => {
+test('reports wait for the registration, and then send failures first and the latest assignment of each replica', async () => {
   const { reports, asked } = reporting({ fail: false });
   const older = reports.assign({ topicId, partition: 0, directoryId: a });
   const newer = reports.assign({ topicId, partition: 0, directoryId: b });
@@ -60,7 +60,7 @@ test('nothing is said before the broker is registered; then failures first, and 
   ]);
 });
 
-test('what the controller did not take is said again', async () => {
+test('a report that the controller did not accept is retried', async () => {
   const answers = { fail: true };
   const { reports, time, asked } = reporting(answers);
   reports.open();
@@ -77,7 +77,7 @@ test('what the controller did not take is said again', async () => {
   expect(asked).toHaveLength(2);
 });
 
-test('a failure that cannot be told in time is the end', async () => {
+test('a directory failure that cannot be reported in time is fatal', async () => {
   const answers = { fail: true };
   const { reports, time, unreported } = reporting(answers);
   reports.open();
@@ -91,7 +91,7 @@ test('a failure that cannot be told in time is the end', async () => {
   expect(unreported).toEqual([a]);
 });
 
-test('a failure that was told has no deadline, nor has one at the stop', async () => {
+test('the deadline is cancelled when the failure is reported or the broker stops', async () => {
   const { reports, time, unreported } = reporting({ fail: false });
   reports.open();
   reports.failed(a);
@@ -102,7 +102,7 @@ test('a failure that was told has no deadline, nor has one at the stop', async (
   expect(unreported).toEqual([]);
 });
 
-test('a directory that fails when the controller has let the broker go does not bring it back', async () => {
+test('a directory failure after an approved shutdown does not reactivate the broker', async () => {
   const cluster = TestController.withBroker();
   const broker = () => cluster.machine.brokers.broker(1)!;
   const { brokerEpoch } = broker();

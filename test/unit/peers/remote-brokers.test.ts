@@ -1,4 +1,4 @@
-// What one broker asks another on behalf of transactions.
+// The inter-broker requests of transactions.
 import { expect, test } from 'vitest';
 import { BrokerPeers } from '../../../src/peers/broker-peers.ts';
 import { RemoteMarkers } from '../../../src/peers/remote-markers.ts';
@@ -7,11 +7,11 @@ import { errorCode } from '../../../src/wire/errors.ts';
 import { type NodeClient, NodeUnavailableError } from '../../../src/wire/node-client.ts';
 import { broker, image } from '../apis/api-fakes.ts';
 
-/** Answers each request with what `answer` makes of its body. */
+/** Responds to each request with `answer(body)`. */
 function peer(answer: (body: never) => object): { client: NodeClient; readonly bodies: unknown[] } {
   const bodies: unknown[] = [];
   const client: NodeClient = {
-    // The messages of the one API that is asked are known here.
+    // The cast is safe because each test uses one known API.
     send: (async (_exchange: unknown, { body }: { body: never }) => {
       bodies.push(body);
       return { apiVersion: 1, body: answer(body) };
@@ -24,7 +24,7 @@ function peer(answer: (body: never) => object): { client: NodeClient; readonly b
 
 const end = { producerId: 5, producerEpoch: 1, coordinatorEpoch: 3, committed: true, transactionVersion: 2 };
 
-test('the markers that come up for one broker in one turn go in one request', async () => {
+test('markers for one broker in the same event-loop iteration are sent in one request', async () => {
   const { client, bodies } = peer(() => ({
     markers: [
       {
@@ -119,7 +119,7 @@ test('a transaction is verified with the broker that coordinates it', async () =
   expect(await remote.addPartitions({ ...asked, clientTransactionVersion: 2 })).toBe('NOT_COORDINATOR');
 });
 
-test('where the coordinator does not know a partition yet, that is the answer for all: producers try again', async () => {
+test('if the coordinator does not know one partition yet, all partitions get that error so that producers retry', async () => {
   const { client } = peer(() => ({
     errorCode: 0,
     resultsByTransaction: [
@@ -148,7 +148,7 @@ test('where the coordinator does not know a partition yet, that is the answer fo
   expect(await remote.addPartitions({ ...producer, partitions })).toBe('UNKNOWN_TOPIC_OR_PARTITION');
 });
 
-/** Broker 2, which answers one request of a connection after the other, and each only when `answer` or `fail` is called. */
+/** Simulates broker 2, which handles the requests of a connection in order, each only when `answer` or `fail` is called. */
 function slowBroker() {
   const requests: object[] = [];
   const open: { readonly resolve: (body: object) => void; readonly reject: (error: Error) => void }[] = [];
@@ -164,7 +164,7 @@ function slowBroker() {
       return answered;
     };
     return {
-      // The messages of the APIs that are asked are known here.
+      // The cast is safe because the tests use only known APIs.
       send: send as unknown as NodeClient['send'],
       versions: () => Promise.reject(new NodeUnavailableError('not asked', { isRefused: false })),
       close: () => fail(),
@@ -204,7 +204,7 @@ test('a transaction is verified while markers wait for replicas of the same brok
   expect(requests).toMatchObject([{ markers: [{ producerId: 5 }] }, { transactions: [{ transactionalId: 'x' }] }]);
 });
 
-test('markers that come up while a broker is being asked go together in the next request', async () => {
+test('markers that arrive while a request is in flight are batched into the next request', async () => {
   const { requests, peers, answer, fail } = slowBroker();
   const markers = new RemoteMarkers(peers);
   const first = markers.endTransaction(2, partition, end);
@@ -212,7 +212,7 @@ test('markers that come up while a broker is being asked go together in the next
   const second = markers.endTransaction(2, partition, { ...end, producerId: 6 });
   await turn();
   const third = markers.endTransaction(2, partition, { ...end, producerId: 7 });
-  // This broker was elected again meanwhile: answers tell producers apart, not their transactions.
+  // This broker was re-elected in the meantime. A response distinguishes producers, but not their transactions.
   const fourth = markers.endTransaction(2, partition, { ...end, producerId: 6, coordinatorEpoch: 4 });
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, errorCode: errorCode('NONE') }] }];
   answer({ markers: [{ producerId: 5, topics }] });
@@ -224,7 +224,7 @@ test('markers that come up while a broker is being asked go together in the next
   expect(requests).toHaveLength(2);
 });
 
-test('nobody waits for a broker that has been fenced, and who asks it again later reaches it', async () => {
+test('requests to a broker fail when it is fenced, and later requests reach it again', async () => {
   const { requests, peers, answer, becomes } = slowBroker();
   const markers = new RemoteMarkers(peers);
   const first = markers.endTransaction(2, partition, end);

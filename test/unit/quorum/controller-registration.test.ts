@@ -32,7 +32,7 @@ function start(answers: (() => Promise<typeof succeeded>)[], image = imageWith(n
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
 
-test('a controller is registered again and again until the image shows it', async () => {
+test('a controller retries its registration until the image contains it', async () => {
   const { state, time, registrations } = start([
     () => Promise.reject(new Error('nobody leads')),
     async () => succeeded,
@@ -50,7 +50,7 @@ test('a controller is registered again and again until the image shows it', asyn
   expect(time.scheduledCount).toBe(0);
 });
 
-test('an earlier run of it is replaced; one that comes later is another node with the same id', async () => {
+test('a controller replaces its earlier incarnation, but reports a later one as a duplicate node id', async () => {
   const { state, time, registrations } = start([async () => succeeded]);
   state.image = imageWith('J8aAPcfLQt2bqs1JT_rMgQ');
   await settled();
@@ -66,7 +66,7 @@ test('an earlier run of it is replaced; one that comes later is another node wit
   expect(state.sent).toBe(1);
 });
 
-test('a metadata.version before 3.7 knows no registrations; the upgrade brings them', async () => {
+test('a controller registers only once metadata.version is upgraded to 3.7', async () => {
   const { state, time, registrations } = start([async () => succeeded], imageWith(null, 14));
   await settled();
   time.advance(1000);

@@ -41,7 +41,7 @@ function levels(fileSystem: SimulatedDisk): Record<string, number> {
   );
 }
 
-/** Kafka stamps each batch when it writes it; here one time serves for all. */
+/** Kafka timestamps each batch as it writes it, while Ottla uses one timestamp for all. */
 function withTimesOf(official: Buffer, ours: Buffer): Buffer {
   const patched = Buffer.from(ours);
   const positions = [...batches(official)].map(({ position }) => position);
@@ -54,10 +54,10 @@ function withTimesOf(official: Buffer, ours: Buffer): Buffer {
 }
 
 describe('a directory formatted as standalone', () => {
-  test('is the one that kafka-storage.sh makes, byte for byte but for times', () => {
+  test('is byte for byte what kafka-storage.sh writes, apart from timestamps', () => {
     const golden = unpackDataDirectory('main', '/data');
     const { directoryId, clusterId } = readMetaProperties(golden, '/data')!;
-    // The directory id is the only chance in it, as the cluster id is given.
+    // The cluster id is given, so the directory id is the only random value.
     const random: Random = { nextInt: () => 0, bytes: () => Buffer.from(directoryId!, 'base64url') };
     const fileSystem = new SimulatedDisk();
     format(fileSystem, { random, clusterId, nowMs: 1795241354564 });
@@ -68,7 +68,7 @@ describe('a directory formatted as standalone', () => {
     }
   });
 
-  test('gets a cluster id and ids for its directories, and only one of them the voters', () => {
+  test('gets a cluster id and directory ids, and only the metadata directory gets the voters', () => {
     const fileSystem = new SimulatedDisk();
     const { clusterId, directoryIds } = formatStorage({
       fileSystem,
@@ -99,7 +99,7 @@ describe('a directory formatted as standalone', () => {
   });
 });
 
-describe('levels', () => {
+describe('feature levels', () => {
   test.each([
     ['4.3-IV0', { 'metadata.version': 30, 'streams.version': 1, 'share.version': 1, 'transaction.version': 2 }],
     ['4.1', { 'metadata.version': 27, 'eligible.leader.replicas.version': 1, 'group.version': 1 }],
@@ -111,7 +111,7 @@ describe('levels', () => {
     if (releaseVersion === '3.9') expect(levels(fileSystem)).toEqual(expected);
   });
 
-  test('that are asked for replace those of the release; 0 leaves a feature out', () => {
+  test('that are requested override those of the release, and 0 omits a feature', () => {
     const fileSystem = new SimulatedDisk();
     format(fileSystem, {
       features: new Map([
@@ -139,7 +139,7 @@ describe('a directory that is formatted already', () => {
     expect(() => format(fileSystem)).toThrow('/data is already formatted.');
   });
 
-  test('is left alone when asked for, and its cluster id goes to the new ones beside it', () => {
+  test('can be skipped, and the new directories then get its cluster id', () => {
     const fileSystem = new SimulatedDisk();
     const first = format(fileSystem);
     const second = formatStorage({

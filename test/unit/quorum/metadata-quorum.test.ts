@@ -15,7 +15,7 @@ function newTopic(name: string, partitions = 1) {
   return { name, numPartitions: partitions, replicationFactor: 1, assignments: [], configs: [] };
 }
 
-/** Batches as [control, records], metadata records by their type. */
+/** Returns the batches as [control, records], with each metadata record reduced to its type. */
 function readLog(fileSystem: SimulatedDisk) {
   const data = fileSystem.readFile(LOG);
   return [...batches(data)].map(({ position, sizeInBytes }) => {
@@ -115,7 +115,7 @@ test('a clean restart keeps everything and leads again', async () => {
   await running.close();
 });
 
-test('a topic with a setting that only Apache Kafka 3 had can still be changed', async () => {
+test('a topic with a config that only Apache Kafka 3 had can still be altered', async () => {
   const fileSystem = new SimulatedDisk();
   format(fileSystem);
   const set = (name: string, value: string) => [
@@ -124,7 +124,7 @@ test('a topic with a setting that only Apache Kafka 3 had can still be changed',
   let running = await openQuorum(fileSystem);
   await startBroker(running);
   await running.quorum.controller.createTopics({ topics: [newTopic('t')], validateOnly: false });
-  // The rules of this controller let everything in.
+  // This controller's rules accept every config.
   await running.quorum.controller.incrementalAlterConfigs(set('message.format.version', '2.8'), {
     validateOnly: false,
   });
@@ -140,7 +140,7 @@ test('a topic with a setting that only Apache Kafka 3 had can still be changed',
   await running.close();
 });
 
-test('a controller that has left the quorum does not hold up a feature', async () => {
+test('a controller that has left the quorum does not block a feature upgrade', async () => {
   const fileSystem = new SimulatedDisk();
   format(fileSystem);
   const running = await openQuorum(fileSystem);
@@ -154,7 +154,7 @@ test('a controller that has left the quorum does not hold up a feature', async (
   await running.close();
 });
 
-test('after a kill the broker may have lost records: it leads again, as recovering', async () => {
+test('a killed broker may have lost records, so it leads again in the RECOVERING state', async () => {
   const fileSystem = new SimulatedDisk();
   format(fileSystem);
   const first = await openQuorum(fileSystem);
@@ -176,7 +176,7 @@ test('after a kill the broker may have lost records: it leads again, as recoveri
   await running.close();
 });
 
-test('a directory that starts on another port updates its own voter', async () => {
+test('a node that restarts on another port updates its voter endpoint', async () => {
   const fileSystem = new SimulatedDisk();
   format(fileSystem);
   await (await openQuorum(fileSystem)).close();
@@ -197,7 +197,7 @@ test('a directory that starts on another port updates its own voter', async () =
   await running.close();
 });
 
-test('an append that power loss can undo is never answered', async () => {
+test('an acknowledged change survives a power loss', async () => {
   const fileSystem = new SimulatedDisk();
   format(fileSystem);
   const first = await openQuorum(fileSystem);
@@ -210,7 +210,7 @@ test('an append that power loss can undo is never answered', async () => {
   await running.close();
 });
 
-test('ten thousand partitions are created in one command, and gone in one', async () => {
+test('ten thousand partitions are created in one command and deleted in another', async () => {
   const fileSystem = new SimulatedDisk();
   format(fileSystem);
   const running = await openQuorum(fileSystem);
@@ -233,7 +233,7 @@ test('ten thousand partitions are created in one command, and gone in one', asyn
 });
 
 test.each(['main', 'secure', 'unclean'])(
-  'the metadata log of the %s data directory gives what official clients saw',
+  'the metadata log of the %s data directory matches what the official clients saw',
   async (name) => {
     const fileSystem = unpackDataDirectory(name, '/data');
     const staticVoters = [{ voterId: 1, name: 'CONTROLLER', host: 'localhost', port: 21121 }];
@@ -277,7 +277,7 @@ test('quorum-state with kraft.version 0 is as Apache Kafka writes it', async () 
   await running.close();
 });
 
-test('snapshots of Apache Kafka are read whole', () => {
+test("Apache Kafka's snapshots are read completely", () => {
   const fileSystem = unpackDataDirectory('main', '/data');
   const dump = readDumps('main').find(({ file }) => file.endsWith('0309-0000000001.checkpoint'))!;
   const snapshot = readSnapshotFile(fileSystem.readFile(`/data/${dump.file}`));
@@ -286,7 +286,7 @@ test('snapshots of Apache Kafka are read whole', () => {
   expect(snapshot.quorum.voters?.voterIds).toEqual([1]);
 });
 
-test('snapshots are written by bytes, and what is below them leaves the log; a restart loads them', async () => {
+test('a snapshot is written after enough bytes, lets the log before it be deleted, and is loaded on restart', async () => {
   const fileSystem = new SimulatedDisk();
   format(fileSystem);
   const snapshots = { maxBytesBetween: 2000, maxIntervalMs: 0, retention: { maxBytes: 0, maxMs: -1 } };
@@ -316,7 +316,7 @@ test('snapshots are written by bytes, and what is below them leaves the log; a r
   await running.close();
 });
 
-test('a snapshot that finds the disk full leaves nothing there, and the next one is written', async () => {
+test('a snapshot that fails on a full disk leaves no file, and the next one is written', async () => {
   const fileSystem = new SimulatedDisk();
   format(fileSystem);
   const fatal: Error[] = [];
@@ -340,7 +340,7 @@ test('a snapshot that finds the disk full leaves nothing there, and the next one
   await running.close();
 });
 
-test('a snapshot is written some time after a change, and none where nothing changes', async () => {
+test('a snapshot is written some time after a change, and not while nothing changes', async () => {
   const fileSystem = new SimulatedDisk();
   format(fileSystem);
   const snapshots = { maxBytesBetween: 1 << 30, maxIntervalMs: 60_000, retention: { maxBytes: -1, maxMs: -1 } };

@@ -1,4 +1,4 @@
-// A metadata quorum of one node in a directory of a memory file system.
+// A single-node metadata quorum on an in-memory file system.
 import { silentLogger } from '../../../src/base/logger.ts';
 import type { Random } from '../../../src/base/random.ts';
 import { systemClock, systemTimer } from '../../../src/base/system.ts';
@@ -34,9 +34,9 @@ export interface RunningQuorum {
   readonly logDirectory: LogDirectory;
   readonly directoryId: string;
   readonly time: VirtualTime;
-  /** As a clean shutdown does. */
+  /** Simulates a clean shutdown. */
   close(): Promise<void>;
-  /** As `kill -9` does. */
+  /** Simulates `kill -9`. */
   kill(): void;
 }
 
@@ -69,7 +69,7 @@ export async function openQuorum(
     fetchSnapshotMaxBytes: 1_048_576,
     requestTimeoutMs: 2000,
     clients: () => {
-      throw new Error('a lone voter asks nobody');
+      throw new Error('a single voter must not send requests');
     },
     timeouts: { electionTimeoutMs: 1000, fetchTimeoutMs: 2000, electionBackoffMaxMs: 1000, retryBackoffMs: 20 },
     snapshots: {

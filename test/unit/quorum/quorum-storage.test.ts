@@ -15,7 +15,7 @@ async function open(fileSystem: FileSystem) {
   return { log, kill: () => directory.abandon() };
 }
 
-test('a snapshot takes the place of a longer log of an older epoch, also when a kill comes between', async () => {
+test('a snapshot replaces a longer log of an older epoch, even if a kill interrupts it', async () => {
   const fileSystem = new SimulatedDisk();
   format(fileSystem);
   const before = await open(fileSystem);

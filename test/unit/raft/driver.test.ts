@@ -17,7 +17,7 @@ class BrokenDisk extends MemoryDisk {
   }
 }
 
-/** One of three voters, if not said otherwise, which reaches nobody. Its clock is ahead of its timers by what it slept. */
+/** Starts a voter, by default one of three that cannot reach the others. Its clock runs `sleptMs` ahead of its timers. */
 async function startedVoter({
   disk = new MemoryDisk(),
   sleptMs = (): number => 0,
@@ -64,17 +64,17 @@ const vote: VoteRequest = {
 };
 const LIMITS = { maxWaitMs: 0, maxBytes: 1000 };
 
-// Found by seed 12 of the simulation, as an error that left a timer; a request was answered with it, and the replica went on.
-test('a replica whose vote cannot be written gives none, and ends', async () => {
+// Simulation seed 12 found this as an error thrown from a timer. In a request, the error became the response and the replica kept running.
+test('a replica that cannot persist its vote does not grant it, and stops', async () => {
   const { driver, fatal } = await startedVoter({ disk: new BrokenDisk() });
   await expect(driver.handle(vote, LIMITS)).rejects.toThrow('This controller is shutting down.');
   expect(fatal).toEqual(['EIO: the state cannot be written']);
-  // In memory the vote is given: a second request must not find it there.
+  // The vote is already granted in memory, which a second request must not see.
   await expect(driver.handle(vote, LIMITS)).rejects.toThrow('This controller is shutting down.');
   expect(fatal).toHaveLength(1);
 });
 
-test('a replica that slept itself first hears what the others have sent, and then looks for another leader', async () => {
+test('a replica that was suspended waits for pending messages before it starts an election', async () => {
   const awake = await startedVoter();
   awake.time.advance(99);
   expect(awake.driver.state).toBe('unattached');
@@ -90,7 +90,7 @@ test('a replica that slept itself first hears what the others have sent, and the
   expect(driver.state).toBe('prospective');
 });
 
-test('a new leader tells no high watermark before something of its own epoch is committed', async () => {
+test('a new leader reports no high watermark until a record of its own epoch is committed', async () => {
   const { driver, time } = await startedVoter({ voterIds: [1], syncDelayMs: 10 });
   time.advance(5);
   expect(driver.describe()).toMatchObject({ leaderId: 1, highWatermark: -1 });
@@ -98,8 +98,8 @@ test('a new leader tells no high watermark before something of its own epoch is 
   await expect.poll(() => driver.describe()?.highWatermark).toBe(1);
 });
 
-// KAFKA-18723: its log was cut and written anew, by another leader's fetches, while it read.
-test('what a leader read from a log that was no longer its own is fetched again, and does no harm', async () => {
+// KAFKA-18723: during the read, the old leader's log was truncated and rewritten with the records of a new leader.
+test('a follower discards and refetches records that the leader read while its log was being rewritten', async () => {
   const batch = (epoch: number, text: string): Buffer => {
     const bytes = buildBatch({ nowMs: 0, records: [{ key: null, value: Buffer.from(text) }] });
     setPartitionLeaderEpoch(bytes, 0, epoch);
@@ -128,7 +128,7 @@ test('what a leader read from a log that was no longer its own is fetched again,
       return { response: { ...response, diverging: null, snapshotId: null, records }, leaderAddress: null };
     },
   };
-  // The rest of it nobody asks for.
+  // The other methods of the transport are not called.
   const { driver, fatal, time } = await startedVoter({ transport: leader as RaftTransport });
   const from = { replicaId: 2, directoryId: DIRECTORY_ID };
   await driver.handle(vote, LIMITS);

@@ -1,11 +1,11 @@
-// A log of epochs alone.
+// A log that stores only the epoch of each record.
 import type { EpochEnd, QuorumLogView, SnapshotId } from '../../../src/raft/quorum-log.ts';
 
 export class FakeQuorumLog implements QuorumLogView {
   /** The epoch of each record from `startOffset` on. */
   epochs: number[] = [];
   startOffset = 0;
-  /** Null: all is synced. */
+  /** Null means that the whole log is synced. */
   synced: number | null = null;
   snapshots: SnapshotId[] = [];
 

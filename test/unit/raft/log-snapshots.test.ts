@@ -8,7 +8,7 @@ import { MemoryDisk, MemoryQuorumLog } from './memory-quorum-log.ts';
 
 const RECORDS = 12_000;
 const ID = { endOffset: RECORDS, epoch: 3 };
-/** More than a batch of a megabyte holds. */
+/** These records do not fit in one batch of a megabyte. */
 const recordOf = (i: number) => Buffer.alloc(100, `record ${i} `);
 
 function fixture() {
@@ -32,7 +32,7 @@ function fixture() {
 }
 
 describe('a snapshot of thousands of records', () => {
-  test('is made of a few hundred in a step, and is there after the last', () => {
+  test('is written a few hundred records per step, and appears only after the last step', () => {
     const { log, steps, made } = fixture();
     let before = 0;
     let count = 0;
@@ -42,7 +42,7 @@ describe('a snapshot of thousands of records', () => {
       before = made();
       count++;
     }
-    // Each record is made in one step, and put into its batch in another.
+    // Each record is encoded in one step, and added to its batch in another.
     expect(count).toBeGreaterThanOrEqual((2 * RECORDS) / 500 - 2);
     expect(log.snapshotIds()).toEqual([ID]);
     const content = readSnapshotFile(log.readSnapshot(ID));
@@ -50,7 +50,7 @@ describe('a snapshot of thousands of records', () => {
     expect(content.records).toEqual(Array.from({ length: RECORDS }, (_, i) => recordOf(i)));
   });
 
-  test('gives way to a newer one that comes meanwhile', () => {
+  test('is abandoned if a newer snapshot arrives in the meantime', () => {
     const { log, steps } = fixture();
     steps.next();
     const newer = { endOffset: RECORDS + 1, epoch: 3 };

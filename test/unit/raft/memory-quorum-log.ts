@@ -1,4 +1,4 @@
-// A quorum's log and state in memory whose writes are durable only after a while: a crash takes what is not.
+// An in-memory quorum log and state store whose writes become durable after a delay. A crash loses unsynced writes.
 import type { Timer } from '../../../src/base/clock.ts';
 import type { EpochEnd, QuorumLog, QuorumState, QuorumStateStore, SnapshotId } from '../../../src/raft/quorum-log.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
@@ -12,7 +12,7 @@ interface Batch {
   readonly bytes: Buffer;
 }
 
-/** What is on the disk of one replica, over its restarts. */
+/** The disk of one replica, which survives its restarts. */
 export class MemoryDisk implements QuorumStateStore {
   batches: Batch[] = [];
   startOffset = 0;
@@ -32,7 +32,7 @@ export class MemoryDisk implements QuorumStateStore {
     return this.batches.at(-1)?.nextOffset ?? this.startOffset;
   }
 
-  /** What is synced stays, and of the rest as many batches as chance has it. */
+  /** Keeps the synced batches, and `keptUnsynced` of the others. */
   crash(keptUnsynced: number): void {
     const kept = this.batches.filter(({ nextOffset }) => nextOffset <= this.syncedEndOffset);
     this.batches = this.batches.slice(0, kept.length + keptUnsynced);
@@ -44,13 +44,13 @@ export interface MemoryQuorumLogOptions {
   readonly disk: MemoryDisk;
   readonly timer: Timer;
   readonly syncDelayMs: () => number;
-  /** Says that all is synced at once: what must not happen. */
+  /** Injects a fault: the log reports every write as synced at once. */
   readonly lies: boolean;
-  /** How long a read is under way, which finds the log as it is then; absent: no time. */
+  /** The duration of a read, which sees the log as it is at the end. By default, reads take no time. */
   readonly readDelayMs?: () => number;
 }
 
-/** Of one run of the replica; closed by a crash. */
+/** The log of one incarnation of a replica. A crash closes it. */
 export class MemoryQuorumLog implements QuorumLog {
   readonly #options: MemoryQuorumLogOptions;
   readonly #disk: MemoryDisk;

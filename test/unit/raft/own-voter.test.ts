@@ -7,7 +7,7 @@ import type { RaftResponse } from '../../../src/raft/raft-message.ts';
 import { QuorumRefusal, type RaftTransport } from '../../../src/raft/raft-transport.ts';
 import { VoterSet } from '../../../src/raft/voter-set.ts';
 
-/** What is said to a replica that does not vote, when it hears that the leader of epoch 3 has its own id. */
+/** Returns the errors that a non-voter logs when it learns that the leader of epoch 3 has its node id. */
 function said(state: RaftCore['state'], epoch: number): string[] {
   const messages: string[] = [];
   const logger = { error: (message: string) => messages.push(message) };
@@ -19,7 +19,7 @@ function said(state: RaftCore['state'], epoch: number): string[] {
       requestTimeoutMs: 1000,
       transport: null,
       timer: { schedule: () => ({ cancel: () => undefined }) },
-      // It says nothing else.
+      // Only `error` is called.
       logger: logger as never,
     },
     {
@@ -34,19 +34,19 @@ function said(state: RaftCore['state'], epoch: number): string[] {
   return messages;
 }
 
-test('a replica is told once that another one with its id leads', () => {
+test('a replica logs once that the leader has the same node id', () => {
   expect(said('unattached', 0)).toEqual([
     expect.stringContaining('another controller with node.id 1 already leads the quorum'),
   ]);
   expect(said('unattached', 3)).toHaveLength(1);
 });
 
-test('a leader that removed itself from the voters does not take its own time for another replica', () => {
+test('a leader that removed itself from the voters does not mistake its own epoch for a duplicate node id', () => {
   expect(said('resigned', 3)).toEqual([]);
   expect(said('unattached', 4)).toEqual([]);
 });
 
-test('with kraft.version 0 a voter tells each leader once who it is, and once more where that was not heard', async () => {
+test('with kraft.version 0, a voter sends UpdateRaftVoter once to each leader, and retries if there is no response', async () => {
   const endpoints = [{ name: 'CONTROLLER', host: 'a', port: 1 }];
   const reports: number[] = [];
   const answers: (Error | null)[] = [new Error('no answer'), null, new QuorumRefusal('UNSUPPORTED_VERSION')];
@@ -70,7 +70,7 @@ test('with kraft.version 0 a voter tells each leader once who it is, and once mo
       endpoints,
       autoJoin: false,
       requestTimeoutMs: 1000,
-      // It does nothing else.
+      // Only `updateVoter` is called.
       transport: transport as RaftTransport,
       timer: {
         schedule: (_delayMs, action) => {

@@ -32,14 +32,14 @@ function asked(peers: QuorumPeers, voters: VoterSet, times: number): (number | n
   });
 }
 
-test('who leads is asked of the bootstrap servers and of the other voters, each in its turn', () => {
+test('leader discovery rotates through the bootstrap servers and the other voters', () => {
   expect(asked(peersOf([2]), votersOf(1, 2, 3), 4)).toEqual([2, 3, 2, 3]);
 });
 
-test('a replica whose only bootstrap server is itself asks the voters that took its place (KIP-853)', () => {
+test('a replica whose only bootstrap server is itself contacts the voters that replaced it (KIP-853)', () => {
   expect(asked(peersOf([1]), votersOf(2), 2)).toEqual([2, 2]);
 });
 
-test('a replica that knows nobody but itself asks nobody', () => {
+test('a replica that knows no other node contacts none', () => {
   expect(asked(peersOf([1]), votersOf(1), 1)).toEqual([null]);
 });

@@ -1,9 +1,9 @@
 /**
- * Whole quorums with their real drivers in virtual time: requests that are late or lost, links that fail in one direction, crashes
- * that take what was not synced, disks that are replaced, voters that come and go, snapshots. A seed repeats a run.
+ * Runs whole quorums with their real drivers in virtual time. It simulates late and lost requests, one-way link failures, crashes that lose
+ * unsynced writes, replaced disks, voter changes and snapshots. A seed reproduces a run.
  *
- * After each event: one leader per epoch; the high watermark of a running replica never falls; what one replica was told is
- * committed, every other is told, at the same offset.
+ * These invariants are checked after each event: each epoch has at most one leader, the high watermark of a running replica never
+ * decreases, and all replicas see the same committed record at each offset.
  */
 import type { Clock, Timer, TimerHandle } from '../../../src/base/clock.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
@@ -26,21 +26,21 @@ const kraftVersions = { min: 0, max: 1 };
 
 export interface SimulationOptions {
   readonly seed: number;
-  /** Ids count from 1. */
+  /** Node ids start at 1. */
   readonly voters: number;
   readonly observers: number;
   /** The voters are in the configuration (kraft.version 0), until a leader moves them into the log. */
   readonly configuredVoters?: boolean;
-  /** Processes crash, and not their machines: who asks them is refused at once. */
+  /** Only processes crash, not their machines, so a connection to a crashed replica is refused at once. */
   readonly refuses?: boolean;
-  /** Rules broken on purpose, to see that it is noticed. */
+  /** Breaks rules on purpose, to check that the simulation detects it. */
   readonly sabotage?: {
     readonly lyingDisk?: boolean;
     readonly boastfulCandidates?: boolean;
   };
 }
 
-/** mulberry32: the low bits, too, are as good as chance. */
+/** Uses mulberry32, whose low bits are also random enough. */
 export class Chance implements Random {
   #state: number;
 
@@ -97,7 +97,7 @@ class VirtualTime implements Clock, Timer {
     };
   }
 
-  /** Runs the next event at or before `untilMs`; false when there is none. */
+  /** Runs the next event at or before `untilMs`. Returns false if there is none. */
   next(untilMs: number): boolean {
     let first: TimedEvent | undefined;
     for (const event of this.#events) {
@@ -115,25 +115,25 @@ class VirtualTime implements Clock, Timer {
   }
 }
 
-/** Promises that are ready, and what follows from them. */
+/** Waits for the microtask queue to drain. */
 function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
 export class Replica {
   readonly id: number;
-  /** Where it listens from its next start on. */
+  /** The port that the replica listens on after its next start. */
   port: number;
   directoryId: string;
   disk = new MemoryDisk();
   driver: RaftDriver | null = null;
   log: MemoryQuorumLog | null = null;
-  /** Counts restarts, so that answers to an earlier life are lost. */
+  /** Counts restarts, so that responses to an earlier incarnation are dropped. */
   life = 0;
-  /** Leads, and has been told so. */
+  /** Set once the listener has been notified that this replica leads. */
   leading: number | null = null;
   highestHighWatermark = 0;
-  /** Of what the listener was given; and its epoch. */
+  /** The end offset and the epoch of the records delivered to the listener. */
   delivered = { endOffset: 0, epoch: 0 };
 
   constructor(id: number, directoryId: string) {
@@ -147,23 +147,23 @@ export class Simulation {
   readonly chance: Chance;
   readonly time = new VirtualTime();
   readonly replicas: Replica[] = [];
-  /** By epoch. */
+  /** The leader of each epoch. */
   readonly leaders = new Map<number, number>();
-  /** Text of each committed record by its offset; null: a control record. */
+  /** The text of each committed record by offset, or null for a control record. */
   readonly committed: (string | null)[] = [];
   lossPercent = 0;
   maxDelayMs = 5;
   maxSyncMs = 3;
-  /** Logs are read from files, and what becomes of them meanwhile is read. */
+  /** Reads take time, as with files, so they see concurrent changes to the log. */
   maxReadMs = 0;
-  /** Leaders die where it hurts: with their first record on their own disk alone, or with the first word of what is committed. */
+  /** Crashes leaders at the worst moments: when only they have their first record, or when they first learn of a commit. */
   mischief = false;
   installedSnapshots = 0;
   voterChanges = 0;
   readonly #options: SimulationOptions;
   #staticVoters: VoterSet | null = null;
   readonly #downLinks = new Set<string>();
-  /** One batch a fetch: a leader's old records come without its new ones. */
+  /** Limits each fetch to one batch, so that a leader's old records arrive without its new ones. */
   smallFetches = false;
   readonly #toStart: Replica[] = [];
   #failure: Error | null = null;
@@ -215,7 +215,7 @@ export class Simulation {
     replica.disk.snapshots.set('0-0', { id, data });
   }
 
-  // ---- what can happen
+  // ---- faults and actions
 
   async start(replica: Replica): Promise<void> {
     replica.life++;
@@ -290,7 +290,7 @@ export class Simulation {
     replica.disk.crash(this.chance.nextInt(3));
   }
 
-  /** A new disk: another replica with the same id. Not where the voters are already one short. */
+  /** Replaces the disk, which makes a new replica with the same id. Does nothing if the quorum is already one voter short. */
   replaceDisk(replica: Replica): void {
     const { leader } = this;
     const voters = leader?.driver?.voters.voters ?? [];
@@ -303,7 +303,7 @@ export class Simulation {
     this.#format(replica, null);
   }
 
-  /** In one direction. */
+  /** Breaks the link in one direction. */
   cut(from: Replica, to: Replica): void {
     this.#downLinks.add(`${from.id}>${to.id}`);
   }
@@ -361,14 +361,14 @@ export class Simulation {
     if (result?.error === 'NONE') this.voterChanges++;
   }
 
-  /** Until `found` gives something, which it is asked after each event. */
+  /** Runs until `found`, which is called after each event, returns a value. */
   async until<T>(found: () => T | undefined, ms = 5000): Promise<T> {
     let result = found();
     await this.run(ms, () => {
       result ??= found();
       return result !== undefined;
     });
-    if (result === undefined) throw new Error('it did not come to pass');
+    if (result === undefined) throw new Error('the simulation did not reach the expected state in time');
     return result;
   }
 
@@ -376,7 +376,7 @@ export class Simulation {
     return this.replicas.find(({ leading }) => leading !== null);
   }
 
-  /** Throws at the first broken invariant. `enough` ends it early. */
+  /** Throws at the first broken invariant. Returns early once `enough` returns true. */
   async run(ms: number, enough: () => boolean = () => false): Promise<void> {
     const untilMs = this.time.now + ms;
     while (!enough() && this.time.next(untilMs)) {

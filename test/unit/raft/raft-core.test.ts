@@ -29,7 +29,7 @@ function replica(id: number, ids: number[], log = new FakeQuorumLog()): RaftCore
   return new RaftCore({ self: key(id), log, voters: voters(...ids), mayVote, highWatermark: 0, timeouts });
 }
 
-/** Effects as short text. */
+/** Summarizes each effect as a short string. */
 function told(effects: readonly RaftEffect[]): string[] {
   return effects.map((effect) => {
     switch (effect.kind) {
@@ -102,7 +102,7 @@ const beginEpoch = (from: number, epoch: number): RaftRequest => ({
   voter: null,
 });
 
-/** Elected by 2, in the epoch after that of its log or file; epoch 1 of an empty one. */
+/** Returns a leader elected with the vote of replica 2, in the epoch after that of its log or state file (epoch 1 if both are empty). */
 function leader(log = new FakeQuorumLog(), epoch = 0): RaftCore {
   const core = replica(1, [1, 2, 3], log);
   core.start(
@@ -120,7 +120,7 @@ function leader(log = new FakeQuorumLog(), epoch = 0): RaftCore {
   return core;
 }
 
-/** Of leader 2 in epoch 1, with the fetch that it sent. */
+/** Returns a follower of leader 2 in epoch 1, and the fetch that it sent. */
 function follower(log = new FakeQuorumLog()): { core: RaftCore; fetch: RaftRequest } {
   const core = replica(1, [1, 2, 3], log);
   core.start(null, at(0));
@@ -128,7 +128,7 @@ function follower(log = new FakeQuorumLog()): { core: RaftCore; fetch: RaftReque
 }
 
 describe('elections', () => {
-  test('a lone voter elects itself at once, and commits what it has synced', () => {
+  test('a single voter elects itself at once, and commits what it has synced', () => {
     const log = new FakeQuorumLog();
     const core = replica(1, [1], log);
     expect(told(core.start(null, at(0)))).toEqual([
@@ -146,7 +146,7 @@ describe('elections', () => {
     expect(core.deadlineMs).toBe(Number.POSITIVE_INFINITY);
   });
 
-  test('a restart begins a later epoch than the file and the log know', () => {
+  test('a restart begins an epoch later than those in the state file and the log', () => {
     const persisted: QuorumState = { leaderEpoch: 4, leaderId: 1, votedId: -1, votedDirectoryId: ZERO_UUID };
     const core = replica(1, [1]);
     core.start(persisted, at(0));
@@ -158,7 +158,7 @@ describe('elections', () => {
     expect(behind.epoch).toBe(10);
   });
 
-  test('an observer never asks for votes; it looks for a leader', () => {
+  test('an observer discovers the leader and never requests votes', () => {
     const core = replica(9, [1, 2, 3]);
     const fetch = asked(core.start(null, at(0)), 'fetch');
     expect(told(core.failed(fetch, null, { moment: at(5), why: 'no-response' }))).toEqual([]);
@@ -167,7 +167,7 @@ describe('elections', () => {
     expect(core.state).toBe('unattached');
   });
 
-  test('an election asks before it votes, and leads with a majority (KIP-996)', () => {
+  test('an election starts with a pre-vote, and is won with a majority (KIP-996)', () => {
     const core = replica(1, [1, 2, 3]);
     core.start(null, at(0));
     const first = core.tick(at(1000));
@@ -176,7 +176,7 @@ describe('elections', () => {
     const [preVote, other] = [asked(first, 'vote', 2), asked(first, 'vote', 3)];
     const second = core.handleResponse(preVote, granted(0), at(1001));
     expect(told(second)).toEqual(['persist epoch 1 leader -1 voted 1', 'vote to 2', 'vote to 3']);
-    // A late answer to the pre-vote is no vote.
+    // A late pre-vote response does not count as a vote.
     expect(told(core.handleResponse(other, granted(1), at(1002)))).toEqual([]);
     expect(told(core.handleResponse(asked(second, 'vote', 2), granted(1), at(1003)))).toEqual([
       'persist epoch 1 leader 1 voted -1',
@@ -187,7 +187,7 @@ describe('elections', () => {
     ]);
   });
 
-  test('a voter that cannot be reached is asked again', () => {
+  test('a vote request to an unreachable voter is retried', () => {
     const core = replica(1, [1, 2, 3]);
     core.start(null, at(0));
     const asking = core.tick(at(1000));
@@ -196,7 +196,7 @@ describe('elections', () => {
     expect(told(core.tick(at(1041)))).toEqual([]);
   });
 
-  test('one vote an epoch, persisted before it is sent', () => {
+  test('a voter grants one vote per epoch, and persists it before responding', () => {
     const core = replica(1, [1, 2, 3]);
     core.start(null, at(0));
     const first = core.receive(vote(2, 1), at(1));
@@ -219,7 +219,7 @@ describe('elections', () => {
     expect(response(core.receive(vote(3, 1), at(1)))).toMatchObject({ granted: false });
   });
 
-  test('a vote that is meant for another disk is refused (KIP-853)', () => {
+  test('a vote request for another directory id is rejected (KIP-853)', () => {
     const core = replica(1, [1, 2, 3]);
     core.start(null, at(0));
     const other = { replicaId: 1, directoryId: 'hloYyovRSj-Y0Z7LtQuJ3A' };
@@ -230,7 +230,7 @@ describe('elections', () => {
     });
   });
 
-  test('who led an epoch helps nobody else to lead it', () => {
+  test('a former leader grants no vote in the epoch that it led', () => {
     const core = leader();
     core.resign(at(2000));
     core.tick(at(4000));
@@ -240,7 +240,7 @@ describe('elections', () => {
     expect(response(core.receive(vote(3, 2, { lastEpoch: 9 }), at(4002)))).toMatchObject({ granted: true });
   });
 
-  test('who led when all stopped asks for votes as soon as it is back, and not in the epoch that it led', () => {
+  test('a leader that restarts requests votes at once, and does not lead its old epoch again', () => {
     const file = { leaderEpoch: 4, leaderId: 1, votedId: -1, votedDirectoryId: ZERO_UUID };
     const core = replica(1, [1, 2, 3]);
     const started = core.start(file, at(0));
@@ -272,7 +272,7 @@ describe('elections', () => {
     expect(isGranted({ lastEpoch: 3, lastEpochEndOffset: 1 })).toBe(true);
   });
 
-  test('a follower that hears from its leader refuses to disturb it', () => {
+  test('a follower rejects pre-votes once it has fetched from its leader', () => {
     const { core, fetch } = follower();
     expect(core.leaderId).toBe(2);
     expect(response(core.receive(vote(3, 1, { preVote: true }), at(2)))).toMatchObject({ granted: true });
@@ -280,18 +280,18 @@ describe('elections', () => {
     expect(response(core.receive(vote(3, 1, { preVote: true }), at(4)))).toMatchObject({ granted: false });
   });
 
-  test('a leader whose process is gone is not waited for', () => {
+  test("a follower does not wait for the fetch timeout if the leader's process is dead", () => {
     const { core, fetch } = follower();
     const again = asked(core.handleResponse(fetch, fetched(), at(10)), 'fetch', 2);
-    // A connection that broke says nothing yet.
+    // A broken connection does not prove that the leader is dead.
     core.failed(again, key(2), { moment: at(20), why: 'no-response' });
     expect(core.deadlineMs).toBe(40);
     const third = asked(core.tick(at(40)), 'fetch', 2);
     expect(response(core.receive(vote(3, 1, { preVote: true }), at(41)))).toMatchObject({ granted: false });
     core.failed(third, key(2), { moment: { nowMs: 50, jitter: 0.5 }, why: 'down' });
-    // Whoever saw it, too, may go first.
+    // Another voter that has also noticed may start its election first.
     expect(response(core.receive(vote(3, 1, { preVote: true }), at(51)))).toMatchObject({ granted: true });
-    // One pause of chance: that it is refused again changes nothing.
+    // The follower waits for one random backoff, which a second refused connection does not restart.
     const fourth = asked(core.tick(at(70)), 'fetch', 2);
     core.failed(fourth, key(2), { moment: at(71), why: 'down' });
     core.tick(at(174));
@@ -300,21 +300,21 @@ describe('elections', () => {
     expect(core.state).toBe('prospective');
   });
 
-  test('a leader that was never reached is waited for: it may listen elsewhere', () => {
+  test('a follower waits for a leader that it has never reached, because its address may have changed', () => {
     const { core, fetch } = follower();
     core.failed(fetch, key(2), { moment: at(5), why: 'down' });
     core.tick(at(1999));
     expect(core.state).toBe('follower');
   });
 
-  test('an election that those within reach cannot decide is over soon', () => {
+  test('an election that the reachable voters cannot decide ends early', () => {
     const core = replica(1, [1, 2, 3]);
     core.start(null, at(0));
     const preVotes = core.tick(at(1000));
     const votes = core.handleResponse(asked(preVotes, 'vote', 3), granted(0), at(1001));
     core.failed(asked(votes, 'vote', 2), key(2), { moment: at(1002), why: 'down' });
     expect(core.state).toBe('candidate');
-    // 3 stands itself.
+    // Replica 3 is also a candidate.
     core.handleResponse(asked(votes, 'vote', 3), rejected(1), { nowMs: 1003, jitter: 0.2 });
     core.tick(at(1202));
     expect(core.state).toBe('candidate');
@@ -322,24 +322,24 @@ describe('elections', () => {
     expect(core.state).toBe('prospective');
   });
 
-  test('who lost its leader is not sent back to it by those who have not noticed', () => {
+  test('a prospective voter does not return to its old leader after a single rejection', () => {
     const { core } = follower();
     const asking = core.tick(at(2001));
     expect(core.state).toBe('prospective');
     core.handleResponse(asked(asking, 'vote', 3), rejected(1, 2), at(2002));
     expect(core.state).toBe('prospective');
-    // But by a majority that hears it.
+    // It does return when a majority rejects the pre-vote.
     core.handleResponse(asked(asking, 'vote', 2), rejected(1, 2), at(2003));
     expect(core.state).toBe('follower');
   });
 
-  test('who lost its leader believes it when it says itself that it leads', () => {
+  test('a prospective voter follows its old leader again if that leader says that it still leads', () => {
     const { core } = follower();
     const asking = core.tick(at(2001));
     expect(told(core.handleResponse(asked(asking, 'vote', 2), rejected(1, 2), at(2002)))).toContain('fetch to 2');
   });
 
-  test('who hears no voter asks around for a leader, too: the voters may have been replaced (KIP-853)', () => {
+  test('a voter that reaches no other voter also tries leader discovery, because the voters may have changed (KIP-853)', () => {
     const core = replica(1, [1, 2, 3]);
     core.start(null, at(0));
     expect(told(core.tick(at(1000)))).toEqual(['vote to 2', 'vote to 3']);
@@ -353,7 +353,7 @@ describe('elections', () => {
     expect(core.leaderId).toBe(5);
   });
 
-  test('the first of its successors takes over from a leader that resigns, and the others let it', () => {
+  test('when a leader resigns, its first preferred successor starts an election and the others back off', () => {
     const end = (successors: number[]): RaftRequest => ({
       kind: 'endQuorumEpoch',
       from: key(2),
@@ -382,19 +382,19 @@ describe('a leader', () => {
     ...change,
   });
 
-  test('commits only past a record of its own epoch, and what a majority has', () => {
+  test('commits what a majority has, but only once that includes a record of its own epoch', () => {
     const log = new FakeQuorumLog();
     log.appendAt(1, 10);
     const core = leader(log, 1);
     expect(told(core.receive(fetch(10, 1), at(1003)))).toEqual(['serveFetch']);
     expect(told(core.receive(fetch(11, 2), at(1004)))).toEqual(['committed 11', 'serveFetch']);
-    // Beyond what epoch 1 ever had here: the follower must cut its log.
+    // This offset is beyond the end of epoch 1 on the leader, so the follower must truncate its log.
     expect(response(core.receive(fetch(15, 1), at(1005)))).toMatchObject({
       diverging: { leaderEpoch: 1, endOffset: 10 },
     });
   });
 
-  test('sends who lacks what it has deleted to a snapshot (KIP-630)', () => {
+  test('returns a snapshot id to a follower that needs deleted records (KIP-630)', () => {
     const log = new FakeQuorumLog();
     log.startOffset = 8;
     log.snapshots = [
@@ -408,7 +408,7 @@ describe('a leader', () => {
     expect(told(core.receive(fetch(8, 1), at(1005)))).toEqual(['serveFetch']);
   });
 
-  test('does not mind a snapshot that is older than its log', () => {
+  test('ignores a snapshot that ends before its log starts', () => {
     const log = new FakeQuorumLog();
     log.startOffset = 8;
     log.snapshots = [
@@ -424,7 +424,7 @@ describe('a leader', () => {
     });
   });
 
-  test('says what is wrong with the epoch of a fetch, and is not moved by it', () => {
+  test('rejects a fetch with an older or newer epoch, and keeps its own epoch', () => {
     const core = leader(new FakeQuorumLog(), 1);
     expect(response(core.receive(fetch(0, 0, { epoch: 1 }), at(1003)))).toMatchObject({ error: 'FENCED_LEADER_EPOCH' });
     expect(response(core.receive(fetch(0, 0, { epoch: 9 }), at(1003)))).toMatchObject({
@@ -433,14 +433,14 @@ describe('a leader', () => {
     expect(core.epoch).toBe(2);
   });
 
-  test('that nobody hears resigns', () => {
+  test('resigns if no voter fetches from it', () => {
     const core = leader();
     expect(told(core.tick(at(2002)))).toEqual(['beginQuorumEpoch to 2', 'beginQuorumEpoch to 3']);
     expect(told(core.tick(at(1002 + 3000)))).toEqual(['leader null of 1']);
     expect(core.state).toBe('resigned');
   });
 
-  test('that was the only voter resigns, too, when nobody hears it after others were added (KIP-853)', () => {
+  test('that was the only voter also resigns if the added voters do not fetch (KIP-853)', () => {
     const log = new FakeQuorumLog();
     const core = replica(1, [1], log);
     core.start(null, at(0));
@@ -452,7 +452,7 @@ describe('a leader', () => {
     expect(told(core.tick(at(51_000)))).toEqual(['leader null of 1']);
   });
 
-  test('forgets observers that are silent for long, but no voter: DescribeQuorum tells since when it is away', () => {
+  test('forgets inactive observers but not voters, whose last fetch DescribeQuorum reports', () => {
     const core = leader();
     core.receive(fetch(1, 1, { from: key(3), epoch: 1 }), at(2000));
     core.receive(fetch(1, 1, { from: key(9), epoch: 1 }), at(2000));
@@ -460,7 +460,7 @@ describe('a leader', () => {
     expect(core.progressOf(key(3))).toMatchObject({ endOffset: 1, lastFetchMs: 2000 });
   });
 
-  test('counts neither observers nor another disk of a voter', () => {
+  test("counts neither observers nor a voter's node id with another directory id", () => {
     const log = new FakeQuorumLog();
     const core = leader(log);
     core.receive(fetch(1, 1, { from: key(9), epoch: 1 }), at(1003));
@@ -472,7 +472,7 @@ describe('a leader', () => {
 });
 
 describe('a follower', () => {
-  test('tells nothing that is not synced', () => {
+  test('neither commits nor fetches until its log is synced', () => {
     const log = new FakeQuorumLog();
     const { core, fetch } = follower(log);
     expect(told(core.handleResponse(fetch, fetched({ records: Buffer.from('x'), highWatermark: 2 }), at(2)))).toEqual([
@@ -485,7 +485,7 @@ describe('a follower', () => {
     expect(told(core.flushed())).toEqual(['committed 2', 'fetch to 2']);
   });
 
-  test('asks nothing and is no candidate while its log is cut', () => {
+  test('sends no request and starts no election while it truncates its log', () => {
     const log = new FakeQuorumLog();
     log.appendAt(0, 5);
     const { core, fetch } = follower(log);
@@ -497,12 +497,12 @@ describe('a follower', () => {
     expect(told(core.truncated())).toEqual(['fetch to 2']);
   });
 
-  test('that may be candidate asks for votes when its leader is silent', () => {
+  test('that is a voter requests votes after the fetch timeout', () => {
     const { core } = follower();
     expect(told(core.tick(at(2001)))).toContain('vote to 2');
   });
 
-  test('takes a snapshot piece by piece, and goes on behind it', () => {
+  test('fetches a snapshot in chunks, and then fetches the log after it', () => {
     const { core, fetch } = follower();
     const snapshotId = { endOffset: 40, epoch: 1 };
     const first = core.handleResponse(fetch, fetched({ snapshotId }), at(2));
@@ -525,7 +525,7 @@ describe('a follower', () => {
     expect(told(core.snapshotInstalled(snapshotId))).toEqual(['committed 40', 'fetch to 2']);
   });
 
-  test('goes on with a snapshot after a lost answer, and asks anew where the leader refuses to send it', () => {
+  test('retries FetchSnapshot after a lost response, and falls back to Fetch if the leader refuses it', () => {
     const { core, fetch } = follower();
     const first = core.handleResponse(fetch, fetched({ snapshotId: { endOffset: 40, epoch: 1 } }), at(2));
     core.failed(asked(first, 'fetchSnapshot', 2), key(2), { moment: at(3), why: 'no-response' });
@@ -535,7 +535,7 @@ describe('a follower', () => {
     expect(told(core.tick(at(60)))).toEqual(['fetch to 2']);
   });
 
-  test('an answer to an earlier fetch changes nothing', () => {
+  test('ignores the response to an earlier fetch', () => {
     const { core, fetch } = follower();
     core.receive(beginEpoch(3, 2), at(2));
     expect(told(core.handleResponse(fetch, fetched({ records: Buffer.from('x') }), at(3)))).toEqual([]);

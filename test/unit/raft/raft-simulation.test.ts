@@ -3,7 +3,7 @@ import { RaftCore } from '../../../src/raft/raft-core.ts';
 import { VoterSet } from '../../../src/raft/voter-set.ts';
 import { type Replica, Simulation, type SimulationOptions } from './quorum-simulation.ts';
 
-/** Some crash at once, in the middle of whatever they do, and are back soon. */
+/** Crashes several replicas at once in the middle of their work, and restarts them soon afterwards. */
 async function storm(simulation: Simulation): Promise<void> {
   const { chance, replicas } = simulation;
   simulation.maxSyncMs = 40;
@@ -16,7 +16,7 @@ async function storm(simulation: Simulation): Promise<void> {
   for (const victim of victims) await simulation.start(victim);
 }
 
-/** A time full of trouble, then peace. */
+/** Runs a period with faults, followed by one without. */
 async function run(options: SimulationOptions, { rounds = 25, maxReadMs = 0 } = {}): Promise<Simulation> {
   const simulation = await Simulation.start(options);
   simulation.maxReadMs = maxReadMs;
@@ -27,7 +27,7 @@ async function run(options: SimulationOptions, { rounds = 25, maxReadMs = 0 } = 
     simulation.maxDelayMs = chance.oneIn(4) ? 40 : 5;
     simulation.maxSyncMs = chance.oneIn(4) ? 30 : 2;
     if (chance.oneIn(2)) {
-      // A part of the replicas hears the others, or is heard, or neither.
+      // Partition some replicas from the others, in one direction or both.
       const [hears, isHeard] = [chance.oneIn(2), chance.oneIn(3)];
       const part = replicas.filter(() => chance.oneIn(2));
       for (const inside of part) {
@@ -37,7 +37,7 @@ async function run(options: SimulationOptions, { rounds = 25, maxReadMs = 0 } = 
         }
       }
     }
-    // Power comes and goes.
+    // Simulate repeated power losses.
     const isStorm = chance.oneIn(4);
     simulation.mischief = chance.oneIn(3);
     for (let i = 0; i < 20; i++) {
@@ -65,8 +65,8 @@ async function run(options: SimulationOptions, { rounds = 25, maxReadMs = 0 } = 
 }
 
 /**
- * Figure 8 of the Raft paper: records of an old epoch reach a majority under a newer leader, who dies before its own do. A
- * replica with a later epoch of its own may still take over, so they are not committed.
+ * Figure 8 of the Raft paper: records of an old epoch reach a majority under a newer leader, which dies before its own records do. A
+ * replica with a later epoch may still take over, so the old records are not committed.
  */
 async function oldRecordsUnderNewLeader(seed: number): Promise<void> {
   const simulation = await Simulation.start({ seed, voters: 5, observers: 0 });
@@ -101,7 +101,7 @@ async function oldRecordsUnderNewLeader(seed: number): Promise<void> {
   await simulation.start(friend);
   const third = await simulation.until(() => [first, friend].find(({ driver }) => driver?.state === 'leader'));
   await simulation.until(() => (third.driver!.highWatermark >= oldEndOffset ? true : undefined));
-  // Whoever has something of the third leader's epoch dies with it. With the rule kept that is a majority.
+  // Every replica with a record of the third leader's epoch crashes with it. If the commit rule holds, they are a majority.
   const { leaderEpoch } = third.driver!;
   const knowing = replicas.filter(({ disk }) => disk.batches.some((batch) => batch.leaderEpoch === leaderEpoch));
   isolate(knowing);
@@ -120,9 +120,9 @@ test.each([1, 2, 3, 4, 5])('records of an old epoch under a newer leader, seed %
 
 afterEach(() => vi.restoreAllMocks());
 
-// 140 and 148: followers were sent to a snapshot that they had, or cut their log below what is committed, where an older snapshot was left.
+// With seeds 140 and 148, a leftover older snapshot made followers fetch a snapshot that they already had, or truncate committed records.
 test.each([...Array.from({ length: 10 }, (_, index) => index + 1), 140, 148])(
-  'seed %i: one leader an epoch, what is committed stays, and peace brings agreement',
+  'seed %i: each epoch has one leader, committed records survive, and the replicas converge after the faults',
   async (seed) => {
     const simulation = await run({ seed, voters: seed % 2 === 0 ? 3 : 5, observers: seed % 3, refuses: seed < 6 });
     const running = simulation.replicas.map(({ driver }) => driver!);
@@ -133,39 +133,42 @@ test.each([...Array.from({ length: 10 }, (_, index) => index + 1), 140, 148])(
     expect(running.map(({ leaderId, highWatermark }) => [leaderId, highWatermark])).toEqual(
       running.map(() => [leader!.leaderId, leader!.highWatermark]),
     );
-    // The run was no walk in the park.
+    // Check that the run had enough elections and commits to be meaningful.
     expect(simulation.leaders.size).toBeGreaterThan(3);
     expect(simulation.committed.length).toBeGreaterThan(50);
   },
 );
 
 test.each(Array.from({ length: 10 }, (_, index) => index + 1))(
-  'seed %i: what a leader reads may be cut, or deleted behind a snapshot, before it is read',
+  "seed %i: a leader's log may be truncated, or deleted up to a snapshot, during a read",
   async (seed) => {
     await run({ seed, voters: 3, observers: 1 }, { maxReadMs: 60 });
   },
 );
 
-test.each([1, 2, 3, 4])('seed %i: voters of the configuration move into the log, and change there', async (seed) => {
-  const simulation = await run({ seed, voters: 3, observers: 2, configuredVoters: true });
-  // In peace at the latest.
-  for (let i = 0; i < 2; i++) {
-    void simulation.changeVoters();
-    await simulation.run(500);
-  }
-  const running = simulation.replicas.map(({ driver }) => driver!);
-  expect(running.map(({ kraftVersion }) => kraftVersion)).toEqual(running.map(() => 1));
-  const [first] = running;
-  for (const { voters, highWatermark } of running) {
-    expect(voters.voters).toEqual(first!.voters.voters);
-    expect(highWatermark).toBe(first!.endOffset);
-  }
-  expect(simulation.voterChanges).toBeGreaterThan(0);
-});
+test.each([1, 2, 3, 4])(
+  'seed %i: static voters are upgraded to a dynamic quorum, whose voters then change',
+  async (seed) => {
+    const simulation = await run({ seed, voters: 3, observers: 2, configuredVoters: true });
+    // If the faults prevented the changes, they succeed now.
+    for (let i = 0; i < 2; i++) {
+      void simulation.changeVoters();
+      await simulation.run(500);
+    }
+    const running = simulation.replicas.map(({ driver }) => driver!);
+    expect(running.map(({ kraftVersion }) => kraftVersion)).toEqual(running.map(() => 1));
+    const [first] = running;
+    for (const { voters, highWatermark } of running) {
+      expect(voters.voters).toEqual(first!.voters.voters);
+      expect(highWatermark).toBe(first!.endOffset);
+    }
+    expect(simulation.voterChanges).toBeGreaterThan(0);
+  },
+);
 
-/** Its log alone says that it is no voter: it can vote for nobody who is behind it, and the other one needs its vote. */
+/** Only its own log says that it is no longer a voter. It cannot vote for a replica that is behind it, and the other replica needs its vote. */
 test.each([1, 2, 3])(
-  'of two voters, the one that removed itself unheard leads until the other knows, seed %i',
+  'a leader that removed itself from two voters leads until the other has the removal, seed %i',
   async (seed) => {
     const simulation = await Simulation.start({ seed, voters: 2, observers: 0 });
     const first = await simulation.until(() => simulation.leader);
@@ -183,7 +186,7 @@ test.each([1, 2, 3])(
 );
 
 /** The second leader followed the first one, and needs its vote when the third is gone. */
-test.each([1, 2, 3])('a voter is asked for its vote where it has moved to, seed %i', async (seed) => {
+test.each([1, 2, 3])("a vote request goes to the voter's new address, seed %i", async (seed) => {
   const simulation = await Simulation.start({ seed, voters: 3, observers: 0, refuses: true });
   const first = await simulation.until(() => simulation.leader);
   await simulation.run(500);
@@ -204,8 +207,8 @@ test.each([1, 2, 3])('a voter is asked for its vote where it has moved to, seed 
   await simulation.until(() => (simulation.leader === second ? true : undefined));
 });
 
-describe('a broken rule is noticed:', () => {
-  /** `seed`: the first one to try, which is known to notice it, as others will when that changes. */
+describe('the simulation detects', () => {
+  /** The search starts at `seed`, which is known to detect the fault. Later seeds take over if a code change alters the run. */
   async function firstFailure(options: SimulationOptions, seeds = 40): Promise<string | null> {
     for (let index = 0; index < seeds; index++) {
       try {
@@ -227,18 +230,18 @@ describe('a broken rule is noticed:', () => {
     expect(noticed.join('\n')).toMatch(/record 3 is null at \d, was value 0/);
   });
 
-  test('a majority that is none', async () => {
+  test('a quorum size that is less than a majority', async () => {
     vi.spyOn(VoterSet.prototype, 'majority', 'get').mockImplementation(function (this: VoterSet) {
       return Math.floor(this.voters.length / 2);
     });
     expect(await firstFailure({ seed: 1, voters: 5, observers: 0 })).not.toBeNull();
   });
 
-  // Not here: a vote that is forgotten. A pre-vote tells a candidate the epoch that the voter remembers, so that two candidates who ask
-  // one voter in one epoch are too rare for a few hundred seeds; raft-core.test.ts has the rule itself.
+  // A forgotten vote is not tested here. A pre-vote gives a candidate the voter's epoch, so two candidates rarely contact one voter in the
+  // same epoch, even in a few hundred seeds. raft-core.test.ts tests that rule directly.
   test.each([
-    ['a disk that says it has synced before it has', 4, { lyingDisk: true }],
-    ['votes for who lacks committed records', 1, { boastfulCandidates: true }],
+    ['a disk that reports a sync too early', 4, { lyingDisk: true }],
+    ['votes for a candidate that lacks committed records', 1, { boastfulCandidates: true }],
   ])('%s', async (_name, seed, sabotage) => {
     expect(await firstFailure({ seed, voters: 5, observers: 0, sabotage })).not.toBeNull();
   });

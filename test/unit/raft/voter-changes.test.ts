@@ -11,7 +11,7 @@ function voter(voterId: number): Voter {
   return { voterId, directoryId: `directory-of-node-${voterId}---`, endpoints, kraftVersions };
 }
 
-test('an addition that began in an earlier epoch of the leader is not made with the voters of then', async () => {
+test("adding a voter does not use the stale voter set of the leader's earlier epoch", async () => {
   const appended: QuorumChange[] = [];
   let leaderEpoch = 1;
   let voters = new VoterSet([voter(1), voter(2), voter(3)]);
@@ -38,7 +38,7 @@ test('an addition that began in an earlier epoch of the leader is not made with 
     },
   });
   const added = changes.add(voter(4), { timeoutMs: 1000, ackWhenCommitted: true });
-  // Another led in between, and removed a voter.
+  // Another replica led in between, and removed a voter.
   leaderEpoch = 3;
   voters = voters.removing(3);
   answer(kraftVersions);

@@ -48,7 +48,7 @@ describe('apache/kafka and Confluent', () => {
     });
   });
 
-  test('a missing file is reported with its variable and the way out', () => {
+  test('a missing file is reported with its variable and the fix', () => {
     expect(() => settingsOf(environment)).toThrow(/KAFKA_SSL_KEY_CREDENTIALS names the file .*OTTLA_SECRETS_DIR/);
   });
 });

@@ -177,7 +177,7 @@ test.each([
     false,
   ],
   ['listeners=PLAINTEXT://[::1]:9092', false],
-])('%j earns a warning about missing authentication: %s', (file, isWarned) => {
+])('%j causes a warning about missing authentication: %s', (file, isWarned) => {
   const { notes } = loadNodeConfig({ file });
   expect(notes.some(({ message }) => message.includes('without authentication'))).toBe(isWarned);
 });

@@ -96,15 +96,15 @@ beforeEach(() => {
   telemetry = newTelemetry(10_000);
 });
 
-describe('what a client is asked', () => {
-  test('nothing but an interval without subscriptions; an id where it has none', () => {
+describe('the subscription that a client receives', () => {
+  test('has only an interval if nothing is subscribed, and assigns an instance id if needed', () => {
     const demand = ask(ZERO_UUID);
     expect(demand).toMatchObject({ metrics: [], pushIntervalMs: 300_000 });
     expect(demand.clientInstanceId).not.toBe(ZERO_UUID);
     expect(ask(ID).clientInstanceId).toBe(ID);
   });
 
-  test('the union of all subscriptions that match, at the shortest interval', () => {
+  test('is the union of all matching subscriptions, at the shortest interval', () => {
     subscribe('one', { metrics: 'a.,b.', 'interval.ms': '2000' });
     subscribe('two', { metrics: 'b.,c.', 'interval.ms': '1000', match: 'client_id=shop-.*' });
     subscribe('three', { metrics: 'd.', 'interval.ms': '100', match: 'client_id=other' });
@@ -113,7 +113,7 @@ describe('what a client is asked', () => {
     expect(demand.pushIntervalMs).toBe(1000);
   });
 
-  test('everything where one of them says so', () => {
+  test('covers all metrics if one subscription has *', () => {
     subscribe('one', { metrics: 'a.' });
     subscribe('two', { metrics: '*' });
     expect(ask().metrics).toEqual(['*']);
@@ -128,7 +128,7 @@ describe('what a client is asked', () => {
     ['client_source_address=10\\.0\\.0\\.1', true],
     ['client_source_port=5000', true],
     ['client_source_port=500', false],
-  ])('%s: a pattern must match the whole value, and all of them', (match, meant) => {
+  ])('%s: every pattern must match its whole value', (match, meant) => {
     subscribe('one', { metrics: 'a.', match });
     expect(ask().metrics).toEqual(meant ? ['a.'] : []);
   });
@@ -138,7 +138,7 @@ describe('what a client is asked', () => {
     expect(ask(ID, { ...client, clientId: null }).metrics).toEqual([]);
   });
 
-  test('asking again before the interval is over is too early, but not after a change', () => {
+  test('cannot be requested again within the interval, unless it has changed', () => {
     subscribe('one', { metrics: 'a.', 'interval.ms': '1000' });
     ask();
     time.advance(999);
@@ -164,7 +164,7 @@ describe('the subscription id', () => {
 });
 
 describe('a push', () => {
-  test('is shown with the ids of its client; differences are added up', () => {
+  test('is exported with the ids of its client, and deltas are summed', () => {
     subscribe('one', { metrics: '*', 'interval.ms': '1000' });
     const { subscriptionId } = ask();
     expect(push({ subscriptionId, metrics: sendTotal(5) })).toBe('NONE');
@@ -177,11 +177,11 @@ describe('a push', () => {
     expect(figure('kafka_server_client_metrics_instance_count')).toBe(1);
   });
 
-  test('may follow an answer at once, and then once per interval', () => {
+  test('may follow the subscription response at once, and then come once per interval', () => {
     subscribe('one', { metrics: '*', 'interval.ms': '1000' });
     const { subscriptionId } = ask();
     time.advance(1);
-    // As in Kafka, an answer and a push of the same millisecond count as one after the other only a moment later.
+    // As in Kafka, a push in the same millisecond as the subscription response is not ordered after it, so the clock advances first.
     expect(push({ subscriptionId })).toBe('NONE');
     time.advance(999);
     expect(push({ subscriptionId })).toBe('THROTTLING_QUOTA_EXCEEDED');
@@ -189,7 +189,7 @@ describe('a push', () => {
     expect(push({ subscriptionId })).toBe('NONE');
   });
 
-  test('comes in time although the clock of the broker was set back', () => {
+  test("is not throttled after the broker's clock is set back", () => {
     subscribe('one', { metrics: '*', 'interval.ms': '1000' });
     const { subscriptionId } = ask();
     push({ subscriptionId });
@@ -198,7 +198,7 @@ describe('a push', () => {
     expect(push({ subscriptionId })).toBe('NONE');
   });
 
-  test('the last one of a client may come at any time; what follows is refused, once', () => {
+  test('that is terminating is accepted at any time, and the next one is refused once', () => {
     subscribe('one', { metrics: '*', 'interval.ms': '1000' });
     const { subscriptionId } = ask();
     expect(push({ subscriptionId })).toBe('NONE');
@@ -209,13 +209,13 @@ describe('a push', () => {
     expect(push({ subscriptionId })).toBe('NONE');
   });
 
-  test('for a subscription of the past is told so', () => {
+  test('for an outdated subscription gets UNKNOWN_SUBSCRIPTION_ID', () => {
     subscribe('one', { metrics: '*', 'interval.ms': '1000' });
     const { subscriptionId } = ask();
     subscribe('two', { metrics: 'a.', 'interval.ms': '500' });
     expect(push({ subscriptionId })).toBe('UNKNOWN_SUBSCRIPTION_ID');
     expect(figure('kafka_server_client_metrics_unknown_subscription_request_count')).toBe(1);
-    // It may ask at once what is new, but its next push keeps the interval.
+    // The client may request the new subscription at once, but its next push must respect the interval.
     const { subscriptionId: current } = ask();
     expect(push({ subscriptionId: current })).toBe('THROTTLING_QUOTA_EXCEEDED');
     expect(telemetry.subscriptions(ID, client)).toEqual({ error: 'THROTTLING_QUOTA_EXCEEDED' });
@@ -223,7 +223,7 @@ describe('a push', () => {
     expect(push({ subscriptionId: current })).toBe('NONE');
   });
 
-  test('of an instance that this broker has not seen is taken when the id fits', () => {
+  test('from an unknown instance is accepted if the subscription id matches', () => {
     subscribe('one', { metrics: '*' });
     expect(push({ subscriptionId: subscriptionIdOf(['*'], 300_000, ID) })).toBe('NONE');
   });
@@ -232,7 +232,7 @@ describe('a push', () => {
     expect(push({ clientInstanceId, subscriptionId: 0 })).toBe('INVALID_REQUEST');
   });
 
-  test('too large, as it comes or decompressed; in an unknown codec; or no metrics at all', () => {
+  test('is refused if it is too large before or after decompression, has an unknown codec, or is not metrics', () => {
     subscribe('one', { metrics: '*', 'interval.ms': '100' });
     const { subscriptionId } = ask();
     const next = (fields: Partial<TelemetryPush>) => {
@@ -253,14 +253,14 @@ describe('a push', () => {
     ['snappy', 2],
     ['lz4', 3],
     ['zstd', 4],
-  ] as const)('compressed with %s is taken', (codec, compressionType) => {
+  ] as const)('compressed with %s is accepted', (codec, compressionType) => {
     subscribe('one', { metrics: '*' });
     const { subscriptionId } = ask();
     expect(push({ subscriptionId, compressionType, metrics: compress(codec, null, sendTotal(3)) })).toBe('NONE');
     expect(figure('org_apache_kafka_producer_record_send_total')).toBe(3);
   });
 
-  test('cannot write into the metrics of the broker, nor into labels that Prometheus reserves', () => {
+  test("cannot overwrite the broker's metrics or the labels that Prometheus reserves", () => {
     subscribe('one', { metrics: '*' });
     const { subscriptionId } = ask();
     const metrics = encodeMetrics([
@@ -280,7 +280,7 @@ describe('a push', () => {
     });
   });
 
-  test('of a histogram is shown as one', () => {
+  test('of a histogram is exported as a histogram', () => {
     subscribe('one', { metrics: '*', 'interval.ms': '100' });
     const { subscriptionId } = ask();
     const metrics = encodeMetrics([
@@ -298,7 +298,7 @@ describe('a push', () => {
 });
 
 describe('instances', () => {
-  test('are forgotten when their connection ends; what they pushed stays for three intervals, at least a minute', () => {
+  test('are removed on disconnect, and their metrics stay for three intervals or at least a minute', () => {
     subscribe('one', { metrics: '*', 'interval.ms': '1000' });
     push({ subscriptionId: ask().subscriptionId });
     telemetry.disconnected('c1');
@@ -328,7 +328,7 @@ describe('instances', () => {
     expect(time.scheduled).toBe(0);
   });
 
-  test('no longer show what they stopped pushing, as the lag of a partition that went to another consumer', () => {
+  test('drop the series that they no longer push, such as the lag of a reassigned partition', () => {
     subscribe('one', { metrics: '*', 'interval.ms': '30000' });
     const { subscriptionId } = ask();
     const lagOf = (partition: number) =>
@@ -348,7 +348,7 @@ describe('instances', () => {
     expect(shown()).toEqual(['1']);
   });
 
-  test('and their series are limited: what finds no room is counted', () => {
+  test('have a limit on their series, and the dropped ones are counted', () => {
     subscribe('one', { metrics: '*', 'interval.ms': '100' });
     const { subscriptionId } = ask();
     const many = Array.from({ length: 120 }, (_, index) => ({ name: `m${index}`, data: { gauge: index } }));
@@ -360,14 +360,14 @@ describe('instances', () => {
     expect(figure('ottla_client_metrics_dropped_series_total')).toBe(80);
   });
 
-  test('and so is their text: labels of a resource count for each of its points, those of a histogram for each bucket', () => {
+  test('have a limit on their text, in which resource labels count per point and histogram labels per bucket', () => {
     telemetry = newTelemetry(2 ** 20);
     subscribe('one', { metrics: '*', 'interval.ms': '100' });
     const { subscriptionId } = ask();
     const long = Object.fromEntries(Array.from({ length: 32 }, (_, index) => [`${index}`, 'x'.repeat(1000)]));
     const gauges = Array.from({ length: 200 }, (_, index) => ({ name: `g${index}`, data: { gauge: index } }));
     push({ subscriptionId, metrics: compress('gzip', null, encodeMetrics(gauges, long)), compressionType: 1 });
-    // 128 times 32 labels of 256 characters are the limit, and names need room, too.
+    // The limit is 128 times 32 labels of 256 characters, and the names count too.
     expect(figure('ottla_client_metrics_dropped_series_total')).toBe(73);
     time.advance(100);
     const buckets = { counts: Array(255).fill(1), bounds: Array(254).fill(1), total: 1, delta: false };
@@ -375,7 +375,7 @@ describe('instances', () => {
     expect(figure('ottla_client_metrics_dropped_series_total')).toBe(74);
   });
 
-  test('nothing of a long text is kept but its beginning', () => {
+  test('keep only the start of a long text', () => {
     telemetry = newTelemetry(2 ** 20);
     subscribe('one', { metrics: '*', 'interval.ms': '100' });
     const { subscriptionId } = ask();
@@ -389,16 +389,16 @@ describe('instances', () => {
     expect(heapBytes() - before).toBeLessThan(16 * 2 ** 20);
   });
 
-  test('clients with very long ids are forgotten before they fill the memory', () => {
+  test('with very long client ids are evicted before they exhaust memory', () => {
     const first = ask().clientInstanceId;
     expect(() => ask(first)).toThrow('THROTTLING_QUOTA_EXCEEDED');
     const clientId = 'x'.repeat(32_000);
     for (let count = 0; count < 600; count++) ask(`${count}A`.padStart(22, 'x'), { ...client, clientId });
-    // A client that has been forgotten may ask again at once.
+    // An evicted client may request its subscription again at once.
     expect(ask(first).clientInstanceId).toBe(first);
   });
 
-  test('the oldest of too many clients goes', () => {
+  test('are evicted oldest first when there are too many', () => {
     const from = (index: number) =>
       Buffer.alloc(16, 1)
         .fill(index >> 8, 0, 1)

@@ -4,7 +4,7 @@ import { fc } from '../../support/seeded-check.ts';
 import { bytes, encodeMetrics } from './otlp-encoder.ts';
 
 describe('OpenTelemetry metrics', () => {
-  test('gauges, sums and histograms, with the attributes of point and resource', () => {
+  test('gauges, sums and histograms are decoded with their point and resource attributes', () => {
     const data = encodeMetrics(
       [
         { name: 'a.gauge', description: 'what', attributes: { node: 3, on: true, part: 0.5 }, data: { gauge: 1.5 } },
@@ -42,7 +42,7 @@ describe('OpenTelemetry metrics', () => {
     ]);
   });
 
-  test('fields that nobody here knows are passed over', () => {
+  test('unknown fields are skipped', () => {
     const known = encodeMetrics([{ name: 'm', data: { gauge: 1 } }]);
     expect(decodeOtlpMetrics(Buffer.concat([bytes(99, Buffer.from('new')), known]))).toHaveLength(1);
     expect(decodeOtlpMetrics(Buffer.alloc(0))).toEqual([]);
@@ -65,12 +65,12 @@ describe('OpenTelemetry metrics', () => {
     }
   });
 
-  test('more points than anyone needs are refused', () => {
+  test('an excessive number of points is refused', () => {
     const many = Array.from({ length: 10_001 }, () => ({ name: 'm', data: { gauge: 1 } }));
     expect(() => decodeOtlpMetrics(encodeMetrics(many))).toThrow('more than 10000 points');
   });
 
-  test('whatever the bytes, the outcome is points or an OtlpError', () => {
+  test('any input yields either points or an OtlpError', () => {
     const good = encodeMetrics(
       [
         { name: 'a', attributes: { x: 'y' }, data: { gauge: 1 } },

@@ -1,4 +1,4 @@
-/** Writes OpenTelemetry metrics as a client would, by hand: a second opinion on the format, not the decoder's own. */
+/** Encodes OpenTelemetry metrics as a client would. It is independent of the decoder, so that it can check it. */
 export interface Attributes {
   readonly [name: string]: string | number | boolean;
 }

@@ -5,11 +5,11 @@ import { describe, expect, test } from 'vitest';
 import { isDiskError, isShortage, UnsupportedFormatError } from '../../../src/log/storage-error.ts';
 import { errorOf, thrownInThread } from '../../../src/workers/worker-error.ts';
 
-/** As the other thread gets it. */
+/** Returns the error as the other thread receives it. */
 const received = (error: unknown): Error => errorOf(structuredClone(thrownInThread(error)));
 
-describe('an error from a thread', () => {
-  test('still says that the disk is full, which passes', () => {
+describe('an error from a worker thread', () => {
+  test('is still recognized as a full disk, which is temporary', () => {
     const full = Object.assign(new Error('ENOSPC: no space left on device, write'), {
       code: 'ENOSPC',
       syscall: 'write',
@@ -18,7 +18,7 @@ describe('an error from a thread', () => {
     expect(received(full).message).toBe(full.message);
   });
 
-  test('still says that the disk failed', () => {
+  test('is still recognized as a disk failure', () => {
     const path = mkdtempSync(join(tmpdir(), 'ottla-thrown-'));
     rmdirSync(path);
     let thrown: unknown = null;
@@ -30,7 +30,7 @@ describe('an error from a thread', () => {
     expect([isDiskError(received(thrown)), isShortage(received(thrown))]).toEqual([true, false]);
   });
 
-  test('is neither where it is about what stands in a file, or no error at all', () => {
+  test("is not a disk problem if it concerns a file's format or is not an Error", () => {
     expect(received(new UnsupportedFormatError('old'))).toBeInstanceOf(UnsupportedFormatError);
     expect([isDiskError(received('what')), isShortage(received('what'))]).toEqual([false, false]);
   });

@@ -54,7 +54,7 @@ describe('a token endpoint', () => {
   }
   const issued = (count: number) => ({ status: 200, body: `{"access_token":"t${count}","expires_in":100}` });
 
-  test('is asked once for concurrent logins, and again before the token expires', async () => {
+  test('is called once for concurrent logins, and again before the token expires', async () => {
     const { time, token } = endpointWith(issued);
     expect(await Promise.all([token(), token()])).toEqual(['t1', 't1']);
     time.advance(79_000);

@@ -208,7 +208,7 @@ describe('a TLS listener', () => {
     await Promise.all([stopped, silent.closed()]);
   });
 
-  it('loses its connections when the network is cut, and serves again when it is mended', async () => {
+  it('loses its connections during a network partition, and serves again after it heals', async () => {
     const network = new SeverableNetwork({ listen: listenTcp, openSocket: openNodeSocket });
     const { port, server } = await start({}, { listen: network.listen });
     const silent = await RawClient.connect(port);

@@ -12,7 +12,7 @@ export interface Issued {
 }
 
 export interface Flaws {
-  /** The certificate is self-signed without it. */
+  /** If this is omitted, the certificate is self-signed. */
   readonly issuer?: Issued;
   readonly isCa?: boolean;
   readonly digest?: 'sha1' | 'sha256';
