@@ -1,5 +1,6 @@
-// npm run fuzz -- [--seed <number>] [--count <number>]: the fuzzer of test/fuzz for as long as one likes. A finding comes with its requests; the
-// same seed sends the same ones again, but for what the broker's own answers bring in.
+// npm run fuzz -- [--seed <number>] [--count <number>]
+// Runs the fuzzer in test/fuzz for any length of time. Each finding is printed with its requests. The same seed sends the same requests
+// again, except for values that come from the broker's responses.
 import { spawnSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
 

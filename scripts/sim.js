@@ -1,7 +1,8 @@
-// npm run sim -- [--seed <number>] [--hours <number>] [--faulty <seconds>] [--trace]: the simulation of test/chaos/sim, from a seed on, for as
-// many hours of virtual time as one likes; with a seed alone, that one. A failure names its seed, which repeats it with the same --faulty: how
-// long each world has faults, 45 seconds if not said; --trace shows what the nodes logged.
-// A world on each core, as one bundle and without a test runner, which makes every call of another module dearer.
+// npm run sim -- [--seed <number>] [--hours <number>] [--faulty <seconds>] [--trace]
+// Runs the simulation in test/chaos/sim with consecutive seeds for --hours of virtual time. With --seed but no --hours, it runs only that
+// seed. A failure prints its seed, which reproduces it with the same --faulty: the time for which each run injects faults (45 seconds by
+// default). --trace prints the nodes' logs.
+// Each core runs one simulation. The code is bundled and runs without a test runner, which would slow down every call between modules.
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -58,6 +59,7 @@ const facts = {
   faults: Object.fromEntries(faults),
 };
 console.info(`simulated from seed ${first} on: ${JSON.stringify(facts)}`);
-// Worlds in which nobody got anything done show nothing; a single one may be bad luck.
+// Runs in which an operation never succeeded prove nothing, but in a single run that may be bad luck.
 const missing = [...counts].filter(([, count]) => count === 0).map(([kind]) => kind);
-if (values.seed === undefined && missing.length > 0) throw new Error(`in none of these worlds: ${missing}`);
+if (values.seed === undefined && missing.length > 0)
+  throw new Error(`These operations did not succeed in any run: ${missing}`);

@@ -1,4 +1,4 @@
-// Three brokers with three controllers in one process, and kafkajs: what is acknowledged is kept when a leader dies.
+// Runs kafkajs against three combined nodes in one process. Acknowledged records must survive the death of a leader.
 import { type Admin, Kafka, logLevel } from 'kafkajs';
 import { afterEach, expect, test } from 'vitest';
 import { errorCode } from '../../src/wire/errors.ts';
@@ -21,7 +21,7 @@ afterEach(async () => {
   cluster = null;
 });
 
-/** Not every broker has heard of a new topic yet. */
+/** Retries, because a new topic may not have reached every broker yet. */
 async function metadataOf(admin: Admin, ...topics: string[]) {
   return untilSuccessful(
     () => admin.fetchTopicMetadata({ topics }),
@@ -29,7 +29,7 @@ async function metadataOf(admin: Admin, ...topics: string[]) {
   );
 }
 
-/** Who leads the partition of an internal topic to which an id belongs. */
+/** Returns the leader of the internal topic's partition to which `id` hashes. */
 async function coordinatorOf(admin: Admin, topic: string, id: string): Promise<number> {
   const metadata = await metadataOf(admin, topic);
   let hash = 0;
@@ -46,7 +46,7 @@ const untilSuccessful = (request, isDone) =>
     (response) => response !== null && isDone(response),
   );
 
-test('a leader dies under acks=all: nothing acknowledged is lost, and it comes back in sync', async () => {
+test('a leader that dies under acks=all loses no acknowledged record, and rejoins the ISR', async () => {
   const running = await start();
   const admin = kafka.admin();
   await admin.connect();
@@ -86,7 +86,7 @@ test('a leader dies under acks=all: nothing acknowledged is lost, and it comes b
   expect(consumed).toEqual(acknowledged);
 });
 
-test('a group and a transaction go on when their coordinator dies', async () => {
+test('a group and a transactional producer continue after the transaction coordinator dies', async () => {
   const running = await start();
   const admin = kafka.admin();
   await admin.connect();
@@ -113,7 +113,7 @@ test('a group and a transaction go on when their coordinator dies', async () => 
     async () => consumed.size,
     (count) => count === 3,
   );
-  // Internal topics have as many replicas as a cluster should give them.
+  // Internal topics are replicated to all three brokers.
   const internal = await metadataOf(admin, '__consumer_offsets', '__transaction_state');
   for (const { partitions } of internal.topics)
     expect(partitions.map(({ replicas }) => replicas.length)).toEqual([3, 3, 3]);
@@ -140,14 +140,14 @@ test('a group and a transaction go on when their coordinator dies', async () => 
   await admin.disconnect();
 });
 
-test('offsets go into a transaction that another broker coordinates than their group', async () => {
+test('a transaction commits offsets for a group whose coordinator is another broker', async () => {
   await start();
   const admin = kafka.admin();
   await admin.connect();
   await admin.createTopics({ topics: [{ topic: 't', numPartitions: 1, replicationFactor: 3 }], waitForLeaders: true });
   const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1, transactionalId: 'x' });
   await producer.connect();
-  // These make the internal topics.
+  // These requests create the internal topics.
   await (await producer.transaction()).abort();
   // The coordinator may not have applied the new topic yet, and this call of kafkajs does not retry NOT_COORDINATOR.
   await untilSuccessful(
@@ -175,7 +175,7 @@ test('offsets go into a transaction that another broker coordinates than their g
   await admin.disconnect();
 });
 
-test('every broker takes what only the controller can decide; replicas move; too few in sync are told', async () => {
+test('every broker forwards admin requests, replicas are reassigned, and min.insync.replicas is enforced', async () => {
   const running = await start();
   for (const [index, broker] of running.bootstrap.entries()) {
     const admin = new Kafka({ brokers: [broker], logLevel: logLevel.NOTHING }).admin();
@@ -184,7 +184,7 @@ test('every broker takes what only the controller can decide; replicas move; too
     await admin.createTopics({ topics: [{ topic: name, replicaAssignment: [{ partition: 0, replicas: [1, 2] }] }] });
     const configs = [{ type: 2, name, configEntries: [{ name: 'retention.ms', value: '1234567' }] }];
     await admin.alterConfigs({ validateOnly: false, resources: configs });
-    // The broker hears of it a moment later than the controller that carried it out.
+    // The broker applies the change slightly later than the controller.
     await untilSuccessful(
       () => admin.describeConfigs({ includeSynonyms: false, resources: [{ type: 2, name }] }),
       ({ resources }) =>
@@ -203,7 +203,7 @@ test('every broker takes what only the controller can decide; replicas move; too
   await producer.connect();
   const messages = [{ value: 'deleted' }, { value: 'moves' }, { value: 'moves, too' }];
   await producer.send({ topic: 'by-0', acks: -1, messages });
-  // A new replica gets the batch whole, and begins in the middle of it. The client must have heard of the topic.
+  // The new replica gets the whole batch, but its log starts in the middle of it. The client needs the topic's metadata first.
   await admin.fetchTopicOffsets('by-0');
   await admin.deleteTopicRecords({ topic: 'by-0', partitions: [{ partition: 0, offset: '1' }] });
   const partitionAssignment = [{ partition: 0, replicas: [3, 2] }];
@@ -214,7 +214,7 @@ test('every broker takes what only the controller can decide; replicas move; too
   );
   expect([moved.leader, ...moved.replicas]).toEqual([3, 3, 2]);
   expect((await admin.listPartitionReassignments({})).topics).toEqual([]);
-  // A new leader hears a moment later what is committed.
+  // A new leader learns the high watermark slightly later.
   await untilSuccessful(
     () => admin.fetchTopicOffsets('by-0'),
     ([offsets]) => offsets?.low === '1' && offsets.high === '3',
@@ -238,7 +238,7 @@ test('every broker takes what only the controller can decide; replicas move; too
       () => null,
       (error: { cause?: { type?: string } }) => error.cause?.type,
     );
-  // The leader may be the last to hear of it.
+  // The leader may be the last to learn that the ISR shrank.
   await untilSuccessful(refusal, (type) => type === 'NOT_ENOUGH_REPLICAS');
   await once.send({ topic: 'strict', acks: 1, messages: [{ value: 'one is enough' }] });
   await once.disconnect();
@@ -246,7 +246,7 @@ test('every broker takes what only the controller can decide; replicas move; too
   await admin.disconnect();
 });
 
-test('what a client changes counts together, whichever broker it asks (KIP-599)', async () => {
+test('the controller mutation quota of a client is shared across all brokers (KIP-599)', async () => {
   const running = await start();
   const entity = [{ entityType: 'client-id', entityName: 'busy' }];
   const ops = [{ key: 'controller_mutation_rate', value: 0.001, remove: false }];
@@ -266,7 +266,7 @@ test('what a client changes counts together, whichever broker it asks (KIP-599)'
     if (answer.kind !== 'answer') throw new Error(answer.kind);
     return (answer.body as { topics: { errorCode: number }[] }).topics[0]?.errorCode;
   };
-  /** By asking about a topic, which creates it. */
+  /** Auto-creates the topic with a Metadata request. */
   const name = async (connection: RawConnection, topic: string): Promise<number | undefined> => {
     const body = { topics: [{ name: topic }], allowAutoTopicCreation: true };
     const answer = await connection.send({ api: 'Metadata', version: 9, clientId: 'busy', body });

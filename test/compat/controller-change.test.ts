@@ -1,4 +1,4 @@
-// What clients hear of a change of the active controller: nothing. Whoever they asked has another one decide (KIP-590).
+// Clients do not notice a change of the active controller, because their broker forwards the request to the new one (KIP-590).
 import { afterEach, expect, test } from 'vitest';
 import { configResourceType } from '../../src/config/config-resource.ts';
 import { Broker, type Cluster } from '../../src/index.ts';
@@ -16,7 +16,7 @@ afterEach(async () => {
 const NO_ERROR = { errorCode: 0 };
 const PATIENCE_MS = 40_000;
 
-/** Each writes to the metadata log, or waits for what was written before, so that none is answered while nothing can be committed. */
+/** Each request writes to the metadata log or waits for earlier writes, so none completes while the quorum cannot commit. */
 function requests(name: string): readonly (RawRequest & { readonly answer: object })[] {
   return [
     {
@@ -60,13 +60,13 @@ function requests(name: string): readonly (RawRequest & { readonly answer: objec
   ];
 }
 
-test('clients do not hear that the controller which was to decide has lost its role', async () => {
+test('admin requests succeed although the active controller loses its leadership while handling them', async () => {
   const running = await Broker.start({ brokers: 4, port: 0, ephemeral: true, topics: [{ name: 't', replicas: 1 }] });
   cluster = running;
   await until(() => running.controllerId !== null);
   const former = running.controllerId!;
   const voters = [1, 2, 3].filter((nodeId) => nodeId !== former);
-  // At the former controller itself, and at a broker that is none.
+  // The requests go to the former controller itself, and to a broker that is not a controller.
   const connections: RawConnection[] = [];
   const answers: Promise<void>[] = [];
   const addresses = running.bootstrapServers.split(',');

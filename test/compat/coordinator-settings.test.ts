@@ -1,4 +1,4 @@
-// Settings of groups, offsets and transactions, each by what a client sees of it.
+// Checks the settings of groups, offsets and transactions by the effect that a client sees.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -98,7 +98,7 @@ class Client {
   }
 }
 
-describe('the settings of', () => {
+describe('coordinator settings', () => {
   let client: Client;
 
   beforeAll(async () => {
@@ -110,7 +110,7 @@ describe('the settings of', () => {
       'group.consumer.max.heartbeat.interval.ms': '2000',
       'group.consumer.min.session.timeout.ms': '44000',
       'group.consumer.max.session.timeout.ms': '46000',
-      // Nothing is assigned anew until the setting changes.
+      // No new assignment is computed until this setting changes.
       'group.consumer.assignment.interval.ms': '3600000',
       'group.consumer.min.assignment.interval.ms': '0',
       'group.consumer.max.assignment.interval.ms': '3600000',
@@ -134,7 +134,7 @@ describe('the settings of', () => {
     await client?.stop();
   });
 
-  test('KIP-848 groups: assignors, times and sizes', async () => {
+  test('KIP-848 groups follow the configured assignor, heartbeat interval and maximum size', async () => {
     expect(await client.joinNext('a')).toMatchObject({ errorCode: 0, memberEpoch: 2, heartbeatIntervalMs: 1234 });
     const { groups } = await client.ask('ConsumerGroupDescribe', 1, { groupIds: ['next'] });
     expect(groups).toMatchObject([{ assignorName: 'range', assignmentEpoch: 2 }]);
@@ -142,7 +142,7 @@ describe('the settings of', () => {
     expect(await client.joinNext('c')).toMatchObject({ errorCode: GROUP_MAX_SIZE_REACHED });
   });
 
-  test('KIP-848 groups: a group of its own settings stays within the bounds', async () => {
+  test("the configs of a KIP-848 group must stay within the broker's bounds", async () => {
     const set = (name: string, value: string) => client.alter(GROUP_RESOURCE, 'next', name, value);
     expect(await set('consumer.session.timeout.ms', '43999')).toBe(INVALID_CONFIG);
     expect(await set('consumer.session.timeout.ms', '46001')).toBe(INVALID_CONFIG);
@@ -154,14 +154,14 @@ describe('the settings of', () => {
     expect(await client.beat('a', 2)).toMatchObject({ errorCode: 0, heartbeatIntervalMs: 1500 });
   });
 
-  test('KIP-848 groups: group.consumer.assignment.interval.ms changes while the broker runs', async () => {
+  test('group.consumer.assignment.interval.ms can be changed while the broker runs', async () => {
     const name = 'group.consumer.assignment.interval.ms';
     expect(await client.beat('b', 2, { topicPartitions: [] })).toMatchObject({ memberEpoch: 2 });
     expect(await client.alter(BROKER_RESOURCE, '', name, '0')).toBe(0);
     expect(await client.beat('b', 2, { topicPartitions: [] })).toMatchObject({ memberEpoch: 3 });
   });
 
-  test('classic groups: session timeouts and sizes', async () => {
+  test('classic groups follow the session timeout bounds and the maximum size', async () => {
     expect(await client.joinClassic({ sessionTimeoutMs: 69_999 })).toMatchObject({
       errorCode: INVALID_SESSION_TIMEOUT,
     });
@@ -172,7 +172,7 @@ describe('the settings of', () => {
     expect(await client.joinClassic()).toMatchObject({ errorCode: GROUP_MAX_SIZE_REACHED });
   });
 
-  test('offsets: metadata, and the topic', async () => {
+  test('offset metadata is limited, and __consumer_offsets is created as configured', async () => {
     const commit = async (committedMetadata: string): Promise<unknown> => {
       const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata }];
       const { topics } = await client.ask('OffsetCommit', 9, {
@@ -187,7 +187,7 @@ describe('the settings of', () => {
     expect(await client.setting(TOPIC_RESOURCE, '__consumer_offsets', 'segment.bytes')).toBe('2097152');
   });
 
-  test('transactions: timeouts, expiration, and the topic', async () => {
+  test('transaction timeouts are limited, transactional ids expire, and __transaction_state is created as configured', async () => {
     await client.coordinator('x', 1);
     const init = (transactionTimeoutMs: number): Promise<Body> =>
       client.ask('InitProducerId', 4, { transactionalId: 'x', transactionTimeoutMs });

@@ -1,4 +1,4 @@
-// A test of somebody's application that replaces the time of its own process, in which the broker runs, too.
+// An application's test may fake the timers and the clock of the process in which the embedded broker runs.
 import { Kafka, logLevel } from 'kafkajs';
 import { afterEach, expect, test, vi } from 'vitest';
 import { Broker } from '../../src/index.ts';

@@ -8,7 +8,7 @@ import { until } from '../support/until.ts';
 
 const { CompressionCodecs, CompressionTypes, ConfigResourceTypes, Kafka, logLevel } = kafkajs;
 
-// kafkajs brings gzip only and takes the others from outside.
+// kafkajs includes only gzip. The other codecs have to be registered.
 for (const [type, name] of [
   [CompressionTypes.Snappy, 'snappy'],
   [CompressionTypes.LZ4, 'lz4'],
@@ -76,7 +76,7 @@ describe('kafkajs', () => {
     lz4: CompressionTypes.LZ4,
     zstd: CompressionTypes.ZSTD,
   })) {
-    test(`records in ${name} come back as they were`, async () => {
+    test(`records compressed with ${name} are consumed unchanged`, async () => {
       const topic = fresh(`kafkajs-${name}`);
       await createTopic(topic);
       const producer = await connected(kafka.producer());
@@ -106,7 +106,7 @@ describe('kafkajs', () => {
     });
   }
 
-  test('three members share the partitions while they come and go', async () => {
+  test('three members share the partitions as they join and leave', async () => {
     const topic = fresh('kafkajs-group');
     const groupId = fresh('group');
     await createTopic(topic, 6);
@@ -163,7 +163,7 @@ describe('kafkajs', () => {
     expect(groups[0]?.members).toHaveLength(2);
   });
 
-  test('a group resumes behind what it committed', async () => {
+  test('a group resumes from its committed offsets', async () => {
     const topic = fresh('kafkajs-resume');
     const groupId = fresh('group');
     await createTopic(topic);
@@ -188,7 +188,7 @@ describe('kafkajs', () => {
     expect(second.seen.map(({ message }) => message.value?.toString())).toEqual(['6', '7', '8', '9']);
   });
 
-  test('an idempotent producer and a transaction', async () => {
+  test('a consumer sees committed transactions, but not aborted ones', async () => {
     const topic = fresh('kafkajs-transaction');
     await createTopic(topic);
     const producer = await connected(
@@ -212,7 +212,7 @@ describe('kafkajs', () => {
     ]);
   });
 
-  test('a topic is copied in transactions with its offsets, some of them aborted', async () => {
+  test('a consume-transform-produce loop copies a topic although some transactions abort', async () => {
     const [source, target, groupId] = [fresh('kafkajs-in'), fresh('kafkajs-out'), fresh('group')];
     await createTopic(source);
     await createTopic(target);
@@ -230,7 +230,7 @@ describe('kafkajs', () => {
         autoCommit: false,
         eachBatchAutoResolve: false,
         eachBatch: async ({ batch, resolveOffset }) => {
-          // Ten at a time; where an attempt is aborted, the same ten again.
+          // Each transaction copies ten records. After an abort, the same ten are copied again.
           for (let at = 0; at < batch.messages.length; ) {
             const messages = batch.messages.slice(at, at + 10);
             const next = String(Number(messages.at(-1)!.offset) + 1);

@@ -1,4 +1,4 @@
-// Limits of connections, changed while the broker runs.
+// Changes connection limits while the broker runs.
 
 import { promises as dns } from 'node:dns';
 import { connect, type Socket } from 'node:net';
@@ -9,7 +9,7 @@ import { RawConnection } from '../support/clients/raw-client.ts';
 
 const { ConfigResourceTypes, Kafka, logLevel } = kafkajs;
 
-/** Whether the broker lets a new connection live for long enough to answer. */
+/** Whether the broker keeps a new connection open long enough to respond. */
 async function isAccepted(port: number): Promise<boolean> {
   const connection = await RawConnection.open({ host: '127.0.0.1', port });
   const answer = await connection.send({ api: 'ApiVersions', version: 0 }, 20_000);
@@ -43,7 +43,7 @@ test('max.connections.per.ip and its overrides take effect at once', async () =>
   }
 });
 
-test('a host whose name could not be looked up at the start has its limit from the next change of settings on', async () => {
+test('a host name that did not resolve at startup gets its limit with the next config change', async () => {
   const overrides = { 'max.connections.per.ip.overrides': 'proxy.example:100' };
   const lookup = vi.spyOn(dns, 'lookup').mockRejectedValue(new Error('no answer'));
   const broker = await Broker.start({ port: 0, ephemeral: true, config: overrides });

@@ -1,4 +1,4 @@
-// Several brokers in one process, as a test of somebody's application starts them, and kafkajs.
+// Runs kafkajs against several brokers in one process, started as an application's test would start them.
 import { promises as dns } from 'node:dns';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -36,7 +36,7 @@ afterEach(async () => {
   for (const cluster of clusters.splice(0)) await cluster.stop();
 });
 
-/** Sends one record after the other, with idempotence and acks=all, until it is stopped. */
+/** Sends records one by one, with idempotence and acks=all, until it is stopped. */
 async function load(kafka: Kafka, topic: string) {
   const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 });
   await producer.connect();
@@ -54,7 +54,7 @@ async function load(kafka: Kafka, topic: string) {
   ended.catch(() => undefined);
   return {
     acknowledged,
-    /** Waits for that many more. */
+    /** Waits for `count` more acknowledgements. */
     async advance(count: number): Promise<void> {
       const target = acknowledged.length + count;
       await Promise.race([until(() => acknowledged.length >= target), ended]);
@@ -77,7 +77,7 @@ const inSync = async (kafka: Kafka, topic: string): Promise<number> => {
   }
 };
 
-/** Of those controllers that vote, by the active one's word, how many have all that is committed. */
+/** Returns the number of voters that have reached the high watermark, according to the active controller. */
 async function voterCount(cluster: Cluster): Promise<number> {
   const { highWatermark = -1, voters = [] } = (await describeQuorum(cluster.bootstrapServers)) ?? {};
   return voters.filter(({ logEndOffset }) => logEndOffset >= highWatermark).length;
@@ -86,7 +86,7 @@ async function voterCount(cluster: Cluster): Promise<number> {
 const replicated = { name: 't', partitions: 1, replicas: 3, configs: { 'min.insync.replicas': '2' } };
 
 describe('a cluster of three brokers in one process', () => {
-  test('keeps what it acknowledged, once, while leaders are killed, restarted and cut off', async () => {
+  test('stores each acknowledged record once while leaders are killed, restarted and isolated', async () => {
     const cluster = await start({ ephemeral: true, topics: [replicated] });
     expect(cluster.nodeIds).toEqual([1, 2, 3]);
     expect(cluster.bootstrapServers.split(',')).toHaveLength(3);
@@ -118,14 +118,14 @@ describe('a cluster of three brokers in one process', () => {
     await cluster.heal(isolated);
     await until(async () => (await inSync(kafka, 't')) === 3);
 
-    // The one that the controllers are led by, cleanly.
+    // Restart the active controller cleanly.
     await until(() => cluster.controllerId !== null);
     await cluster.restart(cluster.controllerId!);
     await producing.advance(50);
     await producing.stop();
 
     const { acknowledged } = producing;
-    // A group may be given again what it had not committed; in the log each record is once.
+    // Uncommitted records may be redelivered to the group, but the log holds each record once.
     await until(() => new Set(consumed).size >= acknowledged.length);
     expect([...new Set(consumed)]).toEqual(acknowledged);
     const admin = kafka.admin();
@@ -135,11 +135,11 @@ describe('a cluster of three brokers in one process', () => {
     expect(Number(offsets!.high)).toBe(acknowledged.length);
   });
 
-  test('replicas leave the in-sync set while the controller is busy with what a client asked through their leader', async () => {
+  test('shrinks the ISR while the controller is still handling a request that the leader forwarded', async () => {
     const cluster = await start({
       ephemeral: true,
       topics: [replicated],
-      // The follower leaves by its leader's word alone, and nobody gives up the request of the client.
+      // Only the leader can remove the follower from the ISR, and the forwarded request never times out.
       config: {
         'replica.lag.time.max.ms': 1000,
         'broker.session.timeout.ms': 300_000,
@@ -167,7 +167,7 @@ describe('a cluster of three brokers in one process', () => {
     await producing.stop();
   });
 
-  test('goes on without a killed broker long before its session is over, also where that was the active controller', async () => {
+  test('fails over from a killed broker long before its session expires, even if it was the active controller', async () => {
     const config = { 'broker.session.timeout.ms': 3_600_000 };
     const cluster = await start({ ephemeral: true, topics: [replicated], config });
     const kafka = clientOf(cluster);
@@ -177,14 +177,14 @@ describe('a cluster of three brokers in one process', () => {
       await cluster.kill(nodeId);
       await until(() => cluster.leaderOf('t') !== nodeId);
       await producing.advance(10);
-      // The session of its last run is over, too.
+      // The session of its previous incarnation must not block the restart.
       await cluster.restart(nodeId);
       await until(async () => (await inSync(kafka, 't')) === 3);
     }
     await producing.stop();
   });
 
-  test('keeps its data over a stop, and takes back a broker whose disk was lost', async () => {
+  test('keeps its data across a restart, and recovers a broker whose disk was lost', async () => {
     const folder = temporaryFolder('local-cluster');
     const dataDir = join(folder.path, 'data');
     const first = await start({ dataDir, topics: [replicated] });
@@ -223,7 +223,7 @@ describe('a cluster of three brokers in one process', () => {
     await producing.stop();
     await two.stop();
 
-    // One that could not grow is what it was.
+    // A cluster that failed to grow is unchanged.
     const port = await freePortRow(4);
     const taken = createServer().listen(port + 3, '127.0.0.1');
     await once(taken, 'listening');
@@ -235,10 +235,10 @@ describe('a cluster of three brokers in one process', () => {
     expect(four.clusterId).toBe(two.clusterId);
     expect(four.nodeIds).toEqual([1, 2, 3, 4]);
     await until(async () => (await inSync(clientOf(four), 'wide')) === 4);
-    // Of two brokers one is a controller, of four three are.
+    // A cluster of two brokers has one controller, and a cluster of four has three.
     await until(async () => (await voterCount(four)) === 3);
     await four.kill(1);
-    // It led `t` if it was the last to leave; until another one does, kafkajs asks nobody else.
+    // Broker 1 led `t` if it was the last to stop. kafkajs tries no other broker until there is a new leader.
     await until(() => four.leaderOf('t') === 2);
     const admin = clientOf(four).admin();
     await admin.connect();
@@ -249,8 +249,8 @@ describe('a cluster of three brokers in one process', () => {
     folder.remove();
   });
 
-  // kafkajs waits for ever for the end of a connection that ended before its first request was written.
-  test('is found by new clients that come to a broker that is cut off first', async () => {
+  // kafkajs waits forever for a connection to close if it was already closed before the first request was written.
+  test('is reachable by new clients whose bootstrap list starts with an isolated broker', async () => {
     const cluster = await start({ ephemeral: true, topics: [replicated] });
     const [isolated, ...others] = cluster.bootstrapServers.split(',');
     await cluster.isolate(1);
@@ -259,12 +259,12 @@ describe('a cluster of three brokers in one process', () => {
       const admin = kafka.admin();
       await admin.connect();
       closed.push(() => admin.disconnect());
-      // It may be the last to hear of it.
+      // This broker may be the last to learn of the topic.
       await until(async () => (await admin.listTopics()).includes('t'));
     }
   });
 
-  test('says what cannot be done', async () => {
+  test('explains why an operation is impossible', async () => {
     const cluster = await start({ ephemeral: true });
     await expect(cluster.kill(4)).rejects.toThrow('There is no broker 4. The broker IDs are 1, 2, 3.');
     await cluster.kill(2);
@@ -276,7 +276,7 @@ describe('a cluster of three brokers in one process', () => {
   });
 });
 
-test('settings that each broker has for itself are refused', async () => {
+test('refuses per-broker settings, and an invalid size or port range', async () => {
   await expect(start({ ephemeral: true, config: { 'node.id': '7' } })).rejects.toThrow(
     'node.id cannot be set for a cluster, because each broker',
   );
@@ -286,7 +286,7 @@ test('settings that each broker has for itself are refused', async () => {
   );
 });
 
-test('settings may be numbers and booleans, and undefined where they are not set', async () => {
+test('accepts numbers, booleans and undefined as setting values', async () => {
   const cluster = await start({
     ephemeral: true,
     brokers: 1,
@@ -300,24 +300,24 @@ test('settings may be numbers and booleans, and undefined where they are not set
   expect(topics[0]?.partitions).toHaveLength(3);
 });
 
-test('a directory that cannot be had is named', async () => {
+test('names a data directory that it cannot use', async () => {
   await expect(start({ dataDir: '/dev/null' })).rejects.toThrow(
     "Cannot use /dev/null as the cluster's data directory: EEXIST",
   );
 });
 
-test('a port that is taken ends the start, although the others wait for that broker', async () => {
+test('fails to start if a port is in use, although the other brokers wait for that one', async () => {
   const first = await Broker.start({ port: await freePort(), ephemeral: true });
   closed.push(() => first.stop());
   const port = Number(first.bootstrapServers.split(':')[1]);
-  // They would wait for ever.
+  // The other brokers would wait forever.
   const config = { 'initial.broker.registration.timeout.ms': '2147483647' };
   await expect(start({ ephemeral: true, brokers: 2, port, config })).rejects.toThrow(
     `Cannot listen on port ${port} for listener PLAINTEXT (127.0.0.1): the port is already in use.`,
   );
 });
 
-test.each([1, 2, 4])('a cluster of %i serves', async (brokers) => {
+test.each([1, 2, 4])('a cluster of size %i serves clients', async (brokers) => {
   const cluster = await start({ ephemeral: true, brokers, topics: [{ name: 't', replicas: brokers }] });
   const kafka = clientOf(cluster);
   const producing = await load(kafka, 't');

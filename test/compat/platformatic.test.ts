@@ -80,12 +80,12 @@ describe('@platformatic/kafka', () => {
     return seen;
   }
 
-  // Snappy and LZ4 come with optional packages of the client's own.
+  // The client has optional packages for Snappy and LZ4.
   for (const compression of ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const) {
-    // Node has zstd from 22.15 on, and the client has no other.
+    // The client relies on Node's zstd, which exists from 22.15 on.
     const unable = compression === 'zstd' && Number(process.versions.node.split('.')[0]) < 22;
     if (unable) continue;
-    test(`records in ${compression} come back as they were`, async () => {
+    test(`records compressed with ${compression} are consumed unchanged`, async () => {
       const topic = fresh(`platformatic-${compression}`);
       await admin().createTopics({ topics: [topic], partitions: 1, replicas: 1 });
       const messages = Array.from({ length: 50 }, (_, index) => ({
@@ -110,7 +110,7 @@ describe('@platformatic/kafka', () => {
   }
 
   for (const protocol of ['classic', 'consumer'] as const) {
-    test(`a group resumes behind what it committed (${protocol} protocol)`, async () => {
+    test(`a group resumes from its committed offsets (${protocol} protocol)`, async () => {
       const topic = fresh(`platformatic-${protocol}`);
       const groupId = fresh('group');
       await admin().createTopics({ topics: [topic], partitions: 1, replicas: 1 });
@@ -123,7 +123,7 @@ describe('@platformatic/kafka', () => {
     });
   }
 
-  test('an idempotent producer', async () => {
+  test('an idempotent producer writes records', async () => {
     const topic = fresh('platformatic-idempotent');
     await admin().createTopics({ topics: [topic], partitions: 1, replicas: 1 });
     const writer = producer({ idempotent: true });

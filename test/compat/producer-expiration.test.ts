@@ -1,4 +1,4 @@
-// How long a partition remembers its producers, changed while the broker runs.
+// Changes how long a partition keeps producer state while the broker runs.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';

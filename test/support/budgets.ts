@@ -1,23 +1,22 @@
-// Turns of an event loop for tests.
+// Time budgets and fake event-loop iterations for tests.
 import type { Clock } from '../../src/base/clock.ts';
 import type { SliceBudget } from '../../src/base/steps.ts';
 import { TimeBudget } from '../../src/base/time-budget.ts';
 
-/** Never spent where the clock stands still. */
+/** With a frozen clock, the budget is never spent. */
 export function budgetOf(clock: Clock, nextIteration: (action: () => void) => void = queueMicrotask): TimeBudget {
   return new TimeBudget({ clock, nextIteration, limitMs: 10 });
 }
 
-/** There is always time. */
 export const neverSpent: SliceBudget = { isSpent: () => false, nextIteration: () => Promise.resolve() };
 
-/** Each step has a turn of its own, which comes by itself. */
+/** Runs each step in a separate iteration, which starts automatically. */
 export class OneStepTurns implements SliceBudget {
-  /** Turns that were waited for. */
+  /** The number of iterations that were awaited. */
   count = 0;
   readonly #between: (turn: number) => void;
 
-  /** `between`: what else happens before each of them, the first of which is number 1. */
+  /** `between` runs before each iteration. Iterations are numbered from 1. */
   constructor(between: (turn: number) => void = () => {}) {
     this.#between = between;
   }
@@ -32,11 +31,11 @@ export class OneStepTurns implements SliceBudget {
   }
 }
 
-/** Turns that end when the test says so. */
+/** Event-loop iterations that the test advances manually. */
 export class SteppedTurns {
   readonly #actions: (() => void)[] = [];
 
-  /** What waits for the next turn. */
+  /** The number of callbacks queued for the next iteration. */
   get count(): number {
     return this.#actions.length;
   }
@@ -49,13 +48,13 @@ export class SteppedTurns {
     this.#actions.push(action);
   };
 
-  /** What waits now; what it puts off waits for the turn after. */
+  /** Runs the queued callbacks. Any that they queue wait for the next iteration. */
   run(): void {
     for (const action of this.#actions.splice(0)) action();
   }
 }
 
-/** Every promise has settled that waits for nothing else. */
+/** Resolves after the microtask queue has drained. */
 export function allSettled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

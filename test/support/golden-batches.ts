@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 
-/** One batch as the official reader and dump describe it; see the golden material's README. */
+/** One batch as Apache Kafka's reader and dump tool describe it. See test/golden/README.md. */
 export interface GoldenBatch {
   readonly magic?: number;
   readonly size?: number;

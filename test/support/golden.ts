@@ -1,4 +1,4 @@
-// Reads the golden material: bytes that the official classes and an official broker made (test/golden/README.md).
+// Reads the golden files, which Apache Kafka's classes and brokers generated (test/golden/README.md).
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -6,29 +6,29 @@ import type { MessageSchema } from '../../src/wire/schema.ts';
 import { includesVersion } from '../../src/wire/versions.ts';
 
 const ownDirectory = join(import.meta.dirname, '../golden');
-/** The folder of the vectors; GOLDEN_DIR names another one, so that other vectors can be tried. */
+/** GOLDEN_DIR overrides the folder of the vectors, so that other vectors can be tried. */
 const goldenDirectory = process.env['GOLDEN_DIR'] ?? ownDirectory;
 const ownDatadirDirectory = join(ownDirectory, 'datadir');
-/** The folder of the data directories; DATADIR_DIR names another one. */
+/** DATADIR_DIR overrides the folder of the data directories. */
 const datadirDirectory = process.env['DATADIR_DIR'] ?? ownDatadirDirectory;
 
 export function datadirFiles(): string[] {
   return readdirSync(datadirDirectory);
 }
 
-/** A file of the data directories; our own where another folder lacks it. */
+/** Falls back to the repository's file if DATADIR_DIR lacks it. */
 export function datadirPath(name: string): string {
   const path = join(datadirDirectory, name);
   return existsSync(path) ? path : join(ownDatadirDirectory, name);
 }
 
-/** A file of the vectors; our own where another folder lacks it. */
+/** Falls back to the repository's file if GOLDEN_DIR lacks it. */
 function goldenPath(name: string): string {
   const path = join(goldenDirectory, name);
   return existsSync(path) ? path : join(ownDirectory, name);
 }
 
-/** The rows of a gzipped file of one JSON value per line; integers beyond 2^53 come as text. */
+/** Reads a gzipped JSON Lines file. Integers beyond 2^53 are returned as strings. */
 export function readGolden<Row>(name: string): Row[] {
   const text = gunzipSync(readFileSync(goldenPath(name))).toString('utf8');
   return text
@@ -63,7 +63,7 @@ export function goldenFiles(folder: string): string[] {
   return readdirSync(goldenPath(folder)).filter((name) => name.endsWith('.jsonl.gz'));
 }
 
-/** The repository's copy of a file of protocol facts. */
+/** Reads a JSON file from test/golden/protocol. */
 export function readFacts<Facts>(name: string): Facts {
   return JSON.parse(readFileSync(join(import.meta.dirname, '../golden/protocol', name), 'utf8')) as Facts;
 }

@@ -1,8 +1,8 @@
 import type { Clock, Timer, TimerHandle } from '../../src/base/clock.ts';
 
 /**
- * `stepMs` pass with every look at the clock, so that bulk work gives way often. Who waits for no time at all is woken after
- * everyone else has had a turn; who waits for some is never woken.
+ * Each read of the monotonic clock advances it by `stepMs`, so that bulk work yields often. A timer with no delay fires in the next
+ * event-loop iteration, and any other timer never fires.
  */
 export class HurriedTime implements Clock, Timer {
   readonly #stepMs: number;

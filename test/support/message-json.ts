@@ -1,4 +1,4 @@
-// The JSON form that the golden vectors have: Kafka's own converter's, with bytes as base64 text.
+// The JSON form of the golden vectors: the output of Kafka's converter, with bytes as base64.
 import { clampLong } from '../../src/base/long.ts';
 import { isDefault } from '../../src/wire/defaults.ts';
 import type { Field, Fields, MessageSchema, Type } from '../../src/wire/schema.ts';
@@ -70,7 +70,7 @@ function valueFromJson(type: Type, version: number, json: unknown): unknown {
   }
 }
 
-/** Int64 values beyond ±(2^53-1), which the vectors' reader leaves as text, as decoding delivers them. */
+/** Converts int64 values beyond ±(2^53-1), which the vector reader leaves as strings, to the values that decoding returns. */
 export function saturateInt64s(json: unknown): unknown {
   if (typeof json === 'string' && /^-?\d{16,}$/.test(json)) {
     const exact = BigInt(json);

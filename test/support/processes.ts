@@ -1,5 +1,5 @@
-// Child processes, ports and folders for the tests that run real programs. Everything started here is remembered and is gone when
-// the test process ends: processes are killed by their own pid, folders are removed.
+// Child processes, ports and folders for the tests that run real programs. When the test process exits, every process started here is
+// killed by its pid, and every folder is removed.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -49,8 +49,8 @@ export function temporaryFolder(purpose: string): { path: string; remove(): void
 }
 
 /**
- * Below the ports that `ottla --brokers` takes by chance, and those below the range the system gives to outgoing connections: nobody takes
- * one between `freePort` and the server's start.
+ * Test ports lie below the random ports of `ottla --brokers`, which lie below the kernel's ephemeral range. So nothing takes a port between
+ * `freePort` and the server's start.
  */
 const FIRST_PORT = 10_000;
 const PORTS_OF_A_PROCESS = 100;
@@ -58,7 +58,7 @@ const PROCESSES_MAX = 100;
 let firstOwnPort: Promise<number> | null = null;
 let portsGiven = 0;
 
-/** Of the range that is this process's alone: whoever listens on the port in front of it has it. */
+/** Reserves a port range for this process, and returns its first port. Listening on the port before a range locks that range. */
 async function claimPorts(): Promise<number> {
   for (let index = process.pid; ; index++) {
     const guard = FIRST_PORT + (index % PROCESSES_MAX) * PORTS_OF_A_PROCESS;
@@ -71,8 +71,8 @@ async function claimPorts(): Promise<number> {
 }
 
 /**
- * The first of `count` loopback ports in a row that nobody listens on. Test files that run side by side have ranges of their own, so that
- * none takes a port that another is about to listen on, or will again after a restart.
+ * Returns the first of `count` consecutive free loopback ports. Concurrent test files have separate ranges, so that none takes a port that
+ * another is about to bind, or will bind again after a restart.
  */
 export async function freePortRow(count: number): Promise<number> {
   firstOwnPort ??= claimPorts();
@@ -88,7 +88,7 @@ export async function freePortRow(count: number): Promise<number> {
 
 export const freePort = (): Promise<number> => freePortRow(1);
 
-/** The benches are compiled, and lie deeper than the sources. The compiler puts a package.json into dist/, too, but no lock. */
+/** Compiled benchmarks are nested deeper than the sources. dist/ has a package.json too, but no lock file. */
 function repositoryOf(folder: string): string {
   return existsSync(join(folder, 'package-lock.json')) ? folder : repositoryOf(dirname(folder));
 }
@@ -101,7 +101,7 @@ export interface RunningProcess {
   output(): string;
   /** Resolves with the exit code; null when a signal ended it. */
   readonly exited: Promise<number | null>;
-  /** Sends the signal, and SIGKILL when the process is still there `graceMs` later. */
+  /** Sends the signal, and SIGKILL if the process is still running after `graceMs`. */
   stop(signal?: NodeJS.Signals, graceMs?: number): Promise<void>;
 }
 
@@ -113,7 +113,7 @@ export function startProcess(
     env?: NodeJS.ProcessEnv;
     stdin?: boolean;
     onStdoutLine?: (line: string) => void;
-    /** In a session of its own, as a service manager starts it: Linux shares the processors out among sessions, not among threads. */
+    /** Starts a new session, as a service manager does. Linux divides CPU time among sessions, not among threads. */
     ownSession?: boolean;
   } = {},
 ): RunningProcess {
@@ -124,7 +124,7 @@ export function startProcess(
     stdio: [options.stdin === true ? 'pipe' : 'ignore', 'pipe', 'pipe'],
   });
   children.add(child);
-  // Whoever writes to a program that is gone learns it from `exited`.
+  // A caller that writes to a dead process finds out through `exited`.
   child.stdin?.on('error', () => undefined);
   let output = '';
   let unfinishedLine = '';
@@ -170,13 +170,13 @@ export interface RunResult {
   readonly stderr: string;
 }
 
-/** Runs a program to its end. `timeoutMs` is a safety net: the program gets SIGTERM then, and its output says so. */
+/** Runs a program to completion. After `timeoutMs`, a safety net, the program gets SIGTERM and its output notes that. */
 export async function run(
   command: string,
   args: readonly string[],
   options: { cwd?: string; env?: NodeJS.ProcessEnv; input?: string | Buffer; timeoutMs?: number } = {},
 ): Promise<RunResult> {
-  // The official tools take a minute where much else is running.
+  // Apache Kafka's tools can take a minute on a busy machine.
   const { timeoutMs = 180_000 } = options;
   const child = spawn(command, args, {
     cwd: options.cwd ?? repositoryPath,
@@ -225,7 +225,7 @@ export async function runOrThrow(
   return result.stdout;
 }
 
-// ApiVersions version 0, correlation id 1, no client id: the smallest request every broker answers.
+// ApiVersions version 0 with correlation id 1 and no client id is the smallest request that every broker handles.
 const apiVersionsFrame = Buffer.from([0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0xff, 0xff]);
 
 interface ProbedAddress {
@@ -253,7 +253,7 @@ async function answersApiVersions({ host, port, isTls }: ProbedAddress): Promise
   });
 }
 
-/** Waits until the broker answers; throws with the process's output when it ends first or `timeoutMs` pass. */
+/** Waits until the broker responds. Throws with the process's output if it exits first or `timeoutMs` elapses. */
 export async function waitUntilServing(
   broker: RunningProcess,
   address: ProbedAddress,
@@ -265,10 +265,10 @@ export async function waitUntilServing(
   });
   const deadline = performance.now() + timeoutMs;
   while (!(await answersApiVersions(address))) {
-    if (ended) throw new Error(`The broker ended before it served:\n${broker.output()}`);
+    if (ended) throw new Error(`The broker exited before it was ready:\n${broker.output()}`);
     if (performance.now() > deadline) {
       await broker.stop('SIGKILL');
-      throw new Error(`The broker did not serve within ${timeoutMs} ms:\n${broker.output()}`);
+      throw new Error(`The broker was not ready within ${timeoutMs} ms:\n${broker.output()}`);
     }
     await sleep(20);
   }

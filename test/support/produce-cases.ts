@@ -6,8 +6,8 @@ import { withKafkasMessages } from './error-messages.ts';
 import { type GoldenAnswer, type GoldenBatch, readGoldenLines } from './golden-batches.ts';
 
 /**
- * The official broker's answers to Produce requests (`test/golden/produce-cases.jsonl.gz`), run against anything that
- * appends: a validator with a list behind it, or a whole broker.
+ * Replays recorded Produce requests (`test/golden/produce-cases.jsonl.gz`) and compares the results with Apache Kafka's responses. The
+ * target can be anything that appends: a validator backed by a list, or a whole broker.
  */
 export interface ProduceStep {
   readonly do: 'Produce' | 'InitProducerId';
@@ -30,7 +30,7 @@ export interface ProduceCase {
   readonly storedHex?: string;
 }
 
-/** They need a transaction coordinator. */
+/** These cases need a transaction coordinator. */
 export const transactionCases = [
   'transactional-batch-without-transactional-id',
   'transactional-unknown-transactional-id-v8',
@@ -40,7 +40,7 @@ export const transactionCases = [
   'transactional-not-added-partition-v12',
 ] as const;
 
-/** They need the state of producers. */
+/** These cases need producer state. */
 export const idempotentCases = [
   'idempotent-in-order',
   'idempotent-duplicate-of-last',
@@ -54,7 +54,7 @@ export const idempotentCases = [
   'idempotent-acks-1',
 ] as const;
 
-/** They need a broker: topics that are not there, acks, connections. */
+/** These cases need a broker, because they involve missing topics, acks or connections. */
 export const brokerCases = [
   'acks-0',
   'acks-2',
@@ -71,14 +71,14 @@ export const brokerCases = [
   'metadata-topic',
 ] as const;
 
-/** The official broker never answers null records; Ottla does. */
+/** Apache Kafka never responds to null records, but Ottla does. */
 export const deviatingCases = ['null-records-v3', 'null-records-v8', 'null-records-v12'] as const;
 
 export function readProduceCases(): ProduceCase[] {
   return readGoldenLines<ProduceCase>('produce-cases.jsonl.gz');
 }
 
-/** All that are not in one of the lists above: batch validation and topic configs. */
+/** Returns the cases in none of the lists above, which cover batch validation and topic configs. */
 export function readValidationCases(): ProduceCase[] {
   const others: readonly string[] = [...transactionCases, ...idempotentCases, ...brokerCases, ...deviatingCases];
   return readProduceCases().filter(({ name }) => !others.includes(name));
@@ -91,17 +91,17 @@ export interface AppendRequest {
   readonly topic: string;
   readonly partition: number;
   readonly transactionalId: string | null;
-  /** Null: the request has null records. */
+  /** Null if the request has null records. */
   readonly records: Buffer | null;
 }
 
-/** One partition's answer, or what the connection does instead. */
+/** One partition's response, or what happens to the connection instead. */
 export type AppendAnswer =
   | {
       readonly error: ErrorName;
       readonly baseOffset: number;
       readonly logAppendTimeMs: number;
-      /** Undefined where it is not known at this level. */
+      /** Undefined if the target does not know it. */
       readonly logStartOffset?: number;
       readonly recordErrors: readonly { readonly batchIndex: number; readonly message: string | null }[];
       readonly message: string | null;
@@ -115,7 +115,7 @@ export interface CaseTarget {
   stored(): Buffer | Promise<Buffer>;
 }
 
-/** Runs the steps of one case against a target made for it. Returns what is not as the official broker has it. */
+/** Runs the steps of one case against a fresh target. Returns the differences from Apache Kafka. */
 export async function runProduceCase(produceCase: ProduceCase, target: CaseTarget): Promise<string[]> {
   const mismatches: string[] = [];
   for (const [index, step] of produceCase.steps.entries()) {
@@ -173,15 +173,15 @@ function compareAnswer(answer: AppendAnswer, expected: NonNullable<ProduceStep['
   return mismatches;
 }
 
-/** What the golden material leaves open: a time span of its own day, and the name of the fresh topic. */
+/** Masks the parts that vary between runs: a time range that depends on the date, and the topic name. */
 function general(message: string | null): string | null {
   if (message === null) return null;
   return message.replace(/\[-?\d+, -?\d+\]/g, '[RANGE]').replace(/(?<![\w.-])[A-Za-z][\w.-]*-0\b/g, 'TOPIC-0');
 }
 
 /**
- * The stored batches, header field by header field and byte by byte; of compressed records, which another compressor
- * writes differently, the content counts.
+ * Compares the stored batches by header field and byte by byte. Compressed records are compared by content, because compressors differ in
+ * their output.
  */
 export function compareStored(stored: Buffer, expected: readonly GoldenBatch[], expectedHex?: string): string[] {
   const mismatches: string[] = [];
@@ -198,7 +198,7 @@ export function compareStored(stored: Buffer, expected: readonly GoldenBatch[], 
       place === undefined ? null : expectedBytes!.subarray(place.position, place.position + place.sizeInBytes);
     if (wantedBytes !== null && batch.equals(wantedBytes)) continue;
     const timeOfDay = wanted.timestampType === 'LogAppendTime';
-    // A time of another day changes the CRC, and so does another compressor's work.
+    // A different timestamp or compressor changes the CRC.
     const sameContent = wantedBytes === null || recordBytes(batch, 0).equals(recordBytes(wantedBytes, 0));
     if (!sameContent) mismatches.push(`batch ${index}: other records`);
     try {
@@ -221,7 +221,7 @@ export function compareStored(stored: Buffer, expected: readonly GoldenBatch[], 
   return mismatches;
 }
 
-/** The header, in the words of the golden material. */
+/** Returns the batch header with the field names of the golden files. */
 export function describeBatch(buffer: Buffer, position: number): GoldenBatch {
   const attributes = header.attributes(buffer, position);
   const horizon = header.deleteHorizonMs(buffer, position);

@@ -4,11 +4,11 @@ import type { MessageSchema } from '../../src/wire/schema.ts';
 
 const folder = join(import.meta.dirname, '../../src/wire/schema');
 
-/** Every message schema of the tree, by its name. */
+/** Returns every message schema in the source tree, by name. */
 export async function allSchemas(): Promise<Map<string, MessageSchema>> {
   const schemas = new Map<string, MessageSchema>();
   for (const file of readdirSync(folder)) {
-    // The benches are compiled: there, declarations and maps lie beside the code.
+    // Benchmarks run from compiled output, where declarations and source maps sit next to the code.
     if (!/(?<!\.d)\.(ts|js)$/.test(file)) continue;
     const module: Record<string, unknown> = await import(join(folder, file));
     for (const exported of Object.values(module)) {

@@ -1,6 +1,6 @@
-// Official clients and tools in other languages. They come from their own registries through their ordinary clients (mvn, pip, go),
-// are kept in .cache/ under a name made of what was asked for, and are fetched once. A machine that lacks a language gets
-// `missing` with a name that the skipped suite shows; with CI=true a skip counts as a failure (summary-reporter.ts).
+// Official clients and tools in other languages. Each is fetched once with its package manager (mvn, pip, go) and kept in .cache/ under a
+// name derived from its inputs. If a language is not installed, the result is `missing`, with a name that the skipped suite shows. With
+// CI=true a skip counts as a failure (summary-reporter.ts).
 
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -22,7 +22,7 @@ export function suiteTitle(title: string, toolchain: Toolchain<unknown>): string
   return toolchain.kind === 'ready' ? title : `${title} (skipped: ${toolchain.what} missing)`;
 }
 
-/** The tools; only to be called in a suite that is not skipped. */
+/** Call this only in a suite that is not skipped. */
 export function toolsOf<Ready>(toolchain: Toolchain<Ready>): Ready {
   if (toolchain.kind === 'missing') throw new Error(`${toolchain.what} missing`);
   return toolchain.tools;
@@ -32,7 +32,7 @@ async function succeeds(command: string, args: readonly string[]): Promise<boole
   return (await run(command, args)).exitCode === 0;
 }
 
-/** The first of the commands that does not run; with CI=true the missing ones are installed first. */
+/** Returns the first requirement whose command does not run. With CI=true, missing ones are installed first. */
 async function firstMissing(
   requirements: readonly { what: string; command: string; args: readonly string[] }[],
 ): Promise<string | null> {
@@ -51,8 +51,8 @@ async function firstMissing(
 }
 
 /**
- * One folder of the cache, filled by `fill` when it is not there yet. Test files run side by side, so the first to come fills while
- * the others wait; a holder that died is recognised by its process id.
+ * Returns a cache folder, and calls `fill` if it does not exist yet. Test files run concurrently, so the first one fills it while the
+ * others wait. A dead lock holder is detected by its process id.
  */
 async function cached(name: string, inputs: readonly string[], fill: (path: string) => Promise<void>): Promise<string> {
   const hash = createHash('sha256');
@@ -83,7 +83,7 @@ async function cached(name: string, inputs: readonly string[], fill: (path: stri
 function isHeld(lockPath: string): boolean {
   try {
     const holder = Number(readFileSync(lockPath, 'utf8'));
-    // Empty: the holder has created the file and is about to write its process id.
+    // An empty file means that the holder has created it and is about to write its process id.
     if (holder === 0) return true;
     process.kill(holder, 0);
     return true;
@@ -101,7 +101,7 @@ export interface JavaToolchain {
   readonly classPath: string;
   /** The compiled tool host. */
   readonly hostClassPath: string;
-  /** The compiled client programs of ours. */
+  /** Our compiled client programs. */
   readonly programClassPath: string;
 }
 
@@ -115,7 +115,7 @@ export function programArguments(
   return javaArguments(java, heap, program, args, `${java.programClassPath}:`);
 }
 
-/** The `java` arguments for one of Kafka's main classes: with a heap size tuned for programs that live for a second, or with options of one's own. */
+/** Returns the `java` arguments for one of Kafka's main classes, with either a heap size tuned for short-lived programs or custom options. */
 export function javaArguments(
   java: JavaToolchain,
   heap: string | readonly string[],

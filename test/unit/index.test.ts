@@ -1,4 +1,4 @@
-// What a program hands to `Broker.start`, and what it is told.
+// The options of `Broker.start`, and the errors and warnings that the caller gets.
 import { once } from 'node:events';
 import { afterEach, expect, test } from 'vitest';
 import { Broker, type BrokerOptions } from '../../src/index.ts';
@@ -12,7 +12,7 @@ afterEach(async () => {
   broker = undefined;
 });
 
-/** As a program in JavaScript calls it. */
+/** Calls `Broker.start` without type checking, as a JavaScript program does. */
 async function start(options: unknown): Promise<void> {
   broker = await Broker.start(options as BrokerOptions);
 }
@@ -38,7 +38,7 @@ test.each([
   await expect(start(withPort)).rejects.toThrow(message);
 });
 
-test('what is undefined counts as left out', async () => {
+test('an undefined option counts as omitted', async () => {
   await start({
     port: 0,
     ephemeral: true,
@@ -49,7 +49,7 @@ test('what is undefined counts as left out', async () => {
   expect(broker?.nodeId).toBe(1);
 });
 
-test('a broker that stops by itself says so, where nobody reads its log', async () => {
+test('a broker without a logger emits a process warning when it stops by itself', async () => {
   const folder = temporaryFolder('removed');
   const config = { 'replica.high.watermark.checkpoint.interval.ms': 1 };
   await start({ port: 0, dataDir: folder.path, topics: [{ name: 't' }], config });
@@ -64,7 +64,7 @@ test('a broker that stops by itself says so, where nobody reads its log', async 
   connection.close();
 });
 
-test('log lines go to whatever has the methods of console', async () => {
+test('any object with the methods of console can be the logger', async () => {
   const lines: unknown[][] = [];
   await start({ port: 0, ephemeral: true, logger: { info: (...line: unknown[]) => void lines.push(line) } });
   expect(lines).toContainEqual(['node: serving', expect.objectContaining({ nodeId: 1 })]);

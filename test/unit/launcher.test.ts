@@ -1,4 +1,4 @@
-// scripts/load.cjs, as the build puts it beside the bundle.
+// Tests scripts/load.cjs, which the build copies next to the bundle.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ const bundles = join(repositoryPath, 'dist', 'bundle');
 let directory: string;
 
 beforeEach(() => {
-  // Inside the repository, so that dependencies are found; without the code cache of the build.
+  // The copy is inside the repository, so that dependencies resolve. It omits the build's code cache.
   directory = mkdtempSync(join(repositoryPath, 'dist', 'launcher-'));
   for (const name of readdirSync(bundles).filter((name) => /js$/.test(name))) {
     copyFileSync(join(bundles, name), join(directory, name));
@@ -30,7 +30,7 @@ const { version: expected } = JSON.parse(readFileSync(join(repositoryPath, 'pack
   version: string;
 };
 
-test('the first run leaves a code cache, which the next one takes as it is', () => {
+test('the first run writes a code cache, which the next run uses unchanged', () => {
   expect(version()).toBe(expected);
   const [cache] = caches();
   const written = readFileSync(join(directory, cache!));
@@ -40,7 +40,7 @@ test('the first run leaves a code cache, which the next one takes as it is', () 
   expect(readFileSync(join(directory, cache!)).equals(written)).toBe(true);
 });
 
-test('the library takes the cache that the command has left', () => {
+test('the library uses the cache that the CLI wrote', () => {
   version();
   const before = caches();
   const library = JSON.stringify(pathToFileURL(join(directory, 'index.js')).href);
@@ -53,7 +53,7 @@ test('the library takes the cache that the command has left', () => {
   expect(caches()).toEqual(before);
 });
 
-test('the library can be required, also where modules cannot, as by Jest', () => {
+test('the library can be required where ES modules cannot, as in Jest', () => {
   const program = `const { Broker, ...rest } = require('ottla');
     if (Object.keys(rest).join() !== 'Cluster,ClusterError,ConfigError,OttlaError,StartError,TestkitError,WantedTopicError,connect') throw new Error(Object.keys(rest).join());
     Broker.start({ port: 0, ephemeral: true }).then(async (broker) => {
@@ -91,7 +91,7 @@ test('errors are instances of Error in a sandbox with its own globals, as Jest h
   ]);
 });
 
-test('a code cache that V8 does not take is replaced', () => {
+test('a code cache that V8 rejects is replaced', () => {
   version();
   const [cache] = caches();
   writeFileSync(join(directory, cache!), 'not a cache');
@@ -99,18 +99,18 @@ test('a code cache that V8 does not take is replaced', () => {
   expect(readFileSync(join(directory, cache!)).length).toBeGreaterThan(10_000);
 });
 
-test('a cache that cannot be written is no obstacle, and leaves nothing behind', () => {
+test('a failure to write the cache is harmless and leaves no files behind', () => {
   version();
   const [cache] = caches();
   rmSync(join(directory, cache!));
-  // A folder in its place: nobody, root included, can rename a file over it.
+  // Put a folder in its place, because not even root can rename a file over one.
   mkdirSync(join(directory, cache!));
   const before = readdirSync(directory);
   expect(version()).toBe(expected);
   expect(readdirSync(directory)).toEqual(before);
 });
 
-test('the cache that the build warms fits a process without its flags', { timeout: 60_000 }, () => {
+test("the cache that the build warms is valid for a process without the build's flags", { timeout: 60_000 }, () => {
   const script = join(repositoryPath, 'scripts', 'warm-code-cache.cjs');
   execFileSync(process.execPath, [script, directory, join(directory, 'data')], { stdio: 'ignore' });
   const cache = join(directory, caches()[0]!);
@@ -120,7 +120,7 @@ test('the cache that the build warms fits a process without its flags', { timeou
 });
 
 test("a start loads none of Node's large modules that it does not use", () => {
-  // Not by --eval, which loads some of them itself.
+  // The program is a file, because --eval loads some of these modules itself.
   const program = join(directory, 'program.cjs');
   writeFileSync(
     program,

@@ -9,11 +9,11 @@ import { describe, expect, it } from 'vitest';
 const root = join(import.meta.dirname, '../..');
 const source = join(root, 'src');
 
-/** Domain folders whose service interfaces, and the values that belong to these, APIs speak of. */
+/** The domain folders whose service interfaces and related values the API handlers use. */
 const DOMAIN = ['raft', 'metadata', 'controller', 'coordinator', 'replication', 'security', 'share-delivery'];
 const SERVED = ['base', 'wire', 'config', 'metrics', 'telemetry', ...DOMAIN];
 
-/** Folders of ours that a folder may import, also only for a type; itself always. */
+/** The folders that each folder may import, including type-only imports. A folder may always import itself. */
 const rules: Record<string, readonly string[]> = {
   base: [],
   wire: ['base'],
@@ -46,7 +46,7 @@ const rules: Record<string, readonly string[]> = {
 /** The entry points and the wiring. They may import everything, hold no Kafka rule, and are imported only by each other. */
 const composition = new Set(['main.ts', 'index.ts', 'cli', 'local', 'node.ts', 'node']);
 
-/** Files that alone may import a module of Node's or of npm's; folders end with a slash. */
+/** The only files that may import each Node or npm module. Folders end with a slash. */
 const restrictedModules: Record<string, readonly string[]> = {
   'node:net': ['net/', 'io/lock-socket.ts'],
   'node:tls': ['net/'],
@@ -64,7 +64,7 @@ const restrictedModules: Record<string, readonly string[]> = {
   pino: ['cli/'],
 };
 
-/** Time, chance and waiting reach code through interfaces; only base/system.ts has the real ones. */
+/** Code gets time, randomness and timers through interfaces. Only base/system.ts has the real implementations. */
 const forbiddenCalls: readonly RegExp[] = [
   /\bDate\.now\b/,
   /\bnew Date\(\)/,
@@ -79,7 +79,7 @@ const mayCall = new Set([...realOnes, 'main.ts']);
 
 interface Import {
   readonly specifier: string;
-  /** Only types are imported: nothing is left of it at run time. */
+  /** A type-only import is erased at run time. */
   readonly typeOnly: boolean;
 }
 
@@ -111,13 +111,13 @@ function importsOf(text: string): Import[] {
   return found;
 }
 
-/** First part of the path below src: a folder, or a file that stands there. */
+/** Returns the first path segment below src, which is a folder or a top-level file. */
 function folderOf(path: string): string {
   return path.split('/')[0]!;
 }
 
 interface SourceFile {
-  /** Below src, with slashes. */
+  /** The path relative to src, with forward slashes. */
   readonly path: string;
   readonly text: string;
   readonly imports: readonly Import[];
@@ -145,7 +145,7 @@ const handlerFiles = sources.filter((file) => {
 });
 
 describe('tidy:', () => {
-  it('each folder imports only what stands in its row of the table', () => {
+  it('each folder imports only what its row of the table allows', () => {
     const wrong: string[] = [];
     for (const file of sources) {
       const folder = folderOf(file.path);
@@ -167,7 +167,7 @@ describe('tidy:', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('modules that reach the outside are imported by their owners only', () => {
+  it('restricted modules are imported only by their owners', () => {
     const wrong: string[] = [];
     for (const file of sources) {
       for (const { specifier, typeOnly } of file.imports) {
@@ -190,7 +190,7 @@ describe('tidy:', () => {
     expect(importsOf(code)).toEqual([{ specifier: 'node:https', typeOnly: false }]);
   });
 
-  it('nothing reads the clock, throws dice or waits by itself', () => {
+  it('no code uses the clock, randomness or timers directly', () => {
     const wrong: string[] = [];
     for (const file of sources) {
       // The console runs in a browser, outside the simulation.
@@ -201,7 +201,7 @@ describe('tidy:', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('there is no cycle of imports, not even of types', () => {
+  it('there are no import cycles, not even of types', () => {
     const bySource = new Map(sources.map((file) => [file.path, file]));
     const done = new Set<string>();
     const cycles: string[] = [];
@@ -223,7 +223,7 @@ describe('tidy:', () => {
     expect(cycles).toEqual([]);
   });
 
-  it('apis/index.ts and the public index are the only files that only pass on what others export', () => {
+  it('apis/index.ts and the public index are the only barrel files', () => {
     const barrels = sources.filter(({ path, text }) => {
       const code = withoutComments(text);
       const passesOn = /^export\s[^;=]*?\sfrom\s/m.test(code) || /^export \* from/m.test(code);

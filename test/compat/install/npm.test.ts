@@ -63,7 +63,7 @@ test.concurrent.each([
   ['tarball', 'local'],
   ['tarball', 'global'],
 ] as const)(
-  'from a %s, the command and the library of a %s install run a broker',
+  'from a %s, the CLI and the library of a %s install run a broker',
   { timeout: 600_000 },
   async (source, scope) => {
     const prefix = join(folder.path, `${source} ${scope}`);

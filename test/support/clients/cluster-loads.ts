@@ -1,5 +1,5 @@
-// Producers of other people's that write without pause with acks=all while things happen to a cluster: kafkajs, Java's (idempotent, and in
-// transactions) and librdkafka's. Each tells what was acknowledged to it, so that afterwards each record can be looked for.
+// Third-party producers that write continuously with acks=all while a cluster is disrupted: kafkajs, Java (idempotent and transactional)
+// and librdkafka. Each reports its acknowledged records, so that the test can look for all of them afterwards.
 
 import { Socket } from 'node:net';
 import { join } from 'node:path';
@@ -14,15 +14,15 @@ const { Kafka, logLevel } = kafkajs;
 
 export const PARTITIONS = 3;
 const REQUEST_TIMEOUT_MS = 3000;
-/** A connection goes before its request does. */
+/** A silent connection is closed before its request times out. */
 const SILENCE_MAX_MS = 2500;
-/** What is kept of what a client says. */
+/** The number of client log lines to keep. */
 const SAID_LINES_MAX = 30;
 
 export interface StoredRecord {
   readonly value: string;
   readonly partition: number;
-  /** Null: librdkafka knows that it was written by the answer to a later one, which does not tell where. */
+  /** Null if librdkafka inferred the write from the response to a later batch, which does not give this offset. */
   readonly offset: number | null;
 }
 
@@ -30,16 +30,16 @@ export interface StoredRecord {
 export interface Load {
   readonly topic: string;
   readonly acknowledged: StoredRecord[];
-  /** The last of what the client logged. */
+  /** Returns the client's latest log lines. */
   said(): string;
   /** Rejects when the producer gives up. */
   readonly ended: Promise<void>;
-  /** Resolves when what is in flight is acknowledged. */
+  /** Resolves when the records in flight are acknowledged. */
   stop(): Promise<void>;
   kill(): Promise<void>;
 }
 
-/** Emits `timeout` when nothing answers what was written to it. */
+/** Emits `timeout` when a write gets no response. */
 class ImpatientSocket extends Socket {
   constructor() {
     super();
@@ -53,10 +53,10 @@ class ImpatientSocket extends Socket {
 }
 
 /**
- * Connections that end when they are silent, as those of other clients do. kafkajs gives up the request alone. A broker that hangs is
- * then asked again until the metadata are old (kafkajs#1783), and a connection whose ApiVersions was not answered is kept, but can send
- * nothing: each request fails with "Broker not connected", for as long as that connection lasts. The next attempt to connect fails, too:
- * kafkajs looks for another broker only when the one that it first spoke to refuses, and the system accepts for a process that hangs.
+ * Closes silent connections, as other clients do. kafkajs only times out the request. It then keeps retrying a hung broker until its
+ * metadata expires (kafkajs#1783). It also keeps a connection whose ApiVersions got no response, on which every request fails with "Broker
+ * not connected". The next connection attempt is made to fail too, because kafkajs tries another broker only if its first one refuses, and
+ * the kernel accepts connections for a hung process.
  */
 function impatientSockets(): NonNullable<KafkaConfig['socketFactory']> {
   const silent = new Set<string>();
@@ -118,7 +118,7 @@ export async function kafkajsLoad(bootstrap: string, topic: string): Promise<Loa
   };
 }
 
-/** A program that prints what is acknowledged to it, `topic partition offset value`, and ends when its standard input does. */
+/** Runs a program that prints each acknowledged record as `topic partition offset value`, and exits when its standard input closes. */
 function programLoads(command: string, args: readonly string[], topics: readonly string[]): Load[] {
   const acknowledged = new Map<string, StoredRecord[]>(topics.map((topic) => [topic, []]));
   let isOn = true;
@@ -149,7 +149,7 @@ function programLoads(command: string, args: readonly string[], topics: readonly
   return topics.map((topic) => ({ topic, acknowledged: acknowledged.get(topic)!, said, ended, stop, kill }));
 }
 
-/** Java's producer: idempotent into the first topic, in transactions (some of which it aborts) into the second. */
+/** Java's producer writes idempotently to the first topic, and in transactions, some of them aborted, to the second. */
 export function javaLoads(java: JavaToolchain, bootstrap: string, topics: readonly [string, string]): Load[] {
   const args = programArguments(java, '128m', 'LoadProgram', [bootstrap, ...topics, String(PARTITIONS)]);
   return programLoads('java', args, topics);
@@ -163,7 +163,7 @@ export function librdkafkaLoads(python: string, bootstrap: string, topic: string
 
 /** Everything that a read_committed consumer sees of a topic up to now. */
 async function readAll(kafka: KafkaClient, topic: string): Promise<StoredRecord[]> {
-  // Whoever has come to the last record of each partition has seen what is before it.
+  // A consumer that reaches the last record of each partition has seen all earlier ones.
   const last = `last:${topic}`;
   const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 });
   await producer.connect();
@@ -187,7 +187,7 @@ async function readAll(kafka: KafkaClient, topic: string): Promise<StoredRecord[
   return found;
 }
 
-/** Each acknowledged record is where the acknowledgement said, none is there twice, and none whose transaction was aborted. */
+/** Checks that each acknowledged record is at its acknowledged offset, and that there are no duplicates or aborted records. */
 export async function expectAllOnce(kafka: KafkaClient, { topic, acknowledged }: Load): Promise<void> {
   const stored = await readAll(kafka, topic);
   const places = new Map(stored.map(({ partition, offset, value }) => [value, { partition, offset }]));

@@ -1,10 +1,10 @@
-// Apache Kafka answers a change when its controller has it; its broker hears of it a moment later, which on a busy machine is long enough
-// to be seen. A broker takes changes over in their order, so one that shows a later change shows all before it.
+// Apache Kafka acknowledges a change once the controller has it. The broker applies it slightly later, which is noticeable on a busy
+// machine. A broker applies changes in order, so if it shows a later change, it has applied all earlier ones.
 
 import { until } from '../until.ts';
 import { type Body, RawConnection } from './raw-client.ts';
 
-/** How the groups begin whose settings come and go; nothing else uses such names. */
+/** The prefix of the groups whose configs the barrier sets and deletes. Nothing else uses such names. */
 export const BARRIER_PREFIX = 'metadata-barrier-';
 const GROUP_RESOURCE = 32;
 const SET = 0;
@@ -13,7 +13,7 @@ const name = 'consumer.session.timeout.ms';
 const changed = '50000';
 let barriers = 0;
 
-/** Resolves when the broker has seen every change that was answered before the call. Leaves nothing but records in the metadata log. */
+/** Resolves when the broker has applied every change acknowledged before the call. Its only trace is records in the metadata log. */
 export async function metadataBarrier(port: number): Promise<void> {
   const resource = { resourceType: GROUP_RESOURCE, resourceName: `${BARRIER_PREFIX}${process.pid}-${++barriers}` };
   const connection = await RawConnection.open({ host: '127.0.0.1', port });

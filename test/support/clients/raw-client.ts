@@ -1,5 +1,5 @@
-// Requests as they are, on a plain socket: any API, any version, broken bodies too. The codec is our own; what it says is checked
-// elsewhere against the official classes' bytes.
+// Sends raw requests on a plain socket: any API, any version, and malformed bodies too. It uses Ottla's codec, which other tests check
+// against the bytes of the official classes.
 
 import { connect, type Socket } from 'node:net';
 import { decodeFrom, encodeInto } from '../../../src/wire/codec.ts';
@@ -14,7 +14,7 @@ import { allSchemas } from '../schemas.ts';
 
 const schemas = await allSchemas();
 
-/** A message body as data; the schema says what is in it. */
+/** A message body, whose fields the schema defines. */
 export type Body = { readonly [field: string]: unknown };
 
 export interface RawRequest {
@@ -24,25 +24,25 @@ export interface RawRequest {
   /** Fields that the version lacks are left out, so that one body serves all versions. */
   readonly body?: Body;
   readonly clientId?: string | null;
-  /** Hexadecimal; stands for the body. */
+  /** Hex bytes that replace the body. */
   readonly rawBody?: string;
-  /** Hexadecimal, behind the body. */
+  /** Hex bytes to append to the body. */
   readonly trailing?: string;
-  /** Bytes taken away from the end of the body. */
+  /** The number of bytes to remove from the end of the body. */
   readonly cut?: number;
-  /** Hexadecimal; a tagged field of the request header, tag 77, that nobody knows. */
+  /** Hex bytes of an unknown tagged field (tag 77) in the request header. */
   readonly headerTag?: string;
-  /** Hexadecimal; stands for all that is sent, the size in front too. */
+  /** Hex bytes that replace the whole frame, including the size prefix. */
   readonly rawFrame?: string;
 }
 
-/** What became of a request. */
+/** The outcome of a request. */
 export type RawAnswer =
   | { readonly kind: 'answer'; readonly body: Body }
   | { readonly kind: 'closed' }
-  /** Nothing came, but a later request of the connection was answered. */
+  /** No response arrived, but a later request on the connection got one. */
   | { readonly kind: 'unanswered' }
-  /** Nothing came within the time given. */
+  /** No response arrived within the timeout. */
   | { readonly kind: 'silence' };
 
 export function schemaOf(name: string): MessageSchema {
@@ -66,7 +66,7 @@ interface Waiting {
   readonly resolve: (answer: RawAnswer) => void;
 }
 
-/** One connection. Requests may be sent before earlier ones are answered. */
+/** One connection, on which requests may be pipelined. */
 export class RawConnection {
   readonly #socket: Socket;
   readonly #waiting = new Map<number, Waiting>();
@@ -107,7 +107,7 @@ export class RawConnection {
     this.#socket.destroy();
   }
 
-  /** Sends at once; resolves, and never rejects but for a response that is not what its schema says. */
+  /** Sends immediately. Rejects only if the response does not match its schema. */
   send(request: RawRequest, silenceMs = 60_000): Promise<RawAnswer> {
     if (this.#closed) return Promise.resolve({ kind: 'closed' });
     const correlationId = ++this.#correlationId;
@@ -147,7 +147,7 @@ export class RawConnection {
 
   #answer(frame: Buffer): void {
     const correlationId = frame.readInt32BE(0);
-    // Answers come in the order of requests, so whatever waits before this one gets none.
+    // Responses arrive in request order, so earlier pending requests will never get one.
     for (const [earlier, { resolve }] of this.#waiting) {
       if (earlier >= correlationId) break;
       this.#waiting.delete(earlier);
@@ -179,7 +179,7 @@ export function encodeRequest(request: RawRequest, correlationId: number): Buffe
     },
     writer,
   );
-  // A version that no schema has goes out with the newest body that there is.
+  // An unknown version is sent with the body of the newest known version.
   const known = Math.min(request.version, parseVersions(schema.versions).max);
   writer.raw(
     request.rawBody === undefined
@@ -210,12 +210,12 @@ export function decodeResponse(request: RawRequest, frame: Buffer): Body {
     !isApiVersions && includesVersion(schema.flexibleVersions, request.version) ? 1 : 0,
     reader,
   );
-  // An ApiVersions request of a version that the broker does not know is answered in version 0 (KIP-511).
+  // The response to an unsupported version of ApiVersions uses version 0 (KIP-511).
   const isFallback = isApiVersions && frame.readInt16BE(4) === errorCode('UNSUPPORTED_VERSION');
   const version = isFallback ? 0 : request.version;
   const body = decodeFrom(schema, version, reader) as Body;
   if (reader.remaining !== 0)
-    throw new Error(`${request.api} v${version}: ${reader.remaining} bytes behind the response`);
+    throw new Error(`${request.api} v${version}: ${reader.remaining} trailing bytes after the response`);
   return body;
 }
 

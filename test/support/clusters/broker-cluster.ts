@@ -1,5 +1,5 @@
-// Three nodes, each broker and controller and a process of its own, from server.properties files and a formatted dynamic quorum: of Ottla, or of
-// Apache Kafka 4.4.0. Both give the same handle, so a test does not know which one it talks to.
+// Runs three combined nodes of Ottla or Apache Kafka 4.4.0 as separate processes, from server.properties files and a formatted dynamic
+// quorum. Both return the same handle, so a test does not know which one it talks to.
 
 import { randomBytes } from 'node:crypto';
 import { copyFileSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
@@ -51,7 +51,7 @@ export class BrokerCluster {
     }));
   }
 
-  /** `properties`: server.properties entries of every node, on top of those that make it a member. */
+  /** `properties` are added to the server.properties of every node, on top of the cluster membership settings. */
   static async start(server: ClusterServer, properties: Readonly<Record<string, string>>): Promise<BrokerCluster> {
     const nodes = [];
     for (const id of NODE_IDS) nodes.push({ id, port: await freePort(), controllerPort: await freePort() });
@@ -59,7 +59,7 @@ export class BrokerCluster {
     try {
       await cluster.#format(properties);
       await Promise.all([cluster.startNode(1), cluster.startNode(2)]);
-      // Later than the first election: the tests know that this one does not lead the quorum.
+      // Node 3 starts after the first election, so tests can rely on it not leading the quorum.
       await cluster.startNode(3);
     } catch (error) {
       await cluster.remove();
@@ -80,10 +80,10 @@ export class BrokerCluster {
     return NODE_IDS;
   }
 
-  /** Of the node's newest process. */
+  /** Returns the pid of the node's latest process. */
   processId(id: number): number {
     const node = this.#running.get(id);
-    if (node === undefined) throw new Error(`node ${id} does not run`);
+    if (node === undefined) throw new Error(`node ${id} is not running`);
     return node.pid;
   }
 
@@ -99,7 +99,7 @@ export class BrokerCluster {
     return this.runningIds.map((id) => this.portOf(id));
   }
 
-  /** With a copy of the first node's newest `snapshot`, once there is one: its directory belongs to the node. */
+  /** `snapshot` is a copy of the first node's latest snapshot, if any, because the node owns the original's directory. */
   get places(): ReadonlyMap<string, string> {
     const places = new Map([
       ['brokers', this.bootstrap],
@@ -124,7 +124,7 @@ export class BrokerCluster {
     await waitUntilServing(node, { host: '127.0.0.1', port }, START_TIMEOUT_MS);
   }
 
-  /** Cleanly, unless the signal is SIGKILL or it takes longer than `graceMs`. */
+  /** Stops cleanly, unless the signal is SIGKILL or the shutdown takes longer than `graceMs`. */
   async stopNode(id: number, signal: NodeJS.Signals = 'SIGTERM', graceMs?: number): Promise<void> {
     await this.#running.get(id)?.stop(signal, graceMs);
     this.#running.delete(id);
@@ -193,7 +193,7 @@ function address(port: number): string {
   return `127.0.0.1:${port}`;
 }
 
-/** 16 bytes in Kafka's spelling; a dash in front would be taken for an option. */
+/** Returns a Kafka UUID without a leading dash, which would be parsed as an option. */
 function newId(): string {
   for (;;) {
     const id = randomBytes(16).toString('base64url');

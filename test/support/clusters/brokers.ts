@@ -1,5 +1,5 @@
-// Starts brokers as processes of their own: Ottla from its build, and Apache Kafka 4.4.0, which says what is right where outputs are
-// compared. Both give the same handle, so a test does not know which one it talks to.
+// Starts brokers as separate processes: Ottla from its build, and Apache Kafka 4.4.0, the reference for comparisons. Both return the same
+// handle, so a test does not know which one it talks to.
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import {
 } from '../processes.ts';
 import { type JavaToolchain, javaArguments, prepareJava, programArguments, toolsOf } from '../toolchain.ts';
 
-/** Of a JVM on a machine that has other things to do. */
+/** This allows for a JVM on a busy machine. */
 const START_TIMEOUT_MS = 180_000;
 
 /** The `--release-version` that gives the default feature levels of the reference broker. */
@@ -33,54 +33,54 @@ export interface RunningBroker {
   readonly port: number;
   readonly controllerPort: number;
   readonly dataPath: string;
-  /** What is this broker's alone, by the name that stands for it in the arguments and in the output of tools. */
+  /** Values specific to this broker, keyed by their placeholders in the arguments and output of tools. */
   readonly places: ReadonlyMap<string, string>;
-  /** Of the process that runs now. */
+  /** The pid of the current process. */
   readonly pid: number;
   output(): string;
-  /** SIGTERM and wait; the data stays until `remove`. */
+  /** Sends SIGTERM and waits. The data stays until `remove`. */
   stop(): Promise<void>;
   /** kill -9 */
   kill(): Promise<void>;
   /** Starts again on the same port and data. */
   restart(): Promise<void>;
-  /** Kills what still runs and removes the data. */
+  /** Kills the process if it is still running, and removes the data. */
   remove(): Promise<void>;
 }
 
 export interface ClusterToJoin {
   readonly nodeId: number;
   readonly clusterId: string;
-  /** As `controller.quorum.bootstrap.servers` has them. */
+  /** In the format of `controller.quorum.bootstrap.servers`. */
   readonly controllers: string;
 }
 
 export interface BrokerOptions {
   /** server.properties entries on top of `singleNodeProperties`; `<data>` in a value is the data directory, `<port>` the broker's port. */
   readonly properties?: Readonly<Record<string, string>>;
-  /** A broker alone, of the cluster of these controllers; a node that is its own cluster when absent. */
+  /** Makes the node a broker-only member of this cluster. By default it is a single-node cluster. */
   readonly joins?: ClusterToJoin;
   /** The release whose feature levels a new directory gets. The defaults differ, so a comparison passes `REFERENCE_RELEASE`. */
   readonly releaseVersion?: string;
-  /** A data directory that another broker left; without it a new one is made. It stays when the broker is removed. */
+  /** An existing data directory, which `remove` keeps. By default a new one is created. */
   readonly dataPath?: string;
-  /** Of Apache Kafka's virtual machine, in the place of what suits a process that lives for seconds. */
+  /** Options for Apache Kafka's JVM. They replace the defaults, which suit a short-lived process. */
   readonly jvmOptions?: readonly string[];
-  /** Formats Apache Kafka's directory, in the place of a process for it. */
+  /** Formats Apache Kafka's directory without starting a process for it. */
   readonly runStorageTool?: (args: readonly string[]) => Promise<unknown>;
-  /** Of Ottla's process: options of Node, and variables of its environment on top of this process's. */
+  /** Node options for Ottla's process, and variables to add to the environment that it inherits. */
   readonly nodeArguments?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
-  /** In a session of its own, see `startProcess`. */
+  /** Runs the broker in a new session. See `startProcess`. */
   readonly ownSession?: boolean;
-  /** Until it serves, and until it has stopped by itself, where that takes more than minutes. */
+  /** The timeout for startup and for a clean shutdown, for brokers that need more than a few minutes. */
   readonly startTimeoutMs?: number;
 }
 
-/** Set, both sides of a comparison are Apache Kafka: this checks the tests themselves. */
+/** If set, both sides of a comparison are Apache Kafka, which checks the tests themselves. */
 export const selfTest = process.env['OTTLA_COMPAT_SELFTEST'] === 'apache';
 
-/** One node that is broker and controller; small factors, short waits, small internal topics. */
+/** Configures one combined node with low replication factors, short delays and small internal topics. */
 function singleNodeProperties(ports: { broker: number; controller: number }, dataPath: string): Record<string, string> {
   return {
     'process.roles': 'broker,controller',
@@ -106,7 +106,7 @@ function singleNodeProperties(ports: { broker: number; controller: number }, dat
   };
 }
 
-/** On top of `singleNodeProperties`. */
+/** These override `singleNodeProperties`. */
 function memberProperties({ nodeId, controllers }: ClusterToJoin, port: number): Record<string, string> {
   return {
     'process.roles': 'broker',
@@ -178,7 +178,7 @@ async function startBroker(
   };
 }
 
-/** Of kafka-storage, and of `ottla`. */
+/** The arguments work for both kafka-storage and `ottla`. */
 function formatArguments(propertiesPath: string, { joins, releaseVersion }: BrokerOptions): string[] {
   // Any 16 bytes make a cluster id.
   const clusterId = joins?.clusterId ?? Buffer.from(propertiesPath.slice(-16)).toString('base64url');
@@ -187,7 +187,7 @@ function formatArguments(propertiesPath: string, { joins, releaseVersion }: Brok
   return ['format', ...quorum, ...release, '--cluster-id', clusterId, '--config', propertiesPath];
 }
 
-/** The command line of the build, or what OTTLA_MAIN names. */
+/** Returns the path of the built CLI, or OTTLA_MAIN if it is set. */
 export function ottlaMainPath(): string {
   const path = process.env['OTTLA_MAIN'] ?? join(repositoryPath, 'dist', 'bundle', 'main.cjs');
   if (!existsSync(path)) throw new Error(`${path} is missing: run npm run build first`);
@@ -204,7 +204,7 @@ export async function startOttla(options: BrokerOptions = {}): Promise<RunningBr
         ownSession: options.ownSession === true,
       }),
     async (propertiesPath) => {
-      // A node that is its own cluster formats itself at the default levels.
+      // A single-node cluster formats itself at the default feature levels.
       if (options.joins === undefined && options.releaseVersion === undefined) return;
       await runOrThrow(process.execPath, [mainPath, ...formatArguments(propertiesPath, options)]);
     },
@@ -216,7 +216,7 @@ export async function startApacheKafka(java: JavaToolchain, options: BrokerOptio
   return startBroker(
     'apache',
     (propertiesPath) =>
-      // Our programs are there for classes that its settings name.
+      // Our programs are on the class path because the broker's settings may name their classes.
       startProcess('java', programArguments(java, options.jvmOptions ?? '512m', 'kafka.Kafka', [propertiesPath]), {
         ownSession: options.ownSession === true,
       }),
@@ -229,7 +229,7 @@ export async function startApacheKafka(java: JavaToolchain, options: BrokerOptio
   );
 }
 
-/** The broker that is tested: Ottla, or with OTTLA_COMPAT_SELFTEST=apache the official one, to test the tests. */
+/** Starts the broker under test: Ottla, or Apache Kafka with OTTLA_COMPAT_SELFTEST=apache, which checks the tests themselves. */
 export async function startTested(options: BrokerOptions = {}): Promise<RunningBroker> {
   return selfTest ? startApacheKafka(toolsOf(await prepareJava()), options) : startOttla(options);
 }

@@ -1,4 +1,4 @@
-// Three nodes, each broker and controller, in the test's own process, on ports and directories of their own.
+// Runs three combined nodes in the test's process, each with its own ports and directory.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -47,7 +47,7 @@ export class TestCluster {
 
   node(nodeId: number): Node {
     const node = this.#nodes.get(nodeId);
-    if (node === undefined) throw new Error(`node ${nodeId} does not run`);
+    if (node === undefined) throw new Error(`node ${nodeId} is not running`);
     return node;
   }
 
@@ -87,14 +87,14 @@ export class TestCluster {
     this.#nodes.set(nodeId, node);
   }
 
-  /** Cleanly. */
+  /** Shuts the node down cleanly. */
   async stopNode(nodeId: number): Promise<void> {
     const node = this.node(nodeId);
     this.#nodes.delete(nodeId);
     await node.stop();
   }
 
-  /** As `kill -9` would. */
+  /** Stops the node as `kill -9` would. */
   async killNode(nodeId: number): Promise<void> {
     const node = this.node(nodeId);
     this.#nodes.delete(nodeId);

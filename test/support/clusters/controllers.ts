@@ -1,4 +1,4 @@
-// Quorums of controllers as processes of their own, Ottla's and Apache Kafka's mixed at will.
+// Runs controller quorums as separate processes, in any mix of Ottla and Apache Kafka.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,18 +28,18 @@ export interface QuorumDescription {
   readonly leaderId: number;
   readonly leaderEpoch: number;
   readonly highWatermark: number;
-  /** Of all replicas, by id. */
+  /** The log end offsets of all replicas, by node id. */
   readonly endOffsets: ReadonlyMap<number, number>;
   readonly voterIds: readonly number[];
   readonly observerIds: readonly number[];
-  /** Of the voters, by id. */
+  /** The ports of the voters, by node id. */
   readonly ports: ReadonlyMap<number, number>;
 }
 
 const HEAP = '256m';
-/** Of DescribeCluster: controllers, not brokers. */
+/** The endpoint type with which DescribeCluster lists controllers instead of brokers. */
 const CONTROLLER_ENDPOINT = 2;
-/** Of a JVM on a machine that has other things to do. */
+/** This allows for a JVM on a busy machine. */
 const START_TIMEOUT_MS = 180_000;
 
 export class ControllerProcess {
@@ -65,7 +65,7 @@ export class ControllerProcess {
     return `127.0.0.1:${this.port}`;
   }
 
-  /** As `--initial-controllers` has it. */
+  /** In the format of `--initial-controllers`. */
   get voter(): string {
     return `${this.nodeId}@${this.address}:${this.directoryId}`;
   }
@@ -97,7 +97,7 @@ export class ControllerProcess {
     writeFileSync(this.propertiesPath, lines.join(''));
   }
 
-  /** With its data, to another port; the properties name it. */
+  /** Moves the controller to another port. It keeps its data, and its properties are updated. */
   async moveTo(port: number, all: readonly ControllerProcess[]): Promise<void> {
     this.port = port;
     this.writeProperties(all.map(({ address }) => address));
@@ -108,14 +108,14 @@ export class ControllerProcess {
     const deadlineMs = systemClock.monotonicMs() + timeoutMs;
     while (!this.output().includes(text)) {
       if (systemClock.monotonicMs() > deadlineMs)
-        throw new Error(`it never said ${text}:\n${this.output().slice(-3000)}`);
+        throw new Error(`the controller never logged ${text}:\n${this.output().slice(-3000)}`);
       await sleep(20);
     }
   }
 
   /**
-   * Waits until it tells its clients who is active, which it can when that one has registered. The official client asks once: an answer
-   * that names nobody counts as fresh for minutes.
+   * Waits until it reports the active controller, which requires that one to have registered. The official client sends only one request,
+   * and caches a response without an active controller for minutes.
    */
   async tellsWhoIsActive(timeoutMs = 120_000): Promise<void> {
     const exchange = { request: describeClusterRequest, response: describeClusterResponse };
@@ -125,7 +125,8 @@ export class ControllerProcess {
         .send(exchange, { body: { endpointType: CONTROLLER_ENDPOINT } })
         .catch(() => null);
       if (answer !== null && answer.body.errorCode === 0 && answer.body.controllerId >= 0) return;
-      if (systemClock.monotonicMs() > deadlineMs) throw new Error(`${this.address} tells nobody who is active`);
+      if (systemClock.monotonicMs() > deadlineMs)
+        throw new Error(`${this.address} does not report an active controller`);
       await sleep(20);
     }
   }
@@ -150,7 +151,7 @@ export class ControllerProcess {
     return this.#client;
   }
 
-  /** With the format command of its own kind. */
+  /** Formats with `ottla format` or kafka-storage, depending on the controller's kind. */
   async format(clusterId: string, quorum: readonly string[]): Promise<string> {
     const args = ['format', '--cluster-id', clusterId, '--config', this.propertiesPath, ...quorum];
     if (this.kind === 'ottla') return runOrThrow(process.execPath, [ottlaMainPath(), ...args]);
@@ -177,7 +178,7 @@ export class ControllerProcess {
     this.#folder.remove();
   }
 
-  /** What it says of the quorum; null where it does not lead, or does not answer. */
+  /** Describes the quorum. Returns null if this controller is not the leader or does not respond. */
   async describe(): Promise<QuorumDescription | null> {
     if (this.#process === null) return null;
     const exchange = { request: describeQuorumRequest, response: describeQuorumResponse };
@@ -211,8 +212,8 @@ export class ControllerQuorum {
   private constructor() {}
 
   /**
-   * Ids count from 1, in the order of `kinds`; all are voters that the configuration names (kraft.version 0). The first leads: the
-   * others are in no hurry.
+   * Starts a static quorum (kraft.version 0) with ids from 1, in the order of `kinds`. The first becomes the leader, because the others
+   * have longer timeouts.
    */
   static async startConfigured(
     kinds: readonly ControllerKind[],
@@ -234,7 +235,7 @@ export class ControllerQuorum {
     return quorum;
   }
 
-  /** Ids count from 1, in the order of `kinds`; all are voters of a dynamic quorum. */
+  /** Starts a dynamic quorum in which all are voters, with ids from 1 in the order of `kinds`. */
   static async start(
     kinds: readonly ControllerKind[],
     java: JavaToolchain | null = null,
@@ -256,7 +257,7 @@ export class ControllerQuorum {
     return quorum;
   }
 
-  /** One more, which is no voter yet. `wrong`: what it has of another cluster or node. */
+  /** Adds a controller that is not a voter yet. `wrong` gives it ids that belong to another cluster or node. */
   async join(
     kind: ControllerKind,
     java: JavaToolchain | null = null,
@@ -279,7 +280,7 @@ export class ControllerQuorum {
     return controller;
   }
 
-  /** Waits until somebody leads and `holds` is true of the quorum. */
+  /** Waits until the quorum has a leader and satisfies `holds`. */
   async until(
     holds: (quorum: QuorumDescription) => boolean = () => true,
     timeoutMs = 120_000,
@@ -298,10 +299,10 @@ export class ControllerQuorum {
     const outputs = this.controllers.map(
       (controller) => `--- ${controller.nodeId}\n${controller.output().slice(-1500)}`,
     );
-    throw new Error(`the quorum did not get there: ${JSON.stringify(last)}\n${outputs.join('\n')}`);
+    throw new Error(`the quorum did not reach the expected state: ${JSON.stringify(last)}\n${outputs.join('\n')}`);
   }
 
-  /** All replicas that run have all of the log, and it is committed. */
+  /** Whether all running replicas have the whole log, and all of it is committed. */
   agrees({ endOffsets, highWatermark }: QuorumDescription): boolean {
     const running = this.controllers.filter(({ isRunning }) => isRunning);
     return running.every(({ nodeId }) => endOffsets.get(nodeId) === highWatermark);

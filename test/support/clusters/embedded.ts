@@ -1,5 +1,5 @@
-// The broker in the test's own process. OTTLA_TEST_BOOTSTRAP names a running broker to use instead, and OTTLA_COMPAT_SELFTEST=apache
-// starts the official one: both are for testing the tests.
+// Starts the broker in the test's process. To check the tests themselves, OTTLA_TEST_BOOTSTRAP names a running broker to use instead, and
+// OTTLA_COMPAT_SELFTEST=apache starts Apache Kafka.
 
 import { selfTest, startTested } from './brokers.ts';
 

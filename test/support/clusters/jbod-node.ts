@@ -1,4 +1,4 @@
-// A node with the log directories /a and /b on a disk in memory, and a client of it.
+// A node with the log directories /a and /b on an in-memory disk, and a client for it.
 import { expect } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
@@ -12,14 +12,14 @@ import { SimulatedDisk } from '../disks/simulated-disk.ts';
 const nodes: Node[] = [];
 const connections: RawConnection[] = [];
 
-/** The caller knows the answer's shape. */
+/** The caller supplies the response type. */
 export type Ask = <T>(api: string, version: number, body: object) => Promise<T>;
 
 export interface StartedNode {
   readonly node: Node;
   readonly fatal: Error[];
   ask: Ask;
-  /** For requests beside those of `ask`. */
+  /** Opens another connection, for requests concurrent with those of `ask`. */
   connect(): Promise<Ask>;
 }
 
@@ -72,7 +72,7 @@ export async function startNode(
   return { node, fatal, ask: await connect(), connect };
 }
 
-/** `stopNodes` will stop it, too. */
+/** Also registers the node for `stopNodes`. */
 export async function connectTo(node: Node): Promise<Ask> {
   if (!nodes.includes(node)) nodes.push(node);
   const port = Number(node.bootstrapServers.split(':').at(-1));
@@ -85,7 +85,7 @@ export async function connectTo(node: Node): Promise<Ask> {
   };
 }
 
-/** To be called after each test. */
+/** Call this after each test. */
 export async function stopNodes(): Promise<void> {
   for (const connection of connections.splice(0)) connection.close();
   for (const node of nodes.splice(0)) await node.stop();
@@ -104,7 +104,7 @@ export async function createTopic(
   expect(created.topics[0]?.errorCode).toBe(0);
 }
 
-/** Gives the offset of the batch, or the error. */
+/** Returns the offset of the batch, or the error name. */
 export async function produceTo(
   { ask }: StartedNode,
   partition: number,
@@ -116,7 +116,7 @@ export async function produceTo(
   return answer.errorCode === 0 ? answer.baseOffset : errorName(answer.errorCode);
 }
 
-/** NONE, or the error. */
+/** Returns the error name, which is NONE on success. */
 export async function produce(node: StartedNode, partition: number): Promise<string> {
   const produced = await produceTo(node, partition);
   return typeof produced === 'string' ? produced : 'NONE';
@@ -128,7 +128,7 @@ export async function leaders({ ask }: StartedNode): Promise<number[]> {
   return partitions.sort((a, b) => a.partitionIndex - b.partitionIndex).map(({ leaderId }) => leaderId);
 }
 
-/** Where a partition of `t` lies, and whereto it is moved. */
+/** Returns the current replica of a partition of `t`, and its future replica during a move. */
 export async function replicasOf({ ask }: StartedNode, partition: number): Promise<DescribedReplica[]> {
   const described = await ask<LogDirsAnswer>('DescribeLogDirs', 5, {
     topics: [{ topic: 't', partitions: [partition] }],

@@ -1,4 +1,4 @@
-// `ottla --brokers N` as a user starts it: a supervisor and its brokers, all processes of their own.
+// Runs `ottla --brokers N` as a user would: a supervisor and its brokers, all separate processes.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger } from '../../../src/base/logger.ts';
@@ -19,7 +19,7 @@ export interface QuorumView {
   readonly voters: readonly { readonly replicaId: number; readonly logEndOffset: number }[];
 }
 
-/** One question to the broker at `address` (`host:port`), by the client that brokers have for each other; null: no answer in time. */
+/** Sends one request to `address` (`host:port`) with the inter-broker client. Returns null on a timeout. */
 async function ask<Req extends MessageSchema, Res extends MessageSchema>(
   address: string,
   exchange: Exchange<Req, Res>,
@@ -45,7 +45,7 @@ async function ask<Req extends MessageSchema, Res extends MessageSchema>(
   }
 }
 
-/** The quorum as the broker at `bootstrap` (the first of a list) hears of it; null while it cannot tell. */
+/** Describes the quorum through the first broker in `bootstrap`. Returns null while that broker cannot describe it. */
 export async function describeQuorum(bootstrap: string): Promise<QuorumView | null> {
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
   const exchange = { request: describeQuorumRequest, response: describeQuorumResponse };
@@ -71,7 +71,7 @@ async function knownPartitions(address: string, topics: readonly string[]): Prom
   );
 }
 
-/** A cluster that could not be started, with all that was printed. */
+/** Starts a cluster that is expected to fail, and returns the result with all its output. */
 export async function refusalOf(
   args: readonly string[],
   env: NodeJS.ProcessEnv = process.env,
@@ -92,10 +92,10 @@ export class ProcessCluster {
   readonly port: number;
   readonly #args: readonly string[];
   readonly #brokers: number;
-  /** What the supervisors before this one printed. */
+  /** The output of earlier supervisors. */
   #printed = '';
   #supervisor: RunningProcess | null = null;
-  /** By node id, from what is printed. */
+  /** Keyed by node id, and parsed from the output. */
   readonly #members = new Map<number, Member>();
 
   readonly #nodeArguments: readonly string[];
@@ -118,7 +118,7 @@ export class ProcessCluster {
     return ProcessCluster.startWith([], dataDir, brokers, ...args);
   }
 
-  /** `nodeArguments`: options of Node, for the supervisor and, by it, for the brokers. */
+  /** `nodeArguments` are Node options for the supervisor, which passes them on to the brokers. */
   static async startWith(
     nodeArguments: readonly string[],
     dataDir: string,
@@ -148,7 +148,7 @@ export class ProcessCluster {
     return this.#printed + (this.#supervisor?.output() ?? '');
   }
 
-  /** Resolves when all brokers serve. */
+  /** Resolves when all brokers are serving. */
   async start(): Promise<void> {
     this.#members.clear();
     const supervisor = startProcess(process.execPath, [...this.#nodeArguments, ottlaMainPath(), ...this.commandLine], {
@@ -164,14 +164,14 @@ export class ProcessCluster {
     if (ended) throw new Error(`the cluster did not start:\n${supervisor.output()}`);
   }
 
-  /** Of the broker's newest process. */
+  /** Returns the pid of the broker's latest process. */
   processId(nodeId: number): number {
     const member = this.#members.get(nodeId);
     if (member === undefined) throw new Error(`broker ${nodeId} was never started`);
     return member.processId;
   }
 
-  /** The newest process of each broker has said that it serves. */
+  /** Whether the latest process of each broker has reported that it is serving. */
   get allServe(): boolean {
     return [...this.#members.values()].every(({ serves }) => serves);
   }
@@ -190,25 +190,25 @@ export class ProcessCluster {
     process.kill(this.processId(nodeId), signal);
   }
 
-  /** SIGCONT to whoever may be stopped. */
+  /** Sends SIGCONT to every broker, in case it is suspended. */
   goOn(): void {
     for (const { processId } of this.#members.values()) {
       try {
         process.kill(processId, 'SIGCONT');
       } catch {
-        // It has ended.
+        // The process has already exited.
       }
     }
   }
 
-  /** kill -9 of all of them at once; waits until the supervisor has started other processes for them. */
+  /** Kills these brokers at once with SIGKILL, and waits until the supervisor has started new processes for them. */
   async kill(...nodeIds: readonly number[]): Promise<void> {
     const before = nodeIds.map((nodeId) => this.processId(nodeId));
     for (const processId of before) process.kill(processId, 'SIGKILL');
     await until(() => nodeIds.every((nodeId, index) => this.processId(nodeId) !== before[index]));
   }
 
-  /** To the supervisor and all brokers at once, as a terminal does it. Resolves with the exit code of the supervisor. */
+  /** Signals the whole process group, as a terminal does. Resolves with the exit code of the supervisor. */
   async stopGroup(signal: NodeJS.Signals): Promise<number | null> {
     process.kill(-this.supervisorProcessId, signal);
     const exitCode = await this.#supervisor!.exited;
@@ -223,17 +223,17 @@ export class ProcessCluster {
     });
   }
 
-  /** As one of the brokers knows them. */
+  /** Returns the partitions as the first broker to respond sees them. */
   partitionsOf(topics: readonly string[]): Promise<readonly PartitionView[]> {
     return this.#firstAnswer((address) => knownPartitions(address, topics));
   }
 
-  /** As each broker knows them; null where it does not answer. */
+  /** Returns each broker's view of the partitions, or null for a broker that does not respond. */
   partitionsByBroker(topics: readonly string[]): Promise<readonly (readonly PartitionView[] | null)[]> {
     return Promise.all(this.bootstrap.split(',').map((address) => knownPartitions(address, topics)));
   }
 
-  /** Of whichever broker can tell. */
+  /** Tries the brokers until one returns a result. */
   async #firstAnswer<Answer>(from: (address: string) => Promise<Answer | null>): Promise<Answer> {
     for (;;) {
       for (const address of this.bootstrap.split(',')) {

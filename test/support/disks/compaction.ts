@@ -1,4 +1,4 @@
-// One way to compact a log in a test, in line and on virtual time; and a consumer's view of it.
+// Compacts a log inline on virtual time, and reads it as a consumer would.
 
 import type { FileSystem } from '../../../src/io/file-system.ts';
 import { InlineCompaction } from '../../../src/log/cleaner/inline-compaction.ts';
@@ -36,7 +36,7 @@ export function startCleaner(
   });
 }
 
-/** One back-off and all the cleanings that are due after it. */
+/** Advances by one cleaner backoff, and runs all cleanings that are then due. */
 export async function letClean(time: VirtualTime): Promise<void> {
   for (let i = 0; i < 10; i++) await null;
   time.advance(CLEANER_BACKOFF_MS);
@@ -46,7 +46,7 @@ export async function letClean(time: VirtualTime): Promise<void> {
   }
 }
 
-/** What a read_committed consumer is given: the aborted list decides, as in the official client. */
+/** Returns what a read_committed consumer sees. Like the official client, it filters by the list of aborted transactions. */
 export async function readCommitted(log: PartitionLog, highWatermark: number): Promise<Record[]> {
   const end = log.lastStableOffset(highWatermark);
   const aborted = log.abortedTransactions(log.logStartOffset, end);
@@ -70,7 +70,7 @@ export async function readCommitted(log: PartitionLog, highWatermark: number): P
   return found;
 }
 
-/** The last value of each key, as a reader of the whole log knows it; a deleted key is absent. */
+/** Returns the last value of each key. Deleted keys are absent. */
 export function lastValues(records: readonly Record[]): { [key: string]: string } {
   const values = new Map<string, string>();
   for (const { key, value } of records) {

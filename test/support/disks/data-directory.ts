@@ -1,4 +1,4 @@
-// The data directories of the golden material, unpacked into a memory file system.
+// Unpacks the golden data directories into an in-memory file system.
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
@@ -64,7 +64,7 @@ export interface ExpectedDirectory {
   clientQuotas: { entity: Record<string, string | null>; quotas: Record<string, number> }[];
 }
 
-/** Of each there is `<name>.tar.gz`. */
+/** Each name has an archive `<name>.tar.gz`. */
 export function dataDirectoryNames(): string[] {
   const suffix = '.expected.json';
   const files = datadirFiles().filter((file) => file.endsWith(suffix));
@@ -98,12 +98,12 @@ export function readExpectedDirectory(name: string): ExpectedDirectory {
   return JSON.parse(readFileSync(datadirPath(`${name}.expected.json`), 'utf8')) as ExpectedDirectory;
 }
 
-/** The settings of the broker that made it. */
+/** Returns the settings of the broker that wrote the directory. */
 export function readServerProperties(name: string): string {
   return readFileSync(datadirPath(`${name}.server.properties`), 'utf8');
 }
 
-/** When the official broker last changed its metadata: soon before it was stopped. */
+/** Returns the time of Apache Kafka's last metadata change, which was shortly before it was stopped. */
 export function lastMetadataMs(fileSystem: MemoryFileSystem, path: string): number {
   const folder = `${path}/__cluster_metadata-0`;
   let latest = 0;

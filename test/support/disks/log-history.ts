@@ -1,4 +1,4 @@
-// What was appended to a log, and what a log that was found after a crash must then be: the invariants of every crash test.
+// Records what was appended to a log, and checks the invariants that the log must satisfy after any crash.
 import { expect } from 'vitest';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
@@ -10,14 +10,14 @@ interface AppendedBatch {
   readonly endOffset: number;
   readonly kind: 'data' | 'commit' | 'abort';
   readonly values: readonly string[];
-  /** -1: none. */
+  /** -1 if there is none. */
   readonly producerId: number;
   readonly baseSequence: number;
   readonly transactional: boolean;
   readonly leaderEpoch: number;
 }
 
-/** Where a log may begin and end after a crash. */
+/** The allowed start and end offsets of a log after a crash. */
 export interface Bounds {
   readonly start: readonly number[];
   readonly endMin: number;
@@ -26,7 +26,7 @@ export interface Bounds {
 
 export class LogHistory {
   batches: AppendedBatch[] = [];
-  /** Exclusive end of what was answered to producers. */
+  /** The exclusive end offset of the acknowledged records. */
   acknowledgedEndOffset = 0;
   leaderEpoch = 0;
   readonly #sequences = new Map<number, number>();
@@ -53,7 +53,7 @@ export class LogHistory {
     const baseSequence = producerId < 0 ? -1 : (this.#sequences.get(producerId) ?? 0);
     const values = Array.from({ length: count }, () => `${this.#counter++}`);
     const firstOffset = this.endOffset;
-    // In the books before it is on disk: a crash in between may keep it.
+    // Record the batch before the write completes, because it may survive a crash in between.
     this.batches.push({
       ...{ firstOffset, endOffset: firstOffset + count, kind: 'data', values, producerId, baseSequence, transactional },
       leaderEpoch: this.leaderEpoch,
@@ -78,7 +78,7 @@ export class LogHistory {
     this.acknowledgedEndOffset = this.endOffset;
   }
 
-  /** A log of four segments: plain, idempotent and transactional batches, two epochs; committed, aborted and open transactions. */
+  /** Writes four segments in two epochs, with plain and idempotent batches, and committed, aborted and open transactions. */
   async fill(log: PartitionLog): Promise<void> {
     await this.append(log, 2, { producerId: 7 });
     await this.append(log, 1, { producerId: 8, transactional: true });
@@ -98,7 +98,7 @@ export class LogHistory {
     await this.append(log, 1);
   }
 
-  /** The log ends at `offset`, or before the batch that holds it. */
+  /** Truncates at `offset`, or at the start of the batch that contains it. */
   truncate(offset: number): void {
     this.batches = this.batches.filter(({ endOffset }) => endOffset <= offset);
     this.acknowledgedEndOffset = Math.min(this.acknowledgedEndOffset, this.endOffset);
@@ -109,8 +109,8 @@ export class LogHistory {
   }
 
   /**
-   * No acknowledged record lost, no phantom read, offsets dense and stable, producers known, aborted list and last stable
-   * offset right, epochs right.
+   * Checks that no acknowledged record is lost, that there are no phantom records, that offsets are contiguous and unchanged, and that
+   * producer state, aborted transactions, the last stable offset and leader epochs are correct.
    */
   async check(log: PartitionLog, bounds: Bounds, what: string): Promise<void> {
     const { logStartOffset: start, logEndOffset: end } = log;
@@ -162,7 +162,7 @@ export class LogHistory {
     const overlapping = aborted
       .filter(({ lastOffset }) => lastOffset >= start)
       .sort((left, right) => left.firstOffset - right.firstOffset)
-      // Of a transaction whose first records were deleted, the log may know only the rest.
+      // If the first records of a transaction were deleted, the log may know only the rest.
       .map((transaction) => ({ ...transaction, firstOffset: Math.max(transaction.firstOffset, start) }));
     expect(
       log.abortedTransactions(start, end).map(({ producerId, firstOffset, lastOffset }) => ({
@@ -174,7 +174,7 @@ export class LogHistory {
     ).toEqual(overlapping);
   }
 
-  /** A retry of the last batch is known as one; a gap is refused. */
+  /** A retry of the last batch must be detected as a duplicate, and a sequence gap must be rejected. */
   #checkProducers(log: PartitionLog, kept: readonly AppendedBatch[], what: string): void {
     const lastOf = new Map<number, AppendedBatch>();
     for (const batch of kept) {

@@ -1,4 +1,4 @@
-// One way to make a log directory in a test, on virtual time.
+// Creates log directories for tests, on virtual time.
 import type { Clock, Timer, TimerHandle } from '../../../src/base/clock.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import type { Random } from '../../../src/base/random.ts';
@@ -115,7 +115,7 @@ export function openLogDirectory(
   });
 }
 
-/** A directory with the log `t-0`, new or as the file system has it. */
+/** Opens a directory with the log `t-0`, and creates the log if the file system does not have it. */
 export async function openLog(
   fileSystem: FileSystem,
   config: Partial<LogConfig> = {},
@@ -129,7 +129,7 @@ export async function openLog(
   return { directory, log };
 }
 
-/** As a producer sends it. */
+/** Builds a batch as a producer would send it. */
 export function batchOf(values: readonly string[], options: Partial<BatchOptions> = {}): Buffer {
   return buildBatch({
     nowMs: NOW_MS,
@@ -138,7 +138,7 @@ export function batchOf(values: readonly string[], options: Partial<BatchOptions
   });
 }
 
-/** Appends and waits until it is written; gives the first offset. */
+/** Appends, waits for the write, and returns the first offset. */
 export async function append(log: PartitionLog, records: Buffer, leaderEpoch = 0): Promise<number> {
   const result = log.appendAsLeader(records, { leaderEpoch, origin: 'client' });
   if (result.kind === 'failed') throw new Error(`${result.error}: ${result.message}`);

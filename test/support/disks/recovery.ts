@@ -1,4 +1,4 @@
-// Recovery as threads do it, without threads: on any file system, one step per turn of the event loop.
+// Emulates the recovery threads on any file system, with one step per event-loop iteration.
 import { silentLogger } from '../../../src/base/logger.ts';
 import type { FileSystem } from '../../../src/io/file-system.ts';
 import {
@@ -12,16 +12,16 @@ import {
 export class RecoveryInTurns implements RecoveryThreads {
   readonly #fileSystem: FileSystem;
   readonly #count: number;
-  /** Whatever there is to walk. */
+  /** Even the smallest log is recovered in a thread. */
   logBytesMin = 1;
   bytesMin = 1;
-  /** Folders of the logs that were begun, in that order. */
+  /** The folders of the logs whose recovery has started, in order. */
   readonly begun: string[] = [];
   readonly recovered: RecoveredLog[] = [];
   running = 0;
   runningMax = 0;
   threadsEnded = 0;
-  /** Throws what the thread is to fail with; `step` counts from 0. */
+  /** Throw from this hook to fail the thread. `step` counts from 0. */
   beforeStep: (directory: string, step: number) => void = () => {};
 
   constructor(fileSystem: FileSystem, count = 2) {
@@ -38,11 +38,11 @@ export class RecoveryInTurns implements RecoveryThreads {
         this.begun.push(job.directory);
         this.runningMax = Math.max(this.runningMax, ++this.running);
         try {
-          // All that crosses the border is plain data.
+          // Only plain data can cross a thread boundary.
           const walk = recoverLog(this.#fileSystem, silentLogger, structuredClone<RecoveryJob>(job));
           for (let count = 0; ; count++) {
             await new Promise((resolve) => setImmediate(resolve));
-            if (isEnded) throw new Error('the thread was ended');
+            if (isEnded) throw new Error('the thread was terminated');
             this.beforeStep(job.directory, count);
             const step = walk.next();
             if (step.done === true) {

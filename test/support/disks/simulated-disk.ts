@@ -1,20 +1,20 @@
 /**
- * A disk for crashes: for tests of the log and for the simulation of a cluster. It behaves as POSIX promises and not a bit better:
+ * A disk for crash tests of the log and for the cluster simulation. It guarantees only what POSIX guarantees:
  *
- *     what happened                          `kill -9` later            power loss later
- *     write, truncate                        is there                   maybe: all, none, a part of it, or zeros in its place
- *     fsync of the file                                                 is there
- *     create, rename, remove (of a name)     is there                   maybe
- *     fsync of the directory                                            is there
+ *     operation                              after `kill -9`            after a power loss
+ *     write, truncate                        survives                   all, none or a part survives, or zeros replace it
+ *     fsync of the file                                                 survives
+ *     create, rename, remove (of a name)     survives                   may survive
+ *     fsync of the directory                                            survives
  *
- * A file that was synced under a name that was not is lost. Writes of one file survive a power loss independently of each other
- * (the disk reorders them), names either in their order, as journaling file systems have them, or independently, too.
+ * A synced file is lost if its directory entry was not synced. The writes to a file survive a power loss independently, because the disk
+ * reorders them. Directory changes survive either in order, as on journaling file systems, or independently too.
  *
  *     const disk = new SimulatedDisk({ seed: 7, fault: (operation) => (operation.kind === 'write' ? 'ENOSPC' : null) });
  *     const later = disk.crashClone('power-loss', { unsynced: 'some' });     // the disk as the next start finds it
- *     disk.beforeChange = (change) => { … }                                  // every crash point of what runs now
+ *     disk.beforeChange = (change) => { … }                                  // called at every crash point
  *
- * All that is left to chance comes from `seed`: same seed, same calls, same disk.
+ * All randomness comes from `seed`, so the same seed and the same calls give the same disk.
  */
 import {
   type FileHandle,
@@ -45,26 +45,26 @@ export interface DiskOperation {
     | 'list'
     | 'stat';
   readonly path: string;
-  /** Of a write or read. */
+  /** The size of a write or read. */
   readonly bytes: number;
 }
 
 export interface SimulatedDiskOptions {
   readonly seed?: number;
-  /** Stamps `modifiedMs`; 0 when absent. */
+  /** The clock for `modifiedMs`, which is 0 without one. */
   readonly nowMs?: () => number;
   /** Names that differ only in case are the same, as on macOS and Windows. */
   readonly ignoresCase?: boolean;
-  /** Asked before each operation; an error code makes it fail. A write fails after a part of its bytes, as on a full disk. */
+  /** Called before each operation, which fails if it returns an error code. A failed write is partial, as on a full disk. */
   readonly fault?: (operation: DiskOperation) => DiskFault | null;
 }
 
 export interface PowerLoss {
-  /** Of what was not synced: nothing survives (the default), or some, as the seed has it. */
+  /** How much unsynced data survives: none (the default), or a part that the seed chooses. */
   readonly unsynced?: 'none' | 'some';
-  /** With 'some': names survive in the order of their changes (the default), or each by itself. */
+  /** With 'some', directory changes survive in order (the default) or independently. */
   readonly names?: 'ordered' | 'any';
-  /** A draw of its own for each crash of one disk. */
+  /** Varies the outcome between crashes of the same disk. */
   readonly seed?: number;
 }
 
@@ -72,7 +72,7 @@ type DataChange =
   | { readonly kind: 'write'; readonly position: number; readonly bytes: Buffer }
   | { readonly kind: 'truncate'; readonly size: number };
 
-/** Bytes that grow by doubling, so that a thousand appends are not a thousand copies. */
+/** A buffer that grows by doubling, so that an append does not copy it each time. */
 class Bytes {
   #buffer: Buffer;
   size: number;
@@ -111,7 +111,7 @@ class SimulatedFile {
   readonly kind = 'file';
   readonly live: Bytes;
   readonly durable: Bytes;
-  /** Since the last sync, in their order. */
+  /** The changes since the last sync, in order. */
   pending: DataChange[] = [];
   modifiedMs = 0;
 
@@ -149,7 +149,7 @@ interface Place {
   readonly name: string;
 }
 
-/** `node` leaves `from` and comes to `to`; one of them is null when it is created or removed. */
+/** `node` moves from `from` to `to`. One of them is null if it is created or removed. */
 interface NameChange {
   readonly node: Node;
   readonly from: Place | null;
@@ -162,7 +162,7 @@ function applyNameChange(names: (directory: SimulatedDirectory) => NameMap<Node>
   if (to !== null) names(to.directory).set(to.name, node);
 }
 
-/** Small and even enough; from Marsaglia's xorshift family. */
+/** A small generator from Marsaglia's xorshift family, which is uniform enough here. */
 function generator(seed: number): (bound: number) => number {
   let state = (seed ^ 0x9e37_79b9) | 0 || 1;
   return (bound) => {
@@ -174,9 +174,9 @@ function generator(seed: number): (bound: number) => number {
 }
 
 export class SimulatedDisk implements FileSystem {
-  /** Called with a description before each change: what `crashClone` gives there is a crash point. Half-done writes are points, too. */
+  /** Called with a description before each change, and in the middle of writes. Call `crashClone` here to get a crash point. */
   beforeChange: ((change: string) => void) | null = null;
-  /** Replaces the predicate of the options. */
+  /** Replaces the `fault` option. */
   fault: ((operation: DiskOperation) => DiskFault | null) | null;
   readonly #options: SimulatedDiskOptions;
   readonly #nextInt: (bound: number) => number;
@@ -191,7 +191,7 @@ export class SimulatedDisk implements FileSystem {
     this.fault = options.fault ?? null;
   }
 
-  /** The disk as the next start finds it: no locks, no open files, no faults. This one goes on as if nothing had been. */
+  /** Returns the disk as the next start would find it, without locks, open files or faults. This disk is not affected. */
   crashClone(kind: 'kill' | 'power-loss', loss: PowerLoss = {}): SimulatedDisk {
     const { fault: _fault, ...options } = this.#options;
     const clone = new SimulatedDisk(options);
@@ -200,7 +200,7 @@ export class SimulatedDisk implements FileSystem {
     return clone;
   }
 
-  /** What was not synced is still not: the power may go after the kill. */
+  /** Unsynced data stays unsynced, because a power loss may follow the kill. */
   #copyKilled(clone: SimulatedDisk): void {
     const copies = new Map<Node, Node>();
     const copy = (node: Node): Node => {
@@ -337,7 +337,7 @@ export class SimulatedDisk implements FileSystem {
         file.modifiedMs = this.#nowMs();
       },
       sync: async () => {
-        // What is written while it runs is not promised.
+        // Data written during the sync is not guaranteed to be durable.
         const count = file.pending.length;
         await null;
         syncPending(count);
@@ -443,7 +443,7 @@ export class SimulatedDisk implements FileSystem {
     this.remove(path);
   }
 
-  /** File by file, as the system does it. */
+  /** Removes the files one by one, as on a real file system. */
   removeDirectory(path: string): void {
     const node = this.#find(path);
     if (node === undefined) return;
@@ -531,7 +531,7 @@ export class SimulatedDisk implements FileSystem {
   }
 }
 
-/** All of the change, none, the front of it, or zeros in its place: the size was on disk, the bytes were not. */
+/** Applies all of the change, none of it, a prefix, or zeros (the size reached the disk, but the data did not). */
 function applySome(content: Bytes, change: DataChange, nextInt: (bound: number) => number): void {
   const fate = nextInt(4);
   if (fate === 0) return;
@@ -555,7 +555,7 @@ function failure(code: string, call: string, path: string): Error {
 }
 
 export interface CrashPoint {
-  /** The change that did not happen any more. */
+  /** The change that the crash prevented. */
   readonly before: string;
   readonly crash: string;
   readonly disk: SimulatedDisk;
@@ -567,7 +567,7 @@ export interface Crash {
   readonly loss: PowerLoss;
 }
 
-/** How each point of an act is crashed: by a kill, and by power losses from the worst one that is honest to two that are odd. */
+/** The crashes tried at each point: a kill, and power losses that range from losing all unsynced data to keeping random parts. */
 export const CRASHES: readonly Crash[] = [
   { name: 'kill', kind: 'kill', loss: {} },
   { name: 'power loss', kind: 'power-loss', loss: {} },
@@ -579,10 +579,10 @@ export const CRASHES: readonly Crash[] = [
   },
 ];
 
-/** Where several files go at once, their names must go in order. So they do on every file system with a journal. */
+/** Removing several files is safe only if directory changes persist in order, as they do on every journaling file system. */
 export const CRASHES_IN_ORDER = CRASHES.filter(({ loss }) => loss.names !== 'any');
 
-/** The disk at every crash point of `act`, and at its end, in every way to crash. `act` may stop with an error. */
+/** Returns the disk after each kind of crash, at every crash point of `act` and at its end. `act` may throw. */
 export async function crashPoints<State>(
   disk: SimulatedDisk,
   act: () => Promise<void>,

@@ -1,4 +1,4 @@
-// A disk in memory on which what threads do, syncs or writes, takes until the test says so.
+// An in-memory disk whose asynchronous syncs and writes can be blocked until the test releases them.
 
 import type { FileHandle, OpenMode } from '../../../src/io/file-system.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';

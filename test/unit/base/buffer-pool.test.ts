@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { BufferPool, POOLED_SIZE_MIN } from '../../../src/base/buffer-pool.ts';
 
-test('what is given back, whole or in part, is taken again', () => {
+test('a returned buffer is reused, even if only a slice of it is returned', () => {
   const pool = new BufferPool(10_000_000);
   const first = pool.take(1_000_000);
   pool.give(first.subarray(10, 20));
@@ -11,7 +11,7 @@ test('what is given back, whole or in part, is taken again', () => {
   expect(pool.freeBytes).toBe(0);
 });
 
-test('nothing is taken twice: not before it is given back, and not because it was given back twice', () => {
+test('a buffer is never handed out twice, neither while in use nor after being returned twice', () => {
   const pool = new BufferPool(10_000_000);
   const first = pool.take(200_000);
   expect(pool.take(200_000).buffer).not.toBe(first.buffer);
@@ -21,7 +21,7 @@ test('nothing is taken twice: not before it is given back, and not because it wa
   expect(new Set(memories).size).toBe(2);
 });
 
-test('memory of others, and small memory, is not kept', () => {
+test('foreign and small buffers are not pooled', () => {
   const pool = new BufferPool(10_000_000);
   pool.give(Buffer.allocUnsafeSlow(200_000));
   const small = pool.take(POOLED_SIZE_MIN - 1);
@@ -30,7 +30,7 @@ test('memory of others, and small memory, is not kept', () => {
   expect(pool.freeBytes).toBe(0);
 });
 
-test('no more is kept than it may', () => {
+test('the pool keeps no more than its limit', () => {
   const pool = new BufferPool(300_000);
   const buffers = [pool.take(131_072), pool.take(131_072), pool.take(131_072)];
   for (const buffer of buffers) pool.give(buffer);

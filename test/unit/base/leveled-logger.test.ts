@@ -7,7 +7,7 @@ function collecting(lines: string[], prefix = ''): Logger {
   return { trace: at, debug: at, info: at, warn: at, error: at, child: (name) => collecting(lines, `${name}: `) };
 }
 
-test('a logger follows root until it has a level of its own, and again after that is taken back', () => {
+test('a logger inherits the root level until its own is set, and again after that is cleared', () => {
   const lines: string[] = [];
   const table = new LoggerLevelTable();
   const logger = leveledLogger(collecting(lines), table).child('net');

@@ -9,18 +9,18 @@ test('an expression matches the whole text', () => {
   expect(['orders.eu-01-02', 'orders.eu-1', 'my.orders.eu'].map(matches)).toEqual([true, false, false]);
 });
 
-test('five hundred names are no problem', () => {
+test('an expression with five hundred names is accepted', () => {
   const names = Array.from({ length: 500 }, (_, i) => `team${(i * 7919) % 1000}.payments-of-customers-${i}`);
   const matches = compileExpression(names.map((name) => name.replace('.', '\\.')).join('|'));
   expect(names.every(matches)).toBe(true);
 });
 
-test('repeated groups behind one another add up, and do not multiply', () => {
+test('the costs of consecutive repeated groups add up instead of multiplying', () => {
   const matches = compileExpression('([a-z]+-){1,50}([0-9]+-){1,50}(eu|us){1,50}[)(]?');
   expect(['orders-of-2024-eu', 'orders-eu)', 'orders'].map(matches)).toEqual([true, false, false]);
 });
 
-test('what cannot be read is told why', () => {
+test('an invalid expression is rejected with the reason', () => {
   expect(() => compileExpression('(')).toThrow(new ExpressionError('missing closing )'));
 });
 

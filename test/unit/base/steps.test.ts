@@ -3,7 +3,7 @@ import { runTimeSliced, runToCompletion, type Steps } from '../../../src/base/st
 import { TimeBudget } from '../../../src/base/time-budget.ts';
 import { allSettled, OneStepTurns, SteppedTurns } from '../../support/budgets.ts';
 
-/** Each step takes 4 ms of the 10 that a turn has. */
+/** Each step takes 4 ms of an iteration's 10 ms budget. */
 function world() {
   const stepped = new SteppedTurns();
   let nowMs = 0;
@@ -30,13 +30,13 @@ function world() {
   return { timeBudget, steps, done, nextIteration, isClosed: () => isClosed };
 }
 
-test('what has its place in one turn is done without a promise', () => {
+test('work that fits in one iteration completes synchronously', () => {
   const { timeBudget, steps } = world();
   expect(runTimeSliced(steps(1), timeBudget)).toBe('1 steps');
   expect(runToCompletion(steps(20))).toBe('20 steps');
 });
 
-test('what has not goes on in the turns that follow, where it left off', async () => {
+test('longer work resumes in later iterations where it left off', async () => {
   const { timeBudget, steps, done, nextIteration } = world();
   const result = runTimeSliced(steps(7), timeBudget);
   const seen = [done.length];
@@ -44,19 +44,19 @@ test('what has not goes on in the turns that follow, where it left off', async (
     await nextIteration();
     seen.push(done.length);
   }
-  // Nothing is asked before the first step, so the first turn begins with the second one.
+  // The budget is not checked before the first step, so the first time slice begins with the second.
   expect(seen).toEqual([4, 7]);
   expect(await result).toBe('7 steps');
 });
 
-test('a turn that is spent by others still has one step', async () => {
+test('each iteration runs one step even if its budget is already spent', async () => {
   const { steps } = world();
   const timeBudget = new OneStepTurns();
   expect(await runTimeSliced(steps(5), timeBudget)).toBe('5 steps');
   expect(timeBudget.count).toBe(4);
 });
 
-test('what nobody wants any more is left undone, and closed', async () => {
+test('cancelled work stops, and its generator is closed', async () => {
   const { timeBudget, steps, done, nextIteration, isClosed } = world();
   let isWanted = true;
   const result = runTimeSliced(steps(20), timeBudget, () => isWanted);
@@ -69,7 +69,7 @@ test('what nobody wants any more is left undone, and closed', async () => {
   expect(isClosed()).toBe(true);
 });
 
-test('a step that fails in a later turn is the failure of the whole', async () => {
+test('a step that throws in a later iteration rejects the result', async () => {
   const timeBudget = new OneStepTurns();
   const failing = function* (): Steps<void> {
     yield;

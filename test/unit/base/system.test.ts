@@ -14,7 +14,7 @@ vi.useFakeTimers();
 const { systemTimer } = await import('../../../src/base/system.ts');
 afterAll(() => void vi.useRealTimers());
 
-test('a delay that is longer than setTimeout takes is waited for as a whole', () => {
+test('a delay above the maximum of setTimeout elapses in full', () => {
   const action = vi.fn();
   systemTimer.schedule(60 * DAY_MS, action);
   vi.advanceTimersByTime(60 * DAY_MS - 1);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { TimeBudget } from '../../../src/base/time-budget.ts';
 import { SteppedTurns } from '../../support/budgets.ts';
 
-/** Each piece of work takes 4 ms of the 10 that a turn has. */
+/** Each task takes 4 ms of an iteration's 10 ms budget. */
 function world() {
   const timeBudget = new SteppedTurns();
   let nowMs = 0;
@@ -20,7 +20,7 @@ function world() {
   };
 }
 
-test('a turn takes what begins within its time, and the next one has time again', () => {
+test('an iteration admits tasks until its budget is spent, and the next has a fresh budget', () => {
   const { budget, timeBudget, work } = world();
   for (let turn = 0; turn < 3; turn++) {
     const spent = [1, 2, 3, 4, 5].map(() => {
@@ -33,7 +33,7 @@ test('a turn takes what begins within its time, and the next one has time again'
   }
 });
 
-test('what was put off runs in order, in turns of the same length, one piece a callback', () => {
+test('deferred tasks run in order, with the same budget in each iteration', () => {
   const { budget, timeBudget, done, work } = world();
   for (let i = 0; i < 7; i++) budget.later(() => work(String(i)));
   const byTurn: string[] = [];
@@ -45,7 +45,7 @@ test('what was put off runs in order, in turns of the same length, one piece a c
   expect(byTurn.filter((each) => each !== '')).toEqual(['0 1 2', '3 4 5', '6']);
 });
 
-test('who puts itself off again goes behind those who wait', () => {
+test('a task that defers itself again goes to the back of the queue', () => {
   const { budget, timeBudget, done, work } = world();
   for (const name of ['a', 'b', 'c', 'd']) {
     let left = 2;
@@ -59,7 +59,7 @@ test('who puts itself off again goes behind those who wait', () => {
   expect(done.join('')).toBe('abcdabcd');
 });
 
-test('who comes while the turn is full waits behind the others', () => {
+test('a task that arrives when the budget is spent queues behind the others', () => {
   const { budget, timeBudget, done, work } = world();
   for (const name of ['a', 'b', 'c', 'd']) budget.later(() => work(name));
   timeBudget.run();
@@ -70,7 +70,7 @@ test('who comes while the turn is full waits behind the others', () => {
   expect(done).toEqual(['a', 'b', 'c', 'd', 'new']);
 });
 
-test('a piece that takes longer than a turn does not stop the others', () => {
+test('a task that exceeds the budget does not starve the others', () => {
   const { budget, timeBudget, done, work } = world();
   budget.later(() => {
     for (let i = 0; i < 100; i++) work('long');
@@ -80,7 +80,7 @@ test('a piece that takes longer than a turn does not stop the others', () => {
   expect(done.at(-1)).toBe('short');
 });
 
-test('an asynchronous loop goes on when it is told', async () => {
+test('an asynchronous loop resumes in the next iteration', async () => {
   const { budget, timeBudget, done, work } = world();
   const loop = (async () => {
     for (let i = 0; i < 7; i++) {
@@ -98,7 +98,7 @@ test('an asynchronous loop goes on when it is told', async () => {
   expect([...new Set(byTurn)]).toEqual([3, 6, 7]);
 });
 
-test('thousands who wait are all served in order, without a callback for each of them in each turn', () => {
+test('thousands of waiting tasks run in order, without a callback per task in every iteration', () => {
   const timeBudget = new SteppedTurns();
   const done: number[] = [];
   let callbacks = 0;
@@ -117,7 +117,7 @@ test('thousands who wait are all served in order, without a callback for each of
   expect(callbacks).toBeLessThan(4 * all.length);
 });
 
-test('a request that arrives during a very long piece runs before the next piece', async () => {
+test('a request that arrives during a very long task runs before the next task', async () => {
   const { budget, timeBudget, done, work } = world();
   const loop = async (): Promise<void> => {
     for (const name of ['first', 'second']) {

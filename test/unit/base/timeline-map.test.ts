@@ -30,7 +30,7 @@ describe('timeline map', () => {
     expect([...map.keys()]).toEqual(['b']);
   });
 
-  test('reverting puts every later change back, also several of one key', () => {
+  test('reverting undoes every later change, including several to one key', () => {
     const { registry, map } = newMap();
     map.set('a', 1);
     registry.take(10);
@@ -47,7 +47,7 @@ describe('timeline map', () => {
     expect(map.get('a')).toBe(1);
   });
 
-  test('a snapshot that is forgotten cannot be read, later ones can', () => {
+  test('a deleted snapshot cannot be read, but later ones can', () => {
     const { registry, map } = newMap();
     registry.take(10);
     map.set('a', 1);
@@ -58,7 +58,7 @@ describe('timeline map', () => {
     expect(map.get('a', 20)).toBe(1);
   });
 
-  test('maps inside maps go back together', () => {
+  test('nested maps are reverted together', () => {
     const registry = new SnapshotRegistry();
     const outer = new TimelineMap<string, TimelineMap<number, string>>(registry);
     const inner = new TimelineMap<number, string>(registry);

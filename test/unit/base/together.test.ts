@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { together } from '../../../src/base/together.ts';
 
-test('actions share one callback, in their order, and what they add has the next', () => {
+test('actions run in order in one callback, and those that they add run in the next', () => {
   const callbacks: (() => void)[] = [];
   const done: string[] = [];
   const schedule = together((callback) => callbacks.push(callback));

@@ -37,7 +37,7 @@ describe('the command line', () => {
     }
   });
 
-  test('what is kept in memory has no directory', () => {
+  test('refuses a data directory for an ephemeral broker', () => {
     expect(parse('--ephemeral', '--data-dir', 'kafka')).toEqual({ kind: 'exit', code: 2 });
   });
 
@@ -46,7 +46,7 @@ describe('the command line', () => {
     expect(parse('server.properties')).toMatchObject({ kind: 'start', propertiesFile: 'server.properties' });
   });
 
-  test('options that repeat are collected', () => {
+  test('collects repeated options', () => {
     const command = parse('--override', 'a.b=1', '--override', 'c=x=y', '--topic', 'orders:3', '--topic', 'audit');
     expect(command).toMatchObject({
       overrides: new Map([
@@ -69,7 +69,7 @@ describe('the command line', () => {
     });
   });
 
-  test('help and version exit with 0, what is wrong with 2', () => {
+  test('exits with 0 for help and version, and with 2 for a usage error', () => {
     const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
     const err = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     expect(parse('--help')).toEqual({ kind: 'exit', code: 0 });
@@ -83,7 +83,7 @@ describe('the command line', () => {
   });
 });
 
-describe('a topic wanted at start', () => {
+describe('a startup topic', () => {
   test('has a name, and may have partitions, replicas and configs', () => {
     expect(() => parseTopicSpec('t:1:retention.ms=5')).toThrow('Write "t:1::retention.ms=5".');
     expect(() => parseTopicSpec('t:retention.ms=5')).toThrow('Write "t:::retention.ms=5".');
@@ -104,7 +104,7 @@ describe('a topic wanted at start', () => {
     }
   });
 
-  test.each([':3', 'a:0', 'a:x', 'a:1:-1', 'a:1:1:novalue'])('%s is refused with a sentence', (text) => {
+  test.each([':3', 'a:0', 'a:x', 'a:1:-1', 'a:1:1:novalue'])('%s is refused with an explanation', (text) => {
     expect(() => parseTopicSpec(text)).toThrow(/"/);
   });
 

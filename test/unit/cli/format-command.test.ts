@@ -1,4 +1,4 @@
-// `ottla format` on a file system in memory: what it writes, and what it refuses, in Kafka's words.
+// Runs `ottla format` on an in-memory file system, and checks what it writes and what it refuses.
 import { expect, test } from 'vitest';
 import { type FormatArguments, formatNode, parseInitialControllers } from '../../../src/cli/format-command.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
@@ -50,7 +50,7 @@ function format(change: Partial<FormatArguments>, fileSystem = new MemoryFileSys
 
 const checkpoint = '/b/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint';
 
-test('the first voters are in the snapshot, and this one has the directory id that the list gives it', () => {
+test('the snapshot has the initial voters, and this node gets its directory id from the list', () => {
   const { lines, fileSystem } = format({ initialControllers: `1@h1:9093:${first}, 2@[::1]:9093:${second}` });
   expect(lines).toEqual([
     'Formatting data directory /a with metadata.version 4.3-IV0.',
@@ -68,7 +68,7 @@ test('the first voters are in the snapshot, and this one has the directory id th
   );
 });
 
-test('the metadata log may have a directory of its own, which is formatted, too', () => {
+test('a separate metadata log directory is formatted too', () => {
   const settings = file.replace('metadata.log.dir=/b', 'metadata.log.dir=/m');
   const { lines, fileSystem } = format({ standalone: true }, new MemoryFileSystem(), settings);
   expect(lines).toHaveLength(3);
@@ -76,11 +76,11 @@ test('the metadata log may have a directory of its own, which is formatted, too'
   expect(fileSystem.exists(checkpoint.replace('/b', '/m'))).toBe(true);
 });
 
-test('a controller that joins later, and a broker, have no voters', () => {
+test('a broker, or a controller that joins later, is formatted without voters', () => {
   const { lines, fileSystem } = format({ noInitialControllers: true, releaseVersion: '4.2' });
   expect(lines[1]).toBe('Formatting metadata directory /b with metadata.version 4.2-IV1.');
   expect(fileSystem.exists(checkpoint)).toBe(false);
-  // Its quorum has voters in its log all the same.
+  // The quorum still keeps its voters in the log.
   expect(format({ noInitialControllers: true, features: ['kraft.version=1'] }).lines).toHaveLength(2);
 });
 
@@ -90,7 +90,7 @@ test('standalone advertises the controller listener', () => {
   expect(quorum.voters?.voters[0]?.endpoints).toEqual([{ name: 'CTRL', host: 'h2', port: 9093 }]);
 });
 
-test('what is there already is left alone when asked to', () => {
+test('--ignore-formatted leaves a formatted directory untouched', () => {
   const { fileSystem } = format({ standalone: true });
   expect(() => format({ standalone: true }, fileSystem)).toThrow(
     '/a is already formatted. Pass --ignore-formatted to skip it.',
@@ -143,11 +143,11 @@ test.each([
     'create a dynamic quorum, but controller.quorum.voters configures a static one',
   ],
   [{ features: ['kraft.version=1'] }, 'kraft.version=1 needs a dynamic quorum. Remove controller.quorum.voters'],
-] as const)('%o is refused where the configuration names the voters', (change, message) => {
+] as const)('%o is refused if the configuration lists the voters', (change, message) => {
   expect(() => format(change, new MemoryFileSystem(), configuredFile)).toThrow(message);
 });
 
-test('users are among the bootstrap records, behind the features; each salt is new where none is given', () => {
+test('users follow the features in the bootstrap records, each with a new salt unless one is given', () => {
   const scram = ['SCRAM-SHA-256=[name=alice,password=secret]', ' SCRAM-SHA-512=[name=bob,password="a=b"]'];
   const { fileSystem } = format({ standalone: true, scram });
   const records = readSnapshotFile(fileSystem.readFile('/a/bootstrap.checkpoint')).records.map(decodeMetadataRecord);

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { repositoryPath } from '../../support/processes.ts';
 
-/** What a process prints that logs a line and an error. */
+/** Returns the output of a process that logs a message and an error. */
 function printed(options: { readonly pretty: boolean }): string {
   const logger = JSON.stringify(pathToFileURL(join(repositoryPath, 'dist/src/cli/logger.js')).href);
   const program = `import { createLogger } from ${logger};
@@ -14,7 +14,7 @@ function printed(options: { readonly pretty: boolean }): string {
   return execFileSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' });
 }
 
-test('on a terminal a line of the log is one line, and an error has its stack below', () => {
+test('on a terminal each entry is one line, and an error is followed by its stack', () => {
   const lines = printed({ pretty: true })
     .replace(/^[\d:.]+ /gm, '')
     .split('\n');
@@ -25,7 +25,7 @@ test('on a terminal a line of the log is one line, and an error has its stack be
   expect(lines[2]).toMatch(/^ +at /);
 });
 
-test('a JSON line says what an error was', () => {
+test("a JSON line includes the error's message and stack", () => {
   const [, line = ''] = printed({ pretty: false }).split('\n');
   expect(JSON.parse(line)).toMatchObject({
     msg: 'failed',

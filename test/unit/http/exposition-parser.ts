@@ -1,4 +1,4 @@
-/** Reads Prometheus' text format back, strictly: what it does not understand is an error. */
+/** A strict parser for the Prometheus text format. It throws on anything that it does not recognise. */
 export interface ScrapedSample {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -16,7 +16,7 @@ export interface Scrape {
   readonly families: readonly ScrapedFamily[];
   /** Samples of that name with at least these labels. */
   all(name: string, labels: Readonly<Record<string, string>>): ScrapedSample[];
-  /** The one sample with just these labels; NaN where there is none. */
+  /** Returns the value of the sample with exactly these labels, or NaN if there is none. */
   value(name: string, labels: Readonly<Record<string, string>>): number;
 }
 
@@ -28,24 +28,25 @@ export function parseExposition(text: string): Scrape {
     const help = /^# HELP (\S+) (.*)$/.exec(line);
     const type = /^# TYPE (\S+) (counter|gauge|histogram)$/.exec(line);
     if (help !== null) {
-      if (seen.has(help[1]!)) throw new Error(`a family twice: ${line}`);
+      if (seen.has(help[1]!)) throw new Error(`duplicate metric family: ${line}`);
       seen.add(help[1]!);
       families.push({ name: help[1]!, kind: '', help: help[2]!, samples: [] });
       continue;
     }
     const family = families.at(-1);
-    if (family === undefined) throw new Error(`a sample before its family: ${line}`);
+    if (family === undefined) throw new Error(`sample before its metric family: ${line}`);
     if (type !== null) {
-      if (type[1] !== family.name) throw new Error(`a type of another family: ${line}`);
+      if (type[1] !== family.name) throw new Error(`TYPE line for another metric family: ${line}`);
       family.kind = type[2]!;
       continue;
     }
     const sample = /^([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\{(.*)\})? (\S+)$/.exec(line);
-    if (sample === null) throw new Error(`not understood: ${line}`);
+    if (sample === null) throw new Error(`cannot parse the line: ${line}`);
     const suffix = sample[1]!.slice(family.name.length);
     const allowed = family.kind === 'histogram' ? ['_bucket', '_sum', '_count'] : [''];
-    if (!sample[1]!.startsWith(family.name) || !allowed.includes(suffix)) throw new Error(`a stray sample: ${line}`);
-    if (seen.has(`${sample[1]}{${sample[2]}}`)) throw new Error(`a sample twice: ${line}`);
+    if (!sample[1]!.startsWith(family.name) || !allowed.includes(suffix))
+      throw new Error(`sample outside its metric family: ${line}`);
+    if (seen.has(`${sample[1]}{${sample[2]}}`)) throw new Error(`duplicate sample: ${line}`);
     seen.add(`${sample[1]}{${sample[2]}}`);
     family.samples.push({ name: sample[1]!, labels: parseLabels(sample[2] ?? ''), value: parseValue(sample[3]!) });
   }
@@ -70,7 +71,7 @@ function parseLabels(text: string): Record<string, string> {
   let rest = text;
   while (rest !== '') {
     const label = /^([a-zA-Z_][a-zA-Z0-9_]*)="((?:[^"\\]|\\.)*)"(?:,|$)/.exec(rest);
-    if (label === null) throw new Error(`labels not understood: ${text}`);
+    if (label === null) throw new Error(`cannot parse the labels: ${text}`);
     labels[label[1]!] = label[2]!.replace(/\\(.)/g, (_match, char: string) => (char === 'n' ? '\n' : char));
     rest = rest.slice(label[0].length);
   }
@@ -81,6 +82,6 @@ function parseValue(text: string): number {
   if (text === '+Inf') return Number.POSITIVE_INFINITY;
   if (text === '-Inf') return Number.NEGATIVE_INFINITY;
   const value = Number(text);
-  if (Number.isNaN(value) && text !== 'NaN' && text !== 'Nan') throw new Error(`no value: ${text}`);
+  if (Number.isNaN(value) && text !== 'NaN' && text !== 'Nan') throw new Error(`invalid value: ${text}`);
   return value;
 }

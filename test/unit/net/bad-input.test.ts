@@ -1,6 +1,6 @@
 /**
- * Hostile bytes over a live socket, through the real dispatch: the broker stays up, keeps its memory, says why it hung up,
- * and serves another client all the while.
+ * Sends malformed bytes over a real socket through the real dispatcher. The broker must stay up, bound its memory, log why it closed the
+ * connection, and keep serving another client.
  */
 
 import { afterEach, describe, expect, it } from 'vitest';
@@ -78,7 +78,7 @@ describe('bad input', () => {
     }
   });
 
-  it('that claims much and sends little takes no memory to speak of', async () => {
+  it('that declares a large size but sends little uses almost no memory', async () => {
     const { port } = await start();
     const claim = Buffer.alloc(20);
     claim.writeInt32BE(104_857_600);
@@ -133,7 +133,7 @@ describe('bad input', () => {
         { numRuns },
       );
     };
-    await runs(300); // every codec is compiled and every pool filled once
+    await runs(300); // warm up every codec and pool
     const before = process.memoryUsage();
     await runs(700);
     const after = process.memoryUsage();

@@ -17,8 +17,8 @@ const CLIENT = '127.0.0.1';
 
 afterEach(stopServers);
 
-describe('limits of connections', () => {
-  test('of an address may be others than those of all', () => {
+describe('connection limits', () => {
+  test('can be overridden for an address', () => {
     const limits = limitsOf({ countPerAddressMax: 1, countByAddressMax: new Map([['10.0.0.2', 2]]) });
     expect(limits.admit('A', '10.0.0.1')).toBeNull();
     expect(limits.admit('A', '10.0.0.1')?.reason).toContain('max.connections.per.ip (1)');
@@ -28,7 +28,7 @@ describe('limits of connections', () => {
     expect(limits.admit('A', '10.0.0.1')).toBeNull();
   });
 
-  test('of a listener count beside those of the broker, and the brokers have theirs alone', () => {
+  test("of a listener apply in addition to the broker's, from which the inter-broker listener is exempt", () => {
     const limits = new ConnectionLimits({
       settings: {
         ...unlimitedConnections,
@@ -52,17 +52,17 @@ describe('limits of connections', () => {
     expect(limits.reachedLimit('OTHERS')).toContain('max.connections (2)');
   });
 
-  test('of a rate delay who comes too fast, by a window at most', () => {
+  test('delay connections above the creation rate by at most one window', () => {
     const time = new ManualTime();
     const limits = limitsOf({ ratePerSecondMax: 1 }, time);
     const delays = Array.from({ length: 12 }, () => limits.delayOf('A'));
-    // Ten in the first moment, as the window of ten seconds counts as full.
+    // Ten are admitted at once, because the rate is measured over a full ten-second window.
     expect(delays).toEqual([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1000, 1000]);
     time.advance(11_000);
     expect(limits.delayOf('A')).toBe(0);
   });
 
-  test('of the rate of an address refuse, and what is refused does not count for the others', () => {
+  test('refuse connections above the per-address rate, and do not count them against other addresses', () => {
     const time = new ManualTime();
     const limits = limitsOf({ ratePerSecondMax: 2, rateByAddressMax: new Map([['', 1]]) }, time);
     const come = (address: string) => {
@@ -74,7 +74,7 @@ describe('limits of connections', () => {
     for (let i = 0; i < 10; i++) expect(come('10.0.0.2')).toBe('admitted');
   });
 
-  test('of literal addresses are found in any way of writing them', () => {
+  test('match a literal address in any notation', () => {
     expect(['127.0.0.1', '[::1]', '0:0:0:0:0:0:0:1', '2001:DB8::1', 'localhost', '1.2.3'].map(literalAddress)).toEqual([
       '127.0.0.1',
       '::1',
@@ -87,7 +87,7 @@ describe('limits of connections', () => {
 });
 
 describe('a server', () => {
-  test('lets connections that come too fast wait, in their order', async () => {
+  test('delays connections above the creation rate, and admits them in order', async () => {
     const time = new ManualTime();
     const { port, server } = await startServer((frame) => [framed(frame)], {
       clock: time,
@@ -110,7 +110,7 @@ describe('a server', () => {
     await clients[11]!.receive();
   });
 
-  test('closes a connection that its address may not have, but not at once', async () => {
+  test('closes a connection above the per-address rate after a delay', async () => {
     const time = new ManualTime();
     const logger = new CollectingLogger();
     const { port, server } = await startServer((frame) => [framed(frame)], {
@@ -130,7 +130,7 @@ describe('a server', () => {
     expect(await first.receive()).not.toBeNull();
   });
 
-  test('closes who was silent longest when max.connections is lowered', async () => {
+  test('closes the least recently used connection when max.connections is lowered', async () => {
     const time = new ManualTime();
     const limits = limitsOf({}, time);
     const { port, server } = await startServer((frame) => [framed(frame)], { clock: time, timer: time, limits });
@@ -150,7 +150,7 @@ describe('a server', () => {
     expect([clients[0]!.isClosed, clients[2]!.isClosed, server.connectionCount]).toEqual([false, false, 2]);
   });
 
-  test('that stops waits for none of those that wait', async () => {
+  test('stops without waiting for delayed connections', async () => {
     const time = new ManualTime();
     const { port, server } = await startServer((frame) => [framed(frame)], {
       limits: limitsOf({ ratePerSecondMax: 0.1 }, time),

@@ -17,7 +17,7 @@ interface Waiting {
   answer(reply?: Reply): void;
 }
 
-/** Answers when told to. */
+/** Responds only when the test calls `answer`. */
 function slowDispatch(): { dispatch: Dispatch; waiting: Waiting[] } {
   const waiting: Waiting[] = [];
   return {
@@ -37,8 +37,8 @@ function aWhile(ms = 50): Promise<void> {
 
 const echo: Dispatch = (frame) => [framed(frame)];
 
-describe('requests of one connection', () => {
-  it('are answered in the order in which they came, all that arrive together', async () => {
+describe('requests on one connection', () => {
+  it('get their responses in order when they arrive together', async () => {
     const { port } = await startServer(echo);
     const client = await RawClient.connect(port);
     client.send(Buffer.concat(['a', 'b', 'c', 'd'].map((text) => request(FETCH, text))));
@@ -63,7 +63,7 @@ describe('requests of one connection', () => {
     for (const text of ['a', 'b', 'c']) expect((await client.receive())!.toString()).toBe(text);
   });
 
-  it('that are consecutive Produce requests wait side by side and are answered in their order', async () => {
+  it('are pipelined if they are consecutive Produce requests, and get their responses in order', async () => {
     const { dispatch, waiting } = slowDispatch();
     const { port } = await startServer(dispatch);
     const client = await RawClient.connect(port);
@@ -83,14 +83,14 @@ describe('requests of one connection', () => {
     expect((await client.receive())!.toString()).toBe('d');
   });
 
-  it('without a response leave no gap', async () => {
+  it('without a response do not block later responses', async () => {
     const { port } = await startServer((frame) => (textOf(frame) === 'silent' ? null : [framed(frame)]));
     const client = await RawClient.connect(port);
     client.send(Buffer.concat([request(PRODUCE, 'silent'), request(PRODUCE, 'loud')]));
     expect(textOf((await client.receive())!)).toBe('loud');
   });
 
-  it('that came whole are handled even when the client closes right after them', async () => {
+  it('that arrived in full are handled even if the client closes right after them', async () => {
     const handled: string[] = [];
     const { port } = await startServer(async (frame) => {
       await aWhile(10);
@@ -104,7 +104,7 @@ describe('requests of one connection', () => {
     await client.closed();
   });
 
-  it('are answered, much or little, although the client has closed its side right after them', async () => {
+  it('get small and large responses although the client half-closes right after them', async () => {
     const big = framed(Buffer.alloc(5_000_000));
     const { port } = await startServer((frame) => (textOf(frame) === 'big' ? [big] : [framed(frame)]));
     for (const last of ['small', 'big']) {
@@ -116,7 +116,7 @@ describe('requests of one connection', () => {
     }
   });
 
-  it('get the answers that are ready before a refused one closes the connection', async () => {
+  it('get their completed responses before a rejected request closes the connection', async () => {
     const logger = new CollectingLogger();
     const { port } = await startServer(
       (frame) => (textOf(frame) === 'bad' ? { close: 'unknown API key 9999' } : [framed(frame)]),
@@ -129,7 +129,7 @@ describe('requests of one connection', () => {
     expect(logger.lines).toEqual(["closing a client's connection: unknown API key 9999"]);
   });
 
-  it('whose handler breaks the rules by throwing close their own connection only', async () => {
+  it('whose handler throws close only their own connection', async () => {
     const logger = new CollectingLogger();
     const { port } = await startServer(
       (frame) => {
@@ -152,7 +152,7 @@ describe('requests of one connection', () => {
 });
 
 describe('a throttled client', () => {
-  it('has its answer at once, and its next request is looked at when the time is over', async () => {
+  it('gets its response at once, and its next request is handled after the throttle time', async () => {
     const time = new ManualTime();
     const handled: string[] = [];
     const { port } = await startServer(
@@ -174,7 +174,7 @@ describe('a throttled client', () => {
     for (const text of 'cd') expect(textOf((await client.receive())!)).toBe(text);
   });
 
-  it('that is not answered waits as well, and of several times the longest counts', async () => {
+  it('is muted even without a response, for the longest of several throttle times', async () => {
     const time = new ManualTime();
     const { dispatch, waiting } = slowDispatch();
     const { port, server } = await startServer(dispatch, { clock: time, timer: time, connectionsMaxIdleMs: 100 });
@@ -188,7 +188,7 @@ describe('a throttled client', () => {
     await aWhile();
     time.advance(699);
     await aWhile();
-    // Longer than connections.max.idle.ms, but it is the broker that waits.
+    // This exceeds connections.max.idle.ms, but a throttled connection is not idle.
     expect([waiting.length, server.connectionCount]).toEqual([3, 1]);
     time.advance(1);
     await until(() => waiting.length === 4);
@@ -196,7 +196,7 @@ describe('a throttled client', () => {
     await client.receive();
   });
 
-  it('does not hold up the stop of the broker', async () => {
+  it("does not block the broker's shutdown", async () => {
     const time = new ManualTime();
     const { port, server } = await startServer((frame) => ({ throttled: [framed(frame)], throttleTimeMs: 1e6 }), {
       clock: time,
@@ -210,7 +210,7 @@ describe('a throttled client', () => {
 });
 
 describe('a client that does not read', () => {
-  it('is not read any more, so that nothing piles up', async () => {
+  it('has its requests paused, so that responses do not pile up', async () => {
     let handled = 0;
     const big = framed(Buffer.alloc(1_000_000));
     const { port } = await startServer(() => {
@@ -223,14 +223,14 @@ describe('a client that does not read', () => {
     for (let i = 0; i < 50; i++) client.send(batch);
     await aWhile(300);
     const handledWhileNotReading = handled;
-    // The kernel's buffers take a few responses; 50,000 are asked for.
+    // The kernel's buffers hold only a few of the 50,000 responses.
     expect(handledWhileNotReading).toBeLessThan(50);
     client.socket.removeAllListeners('data').resume();
     await until(() => handled > handledWhileNotReading + 20);
     client.destroy();
   });
 
-  it('does not hold up others', async () => {
+  it('does not block other clients', async () => {
     const big = framed(Buffer.alloc(5_000_000));
     const { port } = await startServer((frame) => (textOf(frame) === 'big' ? [big] : [framed(frame)]));
     const lazy = await RawClient.connect(port);
@@ -246,7 +246,7 @@ describe('a client that does not read', () => {
 });
 
 describe('idle connections', () => {
-  it('are also those whose client has left while its request waits', async () => {
+  it('include those whose client left while a request was pending', async () => {
     const time = new ManualTime();
     const { dispatch, waiting } = slowDispatch();
     const { port, server } = await startServer(dispatch, { clock: time, timer: time, connectionsMaxIdleMs: 1000 });
@@ -260,7 +260,7 @@ describe('idle connections', () => {
     });
   });
 
-  it('are closed after connections.max.idle.ms by one timer for all; busy ones and those waited for stay', async () => {
+  it('are closed by one shared timer after connections.max.idle.ms, unless active or awaiting a response', async () => {
     const time = new ManualTime();
     const { dispatch, waiting } = slowDispatch();
     const { port, server } = await startServer(
@@ -295,10 +295,10 @@ describe('idle connections', () => {
   });
 });
 
-describe('memory of answers that is used again', () => {
+describe('a pooled response buffer', () => {
   const SIZE = 1_000_000;
 
-  /** Answers with a megabyte of the number that was asked for, in the pool's memory. */
+  /** Responds with a pooled megabyte, filled with the requested number. */
   function numbers(pool: BufferPool): Dispatch {
     return (frame) => {
       const size = Buffer.alloc(4);
@@ -307,12 +307,12 @@ describe('memory of answers that is used again', () => {
     };
   }
 
-  it('is given back when the system has it, and not before', async () => {
+  it('returns to the pool only after it has been written to the kernel', async () => {
     const pool = new BufferPool(100_000_000);
     const { port } = await startServer(numbers(pool), { buffers: pool });
     const slow = await RawClient.connect(port);
     slow.socket.pause();
-    // More than the sockets of both sides hold.
+    // This is more than the socket buffers of both sides hold.
     const asked = Array.from({ length: 10 }, (_, index) => 100 + index);
     slow.send(Buffer.concat(asked.map((number) => request(FETCH, String(number)))));
     const quick = await RawClient.connect(port);
@@ -323,11 +323,11 @@ describe('memory of answers that is used again', () => {
     slow.socket.resume();
     for (const number of asked) expect((await slow.receive())!.equals(Buffer.alloc(SIZE, number))).toBe(true);
     await until(() => pool.freeBytes > 0);
-    // All of it came back, and most of it was used more than once.
+    // The buffers were returned, and most of them were reused.
     expect(pool.freeBytes).toBeLessThan(30 * SIZE);
   });
 
-  it('is not given back by a connection that breaks with it', async () => {
+  it('does not corrupt other responses when its connection is reset during the write', async () => {
     const pool = new BufferPool(100_000_000);
     const { port } = await startServer(numbers(pool), { buffers: pool });
     const client = await RawClient.connect(port);

@@ -12,7 +12,7 @@ import { ServerMemory, type ServerMemoryOptions } from '../../../src/net/server-
 import { SocketServer, type SocketServerOptions } from '../../../src/net/socket-server.ts';
 import { budgetOf } from '../../support/budgets.ts';
 
-/** Time that stands still until a test moves it. */
+/** A clock that advances only when the test moves it. */
 export class ManualTime implements Clock, Timer {
   #nowMs = 1_000_000;
   readonly #actions = new Set<{ atMs: number; action: () => void }>();
@@ -148,7 +148,7 @@ export class RawClient {
     return this.#closed;
   }
 
-  /** The next frame without its length; null when the connection was closed instead. */
+  /** Returns the next frame without its length prefix, or null if the connection was closed instead. */
   async receive(): Promise<Buffer | null> {
     for (;;) {
       if (this.#bytes.length >= 4) {
@@ -185,7 +185,7 @@ export function framed(body: Buffer): Buffer {
   return Buffer.concat([size, body]);
 }
 
-/** A frame that begins with an API key and then a text. */
+/** Builds a frame with an API key followed by text. */
 export function request(apiKey: number, text: string): Buffer {
   const head = Buffer.alloc(2);
   head.writeInt16BE(apiKey);

@@ -12,7 +12,7 @@ function drain(decoder: FrameDecoder): string[] {
 }
 
 describe('frames', () => {
-  it('come out whole wherever the stream is split', () => {
+  it('are decoded wherever the stream is split', () => {
     const stream = Buffer.concat([
       framed(Buffer.from('first')),
       framed(Buffer.from('')),
@@ -30,7 +30,7 @@ describe('frames', () => {
     }
   });
 
-  it('come out whole when the stream arrives byte by byte', () => {
+  it('are decoded when the stream arrives byte by byte', () => {
     const stream = Buffer.concat([framed(Buffer.from('first')), framed(Buffer.from('second'))]);
     const decoder = new FrameDecoder(MAX);
     const frames: string[] = [];
@@ -74,9 +74,9 @@ describe('frames', () => {
 
   it.each([
     { chunkBytes: 65_536, buffers: [500_000] },
-    // These are not kept, since each takes more memory than it brings.
+    // Such small chunks are copied instead of kept, because the overhead of each exceeds its payload.
     { chunkBytes: 64, buffers: [65_536, 262_384, 500_000] },
-  ])('in chunks of $chunkBytes bytes are gathered in buffers of $buffers', ({ chunkBytes, buffers }) => {
+  ])('in chunks of $chunkBytes bytes are assembled in buffers of $buffers', ({ chunkBytes, buffers }) => {
     const stream = framed(Buffer.alloc(500_000));
     const decoder = new FrameDecoder(MAX);
     const allocate = vi.spyOn(Buffer, 'allocUnsafeSlow');
@@ -89,7 +89,7 @@ describe('frames', () => {
     expect(sizes).toEqual(buffers);
   });
 
-  it('that claim much get no more room than a few times what has arrived', () => {
+  it('that declare a large size allocate only a few times what has arrived', () => {
     const before = process.memoryUsage().arrayBuffers;
     const decoders: FrameDecoder[] = [];
     const claim = Buffer.alloc(8);
@@ -104,7 +104,7 @@ describe('frames', () => {
     expect(decoders).toHaveLength(200);
   });
 
-  it('with a negative or too great length are refused before anything is kept', () => {
+  it('with a negative or excessive length are refused before anything is buffered', () => {
     for (const [length, message, setting] of [
       [-1, 'frame with a negative length (-1)', undefined],
       [
@@ -121,7 +121,7 @@ describe('frames', () => {
     }
   });
 
-  it('that are another protocol are called by its name', () => {
+  it("of another protocol are refused with that protocol's name", () => {
     const cases: [Buffer, string][] = [
       [Buffer.from('GET / HTTP/1.1\r\n\r\n'), 'looks like an HTTP request'],
       [Buffer.from('POST /topics HTTP/1.1\r\n'), 'looks like an HTTP request'],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FreePorts } from '../../../src/net/free-ports.ts';
 
-test('a port that was given to somebody is given to nobody else before it is bound', async () => {
+test('a reserved port is not handed out again before it is bound', async () => {
   const takers = [0, 1].map(() => {
     let next = 0;
     return new FreePorts({ nextInt: () => next++, bytes: (count) => Buffer.alloc(count) });

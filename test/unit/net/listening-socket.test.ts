@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type ClientSocket, isServed, listenTcp } from '../../../src/net/listening-socket.ts';
 
-test('who listens on all addresses has the port of each', async () => {
+test('a listener on the wildcard address occupies its port on the loopback address too', async () => {
   const events = { connected: (socket: ClientSocket) => void socket.destroy(), failed: () => undefined };
   const everywhere = await listenTcp({ host: '0.0.0.0', port: 0, backlog: 1 }, events);
   expect(await isServed('127.0.0.1', everywhere.port)).toBe(true);

@@ -1,4 +1,4 @@
-// The client's side of a connection between nodes: over real sockets where bytes matter, over a scripted socket where time does.
+// Tests the client side of a connection between nodes, with real sockets for the bytes and a scripted socket for the timing.
 
 import { afterEach, describe, expect, test } from 'vitest';
 import { apiVersionsHandler } from '../../../src/apis/api-versions.ts';
@@ -42,7 +42,7 @@ function newClient(options: Partial<NodeConnectionOptions> & { readonly port: nu
   return client;
 }
 
-/** Answers Heartbeat v0-3 with the generation as throttle time; generation 13 is never answered. */
+/** Serves Heartbeat v0-3 and returns the generation as the throttle time. Generation 13 never gets a response. */
 async function startHeartbeatServer(): Promise<{ port: number; versions: number[] }> {
   const versions: number[] = [];
   const apis: Api[] = [
@@ -84,8 +84,8 @@ afterEach(async () => {
   await stopServers();
 });
 
-describe('with a node that answers', () => {
-  test('the newest version that both speak is taken, and many requests keep their order', async () => {
+describe('with a responsive node', () => {
+  test('the highest common version is used, and many requests keep their order', async () => {
     const { port, versions } = await startHeartbeatServer();
     const client = newClient({ port });
     const generations = Array.from({ length: 20 }, (_, index) => index + 100);
@@ -105,14 +105,14 @@ describe('with a node that answers', () => {
     expect(answer.body.throttleTimeMs).toBe(43);
   });
 
-  test('it says what it supports', async () => {
+  test("versions() returns the node's supported APIs and features", async () => {
     const { port } = await startHeartbeatServer();
     const versions = await newClient({ port }).versions();
     expect(versions.apis.get(12)).toEqual({ min: 0, max: 3 });
     expect(versions.supportedFeatures.get('kraft.version')).toEqual({ min: 0, max: 1 });
   });
 
-  test('an API or version that it lacks fails that request alone', async () => {
+  test('an unsupported API or version fails only that request', async () => {
     const { port } = await startHeartbeatServer();
     const client = newClient({ port });
     const [vote, newer, fine] = await Promise.allSettled([
@@ -125,7 +125,7 @@ describe('with a node that answers', () => {
     expect(fine).toMatchObject({ status: 'fulfilled' });
   });
 
-  test('a request without an answer takes its connection with it; the next one gets a new one', async () => {
+  test('a request that times out closes its connection, and the next request reconnects', async () => {
     const { port } = await startHeartbeatServer();
     const client = newClient({ port, reconnectBackoffMs: 1 });
     await client.send(heartbeats, heartbeat(1));
@@ -138,7 +138,7 @@ describe('with a node that answers', () => {
     expect((await client.send(heartbeats, heartbeat(3))).body.throttleTimeMs).toBe(3);
   });
 
-  test('closing rejects what waits', async () => {
+  test('closing rejects pending requests', async () => {
     const { port } = await startHeartbeatServer();
     const client = newClient({ port });
     const pending = client.send(heartbeats, heartbeat(13));
@@ -148,14 +148,14 @@ describe('with a node that answers', () => {
   });
 });
 
-test('a port that nobody listens on is told at once', async () => {
+test('a refused connection fails the request at once', async () => {
   const { server, port } = await startServer(() => null);
   await server.stop(0);
   await expect(newClient({ port }).send(heartbeats, heartbeat(1))).rejects.toBeInstanceOf(NodeUnavailableError);
 });
 
 describe('on a scripted socket', () => {
-  /** The other end in the hands of the test. */
+  /** The test controls the other end of the socket. */
   function scripted() {
     const sockets: { events: SocketEvents; written: Buffer[]; destroyed: boolean }[] = [];
     const openSocket: NodeSocketFactory = (_address, events) => {
@@ -191,7 +191,7 @@ describe('on a scripted socket', () => {
     );
   }
 
-  test('attempts to connect are further and further apart', async () => {
+  test('connection attempts back off exponentially', async () => {
     const { sockets, time, client } = scripted();
     const pauses: number[] = [];
     for (let attempt = 0; attempt < 8; attempt++) {
@@ -209,7 +209,7 @@ describe('on a scripted socket', () => {
     }
   });
 
-  test('a node that refuses the version of ApiVersions is asked in version 0', async () => {
+  test('ApiVersions is retried with version 0 if the node rejects its version', async () => {
     const { sockets, client } = scripted();
     const sent = client.send(heartbeats, heartbeat(1));
     const [socket] = sockets;
@@ -223,7 +223,7 @@ describe('on a scripted socket', () => {
     expect((await sent).body.throttleTimeMs).toBe(9);
   });
 
-  test('no more requests than allowed are on their way, and no more wait than allowed', async () => {
+  test('in-flight and queued requests are both limited', async () => {
     const { sockets, client } = scripted();
     const sent = Array.from({ length: 101 }, () => outcome(client.send(heartbeats, heartbeat(1))));
     expect(await sent[100]).toContain('100 requests are already queued');
@@ -237,7 +237,7 @@ describe('on a scripted socket', () => {
     expect(await sent[0]).toBe('answered');
   });
 
-  test('an answer to another question, or one that cannot be read, ends the connection', async () => {
+  test('a response that is malformed or has the wrong correlation id closes the connection', async () => {
     for (const spoil of [(frame: Buffer) => frame.writeInt32BE(77, 4), (frame: Buffer) => frame.fill(0xff, 9)]) {
       const { sockets, client } = scripted();
       const sent = outcome(client.send(heartbeats, heartbeat(1)));
@@ -252,7 +252,7 @@ describe('on a scripted socket', () => {
     }
   });
 
-  test('a connection that does not come up is given up', async () => {
+  test('a connection attempt times out', async () => {
     const { sockets, time, client } = scripted();
     const versions = outcome(client.versions());
     time.advance(1000);

@@ -10,7 +10,7 @@ const FETCH = 1;
 
 afterEach(stopServers);
 
-/** Answers when told to. */
+/** Responds only when the test calls `answer`. */
 function slowDispatch(): { dispatch: Dispatch; waiting: { readonly text: string; answer(): void }[] } {
   const waiting: { text: string; answer(): void }[] = [];
   return {
@@ -24,7 +24,7 @@ function slowDispatch(): { dispatch: Dispatch; waiting: { readonly text: string;
 }
 
 describe('requests of all connections (queued.max.request.bytes)', () => {
-  test('are let in while there is room, and the others when some is given back', async () => {
+  test('are admitted below the limit, and otherwise wait until memory is released', async () => {
     const { dispatch, waiting } = slowDispatch();
     const { port } = await startServer(dispatch, { memory: memoryOf({ requestBytesMax: 150 }) });
     const clients = [await RawClient.connect(port), await RawClient.connect(port), await RawClient.connect(port)];
@@ -33,7 +33,7 @@ describe('requests of all connections (queued.max.request.bytes)', () => {
       client.send(request(FETCH, text(index)));
       if (index < 2) await until(() => waiting.length === index + 1);
     }
-    // Two fit in, the second beyond the limit; the third is not even looked at.
+    // Two are admitted, and the second exceeds the limit. The third is not read.
     await new Promise((resolve) => setTimeout(resolve, 50));
     expect(waiting).toHaveLength(2);
     waiting[0]!.answer();
@@ -43,7 +43,7 @@ describe('requests of all connections (queued.max.request.bytes)', () => {
     expect((await clients[2]!.receive())!.toString()).toBe(text(2));
   });
 
-  test('that are only half there have their place until their connection ends', async () => {
+  test('that are incomplete keep their reservation until their connection closes', async () => {
     const { port } = await startServer((frame) => [framed(frame)], { memory: memoryOf({ requestBytesMax: 100 }) });
     const half = await RawClient.connect(port);
     const whole = request(FETCH, 'x'.repeat(5000));
@@ -58,7 +58,7 @@ describe('requests of all connections (queued.max.request.bytes)', () => {
     expect(textOf((await answer)!)).toBe('other');
   });
 
-  test('wait in line: room that is given back is for as many as fit, and nobody else is woken', () => {
+  test('queue for memory, and a release wakes only as many as fit', () => {
     const memory = memoryOf({ requestBytesMax: 100 });
     const woken: string[] = [];
     const wait = (name: string, isWanted = true) =>
@@ -76,13 +76,13 @@ describe('requests of all connections (queued.max.request.bytes)', () => {
     expect(woken).toEqual(['c', 'd', 'e']);
   });
 
-  test('are not counted where there is no limit', () => {
+  test('are not counted if there is no limit', () => {
     const memory = memoryOf({});
     expect([memory.limitsRequests, memory.tryReserveRequest(1e12, () => true)]).toEqual([false, true]);
   });
 });
 
-describe('answers that are not read', () => {
+describe('unread responses', () => {
   function reader(unsentSinceMs: number, memory: () => ServerMemory): SlowReader & { gone: boolean } {
     const self = {
       gone: false,
@@ -95,7 +95,7 @@ describe('answers that are not read', () => {
     return self;
   }
 
-  test('make later ones smaller', () => {
+  test('lower the size limit of later responses', () => {
     const memory = memoryOf({ responseBytesMax: 1000 });
     expect(memory.responseSizeLimit(10, 500)).toBe(250);
     const slow = reader(0, () => memory);
@@ -107,7 +107,7 @@ describe('answers that are not read', () => {
     expect(memory.responseSizeLimit(10, 100)).toBe(100);
   });
 
-  test('end the connections of those who have read nothing for long, once they are too many', () => {
+  test('above the limit close the connections that have not read for a long time', () => {
     const time = new ManualTime();
     const memory = new ServerMemory({ requestBytesMax: -1, responseBytesMax: 1000, clock: time });
     const old = reader(time.monotonicMs(), () => memory);
@@ -145,7 +145,7 @@ const notes = (order: string[]): Dispatch => {
   };
 };
 
-test('a flood of requests of one connection does not hold up the others', async () => {
+test('a flood of requests on one connection does not block the others', async () => {
   const order: string[] = [];
   const timeBudget = new SteppedTurns();
   const { port } = await startServer(notes(order), {
@@ -154,7 +154,7 @@ test('a flood of requests of one connection does not hold up the others', async 
   const flood = await RawClient.connect(port);
   const other = await RawClient.connect(port);
   flood.send(Buffer.concat(Array.from({ length: 200 }, () => request(FETCH, 'flood'))));
-  // The end of the turn, and what is left of the flood.
+  // Two callbacks are queued: the end of the iteration, and the rest of the flood.
   await until(() => timeBudget.count === 2);
   const inTheFirstTurn = order.length;
   expect(inTheFirstTurn).toBeLessThanOrEqual(32);
@@ -168,7 +168,7 @@ test('a flood of requests of one connection does not hold up the others', async 
   expect(order.filter((text) => text === 'flood')).toHaveLength(200);
 });
 
-test('many connections that come at once share the turns, in the order in which they came', async () => {
+test('simultaneous requests on many connections are time-sliced in arrival order', async () => {
   const order: string[] = [];
   const timeBudget = new SteppedTurns();
   let nowMs = 0;
@@ -184,7 +184,7 @@ test('many connections that come at once share the turns, in the order in which 
   for (let i = 0; i < 8; i++) clients.push(await RawClient.connect(port));
   for (const [i, client] of clients.entries()) {
     client.send(request(FETCH, String(i)));
-    // Three fit into the turn; the others wait for the next one, behind its end.
+    // Three fit in this iteration. The others queue after the callback that ends it.
     await until(() => order.length === Math.min(i + 1, 3) && timeBudget.count === 1 + Math.max(0, i - 2));
   }
   const byTurn: string[] = [];
@@ -197,7 +197,7 @@ test('many connections that come at once share the turns, in the order in which 
   for (const [i, client] of clients.entries()) expect(textOf((await client.receive())!)).toBe(String(i));
 });
 
-test('many connections that end at once share the turns, too', async () => {
+test('closing many connections at once is time-sliced too', async () => {
   const timeBudget = new SteppedTurns();
   let nowMs = 0;
   const { port, server } = await startServer(

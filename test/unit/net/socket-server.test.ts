@@ -55,7 +55,7 @@ async function ipv6Works(): Promise<boolean> {
 }
 
 describe('listeners', () => {
-  it('take both loopback addresses on one free port', async () => {
+  it('bind both loopback addresses on one free port', async () => {
     const peers: ConnectionContext[] = [];
     const { port } = await startServer(
       (frame, peer) => {
@@ -80,7 +80,7 @@ describe('listeners', () => {
     }
   });
 
-  it('of several names tell connections apart; an empty address is every address', async () => {
+  it('tag connections with their name, and bind all addresses if the host is empty', async () => {
     const names: string[] = [];
     const server = newServer([listener(['127.0.0.1'], 0, 'INSIDE'), listener([''], 0, 'OUTSIDE')], (frame, peer) => {
       names.push(`${peer.listenerName} ${peer.clientAddress}`);
@@ -97,7 +97,7 @@ describe('listeners', () => {
     await server.stop(100);
   });
 
-  it('say in a sentence that a port is taken, and leave nothing bound', async () => {
+  it('explain that a port is in use, and leave nothing bound', async () => {
     const { port } = await startServer(echo);
     const free = listener(['127.0.0.1'], 0, 'FIRST');
     await expect(startServer(echo, { listeners: [free, listener(['127.0.0.1'], port, 'SECOND')] })).rejects.toThrow(
@@ -105,14 +105,14 @@ describe('listeners', () => {
     );
   });
 
-  it('say so before the broker starts, too', async () => {
+  it('report a port in use before the broker starts too', async () => {
     const { port } = await startServer(echo);
     const second = newServer([listener(['127.0.0.1'], 0, 'FIRST'), listener(['127.0.0.1'], port, 'SECOND')]);
     await expect(second.reserve()).rejects.toThrow('the port is already in use');
     await second.stop(0);
   });
 
-  it('refuse clients until they are bound, except on ports that the system picks', async () => {
+  it('refuse clients until they are bound, except on ports that the kernel picks', async () => {
     const [port] = await new FreePorts(systemRandom).take(1);
     const server = newServer([listener(['127.0.0.1'], port, 'CONFIGURED'), listener(['127.0.0.1'], 0, 'PICKED')]);
     const [picked, ...others] = await server.reserve();
@@ -193,7 +193,7 @@ describe('listeners', () => {
 });
 
 describe('stop', () => {
-  it('lets the request in hand finish, takes no further one and frees the port', async () => {
+  it('finishes the request in flight, accepts no more, and frees the port', async () => {
     let finish: () => void = () => {};
     const handled: string[] = [];
     const { port, server } = await startServer((frame) => {
@@ -216,7 +216,7 @@ describe('stop', () => {
     await expect(RawClient.connect(port)).rejects.toThrow('ECONNREFUSED');
   });
 
-  it('cuts off what does not finish in time', async () => {
+  it('closes connections that do not finish in time', async () => {
     const { port, server } = await startServer(() => new Promise(() => {}));
     const client = await RawClient.connect(port);
     client.send(request(FETCH, 'for ever'));

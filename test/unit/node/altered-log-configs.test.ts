@@ -1,4 +1,4 @@
-/** From IncrementalAlterConfigs to the logs of a running node. What each setting does to a log is in live-log-settings.test.ts. */
+/** Checks that IncrementalAlterConfigs reaches the logs of a running node. live-log-settings.test.ts covers the effect of each setting. */
 import { afterEach, describe, expect, test } from 'vitest';
 import { errorName } from '../../../src/wire/errors.ts';
 import {
@@ -16,7 +16,7 @@ afterEach(stopNodes);
 
 type Scope = 'topic' | 'broker' | 'cluster';
 
-/** Null takes the setting away. */
+/** A null value deletes the setting. */
 async function alter({ ask }: StartedNode, scope: Scope, name: string, value: string | null): Promise<void> {
   const resourceType = scope === 'topic' ? 2 : 4;
   const resourceName = { topic: 't', broker: '1', cluster: '' }[scope];
@@ -39,10 +39,10 @@ async function earliest({ ask }: StartedNode): Promise<number> {
 }
 
 describe('a running node', () => {
-  test('obeys the topic before its own setting, that before the default of the cluster, that before its file', async () => {
+  test('applies configs in order of precedence: topic, broker, cluster default, properties file', async () => {
     const node = await startNode(newDisk(), { 'message.max.bytes': '1000' });
     await createTopic(node, 't');
-    /** Of what it takes, the largest of 900, 700, 500, 300 and 100 bytes. */
+    /** Returns the largest accepted batch size among 900, 700, 500, 300 and 100 bytes. */
     const limit = async () => {
       for (const size of [900, 700, 500, 300, 100]) {
         const records = batchOf(['x'.repeat(size - batchOf(['']).length - 4)]);
@@ -65,7 +65,7 @@ describe('a running node', () => {
     expect(await limit()).toBe(100);
     await alter(node, 'cluster', 'message.max.bytes', null);
     expect(await limit()).toBe(900);
-    // And a restart knows what was changed last.
+    // The broker's config wins even if the cluster default was changed later.
     await alter(node, 'broker', 'message.max.bytes', '600');
     await alter(node, 'cluster', 'message.max.bytes', '200');
     expect(await limit()).toBe(500);
@@ -75,12 +75,12 @@ describe('a running node', () => {
     ['topic', 'retention.ms'],
     ['broker', 'log.retention.ms'],
     ['cluster', 'log.retention.ms'],
-  ])('deletes old records when retention of the %s says so', async (scope, name) => {
+  ])('deletes old records when the retention of the %s is lowered', async (scope, name) => {
     const settings = { 'log.retention.check.interval.ms': '20', 'log.initial.task.delay.ms': '0' };
-    // In hours, by the file; a dynamic setting is in milliseconds.
+    // The static setting is in hours, and the dynamic one is in milliseconds.
     const node = await startNode(newDisk(), { ...settings, 'log.retention.hours': '2000000' });
     await createTopic(node, 't');
-    // Of 2001.
+    // The timestamps are from 2001.
     for (let count = 0; count < 3; count++) await produceTo(node, 0, batchOf(['x'], { nowMs: 1_000_000_000_000 }));
     expect(await earliest(node)).toBe(0);
     await alter(node, scope, name, '86400000');
@@ -99,13 +99,13 @@ describe('a running node', () => {
     await alter(node, 'topic', 'cleanup.policy', 'delete');
     expect(await produceTo(node, 0)).toBe(1);
     await alter(node, 'cluster', 'log.cleanup.policy', 'compact');
-    // The topic speaks for itself.
+    // The topic's config overrides the cluster default.
     expect(await produceTo(node, 0)).toBe(2);
     await alter(node, 'topic', 'cleanup.policy', null);
     expect(await produceTo(node, 0)).toBe('INVALID_RECORD');
   });
 
-  test('syncs what waits for a sync when flush.ms begins to hold', async () => {
+  test('syncs pending records when flush.ms is set', async () => {
     const disk = newDisk();
     const node = await startNode(disk);
     await createTopic(node, 't');

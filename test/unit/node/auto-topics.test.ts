@@ -1,4 +1,4 @@
-// Metadata of a topic that nobody has created yet, while no controller answers.
+// Requests metadata for a topic that does not exist yet, while no controller responds.
 import { expect, test } from 'vitest';
 import { ClusterChanges } from '../../../src/apis/admin/cluster-changes.ts';
 import { AutoTopics } from '../../../src/apis/admin/topic-service.ts';
@@ -14,8 +14,8 @@ import { FakeTime, outcome, settle } from '../replication/fakes.ts';
 
 test.each([
   { controller: 'is known', send: () => Promise.reject(new KafkaError('NOT_CONTROLLER')) },
-  { controller: 'answers', send: () => new Promise<never>(() => {}) },
-])('a client hears of the topics that are there although no controller $controller', async ({ send }) => {
+  { controller: 'responds', send: () => new Promise<never>(() => {}) },
+])('Metadata returns the existing topics although no controller $controller', async ({ send }) => {
   const time = new FakeTime();
   const metadata = view([broker(1)], [topic('old', topicIdA)]);
   let askedCount = 0;
@@ -68,7 +68,7 @@ test.each([
       { name: 'new', errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION') },
     ],
   });
-  // Clients ask again: what each request began must not go on beside the next.
+  // Clients retry, so the topic creation of one request must not keep running alongside the next.
   const before = askedCount;
   await pass(5000);
   expect(askedCount).toBe(before);

@@ -1,6 +1,6 @@
 /**
- * Whole nodes started on directories that the official broker left, and asked over the wire: what they answer is what the official
- * broker answered before it was stopped. test/unit/log/golden-datadir.test.ts looks at the logs alone, and closer.
+ * Starts whole nodes on directories that Apache Kafka wrote. Their responses must match those that Apache Kafka gave before it was stopped.
+ * test/unit/log/golden-datadir.test.ts checks only the logs, in more detail.
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
@@ -41,7 +41,7 @@ const DEFAULT_CONFIG = 5;
 
 afterEach(stopNodes);
 
-/** With the settings that the official broker had, but for its ports, and for what Ottla would refuse to promise. */
+/** Uses Apache Kafka's settings, except for its ports and those that Ottla would refuse. */
 async function start(name: string, fileSystem: MemoryFileSystem, nowMs: number): Promise<Ask> {
   const settings = readServerProperties(name)
     .split('\n')
@@ -53,12 +53,12 @@ async function start(name: string, fileSystem: MemoryFileSystem, nowMs: number):
       overrides: new Map([
         ['log.dirs', '/data'],
         ['listeners', 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0'],
-        // A cleaning would be right, and change what there is to compare.
+        // Compaction would be valid, but would change the data to compare.
         ['log.cleaner.enable', 'false'],
       ]),
     }),
     ...{ ephemeral: true, format: false, topics: [], logger: silentLogger, fileSystem },
-    // Time goes on from where the official broker was stopped: producers and transactions expire.
+    // The clock resumes where Apache Kafka was stopped, because producers and transactions expire.
     platform: {
       ...systemPlatform,
       clock: {
@@ -72,7 +72,7 @@ async function start(name: string, fileSystem: MemoryFileSystem, nowMs: number):
 
 const base64 = (bytes: Buffer | null) => (bytes === null ? null : bytes.toString('base64'));
 
-/** As a consumer does: batch by batch, leaving out what the aborted transactions of the answer name. */
+/** Reads batch by batch as a consumer does, and skips the aborted transactions that the response lists. */
 async function consume(ask: Ask, { topic, partition, logStartOffset }: ExpectedPartition, isolationLevel: number) {
   const records: object[] = [];
   for (let offset = logStartOffset; ; ) {
@@ -125,8 +125,8 @@ async function offsetFor(ask: Ask, { topic, partition }: ExpectedPartition, time
   return offset < 0 ? null : { offset, timestamp: found };
 }
 
-describe.each(dataDirectoryNames())('a node on the official %s directory', (name) => {
-  test('answers what the official broker answered', async () => {
+describe.each(dataDirectoryNames())("a node on Apache Kafka's %s directory", (name) => {
+  test('returns the same responses as Apache Kafka', async () => {
     const expected = readExpectedDirectory(name);
     const fileSystem = unpackDataDirectory(name, '/data');
     const nowMs = lastMetadataMs(fileSystem, '/data');
@@ -153,7 +153,7 @@ describe.each(dataDirectoryNames())('a node on the official %s directory', (name
       })),
     });
     const described = results.map(({ resourceType, configs }) => {
-      // A topic has the dynamic configs of the brokers, too.
+      // A topic also inherits the dynamic broker configs.
       const own = configs.filter(({ configSource: source }) =>
         resourceType === RESOURCE_TYPES['TOPIC']
           ? source === TOPIC_CONFIG
@@ -188,7 +188,7 @@ describe.each(dataDirectoryNames())('a node on the official %s directory', (name
         (producer) =>
           producer.topic === partition.topic &&
           producer.partition === partition.partition &&
-          // Who has long been silent is forgotten by a start.
+          // Producers that have been idle for too long expire at startup.
           (producer.currentTransactionStartOffset !== null ||
             nowMs - producer.lastTimestamp < PRODUCER_ID_EXPIRATION_MS),
       );

@@ -10,8 +10,8 @@ import { settle, topicIds, World } from './transaction-world.ts';
 
 test.each([
   { comes: 'in time', error: 'NONE', committed: 5 },
-  { comes: 'behind the end of its transaction', error: 'INVALID_TXN_STATE', committed: -1 },
-])('a commit that $comes: $error', async ({ comes, error, committed }) => {
+  { comes: 'after its transaction has ended', error: 'INVALID_TXN_STATE', committed: -1 },
+])('a commit that arrives $comes: $error', async ({ comes, error, committed }) => {
   const world = await World.open(new SimulatedDisk(), new FakeTime(), 1);
   const { transactions, groups } = world;
   const { producerId, producerEpoch } = await world.init('x');
@@ -28,7 +28,7 @@ test.each([
       addPartitions: () => Promise.reject(new Error('only newer producers add by the way')),
       verifyPartitions: async (asked) => {
         const verified = await transactions.verifyPartitions(asked);
-        // The answer is on its way to the group's coordinator.
+        // The verification result has not reached the group coordinator yet.
         if (comes !== 'in time') await end();
         return verified;
       },
@@ -42,6 +42,6 @@ test.each([
   const answer = await handler.handle(request, contextOf(4));
   expect(errorName(answer!.topics![0]!.partitions![0]!.errorCode!)).toBe(error);
   if (comes === 'in time') await end();
-  // An offset of a transaction that nobody ends would be UNSTABLE_OFFSET_COMMIT for ever.
+  // An offset in a transaction that never ends would return UNSTABLE_OFFSET_COMMIT forever.
   expect(await world.committedOffset('g')).toBe(committed);
 });

@@ -1,6 +1,6 @@
 /**
- * Each setting of a log is changed while the log is open: by its topic's config, and by the broker's own setting of that name, for
- * this broker and as the default of the cluster. What the log does before and after tells that the change was noticed.
+ * Changes each log setting while the log is open: as a topic config, as a broker config and as a cluster default. The log's behaviour
+ * before and after shows that the change took effect.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from 'vitest';
@@ -30,14 +30,14 @@ interface Scene {
   readonly log: PartitionLog;
 }
 
-/** What a log does; each time it is asked it does it anew. */
+/** Exercises the log and returns what it observed. It can be called repeatedly. */
 type Act = (scene: Scene) => Promise<unknown>;
 
 const NEVER = '9223372036854775807';
-/** All of one length: what is stored of them differs by nothing but the settings. */
+/** All values have the same length, so only the settings affect their stored size. */
 let counter = 100_000_000;
 
-/** One batch with one record; gives its error, or what was answered. */
+/** Appends a batch with one record, and returns the append result. */
 async function send(
   scene: Scene,
   options: Partial<BatchOptions> & { size?: number; key?: string; ageMs?: number } = {},
@@ -63,7 +63,7 @@ async function pause(): Promise<void> {
   for (let i = 0; i < 20; i++) await null;
 }
 
-/** How many segments more there are after these batches. */
+/** Returns the number of segments that these batches add. */
 async function rolls(scene: Scene, batches: readonly { readonly afterMs?: number; readonly size?: number }[]) {
   scene.log.roll();
   const before = scene.log.segmentCount;
@@ -74,7 +74,7 @@ async function rolls(scene: Scene, batches: readonly { readonly afterMs?: number
   return scene.log.segmentCount - before;
 }
 
-/** Does a cleaning remove the first of two records of a key? */
+/** Checks whether compaction removes the first of two records with the same key. */
 const compacts =
   (waitMs = 0): Act =>
   async (scene) => {
@@ -95,7 +95,7 @@ const expires: Act = async (scene) => {
   return scene.log.deleteOldSegments(scene.log.logEndOffset) > 0;
 };
 
-/** The size as stored of what the broker compresses. */
+/** Returns the stored size of a batch that the broker compresses. */
 const compressed: Act = async (scene) => {
   const value = Buffer.from(Array.from({ length: 4000 }, (_, i) => `${(i * 7919) % 1000},${i % 17}`).join(';'));
   const result = await send(scene, { records: [{ timestamp: scene.time.nowMs(), key: null, value }] });
@@ -104,7 +104,7 @@ const compressed: Act = async (scene) => {
 
 interface Row {
   readonly name: TopicConfigName;
-  /** Of the setting. */
+  /** The setting's values before and after the change. */
   readonly from: string;
   readonly to: string;
   /** Other settings of the topic. */
@@ -116,7 +116,7 @@ interface Row {
 
 const COMPACTED = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' };
 const FOR_EVER = { 'retention.ms': '-1' };
-/** The larger one before the change. */
+/** Any size matches, but it must be larger before the change. */
 const aSize = expect.any(Number);
 
 const rows: readonly Row[] = [
@@ -131,7 +131,7 @@ const rows: readonly Row[] = [
     act: (scene) => rolls(scene, [{}, { afterMs: 1001 }]),
   },
   {
-    // Half of it, as chance is here.
+    // The fake random source always picks half of the maximum jitter.
     ...{ name: 'segment.jitter.ms', from: '0', to: '400', beside: { 'segment.ms': '1000' }, before: 0, after: 1 },
     act: (scene) => rolls(scene, [{}, { afterMs: 900 }]),
   },
@@ -216,7 +216,7 @@ const rows: readonly Row[] = [
       return batch.compressionType(batch.attributes((await readBatches(scene.log)).at(-1)!, 0));
     },
   },
-  // 9, the default of LZ4, is its fast way; the others try harder.
+  // LZ4's default level, 9, selects its fast mode. The other levels compress harder.
   ...(
     [
       ['gzip', '1', '9'],
@@ -268,7 +268,7 @@ const rows: readonly Row[] = [
   },
 ];
 
-/** The settings as the broker has them, and the ways they change. */
+/** Holds the broker's settings, and changes them at each level. */
 class Settings {
   readonly #broker = testBrokerConfig();
   readonly #topic: Map<string, string>;
@@ -278,7 +278,7 @@ class Settings {
   constructor(topic: Readonly<Record<string, string>>) {
     this.#topic = new Map(Object.entries(topic));
     const configs = { topic: () => this.#topic };
-    // Only the topic's configs are looked at.
+    // Only the topic's configs are read.
     this.#settings = new TopicSettings(this.#broker, () => ({ configs }) as unknown as MetadataImage);
   }
 
@@ -314,7 +314,7 @@ async function open(config: LogConfig): Promise<Scene> {
 
 describe.each(rows)('$name', ({ name, from, to, beside = {}, act, before, after }) => {
   test.each<Route>(['the topic', 'this broker', 'the cluster'])(
-    'of %s takes effect on an open log, and back',
+    'of %s takes effect on an open log, and can be reverted',
     async (route) => {
       const settings = new Settings(beside);
       settings.set(route, name, from);
@@ -336,7 +336,7 @@ describe.each(rows)('$name', ({ name, from, to, beside = {}, act, before, after 
     },
   );
 
-  test('of the topic wins over that of this broker, and that over the default of the cluster', () => {
+  test("of the topic overrides the broker's, which overrides the cluster default", () => {
     const settings = new Settings(beside);
     const resolved = (route: Route, text: string | null) => {
       settings.set(route, name, text);
@@ -367,12 +367,12 @@ test('each setting of a log is in the table above', async () => {
       if (!isDeepStrictEqual(before[field], after[field])) fields.add(field);
     }
   }
-  // Of the partition's leader and of elections, not of the log.
+  // These settings belong to the partition leader and to elections, not to the log.
   const others = ['minInsyncReplicas', 'uncleanLeaderElectionEnable'];
   expect([...fields, ...others].sort()).toEqual(Object.keys(config).sort());
 });
 
-describe('a change of flush.ms counts for records that wait already', () => {
+describe('changing flush.ms while records are unsynced', () => {
   async function unsynced(flushMs: number) {
     const time = new VirtualTime();
     const { log, directory } = await openLog(new SimulatedDisk(), { flushMs }, { time });
@@ -386,7 +386,7 @@ describe('a change of flush.ms counts for records that wait already', () => {
     return { log, time, idle, isSynced };
   }
 
-  test('that were to wait for an hour, or for ever', async () => {
+  test('shortens a wait of an hour or an unlimited one', async () => {
     for (const flushMs of [3_600_000, Number.MAX_SAFE_INTEGER]) {
       const { log, isSynced } = await unsynced(flushMs);
       expect(await isSynced(1000)).toBe(false);
@@ -396,13 +396,13 @@ describe('a change of flush.ms counts for records that wait already', () => {
     }
   });
 
-  test('and with 0 they wait no longer', async () => {
+  test('to 0 syncs them at once', async () => {
     const { log, isSynced } = await unsynced(3_600_000);
     log.updateConfig({ ...log.config, flushMs: 0 });
     expect(await isSynced(0)).toBe(true);
   });
 
-  test('that are no longer to be synced; another setting changes nothing', async () => {
+  test('to the maximum cancels the sync, which changing another setting does not', async () => {
     const { log, time, idle, isSynced } = await unsynced(1000);
     log.updateConfig({ ...log.config, retentionMs: 5 });
     expect(time.scheduledCount).toBe(idle + 1);
@@ -420,7 +420,7 @@ describe('the settings of the cleaner', () => {
     | 'log.cleaner.io.buffer.size'
     | 'log.cleaner.io.max.bytes.per.second';
 
-  /** A log with something to clean each time it is asked; gives what the cleaner told its runner. */
+  /** Each call of `clean` makes the log dirty, and returns the settings that the cleaner passed to its runner. */
   async function cleaned() {
     const broker = testBrokerConfig('log.cleaner.backoff.ms=1000');
     const time = new VirtualTime();
@@ -453,7 +453,7 @@ describe('the settings of the cleaner', () => {
       }
       const afterMs = time.nowMs() - startMs;
       for (let turn = 0; turn < 20; turn++) {
-        // With a limit it takes its time.
+        // A throttled cleaning needs the clock to advance.
         time.advance(log.isCleaning ? 1 : 0);
         await pause();
       }
@@ -468,7 +468,7 @@ describe('the settings of the cleaner', () => {
     ['log.cleaner.io.buffer.load.factor', 0.5],
     ['log.cleaner.io.buffer.size', 65_536],
     ['log.cleaner.io.max.bytes.per.second', 1_000_000_000],
-  ])('%s takes effect with the next cleaning, and back', async (name, value) => {
+  ])('%s takes effect with the next cleaning, and can be reverted', async (name, value) => {
     for (const scope of ['broker', 'clusterDefault'] as const) {
       const { broker, directory, clean } = await cleaned();
       const before = await clean();

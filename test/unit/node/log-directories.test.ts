@@ -1,4 +1,4 @@
-// A node with several log directories: who lies where, what the metadata says of it, and a disk that fails.
+// Tests a node with several log directories: replica placement, directory metadata and disk failures.
 import { afterEach, describe, expect, test } from 'vitest';
 import type { FileSystem } from '../../../src/io/file-system.ts';
 import { readMetaProperties, writeMetaProperties } from '../../../src/log/directory/directory-files.ts';
@@ -22,8 +22,8 @@ afterEach(stopNodes);
 
 const folders = (disk: FileSystem, path: string) => disk.list(path).filter((name) => /^t-\d$/.test(name));
 
-describe('two directories', () => {
-  test('are formatted with an id each, and share the partitions, which a restart finds', async () => {
+describe('with two log directories', () => {
+  test('each gets an id and a share of the partitions, which survive a restart', async () => {
     const disk = newDisk();
     const first = await startNode(disk);
     const [a, b] = [readMetaProperties(disk, '/a')!, readMetaProperties(disk, '/b')!];
@@ -40,7 +40,7 @@ describe('two directories', () => {
     for (const partition of [0, 1, 2, 3]) expect(await produce(again, partition)).toBe('NONE');
   });
 
-  test('one of which fails: its partitions are offline, the others serve, until it is repaired', async () => {
+  test('a failed directory takes only its own partitions offline, until it is repaired', async () => {
     const disk = newDisk();
     const started = await startNode(disk);
     await createTopic(started, 't');
@@ -63,7 +63,7 @@ describe('two directories', () => {
     expect(await produce(repaired, onB[0]!)).toBe('NONE');
   });
 
-  test('one of which fails while its logs are opened: its partitions are offline, the others serve', async () => {
+  test('a directory that fails during log loading takes only its own partitions offline', async () => {
     const disk = newDisk();
     const before = await startNode(disk);
     await createTopic(before, 't');
@@ -77,7 +77,7 @@ describe('two directories', () => {
     expect(started.fatal).toEqual([]);
   });
 
-  test('one of which cannot be read: a search by time fails for its partitions alone', async () => {
+  test("a read error fails a timestamp lookup only for that directory's partitions", async () => {
     const disk = newDisk();
     const node = await startNode(disk);
     await createTopic(node, 't');
@@ -95,7 +95,7 @@ describe('two directories', () => {
     }
   });
 
-  test('a full disk fails what is produced, and nothing else, until there is room again', async () => {
+  test('a full disk fails only Produce requests, until space is freed', async () => {
     const disk = newDisk();
     const started = await startNode(disk);
     await createTopic(started, 't');
@@ -109,13 +109,13 @@ describe('two directories', () => {
     expect(await leaders(started)).toEqual([1, 1, 1, 1]);
     expect((await replicasOf(started, 0)).map(({ offsetLag }) => offsetLag)).toEqual([0]);
     disk.fault = null;
-    // What waited is written first, so the producer's second try is recognised.
+    // The pending batch is written first, so the producer's retry is detected as a duplicate.
     await until(async () => (await produceTo(started, 0, batch())) === 1);
     expect(await produceTo(started, 0)).toBe(2);
     expect(started.fatal).toEqual([]);
   });
 
-  test('a disk that others have filled to the last byte is named where the quorum cannot start on it', async () => {
+  test('the startup error names a full disk if that keeps the quorum from starting', async () => {
     const disk = newDisk();
     await (await startNode(disk)).node.stop();
     disk.fault = ({ kind, path }) => (kind === 'write' && path.startsWith('/a/') ? 'ENOSPC' : null);
@@ -124,7 +124,7 @@ describe('two directories', () => {
     );
   });
 
-  test('a topic that is created on a full disk is served when there is room', async () => {
+  test('a topic that is created on a full disk is served once space is freed', async () => {
     const disk = newDisk();
     const started = await startNode(disk);
     disk.fault = ({ kind, path }) => (kind === 'write' && path.includes('/t-') ? 'ENOSPC' : null);
@@ -134,13 +134,13 @@ describe('two directories', () => {
     await until(async () => (await produceTo(started, 0)) === 0);
   });
 
-  test('one of which is new and empty: it is taken into use', async () => {
+  test('a new, empty directory is formatted and used', async () => {
     const disk = newDisk();
     const first = await startNode(disk, { 'log.dirs': '/a' });
     await createTopic(first, 't');
     expect(folders(disk, '/a')).toHaveLength(4);
     await first.node.stop();
-    // Unless a directory that is not formatted is to be refused: it may be a disk that is not mounted.
+    // Without automatic formatting the directory is refused, because it may be an unmounted disk.
     await expect(startNode(disk, {}, false)).rejects.toThrow(/^\/b is not formatted/);
     const second = await startNode(disk);
     expect(readMetaProperties(disk, '/b')?.clusterId).toBe(second.node.clusterId);
@@ -148,7 +148,7 @@ describe('two directories', () => {
     expect(disk.list('/b').filter((name) => name.startsWith('more-'))).toHaveLength(4);
   });
 
-  test('the metadata log may have its own', async () => {
+  test('the metadata log may have a separate directory', async () => {
     const disk = newDisk();
     const started = await startNode(disk, { 'metadata.log.dir': '/m' });
     await createTopic(started, 't');
@@ -159,7 +159,7 @@ describe('two directories', () => {
     expect(await leaders(await startNode(disk, { 'metadata.log.dir': '/m' }))).toEqual([1, 1, 1, 1]);
   });
 
-  test('are formatted by the next start where the first one was killed', async () => {
+  test('the next start finishes formatting that a kill interrupted', async () => {
     const disk = newDisk();
     const killed: SimulatedDisk[] = [];
     disk.beforeChange = (change) => {
@@ -173,7 +173,7 @@ describe('two directories', () => {
     }
   });
 
-  test('without that of the metadata log nothing goes on', async () => {
+  test("a failure of the metadata log's directory is fatal", async () => {
     const disk = newDisk();
     const started = await startNode(disk);
     await createTopic(started, 't');
@@ -184,7 +184,7 @@ describe('two directories', () => {
     expect(started.fatal[0]!.message).toMatch(/metadata log, \/a, failed/);
   });
 
-  test('are known to the controller as soon as the metadata.version has directories (KIP-858, KIP-1066)', async () => {
+  test('the controller learns the directories once metadata.version supports them (KIP-858, KIP-1066)', async () => {
     const disk = newDisk();
     formatStorage({
       fileSystem: disk,
@@ -222,7 +222,7 @@ describe('two directories', () => {
   test.each([
     ['another cluster', { clusterId: 'AAAAAAAAAAAAAAAAAAAAAA' }, /belongs to cluster/],
     ['another node', { nodeId: 2 }, /belongs to node 2/],
-  ])('one of which belongs to %s stops the start', async (_, change, message) => {
+  ])('a directory that belongs to %s fails the start', async (_, change, message) => {
     const disk = newDisk();
     const { node } = await startNode(disk);
     await node.stop();

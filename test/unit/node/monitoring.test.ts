@@ -25,7 +25,7 @@ function newMonitoring(endpoint: { host: string; port: number } | null): Monitor
 
 afterEach(() => monitoring?.stop());
 
-test('a broker that starts, opens its logs, is fenced or stops is alive, but not ready, and says why', async () => {
+test('a broker that is starting, loading logs, fenced or stopping is live but not ready, and reports why', async () => {
   const started = newMonitoring({ host: '127.0.0.1', port: 0 });
   let fenced: string | null = 'the controller has fenced the broker';
   started.addReadiness(() => fenced);
@@ -46,7 +46,7 @@ test('a broker that starts, opens its logs, is fenced or stops is alive, but not
   expect(await ask('/readyz')).toEqual([503, 'the broker is stopping']);
 });
 
-test('a source that fails is an answer of 500, and the next scrape is as good as ever', async () => {
+test('a failing metrics source returns 500, and the next scrape succeeds', async () => {
   const started = newMonitoring({ host: '127.0.0.1', port: 0 });
   let fails = true;
   started.addSources(() => {
@@ -75,7 +75,7 @@ test('levels set by IncrementalAlterConfigs take effect at once; without a level
   const ask = async (): Promise<number> => {
     const before = lines.length;
     await connection.send({ api: 'ListGroups', version: 5 });
-    // The line of a request is written when its response has been sent: the next answer comes behind it.
+    // A request is logged after its response is sent, so the line exists once the next response arrives.
     await connection.send({ api: 'ApiVersions', version: 4 });
     return lines.slice(before).filter((line) => line === 'request: Completed request').length;
   };
@@ -97,7 +97,7 @@ test('levels set by IncrementalAlterConfigs take effect at once; without a level
   };
   const fine = [expect.objectContaining({ errorCode: 0 })];
   expect(await ask()).toBe(0);
-  // The request log starts with a level of its own, so that root at DEBUG does not bring it.
+  // The request logger starts with its own level, so that setting root to DEBUG does not enable it.
   expect(await change('root', 'DEBUG')).toEqual(fine);
   expect(await ask()).toBe(0);
   expect(await change('request', 'DEBUG')).toEqual(fine);

@@ -1,4 +1,4 @@
-// Moving a replica between the log directories of one broker: live, cancelled, slowed down, and killed in the middle.
+// Moves a replica between the log directories of one broker: under load, cancelled, throttled, and killed midway.
 import { afterEach, describe, expect, test } from 'vitest';
 import {
   createTopic,
@@ -27,7 +27,7 @@ interface FetchAnswer {
   responses: { partitions: { errorCode: number; records: Buffer | null }[] }[];
 }
 
-/** First offsets of all batches that a consumer gets. */
+/** Returns the base offsets of all batches that a consumer gets. */
 async function consumed({ ask }: StartedNode, partition: number): Promise<number[]> {
   const found: number[] = [];
   for (let offset = 0; ; ) {
@@ -53,7 +53,7 @@ async function firstOffset({ ask }: StartedNode, partition: number): Promise<num
   return listed.topics[0]!.partitions[0]!.offset;
 }
 
-/** Those of such files take as long as they do on a busy disk. */
+/** Makes syncs as slow as on a busy disk for files whose path contains `part`. */
 function slowSyncs(disk: SimulatedDisk, part: string): void {
   const open = disk.open.bind(disk);
   disk.open = (path, mode) => {
@@ -67,13 +67,13 @@ function slowSyncs(disk: SimulatedDisk, part: string): void {
 const left = (disk: SimulatedDisk, path: string) => disk.list(path).filter((name) => name.startsWith('t-0'));
 const range = (count: number) => Array.from({ length: count }, (_, index) => index);
 const big = () => batchOf(['x'.repeat(20_000)]);
-/** As much as a move copies at a time. */
+/** This batch fills one copy step of a move. */
 const huge = () => batchOf(['x'.repeat(900_000)]);
 const at = async (node: StartedNode, partition: number) =>
   (await replicasOf(node, partition)).map(({ path, isFuture }) => (isFuture ? `${path} (future)` : path));
 
 describe('a move', () => {
-  test('goes on beside appends, and ends with all of them in the other directory', async () => {
+  test('runs concurrently with appends, and ends with all records in the other directory', async () => {
     const disk = newDisk();
     const node = await startNode(disk);
     await createTopic(node, 't', { 'segment.bytes': '1048576' });
@@ -86,7 +86,7 @@ describe('a move', () => {
       expect(await produceTo(node, 0, batchOf(['y'], { ...producer, baseSequence: sequence }))).toBe(count);
       count++;
     }
-    // What the producer sent last is known to the copy, too.
+    // The copy also has the producer's latest state.
     const last = { ...producer, baseSequence: count - 101 };
     if (count > 100) expect(await produceTo(node, 0, batchOf(['y'], last))).toBe(count - 1);
     expect(await produceTo(node, 0)).toBe(count);
@@ -98,7 +98,7 @@ describe('a move', () => {
     expect(await consumed(again, 0)).toEqual(range(count + 1));
   });
 
-  test('back is a move like any other, and to where the replica is, nothing', async () => {
+  test('can be reversed, and does nothing if the replica is already in the target', async () => {
     const node = await startNode(newDisk());
     await createTopic(node, 't');
     await produceTo(node, 0);
@@ -109,7 +109,7 @@ describe('a move', () => {
     expect(await consumed(node, 0)).toEqual([0]);
   });
 
-  test('begins with the first offset that is left', async () => {
+  test('preserves the log start offset', async () => {
     const node = await startNode(newDisk());
     await createTopic(node, 't');
     await produceTo(node, 0, batchOf(['1', '2', '3', '4']));
@@ -122,7 +122,7 @@ describe('a move', () => {
     expect(await produceTo(node, 0)).toBe(5);
   });
 
-  test('is as slow as the setting says, tells how far it is, goes on after a restart, and is cancelled by moving back', async () => {
+  test('is throttled, reports its lag, resumes after a restart, and is cancelled by moving back', async () => {
     const disk = newDisk();
     const first = await startNode(disk);
     await createTopic(first, 't');
@@ -141,17 +141,17 @@ describe('a move', () => {
     expect(await produceTo(second, 0)).toBe(5);
     await moveTo(second, '/b', 0);
     await until(async () => (await replicasOf(second, 0)).some(({ isFuture, offsetLag }) => isFuture && offsetLag > 0));
-    // What is allowed now counts at once, also for a move that waits.
+    // A new rate applies at once, even to a move that is already throttled.
     await setSpeed(second, '100000000');
     await until(async () => (await at(second, 0)).join() === '/b');
     expect(await consumed(second, 0)).toEqual(range(6));
   });
 
-  test('ends, however busy a producer is', async () => {
+  test('completes however busy a producer is', async () => {
     const disk = newDisk();
     const node = await startNode(disk);
     await createTopic(node, 't');
-    // Writes of this size leave time for others.
+    // Writes of this size are asynchronous, so other work can run meanwhile.
     const large = () => batchOf(['x'.repeat(300_000)]);
     const sent = [produceTo(node, 0, large())];
     await sent[0];
@@ -164,7 +164,7 @@ describe('a move', () => {
       handle.writev = async (buffers, position) => {
         const next = produceTo({ ...node, ask: producer }, 0, large());
         sent.push(next);
-        // It waits for this write where the copy is the log already.
+        // Once the copy has replaced the log, the produce request waits for this write.
         await Promise.race([next, new Promise((resolve) => setTimeout(resolve, 100))]);
         await writev(buffers, position);
       };
@@ -176,13 +176,13 @@ describe('a move', () => {
     expect(await consumed(node, 0)).toEqual(range(sent.length));
   });
 
-  test('that ends under a read does not end the read', async () => {
+  test('that completes during a read does not fail the read', async () => {
     const disk = newDisk();
     const first = await startNode(disk, { 'log.segment.delete.delay.ms': '0' });
     await createTopic(first, 't');
     await produceTo(first, 0, big());
     await first.node.stop();
-    // The first look at a batch of this size finds its beginning, and the second one the folder gone.
+    // A batch of this size takes two reads. The first finds its beginning, and the folder is gone before the second.
     let moved = (): void => {};
     const untilMoved = new Promise<void>((resolve) => {
       moved = resolve;
@@ -210,7 +210,7 @@ describe('a move', () => {
     expect((await fetched).responses[0]!.partitions[0]).toMatchObject({ errorCode: 0, records: expect.any(Buffer) });
   });
 
-  test('of a partition that is deleted in the middle leaves nothing', async () => {
+  test('of a partition that is deleted midway leaves nothing behind', async () => {
     const disk = newDisk();
     const node = await startNode(disk);
     await createTopic(node, 't');
@@ -223,7 +223,7 @@ describe('a move', () => {
     expect(left).toEqual([expect.stringMatching(/-delete$/), expect.stringMatching(/-delete$/)]);
   });
 
-  test('of a log that is to be compacted is not met by the cleaner before the copy has its place', async () => {
+  test('of a compacted log keeps the cleaner away until the copy is renamed', async () => {
     const disk = newDisk();
     const node = await startNode(disk, { 'log.cleaner.backoff.ms': '1' });
     await createTopic(node, 't', { 'min.cleanable.dirty.ratio': '0', 'segment.bytes': '1048576' });
@@ -237,7 +237,7 @@ describe('a move', () => {
     const configs = [{ name: 'cleanup.policy', configOperation: 0, value: 'compact' }];
     await node.ask('IncrementalAlterConfigs', 1, { resources: [{ resourceType: 2, resourceName: 't', configs }] });
     await setSpeed(node, '100000000');
-    // Something is left to be synced between the switch and the rename.
+    // This leaves unsynced data between the switch and the rename.
     while (!disk.exists('/b/t-0')) expect(await produceTo(node, 0, keyed(1))).toBe(count++);
     expect(await produceTo(node, 0, keyed(1))).toBe(count);
     expect(await at(node, 0)).toEqual(['/b']);
@@ -256,16 +256,16 @@ describe('a move', () => {
   });
 });
 
-describe('a move and a full disk', () => {
+describe('a move with a full disk', () => {
   const large = () => batchOf(['x'.repeat(10_000)]);
-  /** Only small writes find room there. */
+  /** Only small writes to the folder succeed. */
   const fill = (disk: SimulatedDisk, folder: string) => {
     disk.fault = ({ kind, path, bytes }) =>
       kind === 'write' && path.startsWith(folder) && bytes > 5000 ? 'ENOSPC' : null;
   };
   const deleted = expect.stringMatching(/-delete$/);
 
-  test('away from it makes room, takes along what waited, and does not hold the stop', async () => {
+  test('as its source frees space, carries over pending writes, and does not block shutdown', async () => {
     const disk = newDisk();
     const node = await startNode(disk);
     await createTopic(node, 't');
@@ -284,7 +284,7 @@ describe('a move and a full disk', () => {
     expect(await consumed(again, 0)).toEqual([0, 1, 2]);
   });
 
-  test('away from it and back loses nothing that was acknowledged, wherever it is killed', async () => {
+  test('as its source loses no acknowledged record, wherever the broker is killed', async () => {
     const disk = newDisk();
     const node = await startNode(disk);
     await createTopic(node, 't');
@@ -323,7 +323,7 @@ describe('a move and a full disk', () => {
     }
   });
 
-  test('leaves the last room to others', async () => {
+  test('as its target leaves the last free space to other writes', async () => {
     const disk = newDisk();
     const node = await startNode(disk);
     await createTopic(node, 't');
@@ -339,7 +339,7 @@ describe('a move and a full disk', () => {
     expect(await consumed(node, 0)).toEqual([0, 1, 2]);
   });
 
-  test('to it waits, does not hold the stop, and goes on with the next run', async () => {
+  test('as its target waits, does not block shutdown, and resumes after a restart', async () => {
     const disk = newDisk();
     const node = await startNode(disk);
     await createTopic(node, 't');
@@ -355,7 +355,7 @@ describe('a move and a full disk', () => {
     expect(await consumed(again, 0)).toEqual([0, 1, 2, 3]);
   });
 
-  /** What is produced between the sync of the copy and the switch finds no room there. */
+  /** The target has no space for the records produced between the sync of the copy and the switch. */
   const fullAtSwitch = async () => {
     const disk = newDisk();
     const node = await startNode(disk);
@@ -382,7 +382,7 @@ describe('a move and a full disk', () => {
     return { disk, node };
   };
 
-  test('that is full in the moment of the switch waits, and loses nothing by a kill or another wish', async () => {
+  test('at the switch waits, and loses nothing to a kill or another move request', async () => {
     const { disk, node } = await fullAtSwitch();
     expect(await moveTo(node, '/a', 0)).toBe('NONE');
     const again = await startNode(disk.crashClone('kill'));
@@ -394,7 +394,7 @@ describe('a move and a full disk', () => {
     expect(node.fatal).toEqual([]);
   });
 
-  test('that is full in the moment of the switch does not hold the stop', async () => {
+  test('at the switch does not block shutdown', async () => {
     const { disk, node } = await fullAtSwitch();
     await node.node.stop();
     disk.fault = null;
@@ -404,7 +404,7 @@ describe('a move and a full disk', () => {
     expect(disk.exists('/a/t-0')).toBe(false);
   });
 
-  test('ends also when no file handle is left for the rename to be synced', async () => {
+  test('completes even if no file descriptor is left to sync the rename', async () => {
     const disk = newDisk();
     const node = await startNode(disk);
     await createTopic(node, 't');
@@ -423,7 +423,7 @@ describe('a move and a full disk', () => {
     disk.fault = null;
   });
 
-  test('does not keep what is left of a deleted topic for the next one of its name', async () => {
+  test("does not pass a deleted topic's data on to a new topic with the same name", async () => {
     const { disk, node } = await fullAtSwitch();
     await node.ask('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 30_000 });
     disk.fault = null;
@@ -433,20 +433,20 @@ describe('a move and a full disk', () => {
   });
 });
 
-describe('what cannot be moved', () => {
+describe('a move request that cannot be carried out', () => {
   test.each([
     ['to a directory that is not configured', '/c', 0, 't', 'LOG_DIR_NOT_FOUND'],
     ['to a path that is not absolute', 'a', 0, 't', 'LOG_DIR_NOT_FOUND'],
-    ['a topic that is not there', '/b', 0, 'missing', 'UNKNOWN_TOPIC_OR_PARTITION'],
-    ['a partition that is not there', '/b', 9, 't', 'UNKNOWN_TOPIC_OR_PARTITION'],
-    ['a topic whose name leaves no room', '/b', 0, 'n'.repeat(249), 'INVALID_TOPIC_EXCEPTION'],
+    ['for an unknown topic', '/b', 0, 'missing', 'UNKNOWN_TOPIC_OR_PARTITION'],
+    ['for an unknown partition', '/b', 9, 't', 'UNKNOWN_TOPIC_OR_PARTITION'],
+    ['for a topic whose name is too long for the future folder', '/b', 0, 'n'.repeat(249), 'INVALID_TOPIC_EXCEPTION'],
   ])('%s', async (_, path, partition, topic, error) => {
     const node = await startNode(newDisk());
     await createTopic(node, 't');
     expect(await moveTo(node, path, partition, topic)).toBe(error);
   });
 
-  test('a partition that comes later is created there', async () => {
+  test('for a missing partition sets the directory in which it is later created', async () => {
     const node = await startNode(newDisk());
     for (const partition of range(4)) expect(await moveTo(node, '/b', partition)).toBe('UNKNOWN_TOPIC_OR_PARTITION');
     await createTopic(node, 't');
@@ -454,7 +454,7 @@ describe('what cannot be moved', () => {
   });
 });
 
-test('a move that is killed at any point loses nothing that was acknowledged', async () => {
+test('a move that is killed at any point loses no acknowledged record', async () => {
   const disk = new SimulatedDisk();
   const node = await startNode(disk);
   await createTopic(node, 't');
@@ -471,7 +471,7 @@ test('a move that is killed at any point loses nothing that was acknowledged', a
   }
   await node.node.stop();
   disk.beforeChange = null;
-  // Every rename, and some of the rest.
+  // Test every rename, and a sample of the other crash points.
   const every = Math.ceil(points.length / 10);
   const chosen = points.filter(({ before }, index) => index % every === 0 || /^rename \/[ab]\/t-0/.test(before));
   expect(chosen.length).toBeGreaterThan(5);
@@ -485,7 +485,7 @@ test('a move that is killed at any point loses nothing that was acknowledged', a
   }
 });
 
-test('a move that is killed at any point brings nothing back that was deleted', async () => {
+test('a move that is killed at any point does not restore deleted records', async () => {
   const disk = new SimulatedDisk();
   const node = await startNode(disk);
   await createTopic(node, 't');
@@ -503,7 +503,7 @@ test('a move that is killed at any point brings nothing back that was deleted', 
   for (const point of points) {
     const again = await startNode(point.disk);
     expect(await firstOffset(again, 0), point.before).toBe(2);
-    // Where the log lies now it is known, too.
+    // The log's current directory has the log start offset too.
     const later = await startNode(point.disk.crashClone('kill'));
     expect(await firstOffset(later, 0), point.before).toBe(2);
     await again.node.stop();

@@ -1,4 +1,4 @@
-// Nodes by their roles: which ports they open, and what answers there.
+// Checks which ports a node opens for each role, and which APIs it serves there.
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../../../src/base/system.ts';
@@ -72,7 +72,7 @@ const combined = `
 `;
 
 describe('a node that is broker and controller', () => {
-  test('answers as a controller on its controller listener', async () => {
+  test('responds as a controller on its controller listener', async () => {
     const node = await start(combined);
     const [brokerAddress, controllerAddress] = [node.bootstrapServers, node.boundAddresses[0]!];
     expect(node.boundAddresses).toHaveLength(2);
@@ -103,7 +103,7 @@ describe('a node that is broker and controller', () => {
     expect(ofController.apis.has(0)).toBe(false);
   });
 
-  test('another controller registers with it', async () => {
+  test('accepts the registration of another controller', async () => {
     const node = await start(combined);
     const controller = clientOf(node.boundAddresses[0]!);
     const answer = await controller.send(registrations, {
@@ -120,7 +120,7 @@ describe('a node that is broker and controller', () => {
   });
 });
 
-test('a broker that finds no active controller in its time gives up, and says what there should be', async () => {
+test('a broker that finds no active controller in time gives up, and reports what it expected', async () => {
   const start = Node.start({
     config: loadNodeConfig({
       file: `
@@ -143,7 +143,7 @@ test('a broker that finds no active controller in its time gives up, and says wh
   );
 });
 
-test('a broker that is still starting refuses clients, who then ask another one', async () => {
+test('a broker that is still starting refuses clients, so that they try another one', async () => {
   const [port] = await new FreePorts(systemRandom).take(1);
   let outcome = Promise.resolve('never tried');
   const start = Node.start({
@@ -184,14 +184,14 @@ const controllerAlone = `
   controller.quorum.bootstrap.servers=127.0.0.1:1
 `;
 
-test('a controller alone opens its listener and nothing else', async () => {
+test('a controller-only node opens only its controller listener', async () => {
   const node = await start(controllerAlone);
   expect(node.boundAddresses).toEqual([node.bootstrapServers]);
   const { body } = await clientOf(node.bootstrapServers).send(describeClusters, { body: { endpointType: 2 } });
   expect(body).toMatchObject({ errorCode: 0, controllerId: 3 });
 });
 
-test('a controller alone changes and describes its settings and its log levels', async () => {
+test('a controller-only node alters and describes its configs and log levels', async () => {
   const controller = clientOf((await start(controllerAlone)).bootstrapServers);
   const change = (resourceType: number, resourceName: string, name: string, value: string) => ({
     resourceType,
@@ -227,7 +227,7 @@ test('a controller alone changes and describes its settings and its log levels',
   );
 });
 
-test('the heartbeats of a broker do not wait for what its clients asked of the controller', async () => {
+test("a broker's heartbeats are not blocked by requests that it forwards to the controller", async () => {
   let controller!: Controller;
   const observer = {
     quorumOpened: (quorum: { readonly controller: Controller }) => {
@@ -247,7 +247,7 @@ test('the heartbeats of a broker do not wait for what its clients asked of the c
     `,
     { clusterId },
   );
-  // Not answered before the next heartbeat.
+  // The request does not complete before the next heartbeat.
   vi.spyOn(controller, 'createTopics').mockImplementation(
     () =>
       new Promise((resolve) => {

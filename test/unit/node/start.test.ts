@@ -1,5 +1,5 @@
-// What may happen to a node while it starts: a directory that is no broker's, disks that fail, a cluster that goes on meanwhile. A start that
-// fails says why, and leaves nothing behind that would keep a process from ending.
+// Covers what can happen while a node starts: a directory that is not a broker's, failing disks, and concurrent metadata changes. A failed
+// start reports why, and leaks nothing that would keep the process alive.
 import { afterEach, expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { systemRandom } from '../../../src/base/system.ts';
@@ -16,7 +16,7 @@ import { connectTo, createTopic, newDisk, produce, startNode, stopNodes } from '
 import type { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { until } from '../../support/until.ts';
 
-/** A start has over a hundred operations on the disk. */
+/** A start performs over a hundred disk operations, so only a sample of them is failed. */
 const EVERY_POINT = 7;
 
 const nodes: Node[] = [];
@@ -26,7 +26,7 @@ afterEach(async () => {
   for (const node of nodes.splice(0)) await node.stop();
 });
 
-/** The machine, and what of it is in use: timers and ports. */
+/** Wraps the real platform, and tracks the timers and ports in use. */
 function watchedPlatform(): { readonly platform: Platform; readonly used: ReadonlySet<string> } {
   const used = new Set<string>();
   let count = 0;
@@ -77,7 +77,7 @@ function startOn(fileSystem: SimulatedDisk, options: Partial<NodeOptions> = {}):
   });
 }
 
-test('the directory of a cluster is not taken for that of a broker, nor its brokers for partitions', async () => {
+test("a cluster's directory is not mistaken for a broker's, nor its broker folders for partitions", async () => {
   const disk = newDisk();
   disk.makeDirectory('/a/broker-1/t-0');
   disk.writeFile('/a/cluster.json', '{}');
@@ -85,7 +85,7 @@ test('the directory of a cluster is not taken for that of a broker, nor its brok
   expect(disk.list('/a')).toEqual(['broker-1', 'cluster.json']);
 });
 
-test('a broker of a cluster that cannot create its topics leaves the cluster, and nothing behind', async () => {
+test('a broker that cannot create its startup topics leaves the cluster and leaks no timer or socket', async () => {
   const [port] = await new FreePorts(systemRandom).take(1);
   const others = `
     controller.listener.names=CTRL
@@ -110,7 +110,7 @@ test('a broker of a cluster that cannot create its topics leaves the cluster, an
   await until(async () => used.size === 0);
 });
 
-test('a disk that fails at any point is named, and nothing is left behind', async () => {
+test('a disk error at any point of the start is reported, and leaks no timer or socket', async () => {
   const disk = newDisk();
   const before = await startNode(disk, { 'log.dirs': '/a' });
   await createTopic(before, 't');
@@ -132,7 +132,7 @@ test('a disk that fails at any point is named, and nothing is left behind', asyn
   expect([...outcomes].sort()).toEqual(['Node', 'StartError']);
 });
 
-test('a start that comes to nothing does not make the last stop an unclean one', async () => {
+test('a failed start keeps the clean shutdown marker', async () => {
   const disk = newDisk();
   await (await startOn(disk)).stop();
   const marker = () => disk.readFile('/a/.kafka_cleanshutdown').toString();
@@ -147,7 +147,7 @@ test('a start that comes to nothing does not make the last stop an unclean one',
   expect(marker()).toBe(left);
 });
 
-test('what changes while the logs are opened counts: a deleted topic is gone, a changed setting holds', async () => {
+test('a topic deletion and a config change during log loading both take effect', async () => {
   const disk = newDisk();
   const before = await startNode(disk, { 'log.dirs': '/a' });
   await createTopic(before, 'deleted');
@@ -172,7 +172,7 @@ test('what changes while the logs are opened counts: a deleted topic is gone, a 
     },
     platform: {
       ...systemPlatform,
-      // The opening of logs takes so long that it gives way, and comes back when the change is there.
+      // Log loading appears so slow that it yields, and it resumes after the change is applied.
       clock: { ...clock, monotonicMs: () => clock.monotonicMs() + (change === null ? 0 : 1000) },
       timer: {
         schedule(delayMs, action) {
@@ -196,7 +196,7 @@ async function changeTopics({ controller, image }: MetadataQuorum): Promise<void
   await controller.incrementalAlterConfigs(resources, { validateOnly: false });
 }
 
-test('a stop answers consumers that wait for records', async () => {
+test('shutdown completes the fetches that are waiting for records', async () => {
   let broker: BrokerParts | null = null;
   const node = await startOn(newDisk(), {
     observer: {
@@ -212,6 +212,6 @@ test('a stop answers consumers that wait for records', async () => {
   const answer = ask('Fetch', 11, { maxWaitMs: 2 ** 31 - 1, minBytes: 1, sessionEpoch: -1, topics });
   await until(async () => broker!.partitions.waitingFetchCount === 1);
   await node.stop();
-  // Cut off otherwise.
+  // Otherwise the connection would be closed without a response.
   await expect(answer).resolves.toMatchObject({ errorCode: 0, responses: [{ partitions: [{ errorCode: 0 }] }] });
 });

@@ -1,7 +1,8 @@
 /**
- * Three transactional producers at random, seeded, two of transaction.version 2 and one older: they write records and offsets, commit,
- * abort, fall silent, are fenced by another instance; time passes; the broker dies behind a random write and another one opens what is
- * on the disk. Nothing committed is lost, nothing aborted is seen, records and offsets go together, and no transaction hangs.
+ * Runs three transactional producers with seeded random actions, two on transaction.version 2 and one older. They write records and
+ * offsets, commit, abort, go idle, and are fenced by new instances. Time passes, and the broker crashes after a random write and restarts
+ * from its disk. Committed data must survive, aborted data must stay invisible, records and offsets must commit atomically, and no
+ * transaction may hang.
  */
 import { expect, test } from 'vitest';
 import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
@@ -19,7 +20,7 @@ function randomOf(seed: number): (below: number) => number {
   };
 }
 
-/** 'unknown': the broker died before it answered; the log tells which of the two it became. */
+/** 'unknown' means that the broker died before it responded. The log then shows whether it committed or aborted. */
 type Fate = 'open' | 'committed' | 'aborted' | 'unknown';
 
 interface Transaction {
@@ -47,7 +48,7 @@ class Model {
   #world!: World;
   #time = new FakeTime();
   #leaderEpoch = 0;
-  /** Writes until the disk is copied as it is, for the broker to die there. */
+  /** The number of writes until the disk is copied to simulate a crash. */
   #writesLeft = Number.POSITIVE_INFINITY;
   #copy: SimulatedDisk | null = null;
   #lastNumber = 0;
@@ -94,7 +95,7 @@ class Model {
     else await this.#init(client);
   }
 
-  /** Another instance of the producer: whatever the one before had open is aborted. */
+  /** Starts a new instance of the producer, which aborts the previous instance's open transaction. */
   async #init(client: Client): Promise<void> {
     for (let attempt = 0; attempt < 50; attempt++) {
       const { error, producerId, producerEpoch } = await this.#answer(this.#world.init(client.transactionalId));
@@ -139,7 +140,7 @@ class Model {
         next = { ...producer, producerId: result.producerId, producerEpoch: result.producerEpoch };
       return result.error;
     });
-    // What it came to is not known if the broker dies before the answer.
+    // The outcome is unknown if the broker dies before it responds.
     if (this.#copy !== null) {
       this.#close(client, committed ? 'unknown' : 'aborted');
       return;
@@ -163,7 +164,7 @@ class Model {
     client.open = null;
   }
 
-  /** Its transaction took too long, and the coordinator has aborted it. */
+  /** The transaction timed out, and the coordinator has aborted it. */
   async #fenced(client: Client, error: string): Promise<void> {
     if (this.#copy === null)
       expect(['INVALID_PRODUCER_EPOCH', 'PRODUCER_FENCED', 'INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE']).toContain(
@@ -172,7 +173,7 @@ class Model {
     client.producer = null;
   }
 
-  /** The broker dies where the disk was copied, or now; whoever had no answer by then does not know. */
+  /** Crashes the broker at the point where the disk was copied, or now. Clients without a response by then do not know their outcome. */
   async #die(): Promise<void> {
     this.crashes++;
     this.#files = this.#copy ?? this.#files.crashClone('kill');
@@ -184,7 +185,7 @@ class Model {
     await this.settle();
   }
 
-  /** Everybody starts again, so nothing is open; then the log says exactly what the model does. */
+  /** Restarts every producer, so that no transaction is open. The log must then match the model exactly. */
   async settle(): Promise<void> {
     for (const client of this.clients) await this.#init(client);
     await settle();
@@ -209,7 +210,7 @@ class Model {
     expect(this.#world.unstable()).toBe(0);
   }
 
-  /** What a read_committed consumer sees: no value twice, none of a transaction that was not committed, and none goes again. */
+  /** A read_committed consumer must see no duplicate and no uncommitted value, and no value may disappear later. */
   async #checkNothingWrongSeen(): Promise<readonly string[]> {
     await settle();
     const values = await this.#world.readCommitted();
@@ -223,7 +224,7 @@ class Model {
     return values;
   }
 
-  /** Lets time pass while it is waited for: what backs off has to come again. */
+  /** Advances the clock while waiting, so that retries with a backoff can run. */
   async #answer<T>(promise: Promise<T>): Promise<T> {
     let done = false;
     void promise.finally(() => {
@@ -254,12 +255,15 @@ class Model {
   }
 }
 
-test.each(Array.from({ length: SEEDS }, (_, seed) => seed))('transactions at random, seed %i', async (seed) => {
-  const model = new Model(seed);
-  await model.open();
-  for (let step = 0; step < STEPS; step++) await model.step();
-  await model.settle();
-  expect(model.crashes).toBeGreaterThan(0);
-  const fates = model.clients.flatMap(({ transactions }) => transactions.map(({ fate }) => fate));
-  expect(new Set(fates)).toEqual(new Set(['committed', 'aborted']));
-});
+test.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
+  'random transactions match the model with seed %i',
+  async (seed) => {
+    const model = new Model(seed);
+    await model.open();
+    for (let step = 0; step < STEPS; step++) await model.step();
+    await model.settle();
+    expect(model.crashes).toBeGreaterThan(0);
+    const fates = model.clients.flatMap(({ transactions }) => transactions.map(({ fate }) => fate));
+    expect(new Set(fates)).toEqual(new Set(['committed', 'aborted']));
+  },
+);

@@ -1,6 +1,6 @@
 /**
- * Transactions over real logs, with both coordinators, killed behind every single write to a file: what was committed is
- * there, what was aborted is never seen, and nothing hangs.
+ * Runs transactions on real logs with both coordinators, and crashes after every file write. Committed data must survive, aborted data must
+ * stay invisible, and no transaction may hang.
  */
 
 import { expect, test } from 'vitest';
@@ -10,12 +10,12 @@ import { type Producer, settle, World, watched } from './transaction-world.ts';
 
 interface Crash {
   readonly files: SimulatedDisk;
-  /** What had been answered by then. */
+  /** The progress that had been acknowledged at the time of the crash. */
   readonly committed: number;
   readonly asked: number;
 }
 
-test('a crash behind any write loses nothing committed, shows nothing aborted, and leaves nothing hanging', async () => {
+test('a crash after any write loses no committed data, exposes no aborted data, and leaves no hanging transaction', async () => {
   const crashes: Crash[] = [];
   const time = new FakeTime();
   const files = new SimulatedDisk();
@@ -45,7 +45,7 @@ test('a crash behind any write loses nothing committed, shows nothing aborted, a
   for (const crash of crashes) {
     const later = new FakeTime();
     const after = await World.open(crash.files, later, 2);
-    // Past the timeout of whatever was open, and the search for it.
+    // Advance past the timeout of any open transaction, and past the periodic check for it.
     for (let seconds = 0; seconds < 80; seconds += 10) {
       later.advance(10_000);
       await settle();

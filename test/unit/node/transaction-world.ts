@@ -1,4 +1,4 @@
-/** Transactions over real logs, with both coordinators, as a broker joins them; on virtual time and a simulated disk. */
+/** Wires both coordinators to real logs as a broker does, on virtual time and a simulated disk. */
 import { ProduceVerification } from '../../../src/apis/produce/produce-verification.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { ZERO_UUID } from '../../../src/base/uuid.ts';
@@ -32,16 +32,16 @@ export interface Producer {
   readonly transactionalId: string;
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** 2 adds partitions by the way and gets a new epoch with each end; 1 does neither (before KIP-890). */
+  /** Version 2 adds partitions implicitly and bumps the epoch after each transaction. Version 1 (before KIP-890) does neither. */
   readonly version: 1 | 2;
 }
 
-/** Lets writes finish and everything that waits for them run. */
+/** Lets pending writes finish and their continuations run. */
 export async function settle(): Promise<void> {
   for (let turn = 0; turn < 12; turn++) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** The same files, telling of each write that has happened. */
+/** Wraps the disk so that `onWrite` is called after each write. */
 export function watched(files: SimulatedDisk, onWrite: () => void): FileSystem {
   return new Proxy(files, {
     get(target, name) {
@@ -240,7 +240,7 @@ export class World {
     return this.transactions.endTransaction({ ...producer, committed, clientTransactionVersion: version });
   }
 
-  /** What a read_committed consumer makes of the log. */
+  /** Returns the values that a read_committed consumer sees. */
   async readCommitted(): Promise<string[]> {
     const asked = { topic: 't', topicId: topicIds.t, partition: 0, fetchOffset: 0, partitionMaxBytes: 1e7 };
     const [result] = await this.partitions.fetch({

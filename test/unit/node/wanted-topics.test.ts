@@ -1,4 +1,4 @@
-// Topics that are wanted at the start, while controllers come and go.
+// Creates the startup topics while the controller may be unavailable.
 import { expect, test } from 'vitest';
 import { parseTopicSpec } from '../../../src/config/sources/topic-spec.ts';
 import { createWantedTopics } from '../../../src/node/wanted-topics.ts';
@@ -7,7 +7,7 @@ import { FakeTime, outcome, settle } from '../replication/fakes.ts';
 
 type Answer = ErrorName | Error;
 
-/** A controller that gives these answers, and the last one from then on. */
+/** The fake controller returns these responses in order, and then repeats the last one. */
 function wanting(...answers: readonly [Answer, ...Answer[]]) {
   const time = new FakeTime();
   const asked: string[] = [];
@@ -21,7 +21,7 @@ function wanting(...answers: readonly [Answer, ...Answer[]]) {
   return { time, asked, done: createWantedTopics({ createTopics }, wanted, { clock: time, timer: time }) };
 }
 
-test('they are asked for again while no controller can decide', async () => {
+test('creation is retried while there is no active controller', async () => {
   const { time, asked, done } = wanting('NOT_CONTROLLER', new KafkaError('REQUEST_TIMED_OUT'), 'NONE');
   for (let times = 0; times < 2; times++) {
     await settle();
@@ -32,17 +32,17 @@ test('they are asked for again while no controller can decide', async () => {
   expect(asked).toEqual(['a,b', 'a,b', 'a,b']);
 });
 
-test('those that are there already are none the worse', async () => {
+test('a topic that already exists is not an error', async () => {
   await wanting('TOPIC_ALREADY_EXISTS').done;
 });
 
-test('what will not get better is told at once', async () => {
+test('a non-retriable error is reported at once', async () => {
   const { asked, done } = wanting('INVALID_REPLICATION_FACTOR');
   await expect(done).rejects.toThrow('topic a cannot be created: INVALID_REPLICATION_FACTOR');
   expect(asked).toHaveLength(1);
 });
 
-test('nobody waits for a controller for ever', async () => {
+test('the wait for a controller times out', async () => {
   const { time, done } = wanting('NOT_CONTROLLER');
   const told = expect(done).rejects.toThrow('topic a cannot be created: NOT_CONTROLLER');
   for (let times = 0; times < 151; times++) {
