@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { scripts } from './cases/index.ts';
 import { threeBrokerScripts } from './cases/three-brokers.ts';
 import type { Outcome } from './run-scripts.ts';
-import { capabilities, listed, type ToolScript } from './tool-script.ts';
+import { listed, type ToolScript } from './tool-script.ts';
 
 export interface Recorded {
   readonly name: string;
-  readonly outcome: 'equal' | 'listed' | 'waiting';
+  readonly outcome: 'equal' | 'listed';
   /** Of the script as it was run. */
   readonly fingerprint: string;
 }
@@ -22,11 +22,22 @@ export interface ExpectedScript {
   readonly outcome: Outcome;
 }
 
-export const clusterExpectedPath = join(import.meta.dirname, 'cluster-expected.json');
+export const RECORD_TOOLS = 'OTTLA_RECORD=1 npx vitest run test/compat/tools/tools.test.ts';
+export const RECORD_CLUSTER = 'OTTLA_RECORD=1 npx vitest run test/compat/tools/cluster-recording.test.ts';
+
+const clusterExpectedPath = join(import.meta.dirname, 'cluster-expected.json');
 
 export function readClusterExpected(): ExpectedScript[] {
   if (!existsSync(clusterExpectedPath)) return [];
   return JSON.parse(readFileSync(clusterExpectedPath, 'utf8')) as ExpectedScript[];
+}
+
+/** Stores the output of one script, and drops the recordings of scripts that no longer exist. */
+export function recordCluster(script: ToolScript, outcome: Outcome): void {
+  const known = new Map(readClusterExpected().map((expected) => [expected.name, expected]));
+  known.set(script.name, { name: script.name, fingerprint: fingerprint(script), outcome });
+  const all = threeBrokerScripts.flatMap(({ name }) => known.get(name) ?? []);
+  writeFileSync(clusterExpectedPath, `${JSON.stringify(all, null, 2)}\n`);
 }
 
 const resultsPath = join(import.meta.dirname, 'results.json');
@@ -37,16 +48,14 @@ export function fingerprint(script: ToolScript): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 12);
 }
 
-export function readResults(): Recorded[] {
+function readResults(): Recorded[] {
   return existsSync(resultsPath) ? (JSON.parse(readFileSync(resultsPath, 'utf8')) as Recorded[]) : [];
 }
 
-/** Notes what a run found; what it did not run stays as it was, and what is no script any more goes. */
-export function record(found: readonly { readonly script: ToolScript; readonly outcome: Recorded['outcome'] }[]): void {
+/** Stores the result of one script, and drops the results of scripts that no longer exist. */
+export function record(script: ToolScript, outcome: Recorded['outcome']): void {
   const results = new Map(readResults().map((result) => [result.name, result]));
-  for (const { script, outcome } of found) {
-    results.set(script.name, { name: script.name, outcome, fingerprint: fingerprint(script) });
-  }
+  results.set(script.name, { name: script.name, outcome, fingerprint: fingerprint(script) });
   const lines = scripts.flatMap(({ name }) => (results.has(name) ? [`  ${lineOf(results.get(name)!)}`] : []));
   writeFileSync(resultsPath, `[\n${lines.join(',\n')}\n]\n`);
 }
@@ -57,68 +66,52 @@ function lineOf(result: Recorded): string {
   return `{ ${fields.join(', ')} }`;
 }
 
-/** Throws, with a sentence, where the recorded run is not of these scripts. */
+/** Throws if a script has changed since its result was recorded. */
 export function renderTools(): string {
   const results = new Map(readResults().map((result) => [result.name, result]));
-  const tools = [...new Set(scripts.map(({ tool }) => tool))].sort();
-  const rows = tools.map((tool) => {
-    const own = scripts.filter((script) => script.tool === tool);
-    const outcomes = own.map((script) => {
-      const result = results.get(script.name);
-      if (result?.fingerprint !== fingerprint(script))
-        throw new Error(`${script.name} has changed: npm run test:tools`);
-      return { script, outcome: result.outcome };
-    });
-    const of = (outcome: Recorded['outcome']): ToolScript[] =>
-      outcomes.filter((each) => each.outcome === outcome).map(({ script }) => script);
-    const calls = own.reduce((sum, { steps }) => sum + steps.filter(({ setup }) => !setup).length, 0);
-    const waiting = of('waiting');
-    const compared = own.length - waiting.length;
-    const works = compared === 0 ? 'not yet' : waiting.length === 0 ? 'yes' : 'partly';
-    const differences = of('listed').map(
-      ({ name }) => listed.find(({ script }) => script === name)?.documented ?? name,
-    );
-    const awaited = [...new Set(waiting.map(({ waits }) => waits))].map(
-      (capability) =>
-        `${capability}: ${waiting
-          .filter(({ waits }) => waits === capability)
-          .map(({ name }) => name)
-          .join(', ')}`,
-    );
-    return `| \`${tool}\` | ${works} | ${own.length} (${calls}) | ${of('equal').length} | ${differences.join('; ')} | ${awaited.join('; ')} |`;
-  });
-  const missing = Object.entries(capabilities).flatMap(([capability, isThere]) => (isThere ? [] : [capability]));
-  const aboutWaiting =
-    missing.length === 0
-      ? ''
-      : ` A script that needs a missing feature (${missing.join(', ')}) runs only against Apache Kafka, and is listed as waiting.`;
-  const total = (outcome: Recorded['outcome']): number =>
-    [...results.values()].filter((each) => each.outcome === outcome).length;
-  return [
-    '# Official tools',
-    'This page is generated by `npm run test:tools` from the scripts in `test/compat/tools`.',
-    `Each script calls the unmodified tools of Apache Kafka 4.4.0 with valid and invalid arguments, against both Apache Kafka and Ottla. The output and exit codes
-must match after ids, times and addresses are removed.${aboutWaiting} \`test/compat/java\` has further comparisons for the most used tools.`,
-    `${results.size} scripts: ${total('equal')} equal, ${total('listed')} with listed differences, ${total('waiting')} waiting.`,
-    [
-      '| tool | works | scripts (calls) | equal | differences | waiting for |',
-      '| --- | --- | --- | --- | --- | --- |',
-      ...rows,
-    ].join('\n'),
-    '## Against three brokers',
-    `The scripts in \`test/compat/tools/cases/three-brokers.ts\` run against three nodes that are each a broker and a controller, and stop and restart nodes as they go.
-The expected output was recorded from three Apache Kafka nodes with the same settings, by \`npm run record:cluster-tools\`.`,
-    ['| tool | scripts (calls) |', '| --- | --- |', ...threeBrokerRows()].join('\n'),
-  ]
-    .join('\n\n')
-    .concat('\n');
+  const changed = scripts.filter((script) => results.get(script.name)?.fingerprint !== fingerprint(script));
+  if (changed.length > 0) {
+    throw new Error(`No result is recorded for ${changed.map(({ name }) => name).join(', ')}. Run: ${RECORD_TOOLS}`);
+  }
+  const countEqual = (own: readonly ToolScript[]): number =>
+    own.filter(({ name }) => results.get(name)?.outcome === 'equal').length;
+  const differences = (own: readonly ToolScript[]): string =>
+    listed
+      .filter(({ script }) => own.some(({ name }) => name === script))
+      .map(({ documented }) => documented)
+      .join('; ');
+  const rows = rowsByTool(scripts, (own) => ` ${countEqual(own)} | ${differences(own)} |`);
+  return `# Official tools
+
+This page is generated from the scripts in \`test/compat/tools\` by \`${RECORD_TOOLS}\`.
+
+Each script calls the unmodified tools of Apache Kafka 4.4.0 with valid and invalid arguments, against both Apache Kafka and Ottla. The output and exit codes
+must match after ids, times and addresses are removed. Comparisons that need a live group member, raw requests or a scan of the data directory are code in
+\`test/compat/tools/suites\` and are not counted below. They include \`kafka-share-groups\` and \`kafka-streams-groups\`.
+
+${scripts.length} scripts: ${countEqual(scripts)} equal, ${scripts.length - countEqual(scripts)} with listed differences.
+
+| tool | scripts (calls) | equal | differences |
+| --- | --- | --- | --- |
+${rows}
+
+## Against three brokers
+
+The scripts in \`test/compat/tools/cases/three-brokers.ts\` run against three nodes that are each a broker and a controller, and stop and restart nodes as they go.
+The expected output was recorded from three Apache Kafka nodes with the same settings, by \`${RECORD_CLUSTER}\`.
+Without the variable, that test checks the recording against live Apache Kafka nodes.
+
+| tool | scripts (calls) |
+| --- | --- |
+${rowsByTool(threeBrokerScripts, () => '')}
+`;
 }
 
-function threeBrokerRows(): string[] {
-  const tools = [...new Set(threeBrokerScripts.map(({ tool }) => tool))].sort();
-  return tools.map((tool) => {
-    const own = threeBrokerScripts.filter((script) => script.tool === tool);
-    const calls = own.reduce((sum, { steps }) => sum + steps.filter(({ setup }) => !setup).length, 0);
-    return `| \`${tool}\` | ${own.length} (${calls}) |`;
+function rowsByTool(all: readonly ToolScript[], moreCells: (own: readonly ToolScript[]) => string): string {
+  const rows = [...new Set(all.map(({ tool }) => tool))].sort().map((tool) => {
+    const own = all.filter((script) => script.tool === tool);
+    const calls = own.flatMap(({ steps }) => steps).filter(({ setup }) => !setup).length;
+    return `| \`${tool}\` | ${own.length} (${calls}) |${moreCells(own)}`;
   });
+  return rows.join('\n');
 }

@@ -13,9 +13,24 @@ import type { Normaliser, ToolScript, ToolStep } from './tool-script.ts';
 const TRIES = 60;
 const BETWEEN_TRIES_MS = 200;
 const OWN_PROCESS_TRIES = 300;
+const FAILURE = 'end of the script';
 
 /** Per compared step what was run, and the normalised outcome. */
 export type Outcome = readonly { readonly step: string; readonly text: string }[];
+
+/** With OTTLA_RECORD=1, a run rewrites the recorded files. Otherwise it writes no tracked file. */
+export const isRecording = process.env['OTTLA_RECORD'] === '1';
+
+/** With OTTLA_TOOLS_ONLY=<text>,…, only the cases whose name contains one of the texts run. */
+export function isChosen({ name }: { readonly name: string }): boolean {
+  return (process.env['OTTLA_TOOLS_ONLY'] ?? '').split(',').some((text) => name.includes(text));
+}
+
+/** Returns the reason if the script did not run to its end. */
+export function failureOf(outcome: Outcome | undefined): string | undefined {
+  if (outcome === undefined) return 'the script did not run';
+  return outcome.find(({ step }) => step === FAILURE)?.text;
+}
 
 /** Gives error lines Apache Kafka's wording where they state the same facts, so that the outcomes can be compared for equality. */
 export function inKafkasWords(ottla: Outcome | undefined, apache: Outcome | undefined): Outcome | undefined {
@@ -83,12 +98,13 @@ async function runScript(side: Side<ToolTarget>, script: ToolScript): Promise<Ou
         if (tool === 'kafka-topics') await untilServed(side, args());
       } else {
         const known = side.normalise(side.withoutNoise(textOf(result))).replaceAll(folder.path, '<folder>');
-        outcome.push({ step: title, text: (step.normalise ?? []).reduce(normalised, withoutChance(known)) });
+        if (step.shows?.test(known) === false) throw new Error(`${title} did not print ${step.shows}:\n${known}`);
+        outcome.push({ step: title, text: comparedPart(withoutChance(known), step) });
       }
     }
   } catch (error) {
     // What was compared until then still counts.
-    outcome.push({ step: 'end of the script', text: `failed: ${error}` });
+    outcome.push({ step: FAILURE, text: `failed: ${error}` });
   }
   folder.remove();
   return outcome;
@@ -161,6 +177,23 @@ function withoutChance(text: string): string {
     .replace(/(SNAPSHOT_FOOTER at offset) \d+/g, '$1 <n>');
 }
 
+function comparedPart(output: string, { without, only, normalise = [] }: ToolStep): string {
+  let text = without === undefined ? output : output.replace(without, '');
+  if (only !== undefined) text = [normalised(text, 'exit'), ...new Set(text.match(only))].join('\n');
+  return normalise.reduce(normalised, text);
+}
+
+/** The number of polls depends on timing. The number of records, the last commit and the kinds of event do not. */
+function consumerTotals(text: string): string {
+  const events = (text.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line) as { name: string; count?: number });
+  const named = (name: string) => events.filter((event) => event.name === name);
+  return JSON.stringify({
+    consumed: named('records_consumed').reduce((sum, { count = 0 }) => sum + count, 0),
+    committed: { ...named('offsets_committed').at(-1), timestamp: 0 },
+    names: [...new Set(events.map(({ name }) => name))],
+  });
+}
+
 function sortedSets(text: string): string {
   return text.replace(/[[\]\w.-]+(, [[\]\w.-]+)+/g, (set) => set.replace(/[[\]]/g, '').split(', ').sort().join(', '));
 }
@@ -183,6 +216,8 @@ function normalised(text: string, how: Normaliser): string {
       return [...new Set(text.replace(/^.*(max lag is \d+) for .* (among \d+ .*)$/gm, '$1 $2').split('\n'))].join('\n');
     case 'payloads':
       return text.match(/^exit .*|payload: .*/gm)!.join('\n');
+    case 'consumed':
+      return `${normalised(text, 'exit')}\n${consumerTotals(text)}`;
     case 'ids':
       return text.replace(/(?<![\w-])[\w-]{22}(?![\w-])/g, '<id>');
     case 'summary':

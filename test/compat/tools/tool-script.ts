@@ -5,28 +5,10 @@
 
 import type { ToolName } from '../java/tool-host.ts';
 
-/** What is to come, and brings cases that wait for it to life. `true`: it is there. */
-export const capabilities = {
-  'several brokers': true,
-  'log directories': true,
-  'quorum changes': true,
-  'feature levels': true,
-  quotas: true,
-  telemetry: true,
-  'share groups': true,
-  SCRAM: true,
-} as const;
-
-export type Capability = keyof typeof capabilities;
-
 export interface ToolScript {
   readonly name: string;
   readonly tool: ToolName;
   readonly steps: readonly ToolStep[];
-  /** Ottla cannot do it yet. The script runs against Apache Kafka alone. */
-  readonly waits?: Capability;
-  /** Only in the full run (`npm run test:tools`). */
-  readonly extended?: true;
   /** It runs when both brokers have been stopped. */
   readonly stopped?: true;
 }
@@ -52,6 +34,12 @@ export interface ToolStep {
   readonly setup?: true;
   /** Run again until its output matches; only then compared. */
   readonly until?: RegExp;
+  /** The output must match before it is normalised. This catches a step that fails in the same way on both brokers. */
+  readonly shows?: RegExp;
+  /** Removed from the output before `only` and `normalise` apply. Needs the `g` flag. */
+  readonly without?: RegExp;
+  /** Only the exit code and the distinct matches are compared. Needs the `g` flag. */
+  readonly only?: RegExp;
   /** Applied to the output in this order, before the comparison. */
   readonly normalise?: readonly Normaliser[];
 }
@@ -60,13 +48,14 @@ export interface ToolStep {
  * `lines`: in any order; `words`: columns are as wide as they like; `sets`: what stands between commas in any order; `numbers`: any number; `ids`: 22 letters of an id; `summary`: nothing but the
  * exit code and what kind of exception there was; `exit`: nothing but the exit code; `quorum`: who leads, since when and
  * how far; `proposal`: without the assignment that is proposed by chance; `lags`: the same lag once, wherever it is;
- * `payloads`: only the exit code and the decoded metadata records.
+ * `payloads`: only the exit code and the decoded metadata records; `consumed`: the totals of kafka-verifiable-consumer's events.
  */
 export type Normaliser =
   | 'quorum'
   | 'proposal'
   | 'lags'
   | 'payloads'
+  | 'consumed'
   | 'lines'
   | 'words'
   | 'sets'
@@ -103,8 +92,8 @@ export const prepare = (run: ToolName, args: string, more: Omit<Partial<ToolStep
 export const stopNode = (id: number): ToolStep => ({ args: [], setup: true, node: { stop: id } });
 export const startNode = (id: number): ToolStep => ({ args: [], setup: true, node: { start: id } });
 
-export const createTopic = (name: string, partitions = 1): ToolStep =>
-  prepare('kafka-topics', `--create --topic ${name} --partitions ${partitions}`);
+export const createTopic = (name: string, partitions = 1, more = ''): ToolStep =>
+  prepare('kafka-topics', `--create --topic ${name} --partitions ${partitions} ${more}`);
 
 /** Records `0`, `1`, … with the key `k0`, `k1`, …, one request each. */
 export const produce = (topic: string, count: number): ToolStep =>
@@ -115,6 +104,28 @@ export const produce = (topic: string, count: number): ToolStep =>
       stdin: Array.from({ length: count }, (_, i) => `k${i}:${i}\n`).join(''),
     },
   );
+
+/** Produces one record for each line. */
+export const produceLines = (topic: string, lines: readonly string[], more = ''): ToolStep =>
+  prepare('kafka-console-producer', `--topic ${topic} ${more}`, { stdin: `${lines.join('\n')}\n` });
+
+/** Produces records whose keys spread them over the partitions. */
+export const produceKeyed = (topic: string, count: number, more = ''): ToolStep =>
+  produceLines(
+    topic,
+    Array.from({ length: count }, (_, i) => `key-${i}\tvalue-${i}`),
+    `--reader-property parse.key=true ${more}`,
+  );
+
+/** Compares the first `count` records of a topic. */
+export const read = (topic: string, count: number, more = '', options: Partial<ToolStep> = {}): ToolStep =>
+  step(`--topic ${topic} --from-beginning --max-messages ${count} --timeout-ms 60000 ${more}`, {
+    run: 'kafka-console-consumer',
+    shows: new RegExp(`Processed a total of ${count} messages`),
+    ...options,
+  });
+
+export const GROUP_PROTOCOLS = ['classic', 'consumer'] as const;
 
 export const consume = (topic: string, group: string, count: number, more = ''): ToolStep =>
   prepare(

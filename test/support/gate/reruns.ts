@@ -13,7 +13,7 @@ interface RerunRule {
 
 /** The official tools that read records back or count them. */
 const READS_RECORDS =
-  /producer|consumer(?!-groups)|records|transaction|e2e-latency|replica-verification|dump-log|get-offsets|reassign|scripts as processes/;
+  /console|producer|consumer(?!-groups)|records|transaction|e2e-latency|replica-verification|dump-log|get-offsets|reassign|scripts as processes/;
 
 export const rerunRules: readonly RerunRule[] = [
   { path: 'test/compat/clients/go.test.ts', only: /creates a topic$/ },
@@ -22,7 +22,6 @@ export const rerunRules: readonly RerunRule[] = [
   { path: 'test/compat/clients/telemetry.test.ts' },
   { path: 'test/compat/install/' },
   { path: 'test/compat/java/telemetry.test.ts' },
-  { path: 'test/compat/java/tools.test.ts', except: READS_RECORDS },
   { path: 'test/compat/tools/', except: READS_RECORDS },
 ];
 

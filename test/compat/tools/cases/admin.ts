@@ -1,7 +1,6 @@
 // Calls of the official Admin client (programs/AdminCalls.java says what each takes).
 
 import {
-  type Capability,
   consume,
   createTopic,
   type Normaliser,
@@ -20,8 +19,8 @@ function calls(...list: readonly Call[]): ToolStep {
   return { args: ['{bootstrap}'], stdin: `${list.map((call) => JSON.stringify(call)).join('\n')}\n`, normalise };
 }
 
-function script(name: string, steps: readonly ToolStep[], waits?: Capability): ToolScript {
-  return { name: `admin-${name}`, tool: 'admin-client', steps, ...(waits === undefined ? {} : { waits }) };
+function script(name: string, steps: readonly ToolStep[]): ToolScript {
+  return { name: `admin-${name}`, tool: 'admin-client', steps };
 }
 
 const UNKNOWN_ID = 'hloYyovRSj-Y0Z7LtQuJ3A';
@@ -196,102 +195,86 @@ export const adminScripts: readonly ToolScript[] = [
       normalise: ['ids', 'numbers'],
     },
   ]),
-  script(
-    'quotas',
-    [
-      calls(
-        {
-          op: 'alterClientQuotas',
-          changes: [
-            { entity: { user: '@u' }, quotas: { producer_byte_rate: 1000, consumer_byte_rate: 2000 } },
-            { entity: { user: '@u', 'client-id': '@c' }, quotas: { request_percentage: 50.5 } },
-            { entity: { 'client-id': null }, quotas: { controller_mutation_rate: 1e6 } },
-            { entity: { ip: '10.1.2.3' }, quotas: { connection_creation_rate: 10 } },
-          ],
-        },
-        {
-          op: 'alterClientQuotas',
-          changes: [
-            { entity: { user: '@u' }, quotas: { nonsense: 1 } },
-            { entity: { user: '' }, quotas: { producer_byte_rate: 1 } },
-            { entity: { nonsense: 'x' }, quotas: { producer_byte_rate: 1 } },
-            { entity: { ip: 'not.an.address.invalid' }, quotas: { connection_creation_rate: 10 } },
-            { entity: { ip: '10.1.2.4' }, quotas: { producer_byte_rate: 10 } },
-            { entity: { user: '@v' }, quotas: { producer_byte_rate: 1.5 } },
-            { entity: { user: '@w' }, quotas: { producer_byte_rate: -1 } },
-          ],
-        },
-        {
-          op: 'alterClientQuotas',
-          validateOnly: true,
-          changes: [{ entity: { user: '@only-checked' }, quotas: { producer_byte_rate: 5 } }],
-        },
-      ),
+  script('quotas', [
+    calls(
       {
-        ...calls({ op: 'describeClientQuotas', filters: [{ type: 'user', name: '@u' }] }),
-        until: /producer_byte_rate/,
+        op: 'alterClientQuotas',
+        changes: [
+          { entity: { user: '@u' }, quotas: { producer_byte_rate: 1000, consumer_byte_rate: 2000 } },
+          { entity: { user: '@u', 'client-id': '@c' }, quotas: { request_percentage: 50.5 } },
+          { entity: { 'client-id': null }, quotas: { controller_mutation_rate: 1e6 } },
+          { entity: { ip: '10.1.2.3' }, quotas: { connection_creation_rate: 10 } },
+        ],
       },
-      calls(
-        { op: 'describeClientQuotas', filters: [{ type: 'user', name: '@u' }], strict: true },
-        { op: 'describeClientQuotas', filters: [{ type: 'client-id', name: null }] },
-        { op: 'describeClientQuotas', filters: [{ type: 'client-id' }, { type: 'user' }] },
-        { op: 'describeClientQuotas', filters: [{ type: 'ip' }] },
-        { op: 'describeClientQuotas', filters: [{ type: 'ip' }, { type: 'user' }] },
-        { op: 'describeClientQuotas', filters: [{ type: 'nonsense' }] },
-        { op: 'describeClientQuotas', filters: [{ type: 'user' }, { type: 'user', name: 'x' }] },
-        {
-          op: 'alterClientQuotas',
-          changes: [
-            { entity: { user: '@u' }, quotas: { producer_byte_rate: null, consumer_byte_rate: null } },
-            { entity: { user: '@u', 'client-id': '@c' }, quotas: { request_percentage: null } },
-            { entity: { 'client-id': null }, quotas: { controller_mutation_rate: null } },
-            { entity: { ip: '10.1.2.3' }, quotas: { connection_creation_rate: null } },
-          ],
-        },
-      ),
-    ],
-    'quotas',
-  ),
-  script(
-    'partitions',
-    [
-      createTopic('@t', 2),
-      calls(
-        { op: 'electLeaders', type: 'PREFERRED', partitions: ['@t:0', '@t:7', '@none:0'] },
-        { op: 'electLeaders', type: 'UNCLEAN', partitions: ['@t:1'] },
-        { op: 'electLeaders', type: 'PREFERRED' },
-        { op: 'listPartitionReassignments' },
-        { op: 'alterPartitionReassignments', replicas: { '@t:0': [1], '@none:0': [1] } },
-        { op: 'alterPartitionReassignments', replicas: { '@t:0': [7], '@t:1': [] } },
-        { op: 'alterPartitionReassignments', replicas: { '@t:0': null, '@t:1': [1, 1] } },
-        { op: 'unregisterBroker', id: 77 },
-      ),
-    ],
-    'several brokers',
-  ),
-  script('quorum', [calls({ op: 'describeMetadataQuorum' })], 'quorum changes'),
-  script(
-    'features',
-    [
-      calls(
-        { op: 'updateFeatures', features: { 'group.version': 1 }, validateOnly: true },
-        { op: 'updateFeatures', features: { nonsense: 1 } },
-        { op: 'updateFeatures', features: { 'group.version': 9 } },
-        { op: 'updateFeatures', features: { 'group.version': 0 }, type: 'SAFE_DOWNGRADE', validateOnly: true },
-        { op: 'updateFeatures', features: { 'metadata.version': 7 }, type: 'UNSAFE_DOWNGRADE', validateOnly: true },
-      ),
-    ],
-    'feature levels',
-  ),
-  script(
-    'log-dirs',
-    [
-      createTopic('@t', 2),
-      calls(
-        { op: 'describeLogDirs', brokers: [1], prefix: '@' },
-        { op: 'describeLogDirs', brokers: [1, 7], prefix: '@' },
-      ),
-    ],
-    'log directories',
-  ),
+      {
+        op: 'alterClientQuotas',
+        changes: [
+          { entity: { user: '@u' }, quotas: { nonsense: 1 } },
+          { entity: { user: '' }, quotas: { producer_byte_rate: 1 } },
+          { entity: { nonsense: 'x' }, quotas: { producer_byte_rate: 1 } },
+          { entity: { ip: 'not.an.address.invalid' }, quotas: { connection_creation_rate: 10 } },
+          { entity: { ip: '10.1.2.4' }, quotas: { producer_byte_rate: 10 } },
+          { entity: { user: '@v' }, quotas: { producer_byte_rate: 1.5 } },
+          { entity: { user: '@w' }, quotas: { producer_byte_rate: -1 } },
+        ],
+      },
+      {
+        op: 'alterClientQuotas',
+        validateOnly: true,
+        changes: [{ entity: { user: '@only-checked' }, quotas: { producer_byte_rate: 5 } }],
+      },
+    ),
+    {
+      ...calls({ op: 'describeClientQuotas', filters: [{ type: 'user', name: '@u' }] }),
+      until: /producer_byte_rate/,
+    },
+    calls(
+      { op: 'describeClientQuotas', filters: [{ type: 'user', name: '@u' }], strict: true },
+      { op: 'describeClientQuotas', filters: [{ type: 'client-id', name: null }] },
+      { op: 'describeClientQuotas', filters: [{ type: 'client-id' }, { type: 'user' }] },
+      { op: 'describeClientQuotas', filters: [{ type: 'ip' }] },
+      { op: 'describeClientQuotas', filters: [{ type: 'ip' }, { type: 'user' }] },
+      { op: 'describeClientQuotas', filters: [{ type: 'nonsense' }] },
+      { op: 'describeClientQuotas', filters: [{ type: 'user' }, { type: 'user', name: 'x' }] },
+      {
+        op: 'alterClientQuotas',
+        changes: [
+          { entity: { user: '@u' }, quotas: { producer_byte_rate: null, consumer_byte_rate: null } },
+          { entity: { user: '@u', 'client-id': '@c' }, quotas: { request_percentage: null } },
+          { entity: { 'client-id': null }, quotas: { controller_mutation_rate: null } },
+          { entity: { ip: '10.1.2.3' }, quotas: { connection_creation_rate: null } },
+        ],
+      },
+    ),
+  ]),
+  script('partitions', [
+    createTopic('@t', 2),
+    calls(
+      { op: 'electLeaders', type: 'PREFERRED', partitions: ['@t:0', '@t:7', '@none:0'] },
+      { op: 'electLeaders', type: 'UNCLEAN', partitions: ['@t:1'] },
+      { op: 'electLeaders', type: 'PREFERRED' },
+      { op: 'listPartitionReassignments' },
+      { op: 'alterPartitionReassignments', replicas: { '@t:0': [1], '@none:0': [1] } },
+      { op: 'alterPartitionReassignments', replicas: { '@t:0': [7], '@t:1': [] } },
+      { op: 'alterPartitionReassignments', replicas: { '@t:0': null, '@t:1': [1, 1] } },
+      { op: 'unregisterBroker', id: 77 },
+    ),
+  ]),
+  script('quorum', [calls({ op: 'describeMetadataQuorum' })]),
+  script('features', [
+    calls(
+      { op: 'updateFeatures', features: { 'group.version': 1 }, validateOnly: true },
+      { op: 'updateFeatures', features: { nonsense: 1 } },
+      { op: 'updateFeatures', features: { 'group.version': 9 } },
+      { op: 'updateFeatures', features: { 'group.version': 0 }, type: 'SAFE_DOWNGRADE', validateOnly: true },
+      { op: 'updateFeatures', features: { 'metadata.version': 7 }, type: 'UNSAFE_DOWNGRADE', validateOnly: true },
+    ),
+  ]),
+  script('log-dirs', [
+    createTopic('@t', 2),
+    calls(
+      { op: 'describeLogDirs', brokers: [1], prefix: '@' },
+      { op: 'describeLogDirs', brokers: [1, 7], prefix: '@' },
+    ),
+  ]),
 ];

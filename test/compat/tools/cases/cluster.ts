@@ -7,14 +7,23 @@ const cluster: ToolScript[] = [
   {
     name: 'broker-api-versions',
     tool: 'kafka-broker-api-versions',
-    extended: true,
-    steps: [step('', { server: 'none' }), step('--nonsense'), step('--version')],
+    steps: [
+      step('', { server: 'none' }),
+      step('--nonsense'),
+      step('--version'),
+      step('--command-config {file}', {
+        file: 'request.timeout.ms=60000\n',
+        shows: /^<broker> \(id: 1 rack: null isFenced: false\) -> \(\n\s*Produce\(0\)/m,
+        without: /,$/gm,
+        normalise: ['lines'],
+      }),
+    ],
   },
   {
     name: 'cluster',
     tool: 'kafka-cluster',
     steps: [
-      step('cluster-id --bootstrap-server {bootstrap}', { normalise: ['ids'] }),
+      step('cluster-id --bootstrap-server {bootstrap}', { shows: /^Cluster ID: \S{22}$/m, normalise: ['ids'] }),
       step('list-endpoints --bootstrap-server {bootstrap}', { normalise: ['words'] }),
       step('list-endpoints --bootstrap-server {bootstrap} --include-fenced-brokers', { normalise: ['words'] }),
       step('cluster-id --bootstrap-server {bootstrap} --command-config {file}', {
@@ -28,7 +37,6 @@ const cluster: ToolScript[] = [
   {
     name: 'cluster-controllers',
     tool: 'kafka-cluster',
-    waits: 'several brokers',
     steps: [
       step('unregister --bootstrap-server {bootstrap} --id 77'),
       step('list-endpoints --bootstrap-controller {bootstrap}', { normalise: ['summary'] }),
@@ -51,7 +59,6 @@ const cluster: ToolScript[] = [
   {
     name: 'features-changed',
     tool: 'kafka-features',
-    waits: 'feature levels',
     steps: [
       step('downgrade --feature transaction.version=1 --dry-run'),
       step('downgrade --feature transaction.version=1'),
@@ -71,7 +78,6 @@ const cluster: ToolScript[] = [
   {
     name: 'quorum',
     tool: 'kafka-metadata-quorum',
-    waits: 'quorum changes',
     steps: [
       step('describe --status', { normalise: ['ids', 'numbers'] }),
       step('describe --replication', { normalise: ['ids', 'words', 'numbers'] }),
@@ -83,7 +89,6 @@ const cluster: ToolScript[] = [
   {
     name: 'quorum-changed',
     tool: 'kafka-metadata-quorum',
-    waits: 'quorum changes',
     steps: [
       step('remove-controller --controller-id 9 --controller-directory-id hloYyovRSj-Y0Z7LtQuJ3A', {
         normalise: ['ids'],
@@ -95,7 +100,6 @@ const cluster: ToolScript[] = [
   {
     name: 'log-dirs',
     tool: 'kafka-log-dirs',
-    waits: 'log directories',
     steps: [
       createTopic('@t', 2),
       produce('@t', 1),
@@ -110,7 +114,6 @@ const cluster: ToolScript[] = [
   {
     name: 'leader-election',
     tool: 'kafka-leader-election',
-    waits: 'several brokers',
     steps: [
       createTopic('@t', 2),
       step('--election-type preferred --topic @t --partition 0'),
@@ -129,7 +132,6 @@ const cluster: ToolScript[] = [
   {
     name: 'reassign',
     tool: 'kafka-reassign-partitions',
-    waits: 'several brokers',
     steps: [
       createTopic('@t', 2),
       step('--list'),
@@ -165,7 +167,6 @@ const cluster: ToolScript[] = [
   {
     name: 'reassign-log-dirs',
     tool: 'kafka-reassign-partitions',
-    waits: 'log directories',
     steps: [
       createTopic('@t'),
       step('--execute --reassignment-json-file {file}', {
@@ -210,6 +211,7 @@ const transactions: ToolScript[] = [
       step('abort --topic @t --partition 0 --start-offset 5', { normalise: ['summary'] }),
       step('abort --topic @t --partition 0 --producer-id 99999 --producer-epoch 0 --coordinator-epoch 0'),
       impatient('abort --topic @none --partition 0 --producer-id 99999 --producer-epoch 0 --coordinator-epoch 0'),
+      impatient('abort --topic @none --partition 0 --start-offset 0'),
       step('abort --topic @t --partition 0', { normalise: ['summary'] }),
       step('forceTerminateTransaction --transactionalId @tx', { normalise: ['summary'] }),
       impatient('forceTerminateTransaction --transactionalId @none'),

@@ -1,6 +1,15 @@
 // kafka-consumer-groups, kafka-groups, kafka-streams-application-reset.
 
-import { consume, createTopic, prepare, produce, step, type ToolScript } from '../tool-script.ts';
+import {
+  consume,
+  createTopic,
+  GROUP_PROTOCOLS,
+  prepare,
+  produce,
+  produceKeyed,
+  step,
+  type ToolScript,
+} from '../tool-script.ts';
 
 const table = { normalise: ['words', 'lines'] } as const;
 
@@ -50,6 +59,9 @@ const consumerGroups: ToolScript[] = [
       step('--validate-regex a.*'),
       step('--validate-regex (?=a)'),
       step('--validate-regex a{2,1}'),
+      step('--validate-regex gr(ou'),
+      step('--describe --group @none --members', table),
+      step('--describe --group @none --state', table),
       step('--describe --group @g --members --offsets'),
       step('--describe --group @g --timeout nonsense'),
     ],
@@ -83,6 +95,56 @@ const groups: ToolScript[] = [
   },
 ];
 
+const resets = [
+  '--to-earliest --all-topics',
+  '--to-latest --topic @t',
+  '--to-offset 3 --topic @t:1',
+  '--to-offset 1000 --topic @t',
+  '--shift-by -2 --all-topics',
+  '--to-current --all-topics',
+  '--to-datetime 2020-01-01T00:00:00.000 --all-topics',
+  '--to-datetime 2999-01-01T00:00:00.000 --all-topics',
+  '--by-duration PT1H --topic @t',
+];
+
+const emptyGroups: ToolScript = {
+  name: 'consumer-groups-empty',
+  tool: 'kafka-consumer-groups',
+  steps: [
+    createTopic('@t', 2),
+    produceKeyed('@t', 20),
+    ...GROUP_PROTOCOLS.map((protocol) =>
+      consume('@t', `@${protocol}`, 20, `--command-property group.protocol=${protocol}`),
+    ),
+    step('--list', { ...table, shows: /empty-classic.*empty-consumer|empty-consumer.*empty-classic/s }),
+    ...['--state', '--state Empty', '--state Stable', '--type', '--type consumer'].map((more) =>
+      step(`--list ${more}`, table),
+    ),
+    ...GROUP_PROTOCOLS.flatMap((protocol) =>
+      ['', '--members --verbose', '--state', '--offsets --verbose'].map((more) =>
+        step(`--describe --group @${protocol} ${more}`, table),
+      ),
+    ),
+    ...resets.flatMap((reset) => [
+      step(`--reset-offsets --group @classic ${reset} --dry-run`, table),
+      step(`--reset-offsets --group @classic ${reset} --execute`, table),
+      step('--describe --group @classic', table),
+    ]),
+    ...['@consumer', '@new'].flatMap((group) => [
+      step(`--reset-offsets --group ${group} --to-offset 1 --topic @t --execute`, table),
+      step(`--describe --group ${group}`, table),
+    ]),
+    step('--reset-offsets --group @new --to-earliest --topic @none --execute', table),
+    step('--reset-offsets --group @classic --to-current --all-topics --export --dry-run', table),
+    step('--delete-offsets --group @classic --topic @t:0', table),
+    step('--describe --group @classic', table),
+    step('--delete-offsets --group @classic --topic @none', table),
+    step('--delete --group @classic', table),
+    step('--delete --group @consumer', table),
+    step('--describe --group @classic', table),
+  ],
+};
+
 const streamsReset: ToolScript[] = [
   {
     name: 'streams-reset',
@@ -112,4 +174,4 @@ const streamsReset: ToolScript[] = [
   },
 ];
 
-export const groupScripts: readonly ToolScript[] = [...consumerGroups, ...groups, ...streamsReset];
+export const groupScripts: readonly ToolScript[] = [...consumerGroups, ...groups, emptyGroups, ...streamsReset];

@@ -1,15 +1,22 @@
 // kafka-console-producer, kafka-console-consumer, kafka-get-offsets, kafka-delete-records, the perf, latency and verifiable tools,
 // kafka-replica-verification.
 
-import { createTopic, prepare, produce, SLOWLY, step, type ToolScript } from '../tool-script.ts';
+import {
+  createTopic,
+  GROUP_PROTOCOLS,
+  prepare,
+  produce,
+  produceKeyed,
+  produceLines,
+  read,
+  SLOWLY,
+  step,
+  type ToolScript,
+} from '../tool-script.ts';
 
 const all = ['timestamp', 'key', 'offset', 'partition', 'headers', 'epoch', 'value']
   .map((what) => `--formatter-property print.${what}=true`)
   .join(' ');
-const read = (topic: string, count: number, more = '') =>
-  step(`--topic ${topic} --from-beginning --max-messages ${count} --timeout-ms 15000 ${more}`, {
-    run: 'kafka-console-consumer',
-  });
 
 const consoles: ToolScript[] = [
   {
@@ -139,6 +146,36 @@ const offsets: ToolScript[] = [
     ],
   },
   {
+    name: 'get-offsets-keyed',
+    tool: 'kafka-get-offsets',
+    steps: [
+      createTopic('@t', 3),
+      createTopic('@u'),
+      // The linger time gives each record its own timestamp, so the greatest timestamp has no tie.
+      produceKeyed('@t', 40, '--sync --timeout 3'),
+      ...['-1', '-2', '-3', '-4', '-5', '0', '4102444800000'].map((time) => step(`--topic @t --time ${time}`)),
+      step('--topic @t --partitions 0,2'),
+      step('--topic-partitions @t:1-3,@u:0'),
+      step('--topic @.*'),
+      step('--exclude-internal-topics --topic @.*|__consumer_offsets'),
+      step('--describe --topic-list @t,@u', {
+        run: 'kafka-log-dirs',
+        only: /"(broker|error|logDir)":[^,}]*|\{"partition":[^}]*\}/g,
+        shows: /"size":[1-9]/,
+        normalise: ['lines'],
+      }),
+      step('--offset-json-file {file}', {
+        run: 'kafka-delete-records',
+        file: JSON.stringify({
+          partitions: [3, -1, 100_000].map((offset, partition) => ({ topic: '@t', partition, offset })),
+          version: 1,
+        }),
+        normalise: ['lines'],
+      }),
+      ...['-1', '-2', '-3'].map((time) => step(`--topic @t --time ${time}`)),
+    ],
+  },
+  {
     name: 'delete-records',
     tool: 'kafka-delete-records',
     steps: [
@@ -214,6 +251,52 @@ const load: ToolScript[] = [
     ],
   },
   {
+    name: 'producer-perf-reports',
+    tool: 'kafka-producer-perf-test',
+    steps: [
+      createTopic('@t', 2),
+      step(
+        '--topic @t --num-records 20000 --record-size 200 --throughput -1 --command-property acks=all compression.type=lz4',
+        {
+          only: /^20000 records sent.*99\.9th.*/gm,
+          shows: /^20000 records sent/m,
+          normalise: ['numbers'],
+        },
+      ),
+      step('--topic @t --num-records 20000 --timeout 15000', {
+        run: 'kafka-consumer-perf-test',
+        shows: /^([^,]+, ){4}20000, /m,
+        without: /-?\d+[.,]\d+|(?<=, )-?\d+/g,
+        only: /^(start\.time|<time>).*/gm,
+      }),
+      createTopic('@tx'),
+      step(
+        '--topic @tx --num-records 500 --record-size 50 --throughput 2000 --transactional-id @tx --transaction-duration-ms 50',
+        {
+          normalise: ['exit'],
+        },
+      ),
+      read('@tx', 500, '--isolation-level read_committed', { normalise: ['exit'] }),
+    ],
+  },
+  {
+    name: 'producer-perf-throttled',
+    tool: 'kafka-producer-perf-test',
+    steps: [
+      createTopic('@t'),
+      prepare('kafka-configs', '--client @c --alter --add-config producer_byte_rate=100000'),
+      // The first million bytes are free, because the quota window counts as ten seconds from the start.
+      step(
+        '--topic @t --num-records 1300 --record-size 1000 --throughput -1 --command-property client.id=@c --print-metrics',
+        {
+          shows: /producer-metrics:produce-throttle-time-max:\S* *: [1-9]/,
+          normalise: ['exit'],
+        },
+      ),
+      prepare('kafka-configs', '--client @c --alter --delete-config producer_byte_rate'),
+    ],
+  },
+  {
     name: 'e2e-latency',
     tool: 'kafka-e2e-latency',
     steps: [
@@ -266,6 +349,30 @@ const load: ToolScript[] = [
     ],
   },
   {
+    name: 'verifiable-producer-acks',
+    tool: 'kafka-verifiable-producer',
+    steps: [
+      ...['-1', '1', '0'].flatMap((acks) => [
+        createTopic(`@t${acks}`),
+        step(`--topic @t${acks} --max-messages 300 --acks ${acks} --repeating-keys 7`, {
+          shows: /"acked":300/,
+          without: /"(timestamp|avg_throughput)":[\d.E]+/g,
+          only: /^\{.*/gm,
+        }),
+      ]),
+      ...GROUP_PROTOCOLS.map((protocol) =>
+        step(
+          `--topic @t-1 --group-id @${protocol} --group-protocol ${protocol} --max-messages 300 --reset-policy earliest`,
+          {
+            run: 'kafka-verifiable-consumer',
+            shows: /"offset":300/,
+            normalise: ['consumed'],
+          },
+        ),
+      ),
+    ],
+  },
+  {
     name: 'replica-verification',
     tool: 'kafka-replica-verification',
     steps: [
@@ -284,7 +391,6 @@ const load: ToolScript[] = [
   {
     name: 'transactional-copier',
     tool: 'transactional-message-copier',
-    extended: true,
     steps: [
       createTopic('@in'),
       createTopic('@out'),
@@ -295,6 +401,35 @@ const load: ToolScript[] = [
       ),
       read('@out', 60, '--isolation-level read_committed'),
       step('--describe --group @g', { run: 'kafka-consumer-groups', normalise: ['words'] }),
+    ],
+  },
+  {
+    name: 'transactional-copier-aborts',
+    tool: 'transactional-message-copier',
+    steps: [
+      createTopic('@in'),
+      createTopic('@out', 3),
+      produceLines(
+        '@in',
+        Array.from({ length: 600 }, (_, index) => String(index)),
+      ),
+      step(
+        '--input-topic @in --input-partition 0 --output-topic @out --max-messages 600 --consumer-group @g --transaction-size 50 --transactional-id @tx --enable-random-aborts --group-mode',
+        { server: '--broker-list', shows: /^exit 0/, normalise: ['exit'] },
+      ),
+      // The lookahead fails on a value that occurs twice, so each of the 600 values was copied exactly once.
+      read('@out', 600, '--isolation-level read_committed', {
+        shows: /^exit 0(?![\s\S]*\n(\d+)\n(?:\d+\n)*\1\n)[\s\S]*total of 600 messages/,
+        normalise: ['lines'],
+      }),
+      step('list', { run: 'kafka-transactions', shows: /aborts-tx/, normalise: ['exit'] }),
+      ...[
+        'list --transactional-id-pattern @.*',
+        'list --transactional-id-pattern nobody',
+        'describe --transactional-id @tx',
+        'describe-producers --topic @out --partition 0',
+        'find-hanging --topic @out --partition 0',
+      ].map((args) => step(args, { run: 'kafka-transactions', shows: /^exit 0/, normalise: ['words', 'numbers'] })),
     ],
   },
 ];

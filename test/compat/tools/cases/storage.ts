@@ -13,12 +13,12 @@ const properties = (folder: string): string =>
     '',
   ].join('\n');
 
-/** The shell sometimes misses that it has read everything, and waits for ever: it is run again. */
-const inShell = (command: string): ToolStep =>
+/** The shell sometimes hangs, or runs its command before it has loaded the file, so it is run until its output matches. */
+const inShell = (command: string, until = /\S/): ToolStep =>
   step(`--snapshot {bootstrap-file} ${command}`, {
     server: 'none',
     timeoutMs: 10_000,
-    until: /\S/,
+    until,
     normalise: ['lines'],
   });
 
@@ -69,14 +69,35 @@ export const storageScripts: readonly ToolScript[] = [
     ],
   },
   {
+    // It reads what the scripts named console-… and get-offsets-keyed have written.
+    name: 'dump-log-records',
+    tool: 'kafka-dump-log',
+    stopped: true,
+    steps: [
+      'console-lines-t',
+      'console-records-shapes',
+      'console-records-appended',
+      'console-acks-all',
+      'console-codecs-to-zstd',
+      'console-codecs-to-none',
+      'get-offsets-keyed-t',
+    ].map((topic) =>
+      step(`--files {data}/${topic}-0/00000000000000000000.log --print-data-log`, {
+        server: 'none',
+        shows: /payload: /,
+        // The client's timing decides how the records are divided into batches.
+        without: /^baseOffset:.*\n|(?<=\b(CreateTime|LogAppendTime|sequence): )-?\d+/gm,
+      }),
+    ),
+  },
+  {
     name: 'metadata-shell',
     tool: 'kafka-metadata-shell',
     stopped: true,
-    extended: true,
     steps: [
       inShell('ls /'),
-      inShell('ls /image/features'),
-      inShell('tree /image/features'),
+      inShell('ls /image/features', /finalized_/),
+      inShell('tree /image/features', /finalized_/),
       inShell('cat /image/features/finalizedVersions/group.version'),
       inShell('cat /nonsense'),
       step('--snapshot {data}/no-such-file ls /', { server: 'none', normalise: ['summary'] }),

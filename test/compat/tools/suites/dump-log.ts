@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { BARRIER_PREFIX } from '../../../support/clients/metadata-barrier.ts';
 import { onBoth, type Side, type Sides } from '../../java/comparison.ts';
 import { runWrapper } from '../../java/tool-host.ts';
@@ -39,28 +39,8 @@ function filesOf(side: Side, folder: string, suffix: string): string[] {
     .map((name) => join(path, name));
 }
 
-/** Times, checksums over times, sizes of what holds times, and ids that producers are given. */
-function withoutTimes(text: string): string {
-  return text
-    .replace(
-      /\b(CreateTime|LogAppendTime|deleteHorizonMs|timestamp|lastTimestamp|largestTimestamp): ?-?\d+/g,
-      '$1: <time>',
-    )
-    .replace(/\bcrc: \d+/g, 'crc: <crc>')
-    .replace(/\b(commit|expire)(_?[tT]imestamp)(": ?|=)-?\d+/g, '$1$2$3<time>')
-    .replace(/\bproducerId: \d+/g, 'producerId: <id>');
-}
-
 export function dumpLogSuite(sides: () => Sides): void {
   describe('kafka-dump-log', () => {
-    beforeAll(async () => {
-      await onBoth(sides(), async (side) => {
-        // A new JVM, without the warnings of clients that earlier tools left behind.
-        await side.host.stop();
-        await side.broker.stop();
-      });
-    });
-
     test('every record of every partition reads without a complaint', async () => {
       await onBoth(sides(), async (side) => {
         const folders = partitionFolders(side).filter((folder) => !folder.startsWith('__'));
@@ -99,27 +79,13 @@ export function dumpLogSuite(sides: () => Sides): void {
       });
     });
 
-    const compared: [string, string, string[]][] = [
-      ['lines', 'lines-0', ['--print-data-log']],
-      ['keys, headers and nulls', 'shapes-0', ['--print-data-log']],
-      ['LogAppendTime', 'appended-0', ['--print-data-log']],
-      ['acks=all', 'acks-all-0', ['--print-data-log']],
-      ['batches recompressed with zstd', 'recompressed-zstd-0', ['--print-data-log']],
-      ['batches decompressed', 'recompressed-none-0', ['--print-data-log']],
-      ['a log whose start moved', 'measured-0', ['--print-data-log']],
-    ];
-    for (const [name, folder, options] of compared) {
-      test(`the same text for ${name}`, async () => {
-        const { ottla, apache } = await onBoth(sides(), async (side) =>
-          withoutTimes(await dump(side, filesOf(side, folder, '.log'), ...options)),
-        );
-        expect(withoutBatchShape(ottla)).toBe(withoutBatchShape(apache));
-      });
-    }
-
     test('the wrapper as a process says the same as the tool host', async () => {
       const { broker, host } = sides().ottla;
-      const args = ['--files', join(broker.dataPath, 'lines-0', '00000000000000000000.log'), '--print-data-log'];
+      const args = [
+        '--files',
+        join(broker.dataPath, 'console-lines-t-0', '00000000000000000000.log'),
+        '--print-data-log',
+      ];
       const result = await runWrapper(host.java, 'kafka-dump-log', args);
       expect(result.exitCode, result.stderr).toBe(0);
       expect(result.stdout).toBe((await host.run('kafka-dump-log', args)).stdout);
@@ -180,15 +146,6 @@ export function dumpLogSuite(sides: () => Sides): void {
   });
 }
 
-/** A client sends what it has when its time comes: how lines are spread over batches is not the broker's doing. */
-function withoutBatchShape(text: string): string {
-  return text
-    .split('\n')
-    .filter((line) => !line.startsWith('baseOffset:'))
-    .join('\n')
-    .replace(/\b(sequence|position|size|batchSize): -?\d+/g, '$1: <n>');
-}
-
 /**
  * The records of the metadata log by kind, with topic names for topic ids, without other ids, ports and times. Left out are the kinds whose
  * number depends on time, and the topics of the suite that ran on one side only.
@@ -210,6 +167,8 @@ function metadataRecords(text: string): string[] {
         .replace(/"(directories|logDirs)":\["[\w-]{22}"\]/g, '"$1":["<uuid>"]')
         // The official broker's features come in the order of a Java hash.
         .replace(/"features":\[(.*?)\]/, (_, features: string) => `"features":[${features.split(/(?<=\}),/).sort()}]`)
+        // The tool chooses a random salt.
+        .replace(/"(salt|storedKey|serverKey)":"[^"]*"/g, '"$1":"<random>"')
         .replace(/"(port|brokerEpoch|epoch)":\d+/g, '"$1":0'),
     )
     .sort();

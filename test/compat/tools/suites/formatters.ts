@@ -123,7 +123,7 @@ function normalised(side: Side, lines: readonly string[]): string[] {
 }
 
 /** The formatters write record behind record, without a line's end between them. */
-export function formattedRecords(text: string): string[] {
+function formattedRecords(text: string): string[] {
   return text.replaceAll('}{"key"', '}\n{"key"').split('\n');
 }
 

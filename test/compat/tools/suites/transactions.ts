@@ -1,17 +1,12 @@
-// TransactionalMessageCopier (a consumer and a transactional producer with sendOffsetsToTransaction) and kafka-transactions
+// kafka-transactions with a hanging transaction, which only a raw request can create.
 
 import { describe, expect, test } from 'vitest';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
 import { RawConnection } from '../../../support/clients/raw-client.ts';
-import { expectSame, onBoth, type Side, type Sides, words } from '../../java/comparison.ts';
-
-const MESSAGES = Array.from({ length: 600 }, (_, index) => String(index));
+import { expectSame, type Side, type Sides, words } from '../../java/comparison.ts';
 
 /** How long a consumer looks for what it must not see. */
 const NOTHING_COMES_MS = 3000;
-
-/** Producer ids, epochs, times: every number of the lines that tell of `copier` or of a producer. */
-const withoutNumbers = (text: string): string => words(text).replace(/(?<![\w-])-?\d+(?![\w-])/g, '<n>');
 
 /** One record of a transaction that was never begun, by a producer that nobody knows. */
 async function produceInTransaction(side: Side, topic: string, timestamp: number): Promise<void> {
@@ -35,41 +30,6 @@ async function produceInTransaction(side: Side, topic: string, timestamp: number
 
 export function transactionSuite(sides: () => Sides): void {
   describe('transactions', () => {
-    test('TransactionalMessageCopier copies everything once, though it aborts at random', async () => {
-      const read = await expectSame(sides(), async (side) => {
-        await side.output('kafka-topics', ['--create', '--topic', 'copy-in']);
-        await side.output('kafka-topics', ['--create', '--topic', 'copy-out', '--partitions', '3']);
-        await side.produce('copy-in', MESSAGES);
-        const copied = await side.host.run('transactional-message-copier', [
-          ...['--broker-list', side.broker.bootstrap, '--input-topic', 'copy-in', '--input-partition', '0'],
-          ...['--output-topic', 'copy-out', '--max-messages', String(MESSAGES.length), '--consumer-group', 'copiers'],
-          ...['--transaction-size', '50', '--transactional-id', 'copier', '--enable-random-aborts', '--group-mode'],
-        ]);
-        const { stdout } = await side.run('kafka-console-consumer', [
-          ...['--topic', 'copy-out', '--from-beginning', '--isolation-level', 'read_committed'],
-          ...['--max-messages', String(MESSAGES.length), '--timeout-ms', '60000'],
-        ]);
-        const values = stdout.split('\n').filter((line) => /^\d+$/.test(line));
-        return `exit ${copied.exitCode}\n${values.sort((a, b) => Number(a) - Number(b)).join(' ')}`;
-      });
-      expect(read).toBe(`exit 0\n${MESSAGES.join(' ')}`);
-    });
-
-    test('kafka-transactions lists, describes and finds what hangs', async () => {
-      const { ottla } = await onBoth(sides(), async (side) => side.run('kafka-transactions', ['list']));
-      expect(ottla.stdout).toContain('copier');
-      for (const args of [
-        ['list', '--transactional-id-pattern', 'cop.*'],
-        ['list', '--transactional-id-pattern', 'nobody'],
-        ['list', '--duration-filter', '100000000'],
-        ['describe', '--transactional-id', 'copier'],
-        ['describe-producers', '--topic', 'copy-out', '--partition', '0'],
-        ['find-hanging', '--topic', 'copy-out', '--partition', '0'],
-      ]) {
-        await expectSame(sides(), async (side) => withoutNumbers(await side.output('kafka-transactions', args)));
-      }
-    });
-
     test('kafka-transactions finds a transaction that no coordinator knows, and aborts it', async () => {
       const outcome = async (side: Side, ...args: string[]): Promise<string> => {
         const { exitCode, stdout, stderr } = await side.run('kafka-transactions', args);
@@ -101,7 +61,6 @@ export function transactionSuite(sides: () => Sides): void {
           ['find-hanging', '--topic', 'hung'],
           ['find-hanging'],
           ['abort', '--topic', 'hung', '--partition', '0', '--start-offset', '7'],
-          ['abort', '--topic', 'no-such', '--partition', '0', '--start-offset', '0'],
           ['abort', '--topic', 'hung', '--partition', '0'],
           ['abort', '--topic', 'hung', '--partition', '0', '--start-offset', '0'],
           ['abort', '--topic', 'hung', '--partition', '0', '--start-offset', '0'],
@@ -114,19 +73,6 @@ export function transactionSuite(sides: () => Sides): void {
       expect(told).toContain('hung 0 4242 3');
       expect(told).toMatch(/^reads: \n/);
       expect(told).toMatch(/reads: behind it$/);
-    });
-
-    test('kafka-transactions says what it cannot find', async () => {
-      for (const args of [
-        ['describe', '--transactional-id', 'nobody'],
-        ['list', '--transactional-id-pattern', '('],
-      ]) {
-        await expectSame(sides(), async (side) => {
-          const { exitCode, stderr } = await side.run('kafka-transactions', args);
-          const reason = /[A-Za-z.]+Exception: [^\n]*/.exec(stderr)?.[0] ?? stderr;
-          return side.normalise(`exit ${exitCode}\n${reason}`);
-        });
-      }
     });
   });
 }

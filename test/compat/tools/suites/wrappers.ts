@@ -4,14 +4,18 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { temporaryFolder } from '../../../support/processes.ts';
-import type { JavaToolchain } from '../../../support/toolchain.ts';
 import type { Sides } from '../../java/comparison.ts';
 import { patientClient, runWrapper, type ToolName } from '../../java/tool-host.ts';
 
-export function wrapperSuite(sides: () => Sides, java: () => JavaToolchain): void {
+export function wrapperSuite(sides: () => Sides): void {
   async function succeed(tool: ToolName, args: readonly string[], stdin?: string): Promise<string> {
     const bootstrap = ['--bootstrap-server', sides().ottla.broker.bootstrap];
-    const result = await runWrapper(java(), tool, [...bootstrap, ...args], stdin === undefined ? {} : { stdin });
+    const result = await runWrapper(
+      sides().ottla.host.java,
+      tool,
+      [...bootstrap, ...args],
+      stdin === undefined ? {} : { stdin },
+    );
     expect(result.exitCode, `${tool} ${args.join(' ')}\n${result.stdout}\n${result.stderr}`).toBe(0);
     expect(result.stderr).not.toMatch(/ERROR|Exception/);
     return result.stdout;
