@@ -117,7 +117,7 @@ test('a command that runs no tests is a failure', async () => {
 
 test.each([
   [TOOLS, 'Official tools beside Apache Kafka > verifiable-consumer'],
-  ['test/compat/java/tools.test.ts', 'tools > kafka-console-producer and kafka-console-consumer > keys'],
+  [TOOLS, 'Official tools beside Apache Kafka > running brokers > console-lines'],
   ['test/compat/clients/kcat.test.ts', 'kcat > an idempotent producer'],
   ['test/compat/java/handover.test.ts', 'a data directory changes hands'],
   ['test/compat/java/mixed-cluster.test.ts', 'clusters with Apache Kafka'],

@@ -12,7 +12,7 @@ test('docs/apis.md lists the implemented APIs (npm run docs)', () => {
   expect(page('apis.md')).toBe(renderApis());
 });
 
-test('docs/tools.md matches the last full run of the current scripts (npm run test:tools)', () => {
+test('docs/tools.md matches the recorded run of the current scripts (OTTLA_RECORD=1)', () => {
   expect(page('tools.md')).toBe(renderTools());
 });
 
