@@ -147,6 +147,9 @@ async function downloadJars(name: string, pomName: string, folder = javaFolder):
     .join(':');
 }
 
+/** The compiler is the linter of our Java programs. They call deprecated APIs on purpose, and Kafka's jars name missing ones. */
+const JAVA_LINT = ['-proc:none', '-Werror', '-Xlint:all,-deprecation,-removal,-path,-classfile,-serial,-try,-varargs'];
+
 const JAVA_REQUIREMENTS = [
   { what: 'java', command: 'javac', args: ['-version'] },
   { what: 'maven', command: 'mvn', args: ['-v'] },
@@ -160,14 +163,14 @@ export async function prepareJava(): Promise<Toolchain<JavaToolchain>> {
   const classPath = await downloadJars('kafka-jars', 'pom.xml');
   const source = join(javaFolder, 'host', 'ToolHost.java');
   const hostClassPath = await cached('kafka-tool-host', [pom, readFileSync(source, 'utf8')], async (path) => {
-    await runOrThrow('javac', ['-d', path, '-cp', classPath, source], { timeoutMs: 300_000 });
+    await runOrThrow('javac', [...JAVA_LINT, '-d', path, '-cp', classPath, source], { timeoutMs: 300_000 });
   });
   const sources = readdirSync(join(javaFolder, 'programs'))
     .sort()
     .map((name) => join(javaFolder, 'programs', name));
   const inputs = [pom, ...sources.map((path) => readFileSync(path, 'utf8'))];
   const programClassPath = await cached('kafka-programs', inputs, async (path) => {
-    await runOrThrow('javac', ['-d', path, '-cp', classPath, ...sources], { timeoutMs: 300_000 });
+    await runOrThrow('javac', [...JAVA_LINT, '-d', path, '-cp', classPath, ...sources], { timeoutMs: 300_000 });
   });
   return { kind: 'ready', tools: { classPath, hostClassPath, programClassPath } };
 }
@@ -201,7 +204,7 @@ export async function prepareKafkaTests(): Promise<Toolchain<KafkaTestsToolchain
   const inputs = [join(folder, 'pom.xml'), ...sources].map((path) => readFileSync(path, 'utf8'));
   const built = await cached('kafka-test-runner', inputs, async (path) => {
     const classes = join(path, 'classes');
-    await runOrThrow('javac', ['-proc:none', '-d', classes, '-cp', jars, ...sources], { timeoutMs: 300_000 });
+    await runOrThrow('javac', [...JAVA_LINT, '-d', classes, '-cp', jars, ...sources], { timeoutMs: 300_000 });
     await runOrThrow('java', ['-cp', `${classes}:${jars}`, 'PatchServer', join(path, 'patched')]);
   });
   const tools = { classPath: `${join(built, 'classes')}:${jars}`, patchedClassPath: join(built, 'patched') };

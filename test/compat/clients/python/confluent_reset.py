@@ -72,6 +72,6 @@ for line in sys.stdin:
     try:
         getattr(clients, command)(*arguments)
         say("done")
-    except Exception as error:
+    except Exception as error:  # noqa: BLE001 (the test checks the error)
         say(f"failed {error!r}")
 os._exit(0)

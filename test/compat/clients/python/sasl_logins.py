@@ -44,7 +44,7 @@ def kafka_python(mechanism, user, secret):
             admin.list_topics()
             admin.close()
             outcomes.put(None)
-        except Exception as error:
+        except Exception as error:  # noqa: BLE001 (the test checks the error)
             outcomes.put(error)
 
     logging.getLogger("kafka").handlers = [Failures(logging.WARNING)]
@@ -84,7 +84,7 @@ def attempt(login):
     try:
         {"kafka-python": kafka_python, "confluent-kafka": confluent_kafka}[client](**login)
         return "ok"
-    except Exception as error:
+    except Exception as error:  # noqa: BLE001 (the test checks the error)
         return repr(error)
 
 
