@@ -6,7 +6,7 @@ import type { TranscriptEntry } from './run-script.ts';
 export interface Difference {
   readonly script: string;
   readonly step: string;
-  /** Where in the answer: 'topics[0].errorMessage'; '' for the answer as a whole. */
+  /** The path within the response, such as 'topics[0].errorMessage', or '' for the whole response. */
   readonly path: string;
   readonly apache: unknown;
   readonly ottla: unknown;

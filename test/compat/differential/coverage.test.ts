@@ -1,13 +1,13 @@
-// The scripts ask every API that Ottla advertises in every version.
+// Checks that the scripts cover every version of every API that Ottla advertises.
 
 import { expect, test } from 'vitest';
 import { everyApi } from '../../../scripts/generate-api-table.ts';
 import { scripts } from './scripts/index.ts';
 
-/** Apache Kafka offers them with a receiver alone, and comes without one. */
+/** Apache Kafka advertises these APIs only with a telemetry receiver plugin, and ships without one. */
 const withoutReference = new Set(['GetTelemetrySubscriptions', 'PushTelemetry']);
 
-test('each API and version that is advertised is compared in some script', () => {
+test('every advertised API version is compared in some script', () => {
   const asked = new Set<string>();
   for (const { steps } of scripts) {
     for (const step of steps) {

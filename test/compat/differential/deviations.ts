@@ -1,5 +1,5 @@
-// The differences from Apache Kafka that are known and meant. Each stands in docs/deviations.md, too; the test fails on a difference
-// that is not here, and on one here that no longer shows.
+// The known, intentional differences from Apache Kafka. Each is also in docs/deviations.md. The test fails on a difference that is not
+// listed here, and on a listed one that no longer occurs.
 
 import type { Difference } from './compare.ts';
 
@@ -7,7 +7,7 @@ export interface Deviation {
   readonly script: RegExp;
   readonly step: RegExp;
   readonly path: RegExp;
-  /** The values, where they say more than the path. */
+  /** The expected values, for when the path alone is not specific enough. */
   readonly apache?: unknown;
   readonly ottla?: unknown;
   /** Text from docs/deviations.md, which has the reason. */

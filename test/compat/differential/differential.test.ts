@@ -1,6 +1,6 @@
-// The same requests to Ottla and to Apache Kafka 4.4.0, started with the same settings: each answer has to be the same, field by field,
-// or the difference has to be listed (deviations.ts). With OTTLA_DIFFERENTIAL_DUMP=<folder>, all transcripts are written there; with
-// OTTLA_DIFFERENTIAL_ONLY=<text>, only scripts with that in their name are run.
+// Sends the same requests to Ottla and to Apache Kafka 4.4.0, both started with the same settings. The responses must be equal field by
+// field, unless the difference is listed in deviations.ts. OTTLA_DIFFERENTIAL_DUMP=<folder> writes all transcripts to that folder.
+// OTTLA_DIFFERENTIAL_ONLY=<text> runs only the scripts whose name contains the text.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,9 +20,9 @@ import { runAll, type Transcripts } from './run-all.ts';
 import { scripts as allScripts } from './scripts/index.ts';
 
 const toolchain = await prepareJava();
-/** Sessions that end while the test waits, and assignments that follow at once, so that nothing depends on how fast the steps are. */
+/** Sessions expire only when a script waits for it, and assignments are immediate, so no result depends on the speed of the steps. */
 const properties = {
-  // What one script registers as brokers is not heard of again.
+  // The fake brokers that scripts register send no periodic heartbeats or fetches.
   'broker.session.timeout.ms': '600000',
   'replica.lag.time.max.ms': '600000',
   // On a busy machine, a periodic election could come before the one that a script requests.
@@ -32,7 +32,7 @@ const properties = {
   'group.consumer.session.timeout.ms': '600000',
   'group.consumer.assignment.interval.ms': '0',
   'log.dirs': '<data>,<data>-second',
-  // Old segments are looked for all the time; the scripts' records are years old, and stay where their topic does not say else.
+  // Retention is checked constantly. The scripts' records are years old, so they are kept unless the topic sets its own retention.
   'log.retention.ms': '-1',
   'log.retention.check.interval.ms': '50',
   'log.initial.task.delay.ms': '50',
@@ -63,7 +63,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Requests to both broke
     await Promise.all(started.map((broker) => broker.remove()));
   });
 
-  test('are answered in the same way, but for what is listed', { timeout: 900_000 }, async () => {
+  test('get the same responses, except for the listed deviations', { timeout: 900_000 }, async () => {
     if (brokers === null) throw new Error('the brokers did not start');
     const [apache, ottla] = await Promise.all([runAll(scripts, brokers.apache), runAll(scripts, brokers.ottla)]);
     dump({ apache, ottla });
@@ -87,7 +87,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Requests to both broke
     expect(unlisted.map(textOf)).toEqual([]);
   });
 
-  test.skipIf(selfTest || only !== undefined)('each listed deviation still shows', () => {
+  test.skipIf(selfTest || only !== undefined)('each listed deviation still occurs', () => {
     expect(deviations.filter((each) => !used.has(each))).toEqual([]);
   });
 

@@ -1,4 +1,4 @@
-// Two brokers give their producers different ids where a transaction timed out on one of them a moment earlier.
+// Two brokers assign different producer ids if a transaction timed out on one of them a moment earlier.
 
 import { expect, test } from 'vitest';
 import { fetchResponse } from '../../../src/wire/schema/fetch.ts';
@@ -15,7 +15,7 @@ function recordsBy(...producerIds: number[]): unknown {
   return normaliser.normalise(fetchResponse, VERSION, { responses: [{ topic: 't', partitions: [{ records }] }] }, []);
 }
 
-test('records differ by whether their producers are the same, not by the ids that were drawn', () => {
+test('records are compared by which batches share a producer, not by the producer ids themselves', () => {
   expect(recordsBy(22, 22, 25)).toEqual(recordsBy(23, 23, 24));
   expect(recordsBy(22, 22, 25)).not.toEqual(recordsBy(22, 25, 25));
 });

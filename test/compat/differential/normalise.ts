@@ -1,5 +1,5 @@
-// Takes out of an answer what differs between two brokers by its nature: ids that were drawn, the time of day, ports. What the same
-// thing is called twice within a script stays recognisable as the same thing.
+// Replaces the parts of a response that always differ between two brokers: generated ids, current timestamps and ports. Within a script,
+// the same id always gets the same placeholder.
 
 import { createHash } from 'node:crypto';
 import { ONE_UUID, ZERO_UUID } from '../../../src/base/uuid.ts';
@@ -20,16 +20,16 @@ export interface Known {
 
 export class Normaliser {
   readonly #known: Known;
-  /** Kind -> drawn value -> its number among those of the kind. */
+  /** Maps kind -> generated value -> its sequence number within that kind. */
   readonly #numbers = new Map<string, Map<string, number>>();
-  /** What is being normalised tells of the metadata log. */
+  /** Whether the current response describes the metadata log. */
   #ofQuorum = false;
 
   constructor(known: Known) {
     this.#known = known;
   }
 
-  /** The fields that the version has, as plain JSON values; the collections at `unordered` sorted. */
+  /** Returns the version's fields as plain JSON values, with the collections at `unordered` sorted. */
   normalise(schema: MessageSchema, version: number, body: Body, unordered: readonly string[]): unknown {
     this.#ofQuorum = schema.name === 'DescribeQuorumResponse';
     const normalised = this.#fields(schema.fields, version, body);
@@ -56,7 +56,7 @@ export class Normaliser {
       case 'uuid':
         return value === ZERO_UUID || value === ONE_UUID ? value : this.#nameOf('uuid', value as string);
       case 'string':
-        // Drawn by the broker for a member of a KIP-848 group.
+        // The broker generates this id for a member of a KIP-848 group.
         if (name === 'memberId' && /^[\w-]{22}$/.test(value as string)) return this.#nameOf('id', value as string);
         if (name === 'tokenId' && value !== '') return this.#nameOf('token', value as string);
         return this.#text(value as string);
@@ -67,10 +67,10 @@ export class Normaliser {
       case 'int64':
         return this.#int64(name, value as number);
       case 'uint16':
-        // The controller's own.
+        // A quorum description contains the controller's port.
         return this.#ofQuorum || this.#known.ports.includes(value as number) ? '<port>' : value;
       case 'int32':
-        // A matter of milliseconds.
+        // The exact throttle time depends on timing.
         if (name === 'throttleTimeMs' && (value as number) > 0) return '<a while>';
         if (name === 'port' && this.#known.ports.includes(value as number)) return '<port>';
         return name === 'sessionId' && value !== 0 ? this.#nameOf('session', String(value)) : value;
@@ -80,16 +80,15 @@ export class Normaliser {
   }
 
   #int64(name: string, value: number): unknown {
-    // An offset of the metadata log.
     const ofMetadataLog = name === 'finalizedFeaturesEpoch' || (this.#ofQuorum && /Watermark$|EndOffset$/.test(name));
     if (ofMetadataLog && value >= 0) return '<offset>';
-    // Of a disk that others use, too.
+    // Other processes use the same disk.
     if ((name === 'usableBytes' || name === 'totalBytes') && value > 0) return '<bytes>';
     if (name === 'producerId' && value >= 0) return this.#nameOf('producer', String(value));
     return isAboutNow(value) ? '<now>' : value;
   }
 
-  /** The batches with their producers numbered: a transaction that timed out meanwhile has taken an id, or not yet. */
+  /** Renumbers the producer ids in the batches, because a transaction timeout may have used up an id on only one broker so far. */
   #records(drawn: Buffer): Buffer {
     const records = Buffer.from(drawn);
     let position = 0;
@@ -118,7 +117,7 @@ export class Normaliser {
     text = text.replace(/(?<=directoryId=|\(directory )[\w-]{22}/g, (id) => this.#nameOf('uuid', id));
     // Apache Kafka quotes its whole request object in some authorization errors.
     text = text.replace(/^Request Request\(.*\) needs \w+ permission/s, 'The request needs a permission');
-    // Now, less the largest int64.
+    // This matches the current time minus the largest int64.
     text = text.replace(/(?<=\D)-922337\d{13}\b/g, '<ages ago>');
     text = text.replace(/\b\d{13}\b/g, (digits) => (isAboutNow(Number(digits)) ? '<now>' : digits));
     return text.replace(DASHED_UUID, (id) => this.#nameOf('id', id));
@@ -140,7 +139,7 @@ export class Normaliser {
   }
 }
 
-/** As what is allowed up to an hour before or behind it. */
+/** The range is wide enough to include timestamp bounds of an hour before or after now. */
 function isAboutNow(value: number): boolean {
   return Math.abs(value - Date.now()) <= 2 * HOUR_MS;
 }
@@ -166,7 +165,7 @@ function sortAt(value: unknown, path: readonly string[]): void {
   }
 }
 
-/** The value at 'topics.0.errorCode'; undefined where the path ends early. */
+/** Returns the value at a path such as 'topics.0.errorCode', or undefined if there is none. */
 export function valueAt(value: unknown, path: string): unknown {
   let found: unknown = value;
   for (const step of path.split('.')) found = (found as Record<string, unknown> | null | undefined)?.[step];

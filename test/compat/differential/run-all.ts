@@ -1,4 +1,4 @@
-// Runs all scripts against one broker, several at a time; those that want to be alone, at the end.
+// Runs all scripts against one broker, several at a time. Scripts marked `alone` run last, one by one.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCode } from '../../../src/wire/errors.ts';
@@ -32,7 +32,7 @@ export async function runAll(scripts: readonly Script[], broker: Target, user?: 
   return transcripts;
 }
 
-/** The group and share coordinators are up, and producer ids are there, before a script asks. Gives the cluster's id. */
+/** Waits until the group and share coordinators are ready and producer ids are available. Returns the cluster id. */
 async function prepare(broker: Target, user: string | undefined): Promise<string> {
   const connection = await connectAs(user, broker.port);
   const ask = async (api: string, version: number, body: { [field: string]: unknown }): Promise<unknown> => {
@@ -45,7 +45,7 @@ async function prepare(broker: Target, user: string | undefined): Promise<string
       if (await holds()) return;
       await sleep(20);
     }
-    throw new Error(`${broker.kind}: it did not come to pass that ${what}\n${broker.output().slice(-2000)}`);
+    throw new Error(`${broker.kind}: timed out waiting until ${what}\n${broker.output().slice(-2000)}`);
   };
   await until('there is a group coordinator', async () => {
     return valueAt(await ask('FindCoordinator', 0, { key: 'any' }), 'errorCode') === 0;

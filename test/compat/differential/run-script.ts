@@ -1,4 +1,4 @@
-// Runs one script against one broker and gives the transcript: per step, the normalised answer.
+// Runs one script against one broker and returns the transcript, which holds the normalised response of each step.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -16,11 +16,11 @@ import { batch, isLateBatch, type NewBatch, type RequestStep, type Script } from
 export interface TranscriptEntry {
   readonly step: string;
   readonly api: string;
-  /** Normalised: plain JSON values. */
+  /** The normalised response, as plain JSON values. */
   readonly answer: unknown;
 }
 
-/** How long an answer is waited for: all the time that a busy machine takes, but for a handler that dies. */
+/** The response timeouts: a long one for a busy machine, and a short one for requests whose handler is known to crash. */
 const PATIENCE_MS = 60_000;
 const SILENCE_MS = 8_000;
 /** Collections that Apache Kafka keeps in a hash table. */
@@ -36,7 +36,7 @@ const UNORDERED: Readonly<Record<string, readonly string[]>> = {
   DescribeClientQuotas: ['entries'],
 };
 const SETTLE_TRIES = 1_000;
-/** Sources of a config, in DescribeConfigs. */
+/** Config sources in a DescribeConfigs response. */
 const DYNAMIC_BROKER = 2;
 const DYNAMIC_DEFAULT_BROKER = 3;
 
@@ -53,7 +53,7 @@ export async function runScript(
     await run.run();
     return run.transcript;
   } catch (error) {
-    // What was compared until then still counts.
+    // The steps that completed are still compared.
     return [...run.transcript, { step: 'end of the script', api: '', answer: `failed: ${textOf(error)}` }];
   } finally {
     run.close();
@@ -84,7 +84,7 @@ class ScriptRun {
   readonly #user: string | undefined;
   readonly #normaliser: Normaliser;
   readonly #connections = new Map<string, RawConnection>();
-  /** How often a change nobody uses was waited for: each time it has to be another one. */
+  /** Counts the barrier config changes, because each must set a new value. */
   #barriers = 0;
   readonly #saved = new Map<string, unknown>();
   readonly #later = new Map<string, { step: RequestStep; title: string; answer: Promise<RawAnswer> }>();
@@ -102,9 +102,9 @@ class ScriptRun {
     const settings = this.#script.alone ? await this.#brokerSettings() : '';
     await this.#runSteps();
     if (!this.#script.alone) return;
-    // They are those of all topics: a retention that stays would take the next script's records whenever it comes round.
+    // Broker configs apply to all topics, so a leftover retention setting would delete the next script's records at a random time.
     const left = await this.#brokerSettings();
-    if (left !== settings) throw new Error(`it leaves brokers with the settings ${left}, and found ${settings}`);
+    if (left !== settings) throw new Error(`the script left the broker configs as ${left}, but they were ${settings}`);
   }
 
   async #runSteps(): Promise<void> {
@@ -115,7 +115,7 @@ class ScriptRun {
         this.#take(later.step, `${later.title} (answer)`, await later.answer);
       } else if ('ready' in step) {
         await this.#untilServed(this.#expand(step.ready) as string, null);
-        // Apache Kafka's group coordinator hears of a topic after the partitions are served, and before any later change.
+        // Apache Kafka's group coordinator learns of a topic after its partitions are served, and before any later change.
         if (this.#broker.kind === 'apache') await this.#untilConfigsSeen();
       } else if ('settled' in step) {
         if (this.#broker.kind === 'apache') await this.#untilConfigsSeen();
@@ -150,18 +150,18 @@ class ScriptRun {
       answer = await connection.send({ ...step, body }, silenceMs);
     }
     this.#take(step, title, answer);
-    // Whoever asks the controller itself says when the broker is to have heard of it.
+    // A script that sends requests directly to the controller decides for itself when to wait for the broker.
     if (answer.kind === 'answer' && step.listener !== 'controller') await this.#settle(step.api, body, answer.body);
   }
 
   #take(step: RequestStep, title: string, answer: RawAnswer): void {
-    // What a handler that died holds up is of no interest.
+    // A crashed handler blocks its connection, so later steps need a new one.
     if (answer.kind === 'silence') this.#connections.get(connectionOf(step))?.close();
     if (answer.kind === 'answer') {
       for (const [name, path] of Object.entries(step.save ?? {})) this.#saved.set(name, valueAt(answer.body, path));
     }
     if (step.setup) {
-      // A preparation that failed would make all that follows equal for the wrong reason.
+      // After a failed setup step, the remaining responses would be equal for the wrong reason.
       const problem = answer.kind === 'answer' ? firstError(answer.body) : answer.kind;
       if (problem !== null)
         throw new Error(`${this.#script.name}: ${title} failed on ${this.#broker.kind}: ${problem}`);
@@ -212,7 +212,7 @@ class ScriptRun {
     return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, this.#expand(inner)]));
   }
 
-  // ---- Apache Kafka answers changes of metadata before its broker part has seen them; Ottla does not, and is not waited for. ----
+  // ---- Apache Kafka responds to a metadata change before its broker has applied it. Ottla does not, so it gets no wait. ----
 
   async #settle(api: string, request: Body, response: Body): Promise<void> {
     if (this.#broker.kind !== 'apache' || request['validateOnly'] === true) return;
@@ -280,8 +280,8 @@ class ScriptRun {
   }
 
   /**
-   * The metadata log has an order: when a change of a group nobody uses is seen, all earlier ones have been. Several may come together, and
-   * are shown before they are carried out; the next change is not shown until they have been.
+   * The metadata log is ordered, so once a config change to an unused group is visible, all earlier changes are too. Changes can arrive in
+   * one batch and become visible before they take effect. A second change becomes visible only after they have.
    */
   async #untilConfigsSeen(): Promise<void> {
     for (let change = 0; change < 2; change++) await this.#untilChangeSeen();
@@ -302,7 +302,7 @@ class ScriptRun {
     });
   }
 
-  /** What the default of the cluster and this broker say, without what the properties file says. */
+  /** Returns the dynamic configs of this broker and the cluster-wide defaults, without the static ones from the properties file. */
   async #brokerSettings(): Promise<string> {
     const resources = ['', '1'].map((resourceName) => ({ resourceType: 4, resourceName, configurationKeys: null }));
     const described = await this.#ask({ api: 'DescribeConfigs', version: 4, body: { resources } });
@@ -325,7 +325,7 @@ class ScriptRun {
       if (await holds()) return;
       await sleep(10);
     }
-    throw new Error(`${this.#script.name}: it did not come to pass that ${what}`);
+    throw new Error(`${this.#script.name}: timed out waiting until ${what}`);
   }
 }
 
@@ -338,7 +338,7 @@ function holds({ until }: RequestStep, answer: RawAnswer): boolean {
   return until === undefined || answer.kind !== 'answer' || valueAt(answer.body, until.path) === until.is;
 }
 
-/** The first error code in an answer that is not 0. */
+/** Returns the first part of a response that has a non-zero error code, as JSON. */
 function firstError(value: unknown): string | null {
   if (value === null || typeof value !== 'object' || Buffer.isBuffer(value)) return null;
   for (const [key, inner] of Object.entries(value)) {

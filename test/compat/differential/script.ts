@@ -1,8 +1,8 @@
-// What the differential test runs: scripts of requests, written as data. A script has topics and groups of its own, so that scripts
-// run side by side; its steps run one after the other.
+// The differential test runs scripts of requests, written as data. Each script has its own topics and groups, so scripts can run
+// concurrently. The steps of a script run in order.
 //
-// In a body, '@' inside a text stands for the script's name and a dash ('@orders' in the script `fetch` is the topic `fetch-orders`),
-// and a text '$memberId' for a value that an earlier step saved.
+// In a body, '@' inside a string stands for the script's name and a dash ('@orders' in the script `fetch` is the topic `fetch-orders`). A
+// string such as '$memberId' stands for a value that an earlier step saved.
 
 import type { CompressionType } from '../../../src/wire/records/record-batch.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
@@ -11,36 +11,36 @@ import { type RawRequest, versionsOf } from '../../support/clients/raw-client.ts
 export interface Script {
   readonly name: string;
   readonly steps: readonly Step[];
-  /** It changes what other scripts see, so it runs when they are done. */
+  /** The script changes state that other scripts see, so it runs after them. */
   readonly alone?: true;
 }
 
 export type Step = RequestStep | TakeStep | ReadyStep | SettledStep;
 
 export interface RequestStep extends RawRequest {
-  /** What is asked, when API and version do not say it; differences are reported under it. */
+  /** Describes the request when the API and version are not enough. Differences are reported under this name. */
   readonly name?: string;
-  /** 'main' unless named; opened when first used, and again after it was closed. */
+  /** The name of the connection, 'main' by default. It is opened on first use, and reopened if it was closed. */
   readonly connection?: string;
-  /** Where it is asked; on the clients' listener when absent. */
+  /** The listener that receives the request. The default is the client listener. */
   readonly listener?: 'controller';
   /** The user that the step's connection logs in as with SASL PLAIN. The default is the user of the run, if it has one. */
   readonly user?: string;
-  /** Values for later steps: name -> path in the answer, such as 'topics.0.topicId'. */
+  /** Values to save for later steps, as name -> path in the response, such as 'topics.0.topicId'. */
   readonly save?: Readonly<Record<string, string>>;
-  /** The answer is awaited, and compared, by the `take` step of this name. */
+  /** The `take` step with this name awaits and compares the response. */
   readonly later?: string;
-  /** Apache Kafka's handler dies of it: no answer comes, to later requests neither. */
+  /** The request crashes Apache Kafka's handler, so neither it nor later requests on the connection get a response. */
   readonly silent?: true;
-  /** No answer may come: another request goes out behind this one, to see. */
+  /** No response is expected. A second request is sent after this one to verify that. */
   readonly probe?: true;
-  /** Of the collection `of`, only elements are compared whose field `by` begins with the script's name, or is one of `values`. */
+  /** Compares only the elements of the collection `of` whose field `by` starts with the script's name, or is one of `values`. */
   readonly keep?: { readonly of: string; readonly by: string; readonly values?: readonly unknown[] };
-  /** Collections, by path with '*' for any index, in which Apache Kafka has no order: both sides are sorted. */
+  /** Paths ('*' is any index) of collections that Apache Kafka returns in no defined order. They are sorted on both sides. */
   readonly unordered?: readonly string[];
-  /** Asked again until the answer is so; only that one is compared. */
+  /** The request is retried until the response has this value. Only that response is compared. */
   readonly until?: { readonly path: string; readonly is: unknown };
-  /** Not compared: it only prepares. */
+  /** A setup step, whose response is not compared. */
   readonly setup?: true;
 }
 
@@ -48,17 +48,17 @@ export interface TakeStep {
   readonly take: string;
 }
 
-/** Waits until the partitions of a topic are served, and known to the group coordinator, where the broker answered before they were. */
+/** Waits until a topic's partitions are served and known to the group coordinator, which can be after the broker has responded. */
 export interface ReadyStep {
   readonly ready: string;
 }
 
-/** Waits until the broker has heard of all that its controller has changed. */
+/** Waits until the broker has applied all of its controller's metadata changes. */
 export interface SettledStep {
   readonly settled: true;
 }
 
-/** Of no topic, in any cluster. */
+/** An id that belongs to no topic in any cluster. */
 export const UNKNOWN_ID = 'hloYyovRSj-Y0Z7LtQuJ3A';
 export const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
 
@@ -110,7 +110,7 @@ export function createTopic(name: string, { partitions = 1, configs = {} }: NewT
   };
 }
 
-/** Timestamp of the first record of every batch here; no retention reaches it, and no clock. */
+/** The default timestamp of a batch's first record. It is fixed, far from the current time, and not subject to the default retention. */
 export const RECORD_TIMESTAMP = 1_700_000_000_000;
 
 export interface NewBatch {
@@ -125,7 +125,7 @@ export interface NewBatch {
   readonly transactional?: boolean;
 }
 
-/** A batch that is built when its step's turn comes, since it holds values that earlier steps saved. */
+/** A batch that is built only when its step runs, because it contains values that earlier steps saved. */
 export interface LateBatch {
   readonly batchOf: Readonly<Record<string, unknown>>;
 }

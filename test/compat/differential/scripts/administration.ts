@@ -1,4 +1,4 @@
-// Elections, reassignments, features and registrations, as far as one broker shows them.
+// Elections, reassignments, features and registrations, as far as a single broker can exercise them.
 import { ask, createTopic, eachVersion, type RequestStep, type Script } from '../script.ts';
 
 const PREFERRED = 0;

@@ -12,7 +12,7 @@ const DELETE = 1;
 export const APPEND = 2;
 const SUBTRACT = 3;
 
-/** Described settings come in the order of a hash table. */
+/** DescribeConfigs returns configs in hash table order. */
 export const UNORDERED = ['results.*.configs'];
 
 export const resource = (resourceType: number, resourceName: string, configurationKeys: string[] | null = null) => ({
@@ -184,7 +184,7 @@ const incrementalAlterConfigs: Script = {
     alter('append to what is no list', change(TOPIC, '@t', [APPEND, 'retention.ms', '1'])),
     alter('subtract from what is no list', change(TOPIC, '@t', [SUBTRACT, 'retention.ms', '1'])),
     alter('append to an unknown key', change(TOPIC, '@t', [APPEND, 'unknown.key', '1'])),
-    // An unknown operation is not asked: Apache Kafka's controller fails at it and resigns.
+    // An unknown operation is not tested, because it makes Apache Kafka's controller fail and resign.
     alter('empty key', change(TOPIC, '@t', [SET, '', '1'])),
     alter('the same key twice', change(TOPIC, '@t', [SET, 'retention.ms', '1'], [SET, 'retention.ms', '2'])),
     alter('the same key in two ways', change(TOPIC, '@t', [SET, 'retention.ms', '1'], [DELETE, 'retention.ms', null])),
@@ -360,7 +360,7 @@ const alterConfigs: Script = {
     whole('unknown key', replace(TOPIC, '@t', { 'unknown.key': '1' })),
     whole('bad value', replace(TOPIC, '@t', { 'retention.ms': 'x' })),
     whole('unknown topic', replace(TOPIC, '@missing', { 'retention.ms': '1' })),
-    // The same resource twice is not asked: Apache Kafka's handler dies and never answers.
+    // A duplicate resource is not tested, because Apache Kafka's handler crashes and never responds.
     whole('key twice', {
       resourceType: TOPIC,
       resourceName: '@t',
@@ -406,7 +406,7 @@ const DYNAMIC_KEYS = [
   'log.cleaner.threads',
 ];
 
-/** Topic, broker and cluster default, which stand behind each other. */
+/** Describes the topic, the broker and the cluster default. Each falls back to the next. */
 const allDescribed = (name: string): RequestStep[] => [
   described(name),
   brokerDescribed(name, '1'),
@@ -475,7 +475,7 @@ const dynamicBrokerConfigs: Script = {
       ),
     ),
     ...allDescribed('delete'),
-    // Refused: the cluster has had a min.insync.replicas since it was formatted, and has to keep one.
+    // This is rejected, because the cluster has had a min.insync.replicas since it was formatted and must keep one.
     whole('cleared of all', replace(BROKER, '', {})),
     ...allDescribed('cleared of all'),
     whole('replaced', replace(BROKER, '', { 'log.retention.ms': '400000', 'min.insync.replicas': '1' })),

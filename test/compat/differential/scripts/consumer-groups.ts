@@ -1,4 +1,4 @@
-// ConsumerGroupHeartbeat, ConsumerGroupDescribe, and what the other APIs of groups say of KIP-848 groups.
+// ConsumerGroupHeartbeat, ConsumerGroupDescribe, and what the other group APIs return for KIP-848 groups.
 
 import { ask, createTopic, eachVersion, type RequestStep, type Script } from '../script.ts';
 
@@ -261,7 +261,7 @@ const expression: Script = {
   ],
 };
 
-/** The consumer protocol's subscription, version 1: topics, no user data, what is owned. */
+/** A version 1 consumer protocol subscription, with topics, no user data, and the owned partitions. */
 function subscription(topic: string, ownedPartitions: readonly number[]): Buffer {
   const text = Buffer.from(topic);
   const int16 = (value: number) => Buffer.from([value >> 8, value & 0xff]);

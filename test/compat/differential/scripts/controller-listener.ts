@@ -1,5 +1,5 @@
-// What nodes ask a controller, asked wrongly: on the controller listener, by a broker that registers, and by nobody in particular. What would
-// end the epoch of the one controller is not asked.
+// Invalid requests on the controller listener, from a registering broker and from unknown nodes. Requests that would end the only
+// controller's epoch are not tested.
 
 import { ask, createTopic, eachVersion, type RequestStep, type Script, UNKNOWN_ID, ZERO_ID } from '../script.ts';
 import { features } from './fake-broker-steps.ts';
@@ -9,7 +9,7 @@ const DIRECTORY_ID = 'SYRGBGvEQQWcX-hKsXw3Dg';
 const INCARNATION_ID = 'wPWPqEZTTOaG2zQXqnLzRw';
 const METADATA = '__cluster_metadata';
 const METADATA_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
-/** Not of the cluster before. */
+/** The id of a broker that is new to the cluster. */
 const STRANGER = 7;
 
 const ofController = (step: RequestStep): RequestStep => ({ ...step, listener: 'controller' });
@@ -72,7 +72,7 @@ const inDirectory = (directoryId: string, topicId: string, partitionIndex: numbe
 
 const strangeBroker: Script = {
   name: 'controller-strange-broker',
-  // A fenced broker counts where replicas are placed.
+  // Replica placement also counts fenced brokers.
   alone: true,
   steps: [
     clusterId,
@@ -152,7 +152,7 @@ const strangeBroker: Script = {
   ],
 };
 
-/** One topic with one partition, as the messages of the quorum have it. */
+/** One topic with one partition, in the format of the Raft messages. */
 const topics = (partition: object, topicName = METADATA) => ({ topics: [{ topicName, partitions: [partition] }] });
 
 const vote = {
@@ -225,7 +225,7 @@ const strangeVoters: Script = {
 
 const EPOCH_TO_COME = 1_000_000;
 
-/** The records are each side's own: what is asked for has none. */
+/** The metadata records differ between the brokers, so these fetches are chosen to return none. */
 const fetch = (partition: object, more: object = {}, topicId = METADATA_ID) => ({
   clusterId: null,
   replicaState: { replicaId: 9, replicaEpoch: -1 },
@@ -252,7 +252,7 @@ const fetch = (partition: object, more: object = {}, topicId = METADATA_ID) => (
   ...more,
 });
 
-/** Who fetches the metadata without being told to. What would wait for the next record is not asked. */
+/** Metadata fetches from unknown observers. Fetches that would wait for the next record are not tested. */
 const strangeObservers: Script = {
   name: 'controller-strange-observers',
   steps: [
@@ -274,7 +274,7 @@ const wrapped = (requestData: Buffer, clientHostAddress = [127, 0, 0, 1], reques
   requestPrincipal,
   clientHostAddress: Buffer.from(clientHostAddress),
 });
-/** A request header of version 1: what follows is the body. */
+/** Builds a version 1 request header, which the body follows directly. */
 const headerOf = (apiKey: number, apiVersion: number): Buffer => {
   const header = Buffer.alloc(10);
   header.writeInt16BE(apiKey, 0);
@@ -285,7 +285,7 @@ const headerOf = (apiKey: number, apiVersion: number): Buffer => {
 const METADATA_API = 3;
 const DELETE_TOPICS_API = 20;
 
-/** What a broker would forward, and no broker would. */
+/** Envelopes that a broker would forward, and ones that no broker would. */
 const strangeEnvelopes: Script = {
   name: 'controller-strange-envelopes',
   steps: [
@@ -303,10 +303,10 @@ const strangeEnvelopes: Script = {
   ],
 };
 
-/** Controllers that are none. */
+/** Requests from nodes that are not real controllers. */
 const strangeControllers: Script = {
   name: 'controller-strange-controllers',
-  // One that registers does not go again.
+  // A controller that registers stays registered.
   alone: true,
   steps: [
     ...[0, 2, 3, -1].map((endpointType) =>
@@ -360,18 +360,18 @@ const change = (
 });
 const alterAt = (name: string, resources: readonly object[], validateOnly = false): RequestStep =>
   askController(name, 'IncrementalAlterConfigs', { resources, validateOnly }, { unordered: ['responses'] });
-/** Other scripts look at log levels. */
+/** Only validates the change, because other scripts read the log levels. */
 const checkAt = (name: string, ...resources: readonly object[]): RequestStep => alterAt(name, resources, true);
 const replaceAt = (name: string, ...resources: object[]): RequestStep =>
   askController(name, 'AlterConfigs', { resources }, { unordered: ['responses'] });
 
-/** Apache Kafka's controller answers a change before it describes it. */
+/** Apache Kafka's controller acknowledges a change before DescribeConfigs shows it. */
 const describedAsSoonAs = (name: string, value: string): RequestStep => ({
   ...describeAt(`a topic as soon as ${name} is ${value}`, resource(TOPIC, '@t', [name])),
   until: { path: 'results.0.configs.0.value', is: value },
 });
 
-/** As `--bootstrap-controller` lets the tools ask. */
+/** The config requests that tools send with `--bootstrap-controller`. */
 const configs: Script = {
   name: 'controller-configs',
   steps: [

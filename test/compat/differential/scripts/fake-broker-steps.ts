@@ -1,13 +1,13 @@
-// The steps of brokers that are no more than their requests to the controller: they register, serve, lead partitions, and come and go.
+// Steps for fake brokers, which exist only as requests to the controller. They register, are unfenced, lead partitions, leave and return.
 
 import { ask, type RequestStep, type Step } from '../script.ts';
 
 export const FIRST = 7;
 export const SECOND = 8;
 export const THIRD = 9;
-/** It says by itself where its replicas lie, when it likes: it has none of partitions whose epoch is asked for. */
+/** The real broker reports its replicas' directories at unpredictable times, so it hosts no partition whose epoch is compared. */
 export const REAL = 1;
-/** Further than any metadata log gets: the broker has read all of it. */
+/** An offset beyond the end of any metadata log, so the broker counts as caught up. */
 const CAUGHT_UP = 1_000_000;
 
 export const DIRECTORIES: Readonly<Record<number, readonly string[]>> = {
@@ -79,7 +79,7 @@ export function heartbeat(name: string, brokerId: number, more: object = {}): Re
 export const serves = (brokerId: number): RequestStep => heartbeat('serves', brokerId);
 export const isFenced = (brokerId: number): RequestStep => heartbeat('is fenced', brokerId, { wantFence: true });
 
-/** They register and serve. */
+/** Registers and unfences the fake brokers. */
 export const allServe: readonly Step[] = [
   clusterId,
   register(FIRST, 'hloYyovRSj-Y0Z7LtQuJ3A'),
@@ -94,7 +94,7 @@ export const allLeave: readonly Step[] = [FIRST, SECOND, THIRD].map((brokerId) =
   toController(`${brokerId} leaves for good`, 'UnregisterBroker', { brokerId }),
 );
 
-/** A topic whose partitions lie on these brokers; its id is saved. */
+/** Creates a topic with this replica assignment and saves its id. */
 export function assigned(
   name: string,
   replicas: readonly (readonly number[])[],
@@ -123,11 +123,11 @@ interface AskedIsr {
   readonly partitionEpoch: number;
   readonly partitionIndex?: number;
   readonly leaderRecoveryState?: number;
-  /** By broker id; what is not there is not told. */
+  /** Broker epochs by broker id. No epoch is reported for a broker without an entry. */
   readonly epochs?: Readonly<Record<number, unknown>>;
 }
 
-/** What the leader says about who is in sync. */
+/** Builds the leader's request to change the ISR. */
 export function inSync(
   name: string,
   leader: number,
@@ -144,7 +144,7 @@ export function inSync(
   });
 }
 
-/** What the real broker has come to know. */
+/** Describes the topics once the real broker has caught up with the controller. */
 export const shown = (name: string, ...topics: readonly string[]): Step[] => [
   { settled: true },
   ask(`${name}, shown`, 'DescribeTopicPartitions', { topics: topics.map((topic) => ({ name: topic })) }),

@@ -1,5 +1,5 @@
-// Three brokers that are no more than their requests to the controller. So what a controller decides about several brokers is compared, with a
-// single broker on either side.
+// Three fake brokers that exist only as requests to the controller. They allow comparing a controller's decisions about several brokers
+// with only one real broker on each side.
 
 import { createTopic, type RequestStep, type Script } from '../script.ts';
 import {
@@ -282,7 +282,7 @@ const replicasOnAll = (when: string): RequestStep =>
     validateOnly: true,
   });
 
-/** Directories that take no new replicas (KIP-1066), and what is said of them wrongly. */
+/** Cordoned directories, which take no new replicas (KIP-1066), and invalid requests about them. */
 const cordoned: Script = {
   name: 'fake-brokers-cordoned',
   alone: true,

@@ -1,12 +1,12 @@
-// A follower that is no more than its fetches, of a partition that the real broker leads: what a leader makes of a replica (its position, its
-// epochs, the high watermark, who is in sync, what acks=all waits for) is compared.
+// A fake follower, which exists only as fetches of a partition that the real broker leads. The scripts compare how the leader tracks a
+// replica: its position, its epochs, the high watermark, the ISR, and what acks=all waits for.
 
 import { ask, batch, eachVersion, type RequestStep, type Script } from '../script.ts';
 import { allLeave, allServe, assigned, FIRST, isFenced, REAL, SECOND, serves, shown } from './fake-broker-steps.ts';
 
 const FOLLOWER = FIRST;
 const STRANGER = SECOND;
-/** From here on the follower tells its broker epoch. */
+/** From this version on, the follower sends its broker epoch. */
 const FIRST_VERSION_WITH_REPLICA_STATE = 15;
 const NOT_IN_TIME_MS = 300;
 

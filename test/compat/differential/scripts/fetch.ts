@@ -155,7 +155,7 @@ const fetchScript: Script = {
     ]),
     { name: 'a version to come', api: 'Fetch', version: 19, body: fetching([]) },
     { name: 'a removed version', api: 'Fetch', version: 3, rawBody: 'ffffffff0000000000000000000000000000' },
-    // A fetch that waits is answered when records come.
+    // A waiting fetch completes when records arrive.
     {
       name: 'waits',
       api: 'Fetch',
@@ -169,7 +169,7 @@ const fetchScript: Script = {
   ],
 };
 
-/** One fetch session per version, from its opening to its end. */
+/** Runs one fetch session per version, from creation to close. */
 const sessionSteps = (version: number): RequestStep[] => {
   const session = `session${version}`;
   const step = (name: string, body: object): RequestStep => ({
@@ -243,7 +243,7 @@ const fetchSessions = versionsOf('Fetch')
     }),
   );
 
-/** A session keeps topics by id: what another kind of version asks of it. */
+/** Uses one session with both topic-id and topic-name versions of Fetch. */
 const mixedSessions: Script = {
   name: 'fetch-session-mixed',
   steps: [

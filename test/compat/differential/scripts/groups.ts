@@ -5,7 +5,7 @@ import { ask, createTopic, eachVersion, type RequestStep, type Script } from '..
 
 const SESSION_MS = 600_000;
 
-/** A subscription of version 0. Apache Kafka never answers one that it cannot read. */
+/** A version 0 subscription. Apache Kafka never responds to one that it cannot parse. */
 const subscription = (topic: string): Buffer =>
   Buffer.from(
     `000000000001${topic.length.toString(16).padStart(4, '0')}${Buffer.from(topic).toString('hex')}00000000`,
@@ -34,7 +34,7 @@ const syncing = (groupId: string, generationId: number, memberId: string, more: 
   ...more,
 });
 
-/** From version 4 on a new member is told its id first. */
+/** From version 4 on, a new member must first obtain its id. */
 const join = (name: string, groupId: string, version: number, save: string, more: object = {}): RequestStep[] => [
   ...(version < 4
     ? []
@@ -106,7 +106,7 @@ const life: readonly Script[] = versionsOf('JoinGroup').map((version): Script =>
       sync('unknown group', syncing('@nothing', 1, 'nobody')),
       sync('no group', syncing('', 1, 'nobody')),
       ...rejected(version, group),
-      // A second member; the first hears of it by its heartbeat and joins again.
+      // A second member joins. The first learns of the rebalance from its heartbeat and rejoins.
       ...(version < 4
         ? []
         : [
@@ -169,7 +169,10 @@ const life: readonly Script[] = versionsOf('JoinGroup').map((version): Script =>
   };
 });
 
-/** Until a describe tells that the second member's join has arrived: the state says so. Heartbeats are not awaited, so the join is. */
+/**
+ * Polls DescribeGroups until the group state shows that the second member's join has arrived. Heartbeats are not retried, so they must come
+ * after it.
+ */
 function untilRebalancing(group: string): RequestStep {
   return {
     name: 'until the rebalance',
@@ -376,7 +379,7 @@ const state = (group: string, is: string): RequestStep => ({
   until: { path: 'groups.0.groupState', is },
 });
 
-/** As short as a busy machine allows: who is to come in time has a step of its own before. */
+/** The shortest timeout that is safe on a busy machine, where a member may need another step before its deadline. */
 const SHORT_MS = 5000;
 
 /** Members that go silent. */
@@ -387,17 +390,17 @@ const expiry: Script = {
     ask('syncs', 'SyncGroup', syncing('@session', 1, '$silent')),
     state('@session', 'Empty'),
     ask('comes too late', 'Heartbeat', { groupId: '@session', generationId: 1, memberId: '$silent' }),
-    // The second one's rebalance is not joined by the first.
+    // The first member does not join the rebalance that the second triggers.
     ...join('first', '@rebalance', 9, 'first', { rebalanceTimeoutMs: SHORT_MS }),
     ask('first syncs', 'SyncGroup', syncing('@rebalance', 1, '$first')),
     ...join('second', '@rebalance', 9, 'second', { rebalanceTimeoutMs: SHORT_MS }),
     ask('the first is out', 'Heartbeat', { groupId: '@rebalance', generationId: 2, memberId: '$first' }),
     ask('the second is in', 'SyncGroup', syncing('@rebalance', 2, '$second')),
-    // Nobody syncs: the group begins anew, without its members.
+    // No member syncs, so the group removes its members and becomes empty.
     ...join('never syncs', '@sync', 9, 'lazy', { rebalanceTimeoutMs: 300 }),
     state('@sync', 'Empty'),
     ask('syncs too late', 'SyncGroup', syncing('@sync', 1, '$lazy')),
-    // A member id that was given and not used expires with the session.
+    // A member id that was issued but never used expires after the session timeout.
     {
       name: 'asks for an id',
       api: 'JoinGroup',
@@ -411,7 +414,7 @@ const expiry: Script = {
     ask('syncs without time', 'SyncGroup', syncing('@zero', 1, '$zero')),
     ...join('negative rebalance timeout', '@negative', 9, 'negative', { rebalanceTimeoutMs: -5 }),
     ...[
-      // Two protocols of one name are not asked: Apache Kafka never answers.
+      // Duplicate protocol names are not tested, because Apache Kafka never responds.
       ['many protocols', protocols('a', 'b', 'c', 'range')],
     ].flatMap(([name, list], index) =>
       join(name as string, `@protocols${index}`, 9, `protocols${index}`, { protocols: list }),

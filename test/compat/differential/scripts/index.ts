@@ -26,7 +26,7 @@ import { topicScripts } from './topics.ts';
 import { transactionScripts } from './transactions.ts';
 import { zombieScripts } from './zombies.ts';
 
-/** Those that take longest come first, so that the others fill the gaps. */
+/** The slowest scripts come first, so that the others fill the gaps. */
 export const scripts: readonly Script[] = [
   ...topicScripts,
   ...storageScripts,

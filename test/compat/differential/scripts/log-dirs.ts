@@ -1,6 +1,6 @@
 import { ask, batch, createTopic, eachVersion, produce, type RequestStep, type Script } from '../script.ts';
 
-/** The two directories, as `$first` and `$second`. */
+/** Saves the two log directories as `$first` and `$second`. */
 export const directories: RequestStep = {
   api: 'DescribeLogDirs',
   version: 5,
@@ -17,7 +17,7 @@ const describing = (...topics: readonly string[]) => ({
 });
 const ALTER = 'AlterReplicaLogDirs';
 const unordered = ['results', 'results.*.partitions'];
-/** Partition 0 lies in the directory of this index, and nowhere else any more. */
+/** Waits until partition 0 is only in the directory with this index. */
 const settled = (index: 0 | 1): RequestStep =>
   ask(
     `it lies in directory ${index}`,
@@ -33,7 +33,7 @@ const describeLogDirs: Script = {
     ...eachVersion('DescribeLogDirs', () => ({ name: 'no topics', body: { topics: [] } })),
     ask('unknown topics', 'DescribeLogDirs', describing('@missing', '', 'not/a/name')),
     ask('a topic without partitions', 'DescribeLogDirs', { topics: [{ topic: '@missing', partitions: [] }] }),
-    // Where it goes is not left to the number of logs, which other scripts change.
+    // The directory is chosen explicitly, because the default depends on the number of logs, which other scripts change.
     ask('before it is there', ALTER, moving('$second', '@orders', 0, 1), { unordered }),
     createTopic('@orders', { partitions: 2 }),
     { ready: '@orders' },

@@ -17,7 +17,7 @@ const committing = (name: string, topicId: string, ...partitions: readonly Commi
 
 const simple = (groupId: string, ...topics: readonly object[]) => ({ groupId, topics });
 
-/** The same question in the shape of every version. */
+/** Builds an OffsetFetch body that works for every version. */
 const fetching = (
   groupId: string,
   topics: readonly { name: string; topicId?: string; partitionIndexes: number[] }[] | null,
@@ -207,7 +207,7 @@ const offsets: Script = {
     ),
     ask('what is left', 'OffsetFetch', fetching('@simple', fetchT(0, 1, 2))),
 
-    // With a member.
+    // The following steps use a group that has a member.
     { name: 'asks for an id', api: 'JoinGroup', version: 9, body: joining('@live'), save: { member: 'memberId' } },
     { name: 'joins', api: 'JoinGroup', version: 9, body: { ...joining('@live'), memberId: '$member' } },
     ...eachVersion('OffsetCommit', () => ({ name: 'before the sync', body: asMember('@live', 1, '$member') })),

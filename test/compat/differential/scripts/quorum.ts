@@ -1,4 +1,4 @@
-// DescribeQuorum, AddRaftVoter, RemoveRaftVoter, as far as a lone voter shows them.
+// DescribeQuorum, AddRaftVoter and RemoveRaftVoter, as far as a single voter can exercise them.
 
 import { eachVersion, type RequestStep, type Script, UNKNOWN_ID } from '../script.ts';
 

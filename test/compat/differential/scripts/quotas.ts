@@ -1,4 +1,4 @@
-// AlterClientQuotas, DescribeClientQuotas. The quotas are of clients that nobody is.
+// AlterClientQuotas, DescribeClientQuotas. The quotas apply to clients that no other script uses.
 
 import { versionsOf } from '../../../support/clients/raw-client.ts';
 import { ask, batch, createTopic, eachVersion, produce, type RequestStep, type Script } from '../script.ts';
@@ -13,7 +13,7 @@ type Ops = Readonly<Record<string, number | null>>;
 const entityOf = (entity: Entity) =>
   Object.entries(entity).map(([entityType, entityName]) => ({ entityType, entityName }));
 
-/** `null` removes. */
+/** A `null` value removes the quota. */
 const entry = (entity: Entity, ops: Ops) => ({
   entity: entityOf(entity),
   ops: Object.entries(ops).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
@@ -191,7 +191,7 @@ const throttle = (clientId: string, ops: Ops): RequestStep => ({
 
 let connections = 0;
 
-/** As that client, on a connection of its own: it is not served again for a while. */
+/** Sends the step as that client on a new connection, because throttling mutes the connection for a while. */
 const as = (clientId: string, step: RequestStep): RequestStep => ({
   ...step,
   name: `throttled ${step.name ?? ''}`,

@@ -1,4 +1,4 @@
-// What Produce, Fetch and ListOffsets say, in every version of theirs.
+// Request bodies for Produce, Fetch and ListOffsets that work for every version.
 
 export const appendTo = (name: string | null, topicId: string, index: number, records: Buffer | null) => ({
   name: name ?? '',
@@ -6,7 +6,7 @@ export const appendTo = (name: string | null, topicId: string, index: number, re
   partitionData: [{ index, records }],
 });
 
-/** What every Produce request says; the topic by name or by id, as the version wants it. */
+/** A Produce body. It has both the topic name and the id, and the version decides which is sent. */
 export const appending = (topic: string, id: string, partition: number, records: Buffer | null, acks = -1) => ({
   acks,
   timeoutMs: 30_000,
@@ -28,7 +28,7 @@ export const reading = (topic: string, topicId: string, ...reads: readonly Read[
   partitions: reads.map((read) => ({ partition: 0, partitionMaxBytes: 1_000_000, ...read })),
 });
 
-/** No session: epoch -1. */
+/** A sessionless Fetch body (session epoch -1). */
 export const fetching = (topics: readonly object[], more: object = {}) => ({
   maxWaitMs: 0,
   minBytes: 0,

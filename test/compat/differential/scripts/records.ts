@@ -1,4 +1,4 @@
-// Records in every codec: produced, fetched, and looked for by time. And the scripts of the APIs that carry or find records.
+// Produces and fetches records in every codec, and looks them up by timestamp. Also collects the scripts of the other record APIs.
 
 import { ask, batch, createTopic, eachVersion, RECORD_TIMESTAMP, type Script } from '../script.ts';
 import { fetchScripts } from './fetch.ts';
@@ -41,7 +41,7 @@ const compression: Script = {
         }),
       ];
     }),
-    // Consumers that do not know zstd are told by the topic's setting, whatever is in it.
+    // The topic's compression.type, not its contents, decides whether a consumer without zstd support gets an error.
     createTopic('@only-zstd', { configs: { 'compression.type': 'zstd' } }),
     ...eachVersion('Fetch', () => ({
       name: 'topic of zstd',

@@ -1,4 +1,5 @@
-// SASL where no listener has it, AlterUserScramCredentials, DescribeUserScramCredentials, and the APIs of ACLs, for which neither side has an authorizer.
+// SASL requests on a listener without SASL, AlterUserScramCredentials, DescribeUserScramCredentials, and the ACL APIs without an
+// authorizer.
 
 import { ask, eachVersion, type RequestStep, type Script } from '../script.ts';
 
@@ -22,7 +23,7 @@ const describe = (name: string, users: readonly string[] | null): RequestStep =>
     name,
     'DescribeUserScramCredentials',
     { users: users?.map((user) => ({ name: user })) ?? null },
-    // Apache Kafka keeps the mechanisms in the order of their identity hashes, which each JVM draws anew.
+    // Apache Kafka orders the mechanisms by their identity hashes, which differ in each JVM.
     { unordered: ['results', 'results.*.credentialInfos'] },
   );
 

@@ -1,4 +1,4 @@
-// What a topic's configs do to its log while it is served: validation, retention, rolls, compaction, and what clients see of it afterwards.
+// How a topic's configs affect its live log (validation, retention, segment rolls and compaction), and what clients see afterwards.
 
 import {
   ask,
@@ -41,7 +41,7 @@ const set = (configs: Readonly<Record<string, string | null>>, topic = '@t', res
 const append = (name: string, options: NewBatch, topic = '@t'): RequestStep => ({
   name,
   api: 'Produce',
-  // The newest that names topics.
+  // The newest version that identifies topics by name.
   version: 12,
   body: {
     acks: -1,
@@ -81,7 +81,7 @@ const read = (name: string, ...fetchOffsets: readonly number[]): RequestStep[] =
     body: {
       maxWaitMs: 0,
       minBytes: 0,
-      // One batch. With room for more, Apache Kafka's answer would end where a segment does.
+      // Fetches one batch. With a higher limit, Apache Kafka's response would end at a segment boundary.
       maxBytes: 1,
       sessionId: 0,
       sessionEpoch: -1,
@@ -92,7 +92,7 @@ const read = (name: string, ...fetchOffsets: readonly number[]): RequestStep[] =
 const producers = (name: string): RequestStep =>
   ask(name, 'DescribeProducers', { topics: [{ name: '@t', partitionIndexes: [0] }] });
 
-/** Before the topic is there: which directory it goes into is not left to how many logs other scripts have made. */
+/** Chooses the directory before the topic exists, because the default depends on how many logs other scripts have created. */
 const placed: readonly RequestStep[] = [directories, ask('placed', 'AlterReplicaLogDirs', moving('$second', '@t', 0))];
 
 const size = (name: string): RequestStep =>
@@ -148,7 +148,7 @@ const validation: Script = {
   ],
 };
 
-/** Two of them do not fit one segment of the smallest size. */
+/** Two of these batches do not fit in a segment of the minimum size. */
 const large = (index: number): NewBatch => ({ valueBytes: 600_000, firstTimestamp: RECORD_TIMESTAMP + index });
 
 const retention: Script = {
@@ -205,7 +205,7 @@ const deletion: Script = {
   ],
 };
 
-/** What retention does not take: producers are known until they expire. */
+/** Producer state survives retention, until the producer expires. */
 const knownProducers: Script = {
   name: 'storage-producers',
   steps: [
@@ -231,11 +231,11 @@ const knownProducers: Script = {
 };
 
 function numbered(baseSequence: number): NewBatch {
-  // A value that an earlier step saved stands as text until the batch is built.
+  // A saved value is a placeholder string until the batch is built.
   return { producerId: '$id' as unknown as number, producerEpoch: 0, baseSequence };
 }
 
-/** Keys are key-0, key-1, … of every batch; each batch is two hours behind the one before, and so in a segment of its own. */
+/** Every batch has the keys key-0, key-1, and so on. Each batch is two hours after the previous one, so it gets its own segment. */
 const compaction: Script = {
   name: 'storage-compaction',
   steps: [
@@ -245,7 +245,7 @@ const compaction: Script = {
       append('segments', { count, firstTimestamp: RECORD_TIMESTAMP + index * 2 * HOUR_MS }),
     ),
     set({ 'cleanup.policy': 'compact' }),
-    // The third record of the first batch has a younger one with its key.
+    // A newer record has the same key as the third record of the first batch.
     ...becomes('what is superseded goes', RECORD_TIMESTAMP, 3),
     ...read('the rest', 0, 1, 2, 3, 4, 5, 7, 10, 11, 12, 13, 14, 15, 16),
     offsets('the rest', [...places, 0, RECORD_TIMESTAMP + 1, RECORD_TIMESTAMP + 4, RECORD_TIMESTAMP + 9 * HOUR_MS]),
@@ -265,7 +265,7 @@ const compaction: Script = {
   ],
 };
 
-/** Defaults of all topics, changed while they are served. */
+/** Changes the broker defaults for topics that already exist. */
 const brokerDefaults: Script = {
   name: 'storage-broker-defaults',
   alone: true,
@@ -292,7 +292,7 @@ const ONE_MORE_THAN_INT = '2147483648';
 const ONE_MORE_THAN_LONG = '9223372036854775808';
 const NUMBERS = ['', ' ', 'x', '1.5', '0x10', '-1', '0', ' 7 '];
 
-/** What each setting of a log takes, asked one by one; nothing is changed. */
+/** Checks which values each log config accepts, one at a time, without changing anything. */
 const badSettings: Script = {
   name: 'storage-bad-settings',
   steps: [
@@ -368,7 +368,7 @@ function wouldSet(resourceType: number, resourceName: string, name: string, valu
   });
 }
 
-/** The topic, then this broker, then the default of the cluster, then the file; and what no segment has room for. */
+/** Checks the precedence of configs (topic, broker, cluster default, properties file), and batches too large for a segment. */
 const precedence: Script = {
   name: 'storage-precedence',
   alone: true,

@@ -1,5 +1,5 @@
-// Requests to a living group from those who are not (or no longer) in it: members of the other protocol, members that left or were
-// replaced, transactions with the wrong member, offsets that make no sense. Both kinds of groups.
+// Requests to an active classic or consumer group from non-members: members of the other protocol, members that left or were replaced,
+// transactions with the wrong member, and invalid offsets.
 
 import { ask, createTopic, eachVersion, type RequestStep, type Script } from '../script.ts';
 
@@ -31,11 +31,11 @@ const described = (name: string): RequestStep[] => [
 
 const leave = (name: string, ...members: object[]): RequestStep[] =>
   eachVersion('LeaveGroup', () => ({ name, body: { groupId: '@group', members } })).filter(
-    // Before version 3 one member leaves, by its id.
+    // Before version 3, LeaveGroup takes a single member id.
     ({ version }) => version >= 3,
   );
 
-/** A subscription of version 0 to one topic. */
+/** A version 0 subscription to one topic. */
 const subscription = (name: string): Buffer =>
   Buffer.from(
     `000000000001${name.length.toString(16).padStart(4, '0')}${Buffer.from(name).toString('hex')}ffffffff`,
@@ -74,7 +74,7 @@ const commit = (name: string, more: object, offset = 5): RequestStep[] =>
     },
   }));
 
-/** Members of the new protocol get classic requests. */
+/** Sends classic protocol requests for members of a KIP-848 group. */
 const classicRequests: Script = {
   name: 'strangers-classic-requests',
   steps: [
@@ -93,7 +93,7 @@ const classicRequests: Script = {
     classicJoin('strangers-classic-requests', 'joins as a stranger', 'x'),
     classicJoin('strangers-classic-requests', 'joins without protocols', '', { protocols: [] }),
     classicJoin('strangers-classic-requests', 'joins with another type', '', { protocolType: 'connect' }),
-    // What does not read as a subscription is not asked: Apache Kafka never answers.
+    // An unparsable subscription is not tested, because Apache Kafka never responds.
     classicJoin('strangers-classic-requests', 'joins as a static stranger', 'x', { groupInstanceId: 'i' }),
     ...leave('nobody'),
     ...leave('a stranger', { memberId: 'x' }),
@@ -194,7 +194,7 @@ const begin: readonly RequestStep[] = [
   }),
 ];
 
-/** What a transaction may say of a KIP-848 group's members. */
+/** Transactional offset commits that name members of a KIP-848 group. */
 const inTransactions: Script = {
   name: 'strangers-transactions',
   steps: [
@@ -233,7 +233,7 @@ const inTransactions: Script = {
   ],
 };
 
-/** Offsets that make no sense, and who may commit them: strangers to a group of each kind. */
+/** Invalid offsets, and commits by non-members to each type of group. */
 const offsets: Script = {
   name: 'strangers-offsets',
   steps: [
@@ -265,7 +265,7 @@ const offsets: Script = {
   ],
 };
 
-/** The new protocol meets groups that are none of consumers. */
+/** Sends KIP-848 requests to groups that are not consumer groups. */
 const otherGroups: Script = {
   name: 'strangers-other-groups',
   steps: [

@@ -30,7 +30,7 @@ function newTopic(
 
 const assignment = (...lists: number[][]) => lists.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }));
 
-/** A request that must not create anything, in the newest version and, where errors are told differently, the oldest. */
+/** Sends a request that must not create anything, in the newest version and in the oldest, which reports errors differently. */
 const create = (name: string, ...topics: object[]): RequestStep[] =>
   [2, newestVersion('CreateTopics')].map((version) => ({
     name,
@@ -361,7 +361,7 @@ const createPartitions: Script = {
       unordered: ['results'],
     })),
     ...eachVersion('CreatePartitions', () => ({ name: 'none', body: { topics: [], timeoutMs: 30_000 } })),
-    // More than 10,000 at once is not asked: Apache Kafka answers with an error, and creates the first 10,000.
+    // More than 10,000 partitions at once is not tested, because Apache Kafka returns an error but creates the first 10,000.
     ...[0, -1].map((count) =>
       ask(`count ${count}`, 'CreatePartitions', { topics: [partitions('@u', count)], timeoutMs: 30_000 }),
     ),

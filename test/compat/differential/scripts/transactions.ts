@@ -5,7 +5,7 @@ import { ask, createTopic, eachVersion, type RequestStep, type Script } from '..
 
 const FAR_EPOCH = 32_767;
 
-/** What an answer says while a transaction is being ended is a matter of time; this one comes after. */
+/** Responses depend on timing while a transaction is completing, so the request is retried until it has this value. */
 const settled = (path: string, is: unknown = 0) => ({ until: { path, is } });
 
 const transactionCoordinator: RequestStep = {
@@ -16,7 +16,7 @@ const transactionCoordinator: RequestStep = {
   ...settled('errorCode'),
 };
 
-/** The transactional id's producer, saved as `producer` and `epoch`. */
+/** Initializes the producer for a transactional id, and saves `producer` and `epoch`. */
 const begin = (transactionalId: string, version = 4, more: Partial<RequestStep> = {}): RequestStep => ({
   name: `producer of ${transactionalId}`,
   api: 'InitProducerId',
@@ -102,7 +102,7 @@ const offsetsOf = (name: string, groupId: string, requireStable: boolean): Reque
   body: { groupId, topics: [{ name: '@t', partitionIndexes: [0] }], requireStable },
 });
 
-/** One transaction from begin to end, every API in the version given. */
+/** Runs one whole transaction, using the given version of every API. */
 function wholeTransaction(version: number, committed: boolean): RequestStep[] {
   const id = `@${committed ? 'commit' : 'abort'}${version}`;
   const group = `${id}-group`;
@@ -142,7 +142,7 @@ function wholeTransaction(version: number, committed: boolean): RequestStep[] {
   ];
 }
 
-/** KIP-890: partitions and groups are added by writing to them, and each end raises the epoch. */
+/** Under KIP-890, writing to a partition or group adds it to the transaction, and each EndTxn bumps the epoch. */
 const newProtocol: RequestStep[] = [
   begin('@new', 5),
   produceIn('writes', '@new', 12, 0),
@@ -176,7 +176,7 @@ const newProtocol: RequestStep[] = [
   describe('describes at last', '@new', settled(state, 'CompleteAbort')),
 ];
 
-// Both by themselves, as what they have not added is verified together with what others have: see `zombie-not-added`.
+// Both scripts run alone, because Apache Kafka batches their partition verification with that of other scripts. See `zombie-not-added`.
 
 const transactions: Script = {
   name: 'transactions',
@@ -224,7 +224,7 @@ const fetchCommitted = (name: string, fetchOffset: number): RequestStep => ({
   body: {
     maxWaitMs: 0,
     minBytes: 0,
-    // One batch: Apache Kafka's answer ends where a segment does.
+    // Fetches one batch, because Apache Kafka's response ends at a segment boundary.
     maxBytes: 1,
     isolationLevel: 1,
     sessionId: 0,
@@ -233,7 +233,7 @@ const fetchCommitted = (name: string, fetchOffset: number): RequestStep => ({
   },
 });
 
-/** Retention does not ask whether a transaction is open: the last stable offset then is where the log starts. */
+/** Retention ignores open transactions. The last stable offset then moves to the log start offset. */
 const retention: Script = {
   name: 'transactions-retention',
   steps: [
@@ -445,7 +445,7 @@ const badInput: Script = {
         { unordered: ['transactionStates.*.topics.*.partitions'] },
       ),
     ),
-    // Afterwards it does not matter how fast the transaction's markers are.
+    // Waits for the abort to complete, so that later steps do not depend on how fast the markers are written.
     { name: 'ends', api: 'EndTxn', version: 3, body: { transactionalId: '@id', ...owner, committed: false } },
     describe('describes the end', '@id', settled(state, 'CompleteAbort')),
     ...eachVersion('InitProducerId', () => ({

@@ -1,5 +1,5 @@
-// Those who were replaced and do not know it: producers fenced by another incarnation, static members whose place is taken, members that
-// come again. And what they may say about a transaction's offsets to a classic group.
+// Clients that were replaced without knowing it: producers fenced by a new incarnation, replaced static members, and members that rejoin.
+// Also covers their transactional offset commits to a classic group.
 
 import { ask, createTopic, eachVersion, newestVersion, type RequestStep, type Script, UNKNOWN_ID } from '../script.ts';
 
@@ -21,7 +21,7 @@ const initialise = (name: string, save: string, version = 4): RequestStep => ({
   version,
   body: { transactionalId: '@id', transactionTimeoutMs: 60_000 },
   save: { producer: 'producerId', [save]: 'producerEpoch' },
-  // A transaction that is open has to be aborted first.
+  // An open transaction must be aborted first.
   ...settled('errorCode'),
 });
 
@@ -64,7 +64,7 @@ const produce = (name: string, epoch: string, version: number): RequestStep => (
   },
 });
 
-/** All that a producer can ask, in every version; none of it may change anything. */
+/** Sends every producer request in every version. None of them may change anything. */
 const asZombie = (when: string): RequestStep[] => [
   ...eachVersion('AddPartitionsToTxn', () => ({ name: `zombie, ${when}`, body: addPartitions('$old') })),
   ...[4, 5].map((version) => ({
@@ -115,7 +115,7 @@ const producers: Script = {
     ...asZombie('a transaction committed'),
     ...[3, 4, 5].map(asksForItsNextEpoch),
     states('it is committed still', 'CompleteCommit'),
-    // Whoever has, or had, the producer id has an open transaction aborted by that, whatever the epoch.
+    // This request from a current or former owner of the producer id aborts an open transaction, whatever the epoch.
     { name: 'the other adds', api: 'AddPartitionsToTxn', version: 3, body: addPartitions('$epoch') },
     asksForItsNextEpoch(5),
     states('it is aborted', 'CompleteAbort'),
@@ -182,7 +182,7 @@ const commits = (name: string, more: object): RequestStep[] =>
 
 const one = { groupInstanceId: 'one' };
 
-/** A static member of a classic group whose place was taken, and what a transaction may say of such a group. */
+/** A replaced static member of a classic group, and transactional offset commits to such a group. */
 const members: Script = {
   name: 'zombie-members',
   steps: [
@@ -274,7 +274,8 @@ const members: Script = {
 };
 
 /**
- * By itself: Apache Kafka verifies several transactions in one request, and answers all of them as the version of the first wants it.
+ * Runs alone, because Apache Kafka verifies several transactions in one request and responds to all of them according to the version of the
+ * first.
  */
 const notAdded: Script = {
   name: 'zombie-not-added',
@@ -305,7 +306,7 @@ const begins = (name: string, memberId: string, more: object = {}): RequestStep 
 
 const owning = (...owned: readonly number[]) => ({ topicPartitions: [{ topicId: '$tId', partitions: owned }] });
 
-/** Members of a KIP-848 group that come again, or say what cannot be. */
+/** Members of a KIP-848 group that rejoin, or report an impossible state. */
 const consumers: Script = {
   name: 'zombie-consumers',
   steps: [
@@ -379,7 +380,7 @@ const asClassic = (name: string, memberId: string, more: object = {}): RequestSt
 const describedMembers = (name: string): RequestStep =>
   ask(name, 'ConsumerGroupDescribe', { groupIds: ['@group'] }, { unordered: ['groups.0.members'] });
 
-/** Members that go on with the other protocol under the id that they had. */
+/** Members that switch to the other protocol and keep their member id. */
 const protocols: Script = {
   name: 'zombie-protocols',
   steps: [
@@ -413,7 +414,7 @@ const protocols: Script = {
 
 const listed = { keep: { of: 'transactionStates', by: 'transactionalId' }, unordered: ['transactionStates'] };
 
-/** Filters of ListTransactions and ListGroups that exclude one another. */
+/** Mutually exclusive filters of ListTransactions and ListGroups. */
 const filters: Script = {
   name: 'zombie-filters',
   steps: [
