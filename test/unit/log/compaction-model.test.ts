@@ -1,7 +1,7 @@
 /**
- * Random histories of a compacted log: keyed records of plain, idempotent and transactional producers, tombstones, rolls,
- * waits, cleanings, truncations, restarts and kills. After each cleaning, and after a crash at any point of one, a consumer
- * sees the same last value of each key, at the same offset, and nothing that was aborted.
+ * Runs random histories of a compacted log: keyed records from plain, idempotent and transactional producers, tombstones, rolls, waits,
+ * cleanings, truncations, restarts and kills. After each cleaning, and after a crash at any point of one, a consumer must see the same last
+ * value of each key, at the same offset, and no aborted record.
  */
 
 import { expect, test } from 'vitest';
@@ -84,10 +84,10 @@ interface Entry {
   readonly key: string;
   readonly value: string | null;
   readonly producer: number;
-  /** First offset of its batch, which a truncation takes whole. */
+  /** The first offset of the entry's batch. A truncation removes whole batches. */
   readonly batchOffset: number;
   state: 'committed' | 'open' | 'aborted';
-  /** Clock at the first cleaning that could see it as a tombstone. */
+  /** The time of the first cleaning that could see the entry as a tombstone. */
   readonly appendedMs: number;
 }
 
@@ -206,7 +206,7 @@ class Modelled {
     }
   }
 
-  /** Only what is not yet decided is cut: else the model would have to know what a cleaning took for superseded. */
+  /** Truncates only above the last stable offset. Otherwise the model would have to know which records a cleaning saw as superseded. */
   async #truncate(at: number): Promise<void> {
     const from = Math.max(this.log.lastStableOffset(this.log.logEndOffset), this.markers.at(-1)?.offset ?? 0);
     const boundaries = [...new Set(this.entries.map(({ batchOffset }) => batchOffset))].filter(
@@ -216,8 +216,8 @@ class Modelled {
     // The active segment is never clean.
     const activeOffset = this.log.deletableSegments().at(-1)?.endOffset ?? 0;
     if (offset === undefined || activeOffset > offset) return;
-    // A cleaning keeps the last batch of a producer. Where that is cut, the one before may be gone, and only a snapshot still knows
-    // the producer, in Apache Kafka as here.
+    // A cleaning keeps a producer's last batch. If that batch is truncated, the previous one may be gone, and only a snapshot still has the
+    // producer's state. Apache Kafka behaves in the same way.
     const producersCut = this.entries.filter((entry) => entry.offset >= offset).map(({ producer }) => producer);
     for (const producer of new Set(producersCut)) {
       const before = this.entries.findLast((entry) => entry.producer === producer && entry.offset < offset);
@@ -247,7 +247,7 @@ class Modelled {
     );
     await this.check(this.log, 'after a cleaning');
     for (const { before, crash, disk } of points) {
-      // Without snapshots, the batches alone must tell who produced and what is open.
+      // Without snapshots, the producers and open transactions must be rebuilt from the batches alone.
       if (crash === 'kill') removeSnapshots(disk);
       const opened = await openLog(disk, CONFIG, { time: this.time });
       const what = `${crash} before ${before}`;
@@ -266,7 +266,7 @@ class Modelled {
     const firstOpen = this.entries.find(({ state }) => state === 'open')?.offset ?? endOffset;
     expect(log.lastStableOffset(endOffset), what).toBe(firstOpen);
 
-    // Every record that is there is what was appended there, in order.
+    // Every remaining record matches the one appended at its offset, in order.
     const stored = (await readAll(log)).filter(({ control }) => !control);
     let last = -1;
     for (const { offset, key, value } of stored) {
@@ -279,7 +279,7 @@ class Modelled {
       last = offset;
     }
 
-    // A consumer sees nothing that was aborted, and the newest of each key.
+    // A consumer sees the newest record of each key, and no aborted record.
     const committed = await readCommitted(log, endOffset);
     for (const { offset } of committed) expect(known.get(offset)?.state, `${what}, offset ${offset}`).toBe('committed');
     for (const key of KEYS) {
@@ -293,17 +293,17 @@ class Modelled {
       } else if (newest.value !== null || this.time.nowMs() - newest.appendedMs < DELETE_RETENTION_MS) {
         expect(found?.offset, `${what}, key ${key}`).toBe(newest.offset);
       } else if (found !== undefined) {
-        // The tombstone may be gone, but then everything that it deletes, too.
+        // The tombstone may be gone, but only together with every record that it deletes.
         expect(found.offset, `${what}, key ${key}`).toBe(newest.offset);
       }
     }
 
-    // What was not cleaned is whole.
+    // The uncleaned part of the log is complete.
     const active = log.deletableSegments().at(-1)?.endOffset ?? log.firstSegmentBaseOffset;
     const there = new Set(stored.map(({ offset }) => offset));
     for (const { offset } of this.entries) if (offset >= active) expect(there.has(offset), what).toBe(true);
 
-    // The producers go on where they were.
+    // The producers keep their state.
     for (const { producerId, lastSequence } of log.activeProducers()) {
       if (lastSequence >= 0)
         expect(lastSequence, `${what}, producer ${producerId}`).toBe(this.sequences[producerId]! - 1);
@@ -322,7 +322,10 @@ function removeSnapshots(disk: SimulatedDisk): void {
   for (const name of disk.list('/data/t-0')) if (name.endsWith('.snapshot')) disk.remove(`/data/t-0/${name}`);
 }
 
-/** Found by chance once: a transaction index that the run before had not synced was lost with the power (recovery.test.ts). */
+/**
+ * A random run once found that a power loss removed a transaction index that the previous incarnation had not synced (see
+ * recovery.test.ts).
+ */
 const found: Step[] = [
   { kind: 'append', producer: 2, pairs: [{ key: 0, tombstone: false }], compression: 0 },
   { kind: 'append', producer: 0, pairs: [{ key: 0, tombstone: false }], compression: 0 },
@@ -334,7 +337,7 @@ const found: Step[] = [
   { kind: 'roll' },
 ];
 
-test('a compacted log tells the same as the whole one, whatever happens to it', async () => {
+test('a compacted log has the same last values as the uncompacted one, after any history', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(step, { minLength: 10, maxLength: 40 }),

@@ -72,7 +72,7 @@ describe('compaction', () => {
     );
   });
 
-  test('is remembered in cleaner-offset-checkpoint, and what is clean is cleaned again only with what is dirty', async () => {
+  test('saves its progress in cleaner-offset-checkpoint, and cleans the clean part again along with new dirty records', async () => {
     const { log, time, fileSystem } = await compactedLog();
     await append(log, keyed('a=1 b=1'));
     log.roll();
@@ -103,7 +103,7 @@ describe('compaction', () => {
     expect(await shown(log)).toEqual(['2:a=2', '3:b=2']);
   });
 
-  test('leaves alone what is younger than min.compaction.lag.ms, and what is above the high watermark', async () => {
+  test('skips records that are younger than min.compaction.lag.ms or above the high watermark', async () => {
     const { log, time } = await compactedLog({ minCompactionLagMs: 60_000 });
     for (const [index, pair] of ['a=1', 'a=2', 'a=3'].entries()) {
       await append(log, keyed(pair, { nowMs: NOW_MS + index * 60_000 }));
@@ -111,7 +111,7 @@ describe('compaction', () => {
     }
     time.advance(70_000 - 1000);
     await letClean(time);
-    // The first segment and the second are old enough, the third is not.
+    // The first two segments are old enough, but the third is not.
     expect(await shown(log)).toEqual(['0:a=1', '1:a=2', '2:a=3']);
     time.advance(60_000);
     await letClean(time);
@@ -140,7 +140,7 @@ describe('compaction', () => {
     expect(await shown(log)).toEqual(['1:b=1', '4:c=2']);
   });
 
-  test('keeps the last batch of a producer, without its records: a retry is still known', async () => {
+  test("keeps a producer's last batch, without its records, so that a retry is still recognized", async () => {
     const { log, time, fileSystem } = await compactedLog();
     const batchOfProducer = () => keyed('a=1', { producerId: 5, producerEpoch: 2, baseSequence: 0 });
     await append(log, batchOfProducer());
@@ -155,7 +155,7 @@ describe('compaction', () => {
     expect(retry).toMatchObject({ kind: 'duplicate', firstOffset: 0 });
   });
 
-  test('keeps compression, timestamps, headers and epochs of what it rebuilds', async () => {
+  test('keeps the compression, timestamps, headers and epochs of rebuilt batches', async () => {
     for (const compressionType of ['gzip', 'snappy', 'lz4', 'zstd'] as const) {
       const { log, time } = await compactedLog();
       const records = ['a', 'b', 'a'].map((key, index) => ({
@@ -176,11 +176,11 @@ describe('compaction', () => {
     }
   });
 
-  test('goes on where the map of keys was full', async () => {
+  test('resumes at the offset where the key map became full', async () => {
     const fileSystem = new SimulatedDisk();
     const time = new VirtualTime();
     const { log, directory } = await openLog(fileSystem, COMPACTED, { time });
-    // 20 slots: 18 keys.
+    // The map's 20 slots hold 18 keys.
     startCleaner(directory, fileSystem, time, { settings: () => ({ ...cleanerSettings, dedupeBufferSize: 20 * 24 }) });
     const keys = Array.from({ length: 50 }, (_, i) => `k${i}`);
     for (const round of [1, 2, 3]) {
@@ -192,7 +192,7 @@ describe('compaction', () => {
     expect(readOffsetCheckpoint(fileSystem, '/data/cleaner-offset-checkpoint').get('t-0')).toBe(150);
   });
 
-  test('of a log that cannot be read ends it for this log; others go on', async () => {
+  test('gives up on an unreadable log and continues with the others', async () => {
     const { log, directory, time, fileSystem } = await compactedLog();
     const other = directory.createLog({
       topic: 't',
@@ -215,7 +215,7 @@ describe('compaction', () => {
     expect(fileSystem.list('/data/t-0').filter((name) => name.endsWith('.cleaned'))).toEqual([]);
   });
 
-  test('of a log that could not be read goes on when its damaged part is gone and its config has changed', async () => {
+  test('resumes on an unreadable log once its damaged part is gone and its config has changed', async () => {
     const { log, directory, time, fileSystem } = await compactedLog();
     await append(log, keyed('a=1 a=2'));
     log.roll();
@@ -238,7 +238,7 @@ describe('compaction', () => {
 });
 
 describe('compaction and transactions', () => {
-  test('without its index of aborted transactions a log is not compacted, and its directory stays online', async () => {
+  test('a log whose transaction index is unreadable is not compacted, and its directory stays online', async () => {
     const { log, directory, time, fileSystem } = await compactedLog();
     await append(log, transactional('a=1', 7, 0));
     await endTransaction(log, 7, 'abort');
@@ -259,13 +259,13 @@ describe('compaction and transactions', () => {
     expect(await shown(log)).toEqual(['1:marker', '2:a=2', '4:b=4']);
   });
 
-  test('aborted records go, the marker stays until none of them is left and its horizon has passed', async () => {
+  test('aborted records are removed, and the marker stays until they are all gone and its delete horizon has passed', async () => {
     const { log, time } = await compactedLog();
     await append(log, keyed('a=0'));
     await append(log, transactional('a=1 b=1', 7, 0));
     log.roll();
     await endTransaction(log, 7, 'abort');
-    // A later batch, so that the aborted one is not the producer's last.
+    // A later batch ensures that the aborted one is not the producer's last.
     await append(log, transactional('c=1', 7, 2));
     await endTransaction(log, 7, 'commit');
     log.roll();
@@ -301,7 +301,7 @@ describe('compaction and transactions', () => {
     expect(lastValues(await readCommitted(log, log.writtenEndOffset))).toEqual({ a: '4' });
   });
 
-  test('a marker in a later segment than its records, cleaned in different rounds, is not lost', async () => {
+  test('a marker is not lost if it is in a later segment than its records and is cleaned in another pass', async () => {
     const { log, time, fileSystem } = await compactedLog();
     await append(log, transactional('a=aborted', 7, 0));
     await append(log, transactional('b=1', 8, 0));
@@ -329,8 +329,8 @@ describe('compaction and transactions', () => {
   });
 });
 
-describe('a cleaning that is under way', () => {
-  /** The log with a cleaning that has begun and not ended: each step waits for the time to move. */
+describe('a cleaning in progress', () => {
+  /** Returns a log with a cleaning in progress. Each step of the cleaning waits for the clock to advance. */
   async function underWay() {
     const fileSystem = new SimulatedDisk();
     const time = new VirtualTime();
@@ -360,7 +360,7 @@ describe('a cleaning that is under way', () => {
   const leftovers = (fileSystem: SimulatedDisk) =>
     fileSystem.list('/data/t-0').filter((name) => /\.(cleaned|swap)$/.test(name));
 
-  test('does not hold up appends and reads', async () => {
+  test('does not block appends and reads', async () => {
     const { log, finish } = await underWay();
     await append(log, keyed('b=3'));
     log.roll();
@@ -370,7 +370,7 @@ describe('a cleaning that is under way', () => {
     expect(log.isCleaning).toBe(false);
   });
 
-  test('goes on at once when more I/O is allowed; the next one comes when the new back-off says', async () => {
+  test('resumes at once when the I/O limit is raised, and the next one follows the new backoff', async () => {
     const { log, time, change } = await underWay();
     time.advance(10);
     expect(log.isCleaning).toBe(true);
@@ -387,7 +387,7 @@ describe('a cleaning that is under way', () => {
     expect(await shown(log)).toEqual(['3:b=2', '4:a=3']);
   });
 
-  test('is aborted by a truncation, and the log is cleaned anew', async () => {
+  test('is aborted by a truncation, and the log is cleaned again', async () => {
     const { log, fileSystem, finish } = await underWay();
     await log.truncateTo(3);
     expect(log.isCleaning).toBe(false);
@@ -397,7 +397,7 @@ describe('a cleaning that is under way', () => {
     expect(leftovers(fileSystem)).toEqual([]);
   });
 
-  test('is aborted when the log is deleted; a new one of the same name begins dirty', async () => {
+  test('is aborted when the log is deleted, and a new log with the same name starts dirty', async () => {
     const { directory, log, fileSystem, finish } = await underWay();
     const { config, topicId } = log;
     directory.deleteLog('t', 0);
@@ -420,7 +420,7 @@ describe('a cleaning that is under way', () => {
     await directory.close({ brokerEpoch: 1 });
   });
 
-  test('is aborted by a stop, which does not wait for it', async () => {
+  test('is aborted by a shutdown, which does not wait for it', async () => {
     const { log, directory, fileSystem } = await underWay();
     await directory.close({ brokerEpoch: 1 });
     expect(log.isCleaning).toBe(false);
@@ -429,7 +429,7 @@ describe('a cleaning that is under way', () => {
     expect(await readAll(reopened)).toHaveLength(5);
   });
 
-  test('that meets a failing disk takes the directory offline', async () => {
+  test('takes the directory offline on a disk error', async () => {
     const { log, directory, fileSystem, finish } = await underWay();
     const open = fileSystem.open.bind(fileSystem);
     fileSystem.open = (path, mode) => {
@@ -442,7 +442,7 @@ describe('a cleaning that is under way', () => {
   });
 });
 
-test('segments are grouped as far as they fit one segment', () => {
+test('segments are merged as long as they fit into one segment', () => {
   const segment = (baseOffset: number, sizeInBytes: number) => ({
     baseOffset,
     sizeInBytes,
@@ -467,7 +467,7 @@ test('segments are grouped as far as they fit one segment', () => {
   expect(bases([segment(0, 1), segment(10, 0)], {})).toEqual([[0, 10]]);
 });
 
-test('the map of keys holds the last offset of each key, whatever its bytes', () => {
+test('the key map holds the last offset of each key, whatever its bytes', () => {
   const map = new KeyOffsetMap(3000, new Uint8Array(16).fill(9));
   const keys = Array.from({ length: 2500 }, (_, i) => Buffer.from(`${'x'.repeat(i % 13)}${i}`));
   for (const round of [0, 1]) for (const [i, key] of keys.entries()) map.put(key, 0, key.length, round * 10_000 + i);

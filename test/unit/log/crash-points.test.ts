@@ -1,7 +1,7 @@
 /**
- * Every act of the log that changes files, crashed before each of its changes and in the middle of each of its writes (all of
- * them, not a sample), in each of the ways of `CRASHES`. What the next start finds must keep the promises of docs/durability.md,
- * and keep them again when the power goes right after that start.
+ * Crashes every log operation that changes files, before each change and in the middle of each write (exhaustively), in each mode of
+ * `CRASHES`. The recovered log must keep the guarantees of docs/durability.md, and keep them again if the power fails right after the
+ * recovery.
  */
 import { describe, expect, test } from 'vitest';
 import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
@@ -31,7 +31,7 @@ interface Scene {
   readonly history: LogHistory;
 }
 
-/** At a crash point. */
+/** The state of the log at a crash point. */
 interface State extends Bounds {
   readonly history: LogHistory;
   readonly flushedEndOffset: number;
@@ -44,7 +44,7 @@ function newDisk(): SimulatedDisk {
   return disk;
 }
 
-/** As if all this had been so for a while. */
+/** Simulates that this state has existed for a while. */
 function syncAll(disk: SimulatedDisk): void {
   for (const folder of ['/data', '/data/t-0']) {
     for (const name of disk.list(folder)) {
@@ -72,7 +72,7 @@ async function filledScene(config: Partial<LogConfig> = CONFIG): Promise<Scene> 
   return scene;
 }
 
-/** Microtasks, and what became due. */
+/** Runs the microtasks and everything that has become due. */
 async function settle(time: VirtualTime, ms = 0): Promise<void> {
   for (let turn = 0; turn < 5; turn++) {
     for (let i = 0; i < 20; i++) await null;
@@ -80,9 +80,7 @@ async function settle(time: VirtualTime, ms = 0): Promise<void> {
   }
 }
 
-/**
- * Crashes `act` at each point. `start`: where the log may begin, when it is not where it begins now.
- */
+/** Crashes `act` at each point. `start` lists the allowed log start offsets, if they differ from the current one. */
 async function crashEverywhere(
   scene: Scene,
   act: () => Promise<void>,
@@ -122,17 +120,17 @@ async function expectSound(
   const endOffset = log.logEndOffset;
   const startOffset = log.logStartOffset;
 
-  // What this start serves, no power loss takes away (KAFKA-10101).
+  // Records that are served after this recovery must survive a power loss (KAFKA-10101).
   const again = await openLog(crashed.crashClone('power-loss'), config, { time: new VirtualTime() });
   await state.history.check(
     again.log,
-    // Old segments that were deleted may come back until they are deleted again.
+    // Deleted segments may reappear until they are deleted again.
     { start: state.start.filter((offset) => offset <= startOffset), endMin: endOffset, endMax: endOffset },
     `${what}, then a power loss`,
   );
   again.directory.abandon();
 
-  // And it goes on: appends, a clean stop, a start.
+  // The log must stay usable through appends, a clean shutdown and a restart.
   expect(await append(log, batchOf(['on']), 2), what).toBe(endOffset);
   expect((await readValues(log)).at(-1), what).toBe('on');
   await directory.close({ brokerEpoch: 1 });
@@ -173,8 +171,8 @@ describe('a crash at every point of', () => {
     }
   });
 
-  test.each([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11])('a roll, %i steps behind the begin of a sync', async (steps) => {
-    // In a compacted log a gap between segments alone is no sign of a loss.
+  test.each([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11])('a roll, %i steps after the start of a sync', async (steps) => {
+    // In a compacted log, a gap between segments does not by itself indicate a loss.
     const config: Partial<LogConfig> = { ...CONFIG, cleanupPolicy: { compact: true, delete: false } };
     const keyed = (key: string) => batchOf([], { records: [{ key: Buffer.from(key), value: Buffer.from('x') }] });
     const { disk, log } = await newScene(config);
@@ -184,7 +182,7 @@ describe('a crash at every point of', () => {
       async () => {
         const flushed = log.flush();
         for (let step = 0; step < steps; step++) await null;
-        // Into the segment that is being synced, and into the next one, whose name must not be durable without it.
+        // Appends to the segment that is being synced and to the next one, whose directory entry must not become durable first.
         for (const key of ['b', 'c', 'd']) {
           if (key === 'd') log.roll();
           log.appendAsLeader(keyed(key), { leaderEpoch: 0, origin: 'client' });
@@ -205,7 +203,7 @@ describe('a crash at every point of', () => {
     }
   });
 
-  test('a checkpoint, with appends on both sides of it', async () => {
+  test('a checkpoint, with appends before and after it', async () => {
     const scene = await filledScene();
     const { directory, log, history, time } = scene;
     await crashEverywhere(scene, async () => {
@@ -218,7 +216,7 @@ describe('a crash at every point of', () => {
     });
   });
 
-  test('a clean stop', async () => {
+  test('a clean shutdown', async () => {
     const scene = await filledScene();
     await scene.history.append(scene.log, 2, { producerId: 7 });
     await crashEverywhere(scene, () => scene.directory.close({ brokerEpoch: 3 }));
@@ -254,7 +252,7 @@ describe('a crash at every point of', () => {
     );
   });
 
-  test.each([4, 6, 8, 11, 15])('a truncation to %i, and appends behind it', async (offset) => {
+  test.each([4, 6, 8, 11, 15])('a truncation to %i, followed by appends', async (offset) => {
     const scene = await filledScene();
     const { log, history } = scene;
     const before = history.copy();
@@ -282,7 +280,7 @@ describe('a crash at every point of', () => {
       await expectSound(disk, state, `${crash} before ${change}`);
   });
 
-  test('starting anew at an offset', async () => {
+  test('resetting the log to a new start offset', async () => {
     const scene = await filledScene();
     const { log, history } = scene;
     const before = history.copy();
@@ -295,7 +293,7 @@ describe('a crash at every point of', () => {
     for (const { before: change, crash, disk } of points) {
       const what = `${crash} before ${change}`;
       const { log: found, directory } = await openLog(disk, CONFIG);
-      // Nothing of it was to stay: the old log, a front of it, or none; never something else.
+      // No record has to survive. The old log, a prefix of it and an empty log are the only valid results.
       const isNew = found.logStartOffset === 100;
       const front = { start: [0], endMin: 0, endMax: before.endOffset };
       const empty = { start: [100], endMin: 100, endMax: 100 };
@@ -306,7 +304,7 @@ describe('a crash at every point of', () => {
     }
   });
 
-  test('the deletion of a topic, and its creation anew', async () => {
+  test('deleting and recreating a topic', async () => {
     const scene = await filledScene();
     const { directory, log, time, history, disk } = scene;
     let phase: 'old' | 'deleting' | 'new' = 'old';
@@ -329,7 +327,7 @@ describe('a crash at every point of', () => {
       const what = `${crash} before ${before}`;
       const { log: found, directory: opened } = await openLog(crashed, CONFIG);
       const values = await readValues(found);
-      // All of the old log, or nothing of it.
+      // The old log survives either completely or not at all.
       if (values.length > 1) await history.check(found, { start: [0], endMin: 0, endMax: history.endOffset }, what);
       else if (values.length === 1) expect(values, what).toEqual(['new']);
       else expect([found.logStartOffset, found.logEndOffset], what).toEqual([0, 0]);
@@ -339,7 +337,7 @@ describe('a crash at every point of', () => {
     }
   });
 
-  describe('a start', () => {
+  describe('a startup', () => {
     const befores: readonly [string, (scene: Scene) => Promise<SimulatedDisk>][] = [
       ['after a kill', async ({ disk }) => disk.crashClone('kill')],
       [
@@ -400,7 +398,7 @@ describe('a crash at every point of', () => {
       }
     });
 
-    test.each(walks)('that cuts a log in the middle, %s', async (_how, walk) => {
+    test.each(walks)('that truncates a log in the middle, %s', async (_how, walk) => {
       const scene = await filledScene();
       const { history, disk } = scene;
       const killed = disk.crashClone('kill');
@@ -472,7 +470,7 @@ describe('a crash at every point of', () => {
       for (const round of ['the first start', 'a power loss and another']) {
         const found = await openLog(round === 'the first start' ? crashed : crashed.crashClone('power-loss'), config);
         expect(found.log.logEndOffset, `${what}: ${round}`).toBe(9);
-        // Retention goes by it. Where names come in any order, an index may be that of a segment that is gone.
+        // Retention depends on this timestamp. If directory entries become durable in any order, an index may belong to a removed segment.
         const { largestTimestampMs } = found.log.deletableSegments().at(-1)!;
         if (CRASHES_IN_ORDER.some(({ name }) => name === crash)) {
           expect(largestTimestampMs, `${what}: ${round}`).toBe(newestMs);
@@ -487,7 +485,7 @@ describe('a crash at every point of', () => {
     }
   });
 
-  test('a compaction of transactions: who is aborted, what is decided, and the producers', async () => {
+  test('a compaction of transactions, which must preserve aborts, commits and producer state', async () => {
     const config: Partial<LogConfig> = {
       ...CONFIG,
       cleanupPolicy: { compact: true, delete: false },
@@ -518,7 +516,7 @@ describe('a crash at every point of', () => {
     await end(7, 'commit');
     await write(7, 'a=2 d=1');
     log.roll();
-    // In another segment than its records.
+    // The marker is in a different segment from its records.
     await end(8, 'abort');
     await write(8, 'b=2');
     await end(7, 'commit');

@@ -6,7 +6,7 @@ import { SlowDisk } from '../../support/disks/slow-disk.ts';
 
 const INTERVAL_MS = 60_000;
 
-/** Three records, flushed; their checkpoint is under way and waits for the disk. */
+/** Flushes three records and leaves their checkpoint in flight, waiting for the disk. */
 async function underWay() {
   const disk = new SlowDisk();
   const time = new VirtualTime();
@@ -29,7 +29,7 @@ async function underWay() {
   };
 }
 
-test('a checkpoint waits for the disk, and nobody for the checkpoint', async () => {
+test('a checkpoint waits for the disk without blocking its caller', async () => {
   const { disk, log, recoveryPoints } = await underWay();
   expect(recoveryPoints()).toBe('absent');
   expect(await append(log, batchOf(['d']))).toBe(3);
@@ -38,7 +38,7 @@ test('a checkpoint waits for the disk, and nobody for the checkpoint', async () 
   expect(recoveryPoints()).toContain('t 0 3');
 });
 
-test('a cut that comes meanwhile is what the file says in the end', async () => {
+test('a truncation during a checkpoint determines the final recovery point', async () => {
   const { disk, log, recoveryPoints } = await underWay();
   const cut = log.truncateTo(1);
   await allSettled();
@@ -48,7 +48,7 @@ test('a cut that comes meanwhile is what the file says in the end', async () => 
   expect(recoveryPoints()).toContain('t 0 1');
 });
 
-test('a log that is made anew meanwhile does not get the offset of the old one', async () => {
+test("a log that is recreated during a checkpoint does not inherit the old log's offset", async () => {
   const { disk, directory, recoveryPoints } = await underWay();
   directory.deleteLog('t', 0);
   directory.createLog({ topic: 't', partition: 0, topicId: TOPIC_ID, config: defaultLogConfig });
@@ -57,7 +57,7 @@ test('a log that is made anew meanwhile does not get the offset of the old one',
   expect(recoveryPoints()).not.toContain('t 0 3');
 });
 
-test('a log start offset that is saved is in the file, also when an older one was under way', async () => {
+test('a saved log start offset is in the file, even if an older checkpoint was in flight', async () => {
   const disk = new SlowDisk();
   const time = new VirtualTime();
   const { log } = await openLog(disk, {}, { time });
@@ -77,7 +77,7 @@ test('a log start offset that is saved is in the file, also when an older one wa
   expect(String(disk.readFile('/data/log-start-offset-checkpoint'))).toContain('t 0 2');
 });
 
-test('a stop writes what was under way', async () => {
+test('a shutdown writes the checkpoint that was in flight', async () => {
   const { disk, directory, recoveryPoints, highWatermarks } = await underWay();
   directory.checkpointHighWatermarks(new Map([['t-0', 2]]));
   const closed = directory.close({ brokerEpoch: 1 });
@@ -86,7 +86,7 @@ test('a stop writes what was under way', async () => {
   expect([recoveryPoints(), highWatermarks()]).toEqual(['0\n1\nt 0 3\n', '0\n1\nt 0 2\n']);
 });
 
-test('after a kill it comes to nothing', async () => {
+test('a kill discards the checkpoint that was in flight', async () => {
   const { disk, directory, recoveryPoints } = await underWay();
   directory.abandon();
   disk.letSyncs();
@@ -94,7 +94,7 @@ test('after a kill it comes to nothing', async () => {
   expect(recoveryPoints()).toBe('absent');
 });
 
-/** Three records in a segment each, all flushed. */
+/** Appends and flushes three records, each in its own segment. */
 async function threeSegments(disk: SimulatedDisk) {
   const time = new VirtualTime();
   const { log } = await openLog(disk, { segmentBytes: 100 }, { time });
@@ -128,7 +128,7 @@ test('a saved log start offset survives a power loss that undoes the removal of 
   expect([await startAfterPowerLoss(), log.savedLogStartOffset]).toEqual([2, 2]);
 });
 
-test('the saved log start offset falls with a log that restarts at a lower offset', async () => {
+test('the saved log start offset is lowered when the log restarts at a lower offset', async () => {
   const { log } = await threeSegments(new SimulatedDisk());
   log.advanceLogStartOffset(2);
   await log.saveLogStartOffset();

@@ -1,4 +1,4 @@
-// A disk without room, and a process without file handles: appends are refused, reads go on, and when it is over everything does.
+// When disk space or file handles run out, appends are rejected and reads continue. Everything resumes when the shortage ends.
 import { describe, expect, test } from 'vitest';
 import type { LogConfig } from '../../../src/log/log-config.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
@@ -33,7 +33,7 @@ async function open(disk: SimulatedDisk, config: Partial<LogConfig> = {}) {
 }
 
 describe('a full disk', () => {
-  test('holds what was appended, refuses more, serves reads, and goes on by itself when there is room', async () => {
+  test('keeps pending appends, rejects new ones, serves reads, and resumes by itself when space is freed', async () => {
     const disk = newDisk();
     const { log, directory, time, held, offline } = await open(disk);
     await append(log, batchOf(['before']));
@@ -61,7 +61,7 @@ describe('a full disk', () => {
     expect(await readValues((await openLog(disk)).log)).toEqual(['before', 'waits', 'after']);
   });
 
-  test('has room for the broker’s own files when records have none', async () => {
+  test('has space for the broker’s own files when it has none for records', async () => {
     const disk = newDisk();
     let freeBytes = 1e6;
     disk.volumeSize = () => ({ totalBytes: 100e6, usableBytes: 0, freeBytes });
@@ -102,7 +102,7 @@ describe('a full disk', () => {
     expect(admit(1)).toBeNull();
   });
 
-  test('does not hold who asks for a time', async () => {
+  test('does not block a search by timestamp', async () => {
     const disk = newDisk();
     const { log } = await open(disk);
     await append(log, batchOf(['before'], { nowMs: 1000 }));
@@ -113,7 +113,7 @@ describe('a full disk', () => {
     expect(await log.maxTimestampOffset()).toBeNull();
   });
 
-  test('tells a producer that repeats its batch to try again, and then that it is there', async () => {
+  test('rejects a retried batch with a retriable error, and reports it as a duplicate once it is written', async () => {
     const disk = newDisk();
     const { log, time } = await open(disk);
     await append(log, batchOf(['first']));
@@ -128,7 +128,7 @@ describe('a full disk', () => {
     expect(await readValues(log)).toEqual(['first', 'once']);
   });
 
-  test('that is killed leaves what was acknowledged, and no torn batch', async () => {
+  test('keeps the acknowledged records, and no torn batch, after a kill', async () => {
     const disk = newDisk();
     const { log } = await open(disk);
     await append(log, batchOf(['kept']));
@@ -140,7 +140,7 @@ describe('a full disk', () => {
     expect(await append(again.log, batchOf(['next']))).toBe(1);
   });
 
-  test('that is still full at the stop is no clean stop', async () => {
+  test('makes the shutdown unclean if it is still full', async () => {
     const disk = newDisk();
     const { log, directory } = await open(disk);
     await append(log, batchOf(['kept']));
@@ -153,7 +153,7 @@ describe('a full disk', () => {
     expect(await readValues((await openLog(disk)).log)).toEqual(['kept']);
   });
 
-  test.each([10, 1_000_000])('that has room again at the stop, for %i bytes, gets them first', async (size) => {
+  test.each([10, 1_000_000])('gets a pending write of %i bytes at shutdown if it has space again', async (size) => {
     const disk = newDisk();
     const { log, directory } = await open(disk);
     await append(log, batchOf(['before']));
@@ -166,7 +166,7 @@ describe('a full disk', () => {
     expect((await openLog(disk)).log.logEndOffset).toBe(2);
   });
 
-  test('lets old segments go, which is how room comes back', async () => {
+  test('allows old segments to be deleted, which frees space', async () => {
     const disk = newDisk();
     const { log, time } = await open(disk, { segmentBytes: 200, retentionBytes: 200 });
     for (let i = 0; i < 6; i++) await append(log, batchOf([`${i}`.repeat(60)]));
@@ -178,7 +178,7 @@ describe('a full disk', () => {
     expect(await append(log, batchOf(['x'.repeat(60)]))).toBe(6);
   });
 
-  test('delays checkpoints, and no more', async () => {
+  test('only delays checkpoints', async () => {
     const disk = newDisk();
     const { log, directory, time } = await open(disk);
     await append(log, batchOf(['a']));
@@ -194,7 +194,7 @@ describe('a full disk', () => {
     expect(String(disk.readFile('/data/recovery-point-offset-checkpoint'))).toContain('t 0 1');
   });
 
-  test('leaves no half-made log', async () => {
+  test('leaves no partially created log', async () => {
     const disk = newDisk();
     const { log, directory } = await open(disk);
     const wanted = { topic: 'new', partition: 0, topicId: log.topicId, config: log.config };
@@ -206,61 +206,58 @@ describe('a full disk', () => {
   });
 });
 
-describe('a roll, an epoch, a write', () => {
+describe('a roll, an epoch change or a write', () => {
   const CONFIG = { segmentBytes: 300, indexIntervalBytes: 1 };
 
-  test.each<DiskFault>(['ENOSPC', 'EMFILE'])(
-    'that fails with %s at any operation is done again later',
-    async (code) => {
-      for (let number = 0; ; number++) {
-        const disk = newDisk();
-        const { log, directory, time, offline } = await open(disk, CONFIG);
-        const expected: string[] = [];
-        for (const [value, leaderEpoch] of [
-          ['a'.repeat(100), 1],
-          ['b'.repeat(100), 1],
-        ] as const) {
-          await append(log, batchOf([value]), leaderEpoch);
-          expected.push(value);
-        }
-        let count = 0;
-        let hits = 0;
-        disk.fault = ({ kind }) => {
-          // A failed sync is no shortage: what it lost nobody knows. But a directory must be opened first.
-          const isSync = kind === 'sync' || (kind === 'sync-directory' && code !== 'EMFILE');
-          if (isSync || count++ !== number) return null;
-          hits++;
-          return code;
-        };
-        // The third one rolls the segment and begins an epoch.
-        for (let tries = 0; expected.length < 4; tries++) {
-          const value = String(expected.length).repeat(100);
-          const appended = log.appendAsLeader(batchOf([value]), { leaderEpoch: 2, origin: 'client' });
-          for (let i = 0; i < 10; i++) await Promise.resolve();
-          time.advance(500);
-          if (appended.kind !== 'appended') {
-            expect(tries).toBeLessThan(5);
-            continue;
-          }
-          await appended.written;
-          expected.push(value);
-        }
-        const what = `operation ${number}`;
-        expect(offline, what).toEqual([]);
-        expect(await readValues(log), what).toEqual(expected);
-        disk.fault = null;
-        const killed = await openLog(disk.crashClone('kill'), CONFIG);
-        expect(await readValues(killed.log), what).toEqual(expected);
-        expect(killed.log.latestEpoch, what).toBe(2);
-        await directory.close({ brokerEpoch: 1 });
-        expect(await readValues((await openLog(disk, CONFIG)).log), what).toEqual(expected);
-        if (hits === 0) {
-          expect(number).toBeGreaterThan(5);
-          return;
-        }
+  test.each<DiskFault>(['ENOSPC', 'EMFILE'])('that fails with %s at any operation is retried later', async (code) => {
+    for (let number = 0; ; number++) {
+      const disk = newDisk();
+      const { log, directory, time, offline } = await open(disk, CONFIG);
+      const expected: string[] = [];
+      for (const [value, leaderEpoch] of [
+        ['a'.repeat(100), 1],
+        ['b'.repeat(100), 1],
+      ] as const) {
+        await append(log, batchOf([value]), leaderEpoch);
+        expected.push(value);
       }
-    },
-  );
+      let count = 0;
+      let hits = 0;
+      disk.fault = ({ kind }) => {
+        // A failed sync is not a shortage, because it may have lost data. But a directory sync needs a file handle first.
+        const isSync = kind === 'sync' || (kind === 'sync-directory' && code !== 'EMFILE');
+        if (isSync || count++ !== number) return null;
+        hits++;
+        return code;
+      };
+      // The third append rolls the segment and starts an epoch.
+      for (let tries = 0; expected.length < 4; tries++) {
+        const value = String(expected.length).repeat(100);
+        const appended = log.appendAsLeader(batchOf([value]), { leaderEpoch: 2, origin: 'client' });
+        for (let i = 0; i < 10; i++) await Promise.resolve();
+        time.advance(500);
+        if (appended.kind !== 'appended') {
+          expect(tries).toBeLessThan(5);
+          continue;
+        }
+        await appended.written;
+        expected.push(value);
+      }
+      const what = `operation ${number}`;
+      expect(offline, what).toEqual([]);
+      expect(await readValues(log), what).toEqual(expected);
+      disk.fault = null;
+      const killed = await openLog(disk.crashClone('kill'), CONFIG);
+      expect(await readValues(killed.log), what).toEqual(expected);
+      expect(killed.log.latestEpoch, what).toBe(2);
+      await directory.close({ brokerEpoch: 1 });
+      expect(await readValues((await openLog(disk, CONFIG)).log), what).toEqual(expected);
+      if (hits === 0) {
+        expect(number).toBeGreaterThan(5);
+        return;
+      }
+    }
+  });
 });
 
 describe('a truncation', () => {
@@ -284,7 +281,7 @@ describe('a truncation', () => {
       ['to an offset', (log: PartitionLog) => log.truncateTo(3), 3],
       ['to nothing', (log: PartitionLog) => log.truncateTo(0), 0],
       ['to begin anew', (log: PartitionLog) => log.truncateFullyAndStartAt(9), 9],
-    ] as const)('%s changes nothing, and can be done again', async (_name, cut, end) => {
+    ] as const)('%s changes nothing, and can be retried', async (_name, cut, end) => {
       const disk = newDisk();
       const { log, directory, offline } = await filled(disk);
       const before = await readValues(log);
@@ -324,7 +321,7 @@ describe('a compaction', () => {
 
   const leftovers = (disk: SimulatedDisk) => disk.list('/data/t-0').filter((name) => /swap|cleaned/.test(name));
 
-  test('for whose swap no file handle is left changes nothing, and is done again', async () => {
+  test('that has no file handle for its swap changes nothing, and is retried', async () => {
     const { disk, log, time, offline } = await dirtyLog();
     let isSwapped = false;
     disk.fault = ({ kind, path }) => {
@@ -340,7 +337,7 @@ describe('a compaction', () => {
     expect(await readValues(log)).toEqual(['3']);
   });
 
-  test('that finds the disk full is tried again after the back-off, and not before', async () => {
+  test('that finds the disk full is retried after the backoff, and not before', async () => {
     const { disk, log, time, offline } = await dirtyLog();
     let attempts = 0;
     disk.fault = ({ kind, path }) => {
@@ -357,7 +354,7 @@ describe('a compaction', () => {
     expect(await readValues(log)).toEqual(['3']);
   });
 
-  test('that loses its last file handle leaves the directory online, and nothing behind in the end', async () => {
+  test('that runs out of file handles leaves the directory online, and eventually removes its temporary files', async () => {
     const { disk, log, time, offline } = await dirtyLog();
     const needsHandle = new Set(['open', 'create', 'list', 'sync-directory']);
     let isShort = false;
@@ -373,22 +370,22 @@ describe('a compaction', () => {
     expect(leftovers(disk)).toEqual([]);
   });
 
-  test('leaves the last room to the broker’s own files', async () => {
+  test('leaves the last free space to the broker’s own files', async () => {
     const { disk, log, time } = await dirtyLog();
     let freeBytes = 250_010;
     disk.volumeSize = () => ({ totalBytes: 100e6, usableBytes: 0, freeBytes });
     await letClean(time);
     expect(await readValues(log)).toEqual(['1', '2', '3']);
     expect(leftovers(disk)).toEqual([]);
-    // Appends have no room here, and may get some by it.
+    // This is too little space for appends, but the compaction may free some.
     freeBytes = 300_000;
     await letClean(time);
     expect(await readValues(log)).toEqual(['3']);
   });
 });
 
-describe('file handles that run out', () => {
-  test('are taken from idle logs, for whatever a busy one has to write', async () => {
+describe('running out of file handles', () => {
+  test('takes handles from idle logs for every write of a busy log', async () => {
     const disk = newDisk();
     const { directory, log, held } = await open(disk, { segmentBytes: 300, indexIntervalBytes: 1 });
     const needsHandle = new Set(['open', 'create', 'list', 'sync-directory']);
@@ -398,7 +395,7 @@ describe('file handles that run out', () => {
       directory.createLog({ topic, partition: 0, topicId: log.topicId, config: log.config }),
     );
     for (let offset = 0; offset < 4; offset++) {
-      // A new epoch each time, and a roll every other time.
+      // Every append starts a new epoch, and every second one rolls the segment.
       for (const each of [log, ...others]) {
         const appended = each.appendAsLeader(batchOf(['x'.repeat(100)]), { leaderEpoch: offset, origin: 'client' });
         expect(appended).toMatchObject({ kind: 'appended', firstOffset: offset });
@@ -409,10 +406,10 @@ describe('file handles that run out', () => {
     expect(await readValues(log)).toHaveLength(4);
   });
 
-  test('that an append lacks leave the log as it was, its producers and its indexes', async () => {
+  test('during an append leaves the log, its producers and its indexes unchanged', async () => {
     const config = { indexIntervalBytes: 1 };
     const producer = { producerId: 7, producerEpoch: 0 };
-    /** What a follower gets: an aborted transaction of two batches, and its marker. */
+    /** A follower receives an aborted transaction of two batches, and its marker. */
     const chunk = (baseOffset: number, baseSequence: number) => {
       const data = (index: number) =>
         batchOf(['x'], {
@@ -448,7 +445,7 @@ describe('file handles that run out', () => {
     }
   });
 
-  test('delay the sync of a directory, and of a new folder, until there is one', async () => {
+  test('delays the sync of a directory, and of a new folder, until a handle is free', async () => {
     const disk = newDisk();
     const { log, directory, time } = await open(disk);
     disk.fault = ({ kind }) => (kind === 'sync-directory' ? 'EMFILE' : null);
@@ -468,7 +465,7 @@ describe('file handles that run out', () => {
     expect(await readValues((await openLog(disk.crashClone('power-loss'))).log)).toEqual(['a']);
   });
 
-  test('fail a read, and not the directory', async () => {
+  test('fails a read, but not the directory', async () => {
     const disk = newDisk();
     const time = new VirtualTime();
     const { log, directory } = await openLog(disk, {}, { time, tailCacheBytesMaxPerLog: 0, openFilesMax: 0 });

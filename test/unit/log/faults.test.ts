@@ -1,7 +1,7 @@
 /**
- * Every operation on the disk fails once, in every phase of a log's life: the directory goes offline or the call is refused, the
- * process stays alive, and the next start, on a disk that works again, finds every record that was acknowledged. And random
- * faults and crashes one after the other, from a seed.
+ * Fails every disk operation once, in every phase of a log's life. The directory must go offline or the call be rejected, the process must
+ * stay alive, and the next startup on a working disk must find every acknowledged record. The last test runs a seeded sequence of random
+ * faults and crashes.
  */
 import { describe, expect, test } from 'vitest';
 import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
@@ -21,7 +21,7 @@ function newDisk(seed = 1): SimulatedDisk {
   return disk;
 }
 
-/** Fails the operation of this number, and all later ones of its kind: a disk that is full or broken stays so. */
+/** Fails the operation with this number and all later ones of its kind, because a full or broken disk stays that way. */
 function failingFrom(
   number: number,
   code: DiskFault,
@@ -40,7 +40,7 @@ function failingFrom(
   return counter;
 }
 
-/** On a full disk nothing fails, it waits: here for room that never comes, since time stands still. */
+/** On a full disk an operation waits instead of failing. Here it waits forever, because the clock stands still. */
 async function unlessHeld(work: Promise<void>): Promise<void> {
   let isOver = false;
   const timeBudget = async (): Promise<void> => {
@@ -52,7 +52,7 @@ async function unlessHeld(work: Promise<void>): Promise<void> {
   });
 }
 
-/** A life of a log in which every kind of operation happens; ends where the disk ends it. */
+/** Runs every kind of operation on a log, until the disk fails one. */
 async function live(disk: SimulatedDisk, history: LogHistory, time: VirtualTime): Promise<void> {
   const { log, directory } = await openLog(disk, CONFIG, { time, tailCacheBytesMaxPerLog: 0, openFilesMax: 1 });
   const lived = async () => {
@@ -72,8 +72,8 @@ async function live(disk: SimulatedDisk, history: LogHistory, time: VirtualTime)
   }
 }
 
-describe('a disk that begins to fail', () => {
-  test.each(CODES)('with %s at any operation costs no acknowledged record', async (code) => {
+describe('a disk that starts failing', () => {
+  test.each(CODES)('with %s at any operation loses no acknowledged record', async (code) => {
     for (let number = 0; ; number++) {
       const disk = newDisk();
       const history = new LogHistory();
@@ -102,7 +102,7 @@ describe('a disk that begins to fail', () => {
     }
   });
 
-  test('takes the directory offline once, and every later call is answered', async () => {
+  test('takes the directory offline once, and every later call fails instead of hanging', async () => {
     const disk = newDisk();
     const failures: Error[] = [];
     const { log, directory } = await openLog(disk, CONFIG, { onOffline: (error) => failures.push(error) });
@@ -121,7 +121,7 @@ describe('a disk that begins to fail', () => {
     expect(await readValues((await openLog(disk.crashClone('kill'), CONFIG)).log)).toEqual(['a']);
   });
 
-  test.each(CODES)('with %s at any operation of a compaction leaves every key its last value', async (code) => {
+  test.each(CODES)('with %s at any operation of a compaction keeps the last value of every key', async (code) => {
     const config: Partial<LogConfig> = {
       ...CONFIG,
       cleanupPolicy: { compact: true, delete: false },
@@ -160,7 +160,7 @@ describe('a disk that begins to fail', () => {
   });
 });
 
-test('random faults and crashes, one after the other, from a seed', async () => {
+test('a seeded sequence of random faults and crashes', async () => {
   const seeds = Number(process.env['FAULT_SEEDS'] ?? 150);
   for (let seed = 1; seed <= seeds; seed++) {
     let disk = newDisk(seed);
@@ -189,7 +189,7 @@ test('random faults and crashes, one after the other, from a seed', async () => 
           flushed = log.flushedEndOffset;
         }
       } catch {
-        // The disk said no; what was acknowledged must be there all the same.
+        // The disk failed, but the acknowledged records must still be there.
       }
       directory?.abandon();
       const kill = nextInt(2) === 0;

@@ -1,5 +1,5 @@
-// docs/internals/formats.md and the code agree: files are written as the page's tables say and read by the code; the page's examples are what the
-// code writes.
+// Checks that docs/internals/formats.md and the code agree. The code must read files that are written from the page's tables, and must
+// write the page's examples.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -38,7 +38,7 @@ import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 const page = readFileSync(join(import.meta.dirname, '../../../docs/internals/formats.md'), 'utf8');
 const checked = new Set<string>();
 
-/** The fenced block of this kind and name. */
+/** Returns the fenced block with this kind and name. */
 function block(kind: 'layout' | 'example', name: string): string {
   checked.add(`${kind} ${name}`);
   const match = new RegExp(`^\`\`\`${kind} ${name}\\n([\\s\\S]*?)^\`\`\``, 'm').exec(page);
@@ -119,7 +119,7 @@ describe('docs/internals/formats.md', () => {
     };
     for (const { name } of fields) expect(readers[name]!(bytes, 0), name).toBe(values[name]);
     expect(Object.keys(readers).sort()).toEqual(Object.keys(values).sort());
-    // What the checksum covers begins behind it, and the batch length counts what is behind itself.
+    // The checksum covers the bytes after it, and the batch length counts the bytes after it.
     const whole = buildBatch({ nowMs: 1, records: [{ key: null, value: Buffer.from('v') }] });
     const crcEnd = fields.find(({ name }) => name === 'crc')!.position + 4;
     expect(read(fields, whole)['crc']).toBe(crc32c(whole, crcEnd, whole.length));
@@ -159,7 +159,7 @@ describe('docs/internals/formats.md', () => {
       const [name, type] = row.split(/\s+/);
       const value = values[name!]!;
       if (type === 'bytes')
-        writer.raw(value as Buffer); // so the table of values has it
+        writer.raw(value as Buffer); // The table of values has a number for this field.
       else if (type === 'int8') writer.int8(value as number);
       else writer.uvarint(zigzag(value as number));
     }
@@ -214,7 +214,7 @@ describe('docs/internals/formats.md', () => {
     expect([index.entryCount, index.entry(0)]).toEqual([1, transaction]);
   });
 
-  test('snapshots of producers', () => {
+  test('producer snapshots', () => {
     const header = layout('producer-snapshot');
     const entry = layout('producer-snapshot-entry');
     const values = {

@@ -1,4 +1,4 @@
-// Segments that the official cleaner replaced, cleaned again by ours: the same bytes come out.
+// Cleans the segments that Apache Kafka's cleaner replaced, and expects the same bytes as its output.
 import { expect, test } from 'vitest';
 import type { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
 import { readOffsetCheckpoint } from '../../../src/log/directory/checkpoint-file.ts';
@@ -9,7 +9,7 @@ import { defaultLogConfig, NEVER_MS, openLogDirectory, readBatches, VirtualTime 
 
 const STOPPED_MS = 1_795_242_000_000;
 
-/** The official cleaner's output, with the moment at which it cleaned where a delete horizon tells. */
+/** Returns the output of Apache Kafka's cleaner, and the time of the cleaning if a delete horizon reveals it. */
 function official(path: string, deleteRetentionMs: number): { files: Map<string, Buffer>; cleanedMs: number | null } {
   const fileSystem = unpackDataDirectory('main', '/data');
   const files = new Map<string, Buffer>();
@@ -28,8 +28,8 @@ function official(path: string, deleteRetentionMs: number): { files: Map<string,
 }
 
 /**
- * Gives the replaced segments their names again. Where there were two cleanings, the first one's output took the place of
- * some of its sources; these stay away.
+ * Restores the names of the replaced segments. After two cleanings, the first one's output has replaced some of its sources, and those are
+ * not restored.
  */
 function restoreReplaced(fileSystem: MemoryFileSystem, path: string): void {
   let endOffset = 0;

@@ -1,5 +1,5 @@
-// Opens directories that the official broker made and left, and compares with what its clients saw and its tools dumped. Others of the
-// same kinds can be given by DATADIR_DIR: nothing here knows what is in them.
+// Opens data directories that Apache Kafka wrote, and compares them with what its clients saw and its tools dumped. DATADIR_DIR can name
+// other directories of the same kinds, because these tests assume nothing about their contents.
 import { dirname } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
@@ -41,7 +41,7 @@ interface Opened {
 async function open(name: string, prepare: (fileSystem: MemoryFileSystem) => void = () => {}): Promise<Opened> {
   const expected = readExpectedDirectory(name);
   const fileSystem = unpackDataDirectory(name, '/data');
-  // A killed broker was asked after its restart, when producers whose records are old had expired.
+  // A killed broker was queried after its restart, when the producers with old records had expired.
   const producerIdExpirationMs = fileSystem.exists('/data/.kafka_cleanshutdown') ? NEVER_MS : DAY_MS;
   prepare(fileSystem);
   const directory = openLogDirectory(fileSystem, {
@@ -104,7 +104,7 @@ async function comparePartition(log: PartitionLog | undefined, expected: Expecte
       offset === null || offset < 0 ? null : { ask, offset, timestamp },
     );
   }
-  // What a read_committed consumer leaves out is what the aborted transactions name, and what is not yet decided.
+  // A read_committed consumer skips the records of aborted and open transactions.
   const aborted = log.abortedTransactions(log.logStartOffset, log.logEndOffset);
   const committed: number[] = [];
   const lastStableOffset = log.lastStableOffset(log.logEndOffset);
@@ -131,12 +131,12 @@ async function batchesOf(log: PartitionLog) {
   }));
 }
 
-/** In the order of their ids; the official broker writes them in its hash map's. */
+/** Sorts the producers by id, because Apache Kafka writes them in hash map order. */
 function producersIn(fileSystem: MemoryFileSystem, path: string) {
   return readProducerSnapshot(fileSystem, path).sort((a, b) => a.producerId - b.producerId);
 }
 
-test('there are directories', () => {
+test('the golden directories exist', () => {
   expect(dataDirectoryNames().length).toBeGreaterThan(0);
 });
 
@@ -159,7 +159,7 @@ describe.each(dataDirectoryNames())('the official %s directory', (name) => {
 
   test('the producers are those that DescribeProducers listed', () => {
     for (const { topic, partition, logStartOffset, highWatermark } of opened.expected.partitions) {
-      // Where all records are deleted, the official broker forgets their producers at the next start, too.
+      // If all records are deleted, Apache Kafka also forgets their producers at the next startup.
       if (logStartOffset === highWatermark) continue;
       const wanted = opened.expected.producers
         .filter((row) => row.topic === topic && row.partition === partition)
@@ -212,7 +212,7 @@ describe('recovery of an official directory', () => {
     }
   });
 
-  test('builds the very indexes and snapshots that the official broker wrote', async () => {
+  test('builds the same indexes and snapshots that the official broker wrote', async () => {
     const official = unpackDataDirectory('main', '/data');
     const { fileSystem, directory, expected } = await open('main', (prepared) => {
       prepared.remove('/data/.kafka_cleanshutdown');
@@ -226,7 +226,7 @@ describe('recovery of an official directory', () => {
       );
     let compared = 0;
     for (const name of official.list('/data')) {
-      // Compaction keeps an index entry per cleaned batch group and its own snapshots: denser than recovery's.
+      // Compaction writes an index entry per cleaned batch group and keeps its own snapshots, which is denser than recovery's output.
       if (!official.stat(`/data/${name}`).isDirectory || name.startsWith('__') || isCompacted(name)) continue;
       for (const file of official.list(`/data/${name}`)) {
         if (!/\.(log|index|timeindex|txnindex|snapshot)$/.test(file)) continue;
@@ -244,7 +244,7 @@ describe('recovery of an official directory', () => {
   });
 });
 
-test('the indexes read as the official dump tool prints them', () => {
+test('the indexes match the output of the official dump tool', () => {
   const fileSystem = unpackDataDirectory('main', '/data');
   let entries = 0;
   for (const { file, text } of readDumps('main')) {

@@ -1,4 +1,4 @@
-/** What ten thousand partitions that nobody writes to cost: close to nothing, at the start, at the stop and in between. */
+/** Ten thousand idle partitions must cost almost nothing at startup, at shutdown and in between. */
 import { describe, expect, test } from 'vitest';
 import { append, batchOf, defaultLogConfig, openLogDirectory, readValues, TOPIC_ID } from '../../support/disks/logs.ts';
 import { type DiskOperation, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
@@ -22,7 +22,7 @@ function create(directory: Awaited<ReturnType<typeof openLogs>>, partition: numb
   return directory.createLog({ topic: 't', partition, topicId: TOPIC_ID, config: defaultLogConfig });
 }
 
-/** What is asked of the disk within the partitions' folders. */
+/** Records the disk operations inside the partitions' folders. */
 async function operationsOf(disk: SimulatedDisk, act: () => unknown): Promise<string[]> {
   const operations: string[] = [];
   disk.fault = ({ kind, path }: DiskOperation) => {
@@ -35,7 +35,7 @@ async function operationsOf(disk: SimulatedDisk, act: () => unknown): Promise<st
 }
 
 describe('a log without records', () => {
-  test('is a folder with its topic id; the first record brings the segment', async () => {
+  test('is a folder with its topic id, and the first record creates the segment', async () => {
     const disk = newDisk();
     const directory = await openLogs(disk);
     const log = create(directory, 0);
@@ -45,7 +45,7 @@ describe('a log without records', () => {
     expect(await readValues(log)).toEqual(['a']);
   });
 
-  test('answers as any log does', async () => {
+  test('behaves like any other log', async () => {
     const directory = await openLogs(newDisk());
     const log = create(directory, 0);
     expect(log.read(0, 100, { minOneBatch: true, endOffset: 0 })).toMatchObject({ kind: 'records', nextOffset: 0 });
@@ -59,7 +59,7 @@ describe('a log without records', () => {
     expect(log).toMatchObject({ sizeInBytes: 0, segmentCount: 1, logStartOffset: 0, logEndOffset: 0 });
   });
 
-  test('and its like share one sync of the folder above them, at their first records and at the stop', async () => {
+  test('shares one sync of the parent folder with other empty logs, at their first records and at shutdown', async () => {
     const disk = newDisk();
     const directory = await openLogs(disk);
     const logs = Array.from({ length: 20 }, (_, partition) => create(directory, partition));
@@ -81,7 +81,7 @@ describe('a log without records', () => {
     expect(await readValues(found.log('t', 21)!)).toEqual(['a']);
   });
 
-  test('is found again after a clean stop, with its topic id', async () => {
+  test('is found again after a clean shutdown, with its topic id', async () => {
     const disk = newDisk();
     const first = await openLogs(disk);
     create(first, 0);
@@ -92,7 +92,7 @@ describe('a log without records', () => {
     expect(await readValues(log)).toEqual(['a']);
   });
 
-  test('keeps its topic id through a clean stop, its first record and a power failure', async () => {
+  test('keeps its topic id through a clean shutdown, its first record and a power failure', async () => {
     const disk = newDisk();
     const first = await openLogs(disk);
     create(first, 0);
@@ -105,7 +105,7 @@ describe('a log without records', () => {
     expect(await readValues(reopened)).toEqual(['a']);
   });
 
-  test('keeps its first record through a power failure, also where it was flushed before', async () => {
+  test('keeps its first record through a power failure, even if it was flushed while empty', async () => {
     const disk = newDisk();
     const log = create(await openLogs(disk), 0);
     await log.flush();
@@ -116,7 +116,7 @@ describe('a log without records', () => {
     expect(await readValues(reopened)).toEqual(['a']);
   });
 
-  test('costs no sync at the start behind a kill, and keeps its topic id and first record through a power failure', async () => {
+  test('needs no sync at the startup after a kill, and keeps its topic id and first record through a power failure', async () => {
     const disk = newDisk();
     create(await openLogs(disk), 0);
     const killed = disk.crashClone('kill');
@@ -133,12 +133,12 @@ describe('a log without records', () => {
     expect(await readValues(reopened)).toEqual(['a']);
   });
 
-  test('keeps its topic id through a kill, a beginning elsewhere and a power failure', async () => {
+  test('keeps its topic id through a kill, a reset to a new start offset and a power failure', async () => {
     const disk = newDisk();
     create(await openLogs(disk), 0);
     const killed = disk.crashClone('kill');
     const log = (await openLogs(killed)).log('t', 0)!;
-    // As a follower does whose leader's log begins there.
+    // A follower does this when its leader's log starts at that offset.
     await log.truncateFullyAndStartAt(100);
     await append(log, batchOf(['a']));
     await log.flush();
@@ -147,7 +147,7 @@ describe('a log without records', () => {
     expect(await readValues(reopened)).toEqual(['a']);
   });
 
-  test('costs no look at the disk when it gets a leader and when it is closed', async () => {
+  test('does not touch the disk when it gets a leader or is closed', async () => {
     const disk = newDisk();
     const directory = await openLogs(disk);
     const log = create(directory, 0);
@@ -159,7 +159,7 @@ describe('a log without records', () => {
   });
 });
 
-describe('a log that nobody wrote to since the last clean stop', () => {
+describe('a log with no writes since the last clean shutdown', () => {
   async function stopped(): Promise<SimulatedDisk> {
     const disk = newDisk();
     const directory = await openLogs(disk);
@@ -168,7 +168,7 @@ describe('a log that nobody wrote to since the last clean stop', () => {
     return disk;
   }
 
-  test('is closed without a look at the disk, and is there as before', async () => {
+  test('is closed without touching the disk, and reopens unchanged', async () => {
     const disk = await stopped();
     const directory = await openLogs(disk);
     directory.log('t', 0)!.assignEpochStartOffset(5, 2);
@@ -178,7 +178,7 @@ describe('a log that nobody wrote to since the last clean stop', () => {
     expect(log.leaderEpochs).toEqual([{ epoch: 0, startOffset: 0 }]);
   });
 
-  test('that was recovered is written at its stop, and the next start finds it clean', async () => {
+  test('is written at shutdown if it was recovered, and is clean at the next startup', async () => {
     const disk = (await stopped()).crashClone('kill');
     disk.remove('/data/.kafka_cleanshutdown');
     disk.remove('/data/t-0/00000000000000000000.index');
@@ -192,7 +192,7 @@ describe('a log that nobody wrote to since the last clean stop', () => {
 });
 
 describe('an epoch without records', () => {
-  test('answers followers at once, and is in the file before its first record', async () => {
+  test('is visible to followers at once, and is checkpointed before its first record', async () => {
     const disk = newDisk();
     const log = create(await openLogs(disk), 0);
     await append(log, batchOf(['a']), 1);
@@ -205,7 +205,7 @@ describe('an epoch without records', () => {
     expect(checkpoint()).toBe('0\n2\n1 0\n4 1\n');
   });
 
-  test('is in the file before the first record also where the record is of a later one', async () => {
+  test('is replaced in the checkpoint if the first record has a later epoch', async () => {
     const disk = newDisk();
     const log = create(await openLogs(disk), 0);
     log.assignEpochStartOffset(2, 0);

@@ -1,6 +1,6 @@
 /**
- * Bugs that other servers had in recovery, each as a test. The table in known-bugs.md says which is tested where; the last
- * test here compares it with the names of the tests.
+ * Regression tests for recovery bugs that other brokers had. The table in known-bugs.md maps each bug to its test, and the last test here
+ * checks the table against the test titles.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,7 +32,7 @@ async function endTransaction(log: PartitionLog, producerId: number, type: 'abor
 const snapshots = (disk: SimulatedDisk) => disk.list('/data/t-0').filter((name) => name.endsWith('.snapshot'));
 
 describe('recovery', () => {
-  test('a directory whose log is being cut does not look cleanly stopped at any moment', async () => {
+  test('a directory never looks cleanly shut down while one of its logs is being truncated', async () => {
     const disk = newDisk();
     const first = await openLog(disk);
     for (const value of ['a', 'b', 'c']) await append(first.log, batchOf([value]));
@@ -48,7 +48,7 @@ describe('recovery', () => {
     }
   });
 
-  test('finishing a swap keeps the snapshots of the producers, and their state', async () => {
+  test('finishing a swap keeps the producer snapshots and the producer state', async () => {
     const disk = newDisk();
     const first = await openLog(disk);
     for (let sequence = 0; sequence < 3; sequence++) {
@@ -64,7 +64,7 @@ describe('recovery', () => {
     expect(log.appendAsLeader(retry, { leaderEpoch: 0, origin: 'client' })).toMatchObject({ kind: 'duplicate' });
   });
 
-  test('one bad index costs no snapshot of the producers', async () => {
+  test('one corrupt index does not delete any producer snapshot', async () => {
     const disk = newDisk();
     const first = await openLog(disk, { indexIntervalBytes: 50 });
     for (let sequence = 0; sequence < 4; sequence++) {
@@ -80,7 +80,7 @@ describe('recovery', () => {
     expect(snapshots(disk)).toEqual(before);
   });
 
-  test('after a failed write the next start cuts the torn tail and goes on', async () => {
+  test('after a failed write, the next startup truncates the torn tail and continues', async () => {
     const disk = newDisk();
     const { log, directory } = await openLog(disk);
     await append(log, batchOf(['kept']));
@@ -95,12 +95,12 @@ describe('recovery', () => {
     expect(await readValues(again.log)).toEqual(['kept', 'next']);
   });
 
-  test('fifty restarts, clean and not, leave every checksum and every offset as they were', async () => {
+  test('fifty clean and unclean restarts leave every checksum and offset unchanged', async () => {
     let disk = newDisk();
     const written: string[] = [];
     for (let round = 0; round < 50; round++) {
       const { log, directory } = await openLog(disk, { indexIntervalBytes: 100 });
-      // Reading checks nothing, so what was written is compared byte by byte.
+      // Reads do not verify checksums, so the data is compared byte by byte.
       expect(await readValues(log)).toEqual(written);
       const values = [`${round}`, `${round}b`];
       await append(log, batchOf(values, { producerId: 3, producerEpoch: 0, baseSequence: round * 2 }));
@@ -109,7 +109,7 @@ describe('recovery', () => {
       if (round % 2 === 0) await directory.close({ brokerEpoch: round });
       else {
         disk = disk.crashClone('kill');
-        // The next start walks and checks every batch there is.
+        // The next startup scans and verifies every batch.
         if (round % 10 === 1) disk.remove('/data/recovery-point-offset-checkpoint');
       }
     }
@@ -119,7 +119,7 @@ describe('recovery', () => {
 });
 
 describe('compaction', () => {
-  test('keys that transactions commit and abort in turn end with the last committed value', async () => {
+  test('keys that transactions alternately commit and abort end with the last committed value', async () => {
     const disk = newDisk();
     const time = new VirtualTime();
     const { log, directory } = await openLog(disk, { ...COMPACTED, deleteRetentionMs: 0 }, { time });
@@ -145,7 +145,7 @@ describe('compaction', () => {
 });
 
 describe('transactions', () => {
-  test('aborted transactions are listed by their first offsets, whichever ended first', async () => {
+  test('aborted transactions are listed in the order of their first offsets, whichever ended first', async () => {
     const disk = newDisk();
     const { log } = await openLog(disk);
     for (const producerId of [1, 2, 3]) {
@@ -157,7 +157,7 @@ describe('transactions', () => {
     expect(firstOffsets((await openLog(disk.crashClone('kill'))).log)).toEqual([0, 1, 2]);
   });
 
-  test('around an abort a read_committed reader is shown neither its records nor what is not decided', async () => {
+  test('a read_committed consumer sees neither aborted nor undecided records around an abort', async () => {
     const { log } = await openLog(newDisk());
     const shown = async () => (await readCommitted(log, log.logEndOffset)).map(({ value }) => String(value));
     const transactional = (producerId: number, value: string, baseSequence: number) =>
@@ -178,11 +178,11 @@ describe('transactions', () => {
 });
 
 describe('two replicas', () => {
-  test('agree after fast fail-overs once the follower has cut where its epochs ended (KIP-279)', async () => {
+  test('agree after rapid failovers once the follower has truncated to where its epochs ended (KIP-279)', async () => {
     const left = (await openLog(newDisk())).log;
     const right = (await openLog(newDisk())).log;
     const copy = async (from: PartitionLog, to: PartitionLog) => {
-      // As a follower does: ask for the end of the own last epoch, cut, ask again while the leader does not know the epoch.
+      // Acts as a follower: requests the end offset of its last epoch, truncates, and repeats while the leader does not know the epoch.
       for (;;) {
         const epoch = to.latestEpoch;
         const end = epoch < 0 ? null : from.endOffsetForEpoch(epoch);
@@ -203,7 +203,7 @@ describe('two replicas', () => {
     };
     await append(left, batchOf(['both']), 0);
     await copy(left, right);
-    // The left one goes on alone, then the right one leads twice in a row and writes at the same offsets.
+    // The left replica continues alone. Then the right one leads twice in a row and writes at the same offsets.
     await append(left, batchOf(['lost 1', 'lost 2']), 0);
     await append(right, batchOf(['kept 1']), 1);
     await append(right, batchOf(['kept 2']), 2);
@@ -216,7 +216,7 @@ describe('two replicas', () => {
 });
 
 describe('an append', () => {
-  test('without a key is refused on a compacted topic, one above max.message.bytes on any', async () => {
+  test('is rejected without a key on a compacted topic, and above max.message.bytes on any topic', async () => {
     const { log } = await openLog(newDisk(), { ...COMPACTED, maxMessageBytes: 200 });
     const send = (value: string, key: Buffer | null) =>
       log.appendAsLeader(batchOf([], { records: [{ key, value: Buffer.from(value) }] }), {

@@ -1,4 +1,4 @@
-// Several log directories of one broker: placement, failures, and what a crash leaves of a move.
+// Tests a broker with several log directories: placement, failures, and crashes during a move.
 import { describe, expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { runToCompletion } from '../../../src/base/steps.ts';
@@ -56,7 +56,7 @@ class Directories {
     for (const directory of this.all.live) directory.identify(ids[directory.path as Path]);
   }
 
-  /** `assigned`: where the metadata has each partition. */
+  /** `assigned` gives the directory that the metadata assigns to each partition. */
   async load(assigned: Readonly<Record<string, string>> = {}): Promise<this> {
     await this.all.loadLogs(({ topic, partition }) => ({
       config: defaultLogConfig,
@@ -75,7 +75,7 @@ class Directories {
 }
 
 describe('a new log', () => {
-  test('goes where the fewest logs are', async () => {
+  test('goes to the directory with the fewest logs', async () => {
     const { all } = await new Directories(newDisk()).load();
     const made = Array.from({ length: 5 }, (_, partition) =>
       all.createLog({ topic: 't', partition, topicId: TOPIC_ID, config: defaultLogConfig, directoryId: ZERO_UUID }),
@@ -83,7 +83,7 @@ describe('a new log', () => {
     expect(made.map(({ directory }) => directory)).toEqual(['/a/t-0', '/b/t-1', '/a/t-2', '/b/t-3', '/a/t-4']);
   });
 
-  test('goes where the metadata has it, or where AlterReplicaLogDirs wants it', async () => {
+  test('goes to the directory that the metadata or AlterReplicaLogDirs names', async () => {
     const directories = await new Directories(newDisk()).load();
     directories.create(0, ids['/b']);
     directories.all.prefer('t', 1, '/b');
@@ -108,18 +108,18 @@ describe('a new log', () => {
     expect(directories.where(2)).toBe('/a');
   });
 
-  test('is not made anew where the one that the metadata means may lie in a failed directory', async () => {
+  test('is not created if the assigned log may be in a failed directory', async () => {
     const disk = newDisk();
     disk.fault = ({ path }) => (path.startsWith('/b') ? 'EIO' : null);
     const directories = await new Directories(disk).load();
     expect(() => directories.create(0, ids['/b'])).toThrow(/may already exist in a failed directory \(\/b/);
-    // From before directories were known.
+    // This assignment predates directory ids.
     expect(() => directories.create(1, ZERO_UUID)).toThrow(/may already exist in a failed directory \(\/b/);
     directories.create(1, ONE_UUID);
     expect(directories.where(1)).toBe('/a');
   });
 
-  test('is made anew where its directory is configured no more', async () => {
+  test('is created if its assigned directory is no longer configured', async () => {
     const directories = await new Directories(newDisk()).load();
     directories.create(0, ids['/c']);
     expect(directories.where(0)).toBe('/a');
@@ -141,13 +141,13 @@ describe('a failed directory', () => {
     await append(one, batchOf(['y']));
     expect((await readAll(one)).map(({ value }) => String(value))).toEqual(['x', 'y']);
     expect(directories.all.live.map(({ path }) => path)).toEqual(['/a']);
-    // The stop is not a clean one for the broker: it may not say that it has everything it had.
+    // The shutdown is not clean, because the broker cannot claim to have all of its data.
     await directories.all.close({ brokerEpoch: 7 });
     disk.fault = null;
     expect(new Directories(disk).all.cleanShutdownBrokerEpoch).toBeNull();
   });
 
-  test('may have failed before the start, or while its logs are opened', async () => {
+  test('may fail before startup or while its logs are being opened', async () => {
     const disk = newDisk();
     const before = await new Directories(disk).load();
     for (const partition of [0, 1]) await append(before.create(partition), batchOf(['x']));
@@ -166,7 +166,7 @@ describe('a failed directory', () => {
   });
 });
 
-describe('the epoch of the last clean stop', () => {
+describe('the broker epoch of the last clean shutdown', () => {
   const epochs = async (a: number | null, b: number | null) => {
     const disk = newDisk();
     for (const [path, brokerEpoch] of [
@@ -180,7 +180,7 @@ describe('the epoch of the last clean stop', () => {
     return new Directories(disk).all.cleanShutdownBrokerEpoch;
   };
 
-  test('is that of all directories', async () => {
+  test('is known only if all directories agree on it', async () => {
     expect(await epochs(5, 5)).toBe(5);
     expect(await epochs(5, 6)).toBe(-1);
     expect(await epochs(5, null)).toBeNull();
@@ -188,7 +188,7 @@ describe('the epoch of the last clean stop', () => {
   });
 });
 
-test('a directory that another broker uses stops the start, and gives the others back', () => {
+test('a directory that another broker uses fails the startup, and the other directories are unlocked', () => {
   const disk = newDisk();
   const other = new Directories(disk, ['/b']);
   expect(() => new Directories(disk)).toThrow(LogDirectoryLockedError);
@@ -211,7 +211,7 @@ describe('a log in two directories', () => {
     return disk;
   };
 
-  test('is the one that the metadata names; the other goes', async () => {
+  test('is kept in the directory that the metadata names, and removed from the other', async () => {
     const disk = await twins();
     const directories = await new Directories(disk).load({ 't-0': ids['/b'] });
     expect(directories.where(0)).toBe('/b');
@@ -219,7 +219,7 @@ describe('a log in two directories', () => {
     expect(disk.list('/a').filter((name) => name.startsWith('t-0'))).toEqual([expect.stringMatching(/-delete$/)]);
   });
 
-  test("is the one that is further ahead, if both have a future log's name", async () => {
+  test('is kept where it is further ahead, if both are named as future logs', async () => {
     const disk = await twins();
     for (const path of ['/a', '/b']) disk.rename(`${path}/t-0`, `${path}/t-0.${'0'.repeat(32)}-future`);
     const directories = await new Directories(disk).load({ 't-0': ids['/b'] });
@@ -227,7 +227,7 @@ describe('a log in two directories', () => {
     expect(directories.all.future('t', 0)?.directory.path).toBe('/b');
   });
 
-  test('is not the one beside which a copy lies, whatever the metadata names already', async () => {
+  test('is not kept in the directory that has its future log, even if the metadata already names that directory', async () => {
     const disk = await twins();
     const moving = new Directories(disk, ['/b']);
     await moving.load({ 't-0': ids['/b'] });
@@ -240,12 +240,12 @@ describe('a log in two directories', () => {
     expect(disk.exists('/b/t-0')).toBe(false);
   });
 
-  test('stops the start where the metadata names neither', async () => {
+  test('fails the startup if the metadata names neither', async () => {
     await expect(new Directories(await twins()).load()).rejects.toThrow(/Both \/a and \/b hold a log/);
   });
 });
 
-describe('a copy that was on its way', () => {
+describe('the future log of an unfinished move', () => {
   /** Each number is the leader epoch of a record. */
   const movingEpochs = async (current: readonly number[], copied: readonly number[]) => {
     const disk = newDisk();
@@ -265,14 +265,14 @@ describe('a copy that was on its way', () => {
   const moving = (current: number, copied: number) =>
     movingEpochs(Array(current).fill(0) as number[], Array(copied).fill(0) as number[]);
 
-  test('is still one after a restart, with what it had', async () => {
+  test('is still a future log after a restart, and keeps its records', async () => {
     const after = await new Directories(await moving(3, 2)).load({ 't-0': ids['/a'] });
     expect(after.where(0)).toBe('/a');
     expect(after.all.future('t', 0)?.log.logEndOffset).toBe(2);
     expect(after.all.future('t', 0)?.directory.path).toBe('/b');
   });
 
-  test('becomes the log when the metadata says so and nothing is missing', async () => {
+  test('becomes the current log if the metadata says so and it has caught up', async () => {
     const disk = await moving(2, 2);
     const after = await new Directories(disk).load({ 't-0': ids['/b'] });
     expect(after.where(0)).toBe('/b');
@@ -285,7 +285,7 @@ describe('a copy that was on its way', () => {
     expect(again.all.log('t', 0)?.logEndOffset).toBe(3);
   });
 
-  test('does not become the log while the log has more', async () => {
+  test('does not become the current log while it lags behind', async () => {
     const after = await new Directories(await moving(3, 2)).load({ 't-0': ids['/b'] });
     expect(after.where(0)).toBe('/a');
     expect(after.all.misplacedIn('t', 0, ids['/b'])).toBeNull();
@@ -305,13 +305,13 @@ describe('a copy that was on its way', () => {
     expect(after.all.log('t', 0)?.latestEpoch).toBe(1);
   });
 
-  test('becomes the log when the log is gone with its directory', async () => {
+  test('becomes the current log if the current log is lost with its directory', async () => {
     const disk = await moving(3, 2);
     const after = await new Directories(disk, ['/b']).load({ 't-0': ids['/b'] });
     expect(after.all.log('t', 0)?.logEndOffset).toBe(2);
   });
 
-  test('becomes the log when another one would have to be made: its directory is configured no more', async () => {
+  test("is used instead of a new log if the current log's directory is no longer configured", async () => {
     const disk = await moving(3, 2);
     const after = await new Directories(disk, ['/b']).load({ 't-0': ids['/a'] });
     expect(after.create(0, ids['/a']).logEndOffset).toBe(2);
@@ -319,7 +319,7 @@ describe('a copy that was on its way', () => {
     expect(disk.list('/b').filter((name) => name.startsWith('t-0'))).toEqual(['t-0']);
   });
 
-  test('goes when its partition goes', async () => {
+  test('is deleted with its partition', async () => {
     const disk = await moving(1, 1);
     const after = await new Directories(disk).load({ 't-0': ids['/a'] });
     expect(after.all.deleteLog('t', 0)).toBe(true);
@@ -329,7 +329,7 @@ describe('a copy that was on its way', () => {
 });
 
 describe('a checkpointed high watermark', () => {
-  /** `t-0` was in /a, with ten records that all had. */
+  /** `t-0` was in /a, with ten records that all replicas had. */
   const checkpointed = async (disk: SimulatedDisk) => {
     const directories = await new Directories(disk).load();
     await append(directories.create(0, ids['/a']), batchOf(Array.from({ length: 10 }, () => 'x')));
@@ -347,20 +347,23 @@ describe('a checkpointed high watermark', () => {
     return after.all.checkpointedHighWatermark('t', 0);
   };
 
-  test('is there after a kill', async () => {
+  test('survives a kill', async () => {
     const disk = newDisk();
     expect(await afterKill(await checkpointed(disk), disk, '/a')).toBe(10);
   });
 
-  test.each(['/a', '/b'] as const)('is not that of a deleted log whose name one in %s has now', async (path) => {
-    const disk = newDisk();
-    const directories = await checkpointed(disk);
-    directories.all.deleteLog('t', 0);
-    await append(directories.create(0, ids[path]), batchOf(['y']));
-    expect(await afterKill(directories, disk, path)).toBe(0);
-  });
+  test.each(['/a', '/b'] as const)(
+    'is not inherited from a deleted log by a new log with the same name in %s',
+    async (path) => {
+      const disk = newDisk();
+      const directories = await checkpointed(disk);
+      directories.all.deleteLog('t', 0);
+      await append(directories.create(0, ids[path]), batchOf(['y']));
+      expect(await afterKill(directories, disk, path)).toBe(0);
+    },
+  );
 
-  test('is not that of a deleted log that was being written when the next one came', async () => {
+  test('is not inherited from a deleted log whose checkpoint was in flight when the new log was created', async () => {
     const disk = newDisk();
     const directories = await checkpointed(disk);
     runToCompletion(directories.all.checkpointHighWatermarks(new Map([['t-0', 9]])));
@@ -370,7 +373,7 @@ describe('a checkpointed high watermark', () => {
     expect(await afterKill(directories, disk, '/a')).toBe(0);
   });
 
-  test('is not what a directory says that had failed when the log was made anew in another one', async () => {
+  test('is not read from a directory that had failed when the log was recreated in another one', async () => {
     const disk = newDisk();
     (await checkpointed(disk)).all.abandon();
     const meanwhile = await new Directories(disk, ['/b']).load();
@@ -379,17 +382,17 @@ describe('a checkpointed high watermark', () => {
     expect(await afterKill(meanwhile, disk, '/b')).toBe(1);
   });
 
-  test('of a log that has just been moved is that of its former directory', async () => {
+  test('is read from the former directory of a log that has just been moved', async () => {
     const disk = newDisk();
     const directories = await checkpointed(disk);
     const moved = { topic: 't', partition: 0, topicId: TOPIC_ID, config: defaultLogConfig };
     const copy = directories.all.directory('/b')!.createFutureLog(moved);
     await append(copy, batchOf(Array.from({ length: 10 }, () => 'x')));
-    // The start finds the copy whole, where the metadata has it.
+    // The startup finds the complete future log in the directory that the metadata names.
     expect(await afterKill(directories, disk, '/b')).toBe(10);
   });
 
-  test('of a log that stays is not forgotten with those that are gone', async () => {
+  test('of a remaining log is not dropped along with those of deleted logs', async () => {
     const disk = newDisk();
     const directories = await new Directories(disk, ['/a']).load();
     for (const partition of [0, 1]) await append(directories.create(partition), batchOf(['x']));

@@ -1,4 +1,4 @@
-// Random histories of appends, rolls, truncations, deletions, restarts and crashes, compared with a list of records.
+// Compares random histories of appends, rolls, truncations, deletions, restarts and crashes with a list of records.
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
@@ -47,7 +47,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 interface Modelled {
-  /** By offset from `start` on; batches begin where `first` is true. */
+  /** The records from `start` on, in offset order. `first` marks the start of a batch. */
   records: { offset: number; value: string; timestamp: number; first: boolean }[];
   start: number;
   end: number;
@@ -121,7 +121,7 @@ class Run {
         break;
       case 'kill':
       case 'power-loss': {
-        // The checkpoint of deleted records is written soon after; the crash comes later than that.
+        // The log start offset is checkpointed shortly after the deletion, and the crash comes after that.
         this.#time.advance(1000);
         await setImmediate();
         const flushed = log.flushedEndOffset;
@@ -182,7 +182,7 @@ class Run {
   }
 }
 
-test('a log is what was appended, whatever happens to it', async () => {
+test('a log contains what was appended, after any history', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(step, { minLength: 1, maxLength: 40 }),

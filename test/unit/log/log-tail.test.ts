@@ -3,7 +3,7 @@ import { BufferPool } from '../../../src/base/buffer-pool.ts';
 import { LogTail, TailBudget } from '../../../src/log/log-tail.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
 
-const BATCH_SIZE = 270_000; // larger than what is copied: each is a block of its own
+const BATCH_SIZE = 270_000; // This is too large to be copied, so each batch is a separate block.
 
 function fill(tail: LogTail, count: number): void {
   for (let offset = 0; offset < count; offset++) {
@@ -12,7 +12,7 @@ function fill(tail: LogTail, count: number): void {
   }
 }
 
-test('what a log drops is let go of, also behind the block of a log that is idle', () => {
+test('blocks that a log drops are released, even if an idle log holds an older block', () => {
   const budget = new TailBudget(100 * BATCH_SIZE);
   const idle = new LogTail(budget, 10 * BATCH_SIZE, 0);
   fill(idle, 1);
@@ -21,7 +21,7 @@ test('what a log drops is let go of, also behind the block of a log that is idle
   expect(budget.bytes).toBe(11 * BATCH_SIZE);
 });
 
-test('the oldest blocks of all logs make room, but none that is not written yet', () => {
+test('the oldest blocks of all logs are evicted, except those that are not written yet', () => {
   const budget = new TailBudget(5 * BATCH_SIZE);
   const first = new LogTail(budget, 100 * BATCH_SIZE, 0);
   fill(first, 3);
@@ -37,7 +37,7 @@ test('the oldest blocks of all logs make room, but none that is not written yet'
   expect(budget.blockCount).toBe(9);
 });
 
-/** Batches that are copied into blocks, written as soon as they are appended. Gives the memory of each one's block. */
+/** Appends batches that are copied into blocks and written at once. Returns the memory of each batch's block. */
 function fillSmall(tail: LogTail, from: number, count: number, valueBytes = 16_000): ArrayBufferLike[] {
   const memories: ArrayBufferLike[] = [];
   for (let offset = from; offset < from + count; offset++) {
@@ -52,18 +52,18 @@ function fillSmall(tail: LogTail, from: number, count: number, valueBytes = 16_0
   return memories;
 }
 
-test('the memory of blocks that nobody read is used again', () => {
+test('the memory of unread blocks is reused', () => {
   const tail = new LogTail(new TailBudget(1_048_576), 1_048_576, 0);
   fillSmall(tail, 0, 200);
   expect(new Set(fillSmall(tail, 200, 2000)).size).toBeLessThan(16);
 });
 
-test('so it is with batches of 128 KiB', () => {
+test('the memory of unread blocks is also reused with batches of 128 KiB', () => {
   const tail = new LogTail(new TailBudget(1_048_576), 1_048_576, 0);
   expect(new Set(fillSmall(tail, 0, 200, 131_000)).size).toBeLessThan(16);
 });
 
-test('a slice that a reader has never changes, whatever is appended afterwards', () => {
+test('a slice that a reader holds never changes, whatever is appended afterwards', () => {
   const tail = new LogTail(new TailBudget(1_048_576), 1_048_576, 0);
   fillSmall(tail, 0, 100);
   const slices: { readonly now: Buffer; readonly before: Buffer }[] = [];
@@ -77,7 +77,7 @@ test('a slice that a reader has never changes, whatever is appended afterwards',
   for (const { now, before } of slices) expect(now.equals(before)).toBe(true);
 });
 
-test('the memory of a block whose slices have come back is used again, and that of one with a slice that is out is not', () => {
+test('the memory of a block is reused only once all of its slices are returned', () => {
   const tail = new LogTail(new TailBudget(1_048_576), 1_048_576, 0);
   const buffers = new BufferPool(0);
   fillSmall(tail, 0, 200);
@@ -87,7 +87,7 @@ test('the memory of a block whose slices have come back is used again, and that 
   for (let offset = 200; offset < 2000; offset++) {
     memories.add(fillSmall(tail, offset, 1)[0]!);
     const slices = [read(offset), read(offset)];
-    // Whoever gives one back twice takes none away from the other reader.
+    // Returning a slice twice does not release the other reader's slice.
     for (const slice of [...slices, ...slices]) buffers.give(slice);
   }
   expect(memories.size).toBeLessThan(16);
@@ -100,7 +100,7 @@ test('the memory of a block whose slices have come back is used again, and that 
   expect(kept.equals(before)).toBe(true);
 });
 
-test('a small read is a copy, and its block is free', () => {
+test('a small read returns a copy and does not pin its block', () => {
   const tail = new LogTail(new TailBudget(1_048_576), 1_048_576, 0);
   const memories = new Set<ArrayBufferLike>();
   for (let offset = 0; offset < 6000; offset++) {
@@ -118,7 +118,7 @@ test('a small read is a copy, and its block is free', () => {
   expect(memories.size).toBeLessThan(16);
 });
 
-test('a batch of the size of a block does not become memory for others', () => {
+test('the buffer of a block-sized batch is not reused for other batches', () => {
   const tail = new LogTail(new TailBudget(1_048_576), 1_048_576, 0);
   const large = Buffer.alloc(262_144, 7);
   tail.append(0, 0, large, 0, 1);
@@ -127,7 +127,7 @@ test('a batch of the size of a block does not become memory for others', () => {
   expect(large.every((byte) => byte === 7)).toBe(true);
 });
 
-test('a large batch does not hold the rest of what it came in, and is not copied where that is little', () => {
+test('a large batch is copied out of a much larger buffer, but not out of a slightly larger one', () => {
   const tail = new LogTail(new TailBudget(1_048_576), 1_048_576, 0);
   const answer = Buffer.alloc(10 * BATCH_SIZE, 7);
   const memoryOf = (records: Buffer) => tail.append(0, 0, records, 0, 1).buffer.buffer;

@@ -39,7 +39,7 @@ function options(overrides: Partial<ValidationOptions> = {}): ValidationOptions 
   };
 }
 
-/** Answers as Produce does, with nothing but the validator behind it. */
+/** Builds a Produce response from the validator's result alone. */
 class ValidatorLog {
   #stored: Buffer[] = [];
   #endOffset = 0;
@@ -94,7 +94,7 @@ function optionsOf(topic: string, config: { readonly [config: string]: string })
   });
 }
 
-/** A clearer error than the official UNKNOWN_SERVER_ERROR: docs/deviations.md. */
+/** This error is clearer than Apache Kafka's UNKNOWN_SERVER_ERROR (see docs/deviations.md). */
 const deviations: { readonly [name: string]: string } = {
   'length-field-max': 'CORRUPT_MESSAGE',
   'gzip-record-deltas-0-2-1': 'INVALID_RECORD',
@@ -116,10 +116,10 @@ const deviations: { readonly [name: string]: string } = {
   'zstd-payload-flipped': 'INVALID_RECORD',
   'lz4-linked-blocks-flag': 'INVALID_RECORD',
 };
-/** Refused by the state of producers, not by the validator: test/unit/apis/produce-cases.test.ts has them. */
+/** The producer state rejects these, not the validator. test/unit/apis/produce-cases.test.ts covers them. */
 const producerStateRows = ['negative-epoch'];
 
-describe('answers a Produce request as the official broker does', () => {
+describe('responds to a Produce request as the official broker does', () => {
   const rows = readGoldenBatches();
 
   test('each listed deviation is a row with UNKNOWN_SERVER_ERROR, and each such row is listed', () => {
@@ -168,7 +168,7 @@ describe('answers a Produce request as the official broker does', () => {
 describe('follows the topic configs as the official broker does', () => {
   const cases = readValidationCases();
 
-  test('the cases are here', () => {
+  test('the golden cases exist', () => {
     expect(cases.length).toBe(19);
   });
 
@@ -237,7 +237,7 @@ describe('validateAndAssignOffsets', () => {
     }
   }
 
-  test('timestamps in nanoseconds stay what they are, and are not rounded by a recompression', () => {
+  test('timestamps in nanoseconds are preserved, and a recompression does not round them', () => {
     const sent = (): Buffer => {
       const batch = buildBatch({
         nowMs,
@@ -293,7 +293,7 @@ describe('validateAndAssignOffsets', () => {
     }
   });
 
-  test('a topic with LogAppendTime refuses a client that has set it', () => {
+  test('a topic with LogAppendTime rejects a batch in which the client has set that timestamp type', () => {
     const batch = buildBatch({ nowMs, records, timestampType: 'LogAppendTime' });
     expect(validateAndAssignOffsets(batch, 0, nowMs, options({ timestampType: 'LogAppendTime' }))).toMatchObject({
       error: 'INVALID_TIMESTAMP',
@@ -310,7 +310,7 @@ describe('validateAndAssignOffsets', () => {
     });
   });
 
-  test('the time span in a message is that of Java, whose default limit overflows', () => {
+  test('the timestamp range in the error message is exact, although the default limit is Long.MAX_VALUE', () => {
     const batch = buildBatch({ nowMs, records: [{ timestamp: nowMs + HOUR_MS + 1, key: null, value: null }] });
     expect(validateAndAssignOffsets(batch, 0, nowMs, options())).toMatchObject({
       error: 'INVALID_TIMESTAMP',
@@ -344,7 +344,7 @@ describe('validateAndAssignOffsets', () => {
     });
   });
 
-  test('a Raft leader must have set its epoch; its batches may be of any size', () => {
+  test('a Raft leader must set its epoch, and its batches may have any size', () => {
     const batch = buildBatch({ baseOffset: 0, partitionLeaderEpoch: 4, nowMs, records });
     const raft = options({ origin: 'raft-leader', maxMessageBytes: 10 });
     expect(validateAndAssignOffsets(Buffer.from(batch), 0, nowMs, { ...raft, partitionLeaderEpoch: 4 }).kind).toBe(

@@ -1,4 +1,4 @@
-/** Recovery of a large log: in steps, between which the node and other directories get their turn. */
+/** The recovery of a large log is time-sliced, so that the node and other directories can run between its steps. */
 import { describe, expect, test } from 'vitest';
 import type { Clock, Timer } from '../../../src/base/clock.ts';
 import { type Logger, silentLogger } from '../../../src/base/logger.ts';
@@ -29,7 +29,7 @@ function loggerOf(lines: { message: string; fields: object }[]): Logger {
 }
 
 describe('the recovery of a log with many segments', () => {
-  test('says how far it is', async () => {
+  test('reports its progress', async () => {
     const disk = await crashedDisk(['/data'], 10);
     const lines: { message: string; fields: object }[] = [];
     const directory = openLogDirectory(disk, {
@@ -55,7 +55,7 @@ describe('the recovery of a log with many segments', () => {
     for (const directory of directories) expect(await readValues(directory.log('t', 0)!)).toHaveLength(10);
   });
 
-  test('ends where the directory is closed under it, and changes nothing more', async () => {
+  test('stops when the directory is closed, and makes no further changes', async () => {
     const disk = await crashedDisk(['/data'], 10);
     const time = new HurriedTime(SECONDS_PER_LOOK * 1000);
     const directory = openLogDirectory(disk, timeOf(time));
@@ -70,7 +70,7 @@ describe('the recovery of a log with many segments', () => {
   });
 });
 
-test('a segment that is walked in several steps gives every record', async () => {
+test('a segment that is scanned in several steps yields every record', async () => {
   const disk = new SimulatedDisk();
   const config = { ...defaultLogConfig, segmentBytes: 0x7fff_ffff, maxMessageBytes: 20_000_000 };
   const directory = openLogDirectory(disk);

@@ -1,4 +1,4 @@
-/** Records of magic 0 and 1, as brokers before 0.11 wrote them: refused, and never taken for a torn tail. */
+/** Records with magic 0 or 1, which brokers before 0.11 wrote, are rejected and never mistaken for a torn tail. */
 import { crc32 } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { UnsupportedFormatError } from '../../../src/log/storage-error.ts';
@@ -22,7 +22,7 @@ function oldRecord(magic: 0 | 1, offset: number, value: string): Buffer {
   return Buffer.concat([head, summed]);
 }
 
-/** A log that was stopped cleanly with these bytes behind `values`. */
+/** Creates a cleanly shut down log with these bytes after `values`. */
 async function stoppedWith(values: readonly string[], bytes: Buffer): Promise<SimulatedDisk> {
   const disk = new SimulatedDisk();
   const { directory, log } = await openLog(disk);
@@ -35,7 +35,7 @@ async function stoppedWith(values: readonly string[], bytes: Buffer): Promise<Si
 }
 
 describe.each([0, 1] as const)('a log with records of magic %i', (magic) => {
-  test.each([true, false])('is refused and left alone; clean stop: %s', async (clean) => {
+  test.each([true, false])('is rejected and left unchanged (clean shutdown: %s)', async (clean) => {
     const disk = await stoppedWith([], Buffer.concat([oldRecord(magic, 0, 'a'), oldRecord(magic, 1, 'b')]));
     if (!clean) disk.remove(MARKER);
     const before = disk.readFile(LOG_FILE);
@@ -43,7 +43,7 @@ describe.each([0, 1] as const)('a log with records of magic %i', (magic) => {
     expect(disk.readFile(LOG_FILE)).toEqual(before);
   });
 
-  test('in a later segment is refused, too, though nothing is recovered', async () => {
+  test('in a later segment is also rejected, although no recovery runs', async () => {
     const disk = new SimulatedDisk();
     const { directory, log } = await openLog(disk);
     for (const values of [['a', 'b'], ['c'], ['d']]) {
@@ -56,7 +56,7 @@ describe.each([0, 1] as const)('a log with records of magic %i', (magic) => {
     expect(disk.exists('/data/t-0/00000000000000000003.log')).toBe(true);
   });
 
-  test('within a closed segment is never sent: what stands before it is, and then the read fails', async () => {
+  test('inside a closed segment serves the records before them, and fails a read that reaches them', async () => {
     const disk = new SimulatedDisk();
     const first = await openLog(disk);
     await append(first.log, batchOf(['a']));
@@ -75,7 +75,7 @@ describe.each([0, 1] as const)('a log with records of magic %i', (magic) => {
     expect(await log.read(3, 1_000_000, options)).toMatchObject({ kind: 'records', nextOffset: 4 });
   });
 
-  test('behind others is refused by the recovery that would cut it', async () => {
+  test('after newer records is rejected by the recovery instead of being truncated', async () => {
     const disk = await stoppedWith(['a', 'b'], oldRecord(magic, 3, 'c'));
     disk.remove(MARKER);
     const before = disk.readFile(LOG_FILE);
@@ -83,7 +83,7 @@ describe.each([0, 1] as const)('a log with records of magic %i', (magic) => {
     expect(disk.readFile(LOG_FILE)).toEqual(before);
   });
 
-  test('that is torn, or whose checksum is wrong, is cut as any torn tail', async () => {
+  test('that are torn or have a wrong checksum is truncated like any torn tail', async () => {
     const whole = oldRecord(magic, 3, 'c');
     const wrong = Buffer.from(whole);
     wrong[wrong.length - 1]! ^= 1;

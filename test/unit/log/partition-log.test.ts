@@ -21,7 +21,7 @@ import { until } from '../../support/until.ts';
 
 const client = { leaderEpoch: 0, origin: 'client' } as const;
 
-/** Nothing is kept in memory, every write takes the asynchronous way. */
+/** Nothing is kept in memory, and every write takes the asynchronous path. */
 const cold = { tailCacheBytesMax: 0, tailCacheBytesMaxPerLog: 0, synchronousWriteBytesMax: 0 };
 
 interface Counted {
@@ -32,7 +32,7 @@ interface Counted {
   failReads: boolean;
 }
 
-/** A memory file system whose log files count and fail as told. */
+/** An in-memory file system whose log files count their operations and fail on demand. */
 function observed(): { fileSystem: FileSystem; counted: Counted; holdSyncs: () => () => void } {
   const counted: Counted = { writes: 0, syncs: 0, reads: 0, failWrites: false, failReads: false };
   const inner = new SimulatedDisk();
@@ -67,7 +67,7 @@ function observed(): { fileSystem: FileSystem; counted: Counted; holdSyncs: () =
     truncate: (size) => handle.truncate(size),
     async sync() {
       counted.syncs++;
-      // What is written while it is under way is not in it.
+      // A sync does not cover data that is written while it is in flight.
       await handle.sync();
       await held;
     },
@@ -80,7 +80,7 @@ function observed(): { fileSystem: FileSystem; counted: Counted; holdSyncs: () =
         path.endsWith('.log') ? wrap(inner.open(path, mode)) : inner.open(path, mode),
     },
   }) as FileSystem;
-  // Private fields need the real object behind every other method.
+  // Every other method must be called on the real object, because it uses private fields.
   for (const name of Object.getOwnPropertyNames(SimulatedDisk.prototype)) {
     if (name === 'constructor' || name === 'open') continue;
     const method = Reflect.get(inner, name) as (...args: unknown[]) => unknown;
@@ -90,7 +90,7 @@ function observed(): { fileSystem: FileSystem; counted: Counted; holdSyncs: () =
 }
 
 describe('appending', () => {
-  test('decides at once and writes later', async () => {
+  test('returns its result at once and writes later', async () => {
     const { log } = await openLog(new SimulatedDisk(), {}, { synchronousWriteBytesMax: 0 });
     const first = log.appendAsLeader(batchOf(['a', 'b']), client);
     const second = log.appendAsLeader(batchOf(['c']), client);
@@ -104,7 +104,7 @@ describe('appending', () => {
     expect(log.flushedEndOffset).toBe(3);
   });
 
-  test('everything of one tick goes out in one write, and what comes meanwhile in the next', async () => {
+  test('the appends of one tick share a write, and those that arrive during it share the next', async () => {
     const { fileSystem, counted } = observed();
     const { log } = await openLog(fileSystem, {}, { synchronousWriteBytesMax: 0 });
     const appended = ['a', 'b', 'c'].map((value) => log.appendAsLeader(batchOf([value]), client));
@@ -115,12 +115,12 @@ describe('appending', () => {
     expect(await readValues(log)).toEqual(['a', 'b', 'c', 'd', 'e']);
   });
 
-  test('the callbacks of one turn share a write, where the end of a turn is known', async () => {
+  test('the callbacks of one event-loop iteration share a write, if the end of the iteration is known', async () => {
     const { fileSystem, counted } = observed();
     const ends: (() => void)[] = [];
     const { log } = await openLog(fileSystem, {}, { endOfIteration: (action) => void ends.push(action) });
     const appended = [log.appendAsLeader(batchOf(['a']), client)];
-    // Another connection's data, some microtasks later.
+    // Another connection's data arrives a few microtasks later.
     for (let i = 0; i < 10; i++) await Promise.resolve();
     appended.push(log.appendAsLeader(batchOf(['b']), client));
     expect([ends.length, counted.writes]).toEqual([1, 0]);
@@ -149,13 +149,13 @@ describe('appending', () => {
     expect(await readValues(log)).toEqual(values);
   });
 
-  test('nothing counts as written before the sync that it waits for, whoever is synced meanwhile', async () => {
+  test('an append does not count as written before its own sync ends, even if an earlier sync ends meanwhile', async () => {
     const { fileSystem, counted, holdSyncs } = observed();
     const { log } = await openLog(fileSystem, { flushMessages: 1 });
     const release = holdSyncs();
     const first = log.appendAsLeader(batchOf(['a']), client);
     await until(() => counted.syncs === 1);
-    // In the file, and too late for the sync that is under way.
+    // This record is in the file, but too late for the sync in flight.
     const second = log.appendAsLeader(batchOf(['b']), client);
     await until(() => counted.writes === 2);
     expect(log.writtenEndOffset).toBe(0);
@@ -186,13 +186,13 @@ describe('appending', () => {
     expect(log.flushedEndOffset).toBe(6);
   });
 
-  test('without a setting nothing is synced but at a roll and at the stop', async () => {
+  test('by default, the log is synced only at a roll and at shutdown', async () => {
     const { fileSystem, counted } = observed();
     const { log, directory } = await openLog(fileSystem, {});
     for (let i = 0; i < 10; i++) await append(log, batchOf([`${i}`]));
     expect([counted.syncs, log.flushedEndOffset]).toEqual([0, 0]);
     log.roll();
-    // Behind the roll, by itself.
+    // The sync follows the roll automatically.
     for (let turn = 0; turn < 50; turn++) await null;
     expect(log.flushedEndOffset).toBe(10);
     await append(log, batchOf(['last']));
@@ -200,7 +200,7 @@ describe('appending', () => {
     expect(log.flushedEndOffset).toBe(11);
   });
 
-  test('appends that come while a sync runs share the next one', async () => {
+  test('appends that arrive during a sync share the next one', async () => {
     const { fileSystem, counted } = observed();
     const { log } = await openLog(fileSystem, { flushMessages: 1 });
     await append(log, batchOf(['opens the files']));
@@ -209,7 +209,7 @@ describe('appending', () => {
     for (let i = 0; i < 20; i++) {
       const appended = log.appendAsLeader(batchOf([`${i}`]), client);
       if (appended.kind === 'appended') written.push(appended.written);
-      // Each has its own write; the syncs are what they share.
+      // Each append has its own write, but they share the syncs.
       await Promise.resolve();
     }
     await Promise.all(written);
@@ -218,7 +218,7 @@ describe('appending', () => {
     expect(counted.syncs - before).toBeLessThan(20);
   });
 
-  test('flush.ms syncs later, without anyone waiting', async () => {
+  test('flush.ms syncs later, without making appends wait', async () => {
     const time = new VirtualTime();
     const { log } = await openLog(new SimulatedDisk(), { flushMs: 500 }, { time });
     await append(log, batchOf(['a']));
@@ -252,7 +252,7 @@ describe('appending', () => {
     expect(fileSystem.exists('/data/.kafka_cleanshutdown')).toBe(false);
   });
 
-  test('whose sync fails when the directory is offline already is told so, too', async () => {
+  test('an append whose sync fails is rejected even if the directory is already offline', async () => {
     const disk = new SimulatedDisk();
     const open = disk.open.bind(disk);
     const syncs: ((error: Error) => void)[] = [];
@@ -274,7 +274,7 @@ describe('appending', () => {
     expect((await told).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
   });
 
-  test('a read error does, too', async () => {
+  test('a read error takes the directory offline', async () => {
     const { fileSystem, counted } = observed();
     const { log, directory } = await openLog(fileSystem, {}, cold);
     await append(log, batchOf(['a']));
@@ -285,7 +285,7 @@ describe('appending', () => {
 });
 
 describe('a follower', () => {
-  test('takes batches with their offsets, gaps included, and their epochs', async () => {
+  test('appends batches with their own offsets and epochs, including gaps', async () => {
     const { log } = await openLog(new SimulatedDisk());
     const bytes = Buffer.concat([
       batchOf(['a', 'b'], { baseOffset: 0, partitionLeaderEpoch: 1 }),
@@ -300,34 +300,31 @@ describe('a follower', () => {
     expect(log.endOffsetForEpoch(0)).toEqual({ leaderEpoch: 0, endOffset: 0 });
     expect(log.endOffsetForEpoch(4)).toBeNull();
     expect([log.epochForOffset(1), log.epochForOffset(10)]).toEqual([1, 3]);
-    // A fetch into the gap gets the batch behind it.
+    // A fetch from inside the gap returns the batch after it.
     expect(await readValues(log, 5)).toEqual(['c']);
   });
 
   test.each([
     ['of an empty log', 0],
     ['behind records', 2],
-  ])(
-    'an epoch that this replica began and wrote nothing in gives way to those of the leader: %s',
-    async (_, before) => {
-      const { log } = await openLog(new SimulatedDisk());
-      const options = (baseOffset: number, partitionLeaderEpoch: number) => ({ baseOffset, partitionLeaderEpoch });
-      const known = before === 0 ? [] : [{ epoch: 0, startOffset: 0 }];
-      if (before > 0) log.appendAsFollower(batchOf(['a', 'b'], options(0, 0)), 0);
-      log.assignEpochStartOffset(13, before);
-      log.appendAsFollower(
-        Buffer.concat([batchOf(['c'], options(before, 1)), batchOf(['d'], options(before + 1, 4))]),
-        14,
-      );
-      expect(log.leaderEpochs).toEqual([
-        ...known,
-        { epoch: 1, startOffset: before },
-        { epoch: 4, startOffset: before + 1 },
-      ]);
-    },
-  );
+  ])('replaces an empty epoch that it started with the epochs of the leader: %s', async (_, before) => {
+    const { log } = await openLog(new SimulatedDisk());
+    const options = (baseOffset: number, partitionLeaderEpoch: number) => ({ baseOffset, partitionLeaderEpoch });
+    const known = before === 0 ? [] : [{ epoch: 0, startOffset: 0 }];
+    if (before > 0) log.appendAsFollower(batchOf(['a', 'b'], options(0, 0)), 0);
+    log.assignEpochStartOffset(13, before);
+    log.appendAsFollower(
+      Buffer.concat([batchOf(['c'], options(before, 1)), batchOf(['d'], options(before + 1, 4))]),
+      14,
+    );
+    expect(log.leaderEpochs).toEqual([
+      ...known,
+      { epoch: 1, startOffset: before },
+      { epoch: 4, startOffset: before + 1 },
+    ]);
+  });
 
-  test('leaves out a torn last batch and batches of later epochs', async () => {
+  test('skips a torn last batch and batches of later epochs', async () => {
     const { log } = await openLog(new SimulatedDisk());
     const first = batchOf(['a'], { partitionLeaderEpoch: 1 });
     const second = batchOf(['b'], { baseOffset: 1, partitionLeaderEpoch: 2 });
@@ -376,7 +373,7 @@ describe('rolling', () => {
     expect(await readValues(log)).toHaveLength(6);
   });
 
-  test('by the records timestamps, counted from the first batch of the segment', async () => {
+  test('by record timestamps, counted from the first batch of the segment', async () => {
     const { log } = await rolled({ segmentMs: 1000 });
     for (const timestamp of [5000, 5900, 6000, 6001, 4000]) {
       await append(log, batchOf(['x'], { records: [{ timestamp, key: null, value: null }] }));
@@ -385,7 +382,7 @@ describe('rolling', () => {
     expect(log.deletableSegments()[0]!.largestTimestampMs).toBe(6000);
   });
 
-  test('segment.jitter.ms, when it is changed, brings the rolls of later segments forward', async () => {
+  test('a changed segment.jitter.ms makes later segments roll earlier', async () => {
     const random = { nextInt: (bound: number) => bound / 2, bytes: (count: number) => Buffer.alloc(count) };
     const config = { ...defaultLogConfig, segmentMs: 1000 };
     const { log } = await openLog(new SimulatedDisk(), config, { random });
@@ -396,21 +393,21 @@ describe('rolling', () => {
       return log.deletableSegments().map(({ endOffset }) => endOffset);
     };
     expect(await rolls([0, 900, 1001])).toEqual([2]);
-    // The segment that is there has its jitter already: none.
+    // The existing segment keeps its jitter of zero.
     log.updateConfig({ ...config, segmentJitterMs: 400 });
     expect(await rolls([1900, 2002])).toEqual([2, 4]);
-    // 200 ms of jitter in this one.
+    // This segment has 200 ms of jitter.
     expect(await rolls([2802, 2803])).toEqual([2, 4, 6]);
   });
 
-  test('index.interval.bytes, when it is changed, counts for the next batch', async () => {
+  test('a changed index.interval.bytes applies from the next batch on', async () => {
     const disk = new SimulatedDisk();
     const { log, directory } = await openLog(disk, {}, {});
     for (let i = 0; i < 5; i++) await append(log, batchOf(['x']));
     log.updateConfig({ ...defaultLogConfig, indexIntervalBytes: 1 });
     for (let i = 0; i < 5; i++) await append(log, batchOf(['x']));
     await directory.close({ brokerEpoch: 1 });
-    // Eight bytes an entry; the five batches of before have none.
+    // An entry takes eight bytes. The five earlier batches have none.
     expect(disk.stat('/data/t-0/00000000000000000000.index').size).toBe(5 * 8);
   });
 
@@ -458,7 +455,7 @@ describe.each([
     return log;
   }
 
-  test('at any offset begins with the batch that holds it', async () => {
+  test('at any offset starts with the batch that contains it', async () => {
     const log = await filled();
     for (let offset = 0; offset < log.logEndOffset; offset++) {
       const read = await log.read(offset, 1, { minOneBatch: true, endOffset: log.logEndOffset });
@@ -475,7 +472,7 @@ describe.each([
     expect(log.read(-1, 100, { minOneBatch: true, endOffset: 999 })).toMatchObject({ error: 'OFFSET_OUT_OF_RANGE' });
   });
 
-  test('gives whole batches up to maxBytes', async () => {
+  test('returns whole batches up to maxBytes', async () => {
     const log = await filled();
     const size = (await readBatches(log, 0, 3))[0]!.length;
     for (const maxBytes of [size, size + 1, 2 * size, 5 * size - 1, 5 * size]) {
@@ -497,7 +494,7 @@ describe.each([
     expect(await log.read(7, 1000, { minOneBatch: true, endOffset: 7 })).toMatchObject({ nextOffset: 7 });
   });
 
-  test('finds a batch that is much larger than asked for', async () => {
+  test('finds a batch that is much larger than maxBytes', async () => {
     const { log } = await openLog(new SimulatedDisk(), {}, options);
     await append(log, batchOf(['x'.repeat(200_000)]));
     await append(log, batchOf(['y'.repeat(300_000)]));
@@ -523,7 +520,7 @@ describe.each([
   });
 });
 
-test('the largest timestamp is found while later records are on their way to the file', async () => {
+test('finds the largest timestamp while later records are still being written', async () => {
   const disk = new SimulatedDisk();
   const { log } = await openLog(disk, {}, cold);
   const appendAt = (timestamp: number) =>
@@ -541,7 +538,7 @@ test('the largest timestamp is found while later records are on their way to the
   await log.written();
 });
 
-test('searches of many logs by time leave turns of the event loop to others', async () => {
+test('yields to the event loop during timestamp searches of many logs', async () => {
   const { log } = await openLog(new SimulatedDisk());
   await append(log, batchOf(['x']));
   const timeBudget = new OneStepTurns();
@@ -554,7 +551,7 @@ test('searches of many logs by time leave turns of the event loop to others', as
   expect(timeBudget.count).toBe(3);
 });
 
-test('two readers in one segment read no more of it than they ask for', async () => {
+test('two readers of one segment read no more of it than they request', async () => {
   const disk = new SimulatedDisk();
   const { log } = await openLog(disk, {}, cold);
   for (let i = 0; i < 300; i++) await append(log, batchOf(['x'.repeat(1000)]));
@@ -571,11 +568,11 @@ test('two readers in one segment read no more of it than they ask for', async ()
     }
   }
   expect(offsets).toEqual([10, 260]);
-  // With what may lie in front of the wanted batch.
+  // This allows for the bytes that may precede the requested batch.
   expect(bytesRead).toBeLessThanOrEqual(20 * (2000 + defaultLogConfig.indexIntervalBytes));
 });
 
-test('indexes are not loaded by who reads on and on, nor kept by who searches by time', async () => {
+test('sequential reads do not load indexes, and timestamp searches do not keep them in memory', async () => {
   const disk = new SimulatedDisk();
   const config = { segmentBytes: 2000, indexIntervalBytes: 100 };
   const first = await openLog(disk, config);
@@ -591,16 +588,16 @@ test('indexes are not loaded by who reads on and on, nor kept by who searches by
   expect(await readValues(log, 0, 500)).toHaveLength(40);
   expect(read).toEqual([]);
   await log.offsetForTimestamp(NOW_MS + 39);
-  // Of the others the largest timestamp is enough.
+  // For the other segments, the largest timestamp is enough.
   expect(read).toHaveLength(1);
-  // What is not in memory is read again.
+  // An index that is not in memory is read again.
   read.length = 0;
   await log.read(1, 1, { minOneBatch: true, endOffset: 40 });
   expect(read).toEqual(['/data/t-0/00000000000000000000.index']);
 });
 
 describe('the tail in memory', () => {
-  test('serves without a promise and without a copy', async () => {
+  test('serves reads without a promise or a copy', async () => {
     const { log } = await openLog(new SimulatedDisk());
     for (let i = 0; i < 10; i++) await append(log, batchOf([`${i}`]));
     const one = log.read(2, 100_000, { minOneBatch: true, endOffset: 10 });
@@ -625,7 +622,7 @@ describe('the tail in memory', () => {
 });
 
 describe('truncation', () => {
-  test('cuts the batch that holds the offset and everything behind it', async () => {
+  test('removes the batch that contains the offset and everything after it', async () => {
     for (const options of [{}, cold]) {
       for (let offset = 0; offset <= 31; offset++) {
         const { log } = await openLog(new SimulatedDisk(), { indexIntervalBytes: 100, segmentBytes: 500 }, options);
@@ -642,7 +639,7 @@ describe('truncation', () => {
     }
   });
 
-  test('under a read leaves nothing behind that later reads go by', async () => {
+  test('during a read leaves no stale state that misleads later reads', async () => {
     const disk = new SimulatedDisk();
     const open = disk.open.bind(disk);
     let cut: Promise<void> | null = null;
@@ -664,7 +661,7 @@ describe('truncation', () => {
     expect(await readValues(log, 3)).toEqual(['another', 'another', 'another']);
   });
 
-  test('brings producers back to what the rest of the log says', async () => {
+  test('restores the producer state of the remaining log', async () => {
     const { log } = await openLog(new SimulatedDisk());
     for (let i = 0; i < 4; i++) {
       await append(log, batchOf(['x'], { producerId: 1, producerEpoch: 0, baseSequence: i }));
@@ -676,7 +673,7 @@ describe('truncation', () => {
     expect(log.activeProducers()).toMatchObject([{ producerId: 1, lastSequence: 0 }]);
   });
 
-  test('fully leaves an empty log at the new offset, also after a restart', async () => {
+  test('of the whole log leaves an empty log at the new offset, also after a restart', async () => {
     const fileSystem = new SimulatedDisk();
     const { log, directory } = await openLog(fileSystem);
     for (let i = 0; i < 3; i++) await append(log, batchOf(['x']));
@@ -708,7 +705,7 @@ describe('idempotent producers (KIP-98)', () => {
     expect(log.logEndOffset).toBe(7);
   });
 
-  test('older ones that an earlier leader wrote are known to have been written', async () => {
+  test('older batches that a previous leader wrote are recognized as duplicates', async () => {
     const { log } = await openLog(new SimulatedDisk());
     for (let sequence = 0; sequence < 3; sequence++) await append(log, send(sequence));
     for (let sequence = 3; sequence < 10; sequence++) await append(log, send(sequence), 1);
@@ -720,7 +717,7 @@ describe('idempotent producers (KIP-98)', () => {
     expect(log.logEndOffset).toBe(10);
   });
 
-  test('a batch of which the log cannot know that it was written is never called a duplicate', async () => {
+  test('a batch that is not known to have been written is never reported as a duplicate', async () => {
     const { log } = await openLog(new SimulatedDisk());
     await append(log, send(1));
     for (let sequence = 2; sequence < 9; sequence++) await append(log, send(sequence), 1);
@@ -728,7 +725,7 @@ describe('idempotent producers (KIP-98)', () => {
     expect(log.appendAsLeader(send(0, 0, ['x', 'y']), nextLeader)).toMatchObject(outOfOrder);
     expect(log.appendAsLeader(send(1), nextLeader)).toMatchObject(duplicate);
 
-    // A follower takes what its leader took, gaps and all.
+    // A follower accepts whatever its leader accepted, including gaps.
     for (let sequence = 20; sequence < 27; sequence++) {
       const baseOffset = log.logEndOffset;
       const next = batchOf(['x'], { producerId: 7, producerEpoch: 0, baseSequence: sequence, baseOffset });
@@ -741,7 +738,7 @@ describe('idempotent producers (KIP-98)', () => {
     }
     expect(log.appendAsLeader(send(20), lastLeader)).toMatchObject(duplicate);
 
-    // Another producer epoch begins with nothing.
+    // A new producer epoch starts with no history.
     await append(log, send(0, 1), 4);
     for (let sequence = 1; sequence < 7; sequence++) await append(log, send(sequence, 1), 5);
     const newest = { leaderEpoch: 5, origin: 'client' } as const;
@@ -750,7 +747,7 @@ describe('idempotent producers (KIP-98)', () => {
     expect(log.appendAsLeader(send(0, 1), newest)).toMatchObject(duplicate);
   });
 
-  test('after a restart only what was read again is known to have been written', async () => {
+  test('after a restart, only the replayed batches are known to have been written', async () => {
     const fileSystem = new SimulatedDisk();
     const { log, directory } = await openLog(fileSystem);
     for (let sequence = 0; sequence < 3; sequence++) await append(log, send(sequence));
@@ -761,7 +758,7 @@ describe('idempotent producers (KIP-98)', () => {
     expect(reopened.appendAsLeader(send(2), nextLeader)).toMatchObject(duplicate);
   });
 
-  test('what comes when sequences begin again at 0 is no duplicate, and what came before is one', async () => {
+  test('after sequences wrap to 0, new batches are not duplicates, but batches from before the wrap are', async () => {
     const { log } = await openLog(new SimulatedDisk());
     await append(log, send(0x7fff_fffa));
     for (let sequence = 0x7fff_fffb; sequence <= 0x7fff_ffff; sequence++) await append(log, send(sequence));
@@ -792,7 +789,7 @@ describe('idempotent producers (KIP-98)', () => {
     expect(log.appendAsLeader(send(0, 4), client)).toMatchObject({ kind: 'appended' });
   });
 
-  test('an unknown producer may begin anywhere, and sequences wrap', async () => {
+  test('an unknown producer may start at any sequence, and sequences wrap', async () => {
     const { log } = await openLog(new SimulatedDisk());
     await append(log, send(0x7fff_ffff));
     expect(log.appendAsLeader(send(0), client)).toMatchObject({ kind: 'appended' });
@@ -807,7 +804,7 @@ describe('idempotent producers (KIP-98)', () => {
     },
   );
 
-  test('a producer that was silent for producer.id.expiration.ms is forgotten', async () => {
+  test('a producer that was idle for producer.id.expiration.ms expires', async () => {
     const time = new VirtualTime();
     const { log } = await openLog(new SimulatedDisk(), {}, { time });
     await append(log, send(0));
@@ -816,7 +813,7 @@ describe('idempotent producers (KIP-98)', () => {
     log.removeExpiredProducers();
     expect(log.activeProducers()).toHaveLength(1);
     time.advance(1);
-    // Until the next look at them they are known, as in Kafka: a record's own time may be long ago.
+    // As in Kafka, producers are kept until the next expiration check, because a record's own timestamp may be very old.
     expect(log.activeProducers()).toHaveLength(1);
     expect(log.appendAsLeader(send(0), { leaderEpoch: 0, origin: 'client' })).toMatchObject({ kind: 'duplicate' });
     log.removeExpiredProducers();
@@ -831,7 +828,7 @@ describe('transactions', () => {
     buildEndTransactionBatch({ producerId, producerEpoch: 0, type, coordinatorEpoch, nowMs: NOW_MS });
   const coordinator = { leaderEpoch: 0, origin: 'coordinator' } as const;
 
-  test('do not keep their records from retention; the last stable offset is then where the log starts', async () => {
+  test('do not protect their records from retention, and the last stable offset then moves to the log start offset', async () => {
     const fileSystem = new SimulatedDisk();
     const { log } = await openLog(fileSystem, { retentionBytes: 0 });
     await append(log, data(1, 0));
@@ -865,7 +862,7 @@ describe('transactions', () => {
     expect(log.abortedTransactions(0, 2)).toEqual([]);
   });
 
-  test('are the same after a crash and after a clean stop', async () => {
+  test('are the same after a crash and after a clean shutdown', async () => {
     const fileSystem = new SimulatedDisk();
     const first = await openLog(fileSystem);
     await append(first.log, data(1, 0));
@@ -888,7 +885,7 @@ describe('transactions', () => {
     }
   });
 
-  test('a marker of an older coordinator is fenced', async () => {
+  test('a marker from an older coordinator is fenced', async () => {
     const { log } = await openLog(new SimulatedDisk());
     await append(log, data(1, 0));
     log.appendAsLeader(marker(1, 'commit', 5), coordinator);
@@ -897,14 +894,14 @@ describe('transactions', () => {
     });
   });
 
-  test('a batch that opens one needs the guard that was given before, and no marker since (KIP-890)', async () => {
+  test('a batch that opens one needs the verification guard, with no marker since the guard was issued (KIP-890)', async () => {
     const { log } = await openLog(new SimulatedDisk());
     const producer = (baseSequence: number) => ({ producerId: 1, producerEpoch: 0, baseSequence, bumpsEpoch: false });
     const guard = log.startTransactionVerification(producer(0))!;
     expect(log.appendAsLeader(data(1, 0), { ...client, transactionGuard: { producerId: 1 } })).toMatchObject({
       error: 'INVALID_TXN_STATE',
     });
-    // A later request of the same producer shares it, but must not come first.
+    // A later request from the same producer shares the guard, but must not be appended first.
     expect(log.startTransactionVerification(producer(1))).toBe(guard);
     expect(log.appendAsLeader(data(1, 1), { ...client, transactionGuard: guard })).toMatchObject({
       error: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
@@ -922,14 +919,14 @@ describe('transactions', () => {
     });
   });
 
-  describe('of transaction.version 2, which end with a marker of the next epoch (KIP-890)', () => {
+  describe('with transaction.version 2, which end with a marker of the next epoch (KIP-890)', () => {
     const next = { producerId: 1, producerEpoch: 1 };
     const ending = { ...coordinator, transactionVersion: 2 };
     const end = (type: 'abort' | 'commit') =>
       buildEndTransactionBatch({ ...next, type, coordinatorEpoch: 0, nowMs: NOW_MS });
     const nextData = () => batchOf(['y'], { ...next, baseSequence: 0, transactional: true });
 
-    test('the guard of the next one outlives the marker of the one before', async () => {
+    test('the guard of the next transaction survives the marker of the previous one', async () => {
       const { log } = await openLog(new SimulatedDisk());
       await append(log, data(1, 0));
       const guard = log.startTransactionVerification({ ...next, baseSequence: 0, bumpsEpoch: true })!;
@@ -946,9 +943,9 @@ describe('transactions', () => {
       expect(late).not.toBeNull();
     });
 
-    test('the first batch of a partition that was refused is not overtaken by the next', async () => {
+    test("a partition's rejected first batch is not overtaken by the next one", async () => {
       const { log } = await openLog(new SimulatedDisk());
-      // The first was refused before the partition was here, so nothing is known of it.
+      // The first batch was rejected before this broker hosted the partition, so the log has no trace of it.
       const guard = log.startTransactionVerification({ ...next, baseSequence: 1, bumpsEpoch: true })!;
       const options = { ...client, transactionGuard: guard };
       const second = () => batchOf(['z'], { ...next, baseSequence: 1, transactional: true });
@@ -957,7 +954,7 @@ describe('transactions', () => {
       expect(log.appendAsLeader(second(), options)).toMatchObject({ kind: 'appended' });
     });
 
-    test('a marker that comes again does not end the next one', async () => {
+    test('a repeated marker does not end the next transaction', async () => {
       const { log } = await openLog(new SimulatedDisk());
       await append(log, data(1, 0));
       for (let time = 0; time < 2; time++) {
@@ -977,7 +974,7 @@ describe('transactions', () => {
   });
 });
 
-test('a read takes the memory that its caller offers, of the file and where it joins parts of the tail', async () => {
+test("a read uses the caller's buffer pool, both for the file and to join parts of the tail", async () => {
   const values = Array.from({ length: 300 }, (_, index) => `${index} ${'of many '.repeat(100)}`);
   for (const [options, freeBytes] of [
     [cold, 262_144],

@@ -1,4 +1,4 @@
-// The producers of a log that is cut within a large segment.
+// Tests the producer state of a log that is truncated inside a large segment.
 import { describe, expect, test } from 'vitest';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
 import { append, batchOf, openLog } from '../../support/disks/logs.ts';
@@ -15,7 +15,7 @@ async function produce(log: PartitionLog, producerId: number, count: number): Pr
 const sendAgain = (log: PartitionLog, producerId: number, sequence: number) =>
   log.appendAsLeader(megabyte(producerId, sequence), { leaderEpoch: 0, origin: 'client' });
 
-/** Offset 0 is of producer 1, the 59 behind it of producer 2. */
+/** Producer 1 writes offset 0, and producer 2 writes the next 59. */
 async function largeLog() {
   const disk = new SimulatedDisk();
   const opened = await openLog(disk);
@@ -39,8 +39,8 @@ async function expectShortWalks(disk: SimulatedDisk, log: PartitionLog): Promise
   }
 }
 
-describe('a cut', { timeout: 60_000 }, () => {
-  test('walks a small part of the segment, for which appends have made no file', async () => {
+describe('a truncation', { timeout: 60_000 }, () => {
+  test('scans only a small part of the segment, although appends have written no snapshot file', async () => {
     const { disk, log } = await largeLog();
     const snapshots = () => disk.list('/data/t-0').filter((name) => name.endsWith('.snapshot'));
     expect(snapshots()).toEqual([]);
@@ -49,21 +49,27 @@ describe('a cut', { timeout: 60_000 }, () => {
     expect(snapshots()).toEqual(['00000000000000000047.snapshot']);
   });
 
-  test.each(['the event loop', 'a thread'])('does so after a recovery by %s', async (by) => {
-    const disk = (await largeLog()).disk.crashClone('kill');
-    const { log } = await openLog(disk, {}, by === 'a thread' ? { recovery: new RecoveryInTurns(disk) } : {});
-    await expectShortWalks(disk, log);
-  });
+  test.each(['the event loop', 'a thread'])(
+    'scans only a small part of the segment after a recovery by %s',
+    async (by) => {
+      const disk = (await largeLog()).disk.crashClone('kill');
+      const { log } = await openLog(disk, {}, by === 'a thread' ? { recovery: new RecoveryInTurns(disk) } : {});
+      await expectShortWalks(disk, log);
+    },
+  );
 
-  test.each([0, 45])('at %i leaves no snapshot of what it removed to the next one', async (offset) => {
-    const { log } = await largeLog();
-    await log.truncateTo(offset);
-    while (log.logEndOffset < 60) await append(log, batchOf(['of nobody']));
-    await log.truncateTo(58);
-    expect(log.activeProducers().map(({ lastSequence }) => lastSequence)).toEqual(offset === 0 ? [] : [0, 43]);
-  });
+  test.each([0, 45])(
+    'to %i leaves no snapshot of the removed records for the next truncation to use',
+    async (offset) => {
+      const { log } = await largeLog();
+      await log.truncateTo(offset);
+      while (log.logEndOffset < 60) await append(log, batchOf(['of nobody']));
+      await log.truncateTo(58);
+      expect(log.activeProducers().map(({ lastSequence }) => lastSequence)).toEqual(offset === 0 ? [] : [0, 43]);
+    },
+  );
 
-  test('just where a snapshot is kept in memory does not spare the stop its file', async () => {
+  test('to the offset of an in-memory snapshot still makes the shutdown write the snapshot file', async () => {
     const { disk, directory, log } = await largeLog();
     await log.truncateTo(51);
     await directory.close({ brokerEpoch: 0 });

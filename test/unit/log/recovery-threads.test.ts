@@ -1,4 +1,4 @@
-/** Logs that are recovered beside the event loop: what comes of it is what the event loop makes of them. */
+/** Recovering logs in worker threads must give the same result as recovering them on the event loop. */
 import { describe, expect, test } from 'vitest';
 import { type Logger, silentLogger } from '../../../src/base/logger.ts';
 import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
@@ -23,7 +23,7 @@ import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
 const CONFIG = { ...defaultLogConfig, indexIntervalBytes: 100 };
 
-/** `/data` as a kill leaves it: with this many logs, and nothing known to be synced. */
+/** Creates `/data` as a kill leaves it, with this many logs and nothing known to be synced. */
 async function crashedDisk(partitions: number): Promise<{ disk: SimulatedDisk; history: LogHistory }> {
   const disk = new SimulatedDisk();
   const directory = openLogDirectory(disk);
@@ -33,7 +33,7 @@ async function crashedDisk(partitions: number): Promise<{ disk: SimulatedDisk; h
     history = new LogHistory();
     const log = directory.createLog({ topic: 't', partition, topicId: TOPIC_ID, config: CONFIG });
     await history.fill(log);
-    // One batch each: of all these a retry is a duplicate.
+    // These producers write one batch each, and a retry of any of them is a duplicate.
     for (let count = 0; count < 4; count++) await history.append(log, 1, { producerId: 7 });
   }
   const crashed = disk.crashClone('kill');
@@ -60,7 +60,7 @@ function filesOf(disk: SimulatedDisk, folder: string): Map<string, string> {
   return new Map(disk.list(folder).map((name) => [name, disk.readFile(`${folder}/${name}`).toString('hex')]));
 }
 
-/** What a log says of its past: to producers that send again, and to readers. */
+/** Returns the log's state as retrying producers and readers see it. */
 async function accountOf(log: PartitionLog): Promise<unknown> {
   const records = await readAll(log);
   const retries = Array.from({ length: 8 }, (_, back) => {
@@ -81,7 +81,7 @@ async function accountOf(log: PartitionLog): Promise<unknown> {
 }
 
 describe('a log that a thread recovers', () => {
-  test('is what it would be without, in memory and, after a clean stop, on disk', async () => {
+  test('is the same as without threads, in memory and, after a clean shutdown, on disk', async () => {
     const { disk } = await crashedDisk(1);
     const logs: { account: unknown; files: Map<string, string> }[] = [];
     for (const isThreaded of [false, true]) {
@@ -98,7 +98,7 @@ describe('a log that a thread recovers', () => {
     expect(logs[0]!.files.size).toBeGreaterThan(12);
   });
 
-  test('is opened without another walk', async () => {
+  test('is opened without a second scan', async () => {
     const { disk } = await crashedDisk(1);
     const threads = new RecoveryInTurns(disk);
     const read = { byThread: 0, beside: 0 };
@@ -111,7 +111,7 @@ describe('a log that a thread recovers', () => {
     expect(read.beside).toBeLessThan(log.sizeInBytes / 2);
   });
 
-  test('is there after a power loss, as far as it was served', async () => {
+  test('keeps the records that it has served through a power loss', async () => {
     const { disk, history } = await crashedDisk(1);
     await open(disk, new RecoveryInTurns(disk));
     const directory = await open(disk.crashClone('power-loss'));
@@ -119,11 +119,11 @@ describe('a log that a thread recovers', () => {
     await history.check(directory.log('t', 0)!, { start: [0], endMin: endOffset, endMax: endOffset }, 'power loss');
   });
 
-  test('keeps its producers for as long as they do not expire', async () => {
+  test('keeps its producers until they expire', async () => {
     const { disk } = await crashedDisk(1);
     const later = openLogDirectory(disk, { recovery: new RecoveryInTurns(disk), producerIdExpirationMs: () => 0 });
     await later.loadLogs(() => CONFIG);
-    // One has a transaction that is open.
+    // One producer has an open transaction.
     expect(
       later
         .log('t', 0)!
@@ -133,7 +133,7 @@ describe('a log that a thread recovers', () => {
   });
 });
 
-test('of transactions a thread remembers those that are open, or decided above the high watermark of the last run', async () => {
+test('a thread keeps the transactions that are open or that ended above the checkpointed high watermark', async () => {
   const decided: number[] = [];
   for (const highWatermark of [0, 1000]) {
     const { disk } = await crashedDisk(1);
@@ -148,7 +148,7 @@ test('of transactions a thread remembers those that are open, or decided above t
   expect(decided[0]).toBeGreaterThan(0);
 });
 
-test('a thread gives back any number of transactions: V8 takes only so many arguments', () => {
+test('a thread returns any number of transactions, although V8 limits the number of arguments', () => {
   const newState = () => new ProducerState({ topic: 't', partition: 0 }, () => Number.MAX_SAFE_INTEGER);
   const producer = { producerId: 5, producerEpoch: 0 };
   const records = batchOf(['x'], { ...producer, baseSequence: 0, transactional: true });
@@ -168,7 +168,7 @@ test('a thread gives back any number of transactions: V8 takes only so many argu
 });
 
 describe('threads', () => {
-  test('take one log after the other, a few at once, and are ended with the last', async () => {
+  test('take logs one by one, a few at a time, and are terminated after the last', async () => {
     const { disk, history } = await crashedDisk(5);
     const lines: { message: string; fields: object }[] = [];
     const threads = new RecoveryInTurns(disk, 3);
@@ -181,7 +181,7 @@ describe('threads', () => {
     });
   });
 
-  test('get nothing that is nearly free: a log with little to walk, or one that was stopped cleanly', async () => {
+  test('are not used for a log that has little to scan or was shut down cleanly', async () => {
     const { disk } = await crashedDisk(1);
     const size = (await open(disk.crashClone('kill'))).log('t', 0)!.sizeInBytes;
     const small = new RecoveryInTurns(disk);
@@ -193,7 +193,7 @@ describe('threads', () => {
     expect([...small.begun, ...clean.begun]).toEqual([]);
   });
 
-  test('are started when logs of some size have enough to walk together', async () => {
+  test('are started when medium-sized logs together have enough to scan', async () => {
     const { disk } = await crashedDisk(5);
     const size = (await open(disk.crashClone('kill'))).log('t', 0)!.sizeInBytes;
     const threads = new RecoveryInTurns(disk);
@@ -202,7 +202,7 @@ describe('threads', () => {
     expect(threads.begun).toEqual(['/data/t-2', '/data/t-3', '/data/t-4']);
   });
 
-  test('get a log whose epochs are lost, and whose records before the recovery point are walked again', async () => {
+  test('are used for a log that has lost its epochs and must be scanned from before the recovery point', async () => {
     const { disk } = await crashedDisk(1);
     const directory = await open(disk);
     directory.checkpoint();
@@ -215,7 +215,7 @@ describe('threads', () => {
     expect(log.leaderEpochs).toHaveLength(2);
   });
 
-  test('recover what is then found to end before its start offset', async () => {
+  test('recover a log that turns out to end before its start offset', async () => {
     const { disk } = await crashedDisk(1);
     disk.writeFile('/data/log-start-offset-checkpoint', '0\n1\nt 0 1000\n');
     const threads = new RecoveryInTurns(disk);
@@ -234,7 +234,7 @@ describe('a thread that fails', () => {
     ['dies', () => new Error('Worker terminated due to reaching memory limit')],
     ['finds the disk full', () => diskError('ENOSPC', 'write')],
     ['finds no file handle', () => diskError('EMFILE', 'open')],
-  ])('because it %s costs nothing: the log is recovered without it', async (_name, failure) => {
+  ])('because it %s does no harm, and the log is recovered without it', async (_name, failure) => {
     const { disk, history } = await crashedDisk(3);
     const lines: { message: string; fields: object }[] = [];
     const threads = new RecoveryInTurns(disk);
@@ -269,7 +269,7 @@ describe('a thread that fails', () => {
     expect(threads.threadsEnded).toBe(2);
   });
 
-  test('on records of an old format stops the start', async () => {
+  test('on records of an old format fails the startup', async () => {
     const { disk } = await crashedDisk(1);
     const threads = new RecoveryInTurns(disk);
     threads.beforeStep = () => {
@@ -279,8 +279,8 @@ describe('a thread that fails', () => {
   });
 });
 
-describe('a directory that is closed under its threads', () => {
-  test.each(['close', 'abandon'] as const)('by %s: they are ended, nothing more is changed', async (how) => {
+describe('a directory that is closed while its threads run', () => {
+  test.each(['close', 'abandon'] as const)('by %s terminates them and makes no further changes', async (how) => {
     const { disk } = await crashedDisk(3);
     const threads = new RecoveryInTurns(disk);
     const directory = openLogDirectory(disk, { recovery: threads });
@@ -292,7 +292,7 @@ describe('a directory that is closed under its threads', () => {
     await closed;
     expect(threads.threadsEnded).toBe(2);
     expect(disk.exists('/data/.kafka_cleanshutdown')).toBe(false);
-    // Its next owner finds all of it.
+    // The directory's next owner finds all of the data.
     const next = await open(disk, new RecoveryInTurns(disk));
     expect([...next.logs()]).toHaveLength(3);
   });

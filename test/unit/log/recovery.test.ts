@@ -39,7 +39,7 @@ describe('after kill -9', () => {
     expect(reopened.latestEpoch).toBe(0);
   });
 
-  test('a tail torn at any byte of the last batch is cut, and the log goes on from there', async () => {
+  test('a tail that is torn at any byte of the last batch is truncated, and the log continues from there', async () => {
     const fileSystem = new SimulatedDisk();
     const { log } = await openLog(fileSystem);
     await append(log, batchOf(['a', 'b']));
@@ -58,7 +58,7 @@ describe('after kill -9', () => {
     }
   });
 
-  test('any flipped byte under the checksum of the last batch cuts it', async () => {
+  test('the last batch is truncated if any byte that its checksum covers is flipped', async () => {
     const fileSystem = new SimulatedDisk();
     const { log } = await openLog(fileSystem);
     await append(log, batchOf(['a']));
@@ -74,7 +74,7 @@ describe('after kill -9', () => {
     }
   });
 
-  test('zeros and garbage behind the last batch are cut', async () => {
+  test('zeros and garbage after the last batch are truncated', async () => {
     for (const tail of [Buffer.alloc(4096), Buffer.alloc(37, 0xa5)]) {
       const fileSystem = new SimulatedDisk();
       const { log } = await openLog(fileSystem);
@@ -87,7 +87,7 @@ describe('after kill -9', () => {
     }
   });
 
-  test('the segments behind a bad batch go, and so do their snapshots', async () => {
+  test('the segments after a corrupt batch are deleted with their snapshots', async () => {
     const fileSystem = new SimulatedDisk();
     const { log } = await openLog(fileSystem);
     for (const value of ['a', 'b', 'c']) {
@@ -109,7 +109,7 @@ describe('after kill -9', () => {
     expect(await readValues(reopened)).toEqual(['a', 'd']);
   });
 
-  test('what lies below the recovery point is not read again', async () => {
+  test('data below the recovery point is not read again', async () => {
     const fileSystem = new SimulatedDisk();
     const { log, directory } = await openLog(fileSystem);
     await append(log, batchOf(['a']));
@@ -119,7 +119,7 @@ describe('after kill -9', () => {
     directory.checkpoint();
     expect(readOffsetCheckpoint(fileSystem, '/data/recovery-point-offset-checkpoint').get('t-0')).toBe(2);
     const crashed = fileSystem.crashClone('kill');
-    // A scar that recovery would see; the segment is trusted.
+    // Recovery would notice this damage, but it trusts the segment.
     const bytes = crashed.readFile(LOG_FILE);
     bytes[bytes.length - 1]! ^= 1;
     crashed.writeFile(LOG_FILE, bytes);
@@ -127,7 +127,7 @@ describe('after kill -9', () => {
     expect(reopened.logEndOffset).toBe(2);
   });
 
-  test('producers are known again: a retry is still a duplicate, a gap still refused', async () => {
+  test('the producer state is restored: a retry is still a duplicate, and a sequence gap is still rejected', async () => {
     const fileSystem = new SimulatedDisk();
     const { log } = await openLog(fileSystem);
     const producer = { producerId: 9, producerEpoch: 0 };
@@ -145,8 +145,8 @@ describe('after kill -9', () => {
 });
 
 describe('after a power loss', () => {
-  // Simulated clusters: seed 2. A node whose whole directory was gone formatted itself again, without its vote and its log.
-  test('a log directory that was made at the start is still there', async () => {
+  // Seed 2 of the cluster simulation found this: a node lost its whole directory and formatted itself again, without its vote and log.
+  test('a log directory that was created at startup still exists', async () => {
     const fileSystem = new SimulatedDisk();
     openLogDirectory(fileSystem);
     expect(fileSystem.crashClone('power-loss').exists('/data')).toBe(true);
@@ -170,22 +170,22 @@ describe('after a power loss', () => {
     expect(await readValues(reopened)).toEqual(['a', 'b']);
   });
 
-  test('what recovery accepted and a consumer read does not vanish (KAFKA-10101)', async () => {
+  test('records that recovery accepted and a consumer read are not lost (KAFKA-10101)', async () => {
     const fileSystem = await powered();
     const first = await openLog(fileSystem);
     await append(first.log, batchOf(['a']));
     await first.log.flush();
     await append(first.log, batchOf(['not synced']));
-    // Killed, not powered off: the page cache still has the record. The next run serves it; then the power goes.
+    // After a kill, the page cache still has the record. The next incarnation serves it, and then the power fails.
     const killed = fileSystem.crashClone('kill');
     const second = await openLog(killed);
     expect(await readValues(second.log)).toEqual(['a', 'not synced']);
     expect(second.log.flushedEndOffset).toBe(2);
   });
 
-  // The model of compaction. The closed segment's transaction index was not synced by the run that was killed, and the one after it
-  // took it for synced: it went by the recovery point.
-  test('what was aborted in a segment that was closed right before a kill stays aborted', async () => {
+  // The compaction model found this. The killed incarnation had not synced the closed segment's transaction index, and the next one assumed
+  // from the recovery point that it was synced.
+  test('a transaction that was aborted in a segment closed just before a kill stays aborted', async () => {
     const fileSystem = await powered();
     const first = await openLog(fileSystem);
     const producer = { producerId: 5, producerEpoch: 0, baseSequence: 0, transactional: true };
@@ -205,8 +205,8 @@ describe('after a power loss', () => {
     expect(committed.map(({ value }) => String(value))).toEqual(['b']);
   });
 
-  // Simulated clusters: seed 22. The log was nobody's afterwards, and set aside with its committed records.
-  test('a log that was made by a run that was killed keeps its id', async () => {
+  // Seed 22 of the cluster simulation found this: the log lost its topic id, and was marked as stray with its committed records.
+  test('a log that was created just before a kill keeps its topic id', async () => {
     const fileSystem = await powered();
     await openLog(fileSystem);
     const killed = fileSystem.crashClone('kill');
@@ -222,7 +222,7 @@ describe('after a power loss', () => {
     expect(await readValues(third.log('t', 0)!)).toEqual(['a']);
   });
 
-  test('a segment that survived, when the records before it did not, is cut', async () => {
+  test('a surviving segment is removed if the records before it were lost', async () => {
     for (const records of [[], ['behind the hole']]) {
       const fileSystem = await powered();
       const { log, directory } = await openLog(fileSystem);
@@ -243,10 +243,10 @@ describe('after a power loss', () => {
     }
   });
 
-  test('offsets that compaction left out are no hole, also where the topic is not compacted any more', async () => {
+  test('offsets that compaction removed are not a hole, even if the topic is no longer compacted', async () => {
     const fileSystem = await powered();
     const time = new VirtualTime();
-    // Two batches fill a segment, so that no two segments are made into one.
+    // Two batches fill a segment, so no two segments are merged.
     const compacted = { cleanupPolicy: { compact: true, delete: false }, minCleanableDirtyRatio: 0, segmentBytes: 150 };
     const { log, directory } = await openLog(fileSystem, compacted, { time });
     startCleaner(directory, fileSystem, time);
@@ -265,14 +265,14 @@ describe('after a power loss', () => {
   });
 
   test.each(['kill', 'power-loss'] as const)(
-    'neighbouring segments of which compaction left nothing are no hole: %s',
+    'adjacent segments that compaction emptied are not a hole: %s',
     async (crash) => {
       const fileSystem = new SimulatedDisk();
       const time = new VirtualTime();
       const config = { cleanupPolicy: { compact: true, delete: false }, segmentBytes: 300, minCleanableDirtyRatio: 0 };
       const { directory, log } = await openLog(fileSystem, config, { time });
       startCleaner(directory, fileSystem, time);
-      // Each batch fills a segment, and no two segments fit into one: each is cleaned by itself.
+      // Each batch fills a segment and no two segments fit into one, so each is cleaned separately.
       for (const number of [0, 1, 2, 3, 4]) {
         const value = Buffer.from(String(number).padEnd(150));
         await append(log, batchOf([], { records: [{ key: Buffer.from('k'), value }] }));
@@ -286,7 +286,7 @@ describe('after a power loss', () => {
     },
   );
 
-  test('nor are those that a follower never got, because its leader had compacted them away', async () => {
+  test('offsets that a follower never received because its leader had compacted them are not a hole', async () => {
     const fileSystem = await powered();
     const { log } = await openLog(fileSystem, { segmentBytes: 150 });
     for (const baseOffset of [0, 5, 40, 41]) {
@@ -298,44 +298,47 @@ describe('after a power loss', () => {
     expect(await offsetsOf(reopened)).toEqual([0, 5, 40, 41]);
   });
 
-  test.each(['one by one', 'at once'])('nor are those of a gap that no segment can span, written %s', async (how) => {
-    const fileSystem = await powered();
-    const wanted = [0, 5, 3_000_000_000, 3_000_000_001];
-    const crashed: SimulatedDisk[] = [];
-    const { log } = await openLog(fileSystem);
-    log.appendAsFollower(batchOf(['x'], { baseOffset: 0 }), 0);
-    await log.flush();
-    fileSystem.beforeChange = (change) => {
-      if (!change.startsWith('sync')) return;
-      for (let seed = 0; seed < 40; seed++)
-        crashed.push(fileSystem.crashClone('power-loss', { unsynced: 'some', seed }));
-    };
-    for (const baseOffset of wanted.slice(1)) {
-      log.appendAsFollower(batchOf(['x'], { baseOffset }), 0);
-      if (how === 'one by one') await log.written();
-    }
-    await log.written();
-    expect(log.segmentCount).toBe(2);
-    expect(await offsetsOf((await openLog(fileSystem.crashClone('kill'))).log)).toEqual(wanted);
-    await log.flush();
-    expect(await offsetsOf((await openLog(fileSystem.crashClone('power-loss'))).log)).toEqual(wanted);
-    // What is behind it is not kept where what stands before it was lost.
-    for (const disk of crashed) {
-      const found = await offsetsOf((await openLog(disk)).log);
-      expect(found).toEqual(wanted.slice(0, found.length));
-    }
-  });
+  test.each(['one by one', 'at once'])(
+    'an offset gap too large for one segment is not a hole, written %s',
+    async (how) => {
+      const fileSystem = await powered();
+      const wanted = [0, 5, 3_000_000_000, 3_000_000_001];
+      const crashed: SimulatedDisk[] = [];
+      const { log } = await openLog(fileSystem);
+      log.appendAsFollower(batchOf(['x'], { baseOffset: 0 }), 0);
+      await log.flush();
+      fileSystem.beforeChange = (change) => {
+        if (!change.startsWith('sync')) return;
+        for (let seed = 0; seed < 40; seed++)
+          crashed.push(fileSystem.crashClone('power-loss', { unsynced: 'some', seed }));
+      };
+      for (const baseOffset of wanted.slice(1)) {
+        log.appendAsFollower(batchOf(['x'], { baseOffset }), 0);
+        if (how === 'one by one') await log.written();
+      }
+      await log.written();
+      expect(log.segmentCount).toBe(2);
+      expect(await offsetsOf((await openLog(fileSystem.crashClone('kill'))).log)).toEqual(wanted);
+      await log.flush();
+      expect(await offsetsOf((await openLog(fileSystem.crashClone('power-loss'))).log)).toEqual(wanted);
+      // The records after the gap are not kept if those before it were lost.
+      for (const disk of crashed) {
+        const found = await offsetsOf((await openLog(disk)).log);
+        expect(found).toEqual(wanted.slice(0, found.length));
+      }
+    },
+  );
 
   test.each([
     ['a batch that reaches further than its first offset', [0, 2_147_483_645], 10],
     ['batches of one answer that no segment holds together', [0, 100, 101, 2_147_483_700, 5_000_000_000], 1],
-  ])('nor are those before %s', async (_what, baseOffsets, recordCount) => {
+  ])('a follower keeps all records when an offset gap precedes %s', async (_what, baseOffsets, recordCount) => {
     const fileSystem = await powered();
     const { log } = await openLog(fileSystem, { indexIntervalBytes: 0 });
     const values = Array.from({ length: recordCount }, () => 'x');
     const answer = baseOffsets.map((baseOffset) => batchOf(baseOffset === 0 ? ['x'] : values, { baseOffset }));
     log.appendAsFollower(answer.shift()!, 0);
-    // What is left out of an append is sent again.
+    // Batches that an append skips are sent again.
     for (let tries = 0; answer.length > 0 && tries < baseOffsets.length; tries++) {
       const result = log.appendAsFollower(Buffer.concat(answer), 0);
       expect(result.kind).toBe('appended');
@@ -354,14 +357,14 @@ describe('after a power loss', () => {
     }
   });
 
-  test('a stop that was not finished does not look clean', async () => {
+  test('an unfinished shutdown does not look clean', async () => {
     const fileSystem = await powered();
     const first = await openLog(fileSystem);
     await append(first.log, batchOf(['a']));
     await first.directory.close({ brokerEpoch: 3 });
     const second = openLogDirectory(fileSystem.crashClone('power-loss'));
     expect(second.cleanShutdownBrokerEpoch).toBe(3);
-    // The marker is gone from the moment on in which logs are opened.
+    // The marker is removed as soon as logs are opened.
     const third = openLogDirectory(fileSystem);
     expect(third.cleanShutdownBrokerEpoch).toBe(3);
     const loaded = third.loadLogs(() => null);
@@ -369,7 +372,7 @@ describe('after a power loss', () => {
     await loaded;
   });
 
-  test('truncation lowers the recovery point on disk before it cuts', async () => {
+  test('truncation lowers the recovery point on disk before it removes records', async () => {
     const fileSystem = await powered();
     const { log, directory } = await openLog(fileSystem);
     for (const value of ['a', 'b', 'c']) await append(log, batchOf([value]));
@@ -385,8 +388,8 @@ describe('after a power loss', () => {
   });
 });
 
-describe('a clean start', () => {
-  test('trusts what the last run wrote, and takes up where it ended', async () => {
+describe('a startup after a clean shutdown', () => {
+  test('trusts the files of the previous incarnation, and resumes where it ended', async () => {
     const fileSystem = new SimulatedDisk();
     const first = await openLog(fileSystem, { indexIntervalBytes: 100 });
     for (let i = 0; i < 50; i++) await append(first.log, batchOf([`value ${i}`]));
@@ -433,7 +436,7 @@ describe('a clean start', () => {
     }
   });
 
-  test('an index whose single entry is at the base offset is sound', () => {
+  test('an index whose single entry is at the base offset is valid', () => {
     const fileSystem = new SimulatedDisk();
     fileSystem.makeDirectory('/d');
     const place = new SegmentPlace('/d', 42);
@@ -450,7 +453,7 @@ describe('a clean start', () => {
     expect(another.lookup(42)).toBe(80);
   });
 
-  test('a broken producer snapshot costs a replay, not the producers', async () => {
+  test('a corrupt producer snapshot causes a replay, and no producer is lost', async () => {
     const fileSystem = new SimulatedDisk();
     const first = await openLog(fileSystem);
     await append(first.log, batchOf(['x'], { producerId: 5, producerEpoch: 1, baseSequence: 0 }));
@@ -463,7 +466,7 @@ describe('a clean start', () => {
     expect(log.activeProducers()).toMatchObject([{ producerId: 5, producerEpoch: 1, lastSequence: 0 }]);
   });
 
-  test('leftovers of deletion and cleaning go, a finished swap is finished', async () => {
+  test('leftovers of deletion and cleaning are removed, and a pending swap is completed', async () => {
     const fileSystem = new SimulatedDisk();
     const first = await openLog(fileSystem);
     for (const value of ['a', 'b', 'c']) {
@@ -495,7 +498,7 @@ describe('the log directory', () => {
     openLogDirectory(fileSystem).abandon();
   });
 
-  test('a start that fails before the logs are recovered does not declare them clean', async () => {
+  test('a startup that fails before the logs are recovered does not mark them as clean', async () => {
     const fileSystem = new SimulatedDisk();
     const { log } = await openLog(fileSystem);
     await append(log, batchOf(['a']));
@@ -504,7 +507,7 @@ describe('the log directory', () => {
     expect(openLogDirectory(crashed).cleanShutdownBrokerEpoch).toBeNull();
   });
 
-  test('a log that the cluster no longer knows is set aside', async () => {
+  test('a log that the cluster no longer knows is marked as stray', async () => {
     const fileSystem = new SimulatedDisk();
     const { directory } = await openLog(fileSystem);
     await directory.close({ brokerEpoch: 1 });
@@ -515,7 +518,7 @@ describe('the log directory', () => {
     ]);
   });
 
-  test('a folder that is called like a partition and holds no log stays where it is', async () => {
+  test('a folder that is named like a partition but contains no log is left in place', async () => {
     const fileSystem = new SimulatedDisk();
     fileSystem.makeDirectory('/data/app-2/src');
     fileSystem.makeDirectory('/data/empty-1');
@@ -537,7 +540,7 @@ describe('the log directory', () => {
     expect(log.appendAsLeader(batchOf(['b']), { leaderEpoch: 0, origin: 'client' })).toMatchObject({
       error: 'KAFKA_STORAGE_ERROR',
     });
-    // What removes a folder does so at once, and a large file takes seconds: those are removed beside other work, before.
+    // Removing a folder is synchronous and a large file takes seconds, so the files are first removed asynchronously.
     const left: string[][] = [];
     const removeDirectory = fileSystem.removeDirectory.bind(fileSystem);
     fileSystem.removeDirectory = (path) => {
@@ -550,7 +553,7 @@ describe('the log directory', () => {
     expect(fileSystem.list('/data').filter((name) => name.startsWith('t-0'))).toEqual([]);
   });
 
-  test('a topic that is created again under its old name does not inherit checkpoints', async () => {
+  test('a topic that is recreated under its old name does not inherit checkpoints', async () => {
     const fileSystem = new SimulatedDisk();
     const { directory, log } = await openLog(fileSystem);
     for (let i = 0; i < 5; i++) await append(log, batchOf(['old']));
@@ -597,7 +600,7 @@ describe('the log directory', () => {
     expect(await readValues(reopened)).toEqual(['d']);
   });
 
-  test('a leader epoch checkpoint that is broken is rebuilt, even if the previous start was killed', async () => {
+  test('a corrupt leader epoch checkpoint is rebuilt, even if the previous startup was killed', async () => {
     const fileSystem = new SimulatedDisk();
     const { log, directory } = await openLog(fileSystem);
     for (const epoch of [3, 5, 7]) {

@@ -20,7 +20,7 @@ async function logWith(config: Partial<LogConfig>, fileSystem = new SimulatedDis
   return { ...(await openLog(fileSystem, config, { time })), time, fileSystem };
 }
 
-/** One record in each segment, a day apart; the last one in the active segment. */
+/** Appends one record per segment, a day apart. The last one is in the active segment. */
 async function fill(log: PartitionLog, values: readonly string[]): Promise<void> {
   for (const [index, value] of values.entries()) {
     if (index > 0) log.roll();
@@ -31,7 +31,7 @@ async function fill(log: PartitionLog, values: readonly string[]): Promise<void>
 const names = (fileSystem: SimulatedDisk) => fileSystem.list('/data/t-0');
 
 describe('retention by time', () => {
-  test('segments whose youngest record is older than retention.ms go, and the log start offset with them', async () => {
+  test('deletes segments whose newest record is older than retention.ms, and advances the log start offset', async () => {
     const { log, time } = await logWith({ retentionMs: 2 * DAY_MS });
     await fill(log, ['a', 'b', 'c']);
     time.advance(2 * DAY_MS);
@@ -45,7 +45,7 @@ describe('retention by time', () => {
     });
   });
 
-  test('nothing at or above the high watermark goes', async () => {
+  test('deletes nothing at or above the high watermark', async () => {
     const { log, time } = await logWith({ retentionMs: 1 });
     await fill(log, ['a', 'b', 'c']);
     time.advance(30 * DAY_MS);
@@ -54,7 +54,7 @@ describe('retention by time', () => {
     expect(await readValues(log)).toEqual(['b', 'c']);
   });
 
-  test('the active segment is closed and goes when all its records are expired; offsets go on', async () => {
+  test('rolls and deletes the active segment when all its records have expired, and offsets continue', async () => {
     const { log, time, fileSystem } = await logWith({ retentionMs: 1 });
     await fill(log, ['a', 'b']);
     time.advance(30 * DAY_MS);
@@ -66,7 +66,7 @@ describe('retention by time', () => {
     expect([reopened.logStartOffset, await readValues(reopened)]).toEqual([2, ['c']]);
   });
 
-  test('records without a timestamp are as old as their file', async () => {
+  test("uses the file's age for records without a timestamp", async () => {
     const time = new VirtualTime();
     const fileSystem = new SimulatedDisk({ nowMs: () => time.nowMs() });
     const { log } = await openLog(fileSystem, { retentionMs: DAY_MS }, { time });
@@ -78,7 +78,7 @@ describe('retention by time', () => {
     expect(log.deleteOldSegments(1)).toBe(1);
   });
 
-  test('-1 keeps them for ever', async () => {
+  test('keeps records forever with -1', async () => {
     const { log, time } = await logWith({ retentionMs: -1 });
     await fill(log, ['a', 'b']);
     time.advance(10_000 * DAY_MS);
@@ -87,7 +87,7 @@ describe('retention by time', () => {
 });
 
 describe('retention by size', () => {
-  test('the oldest segments go as long as what is left is not smaller than retention.bytes', async () => {
+  test('deletes the oldest segments as long as at least retention.bytes remain', async () => {
     const { log } = await logWith({ retentionBytes: 0 });
     await fill(log, ['a', 'b', 'c', 'd']);
     const size = log.sizeInBytes / 4;
@@ -101,7 +101,7 @@ describe('retention by size', () => {
 });
 
 describe('below the log start offset', () => {
-  test('segments go whatever the policy, and only when they are wholly below', async () => {
+  test('segments are deleted under any cleanup policy, but only if they are entirely below it', async () => {
     const { log } = await logWith({ cleanupPolicy: { compact: true, delete: false }, retentionMs: 0 });
     for (const value of ['a', 'b', 'c']) {
       await append(log, batchOf([], { records: [{ key: Buffer.from(value), value: Buffer.from(value) }] }));
@@ -115,7 +115,7 @@ describe('below the log start offset', () => {
 });
 
 describe('files of deleted segments', () => {
-  test('are renamed at once and removed after file.delete.delay.ms, indexes and producer snapshots, too', async () => {
+  test('are renamed at once and removed after file.delete.delay.ms, including indexes and producer snapshots', async () => {
     const { log, time, fileSystem } = await logWith({ retentionMs: DAY_MS, fileDeleteDelayMs: 5000 });
     for (let i = 0; i < 3; i++) {
       const records = batchOf([`${i}`], { producerId: 7, producerEpoch: 0, baseSequence: i });
@@ -135,7 +135,7 @@ describe('files of deleted segments', () => {
     time.advance(1);
     await allSettled();
     expect(names(fileSystem).filter((name) => name.endsWith('.deleted'))).toEqual([]);
-    expect(time.scheduledCount).toBeLessThanOrEqual(1); // the checkpoint's
+    expect(time.scheduledCount).toBeLessThanOrEqual(1); // The checkpoint's timer may remain.
   });
 
   test('that a crash left behind are removed at the next start', async () => {
@@ -150,7 +150,7 @@ describe('files of deleted segments', () => {
     expect(await readValues(reopened)).toEqual(['b']);
   });
 
-  test('a crash at any point of a deletion leaves a log without holes that has every record that was kept', async () => {
+  test('a crash at any point of a deletion leaves a log with no holes and every retained record', async () => {
     const fileSystem = new SimulatedDisk();
     fileSystem.makeDirectory('/data');
     fileSystem.syncDirectory('/');
@@ -195,8 +195,8 @@ describe('files of deleted segments', () => {
   });
 });
 
-describe('the look for old segments', () => {
-  test('goes on by one timer for all logs, obeys changed configs, and leaves alone what nobody serves', async () => {
+describe('the retention check', () => {
+  test('uses one timer for all logs, follows config changes, and skips logs that are not served', async () => {
     const { log, directory, time } = await logWith({ retentionMs: -1 });
     await fill(log, ['a', 'b']);
     for (let partition = 1; partition < 250; partition++) {
@@ -212,7 +212,7 @@ describe('the look for old segments', () => {
       producerExpirationCheckIntervalMs: DAY_MS,
       highWatermark: (asked) => (served ? asked.writtenEndOffset : null),
     });
-    // The other one looks for producers.
+    // The second timer expires producers.
     expect(time.scheduledCount).toBe(idle + 2);
     time.advance(10);
     expect(log.logStartOffset).toBe(0);
@@ -222,7 +222,7 @@ describe('the look for old segments', () => {
     served = true;
     log.updateConfig({ ...log.config, cleanupPolicy: { compact: true, delete: true } });
     time.advance(1000);
-    // That would be the cleaner's, which does not run.
+    // The cleaner applies retention to a compacted log, and it is not running.
     expect(log.logStartOffset).toBe(0);
     log.updateConfig({ ...log.config, cleanupPolicy: { compact: false, delete: true } });
     time.advance(1000);
@@ -231,7 +231,7 @@ describe('the look for old segments', () => {
     expect(time.scheduledCount).toBe(0);
   });
 
-  test('and the one for silent producers, goes through all logs, in use or not', async () => {
+  test('expires idle producers in all logs, whether they are served or not', async () => {
     const { log, directory, time } = await logWith({ retentionMs: -1 });
     await append(log, batchOf(['x'], { producerId: 7, producerEpoch: 0, baseSequence: 0 }));
     directory.startRetention({

@@ -1,4 +1,4 @@
-// Retention of many segments leaves the event loop to others, and anything may happen to the log between two of its steps.
+// Deleting many segments yields to the event loop, so anything may happen to the log between two steps.
 import { expect, test } from 'vitest';
 import type { LogConfig } from '../../../src/log/log-config.ts';
 import { allSettled, OneStepTurns } from '../../support/budgets.ts';
@@ -9,7 +9,7 @@ import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 const DAY_MS = 86_400_000;
 const OLD = 20;
 
-/** Twenty segments that retention no longer keeps, and an active one that it does. */
+/** Creates twenty expired segments and an active one that has not expired. */
 async function oldLog(config: Partial<LogConfig> = {}) {
   const [disk, time] = [new SimulatedDisk(), new VirtualTime()];
   const { log, directory } = await openLog(disk, { retentionMs: DAY_MS, ...config }, { time });
@@ -91,7 +91,7 @@ test('a close between two steps leaves no timer, and the next start finishes the
   expect([logFiles(), await readValues(reopened, OLD)]).toEqual([1, [`v${OLD}`]]);
 });
 
-test('searches by time that start together check the budget one by one', async () => {
+test('concurrent timestamp searches check the time budget one by one', async () => {
   const { disk, log } = await oldLog();
   const events: string[] = [];
   const timeBudget = { isSpent: () => events.push('check') < 0, nextIteration: async () => {} };

@@ -13,7 +13,7 @@ function manyLogs(directory: LogDirectory, count: number) {
 }
 
 describe('while the disk has a backlog', () => {
-  test('small writes wait beside the event loop, unacknowledged, and later ones stay behind them', async () => {
+  test('small writes wait off the event loop, unacknowledged, and later ones queue behind them', async () => {
     const disk = new SlowDisk();
     let hasBacklog = false;
     const { directory, log } = await openLog(disk, {}, { hasDiskBacklog: () => hasBacklog });
@@ -32,7 +32,7 @@ describe('while the disk has a backlog', () => {
     expect(await readValues((await openLog(disk)).log)).toEqual(['a', 'b', 'c']);
   });
 
-  test('a log lags when megabytes wait behind a write, and not for those of one turn', async () => {
+  test('a log lags when megabytes queue behind a write, but not for the appends of one event-loop iteration', async () => {
     const disk = new SlowDisk();
     const { log } = await openLog(disk, {}, { hasDiskBacklog: () => true });
     const appendMegabytes = () => Array.from({ length: 20 }, () => append(log, batchOf(['x'.repeat(100_000)])));
@@ -48,7 +48,7 @@ describe('while the disk has a backlog', () => {
     expect(log.isLagging).toBe(false);
   });
 
-  test('it lags, too, when whole segments wait, however small', async () => {
+  test('a log also lags when whole segments are queued, however small', async () => {
     const disk = new SlowDisk();
     const { log } = await openLog(disk, { segmentBytes: 150_000 }, { hasDiskBacklog: () => true });
     disk.holdWrites();
@@ -59,7 +59,7 @@ describe('while the disk has a backlog', () => {
     await Promise.all(appended);
   });
 
-  test('a segment that is committed elsewhere is not deleted under its write', async () => {
+  test('a segment that is committed elsewhere is not deleted while its write is in flight', async () => {
     const disk = new SlowDisk();
     const { directory, log } = await openLog(disk, { flushMessages: 1 }, { hasDiskBacklog: () => true });
     disk.holdWrites();
@@ -74,7 +74,7 @@ describe('while the disk has a backlog', () => {
     expect([log.deleteOldSegments(2), directory.offline]).toEqual([1, false]);
   });
 
-  test('writes under way do not all count on the same room', async () => {
+  test('writes in flight do not all count on the same free space', async () => {
     const disk = new SlowDisk();
     // Five of these megabytes are for the broker's own files.
     disk.volumeSize = () => ({ totalBytes: 1e9, usableBytes: 6e6, freeBytes: 6e6 });
@@ -90,7 +90,7 @@ describe('while the disk has a backlog', () => {
     expect(held).toHaveLength(51);
   });
 
-  test('a stop ends although a write under way finds the disk full', async () => {
+  test('a shutdown completes although a write in flight finds the disk full', async () => {
     const disk = new SlowDisk();
     const open = disk.open.bind(disk);
     disk.open = (path, mode) => {
@@ -123,7 +123,7 @@ describe('while the disk has a backlog', () => {
     expect(new Set(await Promise.all(appended))).toEqual(new Set([0]));
   });
 
-  test('a kill is not over before the write of a thread is, which would land in the log of the next start', async () => {
+  test("a kill waits for a thread's write in flight, which would otherwise land in the next incarnation's log", async () => {
     const disk = new SlowDisk();
     const { directory, log } = await openLog(disk, {}, { hasDiskBacklog: () => true });
     disk.holdWrites();

@@ -1,4 +1,4 @@
-// Which reads of a file the event loop does itself, and which it leaves to a thread.
+// Tests which file reads run on the event loop and which run in a thread.
 import { expect, test } from 'vitest';
 import type { FileHandle, OpenMode } from '../../../src/io/file-system.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
@@ -10,11 +10,11 @@ const FETCH_BYTES = 1_048_576;
 const MEMORY_MS = 0.2;
 const DISK_MS = 12;
 
-/** Its reads take `readMs`, by its own clock. */
+/** Each read takes `readMs` on the disk's own clock. */
 class TimedDisk extends MemoryFileSystem {
   readMs = 0;
   failure: Error | null = null;
-  /** A letter for each read: `t` in a thread, `L` in the loop. */
+  /** Each read adds a letter: `t` for a thread, `L` for the event loop. */
   places = '';
   elapsedMs = 0;
   readonly clock = { nowMs: () => NOW_MS, monotonicMs: () => this.elapsedMs };
@@ -34,14 +34,14 @@ class TimedDisk extends MemoryFileSystem {
   }
 }
 
-/** Of batches that fill a fetch each, none of them in memory. */
+/** Creates a log whose batches each fill a fetch, with none of them in memory. */
 async function filledLog() {
   const disk = new TimedDisk();
   const { log } = await openLog(disk, {}, { clock: disk.clock, tailCacheBytesMaxPerLog: 0 });
   for (let count = 0; count < BATCH_COUNT; count++) await append(log, batchOf(['x'.repeat(1_000_000)]));
   const read = (offset: number, bytes = FETCH_BYTES) =>
     log.read(offset, bytes, { minOneBatch: true, endOffset: BATCH_COUNT });
-  /** Reads the offsets [from, to); gives where that was done. */
+  /** Reads the offsets [from, to), and returns where each read ran. */
   const consume = async ([from, to]: [number, number], readMs: number, bytes?: number): Promise<string> => {
     disk.places = '';
     disk.readMs = readMs;
@@ -66,7 +66,7 @@ test('the event loop never waits for a disk that is slow from the beginning', as
   expect(await consume([0, BATCH_COUNT], DISK_MS)).toBe('t'.repeat(BATCH_COUNT));
 });
 
-test('it waits once where the page cache ends, and a few fast reads between slow ones do not bring it back', async () => {
+test('the event loop waits once where the page cache ends, and a few fast reads between slow ones stay in a thread', async () => {
   const { consume } = await filledLog();
   await consume([0, 10], MEMORY_MS);
   expect(await consume([10, 11], DISK_MS)).toBe('L');
@@ -75,28 +75,28 @@ test('it waits once where the page cache ends, and a few fast reads between slow
   expect(await consume([16, BATCH_COUNT], MEMORY_MS)).toMatch(/^t{15,}L+$/);
 });
 
-test('a file that has held the loop up for long is not read there again', async () => {
+test('a file that has blocked the event loop for long is not read on it again', async () => {
   const { consume } = await filledLog();
   await consume([0, 10], MEMORY_MS);
   expect(await consume([10, 11], 100)).toBe('L');
   expect(await consume([0, BATCH_COUNT], MEMORY_MS)).toBe('t'.repeat(BATCH_COUNT));
 });
 
-test('a consumer that goes on after a pause begins in a thread again', async () => {
+test('a consumer that resumes after a pause starts in a thread again', async () => {
   const { disk, consume } = await filledLog();
   await consume([0, 10], MEMORY_MS);
   disk.elapsedMs += 60_000;
   expect(await consume([10, 20], MEMORY_MS)).toMatch(/^t{4,6}L+$/);
 });
 
-test('a read somewhere else in the file, and a large one, go to a thread', async () => {
+test('non-sequential reads and large reads go to a thread', async () => {
   const { consume } = await filledLog();
   await consume([0, 10], MEMORY_MS);
   expect(await consume([10, 11], MEMORY_MS, 4 * FETCH_BYTES)).toBe('t');
   expect(await consume([30, 32], MEMORY_MS)).toBe('tt');
 });
 
-test('a read that fails in the loop is a storage error, as any other', async () => {
+test('a read that fails on the event loop is a storage error like any other', async () => {
   const { disk, read, consume } = await filledLog();
   await consume([0, 10], MEMORY_MS);
   disk.failure = Object.assign(new Error('input/output error'), { code: 'EIO' });

@@ -3,7 +3,7 @@ import { SegmentPlace } from '../../../src/log/log-files.ts';
 import { type AbortedTransaction, TransactionIndex } from '../../../src/log/segment/transaction-index.ts';
 import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 
-test('a read looks at the aborted transactions that it meets, not at all that the segment has', () => {
+test('a read examines only the aborted transactions in its range, not all those of the segment', () => {
   const index = new TransactionIndex(new SimulatedDisk(), new SegmentPlace('/d', 0), false);
   for (let at = 0; at < 1000; at++) {
     index.append({ producerId: at, firstOffset: 2 * at, lastOffset: 2 * at + 1, lastStableOffset: 2 * at + 2 });
