@@ -1,6 +1,6 @@
 /**
- * An administrator who never leaves a cluster alone: topics come and go, partitions move, leaders are elected. One topic allows that
- * its records are lost in unclean elections, which are asked for there.
+ * An admin client that keeps creating and deleting topics, reassigning partitions and electing leaders. One topic may lose records, because
+ * it allows unclean elections and this client requests them.
  */
 import { errorName } from '../../../src/wire/errors.ts';
 import {
@@ -30,7 +30,7 @@ async function create(client: Client, topic: NewTopic, configs: readonly { name:
   return code === undefined ? null : errorName(code);
 }
 
-/** Asks until they are there. */
+/** Retries until the topics exist. */
 export async function createTopics(options: ClientOptions): Promise<void> {
   const client = new Client(options);
   const lossy = [{ name: 'unclean.leader.election.enable', value: 'true' }];
@@ -41,7 +41,7 @@ export async function createTopics(options: ClientOptions): Promise<void> {
   for (const topic of topics) await createTopic(client, topic);
 }
 
-/** Asks until it is there. */
+/** Retries until the topic exists. */
 export async function createTopic(
   client: Client,
   { topic, configs }: { readonly topic: NewTopic; readonly configs: readonly { name: string; value: string }[] },
@@ -83,7 +83,7 @@ async function deleteTopic(client: Client): Promise<void> {
   );
 }
 
-/** One partition of any topic, the internal ones, too, to two or three brokers. `nodeIds` is null: back. */
+/** Reassigns a partition of any topic, internal ones included, to two or three brokers. A null `nodeIds` cancels its reassignment. */
 async function reassign(client: Client, nodeIds: readonly number[] | null): Promise<void> {
   const { random } = client.options;
   const answer = await client.metadata(null);

@@ -1,4 +1,4 @@
-/** A client of the simulated cluster: it finds leaders and coordinators, asks, and asks again. */
+/** A client of the simulated cluster. It finds leaders and coordinators, sends requests and retries them. */
 import { silentLogger } from '../../../src/base/logger.ts';
 import { nodeClients } from '../../../src/net/node-clients.ts';
 import { type ErrorName, errorName, errors } from '../../../src/wire/errors.ts';
@@ -17,7 +17,7 @@ import type { History } from './history.ts';
 import type { SimulatedNetwork } from './simulated-network.ts';
 import type { Life, VirtualTime } from './virtual-time.ts';
 
-/** What most clients work with; it is never deleted. */
+/** The topic that most clients use. It is never deleted. */
 export const TOPIC = 'records';
 export const PARTITION_COUNT = 2;
 
@@ -84,7 +84,7 @@ export class Client {
     return time.wait(life, ms, `client ${host} thinks`);
   }
 
-  /** Null where nothing is known of what became of it. */
+  /** Returns null if the outcome of the request is unknown. */
   async ask<Req extends MessageSchema, Res extends MessageSchema>(
     address: Address,
     exchange: Exchange<Req, Res>,
@@ -108,7 +108,7 @@ export class Client {
     return this.options.random.pick(this.options.bootstrap);
   }
 
-  /** Null: no answer. */
+  /** Returns null if no response arrived. */
   async metadata(topics: readonly string[] | null): Promise<MetadataResponse | null> {
     return this.ask(
       this.anyBroker(),
@@ -120,7 +120,7 @@ export class Client {
     );
   }
 
-  /** Of a topic that is there. */
+  /** Retries until there is a leader, so the topic must exist. */
   async leaderOf(topic: string, partition: number): Promise<Leader> {
     const key = `${topic}-${partition}`;
     for (;;) {
@@ -158,7 +158,7 @@ export class Client {
     this.#coordinators.delete(`${type} ${name}`);
   }
 
-  /** Asks a coordinator until it has said something that asking again does not change. */
+  /** Retries the request until the coordinator returns success or a non-retriable error. */
   async askCoordinator<Req extends MessageSchema, Res extends MessageSchema>(
     coordinator: { readonly type: CoordinatorType; readonly name: string },
     exchange: Exchange<Req, Res>,
@@ -179,8 +179,8 @@ export class Client {
 }
 
 /**
- * A broker that does not know yet that it leads no more lacks what its successor has, and calls the next batch out of order. A leader
- * that lost something acknowledged goes on saying so, and the producer never ends.
+ * A deposed leader that has not heard of its successor lacks the successor's batches, so it rejects the next one as out of order. A leader
+ * that lost an acknowledged batch keeps rejecting it, and the producer never finishes.
  */
 export function isRetriable(error: ErrorName): boolean {
   if (error === 'OUT_OF_ORDER_SEQUENCE_NUMBER') return true;

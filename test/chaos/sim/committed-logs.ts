@@ -1,8 +1,11 @@
 /**
- * The logs of all nodes, as their disks have them: committed is committed. Below its high watermark every replica has the same batches as
- * every other that ever had one there, with their checksums, whoever leads; one leader per epoch, and one run of it; epochs and high watermarks that
- * a running node has of a log never fall; a leader's high watermark covers only what its disk has, that of the quorum's leader moves with records
- * of its own epoch only.
+ * Checks the logs on the disks of all nodes:
+ *
+ * - Below its high watermark, a replica has the same batches and checksums as every other replica ever had there.
+ * - Each epoch has one leader, and only one incarnation of it.
+ * - A running node's leader epoch and high watermark of a log never decrease.
+ * - A partition leader's high watermark covers only what is on its disk.
+ * - The quorum leader advances its high watermark only with records of its own epoch.
  */
 import type { FileHandle } from '../../../src/io/file-system.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
@@ -12,33 +15,33 @@ import { Violation } from './violation.ts';
 
 export const METADATA_LOG = '__cluster_metadata-0';
 
-/** How far a log has been looked through, as one run of a node has it. */
+/** How far one incarnation's replica of a log has been scanned. */
 interface Cursor extends LogName {
   leads: boolean;
   leaderEpoch: number;
   highWatermark: number;
   logStartOffset: number;
-  /** Moves with the replica. */
+  /** Changes when the replica moves to another log directory. */
   directory: string | null;
   segment: string | null;
   position: number;
-  /** What comes next in it. */
+  /** The next offset to read. */
   offset: number;
-  /** Of the batch before. */
+  /** The leader epoch of the previous batch. */
   batchEpoch: number;
 }
 
 interface Committed {
-  /** By base offset. */
+  /** Keyed by base offset. */
   readonly batches: Map<number, { readonly facts: string; readonly bytes: Buffer }>;
-  /** Exclusive. */
+  /** The end offset is exclusive. */
   endOffset: number;
 }
 
-/** A log in one run of a node. */
+/** Identifies a log in one incarnation of a node. */
 export interface LogName {
   readonly log: string;
-  /** Of its directory. */
+  /** The name of the log's directory. */
   readonly name: string;
 }
 
@@ -53,10 +56,10 @@ export interface LogState {
 export class CommittedLogs {
   readonly #cluster: SimulatedCluster;
   readonly #newlyCommitted: (log: string, batch: Buffer) => void;
-  /** By `log@epoch`. */
+  /** Keyed by `log@epoch`. */
   readonly #leaders = new Map<string, RunningNode>();
   readonly #committed = new Map<string, Committed>();
-  /** By what a run of a node has of the log. */
+  /** Keyed by the object that holds the log in one incarnation of a node. */
   readonly #cursors = new WeakMap<object, Cursor>();
   leaderEpochs = 0;
 
@@ -65,12 +68,12 @@ export class CommittedLogs {
     this.#newlyCommitted = newlyCommitted;
   }
 
-  /** Exclusive. */
+  /** The end offset is exclusive. */
   endOffset(log: string): number {
     return this.#committed.get(log)?.endOffset ?? 0;
   }
 
-  /** Of the record that is committed there; null: none is. */
+  /** Returns the value of the record committed at `offset`, or null if there is none. */
   valueAt(log: string, offset: number): string | null {
     const { batches } = this.#committedOf(log);
     for (let base = offset; base >= 0; base--) {
@@ -82,7 +85,7 @@ export class CommittedLogs {
     return null;
   }
 
-  /** True: something is committed that was not. `owner`: what this run of the node has of the log. Throws a Violation. */
+  /** Returns whether the committed end offset advanced. `owner` holds the log in this incarnation of the node. Throws a Violation. */
   check(running: RunningNode, owner: object, where: () => LogName, state: LogState): boolean {
     const cursor = this.#cursorOf(owner, where);
     const before = this.endOffset(cursor.log);
@@ -97,7 +100,7 @@ export class CommittedLogs {
     return this.endOffset(cursor.log) !== before;
   }
 
-  /** It is what it was when it was checked. */
+  /** Whether the state is unchanged since the last check. */
   isAsChecked(owner: object, { leads, leaderEpoch, highWatermark }: LogState): boolean {
     const cursor = this.#cursors.get(owner);
     return (
@@ -108,7 +111,7 @@ export class CommittedLogs {
     );
   }
 
-  /** Of a log whose records may be lost. */
+  /** Checks only the leadership, for a log that may lose records. */
   checkLeadership(running: RunningNode, owner: object, where: () => LogName, leaderEpoch: number): void {
     const cursor = this.#cursorOf(owner, where);
     if (leaderEpoch <= cursor.leaderEpoch) return;
@@ -116,7 +119,7 @@ export class CommittedLogs {
     cursor.leaderEpoch = leaderEpoch;
   }
 
-  /** A later run of the same node may lack what the first one wrote, and would write something else in its place. */
+  /** A later incarnation of the same node may lack what the first one wrote, and would write other records at those offsets. */
   #checkLeader(running: RunningNode, log: string, leaderEpoch: number): void {
     const key = `${log}@${leaderEpoch}`;
     const leader = this.#leaders.get(key);
@@ -124,7 +127,7 @@ export class CommittedLogs {
       this.#leaders.set(key, running);
       this.leaderEpochs++;
     } else if (leader !== running) {
-      const who = leader.nodeId === running.nodeId ? 'two runs of node' : `${leader.nodeId} and`;
+      const who = leader.nodeId === running.nodeId ? 'two incarnations of node' : `${leader.nodeId} and`;
       throw new Violation(`${log}: ${who} ${running.nodeId} both lead epoch ${leaderEpoch}`);
     }
   }
@@ -148,13 +151,13 @@ export class CommittedLogs {
     const moves = highWatermark > cursor.highWatermark;
     cursor.highWatermark = highWatermark;
     this.#readCommitted(running, cursor);
-    // A quorum commits with the majority that has synced it, and its leader need not be among them.
+    // The quorum commits a record once a majority has synced it, and that majority need not include the leader.
     if (leads && cursor.offset < highWatermark && log !== METADATA_LOG) {
       throw new Violation(
         `${log}: node ${nodeId} leads, its disk ends at ${cursor.offset}, ${highWatermark} is committed`,
       );
     }
-    // Raft 5.4.2: who has not seen the leader's epoch may still win with a record of another epoch in the same place.
+    // Raft 5.4.2: a node that has not seen the leader's epoch can still be elected, with a record of another epoch at that offset.
     if (log === METADATA_LOG && led && moves && cursor.offset === highWatermark && cursor.batchEpoch < leaderEpoch) {
       throw new Violation(
         `${log}: node ${nodeId} leads epoch ${leaderEpoch}, and counts ${highWatermark} of epoch ${cursor.batchEpoch} as committed`,
@@ -162,7 +165,7 @@ export class CommittedLogs {
     }
   }
 
-  /** What a log has on its disk below the high watermark; a follower may not have written all of it yet. */
+  /** Reads the batches on disk below the high watermark. A follower may not have written all of them yet. */
   #readCommitted({ nodeId, files }: RunningNode, cursor: Cursor): void {
     const { disk } = files;
     const directory = this.#cluster.logPathOf(nodeId, cursor.name);
@@ -170,7 +173,7 @@ export class CommittedLogs {
     if (cursor.directory !== directory) cursor.segment = null;
     cursor.directory = directory;
     const segments = disk.list(directory).filter((name) => name.endsWith('.log'));
-    // The log was cut behind a snapshot, or a snapshot of the leader has taken its place.
+    // The segment was deleted after a snapshot, or the leader's snapshot replaced the log.
     if (cursor.segment !== null && !segments.includes(cursor.segment)) cursor.segment = null;
     for (const segment of segments) {
       if (cursor.segment !== null && segment < cursor.segment) continue;
@@ -209,10 +212,10 @@ export class CommittedLogs {
       if (file.readSync(bytes, 0, size, cursor.position) < size) return;
       const where = `${log}: the batch at ${cursor.offset} of node ${nodeId}`;
       const baseOffset = header.baseOffset(bytes, 0);
-      // A copy may have been begun before the log's first records were deleted.
+      // Replication may have started before the log's first records were deleted.
       const mayBeginLater = cursor.position === 0 && cursor.segment === segments[0];
       if (baseOffset !== cursor.offset && !mayBeginLater) throw new Violation(`${where} begins at ${baseOffset}`);
-      if (header.computeCrc(bytes, 0) !== header.crc(bytes, 0)) throw new Violation(`${where} is broken`);
+      if (header.computeCrc(bytes, 0) !== header.crc(bytes, 0)) throw new Violation(`${where} has a wrong CRC`);
       const batchEpoch = header.partitionLeaderEpoch(bytes, 0);
       const facts = `${baseOffset}-${nextOffset} epoch ${batchEpoch} CRC ${header.crc(bytes, 0)}`;
       const known = committed.batches.get(baseOffset);

@@ -1,4 +1,4 @@
-/** Consumers that read all there is, or what is committed only, as the Java consumer tells them apart. */
+/** Consumers for read_uncommitted and read_committed. They filter aborted records as the Java consumer does. */
 import { errorName } from '../../../src/wire/errors.ts';
 import { readEndTransactionMarker } from '../../../src/wire/records/control-batch.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
@@ -20,7 +20,7 @@ const FETCH_BYTES_MAX = 1024 * 1024;
 const EARLIEST = -2;
 const MAX_WAIT_MS = 200;
 
-/** Reads each partition from its beginning on, until `stopped`. */
+/** Reads each partition from the beginning until `stopped`. */
 export async function runConsumer(options: ClientOptions, isolation: Isolation, stopped: () => boolean): Promise<void> {
   const client = new Client(options);
   const offsets = new Map<number, number>();
@@ -32,7 +32,7 @@ export async function runConsumer(options: ClientOptions, isolation: Isolation, 
   }
 }
 
-/** All that a partition has. */
+/** Reads a whole partition. */
 export async function readAll(options: ClientOptions, source: Source, endOffset: number): Promise<void> {
   const client = new Client(options);
   for (let offset = await firstOffset(client, source); offset < endOffset; ) {
@@ -42,7 +42,7 @@ export async function readAll(options: ClientOptions, source: Source, endOffset:
   }
 }
 
-/** What was deleted stays so, whoever leads now. */
+/** Also checks that deleted records stay deleted, whichever broker leads now. */
 async function firstOffset(client: Client, { topic, partition }: Source): Promise<number> {
   for (;;) {
     const { address, topicId } = await client.leaderOf(topic, partition);
@@ -65,7 +65,7 @@ async function firstOffset(client: Client, { topic, partition }: Source): Promis
   }
 }
 
-/** The next offset; null: not now. */
+/** Returns the next offset to fetch, or null if the fetch must be retried. */
 export async function consume(client: Client, source: Source, offset: number): Promise<number | null> {
   const { topic, partition, isolation } = source;
   const leader = await client.leaderOf(topic, partition);
@@ -85,7 +85,7 @@ export async function consume(client: Client, source: Source, offset: number): P
   );
   const result = answer?.responses[0]?.partitions[0];
   if (result === undefined || errorName(result.errorCode) !== 'NONE') {
-    // An offset that a new leader does not know to be committed yet is out of range for the moment.
+    // An offset is briefly out of range until a new leader learns that it is committed.
     client.forgetLeader(topic, partition);
     return null;
   }

@@ -1,4 +1,4 @@
-/** Partitions as an image of the metadata has them. */
+/** Lists the partitions of a metadata image. */
 import type { MetadataImage, PartitionImage } from '../../../src/metadata/metadata-image.ts';
 import { LOSSY_TOPIC } from './administrator.ts';
 import { logOf } from './history.ts';
@@ -19,7 +19,7 @@ export function partitionsOf(image: MetadataImage): readonly ExistingPartition[]
   );
 }
 
-/** Of the topic whose records may be lost. */
+/** Whether the log belongs to the topic that may lose records. */
 export function isLossy(log: string): boolean {
   return log.startsWith(`${LOSSY_TOPIC}-`);
 }

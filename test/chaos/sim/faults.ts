@@ -1,15 +1,15 @@
 /**
- * What happens to a simulated cluster, as chance will have it, until there is peace: kills of any number of nodes, power losses, clean
- * stops, processes that stand still, clocks that jump and drift; partitions of all shapes, slow and lossy links, requests that arrive
- * twice, broken connections; slow disks, and in some worlds disks that fail, are full or are replaced by empty ones.
+ * Injects random faults into a simulated cluster until the fault phase ends: kills of any number of nodes, power losses, clean stops,
+ * paused processes, clock jumps and drift, network partitions of all shapes, slow and lossy links, duplicate requests, broken connections
+ * and slow disks. In some worlds, disks also fail, fill up or are replaced by empty ones.
  *
- * Where records are not synced before they are acknowledged, a machine loses power only while all replicas are in sync, and until they
- * are again nobody else dies: a broker that comes back without a clean shutdown is taken out of ISR and ELR whatever it still has, so that
- * the two together would be min.insync.replicas unclean shutdowns at once, of which Kafka's rules (KIP-966) promise nothing. It is the same
- * with a disk that is replaced, synced or not. Kills alone may be as many as there are nodes.
+ * Unless records are synced before they are acknowledged, a machine loses power only while all replicas are in sync, and no other node
+ * crashes until they are in sync again. A broker that returns from an unclean shutdown is removed from the ISR and ELR whatever data it
+ * still has. Two such brokers would be min.insync.replicas unclean shutdowns at once, for which KIP-966 guarantees nothing. The same limit
+ * applies to a replaced disk, synced or not. Plain kills may hit all nodes at once.
  *
- * A voter of the quorum gets an empty disk only when the voters are known by their directories (kraft.version 1): who is known by its id
- * alone votes again in epochs in which it has voted, and lacks what it had acknowledged.
+ * A quorum voter gets an empty disk only when voters are identified by directory id (kraft.version 1). A voter identified only by its node
+ * id would vote twice in an epoch, and would lack records that it had acknowledged.
  */
 import { SeededRandom } from '../../fuzz/seeded-random.ts';
 import type { DiskOperation } from '../../support/disks/simulated-disk.ts';
@@ -42,7 +42,7 @@ const ALL_KINDS = [...KINDS, ...DISK_KINDS, ...REPLACING_KINDS];
 
 export type FaultKind = (typeof ALL_KINDS)[number];
 
-/** Retention and the like see what a clock says: it must not be off by days. */
+/** Retention and similar tasks read the wall clock, so it must not be off by days. */
 const CLOCK_JUMP_MS_MAX = 3 * 3_600_000;
 const CLOCK_SKEW_MS_MAX = 10 * 3_600_000;
 
@@ -63,22 +63,21 @@ export interface FaultsOptions {
   readonly isSynced: boolean;
   readonly disksFail: boolean;
   readonly disksAreReplaced: boolean;
-  /** A change of the voters is under way. */
+  /** Whether a voter change is in progress. */
   readonly votersAreBusy: () => boolean;
   readonly say: (text: string) => void;
 }
 
 export class Faults {
-  /** By kind. */
   readonly counts = new Map<FaultKind, number>();
   readonly #options: FaultsOptions;
   readonly #random: SeededRandom;
   readonly #life = new Life();
   readonly #kinds: readonly FaultKind[];
-  /** Lost power or its disk, and is not in sync again. */
+  /** The node that lost power or its disk, until it is in sync again. */
   #forgetful: number | null = null;
   #isActive = false;
-  /** All nodes die when something is acknowledged that one of them is still writing. */
+  /** If set, all nodes are killed as soon as a record is acknowledged that one of them is still writing. */
   #isMalicious = false;
   #acknowledgedCount = 0;
 
@@ -120,7 +119,7 @@ export class Faults {
     };
   }
 
-  /** Who has lost power or its disk, and is not in sync again. */
+  /** The node that lost power or its disk, until it is in sync again. */
   get forgetful(): number | null {
     return this.#forgetful;
   }
@@ -130,7 +129,7 @@ export class Faults {
     this.#schedule();
   }
 
-  /** All is mended; only the clocks go on as they like. */
+  /** Repairs all faults except clock skew and drift. */
   end(): void {
     const { network, cluster, say } = this.#options;
     this.#isActive = false;
@@ -141,7 +140,7 @@ export class Faults {
     say('peace');
   }
 
-  /** To be called after each event. */
+  /** Must be called after each event. */
   observe(): void {
     const { cluster, watch } = this.#options;
     if (this.#isMalicious && this.#isActive) this.#maybeKillAll();
@@ -155,7 +154,7 @@ export class Faults {
     });
   }
 
-  /** Unless it is peace by then. */
+  /** Skips the action if the fault phase has ended by then. */
   #after(delayMs: number, action: () => void): void {
     this.#options.time.schedule(this.#life, delayMs, 'fault', () => {
       if (this.#isActive) action();
@@ -177,7 +176,7 @@ export class Faults {
     return this.#options.isSynced || this.#mayForget;
   }
 
-  /** One may forget what it has. */
+  /** Whether a node may lose data now. */
   get #mayForget(): boolean {
     const { cluster, watch } = this.#options;
     const isHealthy = [...cluster.running.values()].every(({ isSick }) => !isSick);
@@ -246,7 +245,7 @@ export class Faults {
     cluster.start(nodeId);
   }
 
-  /** As SIGSTOP does, and SIGCONT later. */
+  /** Pauses the node, like SIGSTOP followed by SIGCONT. */
   #standStill(nodeId: number): void {
     const { cluster, time, say } = this.#options;
     const running = cluster.running.get(nodeId);
@@ -257,8 +256,8 @@ export class Faults {
   }
 
   /**
-   * One of its directories fails from now on, all of it or a part of what is done to it. Somebody sees to it after a while, and the node
-   * is started again with what was written.
+   * Makes all or some of the operations on one of the node's directories fail. After a while the node is restarted with the data that was
+   * written, as an operator would do.
    */
   #failDisk(nodeId: number): void {
     const { cluster, say } = this.#options;
@@ -290,7 +289,7 @@ export class Faults {
     });
   }
 
-  /** `path`: one of a node's directories; null: all of its disk. */
+  /** `path` is one of the node's directories, or null for its whole disk. */
   get #replaceableDisks(): readonly { readonly nodeId: number; readonly path: string | null }[] {
     const { cluster, watch, votersAreBusy } = this.#options;
     if (!this.#mayForget) return [];
@@ -301,7 +300,7 @@ export class Faults {
       .filter(({ nodeId, path }) => votersAreSafe || path !== null || !CONTROLLER_IDS.includes(nodeId));
   }
 
-  /** After a kill or a clean stop it comes back without what it had. */
+  /** A node is killed or stopped cleanly, and restarts without the data of the replaced disk. */
   #replaceDisk(): void {
     const { cluster, watch, say } = this.#options;
     const { nodeId, path } = this.#random.pick(this.#replaceableDisks);
@@ -337,7 +336,7 @@ export class Faults {
     cluster.clockOf(nodeId).rate = rate;
   }
 
-  /** A node from all others, or from one; both ways or one way; clients reach everybody, or are cut off, too. */
+  /** Cuts a node off from one or all of the others, in one or both directions, and sometimes from clients too. */
   #partition(): void {
     const random = this.#random;
     const { cluster, network, clientHosts, say } = this.#options;

@@ -1,4 +1,4 @@
-// Which brokers the controller fences before their session expires. All times are virtual.
+// Checks which brokers the controller fences before their session expires. All times are virtual.
 import { describe, expect, test } from 'vitest';
 import { supportedFeatures } from '../../../src/metadata/features.ts';
 import { QuietCluster } from './quiet-cluster.ts';

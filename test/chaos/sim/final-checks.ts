@@ -1,6 +1,6 @@
 /**
- * What must hold in the end, when everything that there is was read: nothing acknowledged is lost, nothing is there twice, transactions are
- * there as a whole or not at all, replicas agree, and all nodes know the same voters.
+ * The invariants checked after all logs have been read: no acknowledged record is lost, no record is duplicated, transactions are atomic,
+ * replicas match, and all nodes have the same voter set.
  */
 import type { ExistingPartition } from './existing-partition.ts';
 import { isLossy } from './existing-partition.ts';
@@ -19,26 +19,27 @@ export function checkNothingLost(
     if (!logs.has(log) || isLossy(log)) continue;
     if (offset < (deletions.get(log)?.wanted ?? 0)) continue;
     const found = consumed.get(`${log}@${offset}`);
-    if (found !== value) throw new Violation(`${value} was acknowledged at ${log}@${offset}, where ${found} is`);
+    if (found !== value) throw new Violation(`${value} was acknowledged at ${log}@${offset}, but the log has ${found}`);
   }
   const places = new Map<string, string>();
   for (const [place, value] of consumed) {
     const other = places.get(value);
-    if (other !== undefined) throw new Violation(`${value} is twice, at ${other} and ${place}`);
+    if (other !== undefined) throw new Violation(`${value} is duplicated, at ${other} and ${place}`);
     places.set(value, place);
   }
 }
 
-/** Committed ones are there, aborted ones are not, those of which nobody knows are there as a whole or not at all. Throws a Violation. */
+/** Committed transactions are visible, aborted ones are not, and those with an unknown outcome are atomic. Throws a Violation. */
 export function checkTransactions({ transactions, readCommitted, transactionOffsets }: History): void {
   const visible = new Set(readCommitted.values());
   const offsets = new Map<string, number>();
   for (const { transactionalId, values, committedOffset, outcome } of transactions) {
     const seen = values.filter((value) => visible.has(value));
     const isSeen = seen.length > 0;
-    if (isSeen && seen.length < values.length) throw new Violation(`of a transaction ${values} only ${seen} is there`);
-    if (!isSeen && outcome === 'committed') throw new Violation(`${values} was committed, and is not there`);
-    if (isSeen && outcome === 'aborted') throw new Violation(`${values} was aborted, and is there`);
+    if (isSeen && seen.length < values.length)
+      throw new Violation(`only ${seen} of the transaction ${values} is visible`);
+    if (!isSeen && outcome === 'committed') throw new Violation(`${values} was committed, but is not visible`);
+    if (isSeen && outcome === 'aborted') throw new Violation(`${values} was aborted, but is visible`);
     if (isSeen && committedOffset !== null) {
       offsets.set(transactionalId, Math.max(committedOffset, offsets.get(transactionalId) ?? -1));
     }
@@ -51,23 +52,23 @@ export function checkTransactions({ transactions, readCommitted, transactionOffs
   }
 }
 
-/** Replicas of what may be lost are the same in the end. Throws a Violation. */
+/** The replicas of the topic that may lose records must be identical in the end. Throws a Violation. */
 export function checkAgreement(cluster: SimulatedCluster, partitions: readonly ExistingPartition[]): void {
   for (const { topic, partition, log, state } of partitions) {
     if (!isLossy(log)) continue;
     const contents = new Map<string, number>();
     for (const replica of state.replicas) contents.set(contentOf(cluster, replica, `${topic}-${partition}`), replica);
-    if (contents.size > 1) throw new Violation(`${log}: ${[...contents.values()]} are not the same`);
+    if (contents.size > 1) throw new Violation(`${log}: replicas ${[...contents.values()]} differ`);
   }
 }
 
-/** `voters`: by name; null: the configuration has them. Throws a Violation. */
+/** `voters` holds the voters' names, or is null if they are configured statically. Throws a Violation. */
 export function checkVoters(cluster: SimulatedCluster, voters: ReadonlySet<string> | null): void {
   if (voters === null) return;
   for (const { nodeId, quorum } of cluster.running.values()) {
     const known = quorum!.raft.voters.voters.map(nameOf);
     if (known.length === voters.size && known.every((voter) => voters.has(voter))) continue;
-    throw new Violation(`node ${nodeId} knows the voters ${known}, and they are ${[...voters]}`);
+    throw new Violation(`node ${nodeId} has the voters ${known}, but expected ${[...voters]}`);
   }
 }
 

@@ -1,16 +1,16 @@
-/** A consumer that commits for its group, rising offsets, and looks at what is committed: never less than what it was told is. */
+/** A consumer that commits increasing offsets, and checks that the committed offset is never below the last acknowledged one. */
 import { errorName } from '../../../src/wire/errors.ts';
 import { offsetCommitRequest, offsetCommitResponse } from '../../../src/wire/schema/offset-commit.ts';
 import { offsetFetchRequest, offsetFetchResponse } from '../../../src/wire/schema/offset-fetch.ts';
 import { Client, type ClientOptions, PARTITION_COUNT, TOPIC } from './client.ts';
 
 interface Committed {
-  /** -1: none yet. */
+  /** It is -1 until the first commit is acknowledged. */
   acknowledged: number;
   attempted: number;
 }
 
-/** Until `stopped`, and then looks once more. */
+/** Commits until `stopped`, then checks the offsets once more. */
 export async function runCommitter(options: ClientOptions, group: string, stopped: () => boolean): Promise<void> {
   const client = new Client(options);
   const { random, history } = options;
@@ -40,7 +40,7 @@ export async function runCommitter(options: ClientOptions, group: string, stoppe
       },
       ({ topics }) => topics[0]?.partitions[0]?.errorCode,
     );
-    if (error !== 'NONE') history.violated(`a commit of group ${group} was answered ${error}`);
+    if (error !== 'NONE') history.violated(`a commit of group ${group} failed with ${error}`);
     state.acknowledged = count;
     history.commits.push({ group, partition, offset: count });
   }
@@ -56,7 +56,7 @@ async function look(client: Client, group: string, partition: number, state: Com
   );
 }
 
-/** What a group has committed when no transaction is about to change it; -1: nothing. */
+/** Returns the group's committed offset once no transaction is about to change it, or -1 if there is none. */
 export async function committedOffset(client: Client, group: string, partition: number): Promise<number> {
   const { answer } = await client.askCoordinator(
     { type: 'group', name: group },

@@ -1,11 +1,10 @@
 /**
- * Members of one group that share the partitions of the topic: they join, hear of new generations, read, and commit how far they are, leave, die without
- * a word, and stand still for longer than their session lasts, after which they go on as if nothing had been. One group speaks the classic
- * protocol, another one that of KIP-848.
+ * The members of one group, which share the topic's partitions. They join, rebalance, consume, commit, leave and crash. They also pause for
+ * longer than their session timeout and then continue as if nothing had happened. A group uses either the classic protocol or KIP-848.
  *
- * What they believe is checked here: nobody is told to own what somebody else owns in the same generation, or, with KIP-848, what
- * somebody has not given back who was heard of lately; and where a member begins to read is not before what was committed. What the log
- * says is checked by group-watch.ts.
+ * This file checks the members' view. No member is assigned a partition that another one owns in the same generation or, with KIP-848, that
+ * a member with a recent heartbeat has not yet revoked. No member starts reading before the committed offset. group-watch.ts checks the
+ * coordinator's log.
  */
 import { decode, encode } from '../../../src/wire/codec.ts';
 import type { ErrorName } from '../../../src/wire/errors.ts';
@@ -27,7 +26,7 @@ import { committedOffset } from './group-commits.ts';
 export type GroupProtocol = 'classic' | 'consumer';
 
 export const SHARED_GROUP = 'shared';
-/** As the coordinator's clock has it, which may go twice as fast. */
+/** Measured by the coordinator's clock, which may run at twice the normal speed. */
 const SESSION_MS = 3000;
 const REBALANCE_MS = 1500;
 const PAUSE_MS_MAX = 8000;
@@ -37,7 +36,7 @@ const PROTOCOL_TYPE = 'consumer';
 const PROTOCOL_NAME = 'range';
 const JOINING = 0;
 const LEAVING = -1;
-/** What a member may be told that others have taken the place of. */
+/** The errors that a member may get after the group has moved on without it. */
 const FENCES: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'ILLEGAL_GENERATION',
   'UNKNOWN_MEMBER_ID',
@@ -48,17 +47,17 @@ const FENCES: ReadonlySet<ErrorName> = new Set<ErrorName>([
 
 interface Claim {
   readonly name: string;
-  /** Or the member's epoch. */
+  /** With KIP-848, this is the member epoch. */
   generation: number;
   readonly owned: Set<number>;
-  /** Knows of no rebalance. */
+  /** Whether the member is unaware of any rebalance. */
   isSettled: boolean;
-  /** When it sent the last heartbeat that was answered. */
+  /** When the member sent its last successful heartbeat. */
   heardMs: number;
 }
 
 export interface MembersOptions {
-  /** Nobody makes mischief any more. */
+  /** Whether the fault phase is over, after which members no longer leave, crash or pause at random. */
   readonly isOver: () => boolean;
   readonly stopped: () => boolean;
 }
@@ -68,9 +67,9 @@ export class GroupMembers {
   readonly #memberCount: number;
   readonly #options: MembersOptions;
   readonly #claims = new Set<Claim>();
-  /** By `generation/partition`. */
+  /** Keyed by `generation/partition`. */
   readonly #owners = new Map<string, string>();
-  /** The highest offset by partition that was answered to be committed. */
+  /** The highest acknowledged commit of each partition. */
   readonly acknowledged = new Map<number, number>();
   #count = 0;
   #changedMs = 0;
@@ -81,7 +80,7 @@ export class GroupMembers {
     this.#options = options;
   }
 
-  /** One member after the other, each under a name of its own. */
+  /** Runs one member after the other, each with a new name. */
   async run(options: ClientOptions): Promise<void> {
     const { random, time } = options;
     const { stopped } = this.#options;
@@ -102,7 +101,7 @@ export class GroupMembers {
     }
   }
 
-  /** For a while, all members agree who owns what, and every partition has an owner. */
+  /** Whether the members have agreed on the assignment for a while, and every partition has an owner. */
   isStable(nowMs: number): boolean {
     const claims = [...this.#claims];
     const owned = claims.flatMap((claim) => [...claim.owned]);
@@ -119,7 +118,7 @@ export class GroupMembers {
     this.#changedMs = nowMs;
   }
 
-  /** `claim` is told to own `partition` in its generation. Returns what is wrong with it. */
+  /** Records that `claim` is assigned `partition` in its generation. Returns the violation, if any. */
   told(claim: Claim, partition: number, nowMs: number): string | null {
     const { name, generation } = claim;
     if (this.protocol === 'classic') {
@@ -131,7 +130,7 @@ export class GroupMembers {
     for (const other of this.#claims) {
       if (other === claim || !other.owned.has(partition)) continue;
       if (nowMs < other.heardMs + Math.min(SESSION_MS, REBALANCE_MS) / 2) {
-        return `${name} is told to own ${partition}, which ${other.name} has not given back`;
+        return `${name} is assigned ${partition}, which ${other.name} has not revoked`;
       }
     }
     return null;
@@ -159,7 +158,7 @@ abstract class Member {
       if (!(await this.beat())) continue;
       if (!isOver()) {
         if (random.oneIn(60)) break;
-        // It dies. The group is told nothing.
+        // The member crashes without leaving the group.
         if (random.oneIn(60)) return;
         if (random.oneIn(40)) await client.think(random.nextInt(PAUSE_MS_MAX));
       }
@@ -169,7 +168,7 @@ abstract class Member {
     await this.leave();
   }
 
-  /** Joins, says that it is alive. True: it is in the group, and owns what it thinks. */
+  /** Joins or sends a heartbeat. Returns whether the member is in the group and its assignment is current. */
   protected abstract beat(): Promise<boolean>;
   protected abstract leave(): Promise<void>;
 
@@ -206,7 +205,7 @@ abstract class Member {
     this.claim.isSettled = false;
   }
 
-  /** Reads and commits. */
+  /** Fetches from the partition and commits the new position. */
   async #advance(partition: number): Promise<void> {
     const { client, claim, group } = this;
     const { history } = client.options;
@@ -247,11 +246,11 @@ abstract class Member {
   }
 
   protected fenced(what: string, error: ErrorName): void {
-    if (!FENCES.has(error)) this.client.options.history.violated(`${what} of a member was answered ${error}`);
+    if (!FENCES.has(error)) this.client.options.history.violated(`${what} of a member failed with ${error}`);
   }
 }
 
-/** What a commit carries with it, so that the log shows who made it. */
+/** The metadata of a commit, so that the log shows which member made it. */
 export function committer({ memberId, generation }: { memberId: string; generation: number }): string {
   return `${memberId} ${generation}`;
 }
@@ -354,7 +353,7 @@ function subscription(): Buffer {
   ]);
 }
 
-/** One after the other; some may get none. */
+/** Assigns round-robin. Some members may get no partition. */
 function assignmentsFor(memberIds: readonly string[]): { memberId: string; assignment: Buffer }[] {
   const partitions = Array.from({ length: PARTITION_COUNT }, (_, partition) => partition);
   return memberIds.map((memberId, index) => {
@@ -370,7 +369,7 @@ function assignmentsFor(memberIds: readonly string[]): { memberId: string; assig
   });
 }
 
-/** Of an assignment as members get it and the log has it. */
+/** Decodes an assignment in the format that members receive and the log stores. */
 export function partitionsOf(assignment: Buffer): number[] {
   if (assignment.length === 0) return [];
   const { assignedPartitions } = decode(consumerProtocolAssignment, ASSIGNMENT_VERSION, assignment.subarray(2));

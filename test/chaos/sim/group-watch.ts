@@ -1,11 +1,11 @@
 /**
- * Reads what the coordinator of the shared group has written, record by record, and checks it:
+ * Checks each record that the coordinator writes for the shared group:
  *
- * - generations never fall, nor a member's epoch; no partition is assigned to two members of one generation, and with KIP-848 to nobody
- *   before its last owner has given it back;
- * - a commit is of the generation that the group is in; with KIP-848, of a member that has the partition, in its epoch or an earlier
- *   one in which it had it already (KIP-1251);
- * - a committed offset never falls.
+ * - Generations and member epochs never decrease.
+ * - No partition is assigned to two members of one generation, or with KIP-848 before its previous owner has revoked it.
+ * - A commit carries the group's current generation. With KIP-848 it comes from the partition's owner, in its current epoch
+ *   or an earlier one in which it already owned the partition (KIP-1251).
+ * - A committed offset never decreases.
  */
 import type { Long } from '../../../src/base/long.ts';
 import {
@@ -28,18 +28,18 @@ import { partitionsOf, readCommitter, SHARED_GROUP } from './group-members.ts';
 
 interface MemberModel {
   readonly memberEpoch: number;
-  /** Since which epoch of the member, by partition; those that it shall give back are among them. */
+  /** The member epoch in which each partition was assigned, including partitions pending revocation. */
   readonly partitions: ReadonlyMap<number, number>;
 }
 
 export class GroupWatch {
   readonly #violated: (text: string) => void;
-  /** Of KIP-848, by member id. */
+  /** The KIP-848 members, keyed by member id. */
   readonly #members = new Map<string, MemberModel>();
-  /** Of the classic protocol; null: the group does not speak it. */
+  /** The classic protocol's generation, or null if the group does not use that protocol. */
   #generation: number | null = null;
   readonly #offsets = new Map<number, number>();
-  /** Rebalances that came to an end. */
+  /** The number of completed rebalances. */
   generationCount = 0;
 
   constructor(violated: (text: string) => void) {
@@ -117,7 +117,8 @@ export class GroupWatch {
     this.#offsets.set(partition, Number(offset));
     const wrong =
       this.#generation === null ? this.#wrongEpoch(memberId, partition, generation) : this.#wrongGeneration(generation);
-    if (wrong !== null) this.#violated(`a commit of ${memberId} for ${partition} in ${generation} is taken: ${wrong}`);
+    if (wrong !== null)
+      this.#violated(`a commit of ${memberId} for ${partition} in ${generation} was accepted, but ${wrong}`);
   }
 
   #wrongGeneration(generation: number): string | null {
@@ -126,7 +127,7 @@ export class GroupWatch {
 
   #wrongEpoch(memberId: string, partition: number, memberEpoch: number): string | null {
     const member = this.#members.get(memberId);
-    if (member === undefined) return 'it is no member';
+    if (member === undefined) return 'it is not a member';
     const since = member.partitions.get(partition);
     if (since === undefined) return 'it does not have the partition';
     if (memberEpoch < since) return `it has the partition since ${since}`;

@@ -1,6 +1,6 @@
-/** What clients of the simulated cluster did and were told: the invariants are checked against it. */
+/** Records what the simulated clients sent and received. The invariants are checked against it. */
 
-/** A record that is acknowledged, or was read. */
+/** A record that was acknowledged or consumed. */
 export interface Place {
   readonly log: string;
   readonly offset: number;
@@ -16,27 +16,27 @@ export interface AcknowledgedCommit {
 export interface Transaction {
   readonly transactionalId: string;
   readonly values: string[];
-  /** What it commits for its group, which has the transactional id as its name; null: nothing. */
+  /** The offset that it commits for the group named after its transactional id, or null. */
   committedOffset: number | null;
-  /** Unknown: it was to be committed, and no answer said that it is. */
+  /** `unknown` means that a commit was requested but never confirmed. */
   outcome: 'open' | 'committed' | 'aborted' | 'unknown';
 }
 
 export class History {
   readonly acknowledged: Place[] = [];
-  /** Values by `log@offset`, of those who read all that is below the high watermark. */
+  /** The values that read_uncommitted consumers received, keyed by `log@offset`. */
   readonly consumed = new Map<string, string>();
-  /** The same of those who read what is committed only. */
+  /** The same for read_committed consumers. */
   readonly readCommitted = new Map<string, string>();
   readonly transactions: Transaction[] = [];
   readonly commits: AcknowledgedCommit[] = [];
-  /** A transaction that commits an offset is begun when those with lower ones are decided. */
+  /** The next offset for a transaction to commit. A transaction begins only after those with lower offsets are decided. */
   transactionOffsetCount = 0;
-  /** Offsets of transactions as the groups have them at the end, by group. */
+  /** Each group's transactionally committed offset at the end of the run. */
   readonly transactionOffsets = new Map<string, number>();
-  /** By log: all before `wanted` may be gone, all before `done` must be. */
+  /** For each log, records before `wanted` may have been deleted, and records before `done` must have been. */
   readonly deletions = new Map<string, { wanted: number; done: number }>();
-  /** Something that no client may be told. */
+  /** Describes the first violation found. */
   violation: string | null = null;
 
   violated(text: string): void {
@@ -52,7 +52,7 @@ export class History {
   }
 }
 
-/** A topic may be deleted and created again under its name. */
+/** Includes the topic id, because a topic may be deleted and recreated with the same name. */
 export function logOf({ topic, topicId, partition }: { topic: string; topicId: string; partition: number }): string {
   return `${topic}-${partition} (${topicId.slice(0, 6)})`;
 }

@@ -1,11 +1,11 @@
 /**
- * Who is in sync, or eligible to lead (KIP-966), as the committed metadata has it, has all that is committed: it may be the leader
- * any moment. Looked at when the one or the other changes, also of nodes that do not run.
+ * Every replica in the committed ISR or ELR (KIP-966) must have all committed records, because it can become leader at any moment. This is
+ * checked whenever those sets or the committed records change, including for nodes that are down.
  *
- * The in-sync replicas that a leader goes by are never fewer than those that are committed, for it counts with those that it asked
- * for, and is told later when some are taken out. Who lost power where records are not synced has whatever it has, until it has
- * registered again, which takes it out. Who has registered without the directory of a replica stays eligible, for the disk may come back,
- * and is not elected meanwhile: that would make it one of those in sync, which are looked at.
+ * The ISR that a leader uses is never smaller than the committed one: it counts the additions that it has requested, and learns of removals
+ * later. A node that lost power with unsynced records is exempt until it registers again, which removes it from both sets. A node that
+ * registered without a replica's directory stays in the ELR, because the disk may return. It is exempt too, but must not be elected
+ * meanwhile: that would put it in the ISR, which is checked.
  */
 import { isOnlineDirectory } from '../../../src/metadata/directory-id.ts';
 import * as header from '../../../src/wire/records/record-batch.ts';
@@ -22,13 +22,13 @@ export class InSyncWatch {
   readonly #violated: (text: string) => void;
   readonly #changed = new Set<PartitionModel>();
   readonly #forgetful = new Set<number>();
-  /** By node, as it has registered them. */
+  /** The log directories that each node has registered. */
   readonly #logDirs = new Map<number, readonly string[]>();
 
   constructor(options: {
     readonly cluster: SimulatedCluster;
     readonly committedEndOffset: (log: string) => number;
-    /** Not of a topic that is gone. */
+    /** False for a partition of a deleted topic. */
     readonly isCurrent: (partition: PartitionModel) => boolean;
     readonly violated: (text: string) => void;
   }) {
@@ -38,7 +38,7 @@ export class InSyncWatch {
     this.#violated = options.violated;
   }
 
-  /** Its replicas, or what is committed. */
+  /** Called when the partition's replicas or its committed records change. */
   changed(partition: PartitionModel): void {
     if (partition.topic !== LOSSY_TOPIC) this.#changed.add(partition);
   }
@@ -56,7 +56,7 @@ export class InSyncWatch {
     return this.#changed.size > 0;
   }
 
-  /** To be called while all of the committed metadata is known. */
+  /** Must be called only while all committed metadata has been read. */
   check(): void {
     for (const partition of this.#changed) if (this.#isCurrent(partition)) this.#check(partition);
     this.#changed.clear();
@@ -87,7 +87,7 @@ export class InSyncWatch {
   }
 }
 
-/** Of whole batches. */
+/** Counts only complete batches. */
 function endOffsetOnDisk(disk: SimulatedDisk, directory: string): number {
   const segment = disk
     .list(directory)

@@ -1,6 +1,6 @@
 /**
- * Somebody who is never content with where and how large the logs are: moves replicas between the log directories of a node, deletes records
- * of a topic of his own, and adds partitions to those that come and go.
+ * An admin client that keeps moving replicas between a node's log directories, deleting records from a dedicated topic, and adding
+ * partitions to the short-lived topics.
  */
 import { errorName } from '../../../src/wire/errors.ts';
 import {
@@ -35,7 +35,7 @@ export async function runLogKeeper(
   }
 }
 
-/** Half of the replicas of a node, where they are not there already; another wish may come while they are on their way. */
+/** Moves about half of a node's replicas to `path`. Another request may arrive while they are still moving. */
 async function moveLogs(client: Client, path: string): Promise<void> {
   const { random } = client.options;
   const answer = await client.metadata(null);
@@ -59,7 +59,7 @@ async function addPartition(client: Client): Promise<void> {
   );
 }
 
-/** False: the offset is not committed yet, or nobody has answered. */
+/** Returns false if the offset is not committed yet, or no response arrived. */
 async function deleteRecords(client: Client, offset: number): Promise<boolean> {
   const { address, topicId } = await client.leaderOf(TRIMMED_TOPIC, 0);
   const { deletions } = client.options.history;

@@ -1,19 +1,19 @@
 /**
- * The clocks of one simulated machine. The wall clock may be off and may jump, both ways; it and the monotonic one may go too fast or too
- * slow, and timers with them. The monotonic one never goes back. Neither knows of a restart of the process.
+ * The clocks of one simulated machine. The wall clock may be skewed and may jump in either direction. Both clocks may run fast or slow, and
+ * timers with them. The monotonic clock never goes back. A process restart affects neither.
  */
 import type { Clock, Timer } from '../../../src/base/clock.ts';
 import { EPOCH_MS, type Life, type VirtualTime } from './virtual-time.ts';
 
-/** A timer that a rounding error made fire too early must not be set again for no time at all. */
+/** A timer that fired early because of a rounding error must not be rescheduled with a zero delay. */
 const DELAY_MS_MIN = 0.001;
 
 export class MachineClock implements Clock {
-  /** How far the wall clock is off, beside what the rate does. */
+  /** The wall clock's offset, in addition to the drift from its rate. */
   skewMs: number;
   readonly #time: VirtualTime;
   #rate = 1;
-  /** The two times when the rate was set. */
+  /** The virtual and the monotonic time at which the rate was last set. */
   #sinceMs = 0;
   #sinceMonotonicMs = 0;
 
@@ -26,7 +26,7 @@ export class MachineClock implements Clock {
     return this.#rate;
   }
 
-  /** How many of its seconds go into one. */
+  /** This clock's seconds per virtual second. */
   set rate(rate: number) {
     this.#sinceMonotonicMs = this.monotonicMs();
     this.#sinceMs = this.#time.nowMs;

@@ -1,10 +1,10 @@
 /**
- * Reads the committed metadata, record by record, and checks what it says of partitions (KIP-966):
+ * Checks the partition state in each committed metadata record (KIP-966):
  *
- * - a leader is one of the in-sync replicas, and these are replicas, as the eligible ones are;
- * - who takes over was in sync or eligible, or was the last that was and there is nobody else, or records may be lost there;
- * - nobody is in sync and eligible at the same time;
- * - a partition of a topic that is gone does not change.
+ * - The leader is in the ISR, and the ISR and ELR are subsets of the replicas.
+ * - A new leader was in the ISR or ELR, or is the last known leader and no other is left, or the topic may lose records.
+ * - The ISR and ELR do not overlap.
+ * - A partition of a deleted topic does not change.
  */
 import { decodeMetadataRecord, type MetadataRecord } from '../../../src/wire/record-framing.ts';
 import type { PartitionChangeRecord } from '../../../src/wire/schema/partition-change-record.ts';
@@ -15,7 +15,7 @@ export interface PartitionModel {
   readonly topicId: string;
   readonly partition: number;
   replicas: readonly number[];
-  /** Of each replica. */
+  /** The directory id of each replica. */
   directories: readonly string[];
   isr: readonly number[];
   elr: readonly number[];
@@ -37,7 +37,7 @@ export class MetadataWatch {
   constructor(options: {
     readonly mayLose: (topic: string) => boolean;
     readonly violated: (text: string) => void;
-    /** Or made. */
+    /** Also called for a new partition. */
     readonly changed: (partition: PartitionModel) => void;
     readonly registered: (brokerId: number, logDirs: readonly string[]) => void;
   }) {
@@ -77,7 +77,7 @@ export class MetadataWatch {
   #created(record: PartitionRecord): void {
     const topic = this.#topics.get(record.topicId);
     if (topic === undefined) {
-      this.#violated(`a partition of ${record.topicId}, which is no topic`);
+      this.#violated(`a partition of ${record.topicId}, which is not a known topic`);
       return;
     }
     const { topicId, partitionId, replicas, directories, isr, leader } = record;
@@ -103,7 +103,7 @@ export class MetadataWatch {
     const topic = this.#topics.get(record.topicId);
     const partition = topic?.partitions.get(record.partitionId);
     if (topic === undefined || partition === undefined) {
-      this.#violated(`partition ${record.partitionId} of ${record.topicId} changes and is not there`);
+      this.#violated(`partition ${record.partitionId} of ${record.topicId} changes but does not exist`);
       return;
     }
     const before = { ...partition };
@@ -120,9 +120,9 @@ export class MetadataWatch {
     if (leader === before.leader || leader === NO_LEADER) return;
     this.leaderChanges++;
     const isSound = before.isr.includes(leader) || before.elr.includes(leader);
-    // With what takes the last out of the ELR, who led last is elected at once.
+    // The record that empties the ELR also elects the last known leader.
     const isLast = before.isr.length === 0 && partition.elr.length === 0 && before.lastKnownElr.includes(leader);
-    // The leader said that the new replicas have caught up, which ends the move: they are all that is left.
+    // The leader reported that the new replicas have caught up, which completes the reassignment and leaves only them.
     const isMoved = record.replicas !== null && before.leader !== NO_LEADER;
     if (!isSound && !isLast && !isMoved && !this.#mayLose(topic.name)) {
       const { isr, elr, lastKnownElr } = before;

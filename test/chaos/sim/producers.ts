@@ -1,4 +1,4 @@
-/** Producers: idempotent ones that never give up, and one that tries once and goes where topics come and go. */
+/** Idempotent producers that retry forever, and one producer that never retries and also writes to the short-lived topics. */
 import { errorName } from '../../../src/wire/errors.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../../../src/wire/schema/init-producer-id.ts';
@@ -19,7 +19,7 @@ export async function runProducer(options: ClientOptions, name: string, stopped:
   for (let count = 0; !stopped(); ) {
     await client.think(random.nextInt(200));
     const partition = random.nextInt(PARTITION_COUNT);
-    // Small batches are written at once, large ones by and by.
+    // Small batches are written synchronously, and large ones asynchronously.
     const padding = random.oneIn(4) ? '.'.repeat(LARGE_VALUE_SIZE) : '';
     const length = 1 + random.nextInt(RECORDS_MAX_PER_BATCH);
     const values = Array.from({ length }, () => `${name}-${count++}${padding}`);
@@ -54,7 +54,7 @@ async function newProducer(client: Client): Promise<{ producerId: number; produc
   }
 }
 
-/** Null when the cluster has said what it may not. */
+/** Returns null after a non-retriable error, which is a violation. */
 async function produce(
   client: Client,
   partition: number,
@@ -80,7 +80,7 @@ async function produce(
       return { log: logOf({ topic: TOPIC, topicId, partition }), baseOffset: result.baseOffset };
     }
     if (error !== null && !isRetriable(error)) {
-      client.options.history.violated(`a producer that repeats each batch until it is acknowledged was told ${error}`);
+      client.options.history.violated(`an idempotent producer got the non-retriable error ${error}`);
       return null;
     }
     client.forgetLeader(TOPIC, partition);
@@ -89,8 +89,8 @@ async function produce(
 }
 
 /**
- * Once each, to whatever there is, by topic ids: what acks=all acknowledged holds as long as the topic does. With acks=1 there are records
- * that only the leader has, also while it is the only replica in sync.
+ * Sends each record once, by topic id, to any existing topic. A record acknowledged with acks=all must last as long as its topic. acks=1
+ * creates records that only the leader has, even while it is the only in-sync replica.
  */
 export async function runWanderingProducer(options: ClientOptions, stopped: () => boolean): Promise<void> {
   const client = new Client(options);

@@ -66,7 +66,8 @@ export class QuietCluster {
   async until(holds: () => boolean): Promise<number> {
     const startMs = this.time.nowMs;
     while (!holds()) {
-      if (this.time.nowMs - startMs > TIMEOUT_MS || !(await this.time.next())) throw new Error(`never true: ${holds}`);
+      if (this.time.nowMs - startMs > TIMEOUT_MS || !(await this.time.next()))
+        throw new Error(`the condition never became true: ${holds}`);
       if (this.nodes.failure !== null) throw this.nodes.failure;
     }
     return this.time.nowMs - startMs;

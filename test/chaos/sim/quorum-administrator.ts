@@ -1,7 +1,7 @@
 /**
- * An administrator of the quorum: raises kraft.version, so that voters can be changed, and takes one out and in again, as
- * `kafka-metadata-quorum remove-controller` and `add-controller` do. Two always stay. Who is taken out goes on as an observer. A voter that
- * has come back with another disk is taken out with its old directory, before anything else, and in with its new one.
+ * An admin client for the quorum. It upgrades kraft.version to allow voter changes, then removes and re-adds voters as
+ * `kafka-metadata-quorum remove-controller` and `add-controller` do. At least two voters always remain, and a removed one continues as an
+ * observer. If a voter returns with a new disk, its old directory id is removed first, and its new one is added.
  */
 import { errorName } from '../../../src/wire/errors.ts';
 import { addRaftVoterRequest, addRaftVoterResponse } from '../../../src/wire/schema/add-raft-voter.ts';
@@ -19,12 +19,12 @@ const METADATA_TOPIC = '__cluster_metadata';
 
 export interface QuorumAdministratorOptions {
   readonly stopped: () => boolean;
-  /** A controller may be without its disk, so that none must be taken out. */
+  /** Whether a controller may have lost its disk, in which case no other voter may be removed. */
   readonly isCareful: () => boolean;
   readonly busy: (isBusy: boolean) => void;
 }
 
-/** Until `stopped`; in the end all are voters. */
+/** Runs until `stopped`, and finishes only when all controllers are voters again. */
 export async function runQuorumAdministrator(
   options: ClientOptions,
   { stopped, isCareful, busy }: QuorumAdministratorOptions,
@@ -92,7 +92,7 @@ function isController({ replicaId }: ReplicaState): boolean {
   return CONTROLLER_IDS.includes(replicaId);
 }
 
-/** Whose disk was replaced is known with the old one, too, for a while. */
+/** A node whose disk was replaced is also listed with its old directory id for a while. */
 function newestOfEach(replicas: readonly ReplicaState[]): ReadonlySet<ReplicaState> {
   const newest = new Map<number, ReplicaState>();
   for (const replica of replicas) {

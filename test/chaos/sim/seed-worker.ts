@@ -1,4 +1,4 @@
-/** A thread of `npm run sim`: gets a seed, simulates its world, gives the result. A world that fails ends it. */
+/** A worker thread of `npm run sim`. It simulates each seed that it receives and posts the result. A failing seed ends the thread. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { simulate } from './simulation.ts';
 

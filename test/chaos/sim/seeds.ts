@@ -1,12 +1,12 @@
-/** Many worlds, each with its seed, and what happened in all of them. */
+/** Simulates a range of seeds and sums up their results. */
 import type { SimulationResult } from './simulation.ts';
 
 export interface SeedsOptions {
   readonly first: number;
   readonly seedsMax: number;
-  /** No world begins when those that have ended reach it. */
+  /** No further seed starts once the finished ones add up to this much virtual time. */
   readonly virtualMsMax: number;
-  /** As many worlds run at once, each simulator with one of them. */
+  /** The simulators run concurrently, each with one seed at a time. */
   readonly simulators: readonly ((seed: number) => Promise<SimulationResult>)[];
 }
 

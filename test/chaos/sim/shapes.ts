@@ -1,25 +1,25 @@
-/** The kinds of worlds that seeds are spread over. */
+/** The cluster setups that seeds are spread over. */
 import type { GroupProtocol } from './group-members.ts';
 import { SHARE_SETTINGS } from './share-members.ts';
 import { DATA_PATH } from './simulated-cluster.ts';
 
 export interface Shape {
   readonly name: string;
-  /** Brokers beside the three that are controllers, too. */
+  /** The number of broker-only nodes, in addition to the three combined ones. */
   readonly furtherBrokers: number;
-  /** Of every node. */
+  /** The properties that every node gets. */
   readonly settings: string;
-  /** Power may be lost anywhere and at any time, for every record is synced before it is acknowledged. */
+  /** Every record is synced before it is acknowledged, so any node may lose power at any time. */
   readonly isSynced: boolean;
-  /** What members of a group speak that come and go; null: nobody does. */
+  /** The protocol of the group whose members join and leave, or null if there is no such group. */
   readonly group: GroupProtocol | null;
   /** Two share groups consume the topic too. */
   readonly hasShareGroups: boolean;
-  /** kraft.version is raised, and controllers are taken out of the quorum and in again. */
+  /** kraft.version is upgraded, and voters are removed from the quorum and added again. */
   readonly votersChange: boolean;
-  /** Disks are full and fail. */
+  /** Disks fill up and fail. */
   readonly disksFail: boolean;
-  /** Nodes come back with an empty disk, or with one of their directories empty or gone. */
+  /** Nodes restart with an empty disk, or with one of their directories empty or missing. */
   readonly disksAreReplaced: boolean;
   /** Records are deleted, and replicas move between the directories of a node. */
   readonly logsChange: boolean;

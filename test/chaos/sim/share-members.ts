@@ -103,7 +103,7 @@ interface Session {
   epoch: number;
   /** The records that the member has received and not yet acknowledged. */
   locks: Lock[];
-  /** After a request without a response, the broker may still handle that request, and release records by it. */
+  /** Set after a request got no response. The broker may still handle that request and release records because of it. */
   isInDoubt: boolean;
 }
 
@@ -125,7 +125,7 @@ class ShareMember {
   readonly #client: Client;
   readonly #memberId: string;
   readonly #options: ShareMembersOptions;
-  /** By the broker's host. */
+  /** Keyed by the broker's host. */
   readonly #sessions = new Map<string, Session>();
   #memberEpoch = JOIN_EPOCH;
   #mustSubscribe = true;

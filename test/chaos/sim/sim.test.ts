@@ -1,6 +1,6 @@
 /**
- * Seeds of the simulation. The same seed is the same history, to the byte: `npm run sim -- --seed S` repeats one that failed, and
- * `npm run sim -- --hours N` goes through as many seeds as it takes for N hours of virtual time.
+ * Runs the simulation with a few seeds. A seed always produces the same history, byte for byte. `npm run sim -- --seed S` replays a failed
+ * seed, and `npm run sim -- --hours N` runs as many seeds as it takes to cover N hours of virtual time.
  */
 import { expect, test } from 'vitest';
 import { simulateSeeds } from './seeds.ts';
@@ -10,14 +10,14 @@ import { simulate } from './simulation.ts';
 const CI_SEEDS = 10;
 const FIRST_SEED = 1;
 
-test('clusters under faults lose nothing, contradict nobody and recover', { timeout: 2 ** 31 - 1 }, async () => {
+test('clusters under faults lose no data, stay consistent and recover', { timeout: 2 ** 31 - 1 }, async () => {
   const { counts } = await simulateSeeds({
     first: FIRST_SEED,
     seedsMax: CI_SEEDS,
     virtualMsMax: Number.POSITIVE_INFINITY,
     simulators: [(seed) => simulate({ seed })],
   });
-  // Worlds in which nobody got anything done show nothing.
+  // A run in which the clients made no progress proves nothing.
   for (const [kind, count] of counts) expect.soft(count, kind).toBeGreaterThan(0);
 });
 
@@ -25,7 +25,7 @@ test('a seed repeats its run exactly', { timeout: 2 ** 31 - 1 }, async () => {
   const short = (seed: number) => simulate({ seed, faultyMs: 5000 });
   const one = await short(FIRST_SEED);
   expect(await short(FIRST_SEED)).toEqual(one);
-  // Of the same kind.
+  // This seed has the same shape.
   expect((await short(FIRST_SEED + 10)).hash).not.toBe(one.hash);
 });
 

@@ -1,6 +1,6 @@
 /**
- * Three nodes, each broker and controller, and brokers beside them, with their real code on simulated machines: started, stopped, killed,
- * without power, back again.
+ * Three combined broker and controller nodes, plus optional broker-only nodes, running the real code on simulated machines. They can be
+ * started, stopped, killed, powered off and restarted.
  */
 import { silentLogger } from '../../../src/base/logger.ts';
 import type { Uuid } from '../../../src/base/uuid.ts';
@@ -33,32 +33,32 @@ export function hostOf(nodeId: number): string {
   return `10.0.0.${nodeId}`;
 }
 
-/** One run of a node. */
+/** One incarnation of a node. */
 export interface RunningNode {
   readonly nodeId: number;
   readonly life: Life;
   readonly files: TimedFileSystem;
   quorum: MetadataQuorum | null;
   broker: BrokerParts | null;
-  /** Null until it serves, and when it is stopping. */
+  /** Null until the node is serving, and again once it is stopping. */
   node: Node | null;
-  /** Its disk fails, or did, and it may end by itself. */
+  /** The node's disk is failing or has failed, so the node may exit. */
   isSick: boolean;
 }
 
 export class SimulatedCluster {
   readonly nodeIds: readonly number[];
   readonly running = new Map<number, RunningNode>();
-  /** Something that no node may say of itself; null: none has. */
+  /** The first unexpected fatal error of any node, or null. */
   failure: Error | null = null;
-  /** A node whose disk failed has ended by itself. */
+  /** Called when a node exits because its disk failed. */
   whenEnded: (nodeId: number) => void = () => undefined;
   readonly dataPaths: readonly string[];
   readonly #time: VirtualTime;
   readonly #network: SimulatedNetwork;
   readonly #random: SeededRandom;
   readonly #disks = new Map<number, SimulatedDisk>();
-  /** A directory that somebody has taken out of `log.dirs`, by node. */
+  /** The directory that was removed from `log.dirs`, keyed by node id. */
   readonly #takenOut = new Map<number, string>();
   readonly #clocks = new Map<number, MachineClock>();
   readonly #settings: string;
@@ -68,10 +68,10 @@ export class SimulatedCluster {
     readonly time: VirtualTime;
     readonly network: SimulatedNetwork;
     readonly random: SeededRandom;
-    /** Beside those that are controllers, too. */
+    /** The number of broker-only nodes. */
     readonly furtherBrokers: number;
     readonly settings: string;
-    /** The metadata is in the first one. */
+    /** The first one holds the metadata log. */
     readonly dataPaths: readonly string[];
     readonly trace?: ((text: string) => void) | null;
   }) {
@@ -97,22 +97,22 @@ export class SimulatedCluster {
     return this.nodeIds.map((nodeId) => ({ host: hostOf(nodeId), port: BROKER_PORT }));
   }
 
-  /** Of a node that runs or does not. */
+  /** Works whether or not the node is running. */
   diskOf(nodeId: number): SimulatedDisk {
     return this.running.get(nodeId)?.files.disk ?? this.#disks.get(nodeId)!;
   }
 
-  /** Where a node has the log of that name, or would have it. */
+  /** Returns the directory in which a node has, or would create, the named log. */
   logPathOf(nodeId: number, name: string): string {
     const dash = name.lastIndexOf('-');
     const partitions = this.running.get(nodeId)?.broker?.partitions;
     const found = partitions?.find(name.slice(0, dash), Number(name.slice(dash + 1)));
-    // A replica on the move may have its log in a folder of another name. A node that runs has real logs.
+    // A replica that is being moved may be in a directory with another name. A running node has real logs, so the cast is safe.
     if (typeof found === 'object') return (found.log as PartitionLog).directory;
     return this.logPathsOf(nodeId, name)[0] ?? `${this.dataPaths[0]}/${name}`;
   }
 
-  /** All folders of a node that may be the log when it starts: a copy on its way to another directory is one, too. */
+  /** Returns every directory that may become the log when the node starts, including a future replica in another log directory. */
   logPathsOf(nodeId: number, name: string): string[] {
     const disk = this.diskOf(nodeId);
     const isIt = (folder: string) => folder === name || (folder.startsWith(`${name}.`) && folder.endsWith('-future'));
@@ -122,7 +122,7 @@ export class SimulatedCluster {
     });
   }
 
-  /** Of the directory with the metadata; null: it is not formatted. */
+  /** Returns the id of the metadata directory, or null if it is not formatted. */
   directoryIdOf(nodeId: number): Uuid | null {
     return readMetaProperties(this.diskOf(nodeId), this.dataPaths[0]!)?.directoryId ?? null;
   }
@@ -178,7 +178,7 @@ export class SimulatedCluster {
     );
   }
 
-  /** As SIGTERM does; what happens meanwhile may still kill it. Resolves when it is stopped, and not when it died before. */
+  /** Stops the node as SIGTERM does. A fault may still kill it during the shutdown, in which case the promise never resolves. */
   async stop(nodeId: number): Promise<void> {
     const running = this.running.get(nodeId);
     const node = running?.node ?? null;
@@ -195,7 +195,7 @@ export class SimulatedCluster {
     if (running !== undefined) this.#end(running, kind);
   }
 
-  /** The machine of a node that does not run gets a new disk; `path`: only what is mounted there, if anything is from now on. */
+  /** Gives a stopped node an empty disk. With `path`, only that directory is emptied, and `isTakenOut` also removes it from `log.dirs`. */
   replaceDisk(nodeId: number, path: string | null, isTakenOut = false): void {
     this.#takenOut.delete(nodeId);
     if (path !== null && isTakenOut) this.#takenOut.set(nodeId, path);
@@ -272,7 +272,7 @@ export class SimulatedCluster {
   }
 }
 
-/** It, or what caused it, is an error of the file system, or of the log under which one was. */
+/** Whether the error or one of its causes is a file system error or a StorageError. */
 function isOfDisk(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   return error instanceof StorageError || 'code' in error || isOfDisk(error.cause);

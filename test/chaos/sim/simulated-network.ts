@@ -1,12 +1,12 @@
 /**
- * TCP between simulated machines. Bytes of one direction arrive in their order, after a delay; a blocked direction keeps them back
- * until it is mended, as retransmission would, so that a partition may be one-way. What is lost on the way comes later, and all behind
- * it. Connections break when they are told to, when the process at one end dies (the other end hears of it), or when its machine loses
- * power (it hears nothing until that is back). A process that is stopped is still connected; it reads when it goes on.
+ * TCP between simulated machines. The bytes of each direction arrive in order, after a delay. A blocked direction holds them until it
+ * heals, as retransmission would, so a network partition can be one-way. A lost segment arrives late and delays everything after it. A
+ * connection breaks on demand, when the process at one end dies (the peer gets a reset), or when its machine loses power (the peer notices
+ * nothing until the machine is back). A paused process stays connected, and reads when it resumes.
  *
- * TCP itself drops duplicates of its packets. A request that is there twice, as where a sender asks again on another connection while
- * the first request is still on its way, comes of `duplicatePercent`: soon after the first one, from the same run of the sender. All but
- * the markers of clients before KIP-890: that of one transaction, come late, ends the next one in its partition, with Kafka, too.
+ * TCP drops duplicate packets itself. `duplicatePercent` models a sender that retries on another connection while its first request is
+ * still in flight: the duplicate follows soon after, from the same incarnation of the sender. Transaction markers for clients before
+ * KIP-890 are never duplicated, because a late one would end the next transaction in its partition, in Kafka too.
  */
 import { Duplex } from 'node:stream';
 import type { Random } from '../../../src/base/random.ts';
@@ -23,12 +23,12 @@ type Segment =
   | { readonly kind: 'open' | 'accepted' | 'refused' | 'end' | 'reset' }
   | { readonly kind: 'data'; readonly bytes: Buffer };
 
-/** What is on its way and not there yet, at most, before the writer has to wait. */
+/** The most bytes that can be in flight before the writer must wait. */
 const WINDOW_BYTES = 256 * 1024;
 const RETRANSMISSION_MS_MAX = 200;
 const LOST_IN_A_ROW_MAX = 5;
 const DUPLICATE_DELAY_MS_MAX = 500;
-/** The size, and the key of the API. */
+/** The frame size and the API key. */
 const FRAME_START_SIZE = 6;
 const SERVER_HIGH_WATER_MARK = 64 * 1024;
 
@@ -37,7 +37,7 @@ class Pipe {
   readonly from: string;
   readonly to: string;
   receive: (segment: Segment) => void = () => undefined;
-  /** Called when there is room again. */
+  /** Called when the window has free space again. */
   whenRoom: (() => void) | null = null;
   isCut = false;
   #bytesOnTheWay = 0;
@@ -88,7 +88,7 @@ class Pipe {
   }
 }
 
-/** The server's end, as `node:net` would have it. */
+/** The server's end of a connection, with the interface of a `node:net` socket. */
 class ServerSocket extends Duplex {
   readonly remoteAddress: string;
   readonly remotePort: number;
@@ -143,7 +143,7 @@ class Connection {
   readonly #isDuplicate: boolean;
   #serverLife: Life | null = null;
   #socket: ServerSocket | null = null;
-  /** What came while the process was stopped. */
+  /** The segments that arrived while the process was paused. */
   readonly #serverInbox: Segment[] = [];
   readonly #clientInbox: Segment[] = [];
   #clientIsOver = false;
@@ -178,7 +178,7 @@ class Connection {
     return this.#network.listenerAt(this.serverHost, this.serverPort).port?.life ?? null;
   }
 
-  /** At once, or when the process goes on. */
+  /** Handles the segment at once, or when the paused process resumes. */
   #read(inbox: Segment[], segment: Segment, life: Life | null, act: (segment: Segment) => void): void {
     const { time } = this.#network;
     if (inbox.length === 0 && (life === null || life.stoppedUntilMs <= time.nowMs)) {
@@ -240,7 +240,7 @@ class Connection {
     this.#forgetWhenOver();
   }
 
-  /** Both ends hear of it, and what is on its way is lost. */
+  /** Resets both ends. Data in flight is lost. */
   break(): void {
     for (const pipe of this.pipes) pipe.isCut = true;
     this.#network.forget(this);
@@ -254,19 +254,19 @@ class Connection {
     );
   }
 
-  /** The process on `host` is gone: its machine says so, unless it is gone, too. */
+  /** The process on `host` died. Its kernel resets the connection, unless the machine lost power. */
   hostDied(host: string, isPowerless: boolean): void {
     const [toPeer, toHost] =
       host === this.clientHost ? [this.#toServer, this.#toClient] : [this.#toClient, this.#toServer];
     toHost.isCut = true;
     if (host === this.clientHost) this.#clientIsOver = true;
     else this.#serverIsOver = true;
-    // What had left is on its way. Of a machine without power the other end hears nothing more before it is back.
+    // Data already sent still arrives. After a power loss, the peer gets nothing more until the machine is back.
     if (!isPowerless) toPeer.send({ kind: 'reset' });
     this.#forgetWhenOver();
   }
 
-  /** A machine that knows nothing of the connection answers what its peer sends again. */
+  /** A rebooted machine does not know the connection, so it responds to the peer's retransmission with a reset. */
   hostIsBack(host: string): void {
     const toPeer = host === this.clientHost ? this.#toServer : this.#toClient;
     const isDead = host === this.clientHost ? this.#clientIsOver : this.#serverIsOver;
@@ -307,7 +307,7 @@ class Connection {
 
   #atClient(segment: Segment): void {
     if (this.#clientIsOver || this.#clientLife.isOver) {
-      // Nobody reads any more.
+      // The client has closed its end.
       if (segment.kind === 'data') this.#toServer.send({ kind: 'reset' });
       return;
     }
@@ -332,7 +332,7 @@ class Connection {
   }
 }
 
-/** Of whole requests. */
+/** `requests` must consist of complete frames. */
 function hasOldMarkers(requests: Buffer): boolean {
   for (let position = 0; position + FRAME_START_SIZE <= requests.length; ) {
     const end = position + 4 + requests.readInt32BE(position);
@@ -354,13 +354,13 @@ interface Port {
 
 export class SimulatedNetwork {
   readonly time: VirtualTime;
-  /** Of the wires: what is on them arrives whoever sent it. */
+  /** The network has a separate lifetime, so data in flight arrives even if its sender has died. */
   readonly life = new Life();
-  /** One way, on average; single ones take up to four times as long. */
+  /** The mean one-way delay. A single segment can take up to four times as long. */
   meanDelayMs = 1;
-  /** Of what is sent, how much has to be sent again. */
+  /** The percentage of segments that must be retransmitted. */
   lossPercent = 0;
-  /** Of requests, how many are there twice. */
+  /** The percentage of requests that are duplicated. */
   duplicatePercent = 0;
   duplicateCount = 0;
   readonly #random: Random;
@@ -373,7 +373,7 @@ export class SimulatedNetwork {
   readonly #connections = new Set<Connection>();
   #nextPort = 40_000;
 
-  /** `isPunctual`: a host to and from which nothing is lost, and whose requests are never there twice. */
+  /** `isPunctual` selects the hosts whose traffic is never lost and whose requests are never duplicated. */
   constructor(time: VirtualTime, random: Random, isPunctual: (host: string) => boolean) {
     this.time = time;
     this.#random = random;
@@ -393,7 +393,7 @@ export class SimulatedNetwork {
     };
   }
 
-  /** Outgoing connections of a process. */
+  /** Returns the factory for a process's outgoing connections. */
   opener(host: string, life: Life): NodeSocketFactory {
     return (server, events) => {
       const connection = new Connection(this, { host, port: this.#nextPort++, life }, server, events);
@@ -425,7 +425,7 @@ export class SimulatedNetwork {
     for (const connection of this.#of(host)) connection.hostIsBack(host);
   }
 
-  /** Acts like a failed proxy in front of a port: its connections break, and new ones are refused. Returns the repair. */
+  /** Acts like a failed proxy in front of a port: its connections break, and new ones are refused. Returns a function that undoes this. */
   refuse(host: string, port: number): () => void {
     const key = `${host}:${port}`;
     this.#refusing.add(key);
@@ -452,7 +452,7 @@ export class SimulatedNetwork {
     this.#slowness.set(`${from}>${to}`, factor);
   }
 
-  /** Sends it again on a connection of its own, whose answer nobody reads. */
+  /** Sometimes resends the request on a new connection, and discards the response. */
   maybeDuplicate(connection: Connection, life: Life, bytes: Buffer): void {
     if (this.duplicatePercent === 0 || this.#random.nextInt(100) >= this.duplicatePercent) return;
     const { clientHost, serverHost, serverPort } = connection;
@@ -476,7 +476,7 @@ export class SimulatedNetwork {
     });
   }
 
-  /** Everything is mended; what was kept back comes with the next retransmission. */
+  /** Ends all network faults. Held data arrives with the next retransmission. */
   heal(): void {
     this.#blocked.clear();
     this.#slowness.clear();

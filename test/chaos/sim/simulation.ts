@@ -1,9 +1,11 @@
 /**
- * One seed, one world: a cluster under load while everything around it fails, then peace, in which all must agree.
+ * Simulates one world, which its seed determines:
  *
- *     start, topics ── faults (faults.ts) for `faultyMs`, while clients produce, consume, commit and end transactions, and an
- *                      administrator moves partitions and makes and deletes topics ── all is mended ── in sync again ── everything is
- *                      read and compared
+ * 1. The cluster starts, and the topics are created.
+ * 2. Faults (faults.ts) are injected for `faultyMs`. Meanwhile clients produce, consume, commit and run transactions, and an
+ *    admin client reassigns partitions and creates and deletes topics.
+ * 3. All faults are repaired, and the replicas get back in sync.
+ * 4. All logs are read and compared.
  */
 import { SeededRandom } from '../../fuzz/seeded-random.ts';
 import { createTopics, LOSSY_TOPIC, runAdministrator } from './administrator.ts';
@@ -47,13 +49,13 @@ export interface SimulationResult {
 export interface SimulationOptions {
   readonly seed: number;
   readonly faultyMs?: number;
-  /** Gets what the nodes log and what is done to them. */
+  /** Receives the nodes' log lines and the injected faults. */
   readonly trace?: (text: string) => void;
 }
 
 const FAULTY_MS = 45_000;
 const START_MS_MAX = 60_000;
-/** How long it may take to be in sync when nothing is wrong any more. */
+/** How long the cluster may take to get back in sync after the faults end. */
 const PEACE_MS_MAX = 120_000;
 const TWIN_PAUSE_MS_MAX = 30_000;
 const CLIENT_HOST_COUNT = 10;
@@ -65,9 +67,9 @@ const LOG_KEEPER_HOST = 16;
 const SHARE_MEMBER_HOSTS = [17, 18, 19, 20, 21, 22];
 const hostOfClient = (index: number): string => `10.0.1.${index}`;
 /**
- * Clients whose requests must not arrive long after they have been given up and made again, as a lossy network would have it, or twice: a
- * commit takes back a later one, a record without a producer id is appended again, and before KIP-890 the end of one transaction ended
- * the next. It would be so with Kafka, too. A repeated request of a share member could release its records without its knowledge.
+ * The clients whose requests must not be duplicated, or arrive long after they were retried, as on a lossy network. A late commit would
+ * undo a newer one, a record without a producer id would be appended twice, and before KIP-890 a late EndTxn would end the next
+ * transaction. Kafka behaves the same. A repeated request of a share member could release its records without its knowledge.
  */
 const PUNCTUAL: ReadonlySet<string> = new Set(
   [5, 6, 7, 8, ...MEMBER_HOSTS, QUORUM_ADMINISTRATOR_HOST, ...SHARE_MEMBER_HOSTS].map(hostOfClient),
@@ -92,7 +94,7 @@ class World {
   readonly #watch: Watch;
   readonly #faults: Faults;
   readonly #history = new History();
-  /** Of clients. */
+  /** The lifetime that all clients share. */
   readonly #life = new Life();
   readonly #faultyMs: number;
   readonly #trace: ((text: string) => void) | null;
@@ -307,7 +309,7 @@ class World {
     const deadlineMs = this.#time.nowMs + timeoutMs;
     while (!holds()) {
       if (this.#time.nowMs > deadlineMs) throw new Violation(`not within ${timeoutMs / 1000} s: ${what}`);
-      if (!(await this.#time.next())) throw new Violation(`nothing happens any more, and not: ${what}`);
+      if (!(await this.#time.next())) throw new Violation(`no events are left while waiting until ${what}`);
       if (this.#trace !== null) this.#traceStates(this.#trace);
       this.#shares?.observe();
       this.#watch.check();

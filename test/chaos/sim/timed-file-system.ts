@@ -1,6 +1,6 @@
 /**
- * A simulated disk (test/support/disks/simulated-disk.ts) whose asynchronous calls take virtual time, and any of whose calls may fail. A crash
- * finds writes half done. What is called synchronously takes no time.
+ * A simulated disk (test/support/disks/simulated-disk.ts) whose asynchronous calls take virtual time. Synchronous calls take none. Any call
+ * may fail, and a crash leaves writes in flight partly done.
  */
 import type { FileHandle, FileStat, FileSystem, OpenMode, VolumeSize } from '../../../src/io/file-system.ts';
 import type { SeededRandom } from '../../fuzz/seeded-random.ts';
@@ -9,7 +9,7 @@ import type { Life, VirtualTime } from './virtual-time.ts';
 
 const STALLS_ONE_IN = 50;
 const STALL_FACTOR = 500;
-/** Both together would be minutes, in which a world that is mended does not come to rest; such a disk counts as failed. */
+/** A stall on a slow disk would take minutes, so the repaired cluster would not settle in time. Such a disk counts as failed. */
 const DELAY_MAX_MS = 10_000;
 
 interface Write {
@@ -20,15 +20,15 @@ interface Write {
 
 export class TimedFileSystem implements FileSystem {
   readonly disk: SimulatedDisk;
-  /** Of every delay; a disk that is slow. */
+  /** Multiplies every delay, to simulate a slow disk. */
   slowness = 1;
-  /** Of what the node does; who looks at `disk` is not told. */
+  /** Applies only to the node's operations. Checks that read `disk` directly are not affected. */
   fault: ((operation: DiskOperation) => DiskFault | null) | null = null;
   readonly #time: VirtualTime;
   readonly #life: Life;
   readonly #name: string;
   readonly #random: SeededRandom;
-  /** Of four looks, so many find a backlog. */
+  /** How many out of four checks report a backlog. */
   readonly #backlogsOfFour: number;
   readonly #writing = new Set<Write>();
 
@@ -47,25 +47,25 @@ export class TimedFileSystem implements FileSystem {
     this.#backlogsOfFour = this.#random.pick([0, 1, 4]);
   }
 
-  /** Small writes take time, too, while this says yes: in some runs of a node never, in some now and then, in some always. */
+  /** While this is true, small writes take time too. Depending on the node's incarnation, it is true never, sometimes or always. */
   hasBacklog(): boolean {
     return this.slowness > 1 || this.#random.nextInt(4) < this.#backlogsOfFour;
   }
 
-  /** A file below this path is being written. */
+  /** Whether a file under this path is being written. */
   isWriting(path: string): boolean {
     for (const { file } of this.#writing) if (file.path.startsWith(path)) return true;
     return false;
   }
 
-  /** What the next start finds. */
+  /** Returns the disk as the next start will find it. */
   crash(kind: 'kill' | 'power-loss', loss: PowerLoss): SimulatedDisk {
     for (const { file, bytes, position } of this.#writing) {
       const done = this.#random.nextInt(bytes.length + 1);
       try {
         if (done > 0) file.writevSync([bytes.subarray(0, done)], position);
       } catch {
-        // The file was closed under the write.
+        // The file was closed while the write was in flight.
       }
     }
     return this.disk.crashClone(kind, loss);
@@ -92,7 +92,7 @@ export class TimedFileSystem implements FileSystem {
         this.#do(() => file.readSync(target, targetStart, length, position)),
       truncate: (size) => this.#do(() => file.truncate(size)),
       sync: async () => {
-        // Either end of the call is when a disk may do it, and the caller may rely on neither.
+        // A disk may sync at the start or at the end of the call, and the caller must not rely on either.
         const early = this.#random.nextInt(2) === 0;
         if (early) this.#do(() => file.syncSync());
         await this.#delay('sync', 1);
@@ -171,7 +171,7 @@ export class TimedFileSystem implements FileSystem {
   }
 
   #delay(call: string, meanMs: number): Promise<void> {
-    // Now and then the system has other things to write first.
+    // Occasionally the kernel has other data to write first.
     const luck = this.#random.oneIn(STALLS_ONE_IN) ? STALL_FACTOR : 0.25 + (this.#random.nextInt(1000) / 1000) ** 3 * 4;
     const delayMs = Math.min(meanMs * luck * this.slowness, DELAY_MAX_MS);
     return this.#time.wait(this.#life, delayMs, `${this.#name} ${call}`);

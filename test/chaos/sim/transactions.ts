@@ -1,7 +1,7 @@
 /**
- * Transactional producers: records in several partitions and an offset of a group, committed or aborted together. One speaks as clients
- * did before KIP-890 part 2 (partitions and offsets are added by requests of their own, the epoch stays), one as later ones do. A
- * twin takes over a transactional id now and then, which fences the other, and may go without ending what it began.
+ * Transactional producers, which commit or abort records in several partitions together with a group offset. One uses the protocol before
+ * KIP-890 part 2 (separate requests add partitions and offsets, and the epoch is not bumped), and one uses the newer protocol. A twin
+ * occasionally takes over a transactional id, which fences the other producer, and may leave its transaction open.
  */
 import { type ErrorName, errorName } from '../../../src/wire/errors.ts';
 import type { Exchange, SendOptions } from '../../../src/wire/node-client.ts';
@@ -21,16 +21,16 @@ import type { Transaction } from './history.ts';
 
 export interface TransactionsOptions {
   readonly transactionalId: string;
-  /** Of the values. */
+  /** The prefix of the record values. */
   readonly name: string;
-  /** transaction.version, as the client has it. */
+  /** The transaction.version that the client uses. */
   readonly protocol: 1 | 2;
   readonly stopped: () => boolean;
 }
 
 const TRANSACTION_TIMEOUT_MS = 10_000;
 const PRODUCE_TIMEOUT_MS = 1000;
-/** What a transaction may end with that was fenced, or timed out. */
+/** The errors that a fenced or timed-out transaction may get. */
 const ENDINGS: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'INVALID_PRODUCER_EPOCH',
   'PRODUCER_FENCED',
@@ -39,7 +39,7 @@ const ENDINGS: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'TRANSACTION_ABORTABLE',
 ]);
 
-/** Gives up a transaction; what becomes of it is in its outcome. */
+/** Thrown to abandon a transaction. Its `outcome` records the result. */
 class Fenced extends Error {
   override name = 'Fenced';
 }
@@ -52,7 +52,7 @@ export async function runTransactions(options: ClientOptions, transactions: Tran
   }
 }
 
-/** One transaction, of which nobody knows how far it comes. */
+/** Runs one transaction, and may leave it open. */
 export async function runTwin(options: ClientOptions, transactions: TransactionsOptions): Promise<void> {
   const client = new Client(options);
   await new TransactionalProducer(client, transactions).runOne({ mayLeave: true });
@@ -60,8 +60,8 @@ export async function runTwin(options: ClientOptions, transactions: Transactions
 }
 
 /**
- * Ends what a twin may have left open. Its coordinator does so by its wall clock, and for as long as that is behind the one that it began
- * by, it waits, as Kafka's does.
+ * Ends any transaction that a twin left open. The coordinator times it out by its wall clock, so, like Kafka's, it waits for as long as
+ * that clock is behind the one that recorded the start.
  */
 export async function takeOver(options: ClientOptions, transactions: TransactionsOptions): Promise<void> {
   const client = new Client(options);
@@ -93,7 +93,7 @@ class TransactionalProducer {
       for (let batchCount = 1 + random.nextInt(3); batchCount > 0; batchCount--) await this.#produce(transaction);
       if (random.oneIn(2)) await this.#commitOffset(transaction);
       if (mayLeave && random.oneIn(2)) {
-        // Its coordinator aborts it, when its time is over or somebody takes over.
+        // The coordinator aborts it when it times out or another producer takes over.
         transaction.outcome = 'aborted';
         return;
       }
@@ -239,7 +239,7 @@ class TransactionalProducer {
   }
 
   #ends(what: string, error: ErrorName): never {
-    if (!ENDINGS.has(error)) this.client.options.history.violated(`${what} of a transaction was answered ${error}`);
+    if (!ENDINGS.has(error)) this.client.options.history.violated(`${what} of a transaction failed with ${error}`);
     throw new Fenced(`${what}: ${error}`);
   }
 }

@@ -1,4 +1,4 @@
-/** An invariant that does not hold. */
+/** Thrown when an invariant is violated. */
 export class Violation extends Error {
   override name = 'Violation';
 }

@@ -1,16 +1,16 @@
 /**
- * The clock of a simulated world: events in the order of their virtual time, one after the other, each with all that promises make of it.
- * Everything that happens goes into `hash`: two runs that have the same one did the same.
+ * The clock of a simulated world. Events run one at a time in virtual-time order, each with all the promise callbacks that it triggers.
+ * Everything that happens goes into `hash`, so two runs with the same hash behaved identically.
  */
 import { createHash, type Hash } from 'node:crypto';
 import type { Clock, Timer, TimerHandle } from '../../../src/base/clock.ts';
 
-/** One run of a process. Nothing that it set up happens any more when it is over. */
+/** One incarnation of a process. Once it is over, none of its scheduled events run. */
 export class Life {
   isOver = false;
-  /** It does nothing before, and then all that it would have done meanwhile, as after SIGSTOP and SIGCONT. */
+  /** The process is paused until this time and then runs its overdue events, as after SIGSTOP and SIGCONT. */
   stoppedUntilMs = 0;
-  /** Code of it ran since somebody looked (watch.ts), who then says that it has not. */
+  /** Whether the process has run since the last check in watch.ts, which resets the flag. */
   hasActed = true;
 }
 
@@ -26,22 +26,22 @@ interface TimedEvent {
 export const EPOCH_MS = 1_767_225_600_000;
 
 const STANDSTILL_EVENTS_MAX = 100_000;
-/** One update of the hash costs as much as a thousand characters in it. */
+/** Notes are batched, because one hash update costs as much as hashing a thousand characters. */
 const NOTES_LENGTH_MAX = 32_768;
-/** So many callbacks of one turn of the event loop, each of which Node calls when all that follows from the one before is done. */
+/** The setImmediate callbacks queued per event-loop iteration. Node runs each one after the microtasks of the previous one. */
 const CALLBACKS_PER_TURN = 100;
 
 export class VirtualTime {
-  /** Since the beginning of the world. */
+  /** The time since the simulation started. */
   nowMs = 0;
   eventCount = 0;
-  /** A heap: no event is earlier than the one at half its index. */
+  /** A binary min-heap, ordered by time. */
   readonly #events: TimedEvent[] = [];
   readonly #hash: Hash = createHash('sha256');
-  /** What is not in the hash yet. */
+  /** The notes that have not been hashed yet. */
   #notes = '';
   #order = 0;
-  /** Events since the time was another. */
+  /** The number of events since time last advanced. */
   #standstill = 0;
   #callbackCount = 0;
   #resume: (() => void) | null = null;
@@ -62,7 +62,7 @@ export class VirtualTime {
     };
   }
 
-  /** Resolves after that long; never, when the life is over by then. */
+  /** Resolves after the delay, or never if `life` is over by then. */
   wait(life: Life, delayMs: number, label: string): Promise<void> {
     return new Promise((resolve) => {
       this.schedule(life, delayMs, label, resolve);
@@ -84,7 +84,7 @@ export class VirtualTime {
     return this.#hash.copy().digest('hex');
   }
 
-  /** Runs the next event and what follows from it at once; false when there is none. */
+  /** Runs the next event and its immediate callbacks. Returns false if there is no event. */
   async next(): Promise<boolean> {
     for (;;) {
       const event = this.#pop();
@@ -98,13 +98,13 @@ export class VirtualTime {
       }
       this.#standstill = event.atMs > this.nowMs ? 0 : this.#standstill + 1;
       if (this.#standstill > STANDSTILL_EVENTS_MAX)
-        throw new Error(`time stands still: ${event.label}, again and again`);
+        throw new Error(`virtual time is not advancing: ${event.label} keeps repeating`);
       this.nowMs = Math.max(this.nowMs, event.atMs);
       this.eventCount++;
       this.note(event.label);
       event.life.hasActed = true;
       action();
-      // Everything that promises and streams have to do comes before it.
+      // All pending promise and stream callbacks run before this resolves.
       await this.#rest();
       return true;
     }
@@ -125,7 +125,7 @@ export class VirtualTime {
     this.#resume?.();
   };
 
-  /** One that is right. */
+  /** A clock without skew or drift. */
   get clock(): Clock {
     return { nowMs: () => Math.floor(EPOCH_MS + this.nowMs), monotonicMs: () => this.nowMs };
   }

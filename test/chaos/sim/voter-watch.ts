@@ -1,11 +1,11 @@
-/** Reads the committed sets of voters (KIP-853): each differs from the one before by one voter at most, so that majorities of both overlap. */
+/** Checks that each committed voter set (KIP-853) differs from the previous one by at most one voter, so that their majorities overlap. */
 import { readQuorumChange } from '../../../src/raft/control-records.ts';
 import type { Voter } from '../../../src/raft/voter-set.ts';
 import type { Record } from '../../../src/wire/records/records.ts';
 
 export class VoterWatch {
   readonly #violated: (text: string) => void;
-  /** Of the newest set; null: the configuration has it. */
+  /** The latest voter set, or null while the voters are configured statically. */
   voters: ReadonlySet<string> | null = null;
   changeCount = 0;
 
@@ -24,7 +24,7 @@ export class VoterWatch {
     const come = [...voters].filter((voter) => !before.has(voter));
     this.changeCount += gone.length + come.length;
     if (gone.length + come.length > 1) {
-      this.#violated(`the voters ${gone.join(' and ')} go and ${come.join(' and ')} come at once`);
+      this.#violated(`the voters ${gone.join(' and ')} leave and ${come.join(' and ')} join at once`);
     }
   }
 }

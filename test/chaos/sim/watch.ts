@@ -1,19 +1,20 @@
 /**
- * What must hold after every event, whatever happened:
+ * The invariants that must hold after every event:
  *
- * - one leader per epoch, and one run of it, of the metadata quorum and of each partition, internal ones as well;
- * - the epoch of a node in the quorum never falls, not even over a restart; epochs and high watermarks that a running node has of
- *   partitions never fall;
- * - committed is committed, whoever leads (committed-logs.ts);
- * - who is in sync or eligible has, on its disk, all that is committed (in-sync-watch.ts);
- * - what a producer was told is acknowledged is committed, where it was told, and an offset that a group was told is committed;
- * - the committed metadata holds together (metadata-watch.ts), voters change one at a time (voter-watch.ts), and what the coordinator of a group has written (group-watch.ts).
+ * - Each epoch of the metadata quorum and of every partition, internal ones included, has one leader, in one incarnation.
+ * - A node's quorum epoch never decreases, even across a restart.
+ * - A running node's leader epochs and high watermarks never decrease.
+ * - Committed records never change, whichever node leads (committed-logs.ts).
+ * - Every replica in the ISR or ELR has all committed records on its disk (in-sync-watch.ts).
+ * - Every acknowledged record is committed at its acknowledged offset, and every acknowledged offset commit is committed.
+ * - The committed metadata (metadata-watch.ts) and the group coordinator's records (group-watch.ts) are consistent.
+ * - Voters change one at a time (voter-watch.ts).
  *
- * An event is an act of one process, so that only nodes that have done something since are looked at; now and then it makes sure that the
- * others are what they were.
+ * An event runs in one process, so only the nodes that have run since the last check are checked. A periodic audit verifies that the others
+ * are unchanged.
  *
- * It looks at the disks with its own eyes, not through the logs under test. Of the topic whose records may be lost only leaders and
- * epochs are looked at; its replicas must agree in the end.
+ * The checks read the disks directly, not through the log code under test. For the topic that may lose records, only leaders and epochs are
+ * checked, and its replicas must match in the end.
  */
 import type { MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import type { MetadataQuorum } from '../../../src/quorum/metadata-quorum.ts';
@@ -50,7 +51,7 @@ export class Watch {
   readonly #group: GroupWatch;
   readonly #voters: VoterWatch;
   readonly #logs: CommittedLogs;
-  /** In the quorum, by node. */
+  /** The quorum epoch of each node. */
   readonly #epochs = new Map<number, number>();
   /** Every offset that a group has committed for a partition of the topic, by `group/partition`. */
   readonly #offsets = new Map<string, Set<number>>();
@@ -83,7 +84,7 @@ export class Watch {
     });
   }
 
-  /** Exclusive. */
+  /** The end offset is exclusive. */
   committedEndOffset(log: string): number {
     return this.#logs.endOffset(log);
   }
@@ -92,7 +93,7 @@ export class Watch {
     return this.#logs.leaderEpochs;
   }
 
-  /** Generations of the shared group, or epochs of its members. */
+  /** Counts the generations of the shared group, or the epochs of its members. */
   get generationCount(): number {
     return this.#group.generationCount;
   }
@@ -101,18 +102,18 @@ export class Watch {
     return this.#voters.changeCount;
   }
 
-  /** It may have lost records that it said it had. */
+  /** The node may have lost records that it had acknowledged. */
   hasForgotten(nodeId: number): void {
     this.#inSync.hasForgotten(nodeId);
   }
 
-  /** It knows nothing any more, not even which epochs of the quorum there were. */
+  /** The node has lost all its data, including its quorum epoch. */
   isNew(nodeId: number): void {
     this.hasForgotten(nodeId);
     this.#epochs.delete(nodeId);
   }
 
-  /** All controllers vote, are known by their directories, and have these; all that run know it. */
+  /** Whether all controllers are voters under their current directory ids, and all running nodes know that. */
   get votersHaveTheirDisks(): boolean {
     const { voters } = this.#voters;
     if (voters === null || voters.size !== CONTROLLER_IDS.length) return false;
@@ -147,7 +148,7 @@ export class Watch {
     if (this.#history.violation !== null) throw new Violation(this.#history.violation);
   }
 
-  /** Who is said to have done nothing has changed nothing. */
+  /** Verifies that the nodes not flagged as having run are unchanged. */
   #audit(): void {
     for (const { nodeId, life, quorum, broker } of this.#cluster.running.values()) {
       if (life.hasActed) continue;
@@ -156,11 +157,11 @@ export class Watch {
         if (partition.topic !== LOSSY_TOPIC) logs.push([partition, stateOf(partition)]);
       }
       if (logs.every(([owner, state]) => this.#logs.isAsChecked(owner, state))) continue;
-      throw new Error(`node ${nodeId} is not what it was, and nobody has seen it do anything`);
+      throw new Error(`the state of node ${nodeId} changed although it was not flagged as having run`);
     }
   }
 
-  /** Not while the quorum's leader alone knows that something is committed, and has no room for it on its disk. */
+  /** False while only the quorum leader knows that a record is committed, and its disk has no space for that record. */
   get #knowsAllMetadata(): boolean {
     const known = this.committedEndOffset(METADATA_LOG);
     for (const { quorum } of this.#cluster.running.values()) {
@@ -181,7 +182,7 @@ export class Watch {
     this.#logs.check(running, quorum, where, stateOfQuorum(quorum));
   }
 
-  /** Whose disk fails may have got no further than into its memory: it ends, and has told nobody. */
+  /** A node with a failing disk may have the new epoch only in memory. It then exits before any other node learns of it. */
   #epochRises({ nodeId, isSick, files }: RunningNode, leaderEpoch: number): void {
     const path = `${this.#cluster.dataPaths[0]}/${METADATA_LOG}/quorum-state`;
     const { leaderEpoch: written } = JSON.parse(String(files.disk.readFile(path))) as { readonly leaderEpoch: number };
@@ -202,7 +203,7 @@ export class Watch {
     if (committed !== undefined) this.#inSync.changed(committed);
   }
 
-  /** All replicas serve, are in sync, and have all that was ever committed. */
+  /** Whether all replicas are serving, are in sync, and have every record that was ever committed. */
   get isSettled(): boolean {
     if (!this.#cluster.isWhole || !this.isInSync) return false;
     return this.partitions.every(({ topic, partition, log, state }) => {
@@ -218,13 +219,13 @@ export class Watch {
     });
   }
 
-  /** All partitions whose records may not be lost, as the newest of the images has them. */
+  /** Whether the latest metadata image has a full ISR for every partition that must not lose records. */
   get isInSync(): boolean {
     this.#readImage();
     return this.#isInSync;
   }
 
-  /** Of the newest of the images. */
+  /** The partitions in the latest metadata image. */
   get partitions(): readonly ExistingPartition[] {
     this.#readImage();
     return this.#partitions;
@@ -241,7 +242,7 @@ export class Watch {
       partitions.every(({ topic, state }) => topic === LOSSY_TOPIC || state.isr.length === state.replicas.length);
   }
 
-  /** A line for each partition. */
+  /** Describes the state of each partition. */
   get states(): string {
     return this.partitions
       .map(({ log, state: { leader, leaderEpoch, replicas, isr, elr, lastKnownElr } }) => {
@@ -259,7 +260,7 @@ export class Watch {
     return newest;
   }
 
-  /** After the end, when everything that there is was read. Throws a Violation. */
+  /** Must be called at the end, after all logs have been read. Throws a Violation. */
   checkHistory(): void {
     const { partitions } = this;
     checkNothingLost(this.#history, partitions);
@@ -298,7 +299,7 @@ export class Watch {
     for (; this.#commitCount < commits.length; this.#commitCount++) {
       const { group, partition, offset } = commits[this.#commitCount]!;
       if (this.#offsets.get(`${group}/${partition}`)?.has(offset) === true) continue;
-      throw new Violation(`group ${group} was told that ${offset} is committed for ${partition}, which is not so`);
+      throw new Violation(`group ${group} has an acknowledged offset ${offset} for ${partition} that is not committed`);
     }
   }
 
@@ -306,7 +307,7 @@ export class Watch {
     const { acknowledged } = this.#history;
     for (; this.#acknowledgedCount < acknowledged.length; this.#acknowledgedCount++) {
       const { log, offset, value } = acknowledged[this.#acknowledgedCount]!;
-      // Its replicas, which can be looked at while they have it, may be gone with the topic.
+      // Batches of this topic are not tracked, because it may lose them.
       if (isLossy(log)) continue;
       const found = this.#logs.valueAt(log, offset);
       if (found !== value) {
