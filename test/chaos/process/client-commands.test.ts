@@ -26,7 +26,7 @@ test('a failure sets the exit code of the process', async () => {
 /** The `script` command of util-linux runs a program on a pseudo-terminal. */
 const hasScript = spawnSync('script', ['--version']).status === 0;
 
-test.runIf(hasScript)('a terminal gets an escaped record', async () => {
+test.runIf(hasScript)('consume escapes control characters on a terminal', async () => {
   await broker.produce('hostile', [{ value: '\x1b[2Jred' }]);
   const command = `${OTTLA}; ottla consume hostile --until-end`;
   const { stdout } = await run('script', ['-qec', command, '/dev/null'], { env });

@@ -1,5 +1,5 @@
-// What a cluster of real processes refuses, with a sentence that says what to do: ports that are taken, a directory in use, of another
-// node or of another cluster, a node id that somebody has already, a cluster id that is wrong.
+// A cluster of real processes must refuse these mistakes with a message that says what to do: a port or directory in use, a directory of
+// another node or cluster, a duplicate node id, and a wrong cluster id.
 
 import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ function keptCluster(): KeptCluster {
   return JSON.parse(readFileSync(join(dataDir, 'cluster.json'), 'utf8')) as KeptCluster;
 }
 
-/** A broker by itself that would join, by a properties file. */
+/** Writes the properties file of a separate broker that tries to join the cluster. */
 async function propertiesOf(nodeId: number, registrationTimeoutMs: number): Promise<string> {
   const path = join(folder.path, `broker-${nodeId}.properties`);
   writeFileSync(
@@ -42,7 +42,7 @@ log.dirs=${join(folder.path, `broker-${nodeId}`)}
   return path;
 }
 
-describe('ottla --brokers 3 says what is wrong', () => {
+describe('ottla --brokers 3 reports', () => {
   beforeAll(async () => {
     cluster = await ProcessCluster.start(dataDir, 3);
   });
@@ -55,7 +55,7 @@ describe('ottla --brokers 3 says what is wrong', () => {
   const refused = (from: string, to: string) =>
     refusalOf(cluster.commandLine.map((argument) => (argument === from ? to : argument)));
 
-  test('with a port that is taken, and with a directory in use', async () => {
+  test('a port or a directory that is in use', async () => {
     const other = await refused(dataDir, join(folder.path, 'elsewhere'));
     expect(other).toMatchObject({ exitCode: 1 });
     expect(other.output).toMatch(/Broker \d did not start: Cannot listen on port \d+ .*already in use/);
@@ -65,8 +65,8 @@ describe('ottla --brokers 3 says what is wrong', () => {
     expect((await refusalOf(['--port', '0', '--data-dir', dataDir])).output).toContain('holds a cluster');
   });
 
-  test('with a node id that another broker has', async () => {
-    // The active controller's own id would be noticed in the quorum already.
+  test('a duplicate node id', async () => {
+    // The quorum would already reject the active controller's id, so use another one.
     const nodeId = ((await cluster.controllerId()) % 3) + 1;
     const env = { ...process.env, CLUSTER_ID: keptCluster().clusterId };
     const twin = startProcess(process.execPath, [ottlaMainPath(), await propertiesOf(nodeId, 600_000)], { env });
@@ -75,7 +75,7 @@ describe('ottla --brokers 3 says what is wrong', () => {
     expect(twin.output()).not.toContain('"msg":"serving"');
   });
 
-  test('with the id of another cluster', async () => {
+  test('the id of another cluster', async () => {
     const env = { ...process.env, CLUSTER_ID: OTHER_CLUSTER_ID };
     const stranger = await refusalOf([await propertiesOf(4, 5000)], env);
     expect(stranger.exitCode).toBe(1);
@@ -84,7 +84,7 @@ describe('ottla --brokers 3 says what is wrong', () => {
     );
   });
 
-  test('with arguments that do not go together', async () => {
+  test('conflicting arguments', async () => {
     expect(await cluster.stop()).toBe(0);
     const start = cluster.commandLine;
     expect((await refused('3', '2')).output).toContain('holds a cluster of 3 brokers, not 2');
@@ -95,7 +95,7 @@ describe('ottla --brokers 3 says what is wrong', () => {
     expect((await refusalOf([...start, '--no-format'])).output).toContain('--no-format cannot be used with --brokers');
   });
 
-  test('with the directory of another node, and of another cluster', async () => {
+  test('a directory of another node or cluster, and a corrupt cluster.json', async () => {
     await cluster.stop();
     const [own, kept] = [join(dataDir, 'broker-1'), join(dataDir, 'kept')];
     renameSync(own, kept);

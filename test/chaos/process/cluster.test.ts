@@ -1,7 +1,7 @@
-// Three brokers by `ottla --brokers 3`, and what may happen to them while producers write without pause with acks=all and idempotence:
-// kill -9, a stop for longer than a session, an empty disk, a leader that comes back with records that nobody else has, all at once.
-// Clients recover by themselves, every acknowledged record is there, at the offset that was acknowledged, once; the replicas are the same
-// to the byte. CLUSTER_ROUNDS sets the number of rounds, and a shard runs ten.
+// Injects faults into `ottla --brokers 3` while idempotent producers write continuously with acks=all: kill -9 of one or all brokers, a
+// pause longer than the session timeout, an empty disk, and a leader that returns with unreplicated records. Clients must recover unaided,
+// every acknowledged record must be stored once at its acknowledged offset, and the replicas must be byte-identical. CLUSTER_ROUNDS sets
+// the number of rounds, and a shard runs ten.
 
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,14 +25,14 @@ import { until } from '../../support/until.ts';
 const java = await prepareJava();
 const python = await preparePython();
 const rounds = Number(process.env['CLUSTER_ROUNDS'] ?? 1);
-/** For a machine that has much else to do; nothing waits for it to pass. */
+/** The timeout is generous for busy machines. A passing test never waits for it to expire. */
 const PATIENCE_MS = 300_000;
 const NODE_IDS = [1, 2, 3];
-/** What each producer must be able to write after (or while) something has happened. */
+/** How many records each producer must write during or after a fault. */
 const PROGRESS = 20;
 
 const PARTITION_NUMBERS = Array.from({ length: PARTITIONS }, (_, partition) => partition);
-/** Who writes to the last one does so with acks=1. */
+/** The last topic is written with acks=1. */
 const topics = ['js', 'java', 'transactions', 'librdkafka', 'alone'];
 const folder = temporaryFolder('cluster');
 const dataDir = join(folder.path, 'data');
@@ -45,7 +45,7 @@ function described({ topic, partitionIndex, leaderId, isrNodes }: PartitionView)
   return `${topic}-${partitionIndex} leader ${leaderId} isr [${isrNodes}]`;
 }
 
-/** Each producer gets on. */
+/** Waits until every producer has made progress. */
 async function advance(): Promise<void> {
   const before = loads.map(({ acknowledged }) => acknowledged.length);
   const progress = (index: number): number => loads[index]!.acknowledged.length - before[index]!;
@@ -57,19 +57,19 @@ async function advance(): Promise<void> {
   if (stuck.length === 0) return;
   throw new Error(
     [
-      `the producer of ${stuck.map(({ topic }) => topic).join(', ')} does not get on. Acknowledged meanwhile:`,
+      `the producer of ${stuck.map(({ topic }) => topic).join(', ')} makes no progress. Acknowledged meanwhile:`,
       loads.map(({ topic }, index) => `${topic} ${progress(index)}`).join(', '),
       ...(await cluster.partitionsByBroker(topics)).map(
         (partitions, index) =>
-          `broker ${NODE_IDS[index]} knows: ${partitions?.map(described).join(', ') ?? 'no answer'}`,
+          `broker ${NODE_IDS[index]} knows: ${partitions?.map(described).join(', ') ?? 'no response'}`,
       ),
-      ...stuck.map(({ topic, said }) => `--- what the producer of ${topic} says:\n${said()}`),
-      `--- what the cluster says:\n${cluster.output().slice(-6000)}`,
+      ...stuck.map(({ topic, said }) => `--- output of the producer of ${topic}:\n${said()}`),
+      `--- output of the cluster:\n${cluster.output().slice(-6000)}`,
     ].join('\n'),
   );
 }
 
-/** All producers get on, all brokers serve, and all replicas are in sync. */
+/** Waits until all producers make progress, all brokers are serving, and all replicas are in sync. */
 async function recovered(): Promise<void> {
   await advance();
   await inSync();
@@ -78,20 +78,20 @@ async function recovered(): Promise<void> {
 async function inSync(): Promise<void> {
   await until(async () => {
     if (!cluster.allServe) return false;
-    // One that was stopped knows for a moment only what was before, and may take itself for a leader.
+    // A broker that was paused briefly has stale metadata, and may still consider itself a leader.
     const [first, ...others] = await cluster.partitionsByBroker(topics);
     if (!others.every((other) => isDeepStrictEqual(other, first))) return false;
     return first?.every(({ isrNodes }) => isrNodes.length === NODE_IDS.length) === true;
   });
 }
 
-/** A broker to which all clients have something to say. */
+/** Returns a partition leader, which all clients send requests to. */
 async function aLeader(): Promise<number> {
   const [partition] = await cluster.partitionsOf(['java']);
   return partition!.leaderId;
 }
 
-/** The files with a partition's records, as a broker has them. */
+/** Returns the paths of a partition's segment files on one broker. */
 function segmentsOf(nodeId: number, topic: string, partition: number): string[] {
   const path = join(dataDir, `broker-${nodeId}`, `${topic}-${partition}`);
   const names = readdirSync(path).filter((name) => name.endsWith('.log'));
@@ -109,7 +109,7 @@ const faults: Record<string, () => Promise<void>> = {
     await recovered();
   },
 
-  async 'a leader that is stopped for longer than its session, and goes on'() {
+  async 'a leader that is paused for longer than its session timeout'() {
     const stopped = await aLeader();
     cluster.signal(stopped, 'SIGSTOP');
     await until(async () => (await cluster.partitionsOf(topics)).every(({ leaderId }) => leaderId !== stopped));
@@ -118,7 +118,7 @@ const faults: Record<string, () => Promise<void>> = {
     await recovered();
   },
 
-  async 'a leader that comes back with records that nobody else has'() {
+  async 'a leader that restarts with unreplicated records'() {
     const [partition] = await cluster.partitionsOf(['alone']);
     const leader = partition!.leaderId;
     const others = NODE_IDS.filter((nodeId) => nodeId !== leader);
@@ -129,7 +129,7 @@ const faults: Record<string, () => Promise<void>> = {
     const cuts = () => cluster.output().split('truncated a replica to match its leader').length;
     const before = cuts();
     for (const other of others) cluster.signal(other, 'SIGSTOP');
-    // The others have asked for the first, and get it when they go on.
+    // The followers' pending fetches get the first record, which they read when they resume.
     for (let count = 0; count < 5; count++) await write();
     const back = cluster.kill(leader);
     for (const other of others) cluster.signal(other, 'SIGCONT');
@@ -138,14 +138,14 @@ const faults: Record<string, () => Promise<void>> = {
     expect(cuts()).toBeGreaterThan(before);
   },
 
-  async 'kill -9 of each in turn'() {
+  async 'kill -9 of each broker, one by one'() {
     for (const nodeId of NODE_IDS) {
       await cluster.kill(nodeId);
       await recovered();
     }
   },
 
-  async 'a broker that comes back with an empty disk'() {
+  async 'a broker that restarts with an empty disk'() {
     const nodeId = await aLeader();
     cluster.signal(nodeId, 'SIGSTOP');
     renameSync(join(dataDir, `broker-${nodeId}`), join(folder.path, `lost-${lostCount++}`));
@@ -153,7 +153,7 @@ const faults: Record<string, () => Promise<void>> = {
     await recovered();
   },
 
-  async 'kill -9 of all at once'() {
+  async 'kill -9 of all brokers at once'() {
     await cluster.kill(...NODE_IDS);
     await recovered();
   },
@@ -183,21 +183,21 @@ describe('ottla --brokers 3 under load', { timeout: PATIENCE_MS }, () => {
     folder.remove();
   }, PATIENCE_MS);
 
-  test.skipIf(java.kind === 'missing')(suiteTitle('Java takes part', java), () => {
+  test.skipIf(java.kind === 'missing')(suiteTitle('the load includes Java producers', java), () => {
     expect(loads.map(({ topic }) => topic)).toEqual(expect.arrayContaining(['java', 'transactions']));
   });
 
-  test.skipIf(python.kind === 'missing')(suiteTitle('librdkafka takes part', python), () => {
+  test.skipIf(python.kind === 'missing')(suiteTitle('the load includes librdkafka producers', python), () => {
     expect(loads.map(({ topic }) => topic)).toContain('librdkafka');
   });
 
   for (let round = 1; round <= rounds; round++) {
-    test.each(Object.entries(faults))(`producers get over it: %s (round ${round})`, async (_, happens) => {
+    test.each(Object.entries(faults))(`producers recover from %s (round ${round})`, async (_, happens) => {
       await happens();
     });
   }
 
-  test('what was acknowledged is there, nothing is there twice, and all replicas are the same', async () => {
+  test('every acknowledged record is stored exactly once, and all replicas are identical', async () => {
     for (const load of loads) {
       await load.stop();
       await expectAllOnce(kafka, load);
@@ -210,7 +210,7 @@ describe('ottla --brokers 3 under load', { timeout: PATIENCE_MS }, () => {
           Buffer.concat(segmentsOf(nodeId, topic, partition).map((path) => readFileSync(path))),
         );
         for (const other of others) expect(other.equals(first!), `${topic}-${partition}`).toBe(true);
-        // Where nobody but its leader had them, all records with acks=1 are gone.
+        // The acks=1 topic may be empty, because records that only the leader had are lost.
         if (topic !== 'alone') expect(first!.length).toBeGreaterThan(0);
       }
     }

@@ -1,4 +1,4 @@
-// The compaction thread of the build: a broker on a real disk compacts in a worker while it is asked, stopped, and loses the topic.
+// Tests the built compaction thread on a real disk, while the broker serves requests, stops, or deletes the topic.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -53,7 +53,7 @@ class Client {
     return this.ask('CreateTopics', 6, { topics: [topic], timeoutMs: WAIT_MS });
   }
 
-  /** Every key once, in one batch. */
+  /** Writes every key once, in one batch. */
   async writeRound(topic: string, round: number): Promise<void> {
     const records = buildBatch({
       nowMs: Date.now(),
@@ -67,7 +67,7 @@ class Client {
     expect(JSON.stringify(answer)).toContain('"errorCode":0');
   }
 
-  /** Offsets, and the last value of each key. */
+  /** Returns all offsets and the last value of each key. */
   async readAll(topic: string, endOffset: number): Promise<{ offsets: number[]; last: Map<string, string> }> {
     const offsets: number[] = [];
     const last = new Map<string, string>();
@@ -77,7 +77,7 @@ class Client {
         ...{ maxWaitMs: 100, minBytes: 1, sessionId: 0, sessionEpoch: -1 },
         topics: [{ topic, partitions: [partition] }],
       });
-      // As the schema says.
+      // The cast follows the response schema.
       const [response] = answer['responses'] as { partitions: { records: Buffer; errorCode: number }[] }[];
       const { records, errorCode } = response!.partitions[0]!;
       expect(errorCode).toBe(0);
@@ -101,7 +101,7 @@ function cleanedTo(dataPath: string, topic: string): number {
 }
 
 describe('the compaction thread', () => {
-  test('compacts while the broker is asked, and again after a restart', { timeout: 4 * WAIT_MS }, async () => {
+  test('compacts while the broker serves requests, and again after a restart', { timeout: 4 * WAIT_MS }, async () => {
     broker = await startOttla({ properties: { 'log.cleaner.backoff.ms': '50' } });
     let client = await Client.open(broker);
     await client.create('t');
@@ -129,14 +129,14 @@ describe('the compaction thread', () => {
     client.close();
   });
 
-  test('is ended when its topic is deleted or the broker stops, and leaves nothing', {
+  test('stops when its topic is deleted or the broker stops, and leaves no temporary files', {
     timeout: 4 * WAIT_MS,
   }, async () => {
-    // So slow that it is always in the middle.
+    // The throttle is so low that a compaction is always in progress.
     const properties = {
       'log.cleaner.backoff.ms': '50',
       'log.cleaner.io.max.bytes.per.second': '200000',
-      // A topic's own delay ends with the topic.
+      // The topic's file.delete.delay.ms no longer applies once the topic is deleted.
       'log.segment.delete.delay.ms': '0',
     };
     broker = await startOttla({ properties });
@@ -159,7 +159,7 @@ describe('the compaction thread', () => {
     const again = await Client.open(broker);
     const { offsets } = await again.readAll('kept', 30 * KEYS);
     expect(offsets).toEqual(Array.from({ length: 30 * KEYS }, (_, offset) => offset));
-    // It begins anew, slower than anyone would wait for, until it may go faster.
+    // Compaction restarts, throttled too hard to finish in time until the limit is raised.
     for (const limit of ['1000', '1000000000']) {
       const configs = [{ name: 'log.cleaner.io.max.bytes.per.second', configOperation: 0, value: limit }];
       const resources = [{ resourceType: 4, resourceName: '', configs }];

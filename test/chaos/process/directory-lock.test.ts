@@ -1,4 +1,4 @@
-// Real processes on one data directory. A PID namespace of its own stands for a container.
+// Runs real processes on one data directory. A separate PID namespace stands in for a container.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -61,18 +61,18 @@ describe.runIf(hasNamespaces)('two containers on one volume', () => {
     expect(second.output()).toMatch(/is already running.*another container/);
   });
 
-  test('that start at once on a stale lock leave one broker running', async () => {
+  test('leave one broker running when they race for a stale lock', async () => {
     await (await start(CONTAINER, folder.path)).stop('SIGKILL');
     const rivals = await Promise.all([1, 2, 3].map(() => start(CONTAINER, folder.path)));
     expect(rivals.filter(({ serves }) => serves)).toHaveLength(1);
   });
 });
 
-describe.runIf(process.platform === 'linux')('the lock of a broker', () => {
+describe.runIf(process.platform === 'linux')('the directory lock', () => {
   const holderOf = (dataDir: string) => JSON.parse(readFileSync(join(dataDir, '.lock'), 'utf8'));
   const statusOf = (pid: number) => readFileSync(`/proc/${pid}/status`, 'latin1');
 
-  test('that was killed but not reaped yet is taken over', async () => {
+  test('is taken over from a broker that was killed but not yet reaped', async () => {
     // The shell becomes `sleep`, which never waits for its child.
     await start(['sh', '-c', '"$@" & exec sleep 120 >/dev/null 2>&1', 'sh'], folder.path);
     const { pid } = holderOf(folder.path);
@@ -82,13 +82,13 @@ describe.runIf(process.platform === 'linux')('the lock of a broker', () => {
     expect(next.serves, next.output()).toBe(true);
   });
 
-  test('that is suspended still holds, and the refusal names its process', async () => {
+  test('stays with a suspended broker, and the error names its process', async () => {
     const first = await start([], folder.path);
     process.kill(first.pid, 'SIGSTOP');
     expect((await start([], folder.path)).output()).toContain(`is in use by Ottla (process ${first.pid})`);
   });
 
-  test('has the process id and start time by which the first release recognises a live holder', async () => {
+  test('has the process id and start time that the first release uses to detect a live holder', async () => {
     const { pid } = await start([], folder.path);
     const bootId = readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
     const startTicks = readFileSync(`/proc/${pid}/stat`, 'latin1').split(') ')[1]!.split(' ')[19];

@@ -1,4 +1,4 @@
-// The built CLI, started with the configurations that people already have. test/unit/config/drop-in.test.ts has the finer cases.
+// Starts the built CLI with the configurations that people already have. test/unit/config/drop-in.test.ts has the detailed cases.
 import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -34,7 +34,7 @@ async function request(port: number, message: Parameters<RawConnection['send']>[
   }
 }
 
-/** A port mapping. Returns the number of connections that it has forwarded so far. */
+/** Forwards a port. Returns a function that counts the connections forwarded so far. */
 async function mapPort({ outer, inner }: { outer: number; inner: number }): Promise<() => number> {
   const sockets: Socket[] = [];
   const server = createServer({ noDelay: true }, (client) => {
@@ -52,7 +52,7 @@ async function mapPort({ outer, inner }: { outer: number; inner: number }): Prom
 }
 
 describe('a ZooKeeper-era configuration', () => {
-  test('in a file starts as its broker id, and keeps records and offsets over kill -9', async () => {
+  test('in a file starts with its broker id, and keeps records and offsets across kill -9', async () => {
     const [project, port] = [new UserProject(), await freePort()];
     const file = project.write('server.properties', 'broker.id=0\nlog.dirs=data\nzookeeper.connect=localhost:2181\n');
     const first = await project.start([file, '--port', `${port}`]);
@@ -68,7 +68,7 @@ describe('a ZooKeeper-era configuration', () => {
     ]);
   });
 
-  test('in variables listens on every advertised port', async () => {
+  test('in environment variables listens on every advertised port', async () => {
     const [project, a, b] = [new UserProject(), await freePort(), await freePort()];
     await project.start([], {
       KAFKA_BROKER_ID: '1',
@@ -81,7 +81,7 @@ describe('a ZooKeeper-era configuration', () => {
     await expectRoundTrip(b);
   });
 
-  test('of one broker among three accepts acks=all and transactions', async () => {
+  test('for one of three brokers accepts acks=all and transactions', async () => {
     const [project, port] = [new UserProject(), await freePort()];
     const names = ['default', 'offsets.topic', 'transaction.state.log'].map((name) => `${name}.replication.factor=3\n`);
     const text = `broker.id=2\nport=${port}\nzookeeper.connect=zk:2181\nmin.insync.replicas=2\n${names.join('')}`;
@@ -124,8 +124,8 @@ describe('a partial configuration', () => {
   });
 });
 
-describe("the images' variables", () => {
-  test("in Bitnami's spelling stop the start if they ask for security", async () => {
+describe('Docker image variables', () => {
+  test("with Bitnami's names fail the start if they request security that cannot be provided", async () => {
     const project = new UserProject();
     const output = await project.refusal(['--port', '0'], {
       KAFKA_CFG_LISTENERS: `SASL_PLAINTEXT://127.0.0.1:${await freePort()}`,
@@ -136,7 +136,7 @@ describe("the images' variables", () => {
     expect(readdirSync(project.path)).toEqual([]);
   });
 
-  test("in Bitnami's spelling describe a KRaft node with one replica for internal topics", async () => {
+  test("with Bitnami's names configure a KRaft node with one replica for internal topics", async () => {
     const [project, port, controllerPort] = [new UserProject(), await freePort(), await freePort()];
     await project.start(['--port', `${port}`], {
       KAFKA_CFG_NODE_ID: '5',
@@ -178,8 +178,8 @@ describe("the images' variables", () => {
   });
 });
 
-describe('a KRaft file', () => {
-  test('with three replicas for offsets gets the line to add, at start and at first use', async () => {
+describe('a KRaft properties file', () => {
+  test('with three replicas for offsets logs the setting to add, at startup and at first use', async () => {
     const [project, port] = [new UserProject(), await freePort()];
     const broker = await project.start([project.write('server.properties', kraftFile(port, await freePort()))]);
     const warnings = () => broker.output().split('offsets.topic.replication.factor=1').length - 1;
@@ -235,7 +235,7 @@ describe('directories', () => {
     ['"data"', 'quotes would be part of the name'],
     ['data # comment', 'a comment cannot follow a value'],
     ['C:\\tmp\\new', 'a backslash starts an escape'],
-  ])('log.dirs=%s is refused with the cause', async (path, cause) => {
+  ])('log.dirs=%s is refused with the reason', async (path, cause) => {
     const project = new UserProject();
     const output = await project.refusal([project.write('my.properties', `log.dirs=${path}`), '--port', '0']);
     expect(output).toContain('my.properties line 1');
@@ -243,7 +243,7 @@ describe('directories', () => {
     expect(readdirSync(project.path)).toEqual(['my.properties']);
   });
 
-  test('a formatted directory with such a name stays in use', async () => {
+  test('an already formatted directory with a suspicious name stays in use', async () => {
     const [project, port] = [new UserProject(), await freePort()];
     await (await project.start(['--data-dir', 'data # comment', '--port', '0'])).stop();
     await project.start([project.write('my.properties', 'log.dirs=data # comment'), '--port', `${port}`]);
@@ -252,8 +252,8 @@ describe('directories', () => {
   });
 });
 
-describe('mistakes', () => {
-  test("a vendor's metric reporter and misspelled names are warnings", async () => {
+describe('configuration mistakes', () => {
+  test("a vendor's metric reporter and misspelled names only cause warnings", async () => {
     const [project, port] = [new UserProject(), await freePort()];
     const file = project.write('my.properties', 'metric.reporters=com.example.Reporter\nretention.ms=60000');
     const broker = await project.start([file, '--override', 'num.partition=3', '--port', `${port}`]);
@@ -263,7 +263,7 @@ describe('mistakes', () => {
     expect(broker.output()).toContain('did you mean log.retention.ms?');
   });
 
-  test('a listener without a protocol is refused with what to write', async () => {
+  test('a listener without a protocol is refused with the missing prefix', async () => {
     const output = await new UserProject().refusal([
       '--port',
       '0',
@@ -303,7 +303,7 @@ describe('--advertise', () => {
   });
 });
 
-test('--brokers 2 takes a variable, KAFKA_CREATE_TOPICS and --log-level', async () => {
+test('--brokers 2 applies KAFKA_ settings, KAFKA_CREATE_TOPICS and --log-level', async () => {
   const [project, port] = [new UserProject(), await freePortRow(2)];
   const cluster = await project.start(['--brokers', '2', '--port', `${port}`, '--log-level', 'warn'], {
     KAFKA_NUM_PARTITIONS: '4',

@@ -1,4 +1,4 @@
-// The resident memory of a real ephemeral broker, and what it does when the kernel would refuse more.
+// Checks the resident memory of a real ephemeral broker, and its behaviour near the kernel's memory limit.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
@@ -10,7 +10,7 @@ const hasPrlimit = spawnSync('prlimit', ['--version']).status === 0;
 const patiently = { timeout: 60_000, interval: 50 };
 
 test.runIf(hasPrlimit)(
-  'an ephemeral broker under a memory limit refuses producers, lives, and frees memory',
+  'an ephemeral broker at its memory limit rejects writes, keeps running, and frees memory',
   async () => {
     const flags = ['--ephemeral', '--port', '0', '--topic', 'bounded:1:1:retention.bytes=10000000', '--topic', 'all:1'];
     const broker = startProcess('prlimit', ['--data=900000000', process.execPath, ottlaMainPath(), ...flags]);

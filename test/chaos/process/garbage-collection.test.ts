@@ -1,4 +1,4 @@
-// That the V8 of this Node still does what src/cli/garbage-collection.ts counts on. Collections are counted, not timed.
+// Checks that this Node's V8 still behaves as src/cli/garbage-collection.ts assumes. Collections are counted, not timed.
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -11,7 +11,7 @@ import { repositoryPath, runOrThrow } from '../../support/processes.ts';
 
 const moduleUrl = pathToFileURL(join(repositoryPath, 'dist/src/cli/garbage-collection.js'));
 
-/** In what `--trace-gc` prints, but for those that `gc()` asked for. */
+/** Counts the full collections in `--trace-gc` output, except those forced by `gc()`. */
 const fullCollections = (printed: string): number =>
   printed.split('\n').filter((line) => line.includes('Mark-Compact') && !line.includes('testing')).length;
 
@@ -48,8 +48,10 @@ test('ottla.gc.tuning.enable=false sets no V8 flag', { timeout: 120_000 }, async
   expect(await outputUnderLoad(2000, { 'ottla.gc.tuning.enable': 'false' })).not.toContain('V8 flag');
 });
 
-test('objects that grow old and die do not fill the room that is meant for buffers', { timeout: 60_000 }, async () => {
-  // Ten megabytes that stay, as a broker has them, and 32 that come and go.
+test('old-generation garbage is collected before it fills the headroom meant for buffers', {
+  timeout: 60_000,
+}, async () => {
+  // The program retains 10 MB, as a broker does, and allocates 32 MB of garbage.
   const program = `
     import { setImmediate } from 'node:timers/promises';
     import { tuneGarbageCollection } from '${moduleUrl}';
@@ -60,14 +62,14 @@ test('objects that grow old and die do not fill the room that is meant for buffe
       kept[turn % 400] = new Array(1000);
       await setImmediate();
     }`;
-  // Without helpers, whose share of the cores is by chance.
+  // GC helper threads are disabled, because their share of the CPU varies from run to run.
   const flags = ['--trace-gc', '--expose-gc', '--single-threaded-gc', '--max-semi-space-size=1'];
   const printed = await runOrThrow(process.execPath, [...flags, '--input-type=module', '--eval', program]);
   expect(fullCollections(printed)).toBeGreaterThan(0);
 });
 
-test('the code cache that a process leaves at its end fits the next one', { timeout: 60_000 }, async () => {
-  // The listener is there first, as that of scripts/load.cjs.
+test('the code cache that a process writes at exit is valid for the next process', { timeout: 60_000 }, async () => {
+  // The exit listener is registered first, like the one in scripts/load.cjs.
   const program = `
     import { setImmediate } from 'node:timers/promises';
     import { cachedDataVersionTag } from 'node:v8';

@@ -1,10 +1,10 @@
-// kill -9 under load: idempotent producers with acks=all write without pause while the broker is killed and started again. One topic keeps
-// everything, the other one is rolled and compacted all the time. Afterwards every acknowledged record is there, at the offset that was
-// acknowledged, once, and each producer's records are in order; of the compacted topic, the last one of each key, and nothing that nobody
-// wrote. KILL_ROUNDS sets the number of rounds, and a shard runs fifty.
+// Idempotent producers write continuously with acks=all while the broker is killed with kill -9 and restarted. One topic keeps everything,
+// and the other is constantly rolled and compacted. Afterwards every acknowledged record must be stored once at its acknowledged offset, in
+// each producer's order. The compacted topic must hold the last record of each key, and no record that was not produced. KILL_ROUNDS sets
+// the number of rounds, and a shard runs fifty.
 //
-// The producers are franz-go's: they keep their sequence numbers across the broker's restarts, so a record that was written but whose
-// acknowledgement was lost comes again, and only the broker's memory of the producer keeps it from being there twice.
+// The producers use franz-go, which keeps its sequence numbers across broker restarts. A record whose acknowledgement was lost is therefore
+// resent, and only the broker's producer state prevents a duplicate.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -43,7 +43,7 @@ class Load {
     });
   }
 
-  /** Waits for `count` more acknowledgements: the producers work again. */
+  /** Waits for `count` more acknowledgements, which shows that the producers have recovered. */
   async advance(count: number): Promise<void> {
     const target = this.acknowledged.length + count;
     let ended = false;
@@ -81,7 +81,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('kill -9', toolchain), 
       await runOrThrow(program, ['create', bootstrap, 'killed', String(partitions)]);
       await runOrThrow(program, [
         ...['create', bootstrap, 'compacted', String(compacted.partitions), 'cleanup.policy=compact', 'segment.ms=300'],
-        // So small that compaction leaves nothing of many a segment.
+        // Segments are so small that compaction empties many of them.
         ...['internal.segment.bytes=5000', 'min.cleanable.dirty.ratio=0.01', 'file.delete.delay.ms=200'],
       ]);
       const load = new Load(program, [bootstrap, 'killed', String(producers), String(partitions)]);
@@ -90,7 +90,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('kill -9', toolchain), 
       loads.push(load, keyed);
       for (let round = 0; round < rounds; round++) {
         await Promise.all([load.advance(200), keyed.advance(200)]);
-        // Not always in the same moment of the load.
+        // Vary the moment of the kill.
         await sleep(random.nextInt(600));
         await broker.kill();
         const known = [...keyed.acknowledged];
@@ -119,7 +119,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('kill -9', toolchain), 
   );
 });
 
-/** By `topic-partition`. */
+/** The result is keyed by `topic-partition`. */
 async function endOffsets(program: string, bootstrap: string, topic: string): Promise<Record<string, number>> {
   const listing = await runOrThrow(program, ['list', bootstrap, topic]);
   return (JSON.parse(listing) as { end: Record<string, number> }).end;
@@ -163,9 +163,9 @@ function verify(acknowledged: readonly Acknowledged[], stored: readonly StoredRe
   );
   expect(
     lost.slice(0, 5),
-    `${lost.length} of ${acknowledged.length} acknowledged records are not where they were`,
+    `${lost.length} of ${acknowledged.length} acknowledged records are not at their offsets`,
   ).toEqual([]);
-  // The producers ended in peace, so everything was acknowledged.
+  // The producers exited cleanly, so every record was acknowledged.
   expect(stored.length).toBe(acknowledged.length);
 
   for (let partition = 0; partition < partitions; partition++) {

@@ -1,12 +1,12 @@
-// Three controllers as real processes, formatted by `ottla format`: one leads, is killed with kill -9, another takes over; the killed one
-// comes back and catches up. A controller of another cluster, and a directory of another node, are refused with a sentence.
+// Runs controllers as real processes, formatted by `ottla format`. When the leader is killed with kill -9, another takes over, and the
+// killed one restarts and catches up. A controller of another cluster, or with a duplicate node id, is refused with an explanation.
 
 import { readdirSync } from 'node:fs';
 import { afterEach, describe, expect, test } from 'vitest';
 import { ControllerQuorum } from '../../support/clusters/controllers.ts';
 import { freePort } from '../../support/processes.ts';
 
-/** A leader that a busy machine halts for a moment stays one. */
+/** Keeps a leader in place when a busy machine stalls it briefly. */
 const NO_CHANCE_ELECTION = { 'controller.quorum.fetch.timeout.ms': '5000' };
 
 describe('a quorum of three controllers', () => {
@@ -17,7 +17,7 @@ describe('a quorum of three controllers', () => {
     quorum = null;
   });
 
-  test('goes on when the active one is killed, and takes it back', async () => {
+  test('elects a new leader when the active controller is killed, and lets the old one rejoin', async () => {
     quorum = await ControllerQuorum.start(['ottla', 'ottla', 'ottla'], null, NO_CHANCE_ELECTION);
     const { agrees } = quorum;
     const all = agrees.bind(quorum);
@@ -29,7 +29,7 @@ describe('a quorum of three controllers', () => {
       const killed = leader;
       ({ leader, quorum: state } = await quorum.until((seen) => seen.leaderEpoch > leaderEpoch));
       expect(leader).not.toBe(killed);
-      // Its own LeaderChange record and more, committed by the two that are left.
+      // The two remaining voters commit at least the new leader's LeaderChange record.
       ({ leader, quorum: state } = await quorum.until((seen) => seen.highWatermark > highWatermark));
       await killed.start();
       ({ leader, quorum: state } = await quorum.until(all));
@@ -37,7 +37,7 @@ describe('a quorum of three controllers', () => {
     }
   });
 
-  test('a clean stop of the active one hands over at once', async () => {
+  test('elects a new leader after a clean stop of the active controller', async () => {
     quorum = await ControllerQuorum.start(['ottla', 'ottla', 'ottla']);
     const first = await quorum.until(quorum.agrees.bind(quorum));
     await first.leader.stop('SIGTERM');
@@ -45,7 +45,7 @@ describe('a quorum of three controllers', () => {
     expect(second.leader).not.toBe(first.leader);
   });
 
-  test('a controller joins by itself where it is told to, by a snapshot where the log is cut', async () => {
+  test('adds a controller with auto-join, which fetches a snapshot because the log start was deleted', async () => {
     const snapshots = { 'metadata.log.max.record.bytes.between.snapshots': '1', 'metadata.max.retention.bytes': '100' };
     quorum = await ControllerQuorum.start(['ottla'], null, snapshots);
     const [first] = quorum.controllers;
@@ -60,7 +60,7 @@ describe('a quorum of three controllers', () => {
     );
   });
 
-  test('a controller that comes back on another port is found there', async () => {
+  test('finds a controller that restarts on another port', async () => {
     quorum = await ControllerQuorum.start(['ottla', 'ottla', 'ottla']);
     const { leader } = await quorum.until(quorum.agrees.bind(quorum));
     const mover = quorum.controllers.find((controller) => controller !== leader)!;
@@ -71,7 +71,7 @@ describe('a quorum of three controllers', () => {
     await quorum.until(quorum.agrees.bind(quorum));
   });
 
-  test('a controller of another cluster, and one with an id that is taken, are told what is wrong', async () => {
+  test('explains why it rejects a controller of another cluster or with a duplicate node id', async () => {
     quorum = await ControllerQuorum.start(['ottla']);
     await quorum.until();
     const [only] = quorum.controllers;
@@ -84,7 +84,7 @@ describe('a quorum of three controllers', () => {
     await quorum.until(({ voterIds }) => voterIds.length === 1);
   });
 
-  test('who was formatted otherwise is told why it may not come in', async () => {
+  test('explains why a formatted controller cannot be formatted again', async () => {
     quorum = await ControllerQuorum.start(['ottla']);
     await quorum.until();
     const [only] = quorum.controllers;

@@ -7,7 +7,7 @@ import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { expectRoundTrip, UserProject, type Variables, withAdmin } from '../../support/clusters/user-project.ts';
 import { freePortRow, runOrThrow } from '../../support/processes.ts';
 
-/** Clients dial `client`. */
+/** Clients connect to the `client` port. */
 interface Ports {
   readonly client: number;
   readonly internal: number;
@@ -17,7 +17,7 @@ interface Ports {
 interface Configuration {
   readonly variables?: (ports: Ports) => Variables;
   readonly file?: (ports: Ports) => readonly string[];
-  /** What the configuration leaves to its image, or needs outside a container. */
+  /** The arguments that replace the image's defaults, or that are needed outside a container. */
   readonly args?: (ports: Ports) => readonly string[];
 }
 
@@ -112,7 +112,7 @@ const SERVED: Readonly<Record<string, Served>> = {
     inTransaction: true,
   },
   // confluentinc/cp-all-in-one
-  "Confluent's server with ZooKeeper, its metrics reporter and settings of its own": {
+  "Confluent's server with ZooKeeper, its metrics reporter and vendor settings": {
     variables: ({ client, internal }) => ({
       ...ONE_REPLICA,
       KAFKA_BROKER_ID: '1',
@@ -298,7 +298,7 @@ async function prepare({ variables, file, args }: Configuration) {
   return { project, ports, args: [...files, ...(args?.(ports) ?? [])], variables: variables?.(ports) ?? {} };
 }
 
-test.each(Object.entries(SERVED))('%s serves', async (_name, configuration) => {
+test.each(Object.entries(SERVED))('%s serves clients', async (_name, configuration) => {
   const { inTransaction = false, topics = [] } = configuration;
   const { project, ports, args, variables } = await prepare(configuration);
   const broker = await project.start(args, variables);
@@ -321,12 +321,12 @@ test.each(Object.entries(SECURED))('%s serves only authenticated clients', async
 });
 
 describe("a container's name", () => {
-  test('in a listener is refused with the way out', async () => {
+  test('in a listener is refused with a suggested fix', async () => {
     const { project, variables } = await prepare({ variables: confluentKraft });
     expect(await project.refusal([], variables)).toMatch(/\(broker\): the host name is not known.*--host 127\.0\.0\.1/);
   });
 
-  test('in the controller listener of a single node gives way to loopback, whatever --host says', async () => {
+  test('in the controller listener of a single node falls back to loopback, regardless of --host', async () => {
     const { project, ports, variables } = await prepare({ variables: confluentKraft });
     const broker = await project.start(['--host', 'localhost'], variables);
     expect(broker.output()).toMatch(/listener CONTROLLER cannot be bound to broker/);
@@ -340,7 +340,7 @@ describe("a container's name", () => {
     expect(output).toMatch(/listener CONTROLLER \(broker\): the host name is not known/);
   });
 
-  test('as the only advertised address earns a warning that names --advertise', async () => {
+  test('as the only advertised address causes a warning that suggests --advertise', async () => {
     const { project, ports, variables } = await prepare({ variables: sentry });
     const broker = await project.start(['--host', '127.0.0.1'], variables);
     await expect.poll(broker.output).toContain(`--advertise localhost:${ports.client}`);

@@ -1,5 +1,5 @@
-// The recovery threads of the build: a broker with two log directories is killed, and starts on what that left with threads, without
-// them, with threads that die, and is killed while they work. Each time the same must come of it.
+// Tests the built recovery threads. A broker with two log directories is killed, then recovers with working threads, with threads that die,
+// and with another kill during recovery. The result must be the same each time.
 import { createHash } from 'node:crypto';
 import { appendFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { temporaryFolder } from '../../support/processes.ts';
 
 const WAIT_MS = 60_000;
 const TOPIC = 't';
-/** Of two logs in a directory the second one is worth a thread: 16 MiB are. */
+/** Each directory gets two logs, which together exceed the 16 MiB that justify a thread. */
 const PARTITIONS = 4;
 const BATCHES = 13;
 const BATCH_BYTES = 700_000;
@@ -26,7 +26,7 @@ afterEach(async () => {
   folder.remove();
 });
 
-/** Loaded by each thread of the broker: what becomes of those that recover. */
+/** A script that each broker thread preloads. It injects failures into the recovery threads. */
 const DEATHS = `
 const threads = require('node:worker_threads');
 const { isMainThread, Worker } = threads;
@@ -90,7 +90,7 @@ async function fill(): Promise<void> {
   }
 }
 
-/** Where the batches of a partition begin. */
+/** Returns the base offsets of a partition's batches. */
 async function offsetsOf(index: number): Promise<number[]> {
   const offsets: number[] = [];
   for (let fetchOffset = 0; ; fetchOffset = offsets.at(-1)! + 7) {
@@ -99,7 +99,7 @@ async function offsetsOf(index: number): Promise<number[]> {
       ...{ maxWaitMs: 0, minBytes: 0, sessionId: 0, sessionEpoch: -1 },
       topics: [{ topic: TOPIC, partitions: [partition] }],
     });
-    // As the schema says.
+    // The cast follows the response schema.
     const [response] = answer['responses'] as { partitions: { records: Buffer | null; errorCode: number }[] }[];
     const { records, errorCode } = response!.partitions[0]!;
     expect(errorCode).toBe(0);
@@ -108,7 +108,7 @@ async function offsetsOf(index: number): Promise<number[]> {
   }
 }
 
-/** What the broker knows of the producers, and what a clean stop then leaves of each log. */
+/** Returns the producer state, and the hashes of each log's files after a clean stop. */
 async function accountThenStop(): Promise<{ producers: Body; files: Map<string, string> }> {
   const partitionIndexes = Array.from({ length: PARTITIONS }, (_, index) => index);
   const producers = await ask('DescribeProducers', 0, { topics: [{ name: TOPIC, partitionIndexes }] });
@@ -142,7 +142,7 @@ function lines(message: string): string[] {
     .filter((line) => line.includes(message));
 }
 
-test('logs of two directories come out of a kill the same, with threads and however these end', {
+test('logs in two directories recover identically after a kill, even if recovery threads die', {
   timeout: 6 * WAIT_MS,
 }, async () => {
   const [data, crashed] = ['data', 'crashed'].map((name) => join(folder.path, name)) as [string, string];
@@ -161,7 +161,7 @@ test('logs of two directories come out of a kill the same, with threads and howe
   await fill();
   await broker.kill();
   expect(logFolders()).toHaveLength(PARTITIONS);
-  // A part of a batch behind the last one, and nothing that is known to be synced.
+  // Append a partial batch, and remove the recovery points so that nothing counts as synced.
   const [torn] = logFolders();
   const last = readdirSync(torn!).findLast((name) => name.endsWith('.log'))!;
   appendFileSync(join(torn!, last), readFileSync(join(torn!, last)).subarray(0, 1000));
@@ -184,7 +184,7 @@ test('logs of two directories come out of a kill the same, with threads and howe
   const wanted = await accountThenStop();
   expect(JSON.stringify(wanted.producers).split(`"lastSequence":${BATCHES * 7 - 1}`)).toHaveLength(PARTITIONS + 1);
 
-  // Ends in the middle of its log, which is then recovered without it.
+  // Each thread exits in the middle of its log, which is then recovered without a thread.
   await startOver('exit 6');
   expect(lines('a recovery thread failed')).toHaveLength(DIRECTORIES.length);
   expect(await accountThenStop()).toEqual(wanted);

@@ -42,7 +42,7 @@ test('a cluster restarts a killed broker, and shows no password', async () => {
   expect([status, shown, cluster.output()].join('\n')).not.toContain('hunter2');
 });
 
-test('a secret in --override is in the arguments of no process of a cluster', async () => {
+test('a secret in --override does not appear in the arguments of any cluster process', async () => {
   const [project, port] = [new UserProject(), await freePortRow(2)];
   const args = ['--ephemeral', '--brokers', '2', '--port', `${port}`, '--log-level', 'debug'];
   const cluster = await project.start([...args, '--override', 'delegation.token.secret.key=hunter2']);

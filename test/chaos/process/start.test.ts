@@ -1,11 +1,11 @@
-// What `ottla` tells somebody who has started it, and what it does before anybody asks.
+// Checks what `ottla` prints at startup, and what it does before the first request.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { startProcess } from '../../support/processes.ts';
 import { until } from '../../support/until.ts';
 
-test("an application's KAFKA_ variables do not stop the start, and one that is no setting is named", async () => {
+test("an application's KAFKA_ variables do not prevent startup, and unknown ones are logged", async () => {
   const environment = { KAFKA_CLIENT_ID: 'shop', KAFKA_COMPRESSION_TYPE: 'gzip' };
   const args = [ottlaMainPath(), '--port', '0', '--ephemeral'];
   const broker = startProcess(process.execPath, args, { env: { ...process.env, ...environment } });
@@ -17,7 +17,7 @@ test("an application's KAFKA_ variables do not stop the start, and one that is n
   }
 });
 
-test('clients that are sent to an unknown host are warned of', async () => {
+test('warns if an advertised host does not resolve', async () => {
   const advertised = 'PLAINTEXT://broker.invalid:9092';
   const args = ['--port', '0', '--ephemeral', '--override', `advertised.listeners=${advertised}`];
   const broker = startProcess(process.execPath, [ottlaMainPath(), ...args]);
@@ -29,7 +29,7 @@ test('clients that are sent to an unknown host are warned of', async () => {
   }
 });
 
-test.runIf(process.platform === 'linux')('the native CRC-32C is loaded before any record has come', async () => {
+test.runIf(process.platform === 'linux')('the native CRC-32C is loaded before the first record arrives', async () => {
   const broker = startProcess(process.execPath, [ottlaMainPath(), '--port', '0', '--ephemeral']);
   try {
     const mapped = () => readFileSync(`/proc/${broker.child.pid}/maps`, 'utf8');

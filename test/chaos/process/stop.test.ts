@@ -1,4 +1,4 @@
-// What ends a broker or a cluster in daily life: Ctrl-C, a closed terminal, a service manager. All of it is a clean stop.
+// Ctrl-C, a closed terminal and a service manager must all stop a broker or a cluster cleanly.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -35,18 +35,18 @@ async function serving(broker: RunningProcess): Promise<void> {
 describe('a clean stop', () => {
   afterAll(() => folder.remove());
 
-  test.each(SIGNALS)('of a cluster, by %s to all of its processes', async (signal) => {
+  test.each(SIGNALS)('of a cluster follows %s to all of its processes', async (signal) => {
     const dataDir = join(folder.path, `cluster-${signal}`);
     const cluster = await ProcessCluster.start(dataDir, 3, '--topic', 't:6:3');
     const processIds = NODE_IDS.map((nodeId) => cluster.processId(nodeId));
     expect(await cluster.stopGroup(signal), cluster.output()).toBe(0);
     expect(processIds.filter(isRunning)).toEqual([]);
     expect(NODE_IDS.filter((nodeId) => isCleanlyStopped(join(dataDir, `broker-${nodeId}`)))).toEqual(NODE_IDS);
-    // Each has given its partitions away while there was a controller to say it to.
+    // Each broker handed over its partitions while a controller was still running.
     expect(cluster.output()).not.toMatch(/exited; restarting it|it stops all the same/);
   });
 
-  test('of one broker of a cluster, which comes back', async () => {
+  test('of one broker in a cluster is followed by its restart', async () => {
     const cluster = await ProcessCluster.start(join(folder.path, 'one'), 3);
     for (const signal of SIGNALS) {
       const before = cluster.processId(2);
@@ -57,10 +57,10 @@ describe('a clean stop', () => {
     expect(await cluster.stop()).toBe(0);
   });
 
-  test('of brokers whose supervisor was killed; the next start waits for them', async () => {
+  test('of the brokers follows a kill of their supervisor, and the next start waits for it', async () => {
     const cluster = await ProcessCluster.start(join(folder.path, 'killed'), 3, '--topic', 't:6:3');
     const processIds = NODE_IDS.map((nodeId) => cluster.processId(nodeId));
-    // They learn of it when the next start has found them.
+    // Pause the brokers, so that they notice the kill only after the next start has found them.
     for (const processId of processIds) process.kill(processId, 'SIGSTOP');
     await cluster.stop('SIGKILL');
     const started = cluster.start();
@@ -73,7 +73,7 @@ describe('a clean stop', () => {
     expect(await cluster.stop()).toBe(0);
   });
 
-  test.each(SIGNALS)('of a broker by itself, by %s, and by the same once more', async (signal) => {
+  test.each(SIGNALS)('of a single broker follows %s, even if the signal is repeated', async (signal) => {
     const dataDir = join(folder.path, `broker-${signal}`);
     const args = [ottlaMainPath(), '--port', String(await freePort()), '--data-dir', dataDir];
     const broker = startProcess(process.execPath, args);
@@ -85,12 +85,12 @@ describe('a clean stop', () => {
     expect(isCleanlyStopped(dataDir)).toBe(true);
   });
 
-  test('of a cluster in memory, which needs no folder, also when it takes too long for the user', async () => {
+  test('of an ephemeral cluster can be aborted by repeated SIGINT, and needs no temporary directory', async () => {
     const temporary = join(folder.path, 'missing');
     const args = [ottlaMainPath(), '--port', '0', '--brokers', '2', '--ephemeral'];
     const cluster = startProcess(process.execPath, args, { env: { ...process.env, TMPDIR: temporary } });
     await serving(cluster);
-    // It never stops by itself.
+    // A paused broker never finishes its shutdown.
     process.kill(Number(/2 \(process (\d+)\)/.exec(cluster.output())?.[1]), 'SIGSTOP');
     let isRunning = true;
     const exited = cluster.exited.finally(() => {
@@ -104,7 +104,7 @@ describe('a clean stop', () => {
     expect(existsSync(temporary)).toBe(false);
   });
 
-  test('of `npm start`, which passes the signal on', async () => {
+  test('works under `npm start`, which forwards the signal', async () => {
     const dataDir = join(folder.path, 'npm');
     const args = ['start', '--', '--port', String(await freePort()), '--data-dir', dataDir];
     const npm = startProcess('npm', args, { cwd: repositoryPath });
@@ -115,7 +115,7 @@ describe('a clean stop', () => {
   });
 
   test.runIf(existsSync('/dev/full')).each(['', ' --brokers 3'])(
-    'of one that cannot write its log, as on a full disk or a terminal that is gone:%s',
+    'works when stdout cannot be written, as with a full disk or a closed terminal:%s',
     async (option) => {
       const dataDir = join(folder.path, `full${option.trim()}`);
       const port = await freePort();

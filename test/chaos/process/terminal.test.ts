@@ -1,4 +1,4 @@
-// The banner, `ottla status` and `ottla stop`, with real processes. Every command runs in a directory of the test's own.
+// Tests the banner, `ottla status` and `ottla stop` with real processes. Every command runs in the test's temporary directory.
 import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -85,7 +85,7 @@ describe.each([
     expect((await ottla(['status'])).exitCode).toBe(3);
   });
 
-  test('on all addresses says what it advertises and how to change that', async () => {
+  test('bound to all addresses prints what it advertises and how to change that', async () => {
     const args = ['--brokers', String(brokers), '--ephemeral', '--host', '0.0.0.0'];
     expect((await start(...args)).output()).toMatch(/port mapping[\s\S]*--advertise host:port/);
     const [inner, outer] = [await freePortRow(brokers), await freePortRow(brokers)];
@@ -94,7 +94,7 @@ describe.each([
   });
 });
 
-describe('selection', () => {
+describe('selecting a broker', () => {
   test('from another directory needs a flag, and the output says which', async () => {
     const broker = await start('--data-dir', 'kafka');
     const missed = await ottla(['stop'], elsewhere);
@@ -115,14 +115,14 @@ describe('selection', () => {
     expect(existsSync(join(project, 'kafka', '.kafka_cleanshutdown'))).toBe(true);
   });
 
-  test('of two brokers stops neither until one is chosen', async () => {
+  test('among two is required before either is stopped', async () => {
     const [one, two] = [await start('--ephemeral'), await start('--ephemeral')];
     expect(await ottla(['stop'])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(two.port) });
     expect((await ottla(['stop', '--port', two.port])).exitCode).toBe(0);
     expect([isAlive(one.pid), isAlive(two.pid)]).toEqual([true, false]);
   });
 
-  test('finds a node that still waits for its quorum', async () => {
+  test('finds a node that is still waiting for its quorum', async () => {
     const port = await freePortRow(2);
     writeFileSync(
       join(project, 'broker.properties'),
@@ -142,7 +142,7 @@ describe('selection', () => {
 });
 
 describe('ottla stop', () => {
-  test('finds nothing after kill -9, which leaves no file of an ephemeral broker', async () => {
+  test('finds nothing after kill -9, and an ephemeral broker leaves no files', async () => {
     for (const broker of [await start(), await start('--ephemeral')]) await broker.stop('SIGKILL');
     expect(JSON.parse((await ottla(['stop', '--json'])).stdout)).toMatchObject({ state: 'not-running', instances: [] });
     expect(readdirSync(env['TMPDIR']!)).toEqual([]);
@@ -180,7 +180,7 @@ describe('ottla stop', () => {
     expect(await broker.exited).toBe(0);
   });
 
-  test('ends a broker under npx, and npx with it', async () => {
+  test('stops a broker started by npx, and npx exits too', async () => {
     mkdirSync(join(project, 'node_modules', '.bin'), { recursive: true });
     symlinkSync(ottlaMainPath(), join(project, 'node_modules', '.bin', 'ottla'));
     writeFileSync(join(project, 'package.json'), '{}');
@@ -192,7 +192,7 @@ describe('ottla stop', () => {
 });
 
 describe('the first start', () => {
-  test('of a cluster on a taken port leaves nothing behind', async () => {
+  test('of a cluster leaves no files if a port is in use', async () => {
     const port = await freePortRow(3);
     await using _other = await Broker.start({ port: port + 2, ephemeral: true });
     expect((await ottla(['--brokers', '3', '--port', String(port)])).exitCode).toBe(1);
@@ -208,7 +208,7 @@ describe('the first start', () => {
         `controller.listener.names=C\ncontroller.quorum.voters=1@127.0.0.1:${port + 1},2@127.0.0.1:${port + 2}\n` +
         'log.dirs=data\ninitial.broker.registration.timeout.ms=100\n',
     );
-    // Without a cluster id it is refused before it has voted.
+    // Without a cluster id, the node is refused before it has voted.
     expect((await ottla(['voter.properties'])).stderr).toContain('one of several');
     expect(readdirSync(project)).toEqual(['voter.properties']);
     env['CLUSTER_ID'] = 'AAAAAAAAQ4CAAAAAAAAAAg';
@@ -218,7 +218,7 @@ describe('the first start', () => {
 
   test('is not attempted with options that npm swallowed', async () => {
     symlinkSync(ottlaMainPath(), join(project, 'main.cjs'));
-    // The script's own port keeps a broker that starts by mistake away from the default one.
+    // The script sets a port, so that a broker that starts by mistake does not bind the default one.
     const scripts = { start: 'exec node main.cjs --override listeners=PLAINTEXT://127.0.0.1:0' };
     writeFileSync(join(project, 'package.json'), JSON.stringify({ scripts }));
     const port = String(await freePort());

@@ -1,6 +1,6 @@
-// Exactly once through kills: Apache Kafka's TransactionalMessageCopier (a read_committed consumer and a transactional producer with
-// sendOffsetsToTransaction) copies 100,000 records in transactions, some of which it aborts at random, while the copier, the broker and
-// both are killed with `kill -9` and started again. Under read_committed the output is the input: each record once, in order.
+// Checks exactly-once delivery across kills. Apache Kafka's TransactionalMessageCopier (a read_committed consumer and a transactional
+// producer with sendOffsetsToTransaction) copies 100,000 records in transactions, and aborts some at random. Meanwhile the copier, the
+// broker or both are killed with `kill -9` and restarted. Under read_committed the output must equal the input: each record once, in order.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs, { type Kafka as KafkaClient } from 'kafkajs';
@@ -18,7 +18,7 @@ const toolchain = await prepareJava();
 const records = 100_000;
 const victims = ['copier', 'broker', 'both', 'broker', 'copier', 'both', 'broker', 'copier'] as const;
 
-/** The copier as a process; `copied` is what it has committed, by its own account, in all its lives. */
+/** The copier process. `copied` is the number of records that it reports as committed, summed over its restarts. */
 class Copier {
   readonly #args: string[];
   #before = 0;
@@ -38,7 +38,7 @@ class Copier {
         'copy-out',
       ],
       ...['--consumer-group', 'copiers', '--transactional-id', 'copier', '--transaction-size', '500'],
-      // What a killed copier leaves open is aborted after this time; until then its offsets are not stable.
+      // A killed copier's open transaction is aborted after this timeout. Until then its offsets are not stable.
       ...['--transaction-timeout', '10000', '--enable-random-aborts', '--use-group-metadata'],
     ]);
     this.#process = this.#start();
@@ -115,7 +115,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('TransactionalMessageCo
         for (const { value } of batch.messages) values.push(String(value));
       },
     });
-    // Anything beyond what was asked for comes at once, too: until nothing has come for a while.
+    // Read until nothing has arrived for a while, so that any surplus records are seen too.
     for (let last = -1, idleMs = 0; idleMs < (values.length < records ? 60_000 : 1000); ) {
       idleMs = batches === last ? idleMs + 100 : 0;
       last = batches;
@@ -124,7 +124,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('TransactionalMessageCo
     return values;
   }
 
-  test(`${records} records in transactions, ${victims.length} kills`, async () => {
+  test(`copies ${records} records exactly once across ${victims.length} kills`, async () => {
     broker = await startTested({
       properties: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '200' },
     });
@@ -132,7 +132,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('TransactionalMessageCo
     await writeInput(kafka);
     copier = new Copier(broker.bootstrap);
 
-    // A copier that finds no way on after a kill of the broker may end by itself: it is started again, as an operator would.
+    // The copier may exit if it cannot recover from a broker kill. Restart it, as an operator would.
     let exitCode: number | null = null;
     let livesLeft = 20;
     const supervised = async (running: Copier): Promise<void> => {
@@ -147,8 +147,8 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('TransactionalMessageCo
     for (const [round, victim] of victims.entries()) {
       const target = ((round + 1) * records) / (victims.length + 2);
       while (copier.copied < target && exitCode !== 0) await sleep(5);
-      expect(exitCode, 'the copier is at work when the kill comes').not.toBe(0);
-      // Not always in the same moment of a transaction.
+      expect(exitCode, 'the copier is still running at the kill').not.toBe(0);
+      // Vary the point in the transaction at which the kill happens.
       await sleep(random.nextInt(50));
       if (victim !== 'broker') await copier.kill();
       if (victim !== 'copier') {
