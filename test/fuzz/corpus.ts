@@ -1,5 +1,5 @@
 // The valid requests that the fuzzer starts from: the golden vectors of every request in every version, and the requests of the
-// differential scripts, which name topics and groups that hang together.
+// differential scripts, whose topic and group names refer to each other.
 
 import { everyApi } from '../../scripts/generate-api-table.ts';
 import { decode } from '../../src/wire/codec.ts';
@@ -18,7 +18,7 @@ interface Vector {
   readonly hex: string;
 }
 
-/** By API and version, so that each pair is as likely as any other. */
+/** Groups the requests by API and version, so that each pair is equally likely. */
 export function loadCorpus(): Seed[][] {
   const pairs: Seed[][] = [];
   for (const { name: api, versions } of everyApi()) {
@@ -41,14 +41,14 @@ function scripted(api: string, version: number): Buffer[] {
         decode(schemaOf(`${api}Request`), version, body);
         bodies.push(body);
       } catch {
-        // It holds a value that only the script's earlier answers have, in a place where no text can stand.
+        // The step needs a value from an earlier response, in a field that cannot hold a placeholder string.
       }
     }
   }
   return bodies;
 }
 
-/** All scripts share their topics here, so that what one creates another one finds. */
+/** All scripts share their topic names here, so that one script's requests find the topics that another creates. */
 function concrete(value: unknown): unknown {
   if (typeof value === 'string') return value.startsWith('$') ? saved(value) : value.replaceAll('@', 'fuzz-');
   if (value === null || typeof value !== 'object' || Buffer.isBuffer(value)) return value;

@@ -8,7 +8,7 @@ import { FuzzedBroker, fuzz } from './fuzzer.ts';
 
 const seed = Number(process.env['OTTLA_FUZZ_SEED'] ?? 1);
 const count = Number(process.env['OTTLA_FUZZ_COUNT'] ?? 4000);
-/** What is kept for a while by right (transactional ids, the metadata log), and more; one lost request is a few hundred bytes. */
+/** Allows for legitimately retained state (transactional ids, the metadata log), plus a margin. A leaked request is a few hundred bytes. */
 const KEPT_BYTES_MAX = 48 * 2 ** 20;
 
 setFlagsFromString('--expose-gc');
@@ -30,14 +30,14 @@ async function heapBytes(): Promise<number> {
   return process.memoryUsage().heapUsed + process.memoryUsage().external;
 }
 
-test('mutated requests of every API and version: no crash, no hang, no leak', { timeout: 6_000_000 }, async () => {
+test('mutated requests of every API and version cause no crash, hang or leak', { timeout: 6_000_000 }, async () => {
   const corpus = loadCorpus();
   const sockets = openSockets();
   const first = await fuzz(target, { seed, count: Math.ceil(count / 2), corpus });
   expect(first.findings).toEqual([]);
   await target.clear();
   const before = await heapBytes();
-  // The same requests again: what they have made is there already, and what they leave behind shows.
+  // Send the same requests again. The state that they create already exists, so further growth indicates a leak.
   const second = await fuzz(target, { seed, count: Math.floor(count / 2), corpus });
   expect(second.findings).toEqual([]);
   await target.clear();

@@ -1,5 +1,5 @@
-// Sends mutated requests to a broker in this process, over sockets, and watches: every request is answered, in the form its schema
-// says, or its connection closes; nothing is thrown that nobody expected; a client that minds its own business stays served.
+// Sends mutated requests over sockets to a broker in this process. Every request must get a response that matches its schema, or have its
+// connection closed. No unexpected exception may be thrown, and a well-behaved client must still be served.
 
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -21,7 +21,7 @@ import { SeededRandom } from './seeded-random.ts';
 
 export interface Finding {
   readonly problem: string;
-  /** The last requests of the lane, the one in hand last. */
+  /** The lane's most recent requests, ending with the one in flight. */
   readonly requests: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export interface FuzzOptions {
 }
 
 const LANES = 4;
-/** Far more than any wait that a request can still ask for. */
+/** Far longer than any wait that a tamed request can specify. */
 const PATIENCE_MS = 30_000;
 const LONGEST_WAIT_MS = 200;
 const CANARY_EVERY = 50;
@@ -47,7 +47,7 @@ const CANARY_TOPIC = 'canary-only';
 const MAX_FINDINGS = 20;
 const BROKER_ID = 1;
 
-/** The broker that is fuzzed: its waits are short, and it gives disk and memory back at once. */
+/** The broker under test. Its delays are short, and it frees disk space and memory at once. */
 export class FuzzedBroker {
   readonly broker: Broker;
   readonly port: number;
@@ -80,7 +80,7 @@ export class FuzzedBroker {
     return new FuzzedBroker(broker, problems);
   }
 
-  /** Deletes what requests have made. */
+  /** Deletes the topics that the fuzzed requests created. */
   async clear(): Promise<void> {
     const connection = await RawConnection.open({ host: '127.0.0.1', port: this.port });
     const ask = async (api: string, version: number, body: Body): Promise<Body> => {
@@ -119,7 +119,7 @@ class FuzzRun implements FuzzResult {
   }
 
   async run(): Promise<void> {
-    const unexpected = (error: unknown): void => this.#find(`nobody caught ${textOf(error)}`, []);
+    const unexpected = (error: unknown): void => this.#find(`uncaught ${textOf(error)}`, []);
     process.on('uncaughtException', unexpected);
     process.on('unhandledRejection', unexpected);
     const canary = new Canary(this.#target.port);
@@ -155,7 +155,7 @@ class FuzzRun implements FuzzResult {
     while (!this.#over) {
       const seeds = random.pick(corpus);
       const seed = random.pick(seeds);
-      // Now and then a request as it is, so that the broker has something that the next one can hit.
+      // Occasionally send an unmodified request, to create state that later requests can hit.
       const body = random.oneIn(6) ? seed.body : mutate(seed, seeds, this.#dictionary, random);
       const request = { api: seed.api, version: seed.version, rawBody: tamed(seed, body).toString('hex') };
       this.sent++;
@@ -170,7 +170,7 @@ class FuzzRun implements FuzzResult {
         if (outcome.kind === 'closed') connection = null;
         else if (outcome.kind === 'answer') this.#check(seed, outcome.frame, recent);
         else if (outcome.kind === 'silence') {
-          this.#find('neither answered nor closed', recent);
+          this.#find('no response, and the connection stayed open', recent);
           connection.close();
           connection = null;
         }
@@ -180,13 +180,14 @@ class FuzzRun implements FuzzResult {
     connection?.close();
   }
 
-  /** A header or a length that is not right: the broker waits for more, answers, or closes, but it lets go of a client that left. */
+  /** Sends a corrupt header or length. The broker may wait, respond or close, but must close once the client has disconnected. */
   async #sendBroken(frame: Buffer, random: SeededRandom, recent: readonly string[]): Promise<void> {
     const broken = random.oneIn(2)
       ? mutateBytes(frame.subarray(0, 14), frame, random)
       : mutateBytes(frame, frame, random);
     const connection = await FuzzConnection.open(this.#target.port);
-    if (!(await connection.sendAndLeave(broken))) this.#find(`does not let go after ${broken.toString('hex')}`, recent);
+    if (!(await connection.sendAndLeave(broken)))
+      this.#find(`the connection stayed open after ${broken.toString('hex')}`, recent);
   }
 
   #check({ api, version }: Seed, frame: Buffer, recent: readonly string[]): void {
@@ -198,7 +199,7 @@ class FuzzRun implements FuzzResult {
         decodeResponse({ api, version }, frame),
       );
     } catch (error) {
-      this.#find(`an answer that is not what its schema says: ${textOf(error)}`, recent);
+      this.#find(`a response does not match its schema: ${textOf(error)}`, recent);
     }
   }
 
@@ -211,7 +212,7 @@ type Outcome =
   | { readonly kind: 'answer'; readonly frame: Buffer }
   | { readonly kind: 'closed' | 'unanswered' | 'silence' };
 
-/** One request at a time, with a small one behind it, which shows when none is going to be answered. */
+/** Sends one request at a time, followed by a small probe whose response shows that the first request will get none. */
 class FuzzConnection {
   readonly #socket: Socket;
   #received: Buffer = Buffer.alloc(0);
@@ -226,7 +227,7 @@ class FuzzConnection {
       this.#changed();
     });
     socket.on('error', () => undefined);
-    // What was sent before the end has been taken by then.
+    // All data sent before the FIN has been received by now.
     socket.on('end', () => socket.end());
     socket.on('close', () => {
       this.#closed = true;
@@ -278,7 +279,7 @@ class FuzzConnection {
     this.#socket.destroy();
   }
 
-  /** False when the time is over. */
+  /** Resolves to false when the deadline passes. */
   #wait(deadline: number): Promise<boolean> {
     return new Promise((resolve) => {
       const timer = setTimeout(() => resolve(false), Math.max(0, deadline - performance.now()));
@@ -299,7 +300,7 @@ class FuzzConnection {
   }
 }
 
-/** A client with a topic of its own, which writes one record and reads it back. */
+/** A client that writes one record to a dedicated topic and reads it back. */
 class Canary {
   readonly #port: number;
   #connection: RawConnection | null = null;
@@ -337,7 +338,7 @@ class Canary {
   }
 }
 
-/** Takes out of a request what would rightly make the broker slow, large or another one. What does not decode is left as it is. */
+/** Removes values that would legitimately slow down, bloat or reconfigure the broker. An undecodable request is left unchanged. */
 function tamed({ api, version }: Seed, body: Buffer): Buffer {
   const schema = schemaOf(`${api}Request`);
   try {
@@ -352,10 +353,10 @@ function tamed({ api, version }: Seed, body: Buffer): Buffer {
 const waits = new Set(['maxWaitMs', 'timeoutMs', 'sessionTimeoutMs', 'rebalanceTimeoutMs']);
 const counts = new Set(['numPartitions', 'count']);
 const ownResourceTypes: readonly unknown[] = [4, 8];
-/** They change the broker itself; they are only checked. */
+/** These APIs change the broker itself, so they are sent with validateOnly. */
 const onlyChecked = new Set(['AlterClientQuotas', 'UpdateFeatures']);
 
-/** The same object where nothing had to change. */
+/** Returns the same object if nothing had to change. */
 function tameValue(api: string, value: unknown): unknown {
   if (value === null || typeof value !== 'object' || Buffer.isBuffer(value)) return value;
   if (Array.isArray(value)) {
@@ -374,7 +375,7 @@ function tameValue(api: string, value: unknown): unknown {
     onlyChecked.has(api) ||
     (body['resources'] as Body[] | undefined)?.some(({ resourceType }) => ownResourceTypes.includes(resourceType));
   if (touchesBroker && body['validateOnly'] === false) changed['validateOnly'] = true;
-  // An administrator may unregister the only broker there is; then nobody is served, until it starts again.
+  // Unregistering the only broker is allowed, but then no client is served until it restarts.
   if (api === 'UnregisterBroker' && body['brokerId'] === BROKER_ID) changed['brokerId'] = BROKER_ID + 1;
   return Object.keys(changed).length === 0 ? value : { ...body, ...changed };
 }

@@ -1,4 +1,4 @@
-// Makes one request of another: in its fields, so that it still decodes and gets as far as the rules of the API, or in its bytes.
+// Mutates either a request's fields, so that it still decodes and reaches the API's validation, or its raw bytes.
 
 import { decode } from '../../src/wire/codec.ts';
 import { buildBatch } from '../../src/wire/records/records.ts';
@@ -14,7 +14,7 @@ const LIMITS = { int8: 2 ** 7, int16: 2 ** 15, uint16: 2 ** 16, int32: 2 ** 31, 
 const MAX_KEPT = 300;
 const MAX_LIST = 40;
 
-/** Values that mean something to the broker, growing with what it answers, but for what belongs to `spared`. */
+/** Values that are meaningful to the broker. More are learned from its responses, except those that belong to the `spared` topic. */
 export class Dictionary {
   readonly #spared: string;
   readonly #strings: string[];
@@ -120,7 +120,7 @@ function mutateFields(seed: Seed, body: Buffer, dictionary: Dictionary, random: 
       new FieldMutation(seed.version, dictionary, random).of(type, value) as Body,
     );
   } catch {
-    // What does not decode, or a value that the version cannot hold.
+    // The body does not decode, or the version cannot encode the mutated value.
     return null;
   }
 }
@@ -214,7 +214,7 @@ class FieldMutation {
   }
 }
 
-/** A value of a type to begin with. */
+/** Returns the zero value of a type. */
 function blank(type: Type): unknown {
   switch (type.kind) {
     case 'array':

@@ -1,4 +1,4 @@
-// Numbers that follow from a seed.
+// A deterministic pseudo-random number generator.
 
 import type { Random } from '../../src/base/random.ts';
 
@@ -17,7 +17,7 @@ export class SeededRandom implements Random {
     return Buffer.from(Array.from({ length: count }, () => this.nextInt(256)));
   }
 
-  /** True once in `n` times. */
+  /** Returns true with a probability of 1 in `n`. */
   oneIn(n: number): boolean {
     return this.nextInt(n) === 0;
   }
