@@ -1,5 +1,5 @@
-// Apache Kafka's Java clients, unmodified, against Ottla and against Apache Kafka: groups under both protocols, and transactions. The
-// scenarios are in programs/ClientScenarios.java; what the application sees in each has to be the same with both brokers.
+// Runs Apache Kafka's unmodified Java clients against Ottla and Apache Kafka, with groups under both protocols and with transactions. The
+// scenarios are in programs/ClientScenarios.java. In each, the application must see the same behaviour from both brokers.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type RunningBroker, startApacheKafka, startTested } from '../../support/clusters/brokers.ts';
@@ -21,7 +21,7 @@ async function runScenarios(broker: RunningBroker): Promise<Map<string, string>>
   return scenarios;
 }
 
-/** What later releases of Apache Kafka answer, and Ottla now (KAFKA-20785): a commit behind the abort of a timeout is that of a fenced producer. */
+/** Ottla follows later Apache Kafka releases (KAFKA-20785): a commit after a timeout has aborted the transaction fails as a fenced producer. */
 const asLater = (text: string): string =>
   text.replace('after its time: InvalidTxnStateException', 'after its time: ProducerFencedException');
 
@@ -45,7 +45,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Apache Kafka 4.4.0 Jav
     const [ottla, apache] = await Promise.all(brokers.map(runScenarios));
     expect(ottla!.size).toBeGreaterThan(30);
     for (const [name, text] of apache!) expect.soft(`${name}\n${ottla!.get(name)}`).toBe(`${name}\n${asLater(text)}`);
-    // Two sides that fail alike would look the same as well.
+    // Two sides that fail in the same way would also be equal.
     for (const [name, text] of ottla!) expect.soft(text, name).not.toContain('ended with');
   });
 });

@@ -1,10 +1,10 @@
-// What is taken out of the outputs of tools, where it is not what it looks like.
+// Checks that normalising tool output does not replace look-alike values.
 
 import { expect, test } from 'vitest';
 import { Side, type ToolTarget } from './comparison.ts';
 import { ToolHost } from './tool-host.ts';
 
-test('a port is not looked for inside of times, checksums and ids', () => {
+test('a port is not replaced inside timestamps, checksums and ids', () => {
   const places = new Map([
     ['broker', '127.0.0.1:10123'],
     ['port', '10123'],

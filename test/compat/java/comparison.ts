@@ -1,4 +1,4 @@
-// The two sides of a comparison and what must be taken out of their outputs before they can be equal: ids, times, addresses, folders.
+// The two sides of a comparison, and the normalisation that removes ids, times, addresses and folders from their output.
 
 import { expect } from 'vitest';
 import { metadataBarrier } from '../../support/clients/metadata-barrier.ts';
@@ -15,15 +15,15 @@ const toolsThatChange: ReadonlySet<ToolName> = new Set([
   'kafka-cluster',
 ]);
 
-/** What tools are run against: a broker, or several. */
+/** The broker or cluster that tools run against. */
 export interface ToolTarget {
   readonly kind: RunningBroker['kind'];
   readonly bootstrap: string;
-  /** What is this target's alone, by the name that stands for it: addresses, directories, ids. */
+  /** The values specific to this target (addresses, directories, ids), by placeholder name. */
   readonly places: ReadonlyMap<string, string>;
-  /** Of several: where those listen that run. */
+  /** For a cluster, the ports of the running nodes. */
   readonly runningPorts?: readonly number[];
-  /** Of several: stops one cleanly, and starts it again. */
+  /** For a cluster, these stop a node cleanly and start it again. */
   stopNode?(nodeId: number): Promise<void>;
   startNode?(nodeId: number): Promise<void>;
 }
@@ -45,7 +45,10 @@ export class Side<Target extends ToolTarget = RunningBroker> {
     return result;
   }
 
-  /** After a call that may have changed metadata. A lone Ottla has a change before it is answered; that is not helped along. */
+  /**
+   * Waits for metadata to propagate after a call that may have changed it. A single Ottla node applies a change before it responds, so it
+   * gets no wait.
+   */
   async settled(tool: ToolName, args: readonly string[]): Promise<void> {
     if (!toolsThatChange.has(tool) && !args.some((arg) => optionsThatChange.test(arg))) return;
     const { kind, bootstrap, runningPorts } = this.broker;
@@ -53,12 +56,12 @@ export class Side<Target extends ToolTarget = RunningBroker> {
     for (const port of runningPorts ?? own) await metadataBarrier(port);
   }
 
-  /** Starts a tool as a process of its own, for one that has to run while others do. */
+  /** Starts a tool in a separate process, so that it can run while other tools do. */
   start(tool: ToolName, args: readonly string[]): RunningProcess {
     return startWrapper(this.host.java, tool, ['--bootstrap-server', this.broker.bootstrap, ...args]);
   }
 
-  /** Runs a tool that has to succeed; answers its standard output. */
+  /** Runs a tool that must succeed, and returns its standard output. */
   async output(tool: ToolName, args: readonly string[], options: ToolOptions = {}): Promise<string> {
     const result = await this.run(tool, args, options);
     if (result.exitCode !== 0 || result.timedOut) {
@@ -68,7 +71,7 @@ export class Side<Target extends ToolTarget = RunningBroker> {
     return result.stdout;
   }
 
-  /** Runs a tool for its outcome, good or bad: exit code and both streams, normalised. */
+  /** Runs a tool that may fail, and returns its exit code and both output streams, normalised. */
   async outcome(tool: ToolName, args: readonly string[], options: ToolOptions = {}): Promise<string> {
     const result = await this.run(tool, args, options);
     const text = `exit ${result.timedOut ? 'timed out' : result.exitCode}\n${result.stdout}\n--\n${result.stderr}`;
@@ -80,7 +83,7 @@ export class Side<Target extends ToolTarget = RunningBroker> {
     const result = await this.run('kafka-console-producer', ['--topic', topic, ...args], {
       stdin: `${lines.join('\n')}\n`,
     });
-    // The console producer reports a failed send in its log only and still ends with 0.
+    // The console producer only logs a failed send, and still exits with 0.
     if (result.exitCode !== 0 || result.timedOut || /ERROR|Exception/.test(result.stderr)) {
       throw new Error(`${this.broker.kind}: produce to ${topic} failed\n${result.stdout}\n${result.stderr}`);
     }
@@ -95,7 +98,7 @@ export class Side<Target extends ToolTarget = RunningBroker> {
   }
 }
 
-/** Progress and advice that the clients print about themselves; how often depends on timing. */
+/** Removes the clients' own progress and advice lines, whose number depends on timing. */
 function withoutClientNoise(text: string): string {
   return text
     .split('\n')
@@ -109,7 +112,7 @@ function withoutClientNoise(text: string): string {
 }
 
 function normalise(text: string, places: ReadonlyMap<string, string>): string {
-  // One may be a part of another.
+  // One value may be a substring of another.
   const longestFirst = [...places].sort(([, a], [, b]) => b.length - a.length);
   return (
     longestFirst
@@ -120,17 +123,17 @@ function normalise(text: string, places: ReadonlyMap<string, string>): string {
       .replace(/\b(clientId=[\w-]*?)\d+\b/g, '$1<n>')
       .replace(/\b(CreateTime|LogAppendTime):\d+/g, '$1:<time>')
       .replace(/\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d[.:,]\d{3}(Z|\+\d\d:\d\d)?/g, '<time>')
-      // Columns are as wide as the widest id, and ids hold ports.
+      // Column padding depends on the widest id, and ids contain ports.
       .replace(/[ \t]+$/gm, '')
   );
 }
 
-/** A port's digits are in some times and checksums, too. */
+/** Matches a number only as a whole word, because a port's digits can also occur in timestamps and checksums. */
 function wholly(value: string): string | RegExp {
   return /^\d+$/.test(value) ? new RegExp(`\\b${value}\\b`, 'g') : value;
 }
 
-/** The words of each line, for tables whose column widths depend on what they hold. */
+/** Collapses the whitespace in each line, for tables whose column widths depend on their contents. */
 export function words(text: string): string {
   return text
     .split('\n')
@@ -148,13 +151,13 @@ export interface Sides {
   readonly apache: Side;
 }
 
-/** Does the same on both sides, side by side. */
+/** Runs `act` on both sides concurrently. */
 export async function onBoth<T>(sides: Sides, act: (side: Side) => Promise<T>): Promise<{ ottla: T; apache: T }> {
   const [ottla, apache] = await Promise.all([act(sides.ottla), act(sides.apache)]);
   return { ottla, apache };
 }
 
-/** Does the same on both sides and expects the same text; answers it for further checks. */
+/** Runs `act` on both sides, expects the same text, and returns it for further checks. */
 export async function expectSame(sides: Sides, act: (side: Side) => Promise<string>): Promise<string> {
   const { ottla, apache } = await onBoth(sides, act);
   expect(withKafkasErrorLines(ottla, apache)).toBe(apache);

@@ -1,5 +1,5 @@
-// Kafka Connect 4.3.1 and its MirrorMaker, unmodified: a worker with exactly-once sources that is killed in the middle of its work, and
-// records and groups that move between Apache Kafka and Ottla, both ways. Every connection to Ottla uses SASL_SSL.
+// Runs unmodified Kafka Connect 4.3.1 and MirrorMaker. A worker with exactly-once sources is killed while it is working, and records and
+// groups are mirrored between Apache Kafka and Ottla in both directions. Every connection to Ottla uses SASL_SSL.
 
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ import { ToolHost, type ToolName } from './tool-host.ts';
 
 const toolchain = await prepareJava();
 const HEAP = '256m';
-/** Of a virtual machine that starts, and waits for others, on a busy machine. */
+/** Long enough for a JVM to start, and to wait for other JVMs, on a busy machine. */
 const WAIT_MS = 90_000;
 const security = await javaSecurity('admin');
 
@@ -82,7 +82,9 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
     return output(broker, 'kafka-console-consumer', '--topic', topic, ...options, ...args);
   }
 
-  test('lines of a file are in the topic once, though the worker was killed', { timeout: 240_000 }, async () => {
+  test('writes each line of a file to the topic exactly once, even though the worker is killed', {
+    timeout: 240_000,
+  }, async () => {
     const [source, sink] = [join(folder.path, 'source.txt'), join(folder.path, 'sink.txt')];
     const lines: string[] = [];
     const append = (count: number): void => {
@@ -136,7 +138,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
     const fromFile = {
       'connector.class': 'org.apache.kafka.connect.file.FileStreamSourceConnector',
       'exactly.once.support': 'required',
-      // The next worker reads the offsets to their end before it does anything, and so waits for what the killed one left open.
+      // The next worker first reads the offsets topic to its end, so it waits for the transaction that the killed worker left open.
       'producer.override.transaction.timeout.ms': '10000',
       'topic.creation.default.partitions': '1',
       'topic.creation.default.replication.factor': '1',
@@ -162,12 +164,14 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
     await running!.stop('SIGKILL');
     append(1000);
     startWorker();
-    // A sink may write again what it had not committed.
+    // A sink may rewrite records that it had not committed.
     await expect.poll(() => new Set(sunk()).size, { timeout: WAIT_MS }).toBe(lines.length);
     expect(await recordsOf(ottla, 'lines', lines.length)).toBe(lines.map((line) => `${line}\n`).join(''));
   });
 
-  test('MirrorMaker takes records and groups from Apache Kafka to Ottla, and back', { timeout: 240_000 }, async () => {
+  test('MirrorMaker replicates records and groups from Apache Kafka to Ottla, and back', {
+    timeout: 240_000,
+  }, async () => {
     const apache = await startApacheKafka(toolsOf(toolchain));
     try {
       const sides = { apache, ottla } as const;

@@ -1,8 +1,7 @@
-// A data directory changes hands twice: one broker fills it and stops or is killed, the other one serves what is there
-// and adds to it, the first one comes back. All codecs, a compacted topic, one whose front was deleted, transactions, a
-// group's offset, a streams group with a member, a share group's acknowledgements, a topic's config. After Ottla,
-// kafka-dump-log has nothing to complain about. The first broker formats the directory with its own default feature
-// levels.
+// A data directory is handed over twice. One broker fills it and stops or is killed, the other serves the data and adds to it, and then the
+// first takes it back. The data covers all codecs, a compacted topic, a topic after DeleteRecords, transactions, a group's offset, a
+// streams group with a member, a share group's acknowledgements and a topic config. kafka-dump-log must find no problems in what Ottla
+// wrote. The first broker formats the directory with its own default feature levels.
 
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -29,7 +28,7 @@ const KEYS = 4;
 const PROPERTIES = {
   ...PATIENT_STREAMS_GROUPS,
   'log.cleaner.backoff.ms': '200',
-  // Apache Kafka writes down once a minute, and first half a minute after its start, what DeleteRecords did.
+  // By default, Apache Kafka checkpoints the log start offsets once a minute, beginning 30 seconds after startup.
   'log.flush.start.offset.checkpoint.interval.ms': '200',
   'log.initial.task.delay.ms': '200',
 };
@@ -37,10 +36,10 @@ const complaints = /mismatch|corrupt|invalid|error|exception|could not|non-conse
 
 type Kind = RunningBroker['kind'];
 
-/** What the clients see; two brokers over one directory must give the same. */
+/** The state that clients see, which must be the same for both brokers on one directory. */
 interface View {
   readonly records: readonly string[];
-  /** key=value, the last of each key. */
+  /** The last record of each key, as key=value. */
   readonly compacted: readonly string[];
   readonly group: string;
   readonly configs: string;
@@ -91,7 +90,7 @@ async function fill(side: Side): Promise<void> {
     await side.produce('compacted', lines, ['--reader-property', 'parse.key=true']);
     await sleep(100);
   }
-  // Compressed by the broker, at a level that is not the default.
+  // The broker compresses this topic, at a non-default level.
   await create('handed-cut', 'compression.type=lz4', 'compression.lz4.level=12');
   await side.produce(
     'handed-cut',
@@ -122,7 +121,7 @@ async function fill(side: Side): Promise<void> {
       '60000',
     ],
   ]);
-  // Both are slow to reach the disk; what the cleaner and DeleteRecords have done must be among what is handed over.
+  // The results of the cleaner and of DeleteRecords are checkpointed with a delay, and must be on disk before the handover.
   await untilWritten(side, 'cleaner-offset-checkpoint', /^compacted 0 [1-9]/m);
   await untilWritten(side, 'log-start-offset-checkpoint', /^handed-cut 0 4$/m);
 }
@@ -133,7 +132,8 @@ async function view(side: Side, count: number): Promise<View> {
       ...['--from-beginning', '--isolation-level', 'read_committed', ...printed, ...args],
     ]);
   const records = await read('--include', 'handed-.*', '--max-messages', String(count), '--timeout-ms', '60000');
-  // How many are left is the cleaner's affair, so the consumer waits whether more come. The last one, which always stays, may take it longer.
+  // The number of remaining records depends on the cleaner, so the consumer reads until it times out. It is retried until it reaches the
+  // last record, which is always kept.
   let compacted = '';
   while (!compacted.includes(`\t${KEYS - 1}\tround 3\n`)) {
     compacted = await read('--topic', 'compacted', '--timeout-ms', '3000');
@@ -184,7 +184,7 @@ async function expectNoComplaint(host: ToolHost, dataPath: string, activeIndexes
   const logs = files(/^(?!__|compacted).*-\d+$/, /\.log$/);
   expect(logs.length).toBeGreaterThanOrEqual(8);
   expect(complaintIn(await dump(logs, '--deep-iteration', '--print-data-log'))).toBeUndefined();
-  // Where records were compacted away, offsets are missing: the tool says so, and rightly.
+  // Compaction leaves gaps in the offsets, which the tool rightly reports.
   const compacted = await dump(files(/^compacted-/, /\.log$/), '--deep-iteration', '--print-data-log');
   expect(complaintIn(compacted.replace(/^Non-consecutive offsets.*\n( .*\n)*/gm, ''))).toBeUndefined();
   if (activeIndexes) {
@@ -238,7 +238,7 @@ async function handOver(first: Kind, end: 'clean stop' | 'kill -9', release: '4.
     await member.heartbeat(other.broker.port, { rackId: 'moved' });
     await member.commit(other.broker.port, 2);
     const streamsAfter = await streamsView(other, member, 2);
-    // It goes on: the same transactional id, records behind the others, a commit of the group.
+    // The second broker continues with the same transactional id, more records and a group commit.
     await copy(other, ['more 1', 'more 2']);
     await other.produce('handed-zstd', ['key\tadded'], ['--reader-property', 'parse.key=true']);
     await other.output('kafka-console-consumer', [
@@ -250,7 +250,7 @@ async function handOver(first: Kind, end: 'clean stop' | 'kill -9', release: '4.
     expect(after.group).toBe('readers handed-none 0 3');
     await shares.advance(other.broker);
     await (end === 'clean stop' ? other.broker.stop() : other.broker.kill());
-    // Killed, it leaves the indexes of active segments as it found them: as a killed Apache Kafka leaves them, with zeros behind.
+    // A killed Ottla leaves the indexes of active segments as it found them, padded with zeros by a killed Apache Kafka.
     if (second === 'ottla') await expectNoComplaint(host, dataPath, end === 'clean stop');
 
     const back = await adopt(first);
@@ -264,7 +264,7 @@ async function handOver(first: Kind, end: 'clean stop' | 'kill -9', release: '4.
   }
 }
 
-/** `topic-partition` by the name of its directory, of those of clients. */
+/** Returns the `topic-partition` names of the test's topics, grouped by log directory name. */
 async function placement(side: Side): Promise<Record<string, string[]>> {
   const described = await side.output('kafka-log-dirs', ['--describe', '--topic-list', 'spread,later']);
   const json = JSON.parse(described.split('\n').find((line) => line.startsWith('{'))!) as {
@@ -278,7 +278,7 @@ async function placement(side: Side): Promise<Record<string, string[]>> {
   );
 }
 
-/** Two log directories, with a partition that was moved from the one to the other. */
+/** Hands over two log directories, with a partition that was moved from one to the other. */
 async function handOverTwo(first: Kind, end: 'clean stop' | 'kill -9'): Promise<void> {
   const second: Kind = first === 'ottla' ? 'apache' : 'ottla';
   const java = toolsOf(toolchain);
@@ -352,5 +352,5 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('a data directory chang
   test.each([
     ['ottla', 'kill -9'],
     ['apache', 'clean stop'],
-  ] as const)('two of them, from %s and back, after a %s', { timeout: 400_000 }, handOverTwo);
+  ] as const)('two log directories, from %s and back, after a %s', { timeout: 400_000 }, handOverTwo);
 });

@@ -1,7 +1,6 @@
-// One cluster of Apache Kafka and Ottla: brokers of both under a controller of either, with official tools and clients. What is
-// acknowledged with acks=all is kept, and read once, whoever leads; so are transactions, the offsets of groups and the state of
-// share groups. Each controller has its own default feature levels: Ottla's admit a 4.3.1 broker, and an Ottla broker must support
-// those of 4.4.0.
+// Runs Apache Kafka and Ottla brokers in one cluster, under a controller of either kind, with the official tools and clients. Records
+// acknowledged with acks=all must survive leader changes and be read once. Transactions, group offsets and share group state must survive
+// too. Each controller has its own default feature levels: Ottla's admit a 4.3.1 broker, and an Ottla broker must support those of 4.4.0.
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,12 +30,12 @@ import { preferGroupCoordinator, ShareProgress } from './share-progress.ts';
 import { ToolHost, type ToolName } from './tool-host.ts';
 
 const toolchain = await prepareJava();
-/** Two partitions each: either broker prefers to lead one of them. */
+/** Each topic has two partitions, and each broker is the preferred leader of one. */
 const TOPICS = ['loaded', 'transacted', 'cut'];
 const EVERYTHING = [...TOPICS, '__consumer_offsets', '__transaction_state', '__share_group_state', 'shared'];
 const OF_CONTROLLERS = {
   'broker.session.timeout.ms': '9000',
-  // What the log says is soon in a snapshot alone: a broker that joins, or comes back, must fetch it.
+  // The metadata log is soon replaced by a snapshot, which a joining or returning broker must fetch.
   'metadata.log.max.record.bytes.between.snapshots': '50',
   'metadata.max.retention.bytes': '100',
 };
@@ -52,7 +51,7 @@ const OF_BROKERS = {
   'replica.fetch.wait.max.ms': '100',
 };
 const TWO_DIRECTORIES = { 'log.dirs': '<data>/a,<data>/b' };
-/** By Java clients, in transactions of transaction.version 2, which kafkajs does not know. */
+/** The number of records that Java clients copy under transaction.version 2, which kafkajs does not support. */
 const COPIED = 20;
 
 /**
@@ -93,14 +92,14 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     return tools;
   }
 
-  /** What a tool prints that has to succeed. */
+  /** Runs a tool that must succeed, and returns its standard output. */
   async function output(tools: ToolHost, tool: ToolName, args: readonly string[]): Promise<string> {
     const { exitCode, stdout, stderr } = await tools.run(tool, args);
     expect(exitCode, `${stdout}\n${stderr}`).toBe(0);
     return stdout;
   }
 
-  /** Each record once, though it aborts at random. The group goes on where it was. */
+  /** Copies each record exactly once, despite random aborts. The group resumes from its committed offset. */
   async function copy(tools: ToolHost, { bootstrap }: RunningBroker): Promise<void> {
     await output(tools, 'transactional-message-copier', [
       ...['--broker-list', bootstrap, '--input-topic', 'copied-from', '--input-partition', '0'],
@@ -114,14 +113,14 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     await output(tools, 'kafka-leader-election', args);
   }
 
-  /** All clients get on. */
+  /** Checks that all clients make progress. */
   async function work(clients: MixedClients, load: Load): Promise<void> {
     await load.advance();
     await clients.expectCommittedOffset('transacted');
     await clients.transact('transacted', 2);
   }
 
-  /** Somebody leads everything, and nobody writes any more. */
+  /** Every partition must have a leader, and all producers must have stopped. */
   async function expectEverything(clients: MixedClients, load: Load, reader: Reader): Promise<void> {
     await clients.expectCommittedOffset('transacted');
     const { acknowledged } = load;
@@ -148,7 +147,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
       started(startApacheKafka(previous, joining(APACHE, TWO_DIRECTORIES))),
     ]);
     await untilGroupsHaveCoordinator(apache);
-    // By default no broker makes a snapshot so soon: it is the controller's.
+    // With default settings, a broker takes no snapshot this early, so this one came from the controller.
     expect(snapshotsIn(join(apache.dataPath, 'a'))).not.toEqual([]);
     const clients = await connect(ottla, apache);
     for (const topic of TOPICS) await clients.createTopic(topic, [OTTLA, APACHE], [APACHE, OTTLA]);
@@ -164,7 +163,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     await copy(tools, ottla);
     await untilDirectoriesAreKnown(controller.dataPath, APACHE);
 
-    // A topic that only Ottla had goes over to Apache Kafka.
+    // A topic that was only on Ottla is reassigned to Apache Kafka.
     const folder = temporaryFolder('reassignment');
     closing.push(async () => folder.remove());
     const file = join(folder.path, 'reassignment.json');
@@ -201,14 +200,14 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     for (const topic of [...TOPICS, 'copied']) await expectSameBytes(ottla, apache, topic);
 
     await apache.stop();
-    // A broker that the controller did not let go stops without.
+    // A broker writes this file only if the controller approved its shutdown.
     expect(existsSync(join(apache.dataPath, 'a', '.kafka_cleanshutdown'))).toBe(true);
     for (const topic of TOPICS) await clients.untilLeadersAre(topic, OTTLA, OTTLA);
     await expectEverything(clients, load, reader);
     expect(await clients.read('copied', copied.length)).toEqual([...copied].sort());
   });
 
-  test('under a 4.4.0 controller an Ottla broker leads, copies, leaves and comes back', {
+  test('under a 4.4.0 controller, an Ottla broker leads, follows, leaves and rejoins', {
     timeout: 400_000,
   }, async () => {
     const [APACHE, OTTLA] = [1, 2];
@@ -222,7 +221,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('clusters with Apache K
     );
     await untilGroupsHaveCoordinator(ottla);
     expect(snapshotsIn(join(ottla.dataPath, 'a'))).not.toEqual([]);
-    // What clients ask of Ottla alone goes to the controller in envelopes.
+    // The clients bootstrap only from Ottla, which forwards their admin requests to the controller in envelopes.
     const clients = await connect(ottla);
     for (const topic of TOPICS) await clients.createTopic(topic, [OTTLA, APACHE], [APACHE, OTTLA]);
     expect(await describeQuorum(ottla.bootstrap)).toMatchObject({ leaderId: APACHE });

@@ -1,4 +1,4 @@
-// A client's view of two brokers, one of Apache Kafka and one of Ottla, that replicate each other's partitions.
+// A client's view of an Apache Kafka broker and an Ottla broker that replicate each other's partitions.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -35,18 +35,18 @@ const COORDINATOR_MOVED = new Set([
   'GROUP_LOAD_IN_PROGRESS',
 ]);
 const PREFERRED = 0;
-/** Longer than `replica.fetch.wait.max.ms` of the tests. */
+/** This is longer than the tests' `replica.fetch.wait.max.ms`. */
 const FETCH_WAIT_MS = 300;
-/** Of the names of segments and snapshots. */
+/** The width of the offset in segment and snapshot file names. */
 const OFFSET_DIGITS = 20;
 const OFFSETS_GROUP = 'transacted-offsets';
 
-/** Producers, groups and transactions of one test, by kafkajs. */
+/** The kafkajs producers, groups and transactions of one test. */
 export class MixedClients {
   readonly kafka: KafkaClient;
   readonly admin: Admin;
   readonly #closing: (() => Promise<void>)[] = [];
-  /** In transactions that were committed. */
+  /** The values written in committed transactions. */
   readonly #committed: string[] = [];
   readonly #kept: string[] = [];
   #transactional: Producer | null = null;
@@ -74,10 +74,10 @@ export class MixedClients {
     for (const close of this.#closing.splice(0).reverse()) await close().catch(() => undefined);
   }
 
-  /** One partition for each of the lists of replicas. */
+  /** Creates one partition for each list of replicas. */
   async createTopic(topic: string, ...replicas: readonly number[][]): Promise<void> {
     const replicaAssignment = replicas.map((brokerIds, partition) => ({ partition, replicas: brokerIds }));
-    // The broker that answered may hear of the topic a moment later.
+    // The broker that responded may learn of the topic a moment later.
     await this.admin.createTopics({ topics: [{ topic, replicaAssignment }], waitForLeaders: false });
     await this.untilLeadersAre(topic, ...replicas.map(([preferred]) => preferred!));
   }
@@ -92,7 +92,7 @@ export class MixedClients {
     await expect.poll(seen, { timeout: WAIT_MS }).toEqual(leaders);
   }
 
-  /** All of these topics' replicas. */
+  /** Waits until all replicas of these topics are in the ISR. */
   async untilInSync(...topics: readonly string[]): Promise<void> {
     for (const topic of topics) {
       const lagging = async () =>
@@ -101,7 +101,7 @@ export class MixedClients {
     }
   }
 
-  /** Writes to `partitions` of a topic in turn, idempotently and with acks=all, until it is stopped. */
+  /** Writes round-robin to `partitions` partitions of a topic, idempotently and with acks=all, until it is stopped. */
   async load(topic: string, partitions: number): Promise<Load> {
     const producer = this.kafka.producer({ idempotent: true, maxInFlightRequests: 1 });
     await producer.connect();
@@ -118,7 +118,7 @@ export class MixedClients {
     expect(answer).toMatchObject({ kind: 'answer', body: { errorCode: 0 } });
   }
 
-  /** Kills a leader that has a record more than its follower, which is halted meanwhile: not for so long that it would be fenced. */
+  /** Kills a leader that is one record ahead of its follower. The follower is paused meanwhile, but not long enough to be fenced. */
   async killAhead(leader: RunningBroker, follower: RunningBroker, place: { topic: string; partition: number }) {
     const { topic, partition } = place;
     const producer = this.kafka.producer();
@@ -129,7 +129,7 @@ export class MixedClients {
     this.#kept.push(value);
     process.kill(follower.pid, 'SIGSTOP');
     try {
-      // A fetch that waits at the leader would bring the record all the same; that is no loss either.
+      // A fetch still waiting at the leader would replicate the record anyway, though that would do no harm.
       await sleep(FETCH_WAIT_MS);
       await send('only here', 1);
       await leader.kill();
@@ -139,14 +139,14 @@ export class MixedClients {
     await producer.disconnect();
   }
 
-  /** What the leaders that were killed had acknowledged with acks=all. */
+  /** The values that the killed leaders had acknowledged with acks=all. */
   get kept(): readonly string[] {
     return this.#kept;
   }
 
   /**
-   * A transaction over all partitions that is committed, and one that is aborted. Each says how many came before it, as the offset that
-   * `OFFSETS_GROUP` has reached in partition 0.
+   * Commits one transaction over all partitions and aborts another. Each sends its sequence number as the offset of `OFFSETS_GROUP` for
+   * partition 0.
    */
   async transact(topic: string, partitions: number): Promise<void> {
     if (this.#transactional === null) {
@@ -167,7 +167,7 @@ export class MixedClients {
     }
   }
 
-  /** False: it had to be aborted, because kafkajs does not look for a group's new coordinator within a transaction. */
+  /** Returns false if it had to abort, because kafkajs does not rediscover a group's coordinator within a transaction. */
   async #transactOnce(wanted: { topic: string; values: readonly string[]; number: number; commits: boolean }) {
     const { topic, values, number, commits } = wanted;
     const topics = [{ topic, partitions: [{ partition: 0, offset: String(number) }] }];
@@ -188,17 +188,17 @@ export class MixedClients {
     return [...this.#committed].sort();
   }
 
-  /** The group has the offset of the last transaction that was committed, whoever is its coordinator now. */
+  /** Checks that the group has the offset of the last committed transaction, whichever broker is now its coordinator. */
   async expectCommittedOffset(topic: string): Promise<void> {
     const committed = async (): Promise<string | undefined> => {
       const [answer] = await this.admin.fetchOffsets({ groupId: OFFSETS_GROUP, topics: [topic] });
       return answer!.partitions.find(({ partition }) => partition === 0)?.offset;
     };
-    // kafkajs does not look for another coordinator here.
+    // kafkajs does not rediscover the coordinator here, so the call is retried.
     await expect.poll(committed, { timeout: WAIT_MS }).toBe(String(this.#committedOffset));
   }
 
-  /** One record after the other to partition 0; answers their values. */
+  /** Writes `count` records to partition 0, and returns their values. */
   async write(topic: string, count: number): Promise<readonly string[]> {
     const producer = this.kafka.producer();
     await producer.connect();
@@ -208,13 +208,13 @@ export class MixedClients {
     return values;
   }
 
-  /** What is committed, as soon as it is `count` values or more; in the order of their text. */
+  /** Waits for at least `count` committed values, and returns them sorted. */
   async read(topic: string, count: number): Promise<string[]> {
     const reader = await this.reader(topic);
     return (await reader.until(count)).map(({ value }) => value).sort();
   }
 
-  /** A member of a group of its own, which reads what is committed until it is stopped. */
+  /** Starts a consumer in a separate group, which reads committed records until it is stopped. */
   async reader(topic: string): Promise<Reader> {
     const consumer = this.kafka.consumer({
       groupId: `reads-${topic}`,
@@ -238,7 +238,7 @@ export class MixedClients {
 export class Reader {
   readonly #found = new Map<string, Acknowledged>();
 
-  /** Another time, if the group had not committed it. */
+  /** A record may arrive again if the group had not committed its offset. */
   add(found: Acknowledged): void {
     const place = `${found.partition}@${found.offset}`;
     expect(this.#found.get(place) ?? found).toEqual(found);
@@ -281,7 +281,7 @@ export class Load {
     return [...this.#acknowledged].sort(byPlace);
   }
 
-  /** Waits for that many more. */
+  /** Waits for `count` more acknowledged records. */
   async advance(count = 20): Promise<void> {
     const target = this.#acknowledged.length + count;
     const advanced = expect.poll(() => this.#acknowledged.length, { timeout: WAIT_MS }).toBeGreaterThanOrEqual(target);
@@ -303,7 +303,7 @@ export function clusterIdOf({ dataPath }: RunningBroker): string {
   return /^cluster\.id=(.+)$/m.exec(readFileSync(join(dataPath, 'meta.properties'), 'utf8'))![1]!;
 }
 
-/** The bytes of a replica, all its segments, in whichever of the broker's directories it lies. */
+/** Returns the bytes of all segments of a replica, from whichever log directory holds it. */
 function replicaOf({ dataPath }: RunningBroker, topicPartition: string): Buffer {
   const subfolders = readdirSync(dataPath, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   const folder = [dataPath, ...subfolders.map(({ name }) => join(dataPath, name))]
@@ -314,7 +314,7 @@ function replicaOf({ dataPath }: RunningBroker, topicPartition: string): Buffer 
   return Buffer.concat(segments.sort().map((name) => readFileSync(join(folder, name))));
 }
 
-/** Both have something of the topic, and the same of each partition. Nobody may be writing. */
+/** Checks that both brokers have identical bytes for each partition, and that the topic is not empty. No producer may be running. */
 export async function expectSameBytes(one: RunningBroker, other: RunningBroker, topic: string): Promise<void> {
   const partitions = [0, 1].map((partition) => `${topic}-${partition}`);
   const sizes = (): string[] =>
@@ -326,7 +326,7 @@ export async function expectSameBytes(one: RunningBroker, other: RunningBroker, 
   expect(partitions.some((topicPartition) => replicaOf(one, topicPartition).length > 0)).toBe(true);
 }
 
-/** The broker itself sees to it that the topic of its groups is there. */
+/** FindCoordinator makes the broker create `__consumer_offsets`. */
 export async function untilGroupsHaveCoordinator({ port }: RunningBroker): Promise<void> {
   const connection = await RawConnection.open({ host: '127.0.0.1', port });
   const request = { api: 'FindCoordinator', version: 4, body: { keyType: 0, coordinatorKeys: ['any'] } };
@@ -336,7 +336,7 @@ export async function untilGroupsHaveCoordinator({ port }: RunningBroker): Promi
   connection.close();
 }
 
-/** What a controller has written so far, read from its files: the newest snapshot, and the log behind it. */
+/** Reads a controller's current metadata from its files: the newest snapshot, and the log after it. */
 export function metadataOf(dataPath: string): MetadataImage {
   const folder = join(dataPath, '__cluster_metadata-0');
   const delta = new MetadataDelta(emptyImage);
@@ -358,13 +358,13 @@ export function metadataOf(dataPath: string): MetadataImage {
   return delta.finish({ offset: 0, epoch: 0, timestampMs: 0 }).image;
 }
 
-/** Names of the metadata's snapshots but for the one that formatting makes, oldest first. */
+/** Returns the names of the metadata snapshots, oldest first, except for the one that formatting creates. */
 export function snapshotsIn(dataPath: string): string[] {
   const names = readdirSync(join(dataPath, '__cluster_metadata-0'));
   return names.filter((name) => /^\d+-\d+\.checkpoint$/.test(name) && Number(name.slice(0, OFFSET_DIGITS)) > 0).sort();
 }
 
-/** The controller knows of each replica on a broker with several directories in which of them it lies. */
+/** Waits until the controller knows the log directory of each replica on a broker with several directories. */
 export async function untilDirectoriesAreKnown(controllerDataPath: string, brokerId: number): Promise<void> {
   const unknown = (): string[] => {
     const image = metadataOf(controllerDataPath);

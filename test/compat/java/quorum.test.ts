@@ -1,4 +1,4 @@
-// Quorums of Apache Kafka 4.4.0 and Ottla together: they elect, replicate and fail over; and kafka-metadata-quorum, unmodified.
+// Tests elections, replication and failover in mixed quorums of Apache Kafka 4.4.0 and Ottla, and the unmodified kafka-metadata-quorum.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
@@ -38,7 +38,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     return tools.run('kafka-metadata-quorum', options);
   }
 
-  /** What the log has of the quorum's own records, and of what the controller writes behind the last of them. */
+  /** Returns the first batch in the log that sets kraft.version and the voters, and the batch after it. */
   function quorumRecordsOf({ dataPath }: ControllerProcess): unknown[] {
     const bytes = readFileSync(`${dataPath}/__cluster_metadata-0/00000000000000000000.log`);
     const shown = [...batches(bytes)].map(({ position, sizeInBytes }): unknown => {
@@ -52,43 +52,46 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     return shown.slice(raised, raised + 2);
   }
 
-  // The directories that the configuration does not know come from the voters themselves.
+  // The static configuration has no directory ids, so the voters report their own.
   test.each([
     ['Ottla', ['ottla', 'apache']],
     ['Apache', ['apache', 'ottla']],
-  ] as const)('voters of the configuration move into the log, led by %s', async (_, kinds) => {
-    quorum = await ControllerQuorum.startConfigured(kinds, toolsOf(toolchain));
-    const [leader, follower] = quorum.controllers;
-    await quorum.until(({ leaderId, endOffsets }) => leaderId === 1 && (endOffsets.get(2) ?? 0) > 0);
-    const upgrade = async () => {
-      const args = ['--bootstrap-controller', leader!.address, 'upgrade', '--feature', 'kraft.version=1'];
-      const { stdout, stderr } = await tools.run('kafka-features', args);
-      return stdout + stderr;
-    };
-    const remove = async () => {
-      const { stdout, stderr } = await metadataQuorum(leader!, ['remove-controller', ...identity(follower!)]);
-      return stdout + stderr;
-    };
-    const refusal = kinds[0] === 'ottla' ? 'The voters are static' : "Cluster doesn't support removing voter";
-    await expect.poll(remove, { timeout: 120_000 }).toContain(refusal);
-    // Until the follower has reported: "not all of the voters support it".
-    await expect.poll(upgrade, { timeout: 120_000 }).toContain('kraft.version was upgraded to 1.');
-    const voter = ({ nodeId, port, dataPath }: ControllerProcess) => ({
-      voterId: nodeId,
-      directoryId: directoryIdIn(dataPath),
-      endpoints: [{ name: 'CONTROLLER', host: '127.0.0.1', port }],
-      kraftVersions: { min: 0, max: 1 },
-    });
-    expect(quorumRecordsOf(leader!)).toEqual([
-      { kraftVersion: 1, voters: [voter(leader!), voter(follower!)] },
-      'NoOpRecord',
-    ]);
-    const newcomer = await quorum.join('ottla');
-    await quorum.until((seen) => seen.observerIds.includes(3) && seen.endOffsets.get(3) === seen.highWatermark);
-    const added = await metadataQuorum(leader!, ['--command-config', newcomer.propertiesPath, 'add-controller']);
-    expect(added.stdout).toContain('Added controller 3 with directory id');
-    await quorum.until(({ voterIds, leaderId }) => leaderId === 1 && voterIds.length === 3);
-  });
+  ] as const)(
+    'upgrading kraft.version writes the static voters to the log, with %s as the leader',
+    async (_, kinds) => {
+      quorum = await ControllerQuorum.startConfigured(kinds, toolsOf(toolchain));
+      const [leader, follower] = quorum.controllers;
+      await quorum.until(({ leaderId, endOffsets }) => leaderId === 1 && (endOffsets.get(2) ?? 0) > 0);
+      const upgrade = async () => {
+        const args = ['--bootstrap-controller', leader!.address, 'upgrade', '--feature', 'kraft.version=1'];
+        const { stdout, stderr } = await tools.run('kafka-features', args);
+        return stdout + stderr;
+      };
+      const remove = async () => {
+        const { stdout, stderr } = await metadataQuorum(leader!, ['remove-controller', ...identity(follower!)]);
+        return stdout + stderr;
+      };
+      const refusal = kinds[0] === 'ottla' ? 'The voters are static' : "Cluster doesn't support removing voter";
+      await expect.poll(remove, { timeout: 120_000 }).toContain(refusal);
+      // The tool fails with "not all of the voters support it" until the follower has reported its versions.
+      await expect.poll(upgrade, { timeout: 120_000 }).toContain('kraft.version was upgraded to 1.');
+      const voter = ({ nodeId, port, dataPath }: ControllerProcess) => ({
+        voterId: nodeId,
+        directoryId: directoryIdIn(dataPath),
+        endpoints: [{ name: 'CONTROLLER', host: '127.0.0.1', port }],
+        kraftVersions: { min: 0, max: 1 },
+      });
+      expect(quorumRecordsOf(leader!)).toEqual([
+        { kraftVersion: 1, voters: [voter(leader!), voter(follower!)] },
+        'NoOpRecord',
+      ]);
+      const newcomer = await quorum.join('ottla');
+      await quorum.until((seen) => seen.observerIds.includes(3) && seen.endOffsets.get(3) === seen.highWatermark);
+      const added = await metadataQuorum(leader!, ['--command-config', newcomer.propertiesPath, 'add-controller']);
+      expect(added.stdout).toContain('Added controller 3 with directory id');
+      await quorum.until(({ voterIds, leaderId }) => leaderId === 1 && voterIds.length === 3);
+    },
+  );
 
   test('one Apache and two Ottla controllers elect, replicate and fail over', async () => {
     quorum = await ControllerQuorum.start(['apache', 'ottla', 'ottla'], toolsOf(toolchain));
@@ -97,7 +100,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     const { leader: first } = await quorum.until(all);
     const [voter, laggard] = ottlas[0] === first ? ottlas : ottlas.toReversed();
 
-    // Apache leads: it has what the only other voter lacks.
+    // Apache Kafka must lead, because it has records that the only other running voter lacks.
     await laggard!.stop('SIGKILL');
     const { leader, quorum: state } = await quorum.until();
     const endOffset = state.endOffsets.get(leader.nodeId)!;
@@ -110,7 +113,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     await voter!.start();
     const { quorum: led } = await quorum.until(all);
 
-    // Ottla leads: nobody else is left.
+    // Ottla must lead, because only Ottla voters are left.
     await apache!.stop('SIGKILL');
     await quorum.until(({ leaderEpoch, highWatermark }) => {
       return leaderEpoch > led.leaderEpoch && highWatermark > led.highWatermark;
@@ -119,7 +122,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     await quorum.until(all);
   });
 
-  test('an Apache controller takes a snapshot of Ottla where the log is cut', async () => {
+  test('an Apache controller fetches a snapshot from Ottla when the start of the log has been deleted', async () => {
     const snapshots = { 'metadata.log.max.record.bytes.between.snapshots': '1', 'metadata.max.retention.bytes': '100' };
     quorum = await ControllerQuorum.start(['ottla'], null, snapshots);
     await quorum.until(({ highWatermark }) => highWatermark > 10);
@@ -138,7 +141,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     const snapshot = `${folder}/${own.sort().at(-1)}`;
     const offline = async (tool: ToolName, args: readonly string[]): Promise<string> => {
       const result = await tools.run(tool, args);
-      // The shell says on standard error that it passes over control records, whoever wrote them.
+      // The shell reports on standard error that it skips control records, whichever implementation wrote them.
       expect(result.exitCode, result.stderr).toBe(0);
       expect(result.stderr).not.toContain('Exception');
       return result.stdout;
@@ -222,7 +225,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     }
   });
 
-  test('an Ottla controller takes a snapshot of Apache Kafka, and follows behind it', async () => {
+  test('an Ottla controller fetches a snapshot from Apache Kafka, and then replicates the log after it', async () => {
     const snapshots = { 'metadata.log.max.record.bytes.between.snapshots': '1', 'metadata.max.retention.bytes': '100' };
     quorum = await ControllerQuorum.start(['apache'], toolsOf(toolchain), snapshots);
     await quorum.until(({ highWatermark }) => highWatermark > 20);
@@ -232,13 +235,13 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     const [checkpoint] = names.filter((name) => name.endsWith('.checkpoint')).sort();
     expect(Number(checkpoint!.slice(0, 20))).toBeGreaterThan(0);
     expect(names).toContain(`${checkpoint!.slice(0, 20)}.log`);
-    // Its NoOp records come, too.
+    // The leader's later NoOp records are replicated too.
     await quorum.until((seen) => (seen.endOffsets.get(2) ?? 0) > state.highWatermark + 1);
     expect(newcomer.output()).toContain('replaced the metadata log with a snapshot from the quorum leader');
   });
 
   test('kafka-metadata-quorum describes, removes and adds controllers', async () => {
-    // No election that nobody asked for, however busy the machine is.
+    // This prevents unplanned elections on a busy machine.
     const properties = { 'controller.quorum.fetch.timeout.ms': '15000' };
     quorum = await ControllerQuorum.start(['ottla', 'ottla', 'ottla'], null, properties);
     const first = await quorum.until(quorum.agrees.bind(quorum));
@@ -264,12 +267,12 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('quorums with Apache Ka
     const twice = await metadataQuorum(someone!, ['--command-config', newcomer.propertiesPath, 'add-controller']);
     expect(twice.stdout + twice.stderr).toContain('its id is in use');
 
-    // The leader itself: another one takes over when the change is committed.
+    // Removes the leader itself. Another voter takes over once the change is committed.
     const { leader } = four;
     const removed = await metadataQuorum(someone!, ['remove-controller', ...identity(leader)]);
     expect(removed.stderr).toBe('');
     expect(removed.stdout).toMatch(new RegExp(`Removed +KRaft controller ${leader.nodeId} with directory id`));
-    // Who has just been elected changes no voters before something of its own is committed.
+    // A new leader changes no voters until it has committed a record in its own epoch.
     const three = await quorum.until(({ voterIds, leaderId, highWatermark }) => {
       return voterIds.length === 3 && leaderId !== leader.nodeId && highWatermark >= 0;
     });

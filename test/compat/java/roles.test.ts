@@ -1,6 +1,6 @@
-// Each node has one role: a controller, and three brokers beside it, each in a rack of its own, with one listener for other brokers, one for
-// clients, and two log directories. Clients are told the addresses of the listener on which they ask; a Java consumer with a `client.rack`
-// reads from the replica in its rack (KIP-392); replicas come to lie where kafka-reassign-partitions wants them.
+// Each node has one role: there is one controller and three brokers. Each broker has its own rack, an inter-broker listener, a client
+// listener and two log directories. Clients get the addresses of the listener they connect to, a Java consumer with a `client.rack` reads
+// from the replica in its rack (KIP-392), and kafka-reassign-partitions moves replicas between directories.
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -60,7 +60,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('nodes with one role ea
     return stdout;
   }
 
-  /** Which replica the consumer is sent to by the leader. */
+  /** Returns the replica to which the leader redirects the consumer. */
   async function readFrom(rack: string): Promise<string> {
     const bootstrap = clientsAddress(member(LEADER));
     const [replica = '', last] = (await output('rack-consumer', [bootstrap, 't', String(RECORDS), rack]))
@@ -105,7 +105,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('nodes with one role ea
     folder.remove();
   });
 
-  test('a client is told the addresses of the listener on which it asks', async () => {
+  test('a client gets the broker addresses of the listener it connects to', async () => {
     for (const { nodeId, broker, ...rest } of members) {
       const addresses = async (address: string) => {
         const admin = new Kafka({ brokers: [address], logLevel: logLevel.NOTHING }).admin();
@@ -121,7 +121,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('nodes with one role ea
     }
   });
 
-  test('a consumer with a rack reads from the replica there, where one is in sync', async () => {
+  test('a consumer reads from the replica in its rack, if that replica is in sync', async () => {
     expect(await readFrom('rack-12')).toBe('12');
     expect(await readFrom('rack-13')).toBe('13');
     expect(await readFrom(`rack-${LEADER}`)).toBe(OF_LEADER);
@@ -133,7 +133,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('nodes with one role ea
     await untilInSync(3);
   });
 
-  test('replicas come to lie in the directories that the reassignment names', async () => {
+  test('a reassignment moves replicas to the log directories that it names', async () => {
     const has = (nodeId: number, directory: string): boolean =>
       existsSync(join(member(nodeId).broker.dataPath, directory, 't-0', 'partition.metadata'));
     const other = (nodeId: number): string => (has(nodeId, 'a') ? 'b' : 'a');

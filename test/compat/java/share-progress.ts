@@ -24,7 +24,7 @@ export class ShareProgress {
     this.#replicas = replicas;
   }
 
-  /** `brokers` are all that run. */
+  /** `brokers` must list all running brokers. */
   async advance(...brokers: readonly RunningBroker[]): Promise<void> {
     const groupId = this.#name;
     await withClients(brokers, async (clients) => {

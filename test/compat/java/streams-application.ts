@@ -1,7 +1,7 @@
-// Runs the instances of a Kafka Streams application with `exactly_once_v2`, writes its input and follows its output.
+// Runs the instances of a Kafka Streams application with `exactly_once_v2`, writes its input and consumes its output.
 //
-// Nothing is cached (`statestore.cache.max.bytes=0`), so each input record gives one output record that counts on from the one before it
-// for its key: under read_committed a record that was lost, processed twice or aborted shows as a gap or a repetition.
+// Caching is off (`statestore.cache.max.bytes=0`), so each input record produces one output record that increments its key's count. Under
+// read_committed, a record that was lost, processed twice or aborted shows as a gap or a duplicate.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,7 +27,7 @@ interface Output {
   readonly value: Buffer;
 }
 
-/** One instance of a Streams application with a state directory of its own, which survives its kills. */
+/** One instance of a Streams application, with its own state directory that survives a kill. */
 class Instance {
   readonly #java: JavaToolchain;
   readonly #main: string;
@@ -61,7 +61,7 @@ class Instance {
     this.#process = this.#start();
   }
 
-  /** As a user does it: SIGTERM; the application closes what it has open. */
+  /** Stops the instance with SIGTERM, as a user would, so that it closes cleanly. */
   async stop(): Promise<void> {
     await this.#process.stop('SIGTERM', 30_000);
   }
@@ -81,7 +81,7 @@ export class StreamsApplication {
   readonly #producer: Producer;
   readonly #partitioner = Partitioners.DefaultPartitioner();
   readonly #consumer: Consumer;
-  /** What the consumer has read so far, by topic. */
+  /** The records consumed so far, by topic. */
   readonly #read = new Map<string, Output[]>();
 
   constructor(id: string, bootstrap: string, brokerOutput: () => string = () => '') {
@@ -149,7 +149,7 @@ export class StreamsApplication {
       // A streams group takes these two from the broker.
       ...(more['group.protocol'] === 'streams' ? {} : { 'session.timeout.ms': '3000', 'heartbeat.interval.ms': '300' }),
       'producer.transaction.timeout.ms': '5000',
-      // What a killed instance left open is waited for, not given up on.
+      // This is long enough to wait for a transaction that a killed instance left open.
       'default.api.timeout.ms': '60000',
       ...more,
     });
@@ -174,7 +174,7 @@ export class StreamsApplication {
     }
   }
 
-  /** Each key's records, as text, in the order in which they stand in the topic (a key has one partition). */
+  /** Returns each key's records as text, in topic order (each key maps to one partition). */
   byKey(topic: string, text: (value: Buffer) => string): Map<string, string[]> {
     const keys = new Map<string, string[]>();
     for (const { key, value } of this.#read.get(topic)!) {

@@ -72,30 +72,34 @@ async function fill({ client, beat, join }: Awaited<ReturnType<typeof connect>>)
 }
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Streams group records', toolchain), () => {
-  test.each(['the reference release', 'the previous release'])('%s goes on', { timeout: 600_000 }, async (release) => {
-    const java = release === 'the previous release' ? await previousRelease(toolsOf(toolchain)) : toolsOf(toolchain);
-    const ottla = await startOttla({ properties });
-    const before = await connect(ottla);
-    await fill(before);
-    const groups = await before.list();
-    expect(groups).toEqual([
-      'from-classic streams Empty',
-      'recreated streams Stable',
-      'revoking streams Reconciling',
-      'static streams Stable',
-      'to-classic classic Empty',
-    ]);
-    await ottla.stop();
+  test.each(['the reference release', 'the previous release'])(
+    'are replayed by %s',
+    { timeout: 600_000 },
+    async (release) => {
+      const java = release === 'the previous release' ? await previousRelease(toolsOf(toolchain)) : toolsOf(toolchain);
+      const ottla = await startOttla({ properties });
+      const before = await connect(ottla);
+      await fill(before);
+      const groups = await before.list();
+      expect(groups).toEqual([
+        'from-classic streams Empty',
+        'recreated streams Stable',
+        'revoking streams Reconciling',
+        'static streams Stable',
+        'to-classic classic Empty',
+      ]);
+      await ottla.stop();
 
-    const { client, beat, list } = await connect(
-      await startApacheKafka(java, { properties, dataPath: ottla.dataPath }),
-    );
-    // The epoch stays only if the metadata hash, the member's metadata and the assignment configs are those that Kafka computes.
-    expect(await beat('static', 'b', 2)).toMatchObject({ memberEpoch: 2, activeTasks: null });
-    expect(await list()).toEqual(groups);
-    for (const groupId of ['from-classic', 'to-classic']) expect(await client.committedOffset(groupId, 't')).toBe(5n);
-    const only = (partition: number) => [{ subtopologyId: '0', partitions: [partition] }];
-    await beat('revoking', 'a', 2, { activeTasks: only(0), standbyTasks: only(1), warmupTasks: [] });
-    expect(first(await beat('revoking', 'b', 3), 'activeTasks')['partitions']).toEqual([1]);
-  });
+      const { client, beat, list } = await connect(
+        await startApacheKafka(java, { properties, dataPath: ottla.dataPath }),
+      );
+      // The epoch stays only if the metadata hash, the member's metadata and the assignment configs are those that Kafka computes.
+      expect(await beat('static', 'b', 2)).toMatchObject({ memberEpoch: 2, activeTasks: null });
+      expect(await list()).toEqual(groups);
+      for (const groupId of ['from-classic', 'to-classic']) expect(await client.committedOffset(groupId, 't')).toBe(5n);
+      const only = (partition: number) => [{ subtopologyId: '0', partitions: [partition] }];
+      await beat('revoking', 'a', 2, { activeTasks: only(0), standbyTasks: only(1), warmupTasks: [] });
+      expect(first(await beat('revoking', 'b', 3), 'activeTasks')['partitions']).toEqual([1]);
+    },
+  );
 });

@@ -28,7 +28,7 @@ export class Shop {
     for (let chunk = 0; chunk < ORDERS_PER_ROUND; chunk += 20) {
       const added = Array.from({ length: 20 }, (_, index) => {
         const at = this.#orders.length + index;
-        // Each order half a second after the one before it, so a round spans about two windows.
+        // Orders are half a second apart, so a round spans about two windows.
         const timestamp = this.#startMs + at * 500;
         return { customer: CUSTOMERS[(at * 5) % CUSTOMERS.length]!, id: `o${at}`, amount: at % 13, timestamp };
       });

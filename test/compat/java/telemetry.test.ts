@@ -1,5 +1,5 @@
-// Client telemetry (KIP-714) beside Apache Kafka with a receiver (programs/TelemetryReceiver.java): the same requests, the official
-// tool, and an unmodified Java producer whose metrics come out at /metrics.
+// Compares client telemetry (KIP-714) with Apache Kafka and a receiver plugin (programs/TelemetryReceiver.java), using raw requests and the
+// official tool. Also checks that an unmodified Java producer's metrics appear at /metrics.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { inJavaHashSetOrder } from '../../../src/telemetry/java-hash-set.ts';
@@ -40,7 +40,7 @@ function subscribe(name: string, configs: Readonly<Record<string, string>>): Req
   });
 }
 
-/** Instances without an id get a new one each time, so they may ask as often as they like. */
+/** An instance without an id gets a new one each time, so its requests are never throttled. */
 function untilAsked(clientId: string, metric: string): RequestStep {
   return ask(
     'until it is known',
@@ -72,7 +72,7 @@ function push(name: string, clientInstanceId: string, clientId: string, body: Re
 
 const longId = (index: number): number => subscriptionIdOf(inOrder, LONG_MS, instance(index));
 
-/** An hour between pushes: whatever comes a second time is too early. */
+/** The push interval is an hour, so any repeated request is too early. */
 const requests: Script = {
   name: 'telemetry',
   steps: [
@@ -128,7 +128,7 @@ const requests: Script = {
         clientId: 'long-1',
       },
     ),
-    // Another subscription for the same clients: what they were asked before is of the past.
+    // A second subscription for the same clients makes their previous subscription stale.
     subscribe('short', {
       metrics: '*',
       'interval.ms': String(SHORT_MS),
@@ -176,7 +176,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Client telemetry', too
     return sides;
   };
 
-  test('requests are answered in the same way', async () => {
+  test('requests get the same responses as on Apache Kafka', async () => {
     const { ottla, apache } = both();
     const [expected, found] = await Promise.all([runAll([requests], apache.broker), runAll([requests], ottla.broker)]);
     const transcript = expected.get(requests.name)!;
@@ -221,7 +221,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Client telemetry', too
     await expectSame(both(), outcomes);
   });
 
-  test("a Java producer's metrics come out at /metrics", async () => {
+  test("a Java producer's metrics appear at /metrics", async () => {
     const { ottla } = both();
     await ottla.run('kafka-client-metrics', [
       ...['--alter', '--name', 'java', '--interval', '100'],

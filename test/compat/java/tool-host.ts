@@ -1,12 +1,12 @@
-// Runs Kafka's official tools: quickly inside the tool host's JVM, or as a user does through the wrappers in bin/.
+// Runs Kafka's official tools, either inside the tool host's JVM for speed, or through the wrappers in bin/ as a user would.
 
 import { join } from 'node:path';
 import { type RunningProcess, repositoryPath, run, startProcess } from '../../support/processes.ts';
 import { type JavaToolchain, javaArguments } from '../../support/toolchain.ts';
 
-/** The official scripts and the main classes they start. The wrappers in bin/ say the same. */
+/** The official scripts and the main classes they start. The wrappers in bin/ use the same classes. */
 export const toolClasses = {
-  /** Not a script either: calls of the Admin client, in programs/. */
+  /** This is not an official script, but a program in programs/ that calls the Admin client. */
   'admin-client': 'AdminCalls',
   'kafka-broker-api-versions': 'org.apache.kafka.tools.BrokerApiVersionsCommand',
   'kafka-client-metrics': 'org.apache.kafka.tools.ClientMetricsCommand',
@@ -39,16 +39,16 @@ export const toolClasses = {
   'kafka-transactions': 'org.apache.kafka.tools.TransactionsCommand',
   'kafka-verifiable-consumer': 'org.apache.kafka.tools.VerifiableConsumer',
   'kafka-verifiable-producer': 'org.apache.kafka.tools.VerifiableProducer',
-  /** Not a script either: a consumer with a rack, in programs/. */
+  /** This is not an official script, but a rack-aware consumer in programs/. */
   'rack-consumer': 'RackConsumer',
-  /** Has no script of its own: Kafka's system tests start it by its class. */
+  /** This tool has no script. Kafka's system tests start it by its class name. */
   'transactional-message-copier': 'org.apache.kafka.tools.TransactionalMessageCopier',
 } as const;
 
-/** The tools take a minute where much else is running. */
+/** A tool can take a minute on a busy machine. */
 const TOOL_TIMEOUT_MS = 180_000;
 
-/** For a tool whose own patience is short. */
+/** Raises the request timeout, for a tool whose default is short. */
 export const patientClient = [
   '--command-config',
   join(repositoryPath, 'test', 'compat', 'java', 'host', 'patient.properties'),
@@ -65,7 +65,7 @@ export interface ToolResult {
 
 export interface ToolOptions {
   readonly stdin?: string;
-  /** When a tool that would run for ever gets its SIGTERM; for the others a safety net. */
+  /** The time after which the tool gets SIGTERM. This ends tools that run forever, and is a safety net for the others. */
   readonly timeoutMs?: number;
 }
 
@@ -81,7 +81,7 @@ export function startWrapper(java: JavaToolchain, tool: ToolName, args: readonly
   return startProcess(wrapperPath(tool), args, { env: wrapperEnvironment(java) });
 }
 
-/** Runs the wrapper to its end, as a user does: a process of its own. */
+/** Runs the wrapper to completion in a separate process, as a user would. */
 export async function runWrapper(
   java: JavaToolchain,
   tool: ToolName,
@@ -103,7 +103,7 @@ export async function runWrapper(
 }
 
 interface HostAnswer extends ToolResult {
-  /** The tool did not end even after its shutdown hooks had run: this JVM is of no more use. */
+  /** The tool kept running even after its shutdown hooks ran, so this JVM must be replaced. */
   readonly stuck: boolean;
 }
 
@@ -115,7 +115,7 @@ export class ToolHost {
   #answered: ((line: string) => void) | null = null;
   #previous: Promise<unknown> = Promise.resolve();
 
-  /** `jvmOptions`: a heap size or options, as `javaArguments` takes them. */
+  /** `jvmOptions` is a heap size or a list of options, as `javaArguments` takes them. */
   constructor(java: JavaToolchain, jvmOptions: string | readonly string[] = '384m') {
     this.#jvmOptions = jvmOptions;
     this.java = java;

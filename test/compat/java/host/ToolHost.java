@@ -18,29 +18,29 @@ import java.util.Map;
 import org.apache.kafka.common.utils.internals.Exit;
 
 /**
- * Runs Kafka's own command line tools, unmodified, one after the other in one JVM: a JVM start costs more than most of the tools do.
+ * Runs Kafka's unmodified command line tools one at a time in one JVM, because starting a JVM takes longer than most of the tools.
  *
- * One JSON object a line on standard input, {main, args, stdin, timeoutMs}, is answered by one line on standard output,
- * {exitCode, stdout, stderr, timedOut, stuck}. A tool sees a process of its own: fresh static state (the tools' classes are loaded
- * anew for each run; ConsoleConsumer counts in a static field), its own standard streams, its exit code, and its shutdown hooks,
- * which also run when the time is over, as on SIGTERM. A tool that does not end even then is `stuck` and the host must be replaced.
+ * Each line of standard input is a JSON request, {main, args, stdin, timeoutMs}, and gets one line on standard output, {exitCode,
+ * stdout, stderr, timedOut, stuck}. Each tool appears to have its own process: fresh static state (the tools' classes are reloaded for
+ * each run, because ConsoleConsumer counts in a static field), standard streams, exit code and shutdown hooks. The hooks also run on a
+ * timeout, as on SIGTERM. A tool that still does not end is `stuck`, and the host must be replaced.
  */
 public final class ToolHost {
-  /** Leaves the tool's main method where it asked the process to exit. */
+  /** Unwinds the tool's main method when it tries to exit the process. */
   private static final class Exited extends Error {
     Exited() {
       super("exit", null, false, false);
     }
   }
 
-  /** One run's state, replaced for each; `exitCode` is the first exit that was asked for. */
+  /** The state of one run. `exitCode` is the status of the first exit call. */
   private static final class Run {
     final ByteArrayOutputStream stdout = new ByteArrayOutputStream();
     final ByteArrayOutputStream stderr = new ByteArrayOutputStream();
     final List<Runnable> shutdownHooks = new ArrayList<>();
     Integer exitCode = null;
 
-    /** As System.exit: the hooks run, then nothing that the program does is seen any more, such as what is printed on the way out. */
+    /** Emulates System.exit: runs the hooks, then ignores anything else the program does, such as printing while it unwinds. */
     void exit(int status, String message) {
       synchronized (this) {
         if (exitCode != null) throw new Exited();
@@ -64,7 +64,7 @@ public final class ToolHost {
         try {
           hook.run();
         } catch (Throwable e) {
-          // A hook that fails changes nothing for a process that is going away.
+          // A failing hook does not matter to a process that is exiting.
         }
       }
       for (Thread hook : takeRuntimeHooks()) {
@@ -79,8 +79,8 @@ public final class ToolHost {
   }
 
   /**
-   * Takes over the hooks that a tool registered with the JVM itself (VerifiableProducer does), since this JVM goes on. The JVM's own list
-   * is private: needs --add-opens java.base/java.lang=ALL-UNNAMED.
+   * Takes the hooks that a tool registered directly with the JVM (VerifiableProducer does), since this JVM keeps running. The JVM's
+   * list is private, so this needs --add-opens java.base/java.lang=ALL-UNNAMED.
    */
   private static List<Thread> takeRuntimeHooks() {
     try {
@@ -100,7 +100,7 @@ public final class ToolHost {
     System.setErr(new PrintStream(new ByteArrayOutputStream(), true));
   }
 
-  /** Loads the tools' own classes by itself and leaves everything else to the parent. */
+  /** Loads the tools' classes itself, and delegates all others to the parent. */
   private static final class ToolClassLoader extends URLClassLoader {
     ToolClassLoader(URL[] urls) {
       super(urls, ToolHost.class.getClassLoader());
@@ -125,7 +125,7 @@ public final class ToolHost {
     }
   }
 
-  /** For benches: what is compiled of a tool stays for its next run, and so does its static state. */
+  /** For benchmarks, a tool's JIT-compiled code can be kept for its next run, along with its static state. */
   private static final boolean KEEPS_CLASSES = Boolean.getBoolean("ottla.keep.classes");
 
   private static volatile Run current;
@@ -151,7 +151,7 @@ public final class ToolHost {
     Runtime.getRuntime().halt(0);
   }
 
-  /** Argument parsers of some tools end the process without asking Kafka's Exit. */
+  /** The argument parsers of some tools exit the process without going through Kafka's Exit. */
   @SuppressWarnings("removal")
   private static void refuseSystemExit() {
     java.security.Policy.setPolicy(new java.security.Policy() {
@@ -211,7 +211,7 @@ public final class ToolHost {
       loader.loadClass(main).getMethod("main", String[].class).invoke(null, (Object) args);
     } catch (InvocationTargetException e) {
       if (e.getCause() instanceof Exited) return;
-      // As the JVM does for an uncaught exception of the main thread.
+      // The JVM does the same for an uncaught exception in the main thread.
       e.getCause().printStackTrace();
       if (run.exitCode == null) run.exitCode = 1;
     } catch (Exited e) {

@@ -35,9 +35,9 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 
 /**
- * Calls of the official Admin client, one JSON object a line on standard input, {op, ...}. Each is answered with one line: the call's
- * name, and what came of it, as the client's own classes print it, maps and sets sorted. Arguments: the broker's address, and `settle`
- * to wait before each call until the broker has heard of those before.
+ * Calls the official Admin client. Each line of standard input is a JSON object, {op, ...}. Each call prints one line with its name and
+ * its result, as the client's classes format it, with maps and sets sorted. Arguments: the broker's address, and optionally `settle` to
+ * wait before each call until the broker has applied the earlier ones.
  */
 public final class AdminCalls {
   private final Admin admin;
@@ -68,7 +68,7 @@ public final class AdminCalls {
     }
   }
 
-  /** As test/support/clients/metadata-barrier.ts: waits until the broker shows a change that was made after all others. */
+  /** Like test/support/clients/metadata-barrier.ts, waits until the broker shows a change that was made after all others. */
   private void settle() throws Exception {
     String group = "metadata-barrier-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
     ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
@@ -292,7 +292,7 @@ public final class AdminCalls {
     }
   }
 
-  /** `topic:0` */
+  /** Parses a partition name such as `topic:0`. */
   private static TopicPartition partition(String text) {
     int colon = text.lastIndexOf(':');
     return new TopicPartition(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));

@@ -38,28 +38,27 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * What the Java clients do with groups and transactions, scenario by scenario. Each prints what the application sees (assignments,
- * listener calls, offsets, the classes of exceptions) and nothing that differs from run to run, so the outputs against two brokers
- * can be compared.
+ * Runs group and transaction scenarios with the Java clients. Each prints what the application sees (assignments, listener calls,
+ * offsets, exception classes) and nothing that varies between runs, so the output from two brokers can be compared.
  *
- * <p>Arguments: bootstrap, and optionally the beginning of the names of the scenarios to run.
+ * <p>Arguments: bootstrap, and optionally a name prefix that selects the scenarios to run.
  */
 public final class ClientScenarios {
   private interface Body {
     void run(Scenario scenario) throws Exception;
   }
 
-  /** A step of a scenario that may fail; what it fails with is what is looked at. */
+  /** A scenario step that may throw. The exception is the result that is compared. */
   private interface Step {
     void run() throws Exception;
   }
 
-  /** On a machine that has much else to do. */
+  /** Long enough for a busy machine. */
   private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(120);
 
   private static final Map<String, Body> table = new LinkedHashMap<>();
 
-  /** One run: its clients, which are closed behind it, its topics, and its text. */
+  /** One run of a scenario, with its topics, its output, and its clients, which are closed afterwards. */
   private static final class Scenario implements AutoCloseable {
     final String bootstrap;
     final String name;
@@ -130,7 +129,7 @@ public final class ClientScenarios {
       producer.flush();
     }
 
-    /** Says the class of what the step fails with, or that it did not. */
+    /** Prints the class of the exception that the step throws, or that it succeeded. */
     void attempt(String what, Step step) {
       say("%s: %s", what, outcome(step));
     }
@@ -142,7 +141,7 @@ public final class ClientScenarios {
           if (each instanceof KafkaConsumer<?, ?> consumer) consumer.close(CloseOptions.timeout(Duration.ofSeconds(5)));
           else if (each instanceof KafkaProducer<?, ?> producer) producer.close(Duration.ofSeconds(5));
         } catch (Exception e) {
-          // A fenced client may complain on its way out.
+          // A fenced client may throw when it is closed.
         }
       }
       admin.close(Duration.ofSeconds(5));
@@ -160,7 +159,7 @@ public final class ClientScenarios {
     }
   }
 
-  /** What a listener was told, with the counts of partitions; calls with none are left out, since how many there are is timing. */
+  /** Records listener calls with their partition counts. Calls without partitions are omitted, because their number depends on timing. */
   private static final class Calls implements ConsumerRebalanceListener {
     final List<String> seen = new ArrayList<>();
 
@@ -184,7 +183,7 @@ public final class ClientScenarios {
     }
   }
 
-  /** Polls the consumers in turn until the condition holds; their records are dropped. */
+  /** Polls the consumers one by one until the condition holds, and discards their records. */
   @SafeVarargs
   private static void pollUntil(BooleanSupplier condition, KafkaConsumer<String, String>... consumers) {
     long deadline = System.nanoTime() + PATIENCE_NS;
@@ -223,7 +222,7 @@ public final class ClientScenarios {
     return values;
   }
 
-  /** Each member's partitions, the topic by its last word; the members in the order of what they have. */
+  /** Formats each member's partitions, naming a topic by its last word. Members are sorted by their assignments. */
   @SafeVarargs
   private static String assignments(KafkaConsumer<String, String>... consumers) {
     return Arrays.stream(consumers).map(consumer -> partitions(consumer.assignment())).sorted().collect(Collectors.joining(" | "));
@@ -465,14 +464,15 @@ public final class ClientScenarios {
       s.attempt("woken while it waits", () -> one.poll(Duration.ofSeconds(20)));
       waker.join();
       one.wakeup();
-      // The new client sends a commit before it looks whether somebody woke it. One that is answered by then succeeds, and the wakeup is kept for the next.
+      // The new client sends a commit before it checks for a wakeup. If the response has already arrived, the commit succeeds and the
+      // wakeup applies to the next one.
       int commits = s.protocol.equals("classic") ? 1 : 100;
       s.attempt("woken before a commit", () -> {
         for (int i = 0; i < commits; i++) one.commitSync();
       });
       s.attempt("the next commit", one::commitSync);
       s.say("%s", calls.seen);
-      // Not asked of the consumer: the classic one answers with what a poll that was woken had asked for before.
+      // The admin client is used because the classic consumer would return the result of a request left over from the interrupted poll.
       s.say("%s", offsets(s.admin.listConsumerGroupOffsets(s.name).partitionsToOffsetAndMetadata().get()));
     });
 
@@ -529,7 +529,7 @@ public final class ClientScenarios {
       KafkaConsumer<String, String> one = s.consumer("group.instance.id", "one");
       one.subscribe(List.of(topic), calls);
       pollUntil(share(2, one), one);
-      // Else an answer about offsets might be the first to tell that the member is gone.
+      // Otherwise an offsets response might be the first to report that the member is gone.
       pollUntil(() -> one.position(new TopicPartition(topic, 0)) == 0 && one.position(new TopicPartition(topic, 1)) == 0, one);
       var removal = new RemoveMembersFromConsumerGroupOptions(List.of(new MemberToRemove("one")));
       s.attempt("removal", () -> s.admin.removeMembersFromConsumerGroup(s.name, removal).all().get());
@@ -653,7 +653,7 @@ public final class ClientScenarios {
       KafkaProducer<String, String> producer = s.producer("transactional.id", s.name);
       producer.initTransactions();
       producer.beginTransaction();
-      // The KIP-848 member may commit with an epoch that is still the one its partitions were assigned in.
+      // A KIP-848 member may still commit with the epoch in which its partitions were assigned.
       if (s.protocol.equals("classic")) s.attempt("an old generation", () -> producer.sendOffsetsToTransaction(offset, stale));
       else s.attempt("an epoch to come", () -> producer.sendOffsetsToTransaction(offset,
           new ConsumerGroupMetadata(s.name, stale.generationId() + 50, stale.memberId(), Optional.empty())));
@@ -669,8 +669,8 @@ public final class ClientScenarios {
       producer.beginTransaction();
       s.attempt("a member", () -> producer.sendOffsetsToTransaction(offset, one.groupMetadata()));
       producer.commitTransaction();
-      // Not asked of the consumer, for the same reason as where polls are woken: the last poll may have ended before its answer came.
-      // A transaction's end is answered before its markers are written, and the admin client leaves out what still waits for one.
+      // The admin client is used for the same reason as after a wakeup: the last poll may have ended before its response arrived. EndTxn
+      // returns before the markers are written, and the admin client omits offsets that are still waiting for one.
       ListConsumerGroupOffsetsOptions stable = new ListConsumerGroupOffsetsOptions().requireStable(true);
       long deadline = System.nanoTime() + PATIENCE_NS;
       Map<TopicPartition, OffsetAndMetadata> committed = Map.of();
@@ -698,11 +698,11 @@ public final class ClientScenarios {
       second.beginTransaction();
       second.commitTransaction();
       second.beginTransaction();
-      // Waited for: the producer's EndTxn may overtake a batch that has just been begun (tools/tool-script.ts).
+      // The send is awaited because the producer's EndTxn may overtake a new batch (see tools/tool-script.ts).
       second.send(new ProducerRecord<>(topic, 0, null, "kept")).get();
       second.commitTransaction();
       second.beginTransaction();
-      // Waited for: an abort drops what has not left the client yet.
+      // The send is awaited because an abort drops records that have not left the client.
       second.send(new ProducerRecord<>(topic, 0, null, "dropped")).get();
       second.abortTransaction();
       s.attempt("fence", () -> s.admin.fenceProducers(List.of(s.name)).all().get());

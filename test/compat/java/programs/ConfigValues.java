@@ -11,8 +11,8 @@ import kafka.server.KafkaConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * What the official configuration classes make of settings: one JSON object a line on standard input, {table: "broker" | "topic", settings},
- * is answered by one line, {accepted, message}.
+ * Validates settings with the official configuration classes. Each line of standard input is a JSON object, {table: "broker" | "topic",
+ * settings}, and gets one line of output, {accepted, message}.
  */
 public final class ConfigValues {
   public static void main(String[] args) throws Exception {

@@ -16,13 +16,14 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Kills a node of a cluster and tells how long it cannot be used: bootstrap, what, `node=process,…` of all nodes. What is
- * `controller` (the active one, until the next topic is created), `leader` (of a partition, not the active controller, until the next
- * record is acknowledged) or `both` (the same with one node that is both). Prints milliseconds and the node that was killed.
+ * Kills a node and measures how long the cluster is unavailable. Arguments: bootstrap, mode, and `node=process,…` for all nodes. Mode
+ * `controller` kills the active controller and waits until a topic is created. `leader` kills a partition leader that is not the active
+ * controller and waits until a record is acknowledged. `both` does the same with a node that has both roles. Prints the milliseconds
+ * and the killed node.
  */
 public final class FailoverProgram {
     private static final int RECORDS_BEFORE = 100;
-    /** Replicas this close to the leader's end follow it. */
+    /** A replica this close to the leader's log end offset counts as caught up. */
     private static final int RECORDS_BEHIND_MAX = 10;
     private static final int POLL_MS = 20;
 
@@ -44,7 +45,7 @@ public final class FailoverProgram {
         }
     }
 
-    /** Waits until all nodes serve and follow; gives the active controller. */
+    /** Waits until all nodes are serving and caught up, and returns the active controller. */
     private static int settle(Admin admin, int nodes) throws Exception {
         for (;; Thread.sleep(POLL_MS)) {
             try {
@@ -60,7 +61,7 @@ public final class FailoverProgram {
     }
 
     private static double untilCreated(Admin admin, String topic, int victim, Map<Integer, Long> processes) throws Exception {
-        // On the others: a topic whose leader is dead would wait for another.
+        // The replicas are on the other nodes, because a topic with a dead leader would wait for a new one.
         List<Integer> replicas = processes.keySet().stream().filter(node -> node != victim).toList();
         create(admin, topic + "-before", replicas);
         long start = kill(processes.get(victim));
@@ -85,7 +86,7 @@ public final class FailoverProgram {
                 TopicPartitionInfo partition = admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().get(0);
                 if (partition.isr().size() < replicas.size()) continue;
                 if (partition.leader().id() == victim) break;
-                // A machine that is too busy lets brokers lose what they led.
+                // On an overloaded machine, brokers can lose their leadership.
                 admin.electLeaders(ElectionType.PREFERRED, Set.of(new TopicPartition(topic, 0))).partitions().get();
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof RetriableException)) throw e;
@@ -104,7 +105,7 @@ public final class FailoverProgram {
         admin.createTopics(List.of(new NewTopic(topic, Map.of(0, replicas)))).all().get();
     }
 
-    /** As `kill -9`; gives the time. */
+    /** Kills the process as `kill -9` does, and returns the time of the kill. */
     private static long kill(long process) throws Exception {
         ProcessHandle handle = ProcessHandle.of(process).orElseThrow();
         long now = System.nanoTime();

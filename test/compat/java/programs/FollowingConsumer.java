@@ -5,8 +5,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * Prints the records of a topic as the member of a KIP-848 group, until it is stopped: bootstrap, topic, group. Like most applications, it
- * ends at the first exception.
+ * Prints the records of a topic as a member of a KIP-848 group, until it is stopped. Arguments: bootstrap, topic, group. Like most
+ * applications, it exits on the first exception.
  */
 public final class FollowingConsumer {
     public static void main(String[] args) {

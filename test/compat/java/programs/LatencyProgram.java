@@ -10,8 +10,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Time from send to receipt of one record at a time, in one process: bootstrap, topic (of one partition), records to warm up, records to
- * measure. Prints p50, p99 and p99.9 in microseconds.
+ * Measures the time from send to receipt, one record at a time, in one process. Arguments: bootstrap, topic (with one partition),
+ * warm-up records, measured records. Prints p50, p99 and p99.9 in microseconds.
  */
 public final class LatencyProgram {
     public static void main(String[] args) throws Exception {
@@ -39,7 +39,7 @@ public final class LatencyProgram {
                 if (received != 1) throw new IllegalStateException(received + " records where one was sent");
                 if (i >= warmUp) nanoseconds[i - warmUp] = System.nanoTime() - start;
             }
-            // Ends the fetch that is under way, for which closing the consumer would wait five seconds.
+            // This completes the in-flight fetch. Otherwise closing the consumer would wait five seconds for it.
             producer.send(new ProducerRecord<>(partition.topic(), 0, null, value)).get();
         }
         Arrays.sort(nanoseconds);

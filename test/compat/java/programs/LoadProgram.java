@@ -12,9 +12,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * Two producers that write until standard input ends: bootstrap, a topic for the idempotent one, a topic for the transactional one,
- * partitions of each. A line for each record that is acknowledged, or whose transaction is committed: topic, partition, offset, value.
- * Values are never used twice. Those of transactions that were aborted, on purpose or by an error, begin with "aborted".
+ * Runs two producers until standard input ends. Arguments: bootstrap, the idempotent producer's topic, the transactional producer's
+ * topic, partitions per topic. Prints topic, partition, offset and value for each acknowledged or committed record. Values are unique.
+ * Those of aborted transactions, whether aborted on purpose or by an error, start with "aborted".
  */
 public final class LoadProgram {
     private static final int RECORDS_PER_TRANSACTION = 5;
@@ -60,7 +60,7 @@ public final class LoadProgram {
         settings.put("bootstrap.servers", bootstrap);
         settings.put("acks", "all");
         settings.put("enable.idempotence", true);
-        // A broker that is stopped keeps its connections; half a minute, the default, is only longer.
+        // A paused broker keeps its connections open, and the default of 30 seconds would only slow the test down.
         settings.put("request.timeout.ms", 3000);
         return settings;
     }
@@ -122,7 +122,7 @@ public final class LoadProgram {
         }
     }
 
-    /** What has timed out is called again, as its documentation asks for; other errors end the transaction, or all. */
+    /** Retries a call that timed out, as the client's documentation requires. Other errors abort the transaction or end the program. */
     private static void retried(Runnable call) throws TransactionAborted {
         for (;;) {
             try {

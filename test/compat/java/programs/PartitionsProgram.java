@@ -10,8 +10,8 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Topics of 100 partitions: bootstrap, `create` or `wait`, partitions. Prints milliseconds until all have a leader, and then the
- * milliseconds of one description of them all.
+ * Creates or waits for topics of 100 partitions each. Arguments: bootstrap, `create` or `wait`, partitions. Prints the milliseconds
+ * until all partitions have a leader, and then the milliseconds to describe them all once.
  */
 public final class PartitionsProgram {
     private static final int PARTITIONS_PER_TOPIC = 100;
@@ -38,7 +38,7 @@ public final class PartitionsProgram {
         try {
             admin.createTopics(Set.of(topic)).all().get();
         } catch (java.util.concurrent.ExecutionException e) {
-            // The client asked again because the controller that created it was lost before it could answer.
+            // The client retried, because the controller that created the topic failed before it could respond.
             if (!(e.getCause() instanceof TopicExistsException)) throw e;
         }
     }

@@ -6,8 +6,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * Reads partition 0 of a topic from its beginning with a `client.rack`: bootstrap, topic, how many records, rack. Prints the replica that
- * the consumer was sent to (KIP-392), -1 for the leader, and the last record.
+ * Reads partition 0 of a topic from its beginning with a `client.rack`. Arguments: bootstrap, topic, record count, rack. Prints the
+ * preferred read replica (KIP-392), or -1 for the leader, and the last record.
  */
 public final class RackConsumer {
     public static void main(String[] args) {

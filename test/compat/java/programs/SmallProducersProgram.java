@@ -11,9 +11,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Many producers with one record a request: topic, producers, records of each. Each producer sends its next record when the last one is
- * acknowledged. Each line of the input is a bootstrap address, and is answered with the records per second of one run there. The producers
- * of an address stay for its next run.
+ * Runs many producers that send one record per request. Arguments: topic, producers, records per producer. Each producer sends its next
+ * record when the previous one is acknowledged. Each line of input is a bootstrap address, for which the program does one run and
+ * prints the records per second. The producers are reused for the next run against the same address.
  */
 public final class SmallProducersProgram {
     public static void main(String[] args) throws Exception {
@@ -41,7 +41,7 @@ public final class SmallProducersProgram {
         return producers;
     }
 
-    /** Gives the seconds that it took. */
+    /** Returns the elapsed seconds. */
     private static double sendAll(List<KafkaProducer<byte[], byte[]>> producers, String topic, int records) throws Exception {
         AtomicReference<Exception> failure = new AtomicReference<>();
         CountDownLatch done = new CountDownLatch(producers.size());

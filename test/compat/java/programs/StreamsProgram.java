@@ -26,14 +26,14 @@ import org.apache.kafka.streams.state.QueryableStoreTypes;
 import org.apache.kafka.streams.state.Stores;
 
 /**
- * A Kafka Streams application with everything that leans on the broker: a stream joined with a table, two streams joined over a window
- * behind a repartition topic, a windowed aggregate, and a state store of its own. Every output record tells how many came before it
- * for its key, so a record that is processed twice, or not at all, shows.
+ * A Kafka Streams application that uses the features that depend on the broker: a stream-table join, a windowed stream-stream join
+ * after a repartition topic, a windowed aggregate, and a custom state store. Every output record carries a running count for its key,
+ * which exposes a record that was processed twice or skipped.
  *
  * <p>Arguments: the properties file. It runs until it is killed. With the property `queried.keys` it also makes interactive queries.
  */
 public final class StreamsProgram {
-  /** Counts and sums a customer's orders in a persistent store; answers `count:sum`. */
+  /** Counts and sums a customer's orders in a persistent store, and emits `count:sum`. */
   private static final class Totals extends ContextualProcessor<String, String, String, String> {
     private KeyValueStore<String, String> store;
 
@@ -51,7 +51,7 @@ public final class StreamsProgram {
     }
   }
 
-  /** `count:sum` and one more order, whose value is `id:amount`. */
+  /** Adds an order, whose value is `id:amount`, to `count:sum`. */
   private static String added(String countAndSum, String order) {
     String[] before = countAndSum == null || countAndSum.isEmpty() ? new String[] {"0", "0"} : countAndSum.split(":");
     long amount = Long.parseLong(order.split(":")[1]);

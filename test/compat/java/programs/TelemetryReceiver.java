@@ -7,8 +7,8 @@ import org.apache.kafka.server.telemetry.ClientTelemetryReceiver;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
 
 /**
- * For an Apache Kafka broker: with `metric.reporters=TelemetryReceiver` it takes what clients push (KIP-714). What cannot be read is
- * refused, as any receiver that looks at it would do.
+ * A plugin for an Apache Kafka broker, enabled with `metric.reporters=TelemetryReceiver`, that accepts the metrics that clients push
+ * (KIP-714). It rejects a payload that cannot be parsed, as any receiver that reads it would.
  */
 public final class TelemetryReceiver implements MetricsReporter, ClientTelemetry {
   @Override

@@ -8,7 +8,7 @@ import javax.security.auth.x500.X500Principal;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /**
- * Prints what Java and Kafka make of certificates and names, one line for each result, in Base64.
+ * Prints how Java and Kafka interpret certificates and names, one line for each result, in Base64.
  *
  * <pre>
  * certificate STORE PASSWORD    the first certificate of a key store, and its subject

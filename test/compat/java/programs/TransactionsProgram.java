@@ -5,8 +5,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Transactions one after the other: bootstrap, topic, warm-up transactions, transactions, records of each. Prints transactions per
- * second, and the median and the 99th percentile of the time from begin to the end of commit, in microseconds.
+ * Runs transactions sequentially. Arguments: bootstrap, topic, warm-up transactions, transactions, records per transaction. Prints
+ * transactions per second, and the median and 99th percentile of the time from begin to the end of commit, in microseconds.
  */
 public final class TransactionsProgram {
     public static void main(String[] args) throws Exception {
