@@ -8,7 +8,7 @@ import { clientSuite, codecs } from './scenarios.ts';
 
 const toolchain = await prepareKcat();
 
-/** Runs kcat; its standard output. Fails when kcat does or when it has an error to report. */
+/** Runs kcat and returns its standard output. Fails if kcat fails or reports an error. */
 async function kcat(broker: RunningBroker, args: readonly string[], input?: string): Promise<string> {
   const options = input === undefined ? {} : { input };
   const result = await run(toolsOf(toolchain).kcat, ['-b', broker.bootstrap, '-m', '60', ...args], options);
@@ -17,13 +17,13 @@ async function kcat(broker: RunningBroker, args: readonly string[], input?: stri
   return result.stdout;
 }
 
-/** Everything of a topic up to its end: partition, offset, headers, key, value. */
+/** Reads a topic to its end, and returns each record's partition, offset, headers, key and value. */
 const readAll = (broker: RunningBroker, topic: string, ...args: string[]): Promise<string> =>
   kcat(broker, ['-C', '-t', topic, '-o', 'beginning', '-e', '-q', '-f', '%p %o [%h] %k=%s\n', ...args]);
 
 clientSuite('kcat', toolchain, (broker) => {
   for (const codec of codecs) {
-    test(`what is produced with ${codec} comes back, keys and headers too`, async () => {
+    test(`records produced with ${codec} are read back with their keys and headers`, async () => {
       const topic = `kcat-${codec}`;
       const lines = Array.from({ length: 100 }, (_, index) => `key-${index}\tvalue-${index}-${'again-'.repeat(20)}`);
       const produce = ['-P', '-t', topic, '-p', '0', '-K', '\t', '-z', codec, '-H', 'a=1', '-H', 'b=2'];

@@ -1,5 +1,6 @@
-// What every client library is put through: records in each codec come back, a group of three shares the partitions and resumes, the
-// cluster is listed. The client programs beside this file print what they saw as JSON; what it has to be is said here, once.
+// The scenarios that every client library runs: a round trip of records in each codec, a group of three that shares the partitions and
+// resumes, and a listing of the cluster. The client programs next to this file print their results as JSON, and this file holds the shared
+// expectations.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type RunningBroker, startTested } from '../../support/clusters/brokers.ts';
@@ -24,7 +25,7 @@ interface Listing {
   readonly committed: Readonly<Record<string, number>>;
 }
 
-/** Runs one scenario of a client program: the arguments after the program, with the broker's address put second. */
+/** Runs one scenario of a client program with these arguments. The broker's address is inserted as the second argument. */
 export interface ClientProgram {
   run(broker: RunningBroker, scenario: string, ...args: readonly (string | number)[]): Promise<unknown>;
 }
@@ -39,7 +40,7 @@ export function clientProgram(command: string, ...prefix: string[]): ClientProgr
   };
 }
 
-/** One broker for a suite, started before and removed after it; the suite is skipped by name when its tools are missing. */
+/** Starts one broker before a suite and removes it afterwards. If the suite's tools are missing, it is skipped and its title says so. */
 export function clientSuite(
   title: string,
   toolchain: Toolchain<unknown>,
@@ -65,7 +66,7 @@ const total = (offsets: Readonly<Record<string, number>>, topic: string): number
     .filter(([partition]) => partition.startsWith(`${topic}-`))
     .reduce((sum, [, offset]) => sum + offset, 0);
 
-/** Every record of `produce` exactly once, each as it was written, in order within each partition of each member. */
+/** Checks that every record of `produce` was read exactly once, unchanged, and in order within each partition of each member. */
 export function expectWholeTopic(read: readonly (readonly SeenRecord[])[], perCodec: number, rounds: number): void {
   const records = read.flat();
   const places = records.map((record) => `${record.partition}-${record.offset}`);
@@ -87,7 +88,7 @@ export function expectWholeTopic(read: readonly (readonly SeenRecord[])[], perCo
   }
 }
 
-/** The scenarios that every client program of ours has: create, produce, group, list. */
+/** The scenarios that every client program implements: create, produce, group and list. */
 export function commonScenarios(name: string, broker: () => RunningBroker, program: () => ClientProgram): void {
   const topic = `${name}-topic`;
   const group = `${name}-group`;
@@ -127,7 +128,7 @@ export function commonScenarios(name: string, broker: () => RunningBroker, progr
 
 /** Consuming, producing and committing offsets in one transaction, some of them aborted. */
 export function copyScenario(name: string, broker: () => RunningBroker, program: () => ClientProgram): void {
-  test('copies a topic in transactions with its offsets; each record is there once, in order', async () => {
+  test('copies a topic in transactions that commit its offsets, with each record exactly once and in order', async () => {
     const [source, target, group] = [`${name}-copy-in`, `${name}-copy-out`, `${name}-copiers`];
     await program().run(broker(), 'create', source, 2);
     await program().run(broker(), 'create', target, 2);

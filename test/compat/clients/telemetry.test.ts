@@ -1,4 +1,4 @@
-// librdkafka, unmodified, pushes its metrics (KIP-714), and they come out at /metrics.
+// Unmodified librdkafka pushes its metrics (KIP-714), and they appear at /metrics.
 
 import { expect, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
@@ -9,7 +9,7 @@ import { parseExposition } from '../../unit/http/exposition-parser.ts';
 
 const toolchain = await preparePython();
 
-/** Produces until its standard input ends; the producer's end is a push of its own. */
+/** Produces until its standard input ends. Closing the producer triggers a final push. */
 const program = `
 import sys, threading
 from confluent_kafka import Producer
@@ -23,7 +23,7 @@ producer.flush()
 `;
 
 test.skipIf(toolchain.kind === 'missing')(
-  suiteTitle("a librdkafka producer's metrics come out at /metrics", toolchain),
+  suiteTitle("a librdkafka producer's metrics appear at /metrics", toolchain),
   async () => {
     const { python } = toolsOf(toolchain);
     await using broker = await Broker.start({

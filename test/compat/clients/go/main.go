@@ -107,8 +107,8 @@ func produce(ctx context.Context) {
 	print(written)
 }
 
-// group <bootstrap> <topic> <group> <members> <count> [consumer]: members of one group, under KIP-848 where it says so, read until together they have `count` records, commit and
-// leave; prints what each of them read.
+// group <bootstrap> <topic> <group> <members> <count> [consumer]: the members of one group read `count` records in total, commit and
+// leave. With `consumer`, they use the KIP-848 protocol. Prints what each member read.
 func group(ctx context.Context) {
 	members, err := strconv.Atoi(os.Args[5])
 	fail(err)
@@ -231,8 +231,8 @@ func transactions(ctx context.Context) {
 	print("done")
 }
 
-// copy <bootstrap> <source> <target> <group> <count>: a member of the group copies what it reads in transactions of up to ten records with
-// its offsets; every third is aborted and comes again. Prints how many were aborted.
+// copy <bootstrap> <source> <target> <group> <count>: a group member copies records and commits their offsets in transactions of up to
+// ten records. Every third transaction is aborted and retried. Prints how many were aborted.
 func copyRecords(ctx context.Context) {
 	count, err := strconv.Atoi(os.Args[6])
 	fail(err)
@@ -257,7 +257,7 @@ func copyRecords(ctx context.Context) {
 			copied := &kgo.Record{Topic: os.Args[4], Partition: record.Partition, Key: record.Key, Value: record.Value}
 			session.Produce(ctx, copied, func(_ *kgo.Record, err error) { fail(err) })
 		}
-		// An abort drops what has not been sent yet, and these are to be aborted by their marker.
+		// An abort drops unsent records, but these must reach the log and be aborted by a marker.
 		fail(session.Client().Flush(ctx))
 		end := kgo.TryCommit
 		if attempts%3 == 0 {
@@ -288,7 +288,7 @@ func read(ctx context.Context) {
 	ends, err := kadm.NewClient(client).ListEndOffsets(ctx, os.Args[3])
 	fail(err)
 	values := make([][]string, partitions)
-	// Control records are kept, so that the end of a partition is seen whatever stands there.
+	// Control records are kept, so that the end of a partition is detected even if it is a marker.
 	for left := partitions; left > 0; {
 		fetches := client.PollFetches(ctx)
 		fail(fetches.Err())
@@ -304,7 +304,7 @@ func read(ctx context.Context) {
 	print(values)
 }
 
-// drain <bootstrap> <topic>: every record up to the end of each partition, which compaction never takes.
+// drain <bootstrap> <topic>: reads each partition up to its last record, which compaction never removes.
 func drain(ctx context.Context) {
 	client := newClient(kgo.ConsumeTopics(os.Args[3]), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	defer client.Close()
@@ -330,10 +330,10 @@ func drain(ctx context.Context) {
 	print(records)
 }
 
-// load <bootstrap> <topic> <producers> <partitions> [keys]: idempotent producers, acks=all, each writing its own numbers to its own partition in
-// order and without end; every acknowledgement is a line `producer number partition offset`. A broker that is away is waited for.
-// Ends when standard input does, after everything in flight is acknowledged. With `keys`, each producer's records go round that many
-// keys of its own.
+// load <bootstrap> <topic> <producers> <partitions> [keys]: each idempotent producer (acks=all) writes consecutive numbers to its own
+// partition, and prints `producer number partition offset` for each acknowledgement. The producers wait for an unavailable broker. The
+// program exits once standard input has ended and all in-flight records are acknowledged. With `keys`, each producer cycles through its
+// own set of that many keys.
 func load(ctx context.Context) {
 	producers, err := strconv.Atoi(os.Args[4])
 	fail(err)

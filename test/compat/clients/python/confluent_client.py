@@ -22,7 +22,7 @@ def create(topic, partitions):
 
 
 def produce(topic, count, codec):
-    """Records with keys and headers by an idempotent producer; answers their partitions and offsets."""
+    """Produces records with keys and headers idempotently, and returns their partitions and offsets."""
     producer = Producer(
         {"bootstrap.servers": bootstrap, "compression.type": codec, "enable.idempotence": True, "linger.ms": 20}
     )
@@ -53,7 +53,7 @@ def seen(message):
 
 
 def read_group(topic, group, members, count, *settings):
-    """Members of one group read until together they have `count` records, commit each and leave; answers what each read."""
+    """The members of one group read `count` records in total, commit each one and leave. Returns what each member read."""
     read = [[] for _ in range(int(members))]
     lock = threading.Lock()
     done = threading.Event()
@@ -80,7 +80,7 @@ def read_group(topic, group, members, count, *settings):
                 try:
                     consumer.commit(message, asynchronous=False)
                 except KafkaException:
-                    # The group moved on meanwhile: whoever owns the partition now reads this record again.
+                    # The group has rebalanced, so the partition's new owner reads this record again.
                     position = TopicPartition(topic, message.partition(), message.offset())
                     if any(each.partition == message.partition() for each in consumer.assignment()):
                         consumer.seek(position)
@@ -109,7 +109,7 @@ def read_group(topic, group, members, count, *settings):
 
 
 def listing(topic, group):
-    """What the admin client sees."""
+    """Returns what the admin client sees."""
     admin = AdminClient({"bootstrap.servers": bootstrap})
     metadata = admin.list_topics(timeout=30)
     partitions = [TopicPartition(topic, partition) for partition in metadata.topics[topic].partitions]
@@ -128,7 +128,7 @@ def listing(topic, group):
 
 
 def transactions(topic):
-    """Ten transactions of ten records, every other one aborted; answers what a read_committed consumer sees."""
+    """Runs ten transactions of ten records and aborts every other one. Returns what a read_committed consumer sees."""
     producer = Producer({"bootstrap.servers": bootstrap, "transactional.id": f"confluent-{topic}"})
     producer.init_transactions(30)
     for transaction in range(10):
@@ -161,8 +161,8 @@ def transactions(topic):
 
 
 def copy(source, target, group, count):
-    """A member of the group copies what it reads in transactions of up to ten records with its offsets; every third is aborted and comes
-    again. Answers how many were aborted."""
+    """A group member copies records and commits their offsets in transactions of up to ten records. Every third transaction is aborted
+    and retried. Returns how many were aborted."""
     consumer = Consumer(
         {
             "bootstrap.servers": bootstrap,
@@ -204,7 +204,7 @@ def copy(source, target, group, count):
 
 
 def read(topic, partitions):
-    """What a read_committed consumer sees of a topic, by partition."""
+    """Returns what a read_committed consumer sees of a topic, by partition."""
     settings = {"group.id": f"readers-of-{topic}", "isolation.level": "read_committed", "enable.partition.eof": True}
     consumer = Consumer({"bootstrap.servers": bootstrap, **settings})
     consumer.assign([TopicPartition(topic, partition, 0) for partition in range(int(partitions))])

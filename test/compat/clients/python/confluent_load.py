@@ -1,5 +1,5 @@
-"""A confluent-kafka (librdkafka) idempotent producer that writes until standard input ends: bootstrap, topic, partitions. A line for each
-record that is acknowledged: topic, partition, offset, value."""
+"""A confluent-kafka (librdkafka) idempotent producer that writes until standard input ends. Arguments: bootstrap, topic, partitions.
+Prints topic, partition, offset and value for each acknowledged record."""
 
 import sys
 import threading
@@ -30,7 +30,7 @@ producer = Producer(
         "bootstrap.servers": bootstrap,
         "enable.idempotence": True,
         "linger.ms": 5,
-        # A broker that is stopped keeps its connections; a minute, the default, is only longer.
+        # A paused broker keeps its connections open, and the default of one minute would only slow the test down.
         "socket.timeout.ms": 3000,
         "error_cb": failed,
     }

@@ -25,7 +25,7 @@ def create(topic, partitions):
 
 
 def produce(topic, count, codec):
-    """Records with keys and headers; answers their partitions and offsets."""
+    """Produces records with keys and headers, and returns their partitions and offsets."""
     producer = KafkaProducer(
         bootstrap_servers=bootstrap, compression_type=None if codec == "none" else codec, acks="all", linger_ms=20
     )
@@ -52,14 +52,13 @@ def seen(record):
 
 
 def poll(consumer, max_records):
-    """What a member of a group reads next. A poll that ends while kafka-python 3.0.12 joins once more, because the topic's metadata came behind
-    its first join, leaves it without heartbeats until its session has ended, with any broker. So a member without partitions waits for longer.
-    """
+    """Polls a group member. kafka-python 3.0.12 rejoins if the topic's metadata arrives after its first join. With any broker, a poll
+    that ends during that rejoin stops its heartbeats until the session expires, so a member without partitions polls for longer."""
     return consumer.poll(200 if consumer.assignment() else 30_000, max_records=max_records)
 
 
 def read_group(topic, group, members, count):
-    """Members of one group read until together they have `count` records, commit each poll and leave; answers what each read."""
+    """The members of one group read `count` records in total, commit after each poll and leave. Returns what each member read."""
     read = [[] for _ in range(int(members))]
     lock = threading.Lock()
     done = threading.Event()
@@ -83,7 +82,7 @@ def read_group(topic, group, members, count):
                 try:
                     consumer.commit()
                 except CommitFailedError:
-                    # The group moved on meanwhile: whoever owns the partitions now reads these again.
+                    # The group has rebalanced, so the partitions' new owners read these records again.
                     for partition, batch in batches.items():
                         if partition in consumer.assignment():
                             consumer.seek(partition, batch[0].offset)
@@ -112,7 +111,7 @@ def read_group(topic, group, members, count):
 
 
 def listing(topic, group):
-    """What the clients see of the cluster."""
+    """Returns what the clients see of the cluster."""
     admin = KafkaAdminClient(bootstrap_servers=bootstrap)
     consumer = KafkaConsumer(bootstrap_servers=bootstrap)
     partitions = [TopicPartition(topic, partition) for partition in sorted(consumer.partitions_for_topic(topic))]
@@ -137,7 +136,7 @@ def listing(topic, group):
 
 
 def transactions(topic):
-    """Ten transactions of ten records, every other one aborted; answers what a read_committed consumer sees."""
+    """Runs ten transactions of ten records and aborts every other one. Returns what a read_committed consumer sees."""
     producer = KafkaProducer(bootstrap_servers=bootstrap, transactional_id=f"kafka-python-{topic}")
     producer.init_transactions()
     for transaction in range(10):
@@ -152,8 +151,8 @@ def transactions(topic):
 
 
 def copy(source, target, group, count):
-    """A member of the group copies what it reads in transactions of up to ten records with its offsets; every third is aborted and comes
-    again. Answers how many were aborted."""
+    """A group member copies records and commits their offsets in transactions of up to ten records. Every third transaction is aborted
+    and retried. Returns how many were aborted."""
     consumer = KafkaConsumer(
         source,
         bootstrap_servers=bootstrap,
@@ -190,7 +189,7 @@ def copy(source, target, group, count):
 
 
 def read(topic, partitions):
-    """What a read_committed consumer sees of a topic, by partition."""
+    """Returns what a read_committed consumer sees of a topic, by partition."""
     consumer = KafkaConsumer(bootstrap_servers=bootstrap, isolation_level="read_committed", enable_auto_commit=False)
     assigned = [TopicPartition(topic, partition) for partition in range(int(partitions))]
     consumer.assign(assigned)
