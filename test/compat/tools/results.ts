@@ -1,4 +1,4 @@
-// What the last full run found, and the page that is made of it.
+// The results of the last full run, and the docs page generated from them.
 
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -11,11 +11,11 @@ import { listed, type ToolScript } from './tool-script.ts';
 export interface Recorded {
   readonly name: string;
   readonly outcome: 'equal' | 'listed';
-  /** Of the script as it was run. */
+  /** The fingerprint of the script when it was run. */
   readonly fingerprint: string;
 }
 
-/** What Apache Kafka's own cluster of three printed. */
+/** The recorded output of a three-node Apache Kafka cluster. */
 export interface ExpectedScript {
   readonly name: string;
   readonly fingerprint: string;
@@ -42,7 +42,7 @@ export function recordCluster(script: ToolScript, outcome: Outcome): void {
 
 const resultsPath = join(import.meta.dirname, 'results.json');
 
-/** Changes with anything in the script. */
+/** A hash that changes whenever anything in the script does. */
 export function fingerprint(script: ToolScript): string {
   const text = JSON.stringify(script, (_, value) => (value instanceof RegExp ? value.source : value));
   return createHash('sha256').update(text).digest('hex').slice(0, 12);
@@ -60,7 +60,7 @@ export function record(script: ToolScript, outcome: Recorded['outcome']): void {
   writeFileSync(resultsPath, `[\n${lines.join(',\n')}\n]\n`);
 }
 
-/** As the formatter has it. */
+/** Formats a result as the code formatter would. */
 function lineOf(result: Recorded): string {
   const fields = Object.entries(result).map(([name, value]) => `${JSON.stringify(name)}: ${JSON.stringify(value)}`);
   return `{ ${fields.join(', ')} }`;

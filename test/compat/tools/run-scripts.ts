@@ -1,4 +1,4 @@
-// Runs scripts of tool calls against one broker and gives what each call printed, normalised.
+// Runs scripts of tool calls against one broker, and returns the normalised output of each call.
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ const BETWEEN_TRIES_MS = 200;
 const OWN_PROCESS_TRIES = 300;
 const FAILURE = 'end of the script';
 
-/** Per compared step what was run, and the normalised outcome. */
+/** The command and the normalised output of each compared step. */
 export type Outcome = readonly { readonly step: string; readonly text: string }[];
 
 /** With OTTLA_RECORD=1, a run rewrites the recorded files. Otherwise it writes no tracked file. */
@@ -103,14 +103,14 @@ async function runScript(side: Side<ToolTarget>, script: ToolScript): Promise<Ou
       }
     }
   } catch (error) {
-    // What was compared until then still counts.
+    // The steps that completed are still compared.
     outcome.push({ step: FAILURE, text: `failed: ${error}` });
   }
   folder.remove();
   return outcome;
 }
 
-/** Ends a tool that runs for ever when it has printed what is waited for. */
+/** Stops a long-running tool once its output matches `until`. */
 async function runUntil(until: RegExp, tool: RunningProcess): Promise<ToolResult> {
   for (let tries = 0; !until.test(tool.output()) && tries < OWN_PROCESS_TRIES; tries++) await sleep(BETWEEN_TRIES_MS);
   await tool.stop('SIGTERM');
@@ -123,7 +123,7 @@ async function nodeStep(target: ToolTarget, node: NonNullable<ToolStep['node']>)
   for (const port of target.runningPorts ?? []) await metadataBarrier(port);
 }
 
-/** Apache Kafka answers before the leaders of a new topic serve. */
+/** Apache Kafka responds before the leaders of a new topic are ready. */
 async function untilServed(side: Side<ToolTarget>, createArgs: readonly string[]): Promise<void> {
   const optionOf = (option: string): string | undefined => createArgs[createArgs.indexOf(option) + 1];
   const topic = optionOf('--topic');
@@ -141,7 +141,7 @@ async function untilServed(side: Side<ToolTarget>, createArgs: readonly string[]
   throw new Error(`${topic} is not served`);
 }
 
-/** Many calls in one process: it has to wait by itself for the broker to hear of each. */
+/** The Admin program makes many calls in one process, so it must itself wait for the broker to apply each one. */
 function settles(side: Side<ToolTarget>, tool: ToolName): string[] {
   return tool === 'admin-client' && side.broker.kind === 'apache' ? ['settle'] : [];
 }
@@ -156,8 +156,8 @@ function textOf(result: ToolResult): string {
 }
 
 /**
- * Java's hash sets, where the tools and the client print them, the times of records, where in a tool it went wrong, and the length of a
- * snapshot: a broker that was late with a heartbeat has a record more.
+ * Removes what varies between runs: the order of printed Java hash sets, record timestamps, stack traces, and the length of a snapshot,
+ * which has an extra record if a broker's heartbeat was late.
  */
 function withoutChance(text: string): string {
   return text

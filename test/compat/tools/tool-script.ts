@@ -1,7 +1,8 @@
-// What the tool comparison runs: scripts of tool calls, written as data. Each script has topics and groups of its own.
+// The tool comparison runs scripts of tool calls, written as data. Each script has its own topics and groups.
 //
 // In arguments and files, '@' stands for the script's name and a dash, {bootstrap} for the broker's address, {file} for the path of the
-// step's file, {folder} for an empty one, and the names of the target's places ({data}, {port}; of a cluster {brokers}, {data 1} …) for those.
+// step's file, and {folder} for an empty folder. The keys of the target's `places` are placeholders too: {data} and {port}, or for a
+// cluster {brokers}, {data 1} and so on.
 
 import type { ToolName } from '../java/tool-host.ts';
 
@@ -9,30 +10,30 @@ export interface ToolScript {
   readonly name: string;
   readonly tool: ToolName;
   readonly steps: readonly ToolStep[];
-  /** It runs when both brokers have been stopped. */
+  /** The script runs after both brokers have been stopped. */
   readonly stopped?: true;
 }
 
 export interface ToolStep {
-  /** Another tool than the script's. */
+  /** Overrides the script's tool for this step. */
   readonly run?: ToolName;
   readonly args: readonly string[];
   readonly stdin?: string;
   readonly file?: string;
-  /** The option that takes the broker's address; none where `args` have {bootstrap}. */
+  /** The option that takes the broker's address, or 'none' if `args` contains {bootstrap}. */
   readonly server?: '--broker-list' | 'none';
-  /** When a tool that runs for ever is ended. */
+  /** The time after which a long-running tool is stopped. */
   readonly timeoutMs?: number;
-  /** Of a cluster of three: no tool runs, but this node is cleanly stopped, or started again. */
+  /** In a three-node cluster, the step cleanly stops or restarts this node instead of running a tool. */
   readonly node?: { readonly stop: number } | { readonly start: number };
   /**
-   * Run as a user does, and ended when its output matches `until`: what it prints from threads of its own does not come out of
-   * the JVM that runs the others.
+   * Runs the tool in a separate process, and stops it when its output matches `until`. The tool host does not capture what a tool's
+   * background threads print.
    */
   readonly ownProcess?: true;
-  /** It only prepares: it has to succeed and is not compared. */
+  /** A setup step, which must succeed and is not compared. */
   readonly setup?: true;
-  /** Run again until its output matches; only then compared. */
+  /** The step is retried until its output matches. Only that output is compared. */
   readonly until?: RegExp;
   /** The output must match before it is normalised. This catches a step that fails in the same way on both brokers. */
   readonly shows?: RegExp;
@@ -45,10 +46,18 @@ export interface ToolStep {
 }
 
 /**
- * `lines`: in any order; `words`: columns are as wide as they like; `sets`: what stands between commas in any order; `numbers`: any number; `ids`: 22 letters of an id; `summary`: nothing but the
- * exit code and what kind of exception there was; `exit`: nothing but the exit code; `quorum`: who leads, since when and
- * how far; `proposal`: without the assignment that is proposed by chance; `lags`: the same lag once, wherever it is;
- * `payloads`: only the exit code and the decoded metadata records; `consumed`: the totals of kafka-verifiable-consumer's events.
+ * - `lines` sorts the lines.
+ * - `words` ignores column widths.
+ * - `sets` sorts comma-separated lists.
+ * - `numbers` masks all numbers.
+ * - `ids` masks 22-character ids.
+ * - `summary` keeps only the exit code and the exceptions.
+ * - `exit` keeps only the exit code.
+ * - `quorum` masks the leader id and epoch, the high watermark and the lag.
+ * - `proposal` masks the randomly proposed assignment.
+ * - `lags` keeps each distinct lag once, whichever partition has it.
+ * - `payloads` keeps only the exit code and the decoded metadata records.
+ * - `consumed` keeps the totals of kafka-verifiable-consumer's events.
  */
 export type Normaliser =
   | 'quorum'
@@ -72,7 +81,7 @@ export interface Listed {
   readonly onlyKafka: RegExp;
 }
 
-/** The scripts whose output is known and meant to differ. */
+/** The scripts whose output differs intentionally. */
 export const listed: readonly Listed[] = [
   {
     script: 'metadata-shell',
@@ -133,14 +142,15 @@ export const consume = (topic: string, group: string, count: number, more = ''):
     `--topic ${topic} --group ${group} --from-beginning --max-messages ${count} --timeout-ms 15000 ${more}`,
   );
 
-/** Words, and what stands in quotation marks as one. */
+/** Splits at whitespace, and keeps quoted text as one argument. */
 function splitArgs(text: string): string[] {
   return [...text.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, word]) => quoted ?? word ?? '');
 }
 
 /**
- * So slowly that the last record is on its way when the transaction is committed. Otherwise Java's producer (4.3.1, transaction.version 2)
- * may end a transaction before it sends its first batch: Sender asks for incomplete batches before it takes the lock under which it
- * looks for an EndTxn to send. The broker then knows of no transaction: INVALID_TXN_STATE, seen once in some 3,000 on a busy machine.
+ * Produces slowly enough that the last record is already in flight when the transaction commits. Otherwise the Java producer (4.3.1,
+ * transaction.version 2) may end a transaction before it sends its first batch, because Sender checks for incomplete batches before it
+ * takes the lock under which it checks for a pending EndTxn. The broker then has no transaction and returns INVALID_TXN_STATE, which
+ * happened about once in 3,000 on a busy machine.
  */
 export const SLOWLY = '--throughput 100';

@@ -1,4 +1,4 @@
-// Calls of the official Admin client (programs/AdminCalls.java says what each takes).
+// Calls of the official Admin client. programs/AdminCalls.java defines the arguments of each.
 
 import {
   consume,

@@ -181,7 +181,7 @@ const cluster: ToolScript[] = [
   },
 ];
 
-/** Asks again and again for what is not there, but not for a minute. */
+/** Shortens the one-minute timeout, for calls that keep retrying for something that does not exist. */
 const impatient = (args: string): ToolStep =>
   step(`--command-config {file} ${args}`, {
     file: 'default.api.timeout.ms=8000\nrequest.timeout.ms=5000\n',

@@ -13,7 +13,7 @@ import {
 
 const table = { normalise: ['words', 'lines'] } as const;
 
-/** Lists hold what other scripts have left. */
+/** Group listings also contain the groups that other scripts have left behind. */
 const consumerGroups: ToolScript[] = [
   {
     name: 'consumer-groups-offsets',

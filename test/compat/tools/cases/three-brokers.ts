@@ -1,22 +1,22 @@
-// The tools that are about several brokers and controllers, against a cluster of three.
+// The tools that need several brokers and controllers, run against a three-node cluster.
 
 import { prepare, produce, startNode, step, stopNode, type ToolScript, type ToolStep } from '../tool-script.ts';
 
 const assigned = (topic: string, assignment: string, more = ''): ToolStep =>
   prepare('kafka-topics', `--create --topic ${topic} --replica-assignment ${assignment} ${more}`);
 
-/** Waits until the topic looks so, and compares how it looks then. */
+/** Waits until the topic's description matches `until`, and compares that description. */
 const described = (topic: string, until: RegExp, more: Partial<ToolStep> = {}): ToolStep =>
   step(`--describe --topic ${topic}`, { run: 'kafka-topics', until, normalise: ['words'], ...more });
 
-/** The replicas of partition 0 of each topic. */
+/** Builds a reassignment plan from the replicas of partition 0 of each topic. */
 const reassignment = (topics: Readonly<Record<string, readonly number[]>>): string =>
   JSON.stringify({
     version: 1,
     partitions: Object.entries(topics).map(([topic, replicas]) => ({ topic, partition: 0, replicas })),
   });
 
-/** The shell sometimes misses that it has read everything, and waits for ever: it is run again. */
+/** The shell sometimes misses the end of the snapshot and hangs, so it is retried. */
 const inShell = (command: string, until: RegExp): ToolStep =>
   step(`--snapshot "{snapshot}" ${command}`, { server: 'none', timeoutMs: 8000, until, normalise: ['lines'] });
 
@@ -24,7 +24,7 @@ const status = (until: RegExp): ToolStep => step('describe --status', { until, n
 
 const REMOVE_3 = 'remove-controller --controller-id 3 --controller-directory-id "{directory 3}"';
 const withController = { server: 'none' } as const;
-/** Of a tool that asks the controllers where it otherwise asks the brokers. */
+/** Runs a tool against the controllers instead of the brokers. */
 const ofController = (args: string, more: Partial<ToolStep> = {}): ToolStep =>
   step(`--bootstrap-controller {controllers} ${args}`, { ...withController, ...more });
 
@@ -170,7 +170,7 @@ export const threeBrokerScripts: readonly ToolScript[] = [
       assigned('@t', '1:2'),
       assigned('@u', '2:3'),
       ...['@t', '@u'].map((topic) =>
-        // A throttle lets pass what a fetch brings before it notices, which is one batch here.
+        // A throttle applies only after the first fetch, which is a single batch here.
         prepare(
           'kafka-producer-perf-test',
           `--topic ${topic} --num-records 40 --record-size 1000 --throughput -1 --producer-props batch.size=2000`,
@@ -285,7 +285,7 @@ export const threeBrokerScripts: readonly ToolScript[] = [
     tool: 'kafka-metadata-shell',
     steps: [
       assigned('@t', '1:2:3,2:3:1', '--config retention.ms=86400000'),
-      // Enough to be worth a snapshot.
+      // This writes enough metadata to trigger a snapshot.
       prepare('kafka-topics', '--create --topic @many --partitions 80 --replication-factor 1'),
       inShell('ls /image/topics/byName', /three-metadata-shell-many/),
       inShell('ls /image', /topics/),

@@ -311,7 +311,7 @@ const configs: ToolScript[] = [
     ],
   },
   {
-    // It describes the credentials of users, too.
+    // Describing a user also prints its credentials.
     name: 'configs-user-quotas',
     tool: 'kafka-configs',
     steps: [

@@ -8,14 +8,14 @@ import { onBoth, type Side, type Sides } from '../../java/comparison.ts';
 import { runWrapper } from '../../java/tool-host.ts';
 import { decodedLines } from './formatters.ts';
 
-/** What the tool says when something is wrong; a sound file yields none of it. */
+/** Matches the tool's reports of problems. A valid file produces none. */
 const complaints = /mismatch|corrupt|invalid|error|exception|could not|non-consecutive|isvalid: false/i;
 
 async function dump(side: Side, files: readonly string[], ...options: string[]): Promise<string> {
   return side.normalise(await rawDump(side, files, ...options));
 }
 
-/** The tool without a broker. */
+/** Runs the tool without a broker. */
 async function rawDump(side: Side, files: readonly string[], ...options: string[]): Promise<string> {
   const result = await side.host.run('kafka-dump-log', ['--files', files.join(','), ...options]);
   const text = `${result.stdout}\n${result.stderr}`;
@@ -147,8 +147,8 @@ export function dumpLogSuite(sides: () => Sides): void {
 }
 
 /**
- * The records of the metadata log by kind, with topic names for topic ids, without other ids, ports and times. Left out are the kinds whose
- * number depends on time, and the topics of the suite that ran on one side only.
+ * Returns the metadata log's records by type, with topic names in place of topic ids, and without other ids, ports and times. It omits the
+ * types whose count depends on time, and the topics of the suite that ran on only one side.
  */
 function metadataRecords(text: string): string[] {
   const records = [...text.matchAll(/payload: (\{.*\})$/gm)].map(([, json]) => json ?? '');
@@ -165,7 +165,7 @@ function metadataRecords(text: string): string[] {
       json
         .replace(/"(directory|incarnationId|clusterId|dirId|voterDirectoryId|id)":"[\w-]{22}"/g, '"$1":"<uuid>"')
         .replace(/"(directories|logDirs)":\["[\w-]{22}"\]/g, '"$1":["<uuid>"]')
-        // The official broker's features come in the order of a Java hash.
+        // Apache Kafka lists its features in Java hash order.
         .replace(/"features":\[(.*?)\]/, (_, features: string) => `"features":[${features.split(/(?<=\}),/).sort()}]`)
         // The tool chooses a random salt.
         .replace(/"(salt|storedKey|serverKey)":"[^"]*"/g, '"$1":"<random>"')

@@ -1,5 +1,5 @@
-// The console consumer's formatters and kafka-dump-log's decoders over __consumer_offsets and __transaction_state: the same requests to both
-// brokers leave the same records there, one by one.
+// Runs the console consumer's formatters and kafka-dump-log's decoders over __consumer_offsets and __transaction_state. The same requests
+// must leave the same records on both brokers.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
@@ -8,7 +8,7 @@ import { expectSame, onBoth, type Side, type Sides } from '../../java/comparison
 
 const TOPIC = 'formatted';
 const TRIES = 600;
-/** Every group, transactional id and topic here is called so, or begins so. */
+/** The name of every group, transactional id and topic in this suite starts with this text. */
 const OURS = /formatted/;
 
 /** A consumer's subscription to the topic, version 0. */
@@ -18,7 +18,7 @@ const subscription = Buffer.concat([
   Buffer.alloc(4, 0xff),
 ]);
 
-/** What both brokers are asked, one after the other. */
+/** Sends the sequence of requests that both brokers receive. */
 async function fill(side: Side): Promise<void> {
   const connection = await RawConnection.open({ host: '127.0.0.1', port: side.broker.port });
   const ask = async (api: string, version: number, body: Body): Promise<Body> => {
@@ -50,7 +50,7 @@ async function fill(side: Side): Promise<void> {
       protocolType: 'consumer',
       protocols: [{ name: 'range', metadata: subscription }],
     };
-    // While the coordinator loads, a member is not given an id.
+    // The coordinator assigns no member id while it is loading.
     const { memberId } = await until('JoinGroup', 9, { ...joining, memberId: '' }, ({ errorCode }) => errorCode === 79);
     const { generationId } = await ask('JoinGroup', 9, { ...joining, memberId });
     const assignments = [{ memberId, assignment: Buffer.from('all of it') }];
@@ -59,13 +59,13 @@ async function fill(side: Side): Promise<void> {
     await commit(groupId, 9, { generationIdOrMemberEpoch: generationId, memberId });
     await ask('LeaveGroup', 5, { groupId, members: [{ memberId }] });
 
-    // Offsets with a retention of their own; offsets that are deleted with their group.
+    // Offsets with an explicit retention time, and offsets that are deleted with their group.
     await until('FindCoordinator', 2, { key: 'formatted-simple', keyType: 0 }, succeeds);
     await commit('formatted-simple', 4, { retentionTimeMs: 86_400_000 });
     await commit('formatted-gone', 9);
     await ask('DeleteGroups', 2, { groupsNames: ['formatted-gone'] });
 
-    // A KIP-848 group, whose member comes and goes.
+    // A KIP-848 group, whose member joins and leaves.
     const member = { groupId: 'formatted-consumer', memberId: 'the-member' };
     await ask('ConsumerGroupHeartbeat', 1, {
       ...member,
@@ -105,7 +105,7 @@ async function fill(side: Side): Promise<void> {
   }
 }
 
-/** Ids that brokers give, and times. Members are called after their client, and a number of 128 bits. */
+/** Replaces timestamps and broker-generated ids. A member id consists of the client id and a UUID. */
 function normaliseRecord(side: Side, line: string): string {
   return side
     .normalise(line)
@@ -114,7 +114,7 @@ function normaliseRecord(side: Side, line: string): string {
     .replace(/"metadataHash": ?"?-?\d+"?/g, '"metadataHash":"<hash of what has an id>"');
 }
 
-/** Keys are in many partitions, and those are read in any order. */
+/** The keys are spread over many partitions, which are read in no fixed order. */
 function normalised(side: Side, lines: readonly string[]): string[] {
   return lines
     .filter((line) => OURS.test(line))
@@ -122,7 +122,7 @@ function normalised(side: Side, lines: readonly string[]): string[] {
     .sort();
 }
 
-/** The formatters write record behind record, without a line's end between them. */
+/** The formatters print no newline between records. */
 function formattedRecords(text: string): string[] {
   return text.replaceAll('}{"key"', '}\n{"key"').split('\n');
 }
@@ -143,7 +143,7 @@ export function formatterSuite(sides: () => Sides): void {
     ])('%s', async (formatter, topic, count) => {
       const text = await expectSame(sides(), async (side) => {
         let lines: string[] = [];
-        // The consumer stops where nothing comes for that long; on a busy machine its group may not have begun by then.
+        // The consumer exits after this long without a record. On a busy machine, it may not have joined its group by then.
         for (const timeoutMs of [2000, 10_000, 30_000]) {
           const { stdout } = await side.run('kafka-console-consumer', [
             ...['--topic', topic, '--from-beginning', '--timeout-ms', String(timeoutMs)],
@@ -159,7 +159,7 @@ export function formatterSuite(sides: () => Sides): void {
   });
 }
 
-/** What kafka-dump-log decoded of them: the payloads, without what stands around them. */
+/** Returns the keys and payloads that kafka-dump-log decoded, without the record metadata before them. */
 export function decodedLines(side: Side, text: string): string[] {
   return normalised(
     side,

@@ -5,10 +5,10 @@ import { buildBatch } from '../../../../src/wire/records/records.ts';
 import { RawConnection } from '../../../support/clients/raw-client.ts';
 import { expectSame, type Side, type Sides, words } from '../../java/comparison.ts';
 
-/** How long a consumer looks for what it must not see. */
+/** How long a consumer waits to confirm that it receives no records. */
 const NOTHING_COMES_MS = 3000;
 
-/** One record of a transaction that was never begun, by a producer that nobody knows. */
+/** Writes a transactional record from an unknown producer that never began a transaction. */
 async function produceInTransaction(side: Side, topic: string, timestamp: number): Promise<void> {
   const connection = await RawConnection.open({ host: '127.0.0.1', port: side.broker.port });
   const records = buildBatch({
@@ -21,7 +21,7 @@ async function produceInTransaction(side: Side, topic: string, timestamp: number
   });
   const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }];
   const body = { transactionalId: 'nobody', acks: -1, timeoutMs: 30_000, topicData };
-  // Apache Kafka's brokers hear of a changed setting a moment after the change was answered.
+  // Apache Kafka's brokers apply a config change a moment after the response.
   const taken = { body: { responses: [{ partitionResponses: [{ errorCode: 0 }] }] } };
   const produce = (): Promise<unknown> => connection.send({ api: 'Produce', version: 11, body });
   await expect.poll(produce, { timeout: 60_000, interval: 100 }).toMatchObject(taken);
@@ -33,7 +33,7 @@ export function transactionSuite(sides: () => Sides): void {
     test('kafka-transactions finds a transaction that no coordinator knows, and aborts it', async () => {
       const outcome = async (side: Side, ...args: string[]): Promise<string> => {
         const { exitCode, stdout, stderr } = await side.run('kafka-transactions', args);
-        // The last two columns are when it began and how many minutes ago that was.
+        // The last two columns are the transaction's start time and its age in minutes.
         const table = words(stdout).replace(/ \d{13} \d+$/gm, ' <time>');
         return side.normalise(`exit ${exitCode}\n${table}\n${/[A-Za-z.]+Exception: [^\n]*/.exec(stderr)?.[0] ?? ''}`);
       };
@@ -41,7 +41,7 @@ export function transactionSuite(sides: () => Sides): void {
         await side.output('kafka-topics', ['--create', '--topic', 'hung', '--partitions', '1']);
         const verification = 'transaction.partition.verification.enable';
         const defaults = ['--entity-type', 'brokers', '--entity-default', '--alter'];
-        // As long as it is on, no batch gets in that its coordinator knows nothing of.
+        // While verification is on, the broker rejects batches that the transaction coordinator does not know about.
         await side.output('kafka-configs', [...defaults, '--add-config', `${verification}=false`]);
         await produceInTransaction(side, 'hung', Date.now() - 2 * 3_600_000);
         await side.output('kafka-configs', [...defaults, '--delete-config', verification]);

@@ -1,4 +1,4 @@
-// Each tool once more through its wrapper, as a process of its own: nothing of the tool host is between the tool and the broker.
+// Runs each tool once more through its wrapper in a separate process, so that the tool host plays no part.
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
