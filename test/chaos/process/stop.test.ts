@@ -43,7 +43,7 @@ describe('a clean stop', () => {
     expect(processIds.filter(isRunning)).toEqual([]);
     expect(NODE_IDS.filter((nodeId) => isCleanlyStopped(join(dataDir, `broker-${nodeId}`)))).toEqual(NODE_IDS);
     // Each broker handed over its partitions while a controller was still running.
-    expect(cluster.output()).not.toMatch(/exited; restarting it|it stops all the same/);
+    expect(cluster.output()).not.toMatch(/exited; restarting it|controlled shutdown timed out/);
   });
 
   test('of one broker in a cluster is followed by its restart', async () => {
@@ -69,7 +69,7 @@ describe('a clean stop', () => {
     for (const processId of processIds) process.kill(processId, 'SIGCONT');
     await started;
     expect(waits()).toBe(true);
-    expect(cluster.output()).not.toContain('it stops all the same');
+    expect(cluster.output()).not.toContain('controlled shutdown timed out');
     expect(await cluster.stop()).toBe(0);
   });
 
