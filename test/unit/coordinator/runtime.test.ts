@@ -151,7 +151,7 @@ describe('serving', () => {
     expect(await f.committed()).toBe('t-0:1');
   });
 
-  test('commands that come together share a batch', async () => {
+  test('concurrent commands share a batch', async () => {
     const f = new ServiceFixture();
     await f.service.load(0, 1);
     await Promise.all([f.commit(1), f.commit(2), f.commit(3)]);
@@ -205,7 +205,7 @@ describe('write batching (group.coordinator.append.linger.ms)', () => {
     expect(f.log.batches.map((batch) => readRecords(batch).length)).toEqual(sizes);
   });
 
-  test('5: records within that time of the first share a batch, and responses wait for it', async () => {
+  test('with 5 ms, records within that time of the first share a batch, and responses wait for it', async () => {
     const f = new ServiceFixture({ appendLingerMs: 5 });
     await f.service.load(0, 1);
     const responses: string[] = [];
@@ -446,7 +446,7 @@ describe('losing and gaining leadership', () => {
     expect(await f.committed()).toBe('t-0:3');
   });
 
-  test('a transaction in the log counts from its commit marker on', async () => {
+  test('a transaction in the log takes effect at its commit marker', async () => {
     const before = new ServiceFixture();
     await before.service.load(0, 1);
     await before.commit(1);

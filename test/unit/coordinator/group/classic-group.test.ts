@@ -70,13 +70,13 @@ describe('joining', () => {
     expect(f.joined(again)).toMatchObject({ error: 'UNKNOWN_MEMBER_ID', memberId: 'c-id1' });
   });
 
-  test('a member id of a group that does not exist is unknown', () => {
+  test('a member id for a group that does not exist gets UNKNOWN_MEMBER_ID', () => {
     const f = new ShardFixture();
     expect(f.joined(f.join({ memberId: 'nobody' }))).toMatchObject({ error: 'UNKNOWN_MEMBER_ID', memberId: 'nobody' });
     expect(f.written).toEqual([]);
   });
 
-  test('a protocol type or protocols that the group does not share are inconsistent', () => {
+  test('a protocol type or protocols that the group does not share get INCONSISTENT_GROUP_PROTOCOL', () => {
     const f = new ShardFixture();
     expect(f.joined(f.join({ groupId: 'x', protocols: [] }))?.error).toBe('INCONSISTENT_GROUP_PROTOCOL');
     expect(f.joined(f.join({ groupId: 'x', protocolType: '' }))?.error).toBe('INCONSISTENT_GROUP_PROTOCOL');
@@ -144,7 +144,7 @@ describe('joining', () => {
 });
 
 describe('rebalancing', () => {
-  test("the leader's assignments are written, then handed out to all", () => {
+  test("the leader's assignments are written, and then returned to all members", () => {
     const f = new ShardFixture();
     f.settlesAtOnce = false;
     const first = f.join();
@@ -191,7 +191,7 @@ describe('rebalancing', () => {
     expect(f.synced(follower)).toMatchObject({ error: 'NONE', assignment: bytes('') });
   });
 
-  test('assignments that cannot be written fail every sync and start over', () => {
+  test('if the assignments cannot be written, every SyncGroup fails and a new rebalance starts', () => {
     const f = new ShardFixture();
     f.settlesAtOnce = false;
     f.join();
@@ -259,7 +259,7 @@ describe('rebalancing', () => {
     expect(f.joined(again)?.members.length).toBe(1);
   });
 
-  test('a join with new metadata while the assignment is awaited makes the others join again', () => {
+  test('a join with new metadata while the assignment is pending makes the others rejoin', () => {
     const f = new ShardFixture();
     f.join();
     f.join({ clientId: 'd' });
@@ -356,7 +356,7 @@ describe('leaving', () => {
     expect(f.joined(request)).toMatchObject({ error: 'UNKNOWN_MEMBER_ID', memberId: '' });
   });
 
-  test('an id that was never used can leave, too', () => {
+  test('a pending member that has not yet joined with its id can leave', () => {
     const f = new ShardFixture();
     f.join({ requiresKnownMemberId: true });
     expect(f.leave({ memberId: 'c-id1' }).response).toMatchObject({ members: [{ error: 'NONE' }] });

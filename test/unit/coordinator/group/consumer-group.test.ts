@@ -209,7 +209,7 @@ describe('epochs and fencing', () => {
 });
 
 describe('static members (KIP-345)', () => {
-  test('one that leaves temporarily keeps its partitions, and takes them over under a new id', () => {
+  test('a member that leaves temporarily keeps its partitions, and takes them over under a new id', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('one', ['orders'], { instanceId: 'i' });
     expect(f.joins('two', ['orders'], { instanceId: 'i' }).error).toBe('UNRELEASED_INSTANCE_ID');
@@ -231,7 +231,7 @@ describe('static members (KIP-345)', () => {
     expect(f.beat({ memberId: 'one', memberEpoch: 2, instanceId: 'i' }).error).toBe('FENCED_INSTANCE_ID');
   });
 
-  test('one whose join response was lost rejoins, as a dynamic member does', () => {
+  test('a member whose join response was lost rejoins, as a dynamic member does', () => {
     const f = new ConsumerGroupFixture(orders);
     const { memberEpoch, assignment } = f.joins('one', ['orders'], { instanceId: 'i' });
     expect(f.joins('one', ['orders'], { instanceId: 'i' })).toMatchObject({ error: 'NONE', memberEpoch, assignment });
@@ -257,7 +257,7 @@ describe('static members (KIP-345)', () => {
     expect(f.describeConsumer()).toMatchObject({ assignorName: 'range', groupEpoch: 3, assignmentEpoch: 3 });
   });
 
-  test('one that returns under a new id can rejoin a full group', () => {
+  test('a member that returns under a new id can rejoin a full group', () => {
     const f = new ConsumerGroupFixture(orders, { groupSizeMax: 1 });
     f.joins('one', ['orders'], { instanceId: 'i' });
     f.beat({ memberId: 'one', memberEpoch: -2, instanceId: 'i' });
@@ -270,7 +270,7 @@ describe('static members (KIP-345)', () => {
 });
 
 describe('subscriptions', () => {
-  test('partitions that were added are given out with the next heartbeat', () => {
+  test('added partitions are assigned with the next heartbeat', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders']);
     f.image = imageOf({ name: 'orders', partitionCount: 5 });
@@ -281,7 +281,7 @@ describe('subscriptions', () => {
     });
   });
 
-  test('a regular expression is resolved by a command of its own', () => {
+  test('a regular expression is resolved by a separate command', () => {
     const f = new ConsumerGroupFixture(imageOf({ name: 'a1', partitionCount: 1 }, { name: 'b1', partitionCount: 1 }));
     expect(f.joins('m', [], { subscribedTopicNames: null, subscribedTopicRegex: 'a.' })).toMatchObject({
       memberEpoch: 1,
@@ -322,7 +322,7 @@ describe('subscriptions', () => {
     expect(f.beat({ memberId: 'n', memberEpoch: 2 })).toMatchObject({ assignment: owned('b1', 0) });
   });
 
-  test('members keep the topics of their expression while the package that matches it cannot be loaded', () => {
+  test('members keep the topics of their expression while the regex package cannot be loaded', () => {
     let isLoadable = true;
     const compileRegex = (expression: string) => {
       if (!isLoadable) throw new PackageLoadError('re2js');
@@ -345,7 +345,7 @@ describe('subscriptions', () => {
     expect(f.written).toEqual([]);
   });
 
-  test('most votes choose the assignor; range splits topics alike', () => {
+  test('the assignor with the most votes is used, and range co-partitions topics', () => {
     const f = new ConsumerGroupFixture(imageOf({ name: 'x', partitionCount: 3 }, { name: 'y', partitionCount: 3 }));
     f.joins('b', ['x', 'y'], { serverAssignor: 'range' });
     f.joins('a', ['x', 'y'], { serverAssignor: 'range' });
@@ -395,7 +395,7 @@ describe('offsets', () => {
     expect(commit(f, 'a', 3, 0, 8)).toMatchObject({ error: 'UNSUPPORTED_VERSION' });
   });
 
-  test('in a transaction, too; their records have the topic id', () => {
+  test('can be committed in a transaction, and their records have the topic id', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders']);
     f.joins('b', ['orders']);
@@ -414,7 +414,7 @@ describe('offsets', () => {
     expect(commitOf(3, true)).toMatchObject({ error: 'STALE_MEMBER_EPOCH' });
   });
 
-  test('of an empty group expire, and the group with them', () => {
+  test('expire once the group is empty, and the group is deleted with them', () => {
     const f = new ConsumerGroupFixture(orders);
     f.joins('a', ['orders']);
     commit(f, 'a', 2, 0);

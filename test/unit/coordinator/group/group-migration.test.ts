@@ -136,7 +136,7 @@ describe('upgrade', () => {
     expect(f.heartbeat(memberId, generationId)).toBe('NONE');
   });
 
-  describe('whose records exceed the batch size limit: the group stays classic, and dead members expire', () => {
+  describe('if its records exceed the batch size limit, the group stays classic and dead members expire', () => {
     async function rebalancing() {
       const f = new ServiceFixture();
       await f.service.load(0, 0);
@@ -244,7 +244,7 @@ describe('classic members of a KIP-848 group', () => {
     expect(synced(f, memberId, 3)).toEqual({ error: 'NONE', partitions: [0, 1, 2, 3] });
   });
 
-  test('one that does not rejoin in time is removed', () => {
+  test('are removed if they do not rejoin in time', () => {
     const { f, memberId } = classicGroup();
     f.joins('a', ['orders']);
     f.heartbeat(memberId, 1);
@@ -252,7 +252,7 @@ describe('classic members of a KIP-848 group', () => {
     expect(f.heartbeat(memberId, 1)).toBe('UNKNOWN_MEMBER_ID');
   });
 
-  test('one whose JoinGroup is committed too late, and that does not rejoin, expires with its session', async () => {
+  test('expire with their session if their JoinGroup is committed too late and they do not rejoin', async () => {
     const f = new ServiceFixture({ config: { consumer: { ...testConfig.consumer, image: () => orders } } });
     await f.service.load(0, 0);
     expect((await f.beginToBeat()).error).toBe('NONE');

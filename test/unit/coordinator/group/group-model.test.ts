@@ -370,7 +370,7 @@ for (const kinds of ['classic', 'consumer', 'both'] as const) {
   });
 }
 
-test('groups of both kinds of members have changed their protocol', () => {
+test('groups with both kinds of members migrated between the protocols', () => {
   expect(changes).toContain('both: classic');
   expect(changes).toContain('both: consumer');
 });

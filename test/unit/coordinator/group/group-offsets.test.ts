@@ -96,7 +96,7 @@ describe('committing', () => {
     ]);
   });
 
-  test('with a retention of its own is written as version 1', () => {
+  test('with a retention time in the request is written as version 1', () => {
     const f = new ShardFixture();
     commit(f, { retentionTimeMs: 500 }, { metadata: null });
     expect(f.written[0]).toMatchObject({ valueVersion: 1, value: { expireTimestamp: 1500, metadata: '' } });
@@ -111,7 +111,7 @@ describe('committing', () => {
     expect(groupRecordCodec.decode(key, value)).toMatchObject({ value: { expireTimestamp: Number.MAX_SAFE_INTEGER } });
   });
 
-  test('a group that does not exist has no generation to commit for', () => {
+  test('with a generation fails if the group does not exist', () => {
     const f = new ShardFixture();
     expect(commit(f, { generationIdOrMemberEpoch: 1, memberId: 'm' }).response).toMatchObject({
       error: 'GROUP_ID_NOT_FOUND',
@@ -121,7 +121,7 @@ describe('committing', () => {
     });
   });
 
-  test('a group with members accepts commits only from its members', () => {
+  test('to a group with members is allowed only for its members', () => {
     const f = new ShardFixture();
     const { leader } = f.stableWithTwo();
     expect(commit(f).response).toMatchObject({ error: 'UNKNOWN_MEMBER_ID' });
@@ -156,7 +156,7 @@ describe('committing', () => {
     ['metadata that is too long', { metadata: 'x'.repeat(4097) }, 'OFFSET_METADATA_TOO_LARGE'],
     ['an offset that a number cannot hold, as Kafka does', { committedOffset: 2n ** 63n - 1n }, 'NONE'],
     ['a negative offset, as Kafka does', { committedOffset: -7 }, 'NONE'],
-  ])('returns %s', (_name, offset, error) => {
+  ])('handles %s', (_name, offset, error) => {
     const f = new ShardFixture();
     expect(commit(f, {}, offset).response).toMatchObject({
       error: 'NONE',
@@ -188,7 +188,7 @@ describe('fetching', () => {
     ).toMatchObject([{ committedOffset: 5 }]);
   });
 
-  test('an open transaction makes an offset unstable until its marker comes', () => {
+  test('an open transaction makes an offset unstable until its marker is written', () => {
     const f = new ShardFixture();
     commit(f);
     f.replay(pendingCommit(), 77);
@@ -214,7 +214,7 @@ describe('deleting', () => {
   const remove = (f: ShardFixture, name = 't') =>
     f.handle({ kind: 'deleteOffsets', groupId: 'g', topics: [{ name, partitions: [0, 1] }] }).response;
 
-  test('offsets of topics that nobody subscribes to', () => {
+  test('removes the offsets of topics that no member subscribes to', () => {
     const f = new ShardFixture();
     expect(remove(f)).toMatchObject({ error: 'GROUP_ID_NOT_FOUND' });
     commit(f);
@@ -234,7 +234,7 @@ describe('deleting', () => {
     expect(fetch(f).topics[0]?.partitions).toEqual([nothing]);
   });
 
-  test('offsets of topics that an active group subscribes to are kept', () => {
+  test('keeps the offsets of topics that an active group subscribes to', () => {
     const f = new ShardFixture();
     f.stableWithTwo();
     expect(remove(f)).toMatchObject({ topics: [{ partitions: [{ error: 'GROUP_SUBSCRIBED_TO_TOPIC' }, {}] }] });
@@ -244,7 +244,7 @@ describe('deleting', () => {
     expect(remove(g)).toMatchObject({ error: 'NON_EMPTY_GROUP' });
   });
 
-  test('groups, when they are empty', () => {
+  test('removes a group only if it is empty', () => {
     const f = new ShardFixture();
     const { leader, follower } = f.stableWithTwo();
     const groupIds = ['g', 'none'];
@@ -313,7 +313,7 @@ describe('retention (KIP-211)', () => {
     ]);
   });
 
-  test("a consumer group's offsets count from when it became empty", () => {
+  test("a consumer group's retention period starts when it becomes empty", () => {
     const f = new ShardFixture();
     const { leader, follower } = f.stableWithTwo();
     commit(f, { generationIdOrMemberEpoch: 1, memberId: leader });
@@ -352,7 +352,7 @@ describe('retention (KIP-211)', () => {
     expect(f.written).toEqual([]);
   });
 
-  test("a client's own retention counts instead", () => {
+  test("a retention time set by the client overrides the broker's", () => {
     const f = new ShardFixture();
     commit(f, { retentionTimeMs: 100 });
     f.nowMs += 100;

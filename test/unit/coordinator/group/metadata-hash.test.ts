@@ -16,7 +16,7 @@ test('two topics are hashed in the order of their names', () => {
   expect(groupMetadataHash(['codec-none', 'codec-gzip'], image)).toBe(8218305727125837247n);
 });
 
-test('no topic: 0', () => {
+test('the hash is 0 if there are no topics', () => {
   expect(groupMetadataHash([], imageOf())).toBe(0);
 });
 

@@ -46,7 +46,7 @@ test('stays balanced and stable while members and partitions come and go', () =>
   }
 });
 
-test('a new member takes only its share, and the partitions of a departed member are all that moves', () => {
+test("a new member takes only its share, and only a departed member's partitions move when it leaves", () => {
   const topics = [topic('a', 12)];
   const three = assign([0, 1, 2], topics);
   const four = assign([0, 1, 2, 3], topics, three);

@@ -91,7 +91,7 @@ describe('membership', () => {
 });
 
 describe('initialization', () => {
-  test('a topic is assigned only when all of its partitions succeeded, and a retry keeps their start offset open', async () => {
+  test('a topic is assigned only when all its partitions are initialized, and a retry leaves their start offset unset', async () => {
     const f = await ShareFixture.start();
     f.store.failing.add('t1');
     expect([await f.assigned('a'), await f.assigned('a')]).toEqual([[], []]);
@@ -146,7 +146,7 @@ describe('initialization', () => {
 });
 
 describe('offsets and deletion', () => {
-  test('each partition reports its own failure, and a negative one does not harm the group', async () => {
+  test('each partition reports its own failure, and a negative partition index does not harm the group', async () => {
     const f = await ShareFixture.start();
     f.store.failing.add('t1');
     const failures = [
@@ -200,7 +200,7 @@ describe('offsets and deletion', () => {
     expect(f.store.startOffsets()).toEqual({ t0: -1, t1: -1 });
   });
 
-  test('a deletion of offsets names its topics only if the group has ever had state', async () => {
+  test('an offset deletion returns per-topic results only if the group has ever had state', async () => {
     const f = await ShareFixture.start();
     await f.beat('a', { topics: ['missing'] });
     await f.leave('a');
@@ -212,7 +212,7 @@ describe('offsets and deletion', () => {
     });
   });
 
-  test('the changes that wait for one group are limited', async () => {
+  test('the number of queued changes per group is limited', async () => {
     const f = await emptyGroup();
     f.store.held = [];
     for (let i = 0; i < 65; i++) void f.service.offsets.delete('g', ['t']);

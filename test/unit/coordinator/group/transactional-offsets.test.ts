@@ -138,13 +138,13 @@ describe('offsets in a transaction', () => {
     expect(await fixture.committed()).toBe('t-0:5');
   });
 
-  test('a marker for another broker is NOT_COORDINATOR', async () => {
+  test('a marker for a partition that another broker leads gets NOT_COORDINATOR', async () => {
     expect(await end(new ServiceFixture(), true)).toBe('NOT_COORDINATOR');
   });
 });
 
-describe('who may commit in a transaction (KIP-447)', () => {
-  test('a producer that names no member, or a member of the generation, even during a rebalance', async () => {
+describe('member validation of transactional commits (KIP-447)', () => {
+  test('accepts a producer that names no member, or a member of the current generation, even during a rebalance', async () => {
     const fixture = await ready();
     expect(await commit(fixture, 1, { generationId: 1 })).toBe('ILLEGAL_GENERATION');
     const joining = fixture.join();

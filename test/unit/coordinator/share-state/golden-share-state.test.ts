@@ -45,7 +45,7 @@ test('each share partition has the start offset that official clients saw', asyn
   }
 });
 
-test("the topic gets the configs that Kafka's has", () => {
+test('the topic gets the same configs as in Kafka', () => {
   const { configs } = stateTopic;
   const sizes = {
     segmentBytes: Number(configs['segment.bytes']),

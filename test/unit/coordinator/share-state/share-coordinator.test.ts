@@ -50,7 +50,7 @@ test('a sweep reaches every partition of a large shard', async () => {
   expect(kindsIn(f)).toEqual(keys.map(() => 'snapshot'));
 });
 
-test('nothing is pruned on the strength of a snapshot that is not committed', async () => {
+test('an uncommitted snapshot does not allow pruning', async () => {
   const f = await new ServiceFixture(0).load();
   await f.initialize(a, 5);
   f.log.commitsAtOnce = false;

@@ -79,7 +79,7 @@ describe('a transaction of version 2 (KIP-890)', () => {
     ]);
   });
 
-  test('partitions that are in it are not written again', async () => {
+  test('does not write partitions again that were already added', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0);
@@ -160,7 +160,7 @@ describe('a transaction of an older client', () => {
     ]);
   });
 
-  test('cannot end what it has not begun', async () => {
+  test('cannot be ended before it has begun, or with the wrong epoch or producer id', async () => {
     const fixture = await ready();
     await fixture.init();
     expect(await fixture.end(false, 100, 0, 0)).toBe('INVALID_TXN_STATE');
@@ -190,7 +190,7 @@ describe('InitProducerId', () => {
     expect(await fixture.init({}, 'x', 900_001)).toBe('INVALID_TRANSACTION_TIMEOUT');
   });
 
-  test('of another incarnation fences the one before', async () => {
+  test('from a new producer instance fences the previous one', async () => {
     const fixture = await ready();
     expect(await fixture.init()).toBe('100/0');
     expect(await fixture.init()).toBe('100/1');
@@ -198,7 +198,7 @@ describe('InitProducerId', () => {
     expect(await fixture.init({ producerId: 100, producerEpoch: 0 })).toBe('PRODUCER_FENCED');
   });
 
-  test('of the same producer bumps its epoch, and a retry gets it again (KIP-360)', async () => {
+  test('from the same producer bumps its epoch, and a retry gets the same epoch (KIP-360)', async () => {
     const fixture = await ready();
     await fixture.init();
     expect(await fixture.init({ producerId: 100, producerEpoch: 0 })).toBe('100/1');
@@ -207,7 +207,7 @@ describe('InitProducerId', () => {
     expect(await fixture.init({ producerId: 7, producerEpoch: 1 })).toBe('PRODUCER_FENCED');
   });
 
-  test('while a transaction is open aborts it, and gets the id when that is done', async () => {
+  test('aborts an open transaction, and succeeds once the abort is complete', async () => {
     const fixture = await ready();
     await fixture.init();
     await fixture.add(100, 0);
@@ -227,7 +227,7 @@ describe('InitProducerId', () => {
     ]);
   });
 
-  test('of an exhausted epoch gives a new producer id, also to a retry', async () => {
+  test('with an exhausted epoch returns a new producer id, also on a retry', async () => {
     const fixture = await withEpoch(32_766);
     expect(await fixture.init({ producerId: 100, producerEpoch: 32_766 })).toBe('200/0');
     expect(await fixture.init({ producerId: 100, producerEpoch: 32_766 })).toBe('200/0');
@@ -256,7 +256,7 @@ describe('verification (KIP-890)', () => {
   });
 });
 
-describe('time', () => {
+describe('timeouts and expiry', () => {
   test('a transaction past its timeout is aborted, its producer fenced', async () => {
     const fixture = await ready();
     await fixture.init({}, 'x', 30_000);
@@ -291,7 +291,7 @@ describe('time', () => {
     expect(await fixture.end(true, 100, 0, version)).toBe('PRODUCER_FENCED');
   });
 
-  test('a timed out transaction of an exhausted epoch goes on with a new producer id', async () => {
+  test('a transaction that times out with an exhausted epoch completes with a new producer id', async () => {
     const fixture = await withEpoch(32_766, 'Ongoing');
     await fixture.time.pass(80_000);
     expect(written(fixture.log).slice(-2)).toEqual([
@@ -440,7 +440,7 @@ describe('a failed write', () => {
     expect(fixture.markers).toEqual(['abort t-0 100/1 @0', 'abort t-0 101/1 @0']);
   });
 
-  test('of the completion is tried again', async () => {
+  test('of the completion is retried', async () => {
     const fixture = await decided();
     fixture.markerResults.clear();
     fixture.log.failWith = 'NOT_ENOUGH_REPLICAS';
@@ -491,7 +491,7 @@ describe('after a crash at any step', () => {
   ];
 
   test.each(steps)(
-    'behind record $records the next coordinator ends in $state',
+    'the next coordinator loads $records records and ends in $state',
     async ({ records, state, markers }) => {
       const before = await ready();
       await before.init();
@@ -518,7 +518,7 @@ describe('after a crash at any step', () => {
     },
   );
 
-  test('a decision above the high watermark waits for it', async () => {
+  test('a decision above the high watermark takes effect only when it is committed', async () => {
     const log = new MemoryPartitions();
     const before = await ready({ log });
     await before.init();

@@ -71,7 +71,7 @@ test('a description is requested again after a restart, and does not outlive its
   }
 });
 
-test('a request that no member follows is repeated with a growing delay, and never sent to a stale member', () => {
+test('a request that members ignore is repeated with backoff, and never sent to a stale member', () => {
   const clock = { monotonicMs: vi.fn() };
   const group = {
     topology: () => ({ epoch: 1 }),
@@ -91,7 +91,7 @@ test('a request that no member follows is repeated with a growing delay, and nev
   expect([0, 29, 30, 89, 90].map((seconds) => isRequestedAt(seconds))).toEqual([true, false, true, false, true]);
 });
 
-test('any other plugin class stops the start', async () => {
+test('any other plugin class fails startup', async () => {
   const config = { 'group.streams.topology.description.plugin.class': 'com.example.Plugin' };
   await expect(Broker.start({ port: 0, ephemeral: true, config })).rejects.toThrow(
     /runs no Java classes.*InMemoryTopologyDescriptionPlugin/,

@@ -23,7 +23,7 @@ function revoking(): StreamsFixture {
 }
 
 describe('records', () => {
-  test("a group's life writes Kafka's records in Kafka's order, and a quiet heartbeat writes none", () => {
+  test("a group's lifecycle writes Kafka's records in Kafka's order, and an unchanged heartbeat writes none", () => {
     const f = fixture(2);
     f.joins('a');
     expect(kinds(f)).toEqual([
@@ -56,7 +56,7 @@ describe('records', () => {
     expect([f.logged, f.timers(), f.events]).toEqual([[], [], []]);
   });
 
-  test('a member in a state of a later release must rejoin', () => {
+  test('a member in an unknown state, as written by a later release, must rejoin', () => {
     const f = fixture(2);
     f.joins('a');
     f.replay(newCurrentRecord('g', { ...f.group.member('a')!, state: 'UNKNOWN' }));
@@ -64,7 +64,7 @@ describe('records', () => {
     expect(f.joins('a').tasks).toEqual(running([0, 1]));
   });
 
-  test('a stable member whose tasks differ from its target gets them', () => {
+  test('a stable member whose tasks differ from its target gets the target tasks', () => {
     const f = fixture(1);
     f.joins('a');
     f.replay(newCurrentRecord('g', { ...f.group.member('a')!, assigned: new Map() }));
@@ -81,7 +81,7 @@ describe('timers', () => {
     expect(f.events.find(({ kind }) => kind === 'member-timed-out')?.fields).toMatchObject({ limit: 60_000 });
   });
 
-  test('revoking ends the rebalance timeout', () => {
+  test('revoking the tasks cancels the rebalance timeout', () => {
     const f = revoking();
     f.beat('a', 2, running([0]));
     expect(f.timers()).toEqual(['streams session 1 g a', 'streams session 1 g b']);
@@ -265,7 +265,7 @@ describe('fast heartbeats', () => {
     expect(f.beat('a', 2)).toMatchObject({ heartbeatIntervalMs: 500, status: [], tasks: running([0]) });
   });
 
-  test('a member has time to start its timer for missing source topics with the full interval', () => {
+  test('a member first gets the full interval, so that it starts its missing-source-topics timer with that interval', () => {
     const f = fixture(1, fast);
     f.world.setTopics({});
     expect(f.joins('a')).toMatchObject({ heartbeatIntervalMs: 5000, holdMs: 0 });

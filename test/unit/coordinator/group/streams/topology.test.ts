@@ -51,7 +51,7 @@ describe('resolving a topology', () => {
     expect(missingOf(topologyOf(merged), { a: 2, b: 5 })).toEqual({ store: 5 });
   });
 
-  test('a specified count is kept and passed on', () => {
+  test('a specified partition count is kept and propagated downstream', () => {
     const topology = topologyOf(
       subtopology('0', { sourceTopics: ['in'], repartitionSinkTopics: ['wide'] }),
       subtopology('1', {
@@ -80,7 +80,7 @@ describe('resolving a topology', () => {
     expect(new Set(Object.values(missingOf(topologyOf(...chain, first), { in: 3 })))).toEqual(new Set([3]));
   });
 
-  test('an existing internal topic with another count is incorrectly partitioned', () => {
+  test('an existing internal topic with another partition count is incorrectly partitioned', () => {
     for (const counts of [{ words: 2 }, { words: 3, counts: 4 }]) {
       expect(configured(wordCount, { lines: 3, ...counts })).toMatchObject({
         status: { statusCode: STREAMS_STATUS.INCORRECTLY_PARTITIONED_TOPICS },
@@ -189,7 +189,7 @@ describe('an unusable topology', () => {
     });
   });
 
-  test('is recognised without metadata by its names, patterns or changelog counts', () => {
+  test('is detected without metadata, from its topic names, source patterns or changelog partition counts', () => {
     expect(checkTopicNames(namedTopicsOf(wordCount))).toBeNull();
     for (const name of ['__consumer_offsets', 'a b', '']) {
       expect(checkTopicNames(new Set(['fine', name]))?.error).toBe('STREAMS_INVALID_TOPOLOGY');
