@@ -49,7 +49,7 @@ describe('on one broker', () => {
 });
 
 describe('on three brokers', () => {
-  it('a new topic is known everywhere, and a killed broker leaves its partitions without offsets', async () => {
+  it('every broker knows a new topic, and the partitions of a killed broker report no offsets', async () => {
     const cluster = await Broker.start({ port: 0, ephemeral: true, brokers: 3 });
     onTestFinished(() => cluster.stop());
     const { partitions } = await cluster.createTopic('single', { partitions: 3, replicas: 1 });
@@ -110,7 +110,7 @@ describe('a caller with few permissions', () => {
 });
 
 describe('a wait', () => {
-  it('times out with what it last saw, although a check never ends', async () => {
+  it('times out with the last result, even if a check never returns', async () => {
     const session = { clock: systemClock, timer: systemTimer, signal: new AbortController().signal };
     const results = ['It is red.'];
     const check = async () => results.pop() ?? new Promise(() => undefined);

@@ -119,7 +119,7 @@ export function adminScenarios(start: () => Promise<number>): void {
     expect.poll(heartbeat, { timeout: PATIENT.timeoutMs, interval: 10 }).toHaveLength(count);
 
   describe('a new broker', () => {
-    it('has no groups, and looking for them does not create the offsets topic', async () => {
+    it('has no groups, and listing them does not create the offsets topic', async () => {
       expect(await kafka.groups()).toEqual([]);
       await expect(kafka.group('billing')).rejects.toMatchObject({ code: 'OTTLA_NOT_FOUND' });
       await expect(kafka.deleteGroup('billing')).rejects.toMatchObject({ code: 'OTTLA_NOT_FOUND' });
@@ -194,7 +194,7 @@ export function adminScenarios(start: () => Promise<number>): void {
       expect(await kafka.groups()).toEqual([]);
     });
 
-    it('is moved to the start, the end, an offset or a time', async () => {
+    it('can seek to the start, the end, an offset or a time', async () => {
       await kafka.createTopic('clicks', { partitions: 2 });
       const nowMs = Date.now();
       const stamped = messages(3).map((message, index) => ({ ...message, timestamp: String(nowMs + 10 * index) }));

@@ -64,7 +64,7 @@ describe('a page', () => {
     await expect(run('readRecord', { topic, partition: 0, offset: 3 })).rejects.toThrow('below offset 12');
   });
 
-  it('is full across a long gap of compaction', async () => {
+  it('is filled across a long gap left by compaction', async () => {
     const topic = 'gap';
     const configs = { 'cleanup.policy': 'compact', 'segment.ms': 60_000, 'min.cleanable.dirty.ratio': 0 };
     await kafka.createTopic(topic, { configs });
@@ -130,7 +130,7 @@ describe('search', () => {
     ['οδος', 'ΟΔΟΣΑ', true],
     ['😀', 'a😀b', true],
     ['ä', 'a', false],
-  ])('for %s in %s, at any position in long bytes', (text, content, expected) => {
+  ])('for %s in %s, at any position in a large buffer', (text, content, expected) => {
     for (const padding of [0, ...range(12).map((index) => 128 * 1024 - index)]) {
       const bytes = Buffer.from(`${' '.repeat(padding)}${content}`);
       expect(runToCompletion(new TextSearch(text).isIn(bytes))).toBe(expected);
@@ -192,7 +192,7 @@ describe('the tail', () => {
 });
 
 describe('in a cluster', () => {
-  it('a partition without a leader is named, and the cursor continues with it when it is back', async () => {
+  it('a partition without a leader is reported, and the cursor resumes it when it has a leader again', async () => {
     const topics = [
       { name: 'single', partitions: 3, replicas: 1 },
       { name: 'triple', replicas: 3, configs: { 'cleanup.policy': 'compact' } },

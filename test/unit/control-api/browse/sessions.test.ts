@@ -1,4 +1,4 @@
-// The browse operations with another caller, another clock or a limit on memory than the HTTP API gives them.
+// Runs the browse operations with a caller, clock or memory limit that differs from the HTTP API's.
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../../src/config/node-config.ts';
@@ -38,7 +38,7 @@ async function start(names: readonly string[], partitions: number, settings = {}
 }
 
 describe('browsing', () => {
-  it('a search whose time is always over still moves on in every call, and finds each match once', async () => {
+  it('a search that always exceeds its time budget still advances in every call, and finds each match once', async () => {
     const topic = 'orders';
     const { cluster, run } = await start([topic], 3);
     const values = Array.from({ length: 3000 }, (_, index) => String(index));

@@ -55,7 +55,7 @@ describe('settings in a cluster', () => {
     expect(JSON.stringify(entries)).not.toContain('hunter2');
   });
 
-  it('are refused with the reason or the nearest name', async () => {
+  it('are refused with the reason or the most similar name', async () => {
     const refusals: [() => Promise<unknown>, string][] = [
       [() => kafka.setTopicConfigs('orders', { 'retension.ms': 1 }), 'Did you mean "retention.ms"?'],
       [() => kafka.setTopicConfigs('orders', { 'retention.ms': 'soon' }), 'retention.ms cannot be "soon"'],

@@ -90,7 +90,7 @@ describe('Broker.start({ from })', () => {
     expect(await copy.produce('payments', [{ value: 'next' }])).toMatchObject([{ offset: 6 }]);
   });
 
-  it('is what reset returns to, with records that are not aged', async () => {
+  it('sets the state that reset restores, with records that are not aged', async () => {
     const copy = await start({ from: snapshot });
     await copy.produce('payments', [{ value: 'next' }]);
     await copy.advance('6d');
@@ -148,7 +148,7 @@ describe('Broker.start({ from })', () => {
     expect(await stateOf(await start({ dataDir }))).toEqual(expected);
   });
 
-  it('rejects anything but a whole snapshot', async () => {
+  it('rejects anything but a complete, valid snapshot', async () => {
     const withBatches = (change: (bytes: Buffer) => Buffer): ExportedSnapshot =>
       JSON.parse(JSON.stringify(exported), (key, value) =>
         key === 'batches' && value !== '' ? change(Buffer.from(value, 'base64')).toString('base64') : value,

@@ -63,7 +63,7 @@ describe('the events of one broker', () => {
     expect(await kafka.events({ since: Date.now() + 60_000 })).toEqual([]);
   });
 
-  test('fold the retries of a rejected batch, and end a wait', async () => {
+  test('merge the retries of a rejected batch into one event, and end a wait', async () => {
     const waiting = kafka.events({ kind: ['record-rejected', 'login-denied'], waitMs });
     const batch = batchOf(['x'.repeat(200)], { nowMs: Date.now() });
     for (let i = 0; i < 3; i++) await client.produce('small', batch);

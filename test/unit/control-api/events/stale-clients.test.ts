@@ -49,7 +49,7 @@ async function start() {
 }
 
 describe('a fenced producer', () => {
-  it('is told once that its transaction was already committed', async () => {
+  it('causes one event, which says that its transaction was already committed', async () => {
     const { init, begin, end, events } = await start();
     const producer = await init();
     await begin(producer);
@@ -59,7 +59,7 @@ describe('a fenced producer', () => {
     ]);
   });
 
-  it('is not told of a timeout or another producer when it has aborted, or has ended later transactions', async () => {
+  it('is not blamed on a timeout or another producer when it has aborted, or has ended later transactions', async () => {
     const { kafka, init, begin, end, events } = await start();
     const producer = await init();
     const cause = async () => {
@@ -79,7 +79,7 @@ describe('a fenced producer', () => {
     expect(await cause()).toBe('new-producer');
   });
 
-  it('is not blamed on another producer when it has asked for a new epoch itself', async () => {
+  it('is not blamed on another producer when it has requested a new epoch itself', async () => {
     const { client, init, begin, end, events } = await start();
     const producer = await init();
     await begin(producer);
@@ -108,7 +108,7 @@ describe('a transactional id that the coordinator does not have', () => {
     ]);
   });
 
-  it('is not said to have expired if it comes from earlier data', async () => {
+  it('is not reported as expired if it predates a restart that lost the data', async () => {
     const producer = await (await start()).init();
     const { end, events } = await start();
     expect(await end(producer, 5)).toBe('INVALID_PRODUCER_ID_MAPPING');
@@ -145,7 +145,7 @@ it('warns when the producer of a Streams application creates one of its internal
   expect(created.map(({ details }) => details['cause'])).toEqual(['streams-topic-lost', undefined]);
 });
 
-it('reports a consumer that keeps a topic id or a leader epoch of earlier data', async () => {
+it('reports a consumer that keeps using a stale topic id or leader epoch', async () => {
   let skippedMs = 0;
   const clock = { ...systemPlatform.clock, monotonicMs: () => systemPlatform.clock.monotonicMs() + skippedMs };
   const node = await Node.start({

@@ -15,8 +15,8 @@ function newGate() {
   return { gate, time, interception, applied, send };
 }
 
-describe('a hold of the gate', () => {
-  it('keeps the order of a connection, and lasts until every holder has resumed', async () => {
+describe('a hold on the client gate', () => {
+  it("keeps a connection's requests in order, and lasts until every holder has resumed", async () => {
     const { gate, applied, send } = newGate();
     const connection = {};
     gate.hold('one', 1000);
@@ -30,7 +30,7 @@ describe('a hold of the gate', () => {
     expect(applied).toEqual(['a', 'b', 'c']);
   });
 
-  it('ends by itself, and never holds a follower', async () => {
+  it("times out, and never holds a follower's fetch", async () => {
     const { gate, time, applied, send } = newGate();
     gate.hold('reset', 1000);
     const sent = send('a');
@@ -51,7 +51,7 @@ describe('a hold of the gate', () => {
     expect(applied).toHaveLength(WAITING_REQUESTS_MAX);
   });
 
-  it('drains the requests in their handlers, but neither held requests nor fetches', async () => {
+  it('drains in-flight requests, but not held requests or fetches', async () => {
     const { gate, interception, send } = newGate();
     const { pendingCounts } = interception;
     gate.hold('reset', 1000);

@@ -1,4 +1,4 @@
-// Each effect, as real clients experience it.
+// Tests each fault effect with real clients.
 
 import { Producer, stringSerializers } from '@platformatic/kafka';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
@@ -39,7 +39,7 @@ async function platformaticProducer({ idempotent = false, retries = 10 } = {}) {
 describe.each([
   ['kafkajs', kafkajsProducer],
   ['@platformatic/kafka', platformaticProducer],
-])('a producer of %s', (_name, newProducer) => {
+])('a %s producer', (_name, newProducer) => {
   it.each([
     ['duplicates a record after a lost response', false, ['a', 'a']],
     ['does not duplicate it if it is idempotent', true, ['a']],
@@ -76,7 +76,7 @@ describe.each([
   });
 });
 
-it('a consumer of kafkajs recovers from failed fetches, a lost join and a failed commit', async () => {
+it('a kafkajs consumer recovers from failed fetches, a lost join and a failed commit', async () => {
   const topic = await newTopic(kafka);
   await kafka.produce(topic, [{ value: 'a' }, { value: 'b' }]);
   await fault({ api: 'JoinGroup', group: 'billing', disconnect: true });

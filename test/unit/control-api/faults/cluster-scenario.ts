@@ -47,7 +47,7 @@ export async function expectReleaseEverywhere({ kafka, addresses }: FaultCluster
   await fault.remove();
 }
 
-/** `killFirst` ends broker 1, which counts the matches until then. */
+/** `killFirst` kills broker 1, which counts the matches until then. */
 export async function expectCountsToSurvive({ kafka, addresses }: FaultCluster, killFirst: () => Promise<void>) {
   const fault = await kafka.fault({ ...failListGroups, times: 5 });
   expect(await countErrors(addresses, 1)).toBe(3);

@@ -19,7 +19,7 @@ describe('faults in an embedded cluster', () => {
   });
   afterAll(() => kafka.stop());
 
-  it('spare the traffic between brokers, including their new connections', async () => {
+  it('do not affect inter-broker traffic, including new connections', async () => {
     const everything = await kafka.fault({ disconnect: true, times: 'always' });
     await kafka.createTopic('orders', { replicas: 3 });
     await kafka.produce('orders', [{ value: 'replicated' }]);
@@ -42,7 +42,7 @@ describe('faults in an embedded cluster', () => {
     expect(await sent).toBe('NONE');
   });
 
-  it('keep their counts when a broker is killed, and are not on the restarted broker', async () => {
+  it('keep their counts when a broker is killed, and do not apply to the restarted broker', async () => {
     await expectCountsToSurvive({ kafka, addresses }, () => kafka.kill(1));
     await expect(kafka.fault({ nodeId: 1 })).rejects.toThrow('Broker 1 is not running');
     await kafka.fault({ ...failListGroups, times: 'always' });

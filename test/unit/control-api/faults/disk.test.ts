@@ -33,11 +33,11 @@ describe.each([
     expect(await full.hits()).toBe(2);
     await full.remove();
     expect(await app.produce('orders', 'after', idempotent(1))).toBe('NONE');
-    // As on a disk that is really full, the write that found it full is completed later.
+    // As on a disk that is really full, the write that ran out of space is completed later.
     expect(await valuesOf(kafka, 'orders')).toEqual(['before', 'paused', 'after']);
   });
 
-  it('acknowledges a record only after the slow write, and still changes its metadata', async () => {
+  it('acknowledges a record only after the slow write, and accepts metadata changes meanwhile', async () => {
     const { kafka, app } = await start(storage());
     const slow = await kafka.fault({ disk: 'slow', delayMs: 600_000 });
     const sent = Promise.all(['a', 'b'].map((value) => app.produce('orders', value)));

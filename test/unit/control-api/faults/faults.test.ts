@@ -34,7 +34,7 @@ describe('counting', () => {
     expect(await added.hits()).toBe(2);
   });
 
-  it('uses failing faults one after the other, while a counting fault sees every request', async () => {
+  it('applies error faults one by one, while a counting fault sees every request', async () => {
     const [topic, app] = [await newTopic(kafka), await client()];
     await fault({ topic, error: 'REQUEST_TIMED_OUT' });
     await fault({ topic, error: 'MESSAGE_TOO_LARGE' });
@@ -44,7 +44,7 @@ describe('counting', () => {
     expect(await counter.hits()).toBe(3);
   });
 
-  it("spares the control API's own requests, but not a client that has a broker's client ID or replica ID 0", async () => {
+  it("exempts the control API's own requests, but not a client that has a broker's client ID or replica ID 0", async () => {
     const topic = await newTopic(kafka);
     const counter = await fault({ topic, times: 'always' });
     await kafka.produce(topic, [{ value: 'a' }]);
@@ -176,7 +176,7 @@ describe('errors', () => {
 });
 
 describe('a pipelining producer', () => {
-  it('keeps its order behind a delayed request', async () => {
+  it('keeps its order after a delayed request', async () => {
     const [topic, app] = [await newTopic(kafka), await client()];
     await fault({ topic, delayMs: 30 });
     const startMs = performance.now();
@@ -185,7 +185,7 @@ describe('a pipelining producer', () => {
     expect(await valuesOf(kafka, topic)).toEqual(['a', 'b', 'c']);
   });
 
-  it('keeps its order behind a held request, while other connections are served', async () => {
+  it('keeps its order after a held request, while other connections are served', async () => {
     const [topic, app, other] = [await newTopic(kafka), await client(), await client()];
     const held = await fault({ topic, hold: true });
     const sent = ['a', 'b'].map((value) => app.produce(topic, value));
@@ -200,7 +200,7 @@ describe('a pipelining producer', () => {
   it.each([
     ['before', ['a']],
     ['after', ['a', 'b']],
-  ])('gets nothing applied or answered behind a disconnect %s the append', async (when, values) => {
+  ])('gets no later request applied or acknowledged once it is disconnected %s the append', async (when, values) => {
     const [topic, app] = [await newTopic(kafka), await client()];
     const added = await fault({ topic, when, disconnect: true, skip: 1, times: 2 });
     const outcomes = await Promise.all(['a', 'b', 'c', 'd'].map((value) => app.produce(topic, value)));
@@ -310,7 +310,7 @@ describe('the subjects of a request', () => {
 });
 
 describe('a fault that is not hit', () => {
-  it('names the nearest miss, and prefers a similar name', async () => {
+  it('reports the closest non-matching request, and prefers a similar name', async () => {
     const app = await client();
     const { id, hit } = await fault({ api: 'Produce', topic: 'odrers' });
     await expect(hit({ timeoutMs: 0 })).rejects.toThrow('No Kafka client sent a request.');

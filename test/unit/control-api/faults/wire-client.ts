@@ -40,5 +40,5 @@ export async function newTopic(kafka: Testkit, partitions = 1): Promise<string> 
 
 export async function removeFaults(kafka: Testkit, faults: { remove(): Promise<void> }[]): Promise<void> {
   await Promise.all(faults.splice(0).map((fault) => fault.remove()));
-  if ((await kafka.faults()).length > 0) throw new Error('a fault is left');
+  if ((await kafka.faults()).length > 0) throw new Error('a fault was not removed');
 }

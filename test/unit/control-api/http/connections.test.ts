@@ -90,11 +90,11 @@ describe('an HTTP connection to the Kafka port', () => {
 
     const stalled = rawConnection(address, rawRequest('GET /api/v1/topics/large/records'));
     stalled.socket.pause();
-    // A paused socket learns of the end of its connection only by writing.
+    // A paused socket detects that its connection has closed only when it writes.
     await expect.poll(() => stalled.socket.write('\r\n') && stalled.socket.writable, { timeout: 60_000 }).toBe(false);
   });
 
-  it.each(['stop', 'kill'] as const)('ends at %s, and its waits and streams say why', async (how) => {
+  it.each(['stop', 'kill'] as const)('closes on %s; waits and streams report a stop', async (how) => {
     const { node, address } = await startNode();
     const waiting = rawConnection(address, ENDLESS_WAIT);
     const idle = rawConnection(address, INDEX);
@@ -110,7 +110,7 @@ describe('an HTTP connection to the Kafka port', () => {
     expect(streamed).toContain('event: error\ndata: {"code":"OTTLA_NOT_RUNNING"');
   });
 
-  it('is told how to turn the API on, even in the middle of a long body', async () => {
+  it('gets an error that explains how to enable the API, even in the middle of a long body', async () => {
     const { address } = await startNode({ 'ottla.http.enable': 'false' });
     expect(await call(address, 'POST /api/v1/topics', { body: ' '.repeat(2 ** 20) })).toMatchObject({
       status: 403,

@@ -51,7 +51,7 @@ it('a queue runs its calls in order and within its limit, also after failures', 
   expect(runningAtStart.join(' ')).toBe('0,1 1,2 2,2 3,2 4,1 5,2');
 });
 
-it('a capacity counts a common resource once, until its last holder has finished', async () => {
+it('Capacity counts a shared resource once, until its last holder has finished', async () => {
   const capacity = new Capacity(10, '10 bytes');
   const resource = {};
   await capacity.withCommon(resource, 6, async () => {

@@ -82,7 +82,7 @@ interface Request {
   readonly id?: string;
   readonly query?: string;
   readonly body?: unknown;
-  /** The status of a caller who has the permissions, if it is not a success. */
+  /** The HTTP status that an authorized caller gets, if it is not a success. */
   readonly status?: number;
 }
 
@@ -90,7 +90,7 @@ async function newFault(): Promise<Request> {
   return { id: (await broker.fault({ api: 'Produce', hold: true })).id };
 }
 
-/** What a route needs beyond the topic, with one record, and the group. */
+/** Prepares what a route needs in addition to the group and the topic, which has one record. */
 const REQUESTS: Record<string, () => Request | Promise<Request>> = {
   'POST /topics': () => broker.deleteTopic('orders').then(() => ({ body: { name: 'orders' } })),
   'POST /topics/{topic}/records': () => ({ body: [{ value: 'b' }] }),
@@ -180,7 +180,7 @@ describe('the documented permissions', () => {
     ['GET /group-overviews', 'Describe on the group', 'billing'],
     ['GET /group-overviews', 'Describe on the cluster', 'billing'],
     ['GET /groups/{group}', 'Describe on the group', 'billing'],
-  ])('let %s with %s show only %s', async (route, permission, name) => {
+  ])('limit %s with %s to showing %s', async (route, permission, name) => {
     const { send } = await prepare(route);
     await grant([permission]);
     expect([...new Set((await send()).text.match(/orders|billing|__\w+/g))]).toEqual([name]);

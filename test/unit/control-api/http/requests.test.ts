@@ -78,7 +78,7 @@ describe('the input of an HTTP call', () => {
   });
 });
 
-describe('the guards against web pages', () => {
+describe('the guards against cross-origin requests', () => {
   it.each<[Record<string, string>, number]>([
     [{ host: 'localhost:1234' }, 200],
     [{ host: '[::1]:9092' }, 200],
@@ -94,11 +94,11 @@ describe('the guards against web pages', () => {
     [{ origin: 'null' }, 403],
     [{ 'sec-fetch-site': 'cross-site', 'sec-fetch-dest': 'image' }, 403],
     [{ 'sec-fetch-site': 'same-site', 'sec-fetch-dest': 'iframe' }, 403],
-  ])('answer %j with status %i', async (headers, status) => {
+  ])('respond to %j with status %i', async (headers, status) => {
     expect((await api('GET /topics', { headers })).status).toBe(status);
   });
 
-  it('let no write through that a browser could send without a preflight, and pass no preflight', async () => {
+  it('reject every write that a browser could send without a preflight, and every preflight', async () => {
     for (const type of [null, 'text/plain', 'text/plain; application/json', 'application/x-www-form-urlencoded']) {
       expect((await api('POST /reset', { headers: { 'content-type': type } })).status).toBe(415);
     }
@@ -154,7 +154,7 @@ describe('the event stream', () => {
     expect(await resumed.until(/"second"/)).not.toContain('"first"');
   });
 
-  it('reports a bad filter as an ordinary error, and has a limit', async () => {
+  it('reports a bad filter as an ordinary error, and limits the number of open streams', async () => {
     expect((await follow('kind=rebalanse')).response.statusCode).toBe(400);
     const streams = await Promise.all(Array.from({ length: EVENT_STREAMS_MAX + 1 }, () => follow('')));
     expect(streams.map(({ response }) => response.statusCode)).toContain(429);

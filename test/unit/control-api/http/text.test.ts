@@ -128,7 +128,7 @@ describe.each(TEXTS.map((text, index) => ({ text, topic: `text-${index}`, shown:
   },
 );
 
-it('an event shortens a long ID at the end of a character', async () => {
+it('an event truncates a long ID at a character boundary', async () => {
   const clientId = `a${'😀'.repeat(400)}`;
   const client = await RawConnection.open(addressOf(broker.bootstrapServers));
   onTestFinished(() => client.close());

@@ -43,7 +43,7 @@ describe.each(['broker', 'remote broker'] as const)('records that were read from
     expect(contentOf(await kafka.records('orders'))).toEqual(contentOf(read));
   });
 
-  it('can be changed on the way, and keep the bytes of the other headers', async () => {
+  it('can be modified before they are produced, and keep the bytes of the other headers', async () => {
     const { kafka, read } = await start();
     const { none, ...headers } = read[0].headers;
     await kafka.produce('orders', [
@@ -66,7 +66,7 @@ describe.each(['broker', 'remote broker'] as const)('records that were read from
     ]);
   });
 
-  it('go to a partition that was changed, or that they keep without their offset', async () => {
+  it('keep their partition field only if it was changed or their offset was removed', async () => {
     const { kafka, read } = await start();
     const keyless = read[1];
     const copies = [keyless, { ...keyless }, { ...keyless, partition: 1 }, { ...keyless, offset: undefined }];

@@ -11,7 +11,7 @@ it.each([
   ['order-12345', -1747359319, 1],
   ['grüße €', -965398446, 2],
   ['ÿÿÿ', -1764751655, 9],
-])('the key %j has the hash and the partition that it has in the Java client', (key, hash, partitionOfTwelve) => {
+])('the key %j has the same hash and partition as in the Java client', (key, hash, partitionOfTwelve) => {
   expect(murmur2(Buffer.from(key))).toBe(hash);
   expect(partitionOf(Buffer.from(key), 12)).toBe(partitionOfTwelve);
 });

@@ -47,7 +47,7 @@ describe('the JSON form of a record', () => {
     expect(parse(newRecordToJson({ ...copy, partition: 1 }))).toEqual({ ...copy, partition: 1 });
   });
 
-  it('keeps characters, escapes and base64 that lie across the end of a step', () => {
+  it('keeps characters, escapes and base64 that span a chunk boundary', () => {
     for (let shift = 0; shift < 13; shift++) {
       const text = `${'a'.repeat(BYTES_PER_STEP - shift)}${'😀\\\n€'.repeat(3)}`;
       const escaped = JSON.stringify(text).replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16)}`);
@@ -59,7 +59,7 @@ describe('the JSON form of a record', () => {
     }
   });
 
-  it('has a document as a string if it is nested more deeply than input may be', () => {
+  it('renders a document as a string if it exceeds the nesting limit for input', () => {
     const nested = (depth) => `${'['.repeat(depth)}${']'.repeat(depth)}`;
     expect(recordToJson(stored({ value: bytes(nested(1000)) }))).toContain(`"value":${nested(1000)},`);
     expect(parse(`{"value":${nested(1000)}}`).value).toHaveLength(2000);

@@ -12,7 +12,7 @@ describe('over sockets', () => {
   });
 });
 
-describe('in the process', () => {
+describe('in-process', () => {
   let kafka: Broker;
   beforeAll(async () => {
     const compacted = { 'cleanup.policy': 'compact', 'segment.ms': 60_000, 'min.cleanable.dirty.ratio': 0 };
@@ -64,7 +64,7 @@ describe('in the process', () => {
     await expect(kafka.records('orders', { partition: 3, atLeast: 1 })).rejects.toThrow('has no partition 3');
   });
 
-  it('records reads across the gaps of compaction', async () => {
+  it('records reads across gaps left by compaction', async () => {
     await kafka.produce(
       'state',
       numbered(6, (index) => ({ key: index % 2 })),

@@ -149,7 +149,7 @@ describe('connect', () => {
     expect((await testkit.topics()).map(({ name }) => name)).not.toContain('once');
   });
 
-  it('changes nothing before the broker has asked for the body', async () => {
+  it('changes nothing if the client disconnects after 100 Continue without sending the body', async () => {
     await broker.createTopic('kept');
     const headers = 'Host: localhost\r\nContent-Length: 2\r\nExpect: 100-continue';
     const connection = rawConnection(
@@ -161,14 +161,14 @@ describe('connect', () => {
     await expect(remote.deleteTopic('kept')).resolves.toBeUndefined();
   });
 
-  it('says what is at an address that does not serve the API', async () => {
+  it('identifies the server at an address that does not serve the API', async () => {
     const vacant = `127.0.0.1:${await freePort()}`;
     await expect(connect(vacant)).rejects.toThrow(`Nothing is listening on ${vacant}.`);
 
     const web = await listening(createHttpServer((_request, response) => response.end('<html>')));
     await expect(connect(web)).rejects.toThrow('is an HTTP server, but not an Ottla broker');
 
-    // Like Apache Kafka, this server answers ApiVersions and closes a connection that begins with HTTP.
+    // Like Apache Kafka, this server responds to ApiVersions and closes a connection that begins with HTTP.
     const kafka = await listening(
       createServer((socket) =>
         socket.once('data', (data) => socket.end(Buffer.from(data[0] === 0 ? '00000006000000010000' : '', 'hex'))),

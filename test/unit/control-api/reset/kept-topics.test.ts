@@ -76,7 +76,7 @@ it('has _schemas in a snapshot, for a copy and for a broker on which the topic w
   expect([await read(copy, '_schemas'), await read(kafka, '_schemas')]).toEqual([['schema'], ['schema']]);
 });
 
-it('refuses a list of topics to keep that cannot be right, before it deletes anything', async () => {
+it('refuses an invalid keepTopics before it deletes anything', async () => {
   const kafka = await startTestkit('broker', options);
   await write(kafka, 'state', 'kept');
   await expect(kafka.reset({ keepTopics: ['state,orders'] })).rejects.toThrow('is not a valid topic name');

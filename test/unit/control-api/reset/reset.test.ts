@@ -64,7 +64,7 @@ describe('reset', () => {
   it.each([
     ['deleted', async () => {}],
     ['created again with fewer partitions', () => kafka.createTopic('orders', { partitions: 1 })],
-  ])('restores a topic that was %s, beyond the positions of its consumers', async (_, change) => {
+  ])("restores a topic that was %s, with offsets beyond its consumers' positions", async (_, change) => {
     const [, last] = await write(kafka, 'orders', 'a', 'b');
     await kafka.deleteTopic('orders');
     await change();
@@ -167,7 +167,7 @@ describe('reset', () => {
     await client.send('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch: -1 });
   });
 
-  it('removes faults and events, and keeps the requests that faults held away from the next test', async () => {
+  it('removes faults and events, and keeps held requests from leaking into the next test', async () => {
     const [producer, consumer] = [await clientOf(kafka.bootstrapServers), await clientOf(kafka.bootstrapServers)];
     const [unread] = await write(kafka, 'users', 'unread');
     const faults = [await kafka.fault({ api: 'Produce', hold: true }), await kafka.fault({ api: 'Fetch', hold: true })];
@@ -224,7 +224,7 @@ describe('reset', () => {
     expect(await read(kafka, 'orders')).toEqual(['a', 'b']);
   });
 
-  it('releases the clients and leaves the records when it fails', async () => {
+  it('releases the clients and keeps the records when it fails', async () => {
     let isForbidden = false;
     const createTopic = () => {
       if (isForbidden) throw new Error('not today');
@@ -248,7 +248,7 @@ describe('reset', () => {
     expect(first(described, 'results', 'topics', 'partitions')['partitionSize']).toBe(snapshot.bytes);
   });
 
-  it('needs ottla.reset.enable on disk, and outlasts a restart', async () => {
+  it('needs ottla.reset.enable on disk, and survives a restart', async () => {
     const folder = temporaryFolder('reset');
     onTestFinished(() => folder.remove());
     const guarded = await start({ dataDir: folder.path });
@@ -264,7 +264,7 @@ describe('reset', () => {
     expect(await read(restarted, 'users')).toEqual(['new']);
   });
 
-  it('outlasts a crash on disk, after which no deleted record comes back', async () => {
+  it('survives a crash on disk, after which no deleted record comes back', async () => {
     const folder = temporaryFolder('reset');
     onTestFinished(() => folder.remove());
     const config = { 'ottla.reset.enable': true };

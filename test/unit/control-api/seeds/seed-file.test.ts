@@ -27,7 +27,7 @@ describe('a seed file', () => {
     [Buffer.from(`{"value":1}\n${LINES[0]}`, 'latin1'), 'orders.jsonl, line 2: this is not UTF-8 or UTF-16'],
     ['{\n  "value": 1\n}', 'orders.jsonl, line 1: a record must be on one line'],
     ['[{"value":1},{"total":2}]', 'orders.jsonl: records[1]: a record has no field "total"'],
-  ])('is refused with the place of its problem: %#', (content, message) => {
+  ])('is refused with the location of the error: %#', (content, message) => {
     expect(() => parse(content)).toThrow(message);
   });
 });

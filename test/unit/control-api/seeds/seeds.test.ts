@@ -45,7 +45,7 @@ describe('the records of the topics option', () => {
     expect(texts(await (await start(options)).records('orders'))).toEqual(['0', '1', 'later']);
   });
 
-  it('replace the part that an interrupted start wrote, which even a start without seeds removes', async () => {
+  it('replace the partial seed of an interrupted start, which even a start without seeds removes', async () => {
     const dataDir = folder();
     const journalPath = `${dataDir}/unfinished-seeds.json`;
     const configs = { 'cleanup.policy': 'compact' };

@@ -51,7 +51,7 @@ describe('advance', () => {
     expect(await values(broker, 'week')).toEqual([]);
   });
 
-  it('counts every one of concurrent calls', async () => {
+  it('counts every concurrent call', async () => {
     await broker.createTopic('concurrent');
     await broker.produce('concurrent', [{ value: 'old' }]);
     await Promise.all([1, 2, 3, 4].map(() => broker.advance('2d')));

@@ -56,7 +56,7 @@ describe('expireMember', () => {
     expect(await memberIds('static')).toEqual([memberId]);
   });
 
-  it('names the nearest group and the nearest member', async () => {
+  it('suggests the most similar group and member names', async () => {
     await joinConsumerGroup(await openClient(broker.bootstrapServers), 'shipping', 'member-one');
     await expect(broker.expireMember('shiping', 'member-one')).rejects.toThrow('Did you mean "shipping"?');
     await expect(broker.expireMember('shipping', 'member-on')).rejects.toMatchObject({
