@@ -1,4 +1,4 @@
-/** Sends single requests to a cluster. It does no routing: a request goes to each broker in turn until one accepts it. */
+/** Sends single requests to a cluster. It does no routing: it tries the brokers one by one until one accepts the request. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ErrorName, errorName } from '../../src/wire/errors.ts';
 import { type Body, RawConnection } from '../support/clients/raw-client.ts';

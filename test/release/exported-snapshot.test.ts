@@ -11,7 +11,7 @@ const timestamp = Date.UTC(2020, 0, 1);
 const bytes = Buffer.from;
 
 describe.each(releases.filter((name) => name !== '5dc382f'))('the snapshot that release %s exported', (release) => {
-  test.each([{}, { brokers: 3 }])('starts a copy with the options %j, which resets to it', async (options) => {
+  test.each([{}, { brokers: 3 }])('starts a copy with %j, and is restored by reset', async (options) => {
     const from = JSON.parse(readFileSync(join(import.meta.dirname, release, 'snapshot.json'), 'utf8'));
     const kafka = await Broker.start({ port: 0, ephemeral: true, from, ...options });
     onTestFinished(() => kafka.stop());

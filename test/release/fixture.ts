@@ -8,7 +8,7 @@ export interface Expectation {
   readonly brokers: number;
   /** Whether the brokers required a login and enforced ACLs. The first release could do neither. */
   readonly isSecured?: boolean;
-  /** When the brokers ended, by their own clock. */
+  /** The time when the brokers exited, by their own clock. */
   readonly endedAtMs: number;
   readonly sessions: Sessions;
   readonly state: StoredState;

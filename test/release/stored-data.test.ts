@@ -1,5 +1,5 @@
 /**
- * Data stored by a release opens whole in every later one. Each fixture is opened with the broker's clock set to a minute after
+ * Every later release must open a release's stored data without loss. Each fixture is opened with the broker's clock set to a minute after
  * it was written, so no record, offset, producer or transaction expires however old the fixture gets.
  */
 import { readFileSync } from 'node:fs';
@@ -40,7 +40,7 @@ async function reserveControllerPorts(dataDir: string): Promise<void> {
   }
 }
 
-/** The clients of the release carry on where they were, and new ones begin. */
+/** The release's clients resume where they stopped, and new clients start. */
 async function writeMore(client: ClusterClient, { sessions, state }: Expectation, nowMs: number): Promise<void> {
   const workload = new Workload(client, nowMs);
   const { idempotent, open, classicMember, consumerMember } = sessions;
@@ -77,7 +77,7 @@ async function writeMore(client: ClusterClient, { sessions, state }: Expectation
 }
 
 describe.each(releases)('data stored by release %s', (release) => {
-  test.each(fixtureKinds)('$name opens whole and accepts more', async ({ name, isKilled }) => {
+  test.each(fixtureKinds)('$name opens without loss and accepts new writes', async ({ name, isKilled }) => {
     const fixture = join(import.meta.dirname, release, name);
     const expectation = JSON.parse(readFileSync(`${fixture}.json`, 'utf8')) as Expectation;
     const { brokers, isSecured, endedAtMs, state } = expectation;
@@ -92,7 +92,7 @@ describe.each(releases)('data stored by release %s', (release) => {
     const bootstrapServers = await cli.bootstrapServers(brokers);
     const client = await ClusterClient.connect(bootstrapServers, isSecured ? ADMIN : undefined);
     onTestFinished(() => client.close());
-    // Followers rejoin the ISR, and coordinators load, after the brokers serve. Subjects added since the release are not compared.
+    // Followers rejoin the ISR, and coordinators load, after the brokers start serving. Subjects added since the release are not compared.
     await eventually(async () => expect(await readStoredState(client, isSecured)).toMatchObject(state));
     await writeMore(client, expectation, nowMs);
 

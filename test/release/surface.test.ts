@@ -1,4 +1,4 @@
-/** The flags, routes, fields and metrics of a release stay. The first release lists its own in `5dc382f/cli.test.ts`. */
+/** Later releases must keep a release's flags, routes, fields and metrics. The first release lists its own in `5dc382f/cli.test.ts`. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';

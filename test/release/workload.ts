@@ -13,7 +13,7 @@ export interface Producer {
   readonly producerEpoch: number;
 }
 
-/** What clients that outlive a restart of the cluster remember. */
+/** The state that clients keep across a restart of the cluster. */
 export interface Sessions {
   /** It has written the sequences 0 and 1 to `orders-2`. */
   readonly idempotent: Producer;

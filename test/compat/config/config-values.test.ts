@@ -1,5 +1,5 @@
-// Every broker setting and every topic setting, with good and bad values, given to Kafka's own configuration classes and to Ottla's: both
-// accept it or both refuse it, with the same names and numbers in the message. No broker is started.
+// Passes good and bad values of every broker and topic setting to Kafka's configuration classes and to Ottla's. Both must accept a value,
+// or both must reject it with the same names and numbers in the message. No broker is started.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -62,7 +62,7 @@ const probes: Readonly<Record<string, readonly string[]>> = {
   CLASS: ['no.such.Class'],
 };
 
-/** What is bound and what is advertised, as container images have it. */
+/** Combinations of bound and advertised listeners, as container images set them. */
 const addresses: readonly Readonly<Record<string, string>>[] = [
   { listeners: 'PLAINTEXT://:9092,CONTROLLER://0.0.0.0:9093' },
   { listeners: 'PLAINTEXT://0.0.0.0:9092,CONTROLLER://:9093' },
@@ -100,7 +100,7 @@ function ottlaVerdict(settings: Readonly<Record<string, string>>): Verdict {
   }
 }
 
-/** Differences that are meant. The reasons are in docs/deviations.md, under Settings and under Clearer errors. */
+/** Intentional differences. The reasons are in docs/deviations.md, under Settings and under Clearer errors. */
 const meant: readonly {
   readonly setting: RegExp;
   readonly apache: RegExp;
@@ -157,8 +157,8 @@ const meant: readonly {
   },
 ];
 
-describe.skipIf(toolchain.kind === 'missing')(suiteTitle("Settings beside Kafka's own classes", toolchain), () => {
-  test('are accepted and refused alike', async () => {
+describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Settings, compared with Kafka', toolchain), () => {
+  test('are accepted and rejected in the same cases', async () => {
     const java = toolsOf(toolchain);
     const asked = cases.map((settings) => ({ table: 'broker', settings: { ...base, ...settings } }));
     const { stdout, stderr } = await run(

@@ -1,4 +1,5 @@
-// The server.properties of an Apache Kafka installation starts Ottla. Only ports and folder are set beside it, since other tests run, too.
+// Ottla starts with the server.properties of an Apache Kafka installation. Only the ports and the data directory are overridden, because
+// other tests run concurrently.
 
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -6,7 +7,7 @@ import { RawConnection } from '../../support/clients/raw-client.ts';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { freePort, startProcess, temporaryFolder, waitUntilServing } from '../../support/processes.ts';
 
-test("an installation's server.properties starts Ottla unchanged", async () => {
+test('Ottla starts with the unchanged server.properties of a Kafka installation', async () => {
   const folder = temporaryFolder('properties');
   const [port, controllerPort] = [await freePort(), await freePort()];
   const overrides = [

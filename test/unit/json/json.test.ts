@@ -45,12 +45,12 @@ describe('the JSON reader', () => {
     ['a string', `"${'a'.repeat(10 * BYTES_PER_STEP)}"`],
     ['escapes', `"${'\\n'.repeat(5 * BYTES_PER_STEP)}"`],
     ['an array', `[${'1,'.repeat(5 * BYTES_PER_STEP)}1]`],
-  ])('pauses in %s', (_name, text) => {
+  ])('yields within %s', (_name, text) => {
     expect([...check(text)].length).toBeGreaterThan(8);
   });
 });
 
-it('the JSON writer writes the value that JSON.stringify does, in short steps', () => {
+it('the JSON writer produces the same value as JSON.stringify, in short steps', () => {
   const long = `a${'😀\u202e\0'.repeat(BYTES_PER_STEP / 2)}`;
   const rows = Array.from({ length: 10_000 }, (_, index) => ({ index, none: undefined, list: [undefined, [], {}] }));
   const bytes = Buffer.alloc(3 * BYTES_PER_STEP + 1, 'abcde');
