@@ -68,13 +68,13 @@ test('tools, health checks, admin clients and clients of other brokers are not r
   }
 });
 
-test('a health check that asks twice every five seconds is not reported', () => {
+test('a health check that sends two requests every five seconds is not reported', () => {
   const { events, findLeader } = newWatch();
   for (let run = 0; run < 20; run++) for (const intervalMs of [5, 5000]) findLeader({ times: 1, intervalMs });
   expect(events).toEqual([]);
 });
 
-test('a client that arrives is cleared, also from another address, and its host is not watched again', () => {
+test('a client that reaches the broker is cleared, even from another address, and its host is not watched again', () => {
   const { events, watch, send, findLeader } = newWatch();
   findLeader({ times: 4 });
   send(PRODUCE, '::1');

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { alterClientQuotasHandler } from '../../../src/apis/alter-client-quotas.ts';
 import type { RequestContext } from '../../../src/apis/handler.ts';
 
-test('names of hosts are looked up one after the other, so that other nodes are still found meanwhile', async () => {
+test('host names are resolved one at a time, so that DNS lookups of other nodes are not starved', async () => {
   let running = 0;
   let runningMax = 0;
   const asked: ReadonlySet<string>[] = [];

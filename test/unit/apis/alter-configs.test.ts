@@ -18,7 +18,7 @@ const context = contextOf(1);
 const [TOPIC, BROKER, BROKER_LOGGER] = [2, 4, 8] as const;
 const [SET, DELETE, APPEND] = [0, 1, 2] as const;
 
-/** A controller that commits everything it is given and remembers it. */
+/** A controller that commits and records every change. */
 class RecordingController {
   readonly seen: string[] = [];
 
@@ -91,7 +91,7 @@ function resource(
   };
 }
 
-test('what the broker does not refuse goes to the controller, and answers keep the order of the request', async () => {
+test("resources that pass the broker's validation go to the controller, and the results keep the request order", async () => {
   const { answers, controller } = await incremental([
     resource(TOPIC, 'a', ['retention.ms', SET, '1']),
     resource(BROKER, '2', ['message.max.bytes', SET, '1']),
@@ -127,13 +127,13 @@ test.each([
     'The request lists a config key of this resource more than once. List each key once.',
   ],
   [resource(99, 't', ['a', SET, '1']), 'IncrementalAlterConfigs does not support resource type 99.'],
-] as const)('refused before the controller sees it: %j', async (refused, message) => {
+] as const)('the broker rejects %j without forwarding it to the controller', async (refused, message) => {
   const { answers, controller } = await incremental([refused]);
   expect(answers).toEqual([['INVALID_REQUEST', message]]);
   expect(controller.seen).toEqual([]);
 });
 
-test('a resource that comes twice is refused both times', async () => {
+test('both entries of a duplicate resource are rejected', async () => {
   const { answers } = await incremental([resource(TOPIC, 't'), resource(TOPIC, 'u'), resource(TOPIC, 't')]);
   expect(answers).toEqual([
     ['INVALID_REQUEST', 'The request lists this resource more than once. List it once.'],
@@ -142,7 +142,7 @@ test('a resource that comes twice is refused both times', async () => {
   ]);
 });
 
-test('log levels change at once, unless the request only asks', async () => {
+test('log levels change immediately, unless validateOnly is set', async () => {
   const change = resource(BROKER_LOGGER, '1', ['raft', SET, 'TRACE']);
   const asked = await incremental([change], true);
   expect(asked.loggers.byLogger.get('raft')).toBe('INFO');
@@ -171,7 +171,7 @@ test.each([
   expect(answers[0]![1]).toContain(message);
 });
 
-test('the older API replaces all configs, and knows no loggers', async () => {
+test('legacy AlterConfigs validates each resource, and does not support loggers', async () => {
   const controller = new RecordingController();
   const handler = alterConfigsHandler({ timeBudget: neverSpent, controller, brokerConfig: testBrokerConfig() });
   const request = decode(

@@ -33,7 +33,6 @@ export function connection(options: Partial<ConnectionContext> = {}): Connection
 const stoppedClock = { nowMs: () => 0, monotonicMs: () => 0 };
 const window = { sampleCount: 11, sampleMs: 1000 };
 
-/** Quotas that nobody has set. */
 export const noQuotas = new ClientQuotas({ clock: stoppedClock, window, controllerWindow: window });
 
 export function contextOf(apiVersion: number, connectionOptions: Partial<ConnectionContext> = {}): RequestContext {
@@ -88,7 +87,7 @@ export function topic(name: string, topicId: string, partitions: PartitionImage[
 }
 
 export function image(brokers: BrokerImage[], topics: TopicImage[]): MetadataImage {
-  // Handlers look at brokers and topics alone; the rest of an image is left out here.
+  // Handlers read only brokers and topics, so the rest of the image is omitted.
   return {
     brokers: new Map(brokers.map((each) => [each.brokerId, each])),
     topicsByName: new Map(topics.map((each) => [each.name, each])),
@@ -106,7 +105,7 @@ export function view(brokers: BrokerImage[], topics: TopicImage[], options: Part
   };
 }
 
-/** Every API that has a schema, in all its versions, with one function for all. */
+/** Builds a table in which `handle` serves every version of every API that has a schema. */
 export async function fakeTable(
   handle: (name: string, request: unknown, context: RequestContext) => object | null | Promise<object | null>,
 ): Promise<Map<number, Api>> {

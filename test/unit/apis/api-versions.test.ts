@@ -35,7 +35,7 @@ const features: FeatureView = {
 };
 
 const table = everyApi();
-/** The facts are those of a broker that has no receiver for client metrics. */
+/** The reference data comes from a broker that has no receiver for client metrics. */
 const onlyWithReceiver = ['GetTelemetrySubscriptions', 'PushTelemetry'];
 const offered = table.filter(({ name }) => !onlyWithReceiver.includes(name));
 const handler = apiVersionsHandler({
@@ -61,7 +61,7 @@ function byName<T extends { name?: string | undefined }>(list: readonly T[] | un
 }
 
 describe('ApiVersions', () => {
-  it('tells of each API that is there exactly what the official broker tells, in its order', async () => {
+  it('reports the same version range as Apache Kafka for each implemented API, in the same order', async () => {
     const { apiKeys } = await answer(4);
     const there = new Set(apiKeys!.map(({ apiKey }) => apiKey));
     expect(there.size).toBeGreaterThanOrEqual(7);
@@ -74,7 +74,7 @@ describe('ApiVersions', () => {
     }
   });
 
-  it('and the table agree with the official request header versions', () => {
+  it('uses the same request header versions as Apache Kafka for every API in the table', () => {
     for (const api of table) {
       const fact = facts.apis.find(({ apiKey }) => apiKey === api.apiKey)!;
       for (const [range, header] of Object.entries(fact.requestHeader!)) {
@@ -86,7 +86,7 @@ describe('ApiVersions', () => {
     }
   });
 
-  it('tells of each API of a controller exactly what the official controller tells', () => {
+  it('reports the same APIs and versions for a controller as Apache Kafka', () => {
     const services = new Proxy({} as ControllerApiServices, { get: () => new Proxy({}, {}) });
     const apis = [...createControllerApiTable(services).values()];
     expect(apis.length).toBe(facts.apis.filter(({ controller }) => controller).length);
@@ -102,7 +102,7 @@ describe('ApiVersions', () => {
     expect(produce.versions).toEqual({ min: 3, max: 13 });
   });
 
-  it('lists features whose minimum is 0 from version 4 on only (KAFKA-17492), and no feature that is off', async () => {
+  it('lists features with a minimum of 0 only from version 4 on (KAFKA-17492), and omits disabled features', async () => {
     for (const [version, expected] of [
       [4, facts.brokerFeatures],
       [3, facts.brokerFeaturesV3],
@@ -121,7 +121,7 @@ describe('ApiVersions', () => {
     }
   });
 
-  it('refuses a client software name or version that is none (KIP-511)', async () => {
+  it('rejects an invalid client software name or version (KIP-511)', async () => {
     const fact = facts.invalidClientSoftwareName;
     for (const request of [
       { ...software, clientSoftwareName: '' },
@@ -147,7 +147,7 @@ describe('ApiVersions', () => {
     ['ours', -1, 'INVALID_REQUEST'],
     [null, 2, 'INVALID_REQUEST'],
   ] as const)(
-    'answers a client that expects cluster %s and node %i with %s (KIP-1242)',
+    'responds to a client that expects cluster %s and node %i with %s (KIP-1242)',
     async (clusterId, nodeId, error) => {
       expect((await answer(5, { ...software, clusterId, nodeId })).errorCode ?? 0).toBe(errorCode(error));
     },
@@ -160,7 +160,7 @@ describe('ApiVersions', () => {
     expect(response?.errorCode).toBeUndefined();
   });
 
-  it('keeps the client software with the connection', async () => {
+  it('stores the client software name and version on the connection', async () => {
     const context = contextOf(3);
     await handler.handle(software, context);
     expect(context.connection).toMatchObject({

@@ -27,7 +27,7 @@ class Fixture {
   }
 }
 
-/** `undefined` is a type that the entity does not have. */
+/** `undefined` omits that entity type. */
 function quota(user: string | null | undefined, clientId: string | null | undefined, value: number, key: string) {
   const entity: { entityType: string; entityName: string | null }[] = [];
   if (user !== undefined) entity.push({ entityType: 'user', entityName: user });
@@ -39,7 +39,7 @@ const fetched = (user: string | null | undefined, clientId: string | null | unde
   quota(user, clientId, value, 'consumer_byte_rate');
 
 describe('the quota of a client', () => {
-  test('is that of the first of the eight levels that has one', () => {
+  test('comes from the first of the eight precedence levels that is configured', () => {
     const levels = [
       fetched('u', 'c', 1),
       fetched('u', null, 2),
@@ -60,14 +60,14 @@ describe('the quota of a client', () => {
     expect(fixture.quotas.fetchBytesMax(fixture.context('u', 'c'))).toBe(Number.POSITIVE_INFINITY);
   });
 
-  test('without a client id is that of its user', () => {
+  test('without a client id is the user quota', () => {
     const fixture = new Fixture();
     fixture.set(fetched('u', null, 1), fetched('u', undefined, 2), fetched(undefined, null, 3));
     expect(fixture.quotas.fetchBytesMax(fixture.context('u', null))).toBe(20);
     expect(fixture.quotas.fetchBytesMax(fixture.context('nobody', ''))).toBe(Number.POSITIVE_INFINITY);
   });
 
-  test('is not won anew by the end of an id that is long', () => {
+  test('cannot be evaded by changing the end of a long client id', () => {
     const fixture = new Fixture();
     fixture.set(fetched(undefined, null, 10));
     const long = 'x'.repeat(1000);
@@ -76,7 +76,7 @@ describe('the quota of a client', () => {
     expect(fixture.quotas.chargeFetched(fixture.context('u', 'another'), 100)).toBe(0);
   });
 
-  test('of a user is shared by its clients, a default one by nobody', () => {
+  test('is shared by all clients of a user if set on the user, but not if it is the (user, client id) default', () => {
     const fixture = new Fixture();
     fixture.set(fetched('shared', undefined, 1000), fetched(null, null, 1000));
     expect(fixture.quotas.chargeFetched(fixture.context('shared', 'a'), 10_000)).toBe(0);
@@ -98,13 +98,13 @@ describe('the quota of a client', () => {
     expect(fixture.quotas.chargeFetched(fixture.context('a|b', 'c'), 10_000)).toBe(0);
   });
 
-  test('with an empty user name is that of its client id', () => {
+  test('with an empty user name is the client id quota', () => {
     const fixture = new Fixture();
     fixture.set(fetched(null, undefined, 1), fetched(undefined, null, 2));
     expect(fixture.quotas.fetchBytesMax(fixture.context('', 'c'))).toBe(20);
   });
 
-  test('counts what was used before it was changed', () => {
+  test('counts usage from before the quota was changed', () => {
     const fixture = new Fixture();
     fixture.set(fetched('u', undefined, 1e9));
     expect(fixture.quotas.chargeFetched(fixture.context('u', 'c'), 15_000)).toBe(0);
@@ -114,7 +114,7 @@ describe('the quota of a client', () => {
     expect(fixture.quotas.chargeFetched(fixture.context('u', 'c'), 15_000)).toBe(0);
   });
 
-  test('does not count what is taken back', () => {
+  test('does not count refunded bytes', () => {
     const fixture = new Fixture();
     fixture.set(fetched('u', undefined, 1000));
     const context = fixture.context('u', 'c');
@@ -124,12 +124,12 @@ describe('the quota of a client', () => {
   });
 });
 
-test('time is charged once, as a share of a second, and waited off for one window at most', () => {
+test('request time is charged once, as a percentage, and throttles for at most one window', () => {
   const fixture = new Fixture();
   fixture.set(quota('u', undefined, 1, 'request_percentage'));
   const context = fixture.context('u', 'c');
   fixture.nowMs += 150;
-  // 15 per cent of a second, over 10 seconds: 1.5 per cent, of which 1 is allowed.
+  // 15% of a second over 10 seconds is 1.5%, and the quota is 1%.
   expect(fixture.quotas.chargeTime(context)).toBe(1000);
   expect(fixture.quotas.chargeTime(context)).toBe(0);
   const waits = fixture.context('u', 'c');
@@ -139,10 +139,10 @@ test('time is charged once, as a share of a second, and waited off for one windo
   expect(fixture.quotas.chargeTime(waits)).toBe(0);
 });
 
-describe('changes of the metadata (KIP-599)', () => {
+describe('controller mutations (KIP-599)', () => {
   const mutations = quota('u', undefined, 1, 'controller_mutation_rate');
 
-  test('are allowed until there is a debt, and then refused', () => {
+  test('are allowed until the token bucket is negative, and then rejected', () => {
     const fixture = new Fixture();
     fixture.set(mutations);
     const first = fixture.quotas.mutations(fixture.context('u', 'c'), true);
@@ -155,7 +155,7 @@ describe('changes of the metadata (KIP-599)', () => {
     expect(fixture.quotas.mutations(fixture.context('other', 'c'), true).take(100)).toBe(true);
   });
 
-  test('of clients that know no such error are done, and waited off', () => {
+  test('are applied and then throttled if the client does not support THROTTLING_QUOTA_EXCEEDED', () => {
     const fixture = new Fixture();
     fixture.set(mutations);
     const quotaOfRequest = fixture.quotas.mutations(fixture.context('u', 'c'), false);

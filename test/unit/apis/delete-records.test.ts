@@ -7,7 +7,7 @@ import { neverSpent } from '../../support/budgets.ts';
 import { Hosted, settle } from '../replication/fakes.ts';
 import { contextOf } from './api-fakes.ts';
 
-test('answers each partition on its own, in every version', async () => {
+test('returns a separate result for each partition, in every version', async () => {
   for (let version = 0; version <= 2; version++) {
     const hosted = new Hosted();
     await hosted.produce(1, { records: 5 });

@@ -28,7 +28,7 @@ describe('DescribeCluster', () => {
     ]);
   });
 
-  it('refuses to speak for controllers and for what does not exist (KIP-919)', async () => {
+  it('rejects the controller endpoint type and unknown endpoint types (KIP-919)', async () => {
     const cases = [
       [2, 1, 'MISMATCHED_ENDPOINT_TYPE'],
       [2, 0, 'INVALID_REQUEST'],
@@ -46,13 +46,13 @@ describe('DescribeCluster', () => {
     }
   });
 
-  it('lists the operations when asked and no controller where no broker lives', async () => {
+  it('lists authorized operations on request, and reports no controller if no broker is live', async () => {
     expect((await ask({})).clusterAuthorizedOperations).toBe(-2147483648);
     expect((await ask({ includeClusterAuthorizedOperations: true })).clusterAuthorizedOperations).toBe(8096);
     expect((await ask({}, 2, view([broker(1, { fenced: true })], []))).controllerId).toBe(-1);
   });
 
-  it('gives the address the client dialled for the answering node where nothing is advertised', async () => {
+  it('returns the address that the client dialled for this broker if no address is advertised', async () => {
     const developer = view([broker(1)], [], { advertisesDialledAddress: true });
     expect((await ask({}, 2, developer)).brokers).toMatchObject([{ host: '127.0.0.1', port: 9092 }]);
   });

@@ -34,7 +34,7 @@ interface Fact {
   readonly configs: readonly FactEntry[];
 }
 
-// What a nearly default Apache Kafka 4.3.1 broker answered.
+// These responses were recorded from an Apache Kafka 4.3.1 broker with a nearly default configuration.
 const facts: readonly Fact[] = JSON.parse(
   readFileSync(new URL('../../golden/protocol/describe-configs.json', import.meta.url), 'utf8'),
 ).resources;
@@ -57,7 +57,7 @@ const none = new Map<string, string>();
 
 function factBroker(): DynamicBrokerConfig {
   const broker = testBrokerConfig(factProperties);
-  // Formatting sets it for the whole cluster, because eligible leader replicas are on.
+  // Formatting the storage sets this cluster-wide, because eligible leader replicas are enabled.
   broker.update({ broker: none, clusterDefault: new Map([['min.insync.replicas', '1']]) });
   return broker;
 }
@@ -98,7 +98,7 @@ function handler({
   });
 }
 
-/** Through the codec, as a client sees it. */
+/** Passes the request and the response through the codec, as for a real client. */
 async function ask(
   options: Options,
   resources: readonly Partial<DescribeConfigsRequest['resources'][number]>[],
@@ -137,7 +137,7 @@ function asFact(result: DescribeConfigsResponse['results'][number]): Fact & { er
   };
 }
 
-describe('a nearly default broker answers as Apache Kafka 4.3.1 does', () => {
+describe('a broker with a nearly default configuration responds like Apache Kafka 4.3.1', () => {
   const topics = { t: new Map([['retention.ms', '12345']]) };
 
   test.each(facts.map((fact) => [fact.resourceType, fact.resourceName, fact] as const))(
@@ -157,7 +157,7 @@ test('one unknown resource type fails the whole request', async () => {
   expect(results.map((result) => errorName(result.errorCode))).toEqual(['INVALID_REQUEST', 'INVALID_REQUEST']);
 });
 
-test('only the keys that were asked for, and synonyms and documentation only when wanted', async () => {
+test('returns only the requested keys, and synonyms and documentation only on request', async () => {
   const [result] = await ask(
     { topics: { t: none } },
     [{ resourceType: 2, resourceName: 't', configurationKeys: ['retention.ms', 'no.such.key'] }],
@@ -181,7 +181,7 @@ test('every config of a topic has documentation, including those that Ottla does
   expect([...documentation.values()]).not.toContain(null);
 });
 
-test('the synonyms of a topic key tell where its broker value comes from', async () => {
+test('the synonyms of a topic config show where its broker-level value comes from', async () => {
   const broker = testBrokerConfig('log.retention.ms=5\nlog.retention.hours=1');
   broker.update({ broker: new Map([['log.retention.ms', '7']]), clusterDefault: new Map([['log.retention.ms', '6']]) });
   const [result] = await ask({ broker, topics: { t: new Map([['retention.ms', '8']]) } }, [
@@ -201,7 +201,7 @@ test('the synonyms of a topic key tell where its broker value comes from', async
   });
 });
 
-test('passwords, and names that nobody knows, never show their value', async () => {
+test('the values of passwords and unknown configs are never returned', async () => {
   const broker = testBrokerConfig('ssl.key.password=hush\nmy.secret=hush\nlistener.name.x.ssl.key.password=hush');
   const [result] = await ask({ broker }, [{ resourceType: 4, resourceName: '1' }]);
   expect(JSON.stringify(result)).not.toContain('hush');
@@ -251,7 +251,7 @@ test('groups and subscriptions show their own values first', async () => {
   ]);
 });
 
-test('loggers with their levels', async () => {
+test('lists loggers with their levels', async () => {
   const [result, other] = await ask({}, [
     { resourceType: 8, resourceName: '1' },
     { resourceType: 8, resourceName: 'x' },
@@ -263,7 +263,7 @@ test('loggers with their levels', async () => {
   expect(other!.errorMessage).toBe('The resource name x is not a broker id. Use an integer.');
 });
 
-test('many resources do not hold up others: each may have a turn of its own', async () => {
+test('a request with many resources can yield to the event loop for each one', async () => {
   const topics = { a: none, b: none, c: none };
   const resources = Object.keys(topics).map((resourceName) => ({ resourceType: 2, resourceName }));
   const timeBudget = new OneStepTurns();

@@ -53,17 +53,17 @@ async function newWorld(count: number) {
 }
 
 describe('DescribeLogDirs', () => {
-  test('of many partitions takes turns of the event loop', async () => {
+  test('is time-sliced for many partitions', async () => {
     const { ask } = await newWorld(600);
     const timeBudget = new OneStepTurns();
     const response = await ask(timeBudget);
-    // Twice 256 logs, one to sort them by topic, and one for the answer to be written down in.
+    // It yields twice for 256 logs each, once to group them by topic, and once before encoding the response.
     expect(timeBudget.count).toBe(4);
     expect(response.results[0]!.topics[0]!.partitions).toHaveLength(600);
     expect(response).toEqual(await ask());
   });
 
-  test('leaves out what goes away meanwhile, and is not disturbed by it', async () => {
+  test('omits a log that is deleted while the request is in progress', async () => {
     const { directories, ask } = await newWorld(600);
     const timeBudget = new OneStepTurns((turn) => {
       if (turn === 1) directories.deleteLog('many', 599);

@@ -32,7 +32,7 @@ function summary(response: Awaited<ReturnType<typeof ask>>) {
 }
 
 describe('DescribeTopicPartitions', () => {
-  it('lists topics in the order of their names, all of them for an empty list, with ELR and operations', async () => {
+  it('lists all topics for an empty list, sorted by name, with ELR and authorized operations', async () => {
     const response = await ask([]);
     expect(summary(response)).toEqual([
       ['a', 'NONE', [0, 1]],
@@ -48,7 +48,7 @@ describe('DescribeTopicPartitions', () => {
     });
   });
 
-  it('says what is wrong with a topic that is not there', async () => {
+  it('distinguishes an unknown topic from an invalid topic name', async () => {
     expect(summary(await ask(['c', 'a', 'no spaces', 'a']))).toEqual([
       ['a', 'NONE', [0, 1]],
       ['c', 'UNKNOWN_TOPIC_OR_PARTITION', []],
@@ -56,7 +56,7 @@ describe('DescribeTopicPartitions', () => {
     ]);
   });
 
-  it('stops at the limit and goes on from the cursor, until all is told', async () => {
+  it('stops at the limit and resumes from the cursor until all partitions are listed', async () => {
     const told: unknown[] = [];
     let cursor: DescribeTopicPartitionsRequest['cursor'] = null;
     for (let round = 0; round < 10; round++) {
@@ -68,7 +68,7 @@ describe('DescribeTopicPartitions', () => {
     expect(told).toEqual([[['a', 'NONE', [0, 1]]], [['b', 'NONE', [0, 1]]], [['b', 'NONE', [2]]]]);
   });
 
-  it('answers with one partition at least and with no more than the broker allows', async () => {
+  it("returns at least one partition, and no more than the broker's limit", async () => {
     expect((await ask([], { responsePartitionLimit: 0 })).nextCursor).toEqual({ topicName: 'a', partitionIndex: 1 });
     const narrow = describeTopicPartitionsHandler({ metadata, limits: { maxRequestPartitionSizeLimit: 1 } });
     const response = await narrow.handle({ topics: [], responsePartitionLimit: 2000, cursor: null }, contextOf(0));

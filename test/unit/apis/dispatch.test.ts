@@ -81,7 +81,7 @@ function heartbeatTable(handle: Heartbeat['handle'], failed?: Heartbeat['failed'
   return new Map([[api.apiKey, api]]);
 }
 
-/** Body of a Heartbeat v4 response frame. */
+/** Returns the error code of a Heartbeat v4 response frame. */
 function heartbeatAnswer(reply: Reply): number {
   if (reply === null || 'close' in reply || 'throttled' in reply)
     throw new Error(`no response: ${JSON.stringify(reply)}`);
@@ -91,7 +91,7 @@ function heartbeatAnswer(reply: Reply): number {
   return decode(heartbeatResponse, 4, bytes.subarray(9)).errorCode;
 }
 
-describe('dispatch and the frames of the official classes', () => {
+describe("dispatch, given frames from Apache Kafka's classes,", () => {
   const frames = readGolden<GoldenFrame>('frames.jsonl.gz');
 
   it('reads every request, with its header', async () => {
@@ -147,7 +147,7 @@ describe('dispatch and the frames of the official classes', () => {
   });
 });
 
-describe('an answer to a throttled client', () => {
+describe('a throttled request', () => {
   const quotas = { measuresTime: true, chargeTime: () => 30 };
 
   function answer(table: Map<number, Api>): { throttleTimeMs: number; told: number | null } {
@@ -168,7 +168,7 @@ describe('an answer to a throttled client', () => {
     };
   }
 
-  it('tells the time, of the request or of what the handler counts, whichever is longer', () => {
+  it("reports the longer of the request quota's and the handler's throttle times", () => {
     const late = (ms: number) =>
       heartbeatTable((_request, context) => {
         context.usage.throttleTimeMs = ms;
@@ -178,14 +178,14 @@ describe('an answer to a throttled client', () => {
     expect(answer(late(40))).toEqual({ throttleTimeMs: 40, told: 40 });
   });
 
-  it('that failed tells it, too', () => {
+  it('that fails also reports the throttle time', () => {
     const table = heartbeatTable(() => {
       throw new KafkaError('UNKNOWN_MEMBER_ID');
     });
     expect(answer(table)).toEqual({ throttleTimeMs: 30, told: 30 });
   });
 
-  it('that has no response throttles all the same, but is not charged for its time', () => {
+  it('without a response is still throttled, but is not charged for its time', () => {
     const table = heartbeatTable((_request, context) => {
       context.usage.throttleTimeMs = 7;
       return null;
@@ -213,7 +213,7 @@ describe('an unknown request', () => {
     logger,
   });
 
-  it('for a version of ApiVersions that does not exist is answered in version 0 (KIP-511)', () => {
+  it('for an unsupported ApiVersions version gets a version 0 response (KIP-511)', () => {
     for (const body of [Buffer.alloc(0), Buffer.from('what a later version may add')]) {
       const reply = dispatch(frame({ apiKey: 18, apiVersion: facts.requestVersion, header: 2, body }), connection());
       if (reply === null || reply instanceof Promise || 'close' in reply || 'throttled' in reply)
@@ -224,7 +224,7 @@ describe('an unknown request', () => {
     }
   });
 
-  it('closes the connection and says which API or version it was', () => {
+  it('closes the connection with a reason that names the API or version', () => {
     const cases: [Buffer, string][] = [
       [frame({ apiKey: 9999, apiVersion: 0, header: 1, body: Buffer.alloc(0) }), 'unknown API key 9999'],
       [Buffer.from([0, 18]), '2 bytes are too few for a request header'],
@@ -252,8 +252,8 @@ describe('an unknown request', () => {
   });
 });
 
-describe('a body', () => {
-  it('may have bytes behind it, which librdkafka sends with Metadata', () => {
+describe('a request body', () => {
+  it('may have trailing bytes, which librdkafka sends with Metadata', () => {
     const { logger } = collectingLogger();
     const dispatch = createDispatch({
       authorizer: NO_AUTHORIZER,
@@ -268,7 +268,7 @@ describe('a body', () => {
 });
 
 describe('a handler', () => {
-  it('that answers at once is answered for at once, without a promise', () => {
+  it('that returns synchronously gets its response encoded without a promise', () => {
     const { logger } = collectingLogger();
     const dispatch = createDispatch({
       authorizer: NO_AUTHORIZER,
@@ -282,7 +282,7 @@ describe('a handler', () => {
     expect(heartbeatAnswer(reply as Reply)).toBe(5);
   });
 
-  it('that throws a KafkaError, now or later, gets its own all-failed response', async () => {
+  it("that throws or rejects with a KafkaError gets its API's error response", async () => {
     const failures: (readonly [string, string | null])[] = [];
     for (const handle of [
       () => {
@@ -308,7 +308,7 @@ describe('a handler', () => {
     ]);
   });
 
-  it('that fails unexpectedly, now, later or in its response, is logged with its request', async () => {
+  it('that throws, rejects or returns an unencodable response is logged with its request', async () => {
     for (const handle of [
       () => {
         throw new TypeError('a bug');
@@ -336,7 +336,7 @@ describe('a handler', () => {
     }
   });
 
-  it('that expects no response, yet fails, closes the connection', async () => {
+  it('that fails a request without a response closes the connection', async () => {
     const { logger } = collectingLogger();
     const table = heartbeatTable(
       () => Promise.reject(new KafkaError('NOT_LEADER_OR_FOLLOWER')),
@@ -353,7 +353,7 @@ describe('a handler', () => {
     });
   });
 
-  it('whose all-failed response fails too closes the connection', async () => {
+  it('whose error response also fails closes the connection', async () => {
     const { logger, lines } = collectingLogger();
     const bug = (): never => {
       throw new Error('a bug');
@@ -369,7 +369,7 @@ describe('a handler', () => {
     expect(lines).toHaveLength(2);
   });
 
-  it('that meets a broken invariant is reported, so that the node can stop', async () => {
+  it('that hits a broken invariant is reported, so that the node can stop', async () => {
     const { logger } = collectingLogger();
     const broken: AssertionError[] = [];
     const table = heartbeatTable(() => {

@@ -1,4 +1,4 @@
-// Every API can tell that a request failed as a whole, in each of its versions. The services here know only how to fail.
+// Every version of every API must be able to report that a whole request failed. The services here always throw.
 
 import { expect, test } from 'vitest';
 import { type ApiServices, createApiTable } from '../../../src/apis/index.ts';
@@ -15,7 +15,7 @@ const failing: object = new Proxy(() => undefined, {
   },
 });
 
-test('every API and version has an answer for a request that failed as a whole', async () => {
+test('every API and version has an error response for a request that failed as a whole', async () => {
   const wrong: string[] = [];
   let answered = 0;
   for (const api of createApiTable(failing as ApiServices).values()) {
@@ -29,7 +29,7 @@ test('every API and version has an answer for a request that failed as a whole',
         interception: new Interception(),
         unexpected: (error) => {
           const text = String(error);
-          // What these services hand out is no data; only an answer that cannot be written is of interest.
+          // The fake services return no real data, so only encoding failures matter.
           if (/cannot be encoded|not a safe|WireError/.test(text))
             wrong.push(`${api.name} v${version} ${fill}: ${text}`);
         },

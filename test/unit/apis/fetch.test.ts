@@ -59,7 +59,7 @@ class Fixture {
   }
 }
 
-/** One topic, by id from v13 on. */
+/** Builds a list of one topic, which is identified by id from v13 on. */
 function topicsFor(version: number, offsets: readonly number[], name = 't', id = topicId): Asked['topics'] {
   const partitions = offsets.map((fetchOffset, index) => ({ partition: index, fetchOffset, partitionMaxBytes: 1e6 }));
   return [version >= 13 ? { topicId: id, partitions } : { topic: name, partitions }];
@@ -72,7 +72,7 @@ function told(response: FetchResponse): unknown[] {
 }
 
 describe('Fetch', () => {
-  test('answers in every version, without a session where none was asked for', async () => {
+  test('works in every version, and opens no session unless one is requested', async () => {
     for (let version = 4; version <= 18; version++) {
       const fixture = new Fixture();
       await fixture.hosted.produce(1);
@@ -90,7 +90,7 @@ describe('Fetch', () => {
     }
   });
 
-  test('goes on in a session with what changed (KIP-227)', async () => {
+  test('returns only the changed partitions in an incremental session (KIP-227)', async () => {
     const fixture = new Fixture(2);
     const { sessionId } = await fixture.answer(12, { topics: topicsFor(12, [0, 0]), sessionEpoch: 0 });
     expect(sessionId).toBe(1);
@@ -106,7 +106,7 @@ describe('Fetch', () => {
     );
   });
 
-  test('above a quota is answered with nothing, and the session stays as it is (KIP-219)', async () => {
+  test('returns an empty response over the quota, and leaves the session unchanged (KIP-219)', async () => {
     const charged: number[] = [];
     let throttleMs = 0;
     const quotas: FetchServices['quotas'] = {
@@ -136,7 +136,7 @@ describe('Fetch', () => {
     expect(errorName(lost.errorCode)).toBe('FETCH_SESSION_ID_NOT_FOUND');
   });
 
-  test('reads no more than a quota allows for all of its window', async () => {
+  test('reads no more than the quota allows for its whole window', async () => {
     const bytesOf = async (fetchBytesMax: number): Promise<unknown> => {
       const unmeasured = { chargeTime: () => 0, chargeFetched: () => 0, refundFetched: () => {} };
       const fixture = new Fixture(1, { ...unmeasured, fetchBytesMax: () => fetchBytesMax });
@@ -156,7 +156,7 @@ describe('Fetch', () => {
     expect(await fixture.fetch(12, asked)).toBe('waiting');
   });
 
-  test('tells unknown topics and partitions apart, and still serves the others', async () => {
+  test('distinguishes unknown topic ids from unknown partitions, and still serves the others', async () => {
     const fixture = new Fixture();
     await fixture.hosted.produce(1);
     await settle();
@@ -180,7 +180,7 @@ describe('Fetch', () => {
     ]);
   });
 
-  test('tells the new leader and its endpoint from v16 on (KIP-951)', async () => {
+  test('returns the new leader and its endpoint from v16 on (KIP-951)', async () => {
     const fixture = new Fixture();
     const moved = newPartitionState({ leader: 2, leaderEpoch: 3, partitionEpoch: 1, replicas: [1, 2] });
     fixture.hosted.setTopic('t', [moved]);
@@ -198,7 +198,7 @@ describe('Fetch', () => {
     for (const version of [4, 9, 10]) expect(told(await asked(version))).toEqual([[0, 'NONE', 0]]);
   });
 
-  test('spares old consumers errors that they do not know', async () => {
+  test('maps KAFKA_STORAGE_ERROR to NOT_LEADER_OR_FOLLOWER before v6', async () => {
     const fixture = new Fixture();
     const asked = (version: number) => fixture.answer(version, { topics: topicsFor(version, [0]) });
     fixture.hosted.logs.failure = new Error('EIO');
@@ -207,7 +207,7 @@ describe('Fetch', () => {
     expect(told(await asked(6))).toEqual([[0, 'KAFKA_STORAGE_ERROR', 0]]);
   });
 
-  test('gives read_committed its aborted transactions', async () => {
+  test('returns the aborted transactions for read_committed', async () => {
     const fixture = new Fixture();
     await fixture.hosted.produce(1);
     await settle();
@@ -222,14 +222,14 @@ describe('Fetch of many partitions', () => {
   const count = 600;
   const offsets = Array.from({ length: count }, () => 0);
 
-  test('takes turns of the event loop to be read, to be answered and to be written down, and says the same', async () => {
+  test('is time-sliced while it reads, builds and encodes the response, with the same result', async () => {
     const timeBudget = new OneStepTurns();
     const fixture = new Fixture(count, noQuotas, timeBudget);
     await fixture.hosted.produce(1, { records: 2 });
     await settle();
     const asked = { maxWaitMs: 0, maxBytes: 1e6, topics: topicsFor(12, offsets) };
     const response = await fixture.answer(12, asked);
-    // One before, two while it reads, one when it has read, two for the answer.
+    // It yields once before reading, twice while reading, once afterwards, and twice for the response.
     expect(timeBudget.count).toBe(6);
     const inOneTurn = new Fixture(count);
     await inOneTurn.hosted.produce(1, { records: 2 });
@@ -237,15 +237,15 @@ describe('Fetch of many partitions', () => {
     expect(told(response)).toEqual(told(await inOneTurn.answer(12, asked)));
   });
 
-  test('of few is answered without a promise', async () => {
+  test('is not time-sliced below 256 partitions', async () => {
     const timeBudget = new OneStepTurns();
     const fixture = new Fixture(255, noQuotas, timeBudget);
     await fixture.answer(12, { maxWaitMs: 0, topics: topicsFor(12, offsets.slice(0, 255)) });
     expect(timeBudget.count).toBe(0);
   });
 
-  test('hears of what came to a partition that had been read, while the others were', async () => {
-    // The partition is read before the first turn that the reading takes, which is the second one.
+  test('notices an append to an already read partition while it reads the others', async () => {
+    // The partition is read before the first yield of the read phase, which is the second yield overall.
     const timeBudget = new OneStepTurns((turn) => {
       if (turn === 2) void fixture.hosted.produce(1, { records: 2 });
     });
@@ -255,7 +255,7 @@ describe('Fetch of many partitions', () => {
     expect(fixture.hosted.time.scheduled).toBe(0);
   });
 
-  test('a follower hears of it, too, although the high watermark has not moved', async () => {
+  test('notices such an append for a follower too, although the high watermark has not moved', async () => {
     const timeBudget = new OneStepTurns((turn) => {
       if (turn === 2) void fixture.hosted.produce(1, { records: 2 });
     });

@@ -18,22 +18,22 @@ import { contextOf, noQuotas } from './api-fakes.ts';
 
 const topicController: Pick<TopicController, 'createTopics'> = { createTopics: async () => [] };
 const createTopics = createTopicsHandler({ topicController: topicController as TopicController, quotas: noQuotas });
-// Nothing is handled here.
+// The handler never runs locally, so it needs no services.
 const deleteTopics = deleteTopicsHandler({} as DeleteTopicsServices);
 
 function controllerElsewhere(answer: unknown): Forwarding {
-  // The answer is that of the handler's own API.
+  // The cast is safe because each test passes a response of the handler's API.
   return { atActiveController: ({ elsewhere }) => elsewhere(), forward: (async () => answer) as Forwarding['forward'] };
 }
 
-test('who is throttled by a controller elsewhere waits at the broker', async () => {
+test('the broker applies the throttle time that a remote controller returns', async () => {
   const forwarding = controllerElsewhere({ topics: [], throttleTimeMs: 70 });
   const context = contextOf(7);
   await forwarded(createTopics, forwarding).handle({ topics: [], timeoutMs: 1, validateOnly: false }, context);
   expect(context.usage.throttleTimeMs).toBe(70);
 });
 
-/** A broker's image of now, and what an answer waited for in it. */
+/** Holds a broker's current metadata image, and records whether each response had to wait for it. */
 class Shown implements TopicVisibility {
   readonly waits: boolean[] = [];
   image = emptyImage;
@@ -54,7 +54,7 @@ class Shown implements TopicVisibility {
 
 const [oldId, newId] = ['KCr-Tq-pSDeiAlpDBYHmQw', 'sIxiCmWPSWCZUpwbx8d0jg'];
 
-test('topics that a controller elsewhere has created are known to the broker before it answers', async () => {
+test('the broker responds only once topics created by a remote controller are in its metadata', async () => {
   const shown = new Shown();
   const create = async (version: number, validateOnly = false): Promise<void> => {
     const created = { name: 'new', ...(version < 7 ? {} : { topicId: newId }) };
@@ -66,7 +66,7 @@ test('topics that a controller elsewhere has created are known to the broker bef
   await create(7, true);
   expect(shown.waits).toEqual([]);
   await create(7);
-  // One of that name was deleted a moment ago, and the broker has not heard of it.
+  // A topic with that name was just deleted, and the broker's metadata still has it.
   shown.hears({ name: 'new', topicId: oldId });
   await create(7);
   await create(6);
@@ -75,7 +75,7 @@ test('topics that a controller elsewhere has created are known to the broker bef
   expect(shown.waits).toEqual([true, true, false, false]);
 });
 
-test('topics that a controller elsewhere has deleted are gone from the broker before it answers', async () => {
+test('the broker responds only once topics deleted by a remote controller are gone from its metadata', async () => {
   const shown = new Shown();
   const remove = async (version: number): Promise<void> => {
     const deleted = { name: 't', ...(version < 6 ? {} : { topicId: oldId }) };
@@ -93,17 +93,17 @@ test('topics that a controller elsewhere has deleted are gone from the broker be
   expect(shown.waits).toEqual([true, true, false, false]);
 });
 
-/** What becomes of an answer in an Envelope. */
+/** Returns the outcome of a response to a request that arrived in an Envelope. */
 async function heard<Req extends MessageSchema, Res extends MessageSchema>(
   messages: { readonly request: Req; readonly response: Res },
   answer: InputOf<Res>,
 ): Promise<unknown> {
   const handler: Handler<Req, Res> = { ...messages, handle: () => answer, failed: () => answer };
-  // Nobody reads the request.
+  // The handler ignores the request.
   return ofActiveController(handler).handle({} as ValueOf<Req>, contextOf(0));
 }
 
-test('whoever answers that it is not the active controller, of whatever in the request, has not answered', async () => {
+test('a not-the-active-controller error in any part of a response fails the whole forwarded request', async () => {
   const refused = new KafkaError('NOT_CONTROLLER');
   const createTopicsMessages = { request: createTopicsRequest, response: createTopicsResponse };
   const topics = [{ name: 'a' }, { name: 'b', errorCode: errorCode('NOT_CONTROLLER') }];
@@ -115,7 +115,7 @@ test('whoever answers that it is not the active controller, of whatever in the r
   const quorum = { topics: [{ topicName: '__cluster_metadata', partitions }] };
   const describeQuorum = { request: describeQuorumRequest, response: describeQuorumResponse };
   await expect(heard(describeQuorum, quorum)).rejects.toEqual(refused);
-  // Apache Kafka gives this one to the client.
+  // Apache Kafka passes this error on to the client.
   const addRaftVoter = { request: addRaftVoterRequest, response: addRaftVoterResponse };
   await expect(heard(addRaftVoter, { errorCode: notLeader })).resolves.toEqual({ errorCode: notLeader });
 });

@@ -28,7 +28,7 @@ async function coordinator() {
   return { fixture, groups: fixture.service };
 }
 
-/** Through bytes in both directions, as a client sees it. */
+/** Passes the request and the response through the codec, as for a real client. */
 async function call<Req extends MessageSchema, Res extends MessageSchema>(
   handler: Handler<Req, Res>,
   version: number,
@@ -65,7 +65,7 @@ describe('JoinGroup, SyncGroup, Heartbeat, LeaveGroup', () => {
   };
 
   test.each(versionsOf(joinGroupHandler({ groups: null as never }).request))(
-    'a group of one in JoinGroup v%i',
+    'a single member joins, syncs, heartbeats and leaves with JoinGroup v%i',
     async (version) => {
       const { fixture, groups } = await coordinator();
       const join = joinGroupHandler({ groups });
@@ -128,7 +128,7 @@ describe('OffsetCommit and OffsetFetch', () => {
   const offset = (partitionIndex: number) => ({ partitionIndex, committedOffset: 7, committedMetadata: 'm' });
 
   test.each([2, 3, 4, 5, 6, 7, 8, 9])(
-    'v%i commits by name; unknown topics and partitions fail by themselves',
+    'v%i commits by name, and unknown topics and partitions fail individually',
     async (version) => {
       const { fixture, groups } = await coordinator();
       const response = await call(offsetCommitHandler({ groups, metadata }), version, {
@@ -203,7 +203,7 @@ describe('OffsetCommit and OffsetFetch', () => {
 
   test.each(
     versionsOf(offsetFetchHandler({ groups: null as never, metadata, timeBudget: neverSpent }).request).slice(0, 9),
-  )('OffsetFetch v%i by name', async (version) => {
+  )('OffsetFetch v%i fetches by name', async (version) => {
     const { groups } = await coordinator();
     const committed = [{ partitionIndex: 0, committedOffset: 3, committedMetadata: '' }];
     await call(offsetCommitHandler({ groups, metadata }), 9, {
@@ -233,7 +233,7 @@ describe('OffsetCommit and OffsetFetch', () => {
     expect(() => failed(handler, version, request)).not.toThrow();
   });
 
-  test('an offset of a topic that was made again meanwhile is none, also where its coordinator did not hear of that', async () => {
+  test('no offset is returned for a recreated topic, even if the coordinator missed the deletion', async () => {
     const { groups } = await coordinator();
     const topics = [{ name: 't', partitions: [offset(0)] }];
     await call(offsetCommitHandler({ groups, metadata }), 9, { groupId: 'g', topics });
@@ -250,7 +250,7 @@ describe('OffsetCommit and OffsetFetch', () => {
     expect(await Promise.all(committed)).toEqual([7, -1]);
   });
 
-  test('a group error of OffsetCommit stands at every partition', async () => {
+  test('OffsetCommit reports a group error on every partition', async () => {
     const { groups } = await coordinator();
     const handler = offsetCommitHandler({ groups, metadata });
     const request = {
@@ -271,7 +271,7 @@ describe('OffsetCommit and OffsetFetch', () => {
 });
 
 describe('describing, listing and deleting', () => {
-  test('a group that does not exist is Dead, from v6 on an error (KIP-1043)', async () => {
+  test('an unknown group is described as Dead, with an error from v6 on (KIP-1043)', async () => {
     const { groups } = await coordinator();
     const handler = describeGroupsHandler({ groups, timeBudget: neverSpent });
     for (const version of [0, 3, 5]) {
@@ -292,7 +292,7 @@ describe('describing, listing and deleting', () => {
     expect(failed(handler, 6, { groups: ['x'] }).groups.length).toBe(1);
   });
 
-  test('ListGroups tells states from v4 and types from v5', async () => {
+  test('ListGroups returns states from v4 on and types from v5 on', async () => {
     const { fixture, groups } = await coordinator();
     await fixture.commit(1);
     const handler = listGroupsHandler({ groups });
@@ -320,7 +320,7 @@ describe('describing, listing and deleting', () => {
     }
   });
 
-  test('OffsetDelete answers unknown partitions itself', async () => {
+  test('OffsetDelete reports unknown partitions individually', async () => {
     const { fixture, groups } = await coordinator();
     const handler = offsetDeleteHandler({ groups, metadata });
     const request = {
@@ -353,7 +353,7 @@ describe('FindCoordinator', () => {
   const noWaits = { timeBudget: neverSpent, newLeaders: { untilOpen: () => undefined } };
   const noCreation = { create: () => Promise.reject(new KafkaError('INVALID_REPLICATION_FACTOR')) };
 
-  test.each([0, 1, 2, 3])('v%i tells the one coordinator', async (version) => {
+  test.each([0, 1, 2, 3])('v%i returns a single coordinator', async (version) => {
     const services = {
       coordinators: { group },
       internalTopics: noCreation,
@@ -365,7 +365,7 @@ describe('FindCoordinator', () => {
     expect(response.errorMessage).toBe(version >= 1 ? 'NONE' : '');
   });
 
-  test.each([4, 5, 6])('v%i tells one for each key', async (version) => {
+  test.each([4, 5, 6])('v%i returns a coordinator for each key', async (version) => {
     const services = {
       coordinators: { group },
       internalTopics: noCreation,
@@ -380,7 +380,7 @@ describe('FindCoordinator', () => {
     ]);
   });
 
-  test('types without a coordinator fail at once, with a reason', async () => {
+  test('key types without a coordinator fail immediately, with a reason', async () => {
     const services = { coordinators: { group }, internalTopics: noCreation, metadata };
     const response = await call(findCoordinatorHandler({ ...services, ...noWaits }), 4, {
       keyType: 1,
@@ -408,7 +408,7 @@ describe('FindCoordinator', () => {
     }
   });
 
-  test('the topic is created once, however many ask, and then found', async () => {
+  test('concurrent requests create the offsets topic once, and then find the coordinator', async () => {
     let image = view([broker(1)], []);
     const created: unknown[] = [];
     const controller = {
@@ -445,7 +445,7 @@ describe('FindCoordinator', () => {
     ]);
   });
 
-  test('where it cannot be created, or has no leader, clients try again', async () => {
+  test('returns a retriable error if the offsets topic cannot be created or has no leader', async () => {
     const none = { coordinators: { group }, internalTopics: noCreation, metadata: view([broker(1)], []) };
     const response = await call(findCoordinatorHandler({ ...none, ...noWaits }), 2, { key: 'g' });
     expect(response).toMatchObject({

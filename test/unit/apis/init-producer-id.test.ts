@@ -3,7 +3,7 @@ import { initProducerIdHandler } from '../../../src/apis/init-producer-id.ts';
 import { errorCode } from '../../../src/wire/errors.ts';
 import { contextOf } from './api-fakes.ts';
 
-/** No test of the coordinator itself: the id says what was asked. */
+/** The coordinator is a stub whose result depends only on the transactional id. */
 const handler = initProducerIdHandler({
   transactions: {
     initProducerId: async ({ transactionalId }) =>
@@ -34,7 +34,7 @@ test('an id without an epoch, and an empty transactional id, are INVALID_REQUEST
   }
 });
 
-test('a fenced producer is told so from v4 on, and that its epoch is old before (KIP-588)', async () => {
+test('a fenced producer gets PRODUCER_FENCED from v4 on, and INVALID_PRODUCER_EPOCH before (KIP-588)', async () => {
   const fenced = { ...asked, transactionalId: 'x' };
   expect(await handler.handle(fenced, contextOf(4))).toMatchObject({ errorCode: errorCode('PRODUCER_FENCED') });
   expect(await handler.handle(fenced, contextOf(3))).toMatchObject({ errorCode: errorCode('INVALID_PRODUCER_EPOCH') });

@@ -1,4 +1,4 @@
-/** Batches that expand far beyond their size, or have very many frames, through a broker's sockets. */
+/** These tests send a broker batches that expand far beyond their size or have very many frames. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { compress } from '../../../src/wire/records/compression.ts';

@@ -12,13 +12,13 @@ const configs = new ConfigsImage(
 const metadata = view([], [], { image: { ...image([broker(1)], [topic('t', topicIdA)]), configs } });
 const handler = listConfigResourcesHandler({ metadata });
 
-test('version 0 lists client metrics alone', () => {
+test('version 0 lists only client metrics', () => {
   expect(handler.handle({ resourceTypes: [] }, contextOf(0))).toEqual({
     configResources: [{ resourceName: 'm', resourceType: 16 }],
   });
 });
 
-test('version 1 lists the types asked for, or all', () => {
+test('version 1 lists the requested types, or all types for an empty list', () => {
   expect(handler.handle({ resourceTypes: [32, 32] }, contextOf(1))).toEqual({
     configResources: [{ resourceName: 'g', resourceType: 32 }],
   });

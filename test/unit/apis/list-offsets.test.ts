@@ -29,7 +29,7 @@ async function list(
 }
 
 describe('ListOffsets', () => {
-  test('answers in every version, with leader epochs from v4 on', async () => {
+  test('works in every version, and returns leader epochs from v4 on', async () => {
     const hosted = new Hosted();
     await hosted.produce(1, { records: 3 });
     await settle();
@@ -39,7 +39,7 @@ describe('ListOffsets', () => {
     }
   });
 
-  test('knows each special time from its own version on', async () => {
+  test('accepts each special timestamp from the version that introduced it', async () => {
     const hosted = new Hosted();
     for (const [timestamp, first] of [
       [-3, 7],
@@ -57,11 +57,11 @@ describe('ListOffsets', () => {
     }
   });
 
-  test('refuses a partition that is asked for twice, and says so once', async () => {
+  test('rejects a duplicate partition with a single error entry', async () => {
     expect(await list(new Hosted(), 11, [-1, -2], [0, 0])).toEqual([['INVALID_REQUEST', -1, -1]]);
   });
 
-  test('says LEADER_NOT_AVAILABLE to clients that do not know OFFSET_NOT_AVAILABLE (KIP-207)', async () => {
+  test('returns LEADER_NOT_AVAILABLE to clients that do not know OFFSET_NOT_AVAILABLE (KIP-207)', async () => {
     const hosted = new Hosted();
     const two = { isr: [1, 2], replicas: [1, 2] };
     hosted.setTopic('t', [newPartitionState({ ...two, partitionEpoch: 1 })]);
@@ -71,7 +71,7 @@ describe('ListOffsets', () => {
     expect(await list(hosted, 5, [-1])).toEqual([['OFFSET_NOT_AVAILABLE', -1, -1]]);
   });
 
-  test('of many partitions takes turns of the event loop', async () => {
+  test('is time-sliced for many partitions', async () => {
     const hosted = new Hosted();
     hosted.setTopic(
       't',
@@ -83,7 +83,7 @@ describe('ListOffsets', () => {
     const latest = indexes.map(() => -1);
     const timeBudget = new OneStepTurns();
     const answer = await list(hosted, 7, latest, indexes, timeBudget);
-    // Twice 256 partitions, and one for the answer to be written down in.
+    // It yields twice for 256 partitions each, and once before encoding the response.
     expect(timeBudget.count).toBe(3);
     expect(answer).toHaveLength(600);
     expect(answer).toEqual(await list(hosted, 7, latest, indexes));

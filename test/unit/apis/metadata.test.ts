@@ -27,7 +27,7 @@ const noCreation: MetadataServices['autoTopicCreation'] = {
   create: () => Promise.reject(new Error('not asked for')),
 };
 
-/** What a client of the version would read: through the codec, so that a value the version lacks would fail. */
+/** Passes the response through the codec, so that a value that the version does not support fails the test. */
 async function ask(
   metadata: MetadataView,
   asked: MetadataRequest,
@@ -83,13 +83,13 @@ describe('Metadata', () => {
     }
   });
 
-  it('takes null for all topics, in version 0 an empty list too', async () => {
+  it('treats null as all topics, and an empty list too in version 0', async () => {
     expect(summary(await ask(cluster, request(null)))).toHaveLength(2);
     expect(summary(await ask(cluster, request([]), { version: 0 }))).toHaveLength(2);
     expect(summary(await ask(cluster, request([]), { version: 1 }))).toHaveLength(0);
   });
 
-  it('finds topics by id (KIP-516) and names those it does not know by id alone', async () => {
+  it('finds topics by id (KIP-516), and returns unknown ids without a name', async () => {
     const response = await ask(cluster, request([{ topicId: topicIdB }, { topicId: 'unknownunknownunknowng' }]));
     expect(response.topics.map((each) => [each.name, each.topicId, errorName(each.errorCode)])).toEqual([
       [null, 'unknownunknownunknowng', 'UNKNOWN_TOPIC_ID'],
@@ -97,12 +97,12 @@ describe('Metadata', () => {
     ]);
   });
 
-  it('passes over a topic without name or id where others are given by id', async () => {
+  it('skips a topic without a name or id if other topics are given by id', async () => {
     const response = await ask(cluster, request([{}, { topicId: topicIdB }]), { version: 12 });
     expect(response.topics.map((each) => each.name)).toEqual(['b']);
   });
 
-  it('refuses null names and ids before version 12, and a topic without either', async () => {
+  it('rejects null names and topic ids before version 12, and a topic with neither name nor id', async () => {
     const cases: [Asked, number, string][] = [
       [{ topicId: topicIdA }, 11, 'Metadata version 11 requires a name for each topic.'],
       [{ name: 'a', topicId: topicIdA }, 10, 'Metadata version 10 cannot look up a topic by id. Use its name.'],
@@ -114,7 +114,7 @@ describe('Metadata', () => {
     }
   });
 
-  it('tells a missing topic from an impossible one', async () => {
+  it('distinguishes an unknown topic from an invalid topic name', async () => {
     const asked = request([
       { name: 'c' },
       { name: 'a' },
@@ -131,13 +131,13 @@ describe('Metadata', () => {
     ]);
   });
 
-  it('gives the address the client dialled for the answering node where nothing is advertised', async () => {
+  it('returns the address that the client dialled for this broker if no address is advertised', async () => {
     const developer = view([broker(1), broker(2)], [], { advertisesDialledAddress: true });
     const response = await ask(developer, request([]), { localPort: 19_092 });
     expect(response.brokers.map(({ host, port }) => `${host}:${port}`)).toEqual(['127.0.0.1:19092', 'broker2:9092']);
   });
 
-  it('gives the brokers beside it the same address, so that it does not matter which of them is asked', async () => {
+  it('returns the dialled host for other brokers on the same host, so that all of them report the same addresses', async () => {
     const at = (port: number) => ({
       listeners: [{ name: 'PLAINTEXT', host: 'localhost', port, securityProtocol: 0 }],
     });
@@ -152,7 +152,7 @@ describe('Metadata', () => {
     }
   });
 
-  it('answers with the endpoints of the listener the client came in by, and leaves out brokers without it', async () => {
+  it("returns the endpoints of the client's listener, and omits brokers without that listener", async () => {
     const inside = { name: 'INSIDE', host: 'inside', port: 1, securityProtocol: 0 };
     const two = view([broker(1, { listeners: [inside] }), broker(2)], [topic('a', topicIdA)]);
     const response = await ask(two, request([{ name: 'a' }]), { listenerName: 'INSIDE' });
@@ -166,7 +166,7 @@ describe('Metadata', () => {
     expect(response.brokers.map(({ nodeId }) => nodeId)).toEqual([2]);
   });
 
-  it('tells offline replicas: fenced, unknown, without the listener, on a lost directory', async () => {
+  it('reports a replica as offline if its broker is fenced, unknown or lacks the listener, or its directory is lost', async () => {
     const lost = 'AAAAAAAAAAAAAAAAAAAAAg';
     const brokers = [
       broker(1, { logDirs: [topicIdA] }),
@@ -189,7 +189,7 @@ describe('Metadata', () => {
     expect(errorName(version0.topics[0]!.partitions[0]!.errorCode)).toBe('REPLICA_NOT_AVAILABLE');
   });
 
-  it('says why a partition has no leader to go to', async () => {
+  it('reports why a partition has no reachable leader', async () => {
     const metadata = view(
       [broker(1), broker(2, { listeners: [] })],
       [topic('a', topicIdA, [partition({ leader: -1 }), partition({ leader: 2 })])],
@@ -203,7 +203,7 @@ describe('Metadata', () => {
     expect(await errors(5)).toEqual(['LEADER_NOT_AVAILABLE', 'LEADER_NOT_AVAILABLE']);
   });
 
-  it('lists operations only when asked; without an authorizer all of them', async () => {
+  it('lists authorized operations only on request, and all of them without an authorizer', async () => {
     const notAsked = await ask(cluster, request([{ name: 'a' }]), { version: 10 });
     expect(notAsked.clusterAuthorizedOperations).toBe(-2147483648);
     expect(notAsked.topics[0]!.topicAuthorizedOperations).toBe(-2147483648);
@@ -218,7 +218,7 @@ describe('Metadata', () => {
     expect(response.topics[0]!.isInternal).toBe(true);
   });
 
-  describe('of a topic that is not there', () => {
+  describe('for an unknown topic', () => {
     async function askFor(asked: MetadataRequest, options: { enabled?: boolean; version?: number } = {}) {
       const created: string[] = [];
       let metadata = image([broker(1)], [topic('a', topicIdA)]);
@@ -249,7 +249,7 @@ describe('Metadata', () => {
       return { created, topics };
     }
 
-    it('creates it first and answers with it, where creation is on and asked for', async () => {
+    it('creates and returns the topic if auto-creation is enabled and requested', async () => {
       const { created, topics } = await askFor(
         request([{ name: 'a' }, { name: 'new' }, { name: 'new' }, { name: '?' }]),
       );
@@ -261,13 +261,13 @@ describe('Metadata', () => {
       ]);
     });
 
-    it('answers UNKNOWN_TOPIC_OR_PARTITION where it could not be created', async () => {
+    it('returns UNKNOWN_TOPIC_OR_PARTITION if the topic could not be created', async () => {
       expect((await askFor(request([{ name: 'refused' }]))).topics).toEqual([
         ['refused', 'UNKNOWN_TOPIC_OR_PARTITION'],
       ]);
     });
 
-    it('creates nothing when the broker or the client does not want it, nor for ids', async () => {
+    it('creates nothing if the broker or the client disables auto-creation, or for topic ids', async () => {
       const cases = [
         askFor(request([{ name: 'new' }]), { enabled: false }),
         askFor(request([{ name: 'new' }], { allowAutoTopicCreation: false })),
@@ -278,7 +278,7 @@ describe('Metadata', () => {
     });
   });
 
-  describe('of many partitions', () => {
+  describe('for many partitions', () => {
     const many = (leader: number) =>
       [topicIdA, topicIdB].map((id, index) =>
         topic(
@@ -288,7 +288,7 @@ describe('Metadata', () => {
         ),
       );
 
-    it('takes turns of the event loop, and is of one image all the same', async () => {
+    it('is time-sliced, but uses a single metadata image', async () => {
       let now = image([broker(1), broker(2)], many(1));
       const metadata: MetadataView = {
         ...cluster,
@@ -301,18 +301,18 @@ describe('Metadata', () => {
         now = image([broker(2)], many(2));
       });
       expect(await ask(metadata, request(null), { timeBudget })).toEqual(runToCompletion);
-      // Three times 256 partitions, and one for the answer to be written down in.
+      // It yields three times for 256 partitions each, and once before encoding the response.
       expect(timeBudget.count).toBe(4);
     });
 
-    it('takes none where there are few', async () => {
+    it('does not yield if there are only a few', async () => {
       const timeBudget = new OneStepTurns();
       await ask(cluster, request(null), { timeBudget });
       expect(timeBudget.count).toBe(0);
     });
   });
 
-  it('answers each topic with the error when the whole request failed', () => {
+  it('returns the error for each topic when the whole request fails', () => {
     const handler = metadataHandler({ metadata: cluster, autoTopicCreation: noCreation, timeBudget: neverSpent });
     const failed = handler.failed(
       request([{ name: 'a' }, { topicId: topicIdB }]),

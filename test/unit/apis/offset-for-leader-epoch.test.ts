@@ -9,7 +9,7 @@ import {
 import { Hosted, newPartitionState, settle } from '../replication/fakes.ts';
 import { contextOf } from './api-fakes.ts';
 
-test('tells where an epoch ended, in every version (KIP-320)', async () => {
+test('returns the end offset of a leader epoch, in every version (KIP-320)', async () => {
   for (let version = 2; version <= 4; version++) {
     const hosted = new Hosted();
     await hosted.produce(1, { records: 2 });

@@ -1,6 +1,6 @@
 /**
- * Produce requests whose answers an official broker gave (test/golden/README.md), through the handler down to a log on
- * the in-memory file system, with a transaction coordinator beside it. Null records are a listed deviation.
+ * Replays Produce requests whose responses were recorded from Apache Kafka (test/golden/README.md). They run through the handler to a log
+ * on the in-memory file system, with a transaction coordinator. Null records are a documented deviation.
  */
 
 import { describe, expect, test } from 'vitest';
@@ -29,7 +29,7 @@ interface Answer {
   readonly connectionClosed?: true;
   readonly error?: string;
   readonly baseOffset?: number;
-  /** "set" stands for some time. */
+  /** "set" stands for any timestamp. */
   readonly logAppendTimeMs?: string;
   readonly logStartOffset?: number;
   readonly recordErrors?: readonly { batchIndex: number; message: string | null }[];
@@ -45,7 +45,7 @@ interface Step {
   readonly transactionalId?: string;
   readonly hex: string | null;
   readonly answer: Answer;
-  /** The batch's producer id and epoch are to be patched: those of InitProducerId's answer and so much more. */
+  /** The batch's producer id and epoch are patched to those of the InitProducerId response plus these deltas. */
   readonly producerIdRelative?: number;
   readonly producerEpochRelative?: number;
   readonly transactionTimeoutMs?: number;
@@ -76,7 +76,7 @@ interface Case {
   readonly storedHex?: string;
 }
 
-/** Rows of the golden batches that the state of producers refuses, as cases of one step. */
+/** The golden batches that producer state validation rejects, converted to single-step cases. */
 const producerStateCases = readGolden<GoldenBatch>('batches.jsonl.gz')
   .filter(({ name }) => name === 'negative-epoch')
   .map(({ name, hex, produce: { version, ...answer } }): Case => {
@@ -168,7 +168,7 @@ async function openBroker(configs: Readonly<Record<string, string>>) {
 type Broker = Awaited<ReturnType<typeof openBroker>>;
 type Response = InputOf<typeof produceResponse>;
 
-/** The step's bytes, with the producer that InitProducerId gave. */
+/** Returns the step's records, patched with the producer id and epoch from InitProducerId. */
 function recordsOf({ hex, producerIdRelative, producerEpochRelative }: Step, { producer }: Broker): Buffer | null {
   if (hex === null) return null;
   const records = Buffer.from(hex, 'hex');
@@ -227,7 +227,7 @@ async function run(broker: Broker, step: Step): Promise<unknown> {
   };
 }
 
-/** What the golden file leaves open: the topic's name and the times of that day. */
+/** Replaces the topic name and the timestamp range with the golden file's placeholders. */
 function placeholders(message: string | null): string | null {
   if (message === null) return null;
   return message.replace(/\bT-0\b/g, 'TOPIC-0').replace(/\[-?\d+, \d+\]/g, '[RANGE]');
@@ -271,8 +271,8 @@ function describeBatches(records: Buffer): Omit<StoredBatch, 'size'>[] {
   return found;
 }
 
-describe('produce cases of the official broker', () => {
-  test('are there', () => expect(cases.length).toBeGreaterThan(40));
+describe('Produce cases recorded from Apache Kafka', () => {
+  test('are loaded', () => expect(cases.length).toBeGreaterThan(40));
 
   test.each(cases.map((row) => [row.name, row] as const))('%s', async (_name, row) => {
     const configs = row.topics['T']!;
@@ -296,14 +296,14 @@ describe('produce cases of the official broker', () => {
         count,
       })),
     );
-    // Another compressor's bytes differ, and so do the times of an appending broker.
+    // The bytes differ with another compressor or with LogAppendTime.
     const comparable = stored.every(({ codec, timestampType }) => codec === 'none' && timestampType === 'CreateTime');
     const patched = row.steps.some(({ producerIdRelative }) => producerIdRelative !== undefined);
     if (row.storedHex !== undefined && comparable && !patched) expect(records.toString('hex')).toBe(row.storedHex);
   });
 });
 
-test('null records, which the official broker never answers, are an error', async () => {
+test('null records, to which Apache Kafka never responds, fail with INVALID_RECORD', async () => {
   for (const version of [3, 8, 12, 13]) {
     const broker = await openBroker({});
     const step: Step = { do: 'Produce', version, acks: -1, topic: 'T', partition: 0, hex: null, answer: {} };

@@ -13,7 +13,7 @@ import { broker, contextOf, noQuotas, partition, topic, view } from './api-fakes
 
 const metadata = view([broker(1), broker(2)], [topic('t', topicId, [partition({ leader: 2, leaderEpoch: 4 })])]);
 
-/** Nothing is transactional here; produce-cases.test.ts has what is. */
+/** Transactional requests are tested in produce-cases.test.ts. */
 const verification: ProduceServices['verification'] = { verify: (_transactionalId, _version, entries) => entries };
 
 function newRequest(acks: number, name: string, id: string, records: Buffer | null = newBatch(1)): ProduceRequest {
@@ -32,7 +32,7 @@ async function answer(hosted: Hosted, request: ProduceRequest, version: number) 
 }
 
 describe('Produce', () => {
-  test('by topic id finds the topic, and answers by id (KIP-516)', async () => {
+  test('finds a topic by id, and responds with the id (KIP-516)', async () => {
     const hosted = new Hosted();
     const known = await answer(hosted, newRequest(-1, '', topicId), 13);
     expect(known.responses).toMatchObject([{ topicId, partitionResponses: [{ errorCode: 0, baseOffset: 0 }] }]);
@@ -40,7 +40,7 @@ describe('Produce', () => {
     expect(errorName(unknown.responses[0]!.partitionResponses[0]!.errorCode)).toBe('UNKNOWN_TOPIC_ID');
   });
 
-  test('tells the new leader and its endpoint from v10 on (KIP-951)', async () => {
+  test('returns the new leader and its endpoint from v10 on (KIP-951)', async () => {
     const hosted = new Hosted();
     hosted.setTopic('t', [newPartitionState({ leader: 2, leaderEpoch: 4, partitionEpoch: 1, replicas: [1, 2] })]);
     const told = await answer(hosted, newRequest(1, 't', ZERO_UUID), 10);
@@ -51,7 +51,7 @@ describe('Produce', () => {
     expect(untold.responses[0]!.partitionResponses[0]!.currentLeader.leaderId).toBe(-1);
   });
 
-  test('appends in the order of arrival before anything is waited for', async () => {
+  test('appends in arrival order before it waits for any write', async () => {
     const hosted = new Hosted();
     hosted.log().holdWrites = true;
     const handler = handlerOf(hosted);
@@ -65,7 +65,7 @@ describe('Produce', () => {
     expect([await offsetOf(first), await offsetOf(second)]).toEqual([0, 1]);
   });
 
-  test('to many partitions takes turns of the event loop, and the next request of its connection waits for the last', async () => {
+  test("is time-sliced for many partitions, and the connection's next request waits for the last append", async () => {
     const hosted = new Hosted();
     const partitions = Array.from({ length: 40 }, (_, index) => index);
     hosted.setTopic(
@@ -92,7 +92,7 @@ describe('Produce', () => {
     expect(ends).toEqual([...Array.from({ length: 39 }, () => 0), 1]);
   });
 
-  test('acks=0 has no response, and an error ends the connection', () => {
+  test('sends no response with acks=0, and closes the connection on an error', () => {
     const hosted = new Hosted();
     const handler = handlerOf(hosted);
     expect(handler.handle(newRequest(0, 't', ZERO_UUID), contextOf(12))).toBeNull();
@@ -102,7 +102,7 @@ describe('Produce', () => {
     expect(() => handler.handle(newRequest(0, '', ZERO_UUID), contextOf(13))).toThrow('UNKNOWN_TOPIC_ID');
   });
 
-  test('is announced from version 0 on, because old librdkafka looks there', () => {
+  test('is advertised from version 0 on, because old librdkafka checks for that', () => {
     const handler = handlerOf(new Hosted());
     expect(handler.advertised).toEqual({ min: 0, max: 13 });
   });
@@ -170,7 +170,7 @@ describe("after a producer's first batch was rejected", () => {
   });
 });
 
-describe('Produce to a topic that the broker has not heard of yet', () => {
+describe("Produce to a topic that is not in the broker's metadata yet", () => {
   function start(version: number, hasPeers = true) {
     const [hosted, timer] = [new Hosted(), new VirtualTime()];
     const { partitions } = hosted;

@@ -56,7 +56,7 @@ test.each(['IncrementalAlterConfigs', 'AlterConfigs'])('%s can list every config
   expect((await send(api, 1, body))['close']).toContain('limit of 50000 elements in total');
 });
 
-test('a response with a message of its own names the limit, and acknowledgement types count less', async () => {
+test('a response with an error message field names the limit, and acknowledgement types count less', async () => {
   const acknowledging = (count: number) => {
     const acknowledgementBatches = [{ acknowledgeTypes: new Array(count).fill(1) }];
     return send('ShareAcknowledge', 2, { topics: [{ partitions: [{ acknowledgementBatches }] }] });
@@ -76,7 +76,7 @@ test('a very long name makes only the elements below it weigh more', async () =>
   expect(refused['close']).toContain('each counts 118 times');
 });
 
-test('requests with long lists are served one at a time, and short ones pass them', async () => {
+test('requests with long lists are served one at a time, and short ones overtake them', async () => {
   const pending: ((response: Body) => void)[] = [];
   const dispatch = dispatchOf('DescribeGroups', () => new Promise((resolve) => pending.push(resolve)));
   const describe = async (count: number) => {

@@ -1,4 +1,4 @@
-// The request log, through dispatch: one line for each request that is done, only while it is wanted.
+// Tests the request log through dispatch. While it is enabled, it has one line for each completed request.
 
 import { describe, expect, test } from 'vitest';
 import { apiVersionsHandler } from '../../../src/apis/api-versions.ts';
@@ -61,7 +61,7 @@ function newDispatch(logs: () => boolean, metrics: RequestMetricsTable | null) {
 }
 
 describe('the request log', () => {
-  test('has a line with request, response and times when the response has been sent', () => {
+  test('logs the request, the response and the timings once the response has been sent', () => {
     const { dispatch, lines } = newDispatch(() => true, null);
     const peer = connection();
     dispatch(apiVersionsFrame('kafkajs'), peer);
@@ -94,7 +94,7 @@ describe('the request log', () => {
     ]);
   });
 
-  test('costs nothing while nobody wants it: no times are taken', () => {
+  test('records no timings while it is disabled', () => {
     const { dispatch, lines } = newDispatch(() => false, null);
     const peer = connection();
     dispatch(apiVersionsFrame('kafkajs'), peer);
@@ -102,7 +102,7 @@ describe('the request log', () => {
     expect(lines).toEqual([]);
   });
 
-  test('a frame that is no request does not leave the times of the one before', () => {
+  test("does not keep the previous request's timings after an invalid frame", () => {
     const { dispatch } = newDispatch(() => true, null);
     const peer = connection();
     dispatch(apiVersionsFrame('kafkajs'), peer);
@@ -128,14 +128,14 @@ test('metrics count requests by version and every error code of a response', () 
   expect(metrics.of('ApiVersions').totalMs.count).toBe(2);
 });
 
-describe('what the log shows of a message', () => {
-  test('bytes by their size, long lists and texts cut', () => {
+describe('a logged message', () => {
+  test('shows only the size of byte fields, and truncates long lists and strings', () => {
     expect(
       loggableMessage('Produce', { records: Buffer.alloc(12), names: Array(103).fill('x'), text: 'y'.repeat(2000) }),
     ).toEqual({ records: '12 bytes', names: [...Array(100).fill('x'), '3 more'], text: `${'y'.repeat(1000)}…` });
   });
 
-  test('no value of a setting that is a password, or may be one', () => {
+  test('hides the value of a config that is, or may be, a password', () => {
     const resource = (resourceType: number, name: string) => ({
       resources: [{ resourceType, resourceName: 'a', configs: [{ name, value: 'secret' }] }],
     });

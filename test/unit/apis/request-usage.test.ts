@@ -1,4 +1,4 @@
-// A request names one thing again and again: few bytes, and an answer that no memory holds.
+// A small request that repeats one name many times could produce a response that does not fit in memory.
 import { expect, test } from 'vitest';
 import { consumerGroupDescribeHandler } from '../../../src/apis/consumer-group-describe.ts';
 import { describeConfigsHandler } from '../../../src/apis/describe-configs.ts';
@@ -11,11 +11,11 @@ import { testBrokerConfig } from '../config/fixture.ts';
 import { broker, contextOf, partition, topic, topicIdA, view } from './api-fakes.ts';
 
 const metadata = view([broker(1)], [topic('t', topicIdA, [partition()])]);
-/** What each name stands for; 1,000,000 are the limit. */
+/** Each name expands to this many response elements. The limit is 1,000,000. */
 const many = Array(10_000).fill({ partition: 0, error: 'NONE' });
 const names = Array(101).fill('x');
 
-/** Only what is counted. */
+/** The fakes have only the fields that are counted. */
 const fake = (value: object) => value as never;
 
 test.each([
@@ -75,7 +75,7 @@ test.each([
       );
     },
   ],
-])('%s tells no more than fits in an answer', async (_api, ask) => {
+])('%s rejects a request whose response would be too large', async (_api, ask) => {
   await expect(ask(names.slice(0, 99))).resolves.toBeDefined();
   await expect(ask(names)).rejects.toMatchObject({ error: 'INVALID_REQUEST' });
 });

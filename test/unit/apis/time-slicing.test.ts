@@ -1,5 +1,5 @@
-// Large requests leave the event loop to other clients. With `OneStepTurns` the budget is always spent, so each test sees how much
-// work is done in one piece.
+// Large requests yield the event loop to other clients. With `OneStepTurns` the budget is always spent, so each test sees how much work is
+// done in one slice.
 
 import { describe, expect, test } from 'vitest';
 import { consumerGroupDescribeHandler } from '../../../src/apis/consumer-group-describe.ts';

@@ -10,12 +10,12 @@ import { broker, contextOf, noQuotas, topic, topicIdA, topicIdB, view } from './
 
 const done: TopicError = { error: 'NONE', message: null };
 
-/** A command without what is not data in it. */
+/** Returns the command without its quota, so that it can be compared as plain data. */
 function shown<C extends object>(command: C): Omit<C, 'mutationQuota'> {
   return Object.fromEntries(Object.entries(command).filter(([key]) => key !== 'mutationQuota')) as C;
 }
 
-/** Does what it is told and writes it down. */
+/** Returns a controller that accepts and records every command. */
 function recordingController(): { topicController: TopicController; commands: unknown[] } {
   const commands: unknown[] = [];
   return {
@@ -42,7 +42,7 @@ function creatable(name: string) {
 }
 
 describe('CreateTopics', () => {
-  it('passes topics on and refuses those named twice and the metadata log', async () => {
+  it('passes topics to the controller, but rejects duplicates and the metadata topic', async () => {
     const { topicController, commands } = recordingController();
     const response = await createTopicsHandler({ topicController, quotas: noQuotas }).handle(
       {
@@ -65,7 +65,7 @@ describe('CreateTopics', () => {
     ]);
   });
 
-  it('asks nobody when nothing is left to create', async () => {
+  it('does not call the controller when there is nothing to create', async () => {
     const { topicController, commands } = recordingController();
     const handler = createTopicsHandler({ topicController, quotas: noQuotas });
     expect(await handler.handle({ topics: [], timeoutMs: 1, validateOnly: false }, contextOf(7))).toEqual({
@@ -85,7 +85,7 @@ describe('CreateTopics', () => {
 });
 
 describe('CreatePartitions', () => {
-  it('refuses topics named twice and passes the rest on', async () => {
+  it('rejects duplicate topics and passes the rest to the controller', async () => {
     const { topicController, commands } = recordingController();
     const grown = (name: string) => ({ name, count: 3, assignments: null });
     const response = await createPartitionsHandler({ topicController, quotas: noQuotas }).handle(
@@ -144,7 +144,7 @@ describe('DeleteTopics', () => {
     ]);
   });
 
-  it('refuses what is unclear, unknown or named twice, and deletes the rest', async () => {
+  it('rejects ambiguous, unknown and duplicate topics, and deletes the rest', async () => {
     const unknown = 'unknownunknownunknowng';
     const { results, commands } = await ask({
       topics: [
@@ -171,7 +171,7 @@ describe('DeleteTopics', () => {
     ]);
   });
 
-  it('refuses a name and an id that are the same topic', async () => {
+  it('rejects a name and an id that refer to the same topic', async () => {
     const { results, commands } = await ask({
       topics: [
         { name: null, topicId: topicIdA },
@@ -184,7 +184,7 @@ describe('DeleteTopics', () => {
     ]);
   });
 
-  it('says when delete.topic.enable is off', async () => {
+  it('fails if delete.topic.enable is false', async () => {
     const { topicController } = recordingController();
     const handler = deleteTopicsHandler({
       metadata,

@@ -24,7 +24,7 @@ import { broker, contextOf, partition, topic, view } from './api-fakes.ts';
 const metadata = view([broker(1)], [topic('t', topicId, [partition(), partition()])]);
 const producer = { transactionalId: 'x', producerId: 7, producerEpoch: 1 };
 
-/** Through the codec, as a client sees it. */
+/** Passes the request and the response through the codec, as for a real client. */
 async function ask<Req extends MessageSchema, Res extends MessageSchema>(
   handler: Handler<Req, Res>,
   version: number,
@@ -42,7 +42,7 @@ async function ask<Req extends MessageSchema, Res extends MessageSchema>(
   return decode(handler.response, version, encode(handler.response, version, response!));
 }
 
-/** A coordinator that gives one error and notes what it is asked. */
+/** A coordinator that always returns `error` and records the added partitions. */
 function coordinator(error: ErrorName = 'NONE') {
   const added: AddPartitionsInput[] = [];
   return {
@@ -69,7 +69,7 @@ describe('AddPartitionsToTxn', () => {
     topics: readonly { readonly resultsByPartition: readonly { readonly partitionErrorCode: number }[] }[],
   ) => topics.flatMap((each) => each.resultsByPartition.map((result) => errorName(result.partitionErrorCode)));
 
-  test('adds for a producer, which speaks the old protocol', async () => {
+  test('adds partitions for a producer, which uses the old transaction protocol', async () => {
     const transactions = coordinator();
     const answer = await ask(
       addPartitionsToTxnHandler({ timeBudget: neverSpent, transactions, metadata }),
@@ -81,7 +81,7 @@ describe('AddPartitionsToTxn', () => {
     expect(transactions.added).toEqual([{ ...producer, partitions, clientTransactionVersion: 0 }]);
   });
 
-  test('adds nothing where one partition does not exist', async () => {
+  test('adds nothing if one partition does not exist', async () => {
     const transactions = coordinator();
     const answer = await ask(
       addPartitionsToTxnHandler({ timeBudget: neverSpent, transactions, metadata }),
@@ -104,7 +104,7 @@ describe('AddPartitionsToTxn', () => {
     expect(transactions.added).toEqual([]);
   });
 
-  test('tells a fenced producer so from v2 on', async () => {
+  test('returns PRODUCER_FENCED from v2 on, and INVALID_PRODUCER_EPOCH before', async () => {
     const handler = addPartitionsToTxnHandler({
       timeBudget: neverSpent,
       transactions: coordinator('PRODUCER_FENCED'),
@@ -114,7 +114,7 @@ describe('AddPartitionsToTxn', () => {
     expect(errorsOf((await ask(handler, 1, old([0]))).resultsByTopicV3AndBelow)).toEqual(['INVALID_PRODUCER_EPOCH']);
   });
 
-  test('verifies or adds for brokers, each transaction for itself (KIP-890)', async () => {
+  test('verifies or adds partitions for brokers, separately for each transaction (KIP-890)', async () => {
     const transactions = coordinator('TRANSACTION_ABORTABLE');
     const topics = [{ name: 't', partitions: [1] }];
     const answer = await ask(addPartitionsToTxnHandler({ timeBudget: neverSpent, transactions, metadata }), 5, {
@@ -137,7 +137,7 @@ describe('AddPartitionsToTxn', () => {
   });
 });
 
-test('AddOffsetsToTxn adds the partition of the group', async () => {
+test("AddOffsetsToTxn adds the group's __consumer_offsets partition", async () => {
   const transactions = coordinator();
   const handler = addOffsetsToTxnHandler({ transactions, groups: { partitionFor: () => 33 } });
   expect((await ask(handler, 4, { ...producer, groupId: 'g' })).errorCode).toBe(0);
@@ -145,13 +145,13 @@ test('AddOffsetsToTxn adds the partition of the group', async () => {
 });
 
 describe('EndTxn', () => {
-  test('tells the next epoch from v5 on', async () => {
+  test('returns the next producer epoch from v5 on', async () => {
     const handler = endTxnHandler({ transactions: coordinator() });
     expect(await ask(handler, 5, { ...producer, committed: true })).toMatchObject({ producerId: 7, producerEpoch: 2 });
     expect(await ask(handler, 4, { ...producer, committed: true })).toMatchObject({ errorCode: 0, producerId: -1 });
   });
 
-  test('tells a fenced producer so from v2 on', async () => {
+  test('returns PRODUCER_FENCED from v2 on, and INVALID_PRODUCER_EPOCH before', async () => {
     const handler = endTxnHandler({ transactions: coordinator('PRODUCER_FENCED') });
     const told = async (version: number) =>
       errorName((await ask(handler, version, { ...producer, committed: true })).errorCode);
@@ -208,11 +208,11 @@ describe('TxnOffsetCommit', () => {
     return { errors: errors.sort(), committed, added: transactions.added.length, topicIds };
   }
 
-  test('tells the group which topic the name means now', async () => {
+  test("passes the topic's current id to the group coordinator", async () => {
     expect((await commit(5)).topicIds).toEqual([topicId]);
   });
 
-  test('adds the partition by the way from v5 on, and verifies it before', async () => {
+  test('adds the offsets partition implicitly from v5 on, and only verifies it in earlier versions', async () => {
     const done = ['0 NONE', '9 UNKNOWN_TOPIC_OR_PARTITION'];
     expect(await commit(5)).toMatchObject({ errors: done, committed: 1, added: 1 });
     expect(await commit(4)).toMatchObject({ errors: done, committed: 1, added: 0 });
@@ -229,14 +229,14 @@ describe('TxnOffsetCommit', () => {
     expect(await commit(4, { verified: 'TRANSACTION_ABORTABLE', enabled: false })).toMatchObject({ committed: 1 });
   });
 
-  test('a coordinator of the transaction that cannot be reached is told in words that old producers try again on', async () => {
+  test('maps an unreachable transaction coordinator to an error that old producers retry', async () => {
     const told = async (version: number, verified: ErrorName) => (await commit(version, { verified })).errors[0];
     expect(await told(3, 'NETWORK_EXCEPTION')).toBe('0 COORDINATOR_LOAD_IN_PROGRESS');
     expect(await told(5, 'NETWORK_EXCEPTION')).toBe('0 COORDINATOR_LOAD_IN_PROGRESS');
     expect(await told(1, 'NETWORK_EXCEPTION')).toBe('0 COORDINATOR_NOT_AVAILABLE');
   });
 
-  test('to a broker that does not coordinate the group is refused before anybody is asked', async () => {
+  test('fails with NOT_COORDINATOR before verification if the broker does not coordinate the group', async () => {
     expect(await commit(4, { leads: false, verified: 'TRANSACTION_ABORTABLE' })).toMatchObject({
       errors: ['0 NOT_COORDINATOR', '9 UNKNOWN_TOPIC_OR_PARTITION'],
       committed: 0,
@@ -249,7 +249,7 @@ describe('TxnOffsetCommit', () => {
     expect(await commit(3, { groupId: '', verified: 'TRANSACTION_ABORTABLE' })).toMatchObject({ errors });
   });
 
-  test('before v2 nobody knows that a coordinator may be loading', async () => {
+  test('maps COORDINATOR_LOAD_IN_PROGRESS to COORDINATOR_NOT_AVAILABLE before v2', async () => {
     expect((await commit(2, { error: 'COORDINATOR_LOAD_IN_PROGRESS' })).errors[0]).toBe(
       '0 COORDINATOR_LOAD_IN_PROGRESS',
     );
@@ -257,7 +257,7 @@ describe('TxnOffsetCommit', () => {
   });
 });
 
-test('WriteTxnMarkers tells the fate of each marker that names a partition', async () => {
+test('WriteTxnMarkers returns a result for each marker that names a partition', async () => {
   const handler = writeTxnMarkersHandler({
     timeBudget: neverSpent,
     markers: { endTransaction: async ({ partition }) => (partition === 0 ? 'NONE' : 'TRANSACTION_COORDINATOR_FENCED') },
@@ -278,7 +278,7 @@ test('WriteTxnMarkers tells the fate of each marker that names a partition', asy
   ]);
 });
 
-test.each([{ producerId: -1 }, { producerEpoch: -1 }])('WriteTxnMarkers writes no marker of %j', async (nobody) => {
+test.each([{ producerId: -1 }, { producerEpoch: -1 }])('WriteTxnMarkers rejects a marker with %j', async (nobody) => {
   const endTransaction = vi.fn(async () => 'NONE' as const);
   const handler = writeTxnMarkersHandler({ timeBudget: neverSpent, markers: { endTransaction } });
   const marker = { producerId: 7, producerEpoch: 1, transactionResult: false, coordinatorEpoch: 0, ...nobody };
@@ -290,7 +290,7 @@ test.each([{ producerId: -1 }, { producerEpoch: -1 }])('WriteTxnMarkers writes n
 });
 
 describe('administration (KIP-664)', () => {
-  test('ListTransactions hands its filters on; a pattern matches the whole id', async () => {
+  test('ListTransactions passes its filters on, and a pattern must match the whole id', async () => {
     const asked: TransactionFilters[] = [];
     const handler = listTransactionsHandler({
       timeBudget: neverSpent,
@@ -330,7 +330,7 @@ describe('administration (KIP-664)', () => {
     expect(slices).toBe(3);
   });
 
-  test('DescribeTransactions describes one id after the other', async () => {
+  test('DescribeTransactions returns a result for each transactional id', async () => {
     const handler = describeTransactionsHandler({
       timeBudget: neverSpent,
       transactions: {
@@ -353,7 +353,7 @@ describe('administration (KIP-664)', () => {
     ]);
   });
 
-  test('DescribeProducers tells what a leader remembers, and why it cannot', async () => {
+  test("DescribeProducers returns the leader's producer state, or an error for each partition", async () => {
     const remembered = {
       producerId: 7,
       producerEpoch: 1,
@@ -402,7 +402,7 @@ describe('verification before a Produce', () => {
       clock: time,
       timer: {
         schedule: (delayMs, action) => {
-          // Time passes as soon as somebody waits for it.
+          // The clock advances as soon as a timer is scheduled.
           const handle = time.schedule(delayMs, action);
           setImmediate(() => time.advance(delayMs));
           return handle;
@@ -421,13 +421,13 @@ describe('verification before a Produce', () => {
     ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH', 'INVALID_PRODUCER_EPOCH', 'INVALID_PRODUCER_EPOCH'],
     ['NOT_COORDINATOR', 'NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS'],
     ['CONCURRENT_TRANSACTIONS', 'NOT_ENOUGH_REPLICAS', 'NOT_ENOUGH_REPLICAS', 'CONCURRENT_TRANSACTIONS'],
-  ])('%s is told as clients of v10, v11 and v12 understand it', async (error, v10, v11, v12) => {
+  ])('%s is mapped to errors that v10, v11 and v12 clients understand', async (error, v10, v11, v12) => {
     expect((await verify([error], 10)).result).toBe(v10);
     expect((await verify([error], 11)).result).toBe(v11);
     expect((await verify([error], 12)).result).toBe(v12);
   });
 
-  test('a partition that cannot be asked is refused: led a moment later, it would be in a transaction that nobody ends', async () => {
+  test('rejects a partition that cannot be verified, because becoming its leader just afterwards would leave a hanging transaction', async () => {
     const time = new FakeTime();
     const verification = new ProduceVerification({
       transactions: { addPartitions: async () => 'NONE', verifyPartitions: async () => [] },
@@ -449,7 +449,7 @@ describe('verification before a Produce', () => {
     ]);
   });
 
-  test('v12 waits a little for the transaction before to be complete', async () => {
+  test('v12 waits briefly for the previous transaction to complete', async () => {
     expect(await verify(['CONCURRENT_TRANSACTIONS', 'CONCURRENT_TRANSACTIONS', 'NONE'], 12)).toEqual({
       result: 'verified',
       asked: 3,
