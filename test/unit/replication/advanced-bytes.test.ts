@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { AdvancedBytes } from '../../../src/replication/advanced-bytes.ts';
 
-test('a cut log counts what it has kept, and what took the place of the rest', () => {
+test('after a truncation, counts the bytes that were kept and those appended since', () => {
   const bytes = new AdvancedBytes();
   for (const endOffset of [1, 2, 5]) bytes.appended(endOffset, 100 * endOffset);
   bytes.truncateTo(2);

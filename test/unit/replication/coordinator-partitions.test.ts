@@ -10,7 +10,7 @@ function newCoordinatorPartitions(hosted: Hosted): PartitionWriter {
 }
 
 describe('a coordinator', () => {
-  test('appends at once and hears when it is committed', async () => {
+  test('appends synchronously, and is notified of the commit and of lost leadership', async () => {
     const hosted = new Hosted();
     const writer = newCoordinatorPartitions(hosted);
     const heard: unknown[] = [];
@@ -27,7 +27,7 @@ describe('a coordinator', () => {
     end();
   });
 
-  test('of another leader epoch appends nothing', () => {
+  test('with a stale leader epoch appends nothing', () => {
     const hosted = new Hosted();
     hosted.setTopic('t', [newPartitionState({ leaderEpoch: 2, partitionEpoch: 1 })]);
     const writer = newCoordinatorPartitions(hosted);
@@ -36,7 +36,7 @@ describe('a coordinator', () => {
     expect(hosted.log().logEndOffset).toBe(0);
   });
 
-  test('reads what is not committed yet, to load its state', async () => {
+  test('reads uncommitted records to load its state', async () => {
     const hosted = new Hosted();
     hosted.log().holdWrites = true;
     const writer = newCoordinatorPartitions(hosted);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { Hosted, newPartitionState, outcome, settle } from './fakes.ts';
 
-/** Of a topic with three replicas, all in sync, led here, with three records that all of them have. */
+/** Returns the leader of a partition with three in-sync replicas, all of which have its three records. */
 async function threeReplicas(options: ConstructorParameters<typeof Hosted>[0] = {}): Promise<Hosted> {
   const hosted = new Hosted(options);
   hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1, isr: [1, 2, 3], replicas: [1, 2, 3] })]);
@@ -13,7 +13,7 @@ async function threeReplicas(options: ConstructorParameters<typeof Hosted>[0] = 
 
 const deletion = (beforeOffset: number) => ({ topic: 't', partition: 0, beforeOffset });
 
-test('the answer waits until every replica has deleted the records', async () => {
+test('the response waits until every replica has deleted the records', async () => {
   const hosted = await threeReplicas();
   const answer = hosted.partitions.deleteRecords([deletion(2)], 1000);
   expect(hosted.log().logStartOffset).toBe(2);
@@ -24,7 +24,7 @@ test('the answer waits until every replica has deleted the records', async () =>
   expect(hosted.time.scheduled).toBe(0);
 });
 
-test('the answer waits until no crash brings the records back', async () => {
+test('the response waits until the new log start offset is durable', async () => {
   const hosted = new Hosted();
   await hosted.produce(1, { records: 3 });
   let save = () => {};
@@ -37,19 +37,19 @@ test('the answer waits until no crash brings the records back', async () => {
   expect(await outcome(answer)).toEqual([{ error: 'NONE', lowWatermark: 2 }]);
 });
 
-test('a replica that is away does not hold the answer up', async () => {
+test('an offline replica does not block the response', async () => {
   let eligible = (_: number) => true;
   const hosted = await threeReplicas({ isIsrEligible: (brokerId) => eligible(brokerId) });
   const answer = hosted.partitions.deleteRecords([deletion(3)], 1000);
   hosted.followerFetched(2, 3, 3);
   expect(await outcome(answer)).toBe('waiting');
-  // Its broker is fenced, which the partition hears of as a change of its in-sync replicas.
+  // Broker 3 is fenced, which the partition sees as an ISR change.
   eligible = (brokerId) => brokerId !== 3;
   hosted.setTopic('t', [newPartitionState({ partitionEpoch: 2, isr: [1, 2], replicas: [1, 2, 3] })]);
   expect(await outcome(answer)).toEqual([{ error: 'NONE', lowWatermark: 3 }]);
 });
 
-test('a replica that was away comes in sync when it has deleted the records, too', async () => {
+test('a returning replica joins the ISR only after it has deleted the records too', async () => {
   const isrs: (readonly number[])[] = [];
   const hosted = await threeReplicas({ isrShouldChange: (_partition, isr) => isrs.push(isr) });
   hosted.setTopic('t', [newPartitionState({ partitionEpoch: 2, isr: [1, 2], replicas: [1, 2, 3] })]);
@@ -60,7 +60,7 @@ test('a replica that was away comes in sync when it has deleted the records, too
   expect(isrs).toEqual([[1, 2, 3]]);
 });
 
-test('when the time is over the answer is REQUEST_TIMED_OUT with the low watermark of the beginning', async () => {
+test('a timeout returns REQUEST_TIMED_OUT with the initial low watermark', async () => {
   const hosted = await threeReplicas();
   const deletions = [deletion(2), { topic: 'none', partition: 0, beforeOffset: 0 }];
   const answer = hosted.partitions.deleteRecords(deletions, 500);
@@ -74,7 +74,7 @@ test('when the time is over the answer is REQUEST_TIMED_OUT with the low waterma
   hosted.followerFetched(3, 3, 2);
 });
 
-test('nobody waits for what all replicas have deleted before, or for a leader that is none any more', async () => {
+test('the response does not wait if all replicas have already deleted the records, or once leadership is lost', async () => {
   const hosted = await threeReplicas();
   const first = hosted.partitions.deleteRecords([deletion(1)], 1000);
   for (const replica of [2, 3]) hosted.followerFetched(replica, 3, 1);

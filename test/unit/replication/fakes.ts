@@ -1,6 +1,6 @@
 /**
- * Time that moves when a test says so, and logs in memory whose writes finish when a test says so. The fake log knows
- * batches, offsets and epochs; what records may hold is the log's own subject and tested there.
+ * A manual clock, and in-memory logs whose writes a test can delay. The fake log tracks batches, offsets and epochs. It does not validate
+ * records; the real log's tests cover that.
  */
 
 import type { Clock, Timer, TimerHandle } from '../../../src/base/clock.ts';
@@ -97,7 +97,7 @@ interface StoredBatch {
   readonly lastOffset: number;
 }
 
-/** What a broker without others needs: nobody to follow, nobody who could come in sync. */
+/** The options for a single broker, which has no leader to follow and no follower that could join the ISR. */
 export const aloneReplica: Pick<
   HostedPartitionsOptions,
   'lagTimeMaxMs' | 'isIsrEligible' | 'brokerEpochOf' | 'isrShouldChange' | 'followers' | 'throttle'
@@ -117,12 +117,12 @@ export class FakeLog implements ReplicaLog {
   startTransactionVerification = () => null;
   logStartOffset = 0;
   writtenEndOffset = 0;
-  /** Writes finish by themselves in a microtask unless a test holds them back. */
+  /** Writes complete in a microtask unless this is set. */
   holdWrites = false;
   isLagging = false;
-  /** Its directory failed. */
+  /** Whether the log's directory has failed. */
   offline = false;
-  /** Reads come as promises, as from a file. */
+  /** If set, reads return promises, as file reads do. */
   slowReads = false;
   firstUnstableOffset: number | null = null;
   aborted: AbortedTransaction[] = [];
@@ -138,7 +138,7 @@ export class FakeLog implements ReplicaLog {
     this.config = config;
   }
 
-  /** As if records up to here had been there when the broker started. */
+  /** Simulates a log that already ended at this offset when the broker started. */
   set foundEndOffset(endOffset: number) {
     this.#initialEndOffset = endOffset;
     this.writtenEndOffset = endOffset;
@@ -339,7 +339,7 @@ export class FakeLog implements ReplicaLog {
     return true;
   }
 
-  /** What `saveLogStartOffset` waits for. */
+  /** `saveLogStartOffset` waits for this promise. */
   saved: Promise<void> = Promise.resolve();
 
   savedLogStartOffset = 0;
@@ -358,7 +358,7 @@ export class FakeLogs implements ReplicaLogs {
   readonly written: ReadonlyMap<string, number>[] = [];
   readonly deleted: string[] = [];
   readonly #logs = new Map<string, FakeLog>();
-  /** Where logs lie, if not where the metadata has them. */
+  /** The directory that holds the logs, if it differs from the one in the metadata. */
   misplaced: Uuid | null = null;
   #failure: Error | null = null;
 
@@ -388,7 +388,7 @@ export class FakeLogs implements ReplicaLogs {
     return this.#failure;
   }
 
-  /** The one directory of these logs fails. */
+  /** Fails the single directory that holds all of these logs. */
   set failure(failure: Error | null) {
     this.#failure = failure;
     for (const log of this.#logs.values()) log.offline = failure !== null;
@@ -417,7 +417,7 @@ export function newPartitionState(changes: Partial<PartitionState> = {}): Partit
   return { leader: brokerId, leaderEpoch: 0, partitionEpoch: 0, isr: [brokerId], replicas: [brokerId], ...changes };
 }
 
-/** A broker's partitions with everything they need; topic `t` with one partition is there already. */
+/** A broker's partitions with fake dependencies. Topic `t` already exists, with one partition. */
 export class Hosted {
   readonly time = new FakeTime();
   readonly logs: FakeLogs;
@@ -473,7 +473,7 @@ export class Hosted {
     return this.logs.log(topic, partition)!;
   }
 
-  /** Appends without waiting; `records` counts from 1. */
+  /** Appends one batch of `records` records, and returns the result without awaiting it. */
   produce(acks: number, options: { topic?: string; partition?: number; records?: number; timeoutMs?: number } = {}) {
     const { topic = 't', partition = 0, records = 1, timeoutMs = 1000 } = options;
     return this.partitions.append({
@@ -496,12 +496,12 @@ export function newBatch(recordCount: number, timestampMs = 1_700_000_000_000, v
   return buildBatch({ nowMs: timestampMs, records });
 }
 
-/** Lets everything run that waits for promises only. */
+/** Lets pending microtasks run. */
 export async function settle(): Promise<void> {
   for (let turn = 0; turn < 20; turn++) await Promise.resolve();
 }
 
-/** What a promise gave so far; 'waiting' while it gave nothing. */
+/** Returns the promise's value, or 'waiting' if it is still pending. */
 export async function outcome<T>(value: T | Promise<T>): Promise<T | 'waiting'> {
   await settle();
   return Promise.race([value, Promise.resolve('waiting' as const)]);

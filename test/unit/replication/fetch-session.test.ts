@@ -57,7 +57,7 @@ function newResult(request: RequestedPartition, changes: Partial<FetchResult> = 
   return { ...failedFetch(request, 'NONE'), ...offsets, ...changes };
 }
 
-/** Opens a session over partitions 0 … count-1, each told highWatermark 10. */
+/** Opens a session over partitions 0 … count-1, and reports a high watermark of 10 for each. */
 function open(cache: FetchSessionCache, count: number, changes: Partial<SessionRequest> = {}): number {
   const partitions = Array.from({ length: count }, (_, index) => newRequested(index));
   const context = cache.begin(newRequest({ partitions, ...changes }));
@@ -71,7 +71,7 @@ const numbers = (partitions: readonly { partition: number }[]) => partitions.map
 const told = (results: readonly FetchResult[]) => results.map((result) => result.request.partition);
 
 describe('a full fetch', () => {
-  test('opens a session and tells everything', () => {
+  test('opens a session and returns every partition', () => {
     const cache = newCache();
     const context = cache.begin(newRequest({ partitions: [newRequested(0), newRequested(1)] }));
     const answer = context.respond(
@@ -83,7 +83,7 @@ describe('a full fetch', () => {
     expect(cache.size).toBe(1);
   });
 
-  test('with epoch -1 opens none and closes the one it names', () => {
+  test('with epoch -1 closes the session it names, and opens no new one', () => {
     const cache = newCache();
     const sessionId = open(cache, 1);
     const context = cache.begin(newRequest({ sessionId, sessionEpoch: -1, partitions: [newRequested(0)] }));
@@ -100,7 +100,7 @@ describe('a full fetch', () => {
 });
 
 describe('an incremental fetch', () => {
-  test('carries the next epoch each time, and only that', () => {
+  test('is accepted only with the next session epoch', () => {
     const cache = newCache();
     const sessionId = open(cache, 1);
     expect(cache.begin(newRequest({ sessionId, sessionEpoch: 2 })).error).toBe('INVALID_FETCH_SESSION_EPOCH');
@@ -110,20 +110,20 @@ describe('an incremental fetch', () => {
     expect(nextSessionEpoch(0x7fffffff)).toBe(1);
   });
 
-  test('of an unknown session is FETCH_SESSION_ID_NOT_FOUND, without a session in the answer', () => {
+  test('for an unknown session fails with FETCH_SESSION_ID_NOT_FOUND and session id 0', () => {
     const context = newCache().begin(newRequest({ sessionId: 77, sessionEpoch: 1, partitions: [newRequested(0)] }));
     expect(context.respond([], 0)).toEqual({ error: 'FETCH_SESSION_ID_NOT_FOUND', sessionId: 0, results: [] });
     expect(context.partitions).toEqual([]);
   });
 
-  test('by topic id in a session by name is FETCH_SESSION_TOPIC_ID_ERROR', () => {
+  test('by topic id in a name-based session fails with FETCH_SESSION_TOPIC_ID_ERROR', () => {
     const cache = newCache();
     const sessionId = open(cache, 1);
     const context = cache.begin(newRequest({ sessionId, sessionEpoch: 1, usesTopicIds: true }));
     expect(context.error).toBe('FETCH_SESSION_TOPIC_ID_ERROR');
   });
 
-  test('reads every partition of the session, as changed', () => {
+  test("reads every partition of the session, after applying the request's changes", () => {
     const cache = newCache();
     const sessionId = open(cache, 3);
     const context = cache.begin(
@@ -146,7 +146,7 @@ describe('an incremental fetch', () => {
     expect(cache.size).toBe(0);
   });
 
-  test('is told only what is new', () => {
+  test('returns only the partitions that changed', () => {
     const cache = newCache();
     const sessionId = open(cache, 5);
     const context = cache.begin(newRequest({ sessionId, sessionEpoch: 1 }));
@@ -164,7 +164,7 @@ describe('an incremental fetch', () => {
     expect(told(answer.results)).toEqual([1, 2, 3, 4]);
   });
 
-  test('the end of an error is news', () => {
+  test('returns a partition once after its error clears', () => {
     const cache = newCache();
     const sessionId = open(cache, 1);
     const failed = cache.begin(newRequest({ sessionId, sessionEpoch: 1 }));
@@ -175,8 +175,8 @@ describe('an incremental fetch', () => {
     expect(again.respond([newResult(again.partitions[0]!)], 0).results).toEqual([]);
   });
 
-  // Simulated clusters: seed 26. A follower had cut its log, and was never told again how much of it is committed.
-  test('after the logs have parted the high watermark is news', () => {
+  // Found by simulation seed 26: after truncating its log, a follower never received the high watermark again.
+  test('resends the high watermark after a diverging epoch', () => {
     const cache = newCache();
     const sessionId = open(cache, 1);
     const parted = cache.begin(newRequest({ sessionId, sessionEpoch: 1 }));
@@ -187,7 +187,7 @@ describe('an incremental fetch', () => {
     expect(again.respond([newResult(again.partitions[0]!)], 0).results).toEqual([]);
   });
 
-  test('in another leader epoch the high watermark is news: a follower takes nothing from the one before', () => {
+  test('resends the high watermark in a new leader epoch, because a follower discards the previous one', () => {
     const cache = newCache();
     const sessionId = open(cache, 1);
     const partitions = [{ ...newRequested(0), currentLeaderEpoch: 1 }];
@@ -195,7 +195,7 @@ describe('an incremental fetch', () => {
     expect(told(context.respond([newResult(context.partitions[0]!)], 0).results)).toEqual([0]);
   });
 
-  test('partitions that gave data go to the end', () => {
+  test('moves partitions that returned data to the end of the session', () => {
     const cache = newCache();
     const sessionId = open(cache, 4);
     const context = cache.begin(newRequest({ sessionId, sessionEpoch: 1 }));
@@ -209,7 +209,7 @@ describe('an incremental fetch', () => {
     expect(numbers(cache.begin(newRequest({ sessionId, sessionEpoch: 2 })).partitions)).toEqual([2, 3, 0, 1]);
   });
 
-  test('overtaken by another one of the same session is INVALID_FETCH_SESSION_EPOCH', () => {
+  test('that a later one in the same session overtakes fails with INVALID_FETCH_SESSION_EPOCH', () => {
     const cache = newCache();
     const sessionId = open(cache, 1);
     const slow = cache.begin(newRequest({ sessionId, sessionEpoch: 1 }));
@@ -219,7 +219,7 @@ describe('an incremental fetch', () => {
 });
 
 describe('a full cache', () => {
-  test('lets nobody in while its sessions are in use', () => {
+  test('admits no new session while its sessions are in use', () => {
     const cache = newCache(2);
     open(cache, 5);
     open(cache, 5);
@@ -227,7 +227,7 @@ describe('a full cache', () => {
     expect(cache.size).toBe(2);
   });
 
-  test('gives the place of the session that was unused longest', () => {
+  test('evicts the session that has been idle longest', () => {
     const cache = newCache(2);
     const first = open(cache, 5);
     const second = open(cache, 5);
@@ -237,7 +237,7 @@ describe('a full cache', () => {
     expect(cache.begin(newRequest({ sessionId: first, sessionEpoch: 2 })).error).toBe('NONE');
   });
 
-  test('gives the place of an old smaller session to a larger one, not to a smaller one', () => {
+  test('evicts an old session for a larger one, but not for a smaller one', () => {
     const cache = newCache(2);
     const small = open(cache, 2);
     const large = open(cache, 9);
@@ -248,7 +248,7 @@ describe('a full cache', () => {
     expect(cache.begin(newRequest({ sessionId: small, sessionEpoch: 2 })).error).toBe('FETCH_SESSION_ID_NOT_FOUND');
   });
 
-  test("takes a consumer's place for a follower at once, and never the other way round", () => {
+  test("evicts a consumer's session for a follower immediately, but never the reverse", () => {
     const cache = newCache(1);
     open(cache, 100);
     const follower = open(cache, 1, { fromFollower: true, nowMs: 1 });
@@ -257,7 +257,7 @@ describe('a full cache', () => {
     expect(open(cache, 1000, { nowMs: evictionMs + 3 })).toBe(0);
   });
 
-  test('of no places opens no sessions', () => {
+  test('with zero slots opens no sessions', () => {
     expect(open(newCache(0), 3)).toBe(0);
   });
 });
@@ -272,7 +272,7 @@ describe('the size of sessions', () => {
     ).sessionId;
   }
 
-  test('a fetch of many more partitions than exist, or of an impossible name, gets no session', () => {
+  test('a fetch of far more partitions than exist, or with an overlong topic name, gets no session', () => {
     const cache = newCache();
     expect(open(cache, { partitions: many(1001 + SURPLUS_PARTITIONS_MAX) })).toBe(0);
     expect(open(cache, { partitions: [newRequested(0, 0, 'x'.repeat(250))] })).toBe(0);

@@ -50,7 +50,7 @@ function sizes(results: readonly FetchResult[] | 'waiting'): number[] | 'waiting
 }
 
 describe('a fetch with data', () => {
-  test('is answered without a promise, with the buffer of the log', async () => {
+  test("completes synchronously, and returns the log's buffer without copying it", async () => {
     const hosted = await hostedWith(1);
     const results = hosted.partitions.fetch(newFetch([{}]));
     expect(results).not.toBeInstanceOf(Promise);
@@ -61,7 +61,7 @@ describe('a fetch with data', () => {
     expect(result!.records).toBe('records' in stored ? stored.records : null);
   });
 
-  test('KIP-74: the first batch comes whole, all further bytes respect the limits', async () => {
+  test('returns the first batch whole, and applies the size limits to the rest (KIP-74)', async () => {
     const hosted = await hostedWith(3, 2);
     const one = (hosted.partitions.fetch(newFetch([{}])) as FetchResult[])[0]!.records.length / 3;
     const limited = (partitionMaxBytes: number, maxBytes: number) =>
@@ -76,7 +76,7 @@ describe('a fetch with data', () => {
     expect(limited(1, 1_000_000)).toEqual([one, 0]);
   });
 
-  test('an empty partition leaves the privilege of the first batch to the next', async () => {
+  test('applies the first-batch exemption to the next partition if the first is empty', async () => {
     const hosted = await hostedWith(0, 2);
     await hosted.produce(1, { partition: 1, records: 50 });
     const results = hosted.partitions.fetch(newFetch([{}, { partition: 1 }], { maxBytes: 1 })) as FetchResult[];
@@ -84,7 +84,7 @@ describe('a fetch with data', () => {
     expect(results[1]!.records.length).toBeGreaterThan(1);
   });
 
-  test('is also answered from files', async () => {
+  test('also returns records that are read from files', async () => {
     const hosted = await hostedWith(2, 2);
     hosted.log('t', 0).slowReads = true;
     const results = await hosted.partitions.fetch(newFetch([{}, { partition: 1 }]));
@@ -92,7 +92,7 @@ describe('a fetch with data', () => {
     expect(results.every((result) => result.records.length > 0)).toBe(true);
   });
 
-  test('is refused where another leads by the time that the file is read: the log may be its by then', async () => {
+  test("fails if leadership moves during a file read, because the log may then hold the new leader's records", async () => {
     const hosted = await hostedWith(2);
     const replicas = [1, 2];
     hosted.setTopic('t', [newPartitionState({ replicas, partitionEpoch: 1 })]);
@@ -103,7 +103,7 @@ describe('a fetch with data', () => {
     expect(await outcome(answer)).toMatchObject([{ error: 'FENCED_LEADER_EPOCH', highWatermark: -1 }]);
   });
 
-  test('records that are not written yet cannot be read', async () => {
+  test('does not return records that are not written yet', async () => {
     const hosted = await hostedWith(0);
     hosted.log().holdWrites = true;
     const written = hosted.produce(1);
@@ -116,7 +116,7 @@ describe('a fetch with data', () => {
 });
 
 describe('a fetch without enough data', () => {
-  test('waits, and an append wakes it', async () => {
+  test('waits until an append wakes it', async () => {
     const hosted = await hostedWith(1);
     const answer = hosted.partitions.fetch(newFetch([{ fetchOffset: 1 }]));
     expect(await outcome(answer)).toBe('waiting');
@@ -127,7 +127,7 @@ describe('a fetch without enough data', () => {
     expect(hosted.time.scheduled).toBe(0);
   });
 
-  test('waits at most as long as it said, and then tells that there is nothing', async () => {
+  test('waits for at most maxWaitMs, and then returns no records', async () => {
     const hosted = await hostedWith(1);
     const answer = hosted.partitions.fetch(newFetch([{ fetchOffset: 1 }]));
     hosted.time.advance(499);
@@ -143,7 +143,7 @@ describe('a fetch without enough data', () => {
     expect(hosted.partitions.fetch(newFetch([]))).toEqual([]);
   });
 
-  test('waits until minBytes have come together over its partitions', async () => {
+  test('waits until minBytes have accumulated across its partitions', async () => {
     const hosted = await hostedWith(1, 2);
     const size = (hosted.partitions.fetch(newFetch([{}])) as FetchResult[])[0]!.records.length;
     const answer = hosted.partitions.fetch(newFetch([{}, { partition: 1, fetchOffset: 1 }], { minBytes: size * 3 }));
@@ -153,7 +153,7 @@ describe('a fetch without enough data', () => {
     expect(sizes(await outcome(answer))).toEqual([size * 2, size]);
   });
 
-  test('read_committed waits behind an open transaction', async () => {
+  test('waits for an open transaction to end with read_committed', async () => {
     const hosted = await hostedWith(1);
     hosted.log().firstUnstableOffset = 1;
     const answer = hosted.partitions.fetch(newFetch([{ fetchOffset: 1 }], { isolation: 'transactions-committed' }));
@@ -164,7 +164,7 @@ describe('a fetch without enough data', () => {
     expect(await outcome(answer)).toMatchObject([{ lastStableOffset: 3, abortedTransactions: [] }]);
   });
 
-  test('read_committed is told of a disk that does not say which transactions were aborted', async () => {
+  test('fails a read_committed partition whose aborted transactions cannot be read', async () => {
     const hosted = await hostedWith(1, 2);
     const isolation = 'transactions-committed';
     const answer = hosted.partitions.fetch(newFetch([{}, { partition: 1 }], { isolation, minBytes: 1_000_000 }));
@@ -179,18 +179,18 @@ describe('a fetch without enough data', () => {
     ]);
   });
 
-  test('what arrives while a file is read is not slept through', async () => {
+  test('does not miss an append that happens during a file read', async () => {
     const hosted = await hostedWith(1);
     hosted.log().slowReads = true;
     const size = 100_000;
     const answer = hosted.partitions.fetch(newFetch([{}], { minBytes: size }));
-    // The read is under way; this append is visible before the wait begins.
+    // The read is in flight, so this append becomes visible before the wait begins.
     const produced = hosted.produce(1, { records: 2 });
     await produced;
     expect(sizes(await outcome(answer))).not.toBe('waiting');
   });
 
-  test('is answered with what is there where too many wait already', async () => {
+  test('returns immediately if too many fetches are already waiting', async () => {
     const hosted = new Hosted({ waitingFetchesMax: 1 });
     const first = hosted.partitions.fetch(newFetch([{}]));
     expect(first).toBeInstanceOf(Promise);
@@ -200,7 +200,7 @@ describe('a fetch without enough data', () => {
     expect(hosted.partitions.fetch(newFetch([{}]))).toBeInstanceOf(Promise);
   });
 
-  test('hears of a lost leadership and of a deleted topic', async () => {
+  test('ends with an error when leadership is lost or the topic is deleted', async () => {
     const hosted = await hostedWith(0);
     const moved = hosted.partitions.fetch(newFetch([{}]));
     hosted.setTopic('t', [newPartitionState({ leader: 2, leaderEpoch: 1, partitionEpoch: 1, replicas: [1, 2] })]);
@@ -220,7 +220,7 @@ describe('a fetch without enough data', () => {
     expect(await outcome(waiting)).toMatchObject([{ error: 'NOT_LEADER_OR_FOLLOWER' }]);
   });
 
-  test('is answered with the first records after the log was cut', async () => {
+  test('is woken by the first records after the log was truncated', async () => {
     const hosted = new Hosted();
     const replicas = [1, 2];
     hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1, replicas, isr: [1, 2] })]);
@@ -235,7 +235,7 @@ describe('a fetch without enough data', () => {
     expect(await outcome(answer)).toMatchObject([{ error: 'NONE', highWatermark: 1 }]);
   });
 
-  test('a follower waits for written records, committed or not, and its fetch commits them', async () => {
+  test('from a follower is woken by uncommitted records, and the next fetch commits them', async () => {
     const hosted = await hostedWith(0);
     hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1, isr: [1, 2], replicas: [1, 2] })]);
     const asFollower = { replicaId: 2, isolation: 'log-end' } as const;
@@ -250,11 +250,11 @@ describe('a fetch without enough data', () => {
   });
 });
 
-describe('the refusals of a fetch', () => {
+describe('fetch validation', () => {
   const errorOf = (hosted: Hosted, partition: Partial<FetchPartition>, changes: Partial<FetchRequest> = {}) =>
     (hosted.partitions.fetch(newFetch([partition], changes)) as FetchResult[])[0]!.error;
 
-  test('only who has a replica beside the leader is a follower, and only the run of it that serves now (KIP-903)', async () => {
+  test('only another assigned replica counts as a follower, and not with a stale broker epoch (KIP-903)', async () => {
     const hosted = new Hosted({ brokerEpochOf: (brokerId) => (brokerId === 2 ? 7 : null) });
     hosted.setTopic('t', [newPartitionState({ isr: [1, 2], replicas: [1, 2, 3] })]);
     await hosted.produce(1);
@@ -269,14 +269,14 @@ describe('the refusals of a fetch', () => {
     expect(follows(4, -1)).toBe('UNKNOWN_LEADER_EPOCH');
     expect(follows(4, -1, -1)).toBe('NOT_LEADER_OR_FOLLOWER');
     expect(follows(2, 6)).toBe('NOT_LEADER_OR_FOLLOWER');
-    // Nobody of that id serves now.
+    // The leader knows no current broker epoch for broker 3.
     expect(follows(3, 6)).toBe('NONE');
     expect(await outcome(produced)).toBe('waiting');
     expect(follows(2, 7)).toBe('NONE');
     expect(await outcome(produced)).toMatchObject([{ error: 'NONE' }]);
   });
 
-  test('offsets outside the log are OFFSET_OUT_OF_RANGE, its end is not', async () => {
+  test('an offset outside the log is OFFSET_OUT_OF_RANGE, but the log end offset is not', async () => {
     const hosted = await hostedWith(3);
     hosted.partitions.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 1 }], 1000);
     const noWait = { maxWaitMs: 0 };
@@ -286,14 +286,14 @@ describe('the refusals of a fetch', () => {
     expect(errorOf(hosted, { fetchOffset: 3 }, noWait)).toBe('NONE');
   });
 
-  test('between the high watermark and the log end there is nothing to read, but no error', async () => {
+  test('an offset between the high watermark and the log end is not an error', async () => {
     const hosted = await hostedWith(1);
     hosted.log().holdWrites = true;
     hosted.produce(0);
     expect(errorOf(hosted, { fetchOffset: 2 }, { maxWaitMs: 0 })).toBe('NONE');
   });
 
-  test('topic ids and leader epochs are compared', async () => {
+  test('a mismatched topic id or leader epoch is rejected', async () => {
     const hosted = await hostedWith(1);
     hosted.setTopic('t', [newPartitionState({ leaderEpoch: 5, partitionEpoch: 1 })]);
     expect(errorOf(hosted, { topicId })).toBe('NONE');
@@ -303,14 +303,14 @@ describe('the refusals of a fetch', () => {
     expect(errorOf(hosted, { currentLeaderEpoch: 6 })).toBe('UNKNOWN_LEADER_EPOCH');
   });
 
-  test('a replica that is none of the assigned ones is refused', async () => {
+  test('a replica that is not assigned to the partition is rejected', async () => {
     const hosted = await hostedWith(1);
     const asFollower = { replicaId: 9, isolation: 'log-end' } as const;
     expect(errorOf(hosted, {}, asFollower)).toBe('NOT_LEADER_OR_FOLLOWER');
     expect(errorOf(hosted, { currentLeaderEpoch: 0 }, asFollower)).toBe('UNKNOWN_LEADER_EPOCH');
   });
 
-  test('KIP-595: a client whose last epoch ended earlier here is told where', async () => {
+  test('a fetcher whose log has diverged gets the diverging epoch and its end offset (KIP-595)', async () => {
     const hosted = await hostedWith(2);
     hosted.setTopic('t', [newPartitionState({ leaderEpoch: 3, partitionEpoch: 1 })]);
     await hosted.produce(1);
@@ -320,7 +320,7 @@ describe('the refusals of a fetch', () => {
     expect(errorOf(hosted, { fetchOffset: 3, lastFetchedEpoch: 9 })).toBe('OFFSET_OUT_OF_RANGE');
   });
 
-  test('consumers may read from a follower, old ones may not (KIP-392)', async () => {
+  test('consumers may read from a follower, but old ones may not (KIP-392)', async () => {
     const hosted = await hostedWith(1);
     hosted.setTopic('t', [newPartitionState({ leader: 2, leaderEpoch: 1, partitionEpoch: 1, replicas: [1, 2] })]);
     expect(errorOf(hosted, {}, { leaderOnly: false })).toBe('NONE');
@@ -328,7 +328,7 @@ describe('the refusals of a fetch', () => {
   });
 });
 
-test('a fetch that reads files gives way between them when its turn is over: a read need not have taken a turn', async () => {
+test('a fetch yields between file reads when its time budget is spent, because a read may not have yielded', async () => {
   const requestBudget = new OneStepTurns();
   const hosted = await hostedWith(1, 3, new Hosted({ requestBudget }));
   const partitions = [0, 1, 2].map((partition) => ({ partition }));

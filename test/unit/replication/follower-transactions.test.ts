@@ -6,7 +6,7 @@ import { batchOf, NOW_MS, openLog, TOPIC_ID } from '../../support/disks/logs.ts'
 import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { newPartitionState, settle } from './fakes.ts';
 
-test('a follower forgets transactions that are decided below the high watermark, though nobody reads there', async () => {
+test('a follower forgets transactions completed below the high watermark, even though no consumer reads from it', async () => {
   const { log } = await openLog(new SimulatedDisk());
   const partition = new Partition({
     topic: 't',
@@ -34,7 +34,7 @@ test('a follower forgets transactions that are decided below the high watermark,
   const marker = { ...producer, baseOffset: 1, coordinatorEpoch: 0, type: 'commit', nowMs: NOW_MS } as const;
   partition.appendAsFollower(buildEndTransactionBatch(marker));
   await settle();
-  // As of a high watermark below the marker, which a log is asked for only before it has heard of a later one.
+  // This passes a high watermark below the marker, which in production happens only before the log has seen a later one.
   expect(log.lastStableOffset(1)).toBe(0);
   partition.leaderOffsets({ highWatermark: 2, logStartOffset: 0 });
   expect(log.lastStableOffset(1)).toBe(1);

@@ -26,14 +26,14 @@ describe('metadata', () => {
     expect(hosted.leadership.at(-1)).toBe('t-0 epoch 2 leads true');
   });
 
-  test('an older state than the known one is ignored', () => {
+  test('a stale partition state is ignored', () => {
     const hosted = new Hosted();
     hosted.setTopic('t', [newPartitionState({ leaderEpoch: 2, partitionEpoch: 7 })]);
     hosted.setTopic('t', [newPartitionState({ leader: 3, leaderEpoch: 1, partitionEpoch: 6 })]);
     expect(hosted.partition().leaderEpoch).toBe(2);
   });
 
-  test('partitions of other brokers are known, not held', () => {
+  test('partitions of other brokers are known, but not hosted', () => {
     const hosted = new Hosted();
     hosted.setTopic('elsewhere', [newPartitionState({ leader: 2, isr: [2], replicas: [2] })], otherTopicId);
     expect(hosted.partitions.find('elsewhere', 0)).toBe('NOT_LEADER_OR_FOLLOWER');
@@ -52,17 +52,17 @@ describe('metadata', () => {
     expect(hosted.leadership.at(-1)).toBe('t-0 epoch 0 leads false');
   });
 
-  test('a topic that was deleted and made again starts with an empty log', async () => {
+  test('a recreated topic starts with an empty log', async () => {
     const hosted = new Hosted();
     await hosted.produce(1);
     hosted.setTopic('t', [newPartitionState()], otherTopicId);
     expect(hosted.logs.deleted).toEqual(['t-0']);
     expect(hosted.log()).toMatchObject({ topicId: otherTopicId, logEndOffset: 0 });
-    hosted.deleteTopic('t', topicId); // the late deletion of the old topic
+    hosted.deleteTopic('t', topicId); // The old topic's deletion arrives late.
     expect(hosted.partition().topicId).toBe(otherTopicId);
   });
 
-  test('a log of an older topic of the name is not reused', () => {
+  test('the log of an earlier topic with the same name is not reused', () => {
     const logs = new FakeLogs();
     logs.add(new FakeLog('t', 0, otherTopicId));
     const hosted = new Hosted({ logs });
@@ -70,7 +70,7 @@ describe('metadata', () => {
     expect(hosted.log().topicId).toBe(topicId);
   });
 
-  test('a log that cannot be made, because its directory failed, takes what lies there offline', () => {
+  test("a directory failure during log creation takes the directory's partitions offline", () => {
     const hosted = new Hosted();
     hosted.logs.failure = new Error('EIO');
     hosted.setTopic('other', [newPartitionState()], otherTopicId);
@@ -78,7 +78,7 @@ describe('metadata', () => {
     expect(hosted.partitions.find('t', 0)).toBe('KAFKA_STORAGE_ERROR');
   });
 
-  test('a failed directory leaves the partitions of the others online', () => {
+  test('a failed directory leaves the partitions of other directories online', () => {
     const hosted = new Hosted();
     hosted.setTopic('other', [newPartitionState()], otherTopicId);
     hosted.log().offline = true;
@@ -88,7 +88,7 @@ describe('metadata', () => {
     expect(hosted.leadership.at(-1)).toBe('t-0 epoch 0 leads false');
   });
 
-  test('a log in another directory than the metadata says is reported', () => {
+  test('a log that is not in its assigned directory is reported', () => {
     const hosted = new Hosted();
     const [here, there] = ['aaaaaaaaaaaaaaaaaaaaaA', 'bbbbbbbbbbbbbbbbbbbbbA'];
     hosted.logs.misplaced = here;
@@ -109,7 +109,7 @@ describe('metadata', () => {
 });
 
 describe('a change of many partitions', () => {
-  /** Making or deleting one takes 5 ms of the event loop. */
+  /** Creating or deleting a log blocks the event loop for 5 ms. */
   class SlowLogs extends FakeLogs {
     time: FakeTime | null = null;
     override createLog(options: Parameters<FakeLogs['createLog']>[0]): FakeLog {
@@ -146,13 +146,13 @@ describe('a change of many partitions', () => {
     return { hosted, logs, changedPartitions, held, nextIteration };
   }
 
-  test('that takes no time is made at once', () => {
+  test('is applied synchronously if it fits in the time budget', () => {
     const { hosted, changedPartitions, held } = newWorld(2);
     expect(hosted.partitions.apply({ changedPartitions, deletedTopics: [] })).toBeUndefined();
     expect(held()).toBe(2);
   });
 
-  test('gives way to everything else when its turn is over, when topics come and when they go', async () => {
+  test('yields when its time budget is spent, for both topic creation and deletion', async () => {
     const { hosted, logs, changedPartitions, held, nextIteration } = newWorld(10);
     const created = hosted.partitions.apply({ changedPartitions, deletedTopics: [] });
     const timeBudget: number[] = [held()];
@@ -166,7 +166,7 @@ describe('a change of many partitions', () => {
 
     const gone = hosted.partitions.apply({ changedPartitions: [], deletedTopics: [many] });
     expect(logs.deleted).toHaveLength(3);
-    // Nobody is given one that is about to go.
+    // Partitions that are about to be deleted can no longer be found.
     expect(held()).toBe(0);
     await nextIteration();
     expect(logs.deleted).toHaveLength(5);
@@ -175,7 +175,7 @@ describe('a change of many partitions', () => {
     expect(logs.deleted).toHaveLength(10);
   });
 
-  test('ends where the broker stops: no log is made in a directory that may be another one’s by then', async () => {
+  test('ends when the broker stops, because another process may own the directory by then', async () => {
     const { hosted, changedPartitions, held, nextIteration } = newWorld(10);
     const created = hosted.partitions.apply({ changedPartitions, deletedTopics: [] });
     hosted.partitions.stop();
@@ -187,7 +187,7 @@ describe('a change of many partitions', () => {
 });
 
 describe('high watermarks', () => {
-  test('are checkpointed now and then, and only when they moved', async () => {
+  test('are checkpointed periodically, and only if they have changed', async () => {
     const hosted = new Hosted();
     hosted.partitions.start();
     await hosted.produce(1, { records: 2 });
@@ -205,7 +205,7 @@ describe('high watermarks', () => {
   describe('of thousands of partitions', () => {
     async function newWorld() {
       const stepped = new SteppedTurns();
-      // Every turn is spent: each step has one of its own.
+      // The budget is always spent, so each step runs in a separate event-loop iteration.
       const timeBudget: SliceBudget = {
         isSpent: () => true,
         nextIteration: () => new Promise((resolve) => stepped.nextIteration(resolve)),
@@ -224,7 +224,7 @@ describe('high watermarks', () => {
       return { hosted, stepped, nextIteration };
     }
 
-    test('are put together in turns, as they are by then, and the next time comes after that', async () => {
+    test('are collected in time slices, and a change during the pass goes into the next checkpoint', async () => {
       const { hosted, stepped, nextIteration } = await newWorld();
       hosted.time.advance(5000);
       expect(hosted.logs.written).toHaveLength(0);
@@ -236,14 +236,14 @@ describe('high watermarks', () => {
       }
       const [written] = hosted.logs.written;
       expect(written!.size).toBe(2500);
-      // It had been looked at before it moved.
+      // This high watermark was read before it advanced.
       expect(written!.get('t-0')).toBe(0);
       hosted.time.advance(5000);
       for (let turn = 0; turn < 3; turn++) await nextIteration();
       expect(hosted.logs.written.at(-1)!.get('t-0')).toBe(2);
     });
 
-    test('are written once when the broker stops in between', async () => {
+    test('are written once if the broker stops during a checkpoint', async () => {
       const { hosted, nextIteration } = await newWorld();
       hosted.time.advance(5000);
       await nextIteration();
@@ -254,7 +254,7 @@ describe('high watermarks', () => {
     });
   });
 
-  test('a follower starts from the checkpoint, a lone leader from the end of its log', () => {
+  test('start at the checkpoint on a follower, and at the log end on a leader without followers', () => {
     const newLogs = () => {
       const logs = new FakeLogs(new Map([['t-0', 3]]));
       const log = logs.add(new FakeLog('t', 0, topicId));
@@ -269,7 +269,7 @@ describe('high watermarks', () => {
     expect(follower.partition().highWatermark).toBe(3);
   });
 
-  test('a checkpoint ahead of a damaged log is cut to the log', () => {
+  test('are capped at the log end if the checkpoint is ahead of a damaged log', () => {
     const logs = new FakeLogs(new Map([['t-0', 30]]));
     logs.add(new FakeLog('t', 0, topicId));
     const hosted = new Hosted({ logs });
@@ -299,7 +299,7 @@ describe('offsets', () => {
       ...changes,
     });
 
-  test('earliest, latest, by time and the places of tiered storage', async () => {
+  test('looks up the earliest and latest offsets, timestamps, and the tiered storage offsets', async () => {
     const hosted = new Hosted();
     await hosted.produce(1, { records: 3 });
     await settle();
@@ -315,7 +315,7 @@ describe('offsets', () => {
     expect(await list(hosted, 1_800_000_000_000)).toMatchObject({ error: 'NONE', offset: -1 });
   });
 
-  test('a record that is written while it is looked for is found', async () => {
+  test('finds a record that is written during the lookup', async () => {
     const hosted = new Hosted();
     hosted.log().holdWrites = true;
     void hosted.produce(0);
@@ -324,7 +324,7 @@ describe('offsets', () => {
     expect(await asked).toMatchObject({ error: 'NONE', offset: 0 });
   });
 
-  test('read_committed ends at the last stable offset, a replica sees all', async () => {
+  test('read_committed ends at the last stable offset, and a replica sees the whole log', async () => {
     const hosted = new Hosted();
     await hosted.produce(1, { records: 3 });
     await settle();
@@ -336,7 +336,7 @@ describe('offsets', () => {
     expect(list(hosted, -1, { visibility: 'replica' })).toMatchObject({ offset: 4 });
   });
 
-  test('KIP-207: a new leader that knows too little says so', async () => {
+  test('a new leader returns OFFSET_NOT_AVAILABLE until its high watermark has caught up (KIP-207)', async () => {
     const hosted = new Hosted();
     hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1, isr: [1, 2], replicas: [1, 2] })]);
     await hosted.produce(1);
@@ -349,7 +349,7 @@ describe('offsets', () => {
     expect(list(hosted, -1)).toMatchObject({ error: 'NONE', offset: 1 });
   });
 
-  test('leader epochs end where the next begins', async () => {
+  test('a leader epoch ends where the next one begins', async () => {
     const hosted = new Hosted();
     await hosted.produce(1, { records: 2 });
     hosted.setTopic('t', [newPartitionState({ leaderEpoch: 4, partitionEpoch: 1 })]);

@@ -9,15 +9,15 @@ const TOPIC_ID = 'KCr-Tq-pSDeiAlpDBYHmQw';
 const BOTH = [1, 2];
 type Asked = Parameters<IsrChangesOptions['alterPartition']>[0];
 
-/** Leaders that want broker 2 in sync, and a controller that answers when the test says so. */
+/** Leaders that propose adding broker 2 to the ISR, and a controller that responds when the test says so. */
 class Fixture {
   readonly time = new FakeTime();
   readonly asked: Asked[] = [];
   readonly changed: number[] = [];
-  /** Of which the controller says that it cannot tell now. */
+  /** The partitions for which the controller returns a retriable error. */
   readonly unanswered = new Set<number>();
   readonly lines: (object | undefined)[] = [];
-  /** Of broker 2, as its last fetch had it. */
+  /** The broker epoch in broker 2's last fetch. */
   followerEpoch = 8;
   readonly changes: IsrChanges;
   #answer: (() => void) | null = null;
@@ -39,7 +39,7 @@ class Fixture {
 
   want(count: number, topic = 't'): void {
     for (let partition = 0; partition < count; partition++) {
-      const state = { partitionEpoch: 3 } as Parameters<IsrChanges['propose']>[0]['state']; // nothing else of it is asked for
+      const state = { partitionEpoch: 3 } as Parameters<IsrChanges['propose']>[0]['state']; // No other field is read.
       const changing: Parameters<IsrChanges['propose']>[0] = {
         ...{ topic, topicId: TOPIC_ID, partition, leaderEpoch: 0, state, pendingIsr: BOTH },
         follower: () =>
@@ -73,7 +73,7 @@ class Fixture {
   }
 }
 
-test('thousands of changes go to the controller a thousand at a time, one request after the other', async () => {
+test('ISR changes go to the controller in batches of 1,000, with one request in flight', async () => {
   const fixture = new Fixture();
   fixture.want(2500);
   expect(fixture.sizes).toEqual([1]);
@@ -82,7 +82,7 @@ test('thousands of changes go to the controller a thousand at a time, one reques
   expect(fixture.changed).toEqual(Array.from({ length: 2500 }, (_, partition) => partition));
 });
 
-test('what the controller did not answer is asked again, and no more', async () => {
+test('only the partitions with a retriable error are retried', async () => {
   const fixture = new Fixture();
   fixture.unanswered.add(2);
   fixture.want(4);
@@ -96,7 +96,7 @@ test('what the controller did not answer is asked again, and no more', async () 
   expect(fixture.changed).toEqual([0, 1, 3, 2]);
 });
 
-test('a follower that starts anew while its change is asked again does not come in sync for what its last run had', async () => {
+test("a retry keeps the follower's old broker epoch, so a restarted follower cannot join the ISR on stale progress", async () => {
   const fixture = new Fixture();
   fixture.unanswered.add(0);
   fixture.want(1);
@@ -119,7 +119,7 @@ test('ISR changes of internal topics are not logged at the default level', async
   expect(fixture.lines).toEqual([]);
 });
 
-test('one line tells of all partitions of a topic that got the same in-sync replicas', async () => {
+test('one log line covers all partitions of a topic that got the same ISR', async () => {
   const fixture = new Fixture();
   fixture.want(4);
   await fixture.answer();

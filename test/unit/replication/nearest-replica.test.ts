@@ -18,13 +18,13 @@ async function leader(): Promise<Hosted> {
 const ask = (hosted: Hosted, rack: string, fetchOffset: number) =>
   nearestReplica(hosted.partition(), { rack, fetchOffset, rackOf: (id) => racks[id] ?? null });
 
-test('a consumer is sent to the replica of its rack that has most of what it wants (KIP-392)', async () => {
+test('a consumer is sent to the most caught-up replica in its rack (KIP-392)', async () => {
   const hosted = await leader();
   expect(ask(hosted, 'b', 5)).toBe(3);
   expect(ask(hosted, 'b', 9)).toBe(3);
 });
 
-test('it stays with the leader that is in its rack, or when no replica in sync is', async () => {
+test('a consumer stays with the leader if the leader is in its rack, or no in-sync replica there has its offset', async () => {
   const hosted = await leader();
   expect(ask(hosted, 'a', 5)).toBeNull();
   expect(ask(hosted, 'c', 5)).toBeNull();
@@ -32,7 +32,7 @@ test('it stays with the leader that is in its rack, or when no replica in sync i
   expect(ask(hosted, 'b', 11)).toBeNull();
 });
 
-test('the answer names the replica, has no records and comes at once', async () => {
+test('the response names the preferred replica, has no records and is not delayed', async () => {
   const hosted = await leader();
   const [result] = await hosted.partitions.fetch({
     replicaId: -1,

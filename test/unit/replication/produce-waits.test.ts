@@ -3,7 +3,7 @@ import { Partition } from '../../../src/replication/partition.ts';
 import { Hosted, newBatch, newPartitionState, outcome, settle } from './fakes.ts';
 
 describe('acks', () => {
-  test('acks=1 is answered when the batch is in the file, not before', async () => {
+  test('acks=1 completes only once the batch is written to the file', async () => {
     const hosted = new Hosted();
     hosted.log().holdWrites = true;
     const answer = hosted.produce(1, { records: 3 });
@@ -13,13 +13,13 @@ describe('acks', () => {
     expect(await outcome(answer)).toMatchObject([{ error: 'NONE', baseOffset: 0, logStartOffset: 0 }]);
   });
 
-  test('acks=0 is answered at once', () => {
+  test('acks=0 completes immediately', () => {
     const hosted = new Hosted();
     hosted.log().holdWrites = true;
     expect(hosted.produce(0)).toMatchObject([{ error: 'NONE', baseOffset: 0 }]);
   });
 
-  test('acks=0 waits for the file while the disk lags, or memory would fill up', async () => {
+  test('acks=0 waits for the write while the disk lags, so that memory does not fill up', async () => {
     const hosted = new Hosted();
     Object.assign(hosted.log(), { holdWrites: true, isLagging: true });
     const answer = hosted.produce(0);
@@ -28,7 +28,7 @@ describe('acks', () => {
     expect(await outcome(answer)).toMatchObject([{ error: 'NONE', baseOffset: 0 }]);
   });
 
-  test('acks=all of a lone leader is answered when the batch is in the file', async () => {
+  test('acks=all on a leader without followers completes once the batch is written to the file', async () => {
     const hosted = new Hosted();
     hosted.log().holdWrites = true;
     const first = hosted.produce(-1, { records: 2 });
@@ -55,7 +55,7 @@ describe('acks', () => {
     expect(hosted.partition().highWatermark).toBe(2);
   });
 
-  test('the wait ends with REQUEST_TIMED_OUT, and the batch stays', async () => {
+  test('a wait that times out returns REQUEST_TIMED_OUT, and the batch stays in the log', async () => {
     const hosted = new Hosted();
     hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1, isr: [1, 2], replicas: [1, 2] })]);
     const answer = hosted.produce(-1, { timeoutMs: 500 });
@@ -77,7 +77,7 @@ describe('acks', () => {
     expect(await outcome(answer)).toMatchObject([{ error: 'NONE' }]);
   });
 
-  describe('acks=all, waiting for a replica that was about to come in sync and is gone, goes on', () => {
+  describe('acks=all stops waiting for a replica that went offline while joining the ISR', () => {
     async function waiting() {
       let eligible = true;
       const hosted = new Hosted({ isIsrEligible: () => eligible });
@@ -90,13 +90,13 @@ describe('acks', () => {
       return { hosted, answer };
     }
 
-    test('when the in-sync replicas are looked at', async () => {
+    test('at the next ISR check', async () => {
       const { hosted, answer } = await waiting();
       hosted.partition().maybeShrinkIsr();
       expect(await outcome(answer)).toMatchObject([{ error: 'NONE' }]);
     });
 
-    test('when the producer sends its batch again', async () => {
+    test('when the producer retries its batch', async () => {
       const { hosted, answer } = await waiting();
       hosted.log().nextAppend = {
         kind: 'duplicate',
@@ -112,7 +112,7 @@ describe('acks', () => {
     });
   });
 
-  test('a lowered min.insync.replicas commits at once what waited for it', async () => {
+  test('lowering min.insync.replicas immediately commits the records that it blocked', async () => {
     const hosted = new Hosted();
     hosted.minInsyncReplicas = 2;
     hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1, replicas: [1, 2], isr: [1] })]);
@@ -123,17 +123,17 @@ describe('acks', () => {
     expect(hosted.partition().highWatermark).toBe(1);
   });
 
-  test('min.insync.replicas counts at most the replicas that the topic has', async () => {
+  test('min.insync.replicas is capped at the replication factor', async () => {
     const hosted = new Hosted();
     hosted.minInsyncReplicas = 2;
     expect(await hosted.produce(-1)).toMatchObject([{ error: 'NONE' }]);
     hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1, isr: [1], replicas: [1, 2] })]);
     expect(await hosted.produce(-1)).toMatchObject([{ error: 'NOT_ENOUGH_REPLICAS', baseOffset: -1 }]);
     expect(await hosted.produce(1)).toMatchObject([{ error: 'NONE', baseOffset: 1 }]);
-    expect(hosted.partition().highWatermark).toBe(1); // KIP-966: nothing more is committed below the minimum
+    expect(hosted.partition().highWatermark).toBe(1); // KIP-966: the high watermark does not advance below min ISR.
   });
 
-  test('other acks are INVALID_REQUIRED_ACKS and append nothing', () => {
+  test('other acks values fail with INVALID_REQUIRED_ACKS and append nothing', () => {
     const hosted = new Hosted();
     for (const acks of [2, -2]) expect(hosted.produce(acks)).toMatchObject([{ error: 'INVALID_REQUIRED_ACKS' }]);
     expect(hosted.log().logEndOffset).toBe(0);
@@ -141,7 +141,7 @@ describe('acks', () => {
 });
 
 describe('a request with several partitions', () => {
-  test('waits once for all, and the failure of one is its own', async () => {
+  test('waits for all of them, and each one fails independently', async () => {
     const hosted = new Hosted();
     hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1 }), newPartitionState()]);
     hosted.log('t', 0).holdWrites = true;
@@ -154,7 +154,7 @@ describe('a request with several partitions', () => {
     expect(results).toMatchObject([{ error: 'NONE' }, { error: 'NONE' }, { error: 'UNKNOWN_TOPIC_OR_PARTITION' }]);
   });
 
-  test('times out only where replicas are missing, and waits there no more', async () => {
+  test('times out only for partitions that are not fully replicated, and removes their waiters', async () => {
     const hosted = new Hosted();
     hosted.setTopic('t', [
       newPartitionState({ partitionEpoch: 1, isr: [1, 2], replicas: [1, 2] }),
@@ -177,8 +177,8 @@ describe('a request with several partitions', () => {
   });
 });
 
-describe('what ends a wait early', () => {
-  test('a lost leadership', async () => {
+describe('an interrupted append', () => {
+  test('fails when leadership is lost', async () => {
     const hosted = new Hosted();
     hosted.log().holdWrites = true;
     const answer = hosted.produce(-1);
@@ -187,7 +187,7 @@ describe('what ends a wait early', () => {
     expect(hosted.produce(1)).toMatchObject([{ error: 'NOT_LEADER_OR_FOLLOWER' }]);
   });
 
-  test('the deletion of the topic', async () => {
+  test('fails when the topic is deleted', async () => {
     const hosted = new Hosted();
     hosted.log().holdWrites = true;
     const answer = hosted.produce(1);
@@ -196,7 +196,7 @@ describe('what ends a wait early', () => {
     expect(hosted.logs.deleted).toEqual(['t-0']);
   });
 
-  test('a failed write takes the storage offline', async () => {
+  test('takes the partition offline if the write fails', async () => {
     const hosted = new Hosted();
     hosted.log().holdWrites = true;
     const answer = hosted.produce(1);
@@ -207,14 +207,14 @@ describe('what ends a wait early', () => {
     expect(hosted.partitions.find('t', 0)).toBe('KAFKA_STORAGE_ERROR');
   });
 
-  test('a disk that is full when a segment is made fails the append, and no more', () => {
+  test('fails on a full disk, but leaves the partition online', () => {
     const hosted = new Hosted();
     hosted.log().nextAppend = Object.assign(new Error('no space'), { code: 'ENOSPC' });
     expect(hosted.produce(1)).toMatchObject([{ error: 'KAFKA_STORAGE_ERROR' }]);
     expect(hosted.partitions.find('t', 0)).toBeInstanceOf(Partition);
   });
 
-  test('a bug is not taken for a failed disk', () => {
+  test('does not mistake a bug for a disk failure', () => {
     const hosted = new Hosted();
     hosted.log().nextAppend = new TypeError('undefined is not a function');
     expect(() => hosted.produce(1)).toThrow(TypeError);
@@ -223,7 +223,7 @@ describe('what ends a wait early', () => {
 });
 
 describe('duplicates', () => {
-  test('a batch from further back is called a duplicate only when it is committed: nobody sends it again then', async () => {
+  test('an older batch gets DUPLICATE_SEQUENCE_NUMBER only once it is committed, because the producer then stops retrying', async () => {
     const hosted = new Hosted();
     hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1, isr: [1, 2], replicas: [1, 2] })]);
     void hosted.produce(-1);
@@ -269,7 +269,7 @@ describe('duplicates', () => {
   });
 });
 
-test('clients do not write to internal topics', () => {
+test('clients cannot write to internal topics', () => {
   const hosted = new Hosted();
   hosted.setTopic('__consumer_offsets', [newPartitionState()], 'BbCdEfGhIjKlMnOpQrStUg');
   expect(hosted.produce(1, { topic: '__consumer_offsets' })).toMatchObject([{ error: 'INVALID_TOPIC_EXCEPTION' }]);

@@ -12,14 +12,14 @@ class FakeController {
   };
 }
 
-test('ids rise through the blocks and none is given twice', async () => {
+test('ids increase across blocks, and none is issued twice', async () => {
   const ids = new ProducerIds(new FakeController().allocate);
   const given = [];
   for (let count = 0; count < 25; count++) given.push(await ids.next());
   expect(given).toEqual(Array.from({ length: 25 }, (_, index) => index));
 });
 
-test('requests side by side share an allocation', async () => {
+test('concurrent requests share a block allocation', async () => {
   const controller = new FakeController();
   const ids = new ProducerIds(controller.allocate);
   const given = await Promise.all(Array.from({ length: 12 }, () => ids.next()));
@@ -27,7 +27,7 @@ test('requests side by side share an allocation', async () => {
   expect(controller.asked).toBe(2);
 });
 
-test('the next block is asked for before the last is used up', async () => {
+test('the next block is requested before the current one is used up', async () => {
   const controller = new FakeController();
   const ids = new ProducerIds(controller.allocate);
   for (let count = 0; count < 8; count++) await ids.next();
@@ -36,7 +36,7 @@ test('the next block is asked for before the last is used up', async () => {
   expect(controller.asked).toBe(2);
 });
 
-test('a controller that is away is an error that clients retry, and the next request asks again', async () => {
+test('an unavailable controller causes a retriable error, and the next request retries the allocation', async () => {
   const controller = new FakeController();
   const ids = new ProducerIds(controller.allocate);
   controller.failure = new Error('no leader');

@@ -15,16 +15,16 @@ import { Hosted, newBatch, newPartitionState, outcome, settle, topicId } from '.
 const LEADER = 1;
 const FOLLOWER = 2;
 const BACKOFF_MS = 1000;
-/** The fake leader holds a fetch with this wait until there is news, and lets a shorter wait expire at once. */
+/** The fake leader holds a fetch with this wait until something changes, and lets a shorter wait expire immediately. */
 const WAIT_MAX_MS = 500;
 
-/** A leader and a follower of partition t-0, and a connection between them that a test may cut. */
+/** A leader and a follower of partition t-0, with a connection that a test can break. */
 class Pair {
   readonly leader: Hosted;
   readonly follower: Hosted;
   readonly asked: { readonly sessionId: number; readonly sessionEpoch: number; readonly named: number }[] = [];
   readonly isrs: (readonly number[])[] = [];
-  /** Ports, each time a leader was connected to. */
+  /** The port of each connection that was opened to a leader. */
   readonly dialled: number[] = [];
   readonly fetchers: ReplicaFetchers;
   leaderPort: number | null = 9092;
@@ -33,7 +33,7 @@ class Pair {
   eligible = true;
   sessionId = 7;
 
-  /** `client`: what the follower asks instead of the leader. */
+  /** If `client` is given, the follower sends its requests there instead of to the leader. */
   constructor({
     timeBudget = neverSpent,
     client,
@@ -71,14 +71,14 @@ class Pair {
     this.follower = new Hosted({ brokerId: FOLLOWER, followers: this.fetchers });
   }
 
-  /** A change of the metadata that both hear of. */
+  /** Applies a metadata change to both brokers. */
   state(change: Parameters<typeof newPartitionState>[0]): void {
     const state = newPartitionState({ replicas: [LEADER, FOLLOWER], isr: [LEADER, FOLLOWER], ...change });
     this.leader.setTopic('t', [state]);
     this.follower.setTopic('t', [state]);
   }
 
-  /** Lets the follower fetch until nothing is left to fetch; it then waits for its next turn. */
+  /** Lets the follower fetch until it has caught up and its next fetch is waiting. */
   async fetched(rounds = 6): Promise<void> {
     for (let round = 0; round < rounds; round++) {
       await settle();
@@ -92,7 +92,7 @@ class Pair {
 
   #client(): NodeClient {
     return {
-      // The messages of the one API that is asked are known here.
+      // The fake handles only Fetch and ListOffsets, whose message types are known here.
       send: (async (exchange: { request: { name: string } }, options: { body: unknown }) => {
         await new Promise((resolve) => setImmediate(resolve));
         if (!this.reachable) throw new NodeUnavailableError('cut', { isRefused: false });
@@ -141,7 +141,7 @@ class Pair {
         partitions,
       });
     let results = await read();
-    // A waiting fetch: nothing new is not answered at once, or the follower would ask for ever.
+    // A fetch that finds nothing new must wait, or the follower would fetch in a busy loop.
     if (results[0]!.records.length === 0 && results[0]!.error === 'NONE' && results[0]!.divergingEpoch === null) {
       const waits = body.maxWaitMs >= WAIT_MAX_MS && results[0]!.highWatermark === this.#toldHighWatermark;
       if (waits) await this.#untilNews(results[0]!.highWatermark);
@@ -203,7 +203,7 @@ beforeEach(() => {
 });
 
 describe('a follower', () => {
-  test('copies its leader, and acks=all is answered when it has', async () => {
+  test('replicates from its leader, which then completes acks=all', async () => {
     pair.state({ partitionEpoch: 1 });
     const answer = pair.leader.produce(-1, { records: 3 });
     await pair.fetched();
@@ -214,8 +214,8 @@ describe('a follower', () => {
     pair.reachable = false;
   });
 
-  // Simulated clusters: seeds 4 and 7. With all brokers killed at once, what was acknowledged by then was lost.
-  test('fetches on, and so counts as having records, when they are in its file', async () => {
+  // Found by simulation seeds 4 and 7: acknowledged records were lost when all brokers were killed at once.
+  test('sends the next fetch, which acknowledges the records, only once they are written to its file', async () => {
     pair.state({ partitionEpoch: 1 });
     await pair.fetched();
     pair.follower.log().holdWrites = true;
@@ -230,7 +230,7 @@ describe('a follower', () => {
     pair.reachable = false;
   });
 
-  test('takes the first records of many partitions in turns of the event loop', async () => {
+  test('time-slices the first appends to many partitions', async () => {
     const partitions = Array.from({ length: 40 }, (_, partitionIndex) => partitionIndex);
     const records = () => {
       const batch = newBatch(1);
@@ -266,7 +266,7 @@ describe('a follower', () => {
     expect(timeBudget.count).toBe(partitions.length - 1);
   });
 
-  test('names its partitions once; after a lost connection once more, in a new session', async () => {
+  test('starts with a full fetch, and sends another in a new session after a lost connection', async () => {
     pair.state({ partitionEpoch: 1 });
     await pair.leader.produce(1);
     await pair.fetched();
@@ -282,7 +282,7 @@ describe('a follower', () => {
     pair.reachable = false;
   });
 
-  test('that hears of a new leader before that one does asks it again soon, not after the backoff', async () => {
+  test('that learns of a new leader epoch before the leader does retries sooner than the backoff', async () => {
     pair.state({ partitionEpoch: 1 });
     await pair.fetched();
     const next = newPartitionState({
@@ -292,7 +292,7 @@ describe('a follower', () => {
       partitionEpoch: 2,
     });
     pair.follower.setTopic('t', [next]);
-    // Ends the fetch that waits in the old epoch.
+    // This ends the fetch that is waiting in the old epoch.
     await pair.leader.produce(1);
     await pair.fetched();
     pair.leader.setTopic('t', [next]);
@@ -305,11 +305,11 @@ describe('a follower', () => {
     pair.reachable = false;
   });
 
-  test('cuts off what an old leader had and the new one has not (KIP-595)', async () => {
+  test("truncates an old leader's records that the new leader does not have (KIP-595)", async () => {
     pair.state({ partitionEpoch: 1 });
     await pair.leader.produce(1, { records: 2 });
     await pair.fetched();
-    // Broker 2 leads for a while and writes what nobody copies.
+    // Broker 2 leads for a while and writes records that are never replicated.
     pair.follower.setTopic('t', [
       newPartitionState({ leader: 2, leaderEpoch: 1, partitionEpoch: 2, replicas: [1, 2], isr: [2] }),
     ]);
@@ -323,7 +323,7 @@ describe('a follower', () => {
     pair.reachable = false;
   });
 
-  test('whose records the leader has deleted begins anew where the leader begins', async () => {
+  test("that is behind the leader's log start offset resets its log to that offset", async () => {
     pair.leader.log().truncateFullyAndStartAt(100);
     pair.state({ partitionEpoch: 1, leaderEpoch: 1, isr: [LEADER] });
     await pair.leader.produce(1, { records: 2 });
@@ -333,7 +333,7 @@ describe('a follower', () => {
   });
 
   test.each([2, 4])(
-    'drops %i batches that nobody copied, though the leader has deleted its own there',
+    'drops %i unreplicated batches, even though the leader has deleted its records at those offsets',
     async (count) => {
       // Broker 2 leads first.
       pair.follower.setTopic('t', [newPartitionState({ leader: 2, partitionEpoch: 1, replicas: [1, 2], isr: [1, 2] })]);
@@ -348,7 +348,7 @@ describe('a follower', () => {
     },
   );
 
-  test('whose leader begins in the middle of a batch gets all of the batch, and begins there, too', async () => {
+  test("gets the whole batch if the leader's log starts in the middle of it, and adopts that log start offset", async () => {
     await pair.leader.produce(1, { records: 3 });
     await pair.leader.partitions.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 1 }], 1000);
     pair.state({ partitionEpoch: 1, isr: [LEADER] });
@@ -358,7 +358,7 @@ describe('a follower', () => {
     pair.reachable = false;
   });
 
-  test('that begins behind the end of its leader, after an unclean election, gets all that the leader has', async () => {
+  test("whose log starts after the leader's log end, after an unclean election, replicates the leader's whole log", async () => {
     pair.state({ partitionEpoch: 0 });
     pair.follower.log().truncateFullyAndStartAt(100);
     pair.state({ partitionEpoch: 1, leaderEpoch: 1, isr: [LEADER] });
@@ -368,7 +368,7 @@ describe('a follower', () => {
     pair.reachable = false;
   });
 
-  test('that has no room to cut its log is left out for a while, and cut then', async () => {
+  test('that has no disk space to truncate its log backs off, and then retries', async () => {
     pair.leader.log().truncateFullyAndStartAt(100);
     pair.state({ partitionEpoch: 1, leaderEpoch: 1, isr: [LEADER] });
     const log = pair.follower.log();
@@ -386,7 +386,7 @@ describe('a follower', () => {
     pair.reachable = false;
   });
 
-  test('that becomes leader while it cuts its log leads when that is done', async () => {
+  test('that is elected during a truncation becomes leader once it has finished', async () => {
     pair.state({ partitionEpoch: 1 });
     const cut = pair.followerPartition.truncateTo(0);
     pair.follower.setTopic('t', [
@@ -400,7 +400,7 @@ describe('a follower', () => {
   });
 });
 
-test('a follower goes where its leader is now, by as many ways as are set, and stays where neither has changed', async () => {
+test("a follower reconnects only when the leader's address or the number of fetchers changes", async () => {
   pair.state({ partitionEpoch: 1 });
   pair.fetchers.brokersChanged();
   expect(pair.dialled).toEqual([9092]);
@@ -421,12 +421,12 @@ test('a follower goes where its leader is now, by as many ways as are set, and s
 });
 
 describe('in-sync replicas', () => {
-  test('a follower that has caught up is to come in sync, once', async () => {
+  test('a follower that has caught up is proposed for the ISR once', async () => {
     pair.state({ partitionEpoch: 1, isr: [LEADER] });
     await pair.leader.produce(1, { records: 2 });
     await pair.fetched();
     expect(pair.isrs).toEqual([[LEADER, FOLLOWER]]);
-    // Until the controller has decided it counts as in sync.
+    // The follower counts as in sync until the controller has decided.
     pair.reachable = false;
     await pair.fetched();
     const answer = pair.leader.produce(-1);
@@ -437,7 +437,7 @@ describe('in-sync replicas', () => {
     expect(await outcome(answer)).toMatchObject([{ error: 'NONE' }]);
   });
 
-  test('one that the controller would not take is not proposed', async () => {
+  test('a follower that the controller would reject is not proposed', async () => {
     pair.eligible = false;
     pair.state({ partitionEpoch: 1, isr: [LEADER] });
     await pair.leader.produce(1);
@@ -446,7 +446,7 @@ describe('in-sync replicas', () => {
     pair.reachable = false;
   });
 
-  test('below min.insync.replicas, where the high watermark stands still, one comes in sync only when it has caught up', async () => {
+  test('below min.insync.replicas, when the high watermark is frozen, a follower joins only once it has caught up', async () => {
     const isrs: (readonly number[])[] = [];
     const hosted = new Hosted({ isrShouldChange: (_partition, isr) => isrs.push(isr) });
     hosted.minInsyncReplicas = 2;
@@ -460,7 +460,7 @@ describe('in-sync replicas', () => {
     expect(isrs).toEqual([[1, 2]]);
   });
 
-  test('one that lags for longer than replica.lag.time.max.ms is to leave', () => {
+  test('a follower that lags for longer than replica.lag.time.max.ms is proposed for removal', () => {
     const isrs: (readonly number[])[] = [];
     const hosted = new Hosted({ isrShouldChange: (_partition, isr) => isrs.push(isr) });
     hosted.setTopic('t', [newPartitionState({ partitionEpoch: 1, replicas: [1, 2], isr: [1, 2] })]);
@@ -476,7 +476,7 @@ describe('in-sync replicas', () => {
   });
 });
 
-test('thousands of partitions are made known to a leader bit by bit, and all at once to one that keeps no session', async () => {
+test('many partitions are added to a fetch session in batches, but sent all at once if the leader keeps no session', async () => {
   const asked: { named: number; maxWaitMs: number }[] = [];
   let sessionId = 7;
   let isWaiting = true;
@@ -488,7 +488,7 @@ test('thousands of partitions are made known to a leader bit by bit, and all at 
       const { topics, maxWaitMs } = options.body(17);
       const partitions = topics.flatMap((topic) => topic.partitions);
       asked.push({ named: partitions.length, maxWaitMs });
-      // Nothing is new: who is to wait for news waits.
+      // There is no new data, so a fetch with a max wait blocks.
       do await new Promise((resolve) => setImmediate(resolve));
       while (isWaiting && maxWaitMs > 0);
       return { apiVersion: 17, body: { errorCode: 0, sessionId, responses: [] } };
@@ -596,7 +596,7 @@ describe('the high watermark of an earlier leader', () => {
     expect(partition.highWatermark).toBe(0);
   });
 
-  test('does not commit what this replica wrote after an unclean election', async () => {
+  test('does not commit records that this replica wrote after an unclean election', async () => {
     const hosted = await lagging();
     hosted.minInsyncReplicas = 2;
     hosted.setTopic('t', [newPartitionState({ leaderEpoch: 2, partitionEpoch: 2, replicas, isr: [1] })]);

@@ -1,4 +1,4 @@
-// Moves of a follower's replica between log directories. Those of a whole node are in test/unit/node/replica-moves.test.ts.
+// Tests moving a follower's replica between log directories. Whole-node tests are in test/unit/node/replica-moves.test.ts.
 import { expect, test, vi } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { LogDirectories } from '../../../src/log/directory/log-directories.ts';
@@ -11,7 +11,7 @@ import { batchOf, readValues, seededRandom } from '../../support/disks/logs.ts';
 import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 import { aloneReplica, brokerId, FakeTime, logConfig, newPartitionState, topicId } from './fakes.ts';
 
-/** As the leader of that epoch sends it. */
+/** Returns a batch as the leader of that epoch would send it. */
 function replicated(offset: number, leaderEpoch: number): Buffer {
   const batch = batchOf([`${offset} of ${leaderEpoch}`]);
   setBaseOffset(batch, 0, offset);
@@ -19,7 +19,7 @@ function replicated(offset: number, leaderEpoch: number): Buffer {
   return batch;
 }
 
-/** A follower in /a of a leader that is elsewhere. */
+/** Creates a follower whose log is in /a and whose leader is another broker. */
 async function newFollower(disk: SimulatedDisk, time: FakeTime) {
   const directories = LogDirectories.open({
     paths: ['/a', '/b'],
@@ -68,7 +68,7 @@ async function newFollower(disk: SimulatedDisk, time: FakeTime) {
   return { directories, partitions, partition, follow };
 }
 
-/** A move to /b of what `prepare` does to the partition, copied as far as it is, and held up until `release`. */
+/** Runs `prepare` and starts a move to /b. The future log catches up, but its fsync blocks until `release` is called. */
 async function moveUnderWay(prepare: (partition: Partition) => Promise<void> | void) {
   const disk = new SimulatedDisk();
   const time = new FakeTime();
@@ -111,18 +111,21 @@ async function moveUnderWay(prepare: (partition: Partition) => Promise<void> | v
   return { partition, follow, ended, release, time };
 }
 
-test.each([4, 6])('a log that is cut and grows to %i while its copy is synced gets nothing back', async (end) => {
-  const { partition, follow, ended } = await moveUnderWay((moved) => {
-    for (let offset = 0; offset < 4; offset++) moved.appendAsFollower(replicated(offset, 1));
-  });
-  await follow(2);
-  await partition.truncateTo(2);
-  for (let offset = 2; offset < end; offset++) partition.appendAsFollower(replicated(offset, 2));
-  const expected = Array.from({ length: end }, (_, offset) => `${offset} of ${offset < 2 ? 1 : 2}`);
-  expect(await readValues(await ended())).toEqual(expected);
-});
+test.each([4, 6])(
+  'truncated records do not return if the log regrows to offset %i while the future log is synced',
+  async (end) => {
+    const { partition, follow, ended } = await moveUnderWay((moved) => {
+      for (let offset = 0; offset < 4; offset++) moved.appendAsFollower(replicated(offset, 1));
+    });
+    await follow(2);
+    await partition.truncateTo(2);
+    for (let offset = 2; offset < end; offset++) partition.appendAsFollower(replicated(offset, 2));
+    const expected = Array.from({ length: end }, (_, offset) => `${offset} of ${offset < 2 ? 1 : 2}`);
+    expect(await readValues(await ended())).toEqual(expected);
+  },
+);
 
-test('a move lets time pass while its partition is being truncated, instead of spinning', async () => {
+test('a move backs off instead of spinning while its partition is being truncated', async () => {
   const { partition, ended, release, time } = await moveUnderWay(
     (moved) => void moved.appendAsFollower(replicated(0, 1)),
   );
@@ -137,7 +140,7 @@ test('a move lets time pass while its partition is being truncated, instead of s
   expect(await readValues(await ended())).toEqual(['0 of 1']);
 });
 
-test('an empty log that is to begin in the middle of a batch, and gets it while its copy is synced, is copied whole', async () => {
+test("a batch that spans an empty log's start offset is copied whole if it arrives while the future log is synced", async () => {
   const { partition, ended } = await moveUnderWay((moved) => moved.truncateFullyAndStartAt(1));
   await partition.truncateFullyAndStartAt(0);
   const batch = batchOf(['deleted', 'first', 'second']);
@@ -148,7 +151,7 @@ test('an empty log that is to begin in the middle of a batch, and gets it while 
   expect(await ended()).toMatchObject({ logStartOffset: 1, logEndOffset: 3 });
 });
 
-test('an empty log that begins anew at an earlier offset while its copy is synced is copied from there', async () => {
+test('an empty log that is reset to an earlier offset while the future log is synced is copied from that offset', async () => {
   const { partition, ended } = await moveUnderWay((moved) => moved.truncateFullyAndStartAt(2));
   await partition.truncateFullyAndStartAt(1);
   for (let offset = 1; offset < 4; offset++) partition.appendAsFollower(replicated(offset, 1));

@@ -21,7 +21,7 @@ function throttle(text: string | undefined, bytesPerSecond = 1000) {
 
 const partition = (index: number) => ({ topic: 't', partition: index });
 
-test('what is above the rate waits until it is not any more', () => {
+test('replication is throttled until the rate is back within the limit', () => {
   const { made, advance } = throttle('*');
   made.copied(partition(0), 1000);
   expect(made.isOverLimit(partition(0))).toBe(false);
@@ -34,12 +34,12 @@ test('what is above the rate waits until it is not any more', () => {
   expect(made.isOverLimit(partition(0))).toBe(false);
 });
 
-test('what a leader sends is more than the records, and each answer to a follower is something', () => {
+test('a leader counts protocol overhead as well as records, even for an empty response', () => {
   const { made, advance } = throttle('*', 70);
   made.sent(partition(0), 14);
   expect(made.isOverLimit(partition(0))).toBe(true);
   advance(20_000);
-  // Two fetches a second that bring nothing: 32 bytes a second.
+  // Two empty fetches per second cost 32 bytes per second.
   const idle = throttle('*', 2);
   for (let i = 0; i < 60; i++) {
     idle.made.responded();
@@ -48,7 +48,7 @@ test('what a leader sends is more than the records, and each answer to a followe
   }
 });
 
-test('only the replicas that the topic names are counted and held back', () => {
+test("only the topic's throttled replicas are counted and throttled", () => {
   const { made } = throttle('0:1, 1:2');
   made.copied(partition(1), 1_000_000);
   expect(made.isOverLimit(partition(0))).toBe(false);
@@ -58,7 +58,7 @@ test('only the replicas that the topic names are counted and held back', () => {
   expect(throttle(undefined).made.isOverLimit(partition(0))).toBe(false);
 });
 
-test('a leader holds back a follower that is not in sync, and no other', async () => {
+test('a leader throttles only followers that are not in the ISR', async () => {
   const hosted = new Hosted({
     throttle: { isOverLimit: () => true, responded: () => undefined, sent: () => undefined },
   });
