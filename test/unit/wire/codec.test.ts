@@ -13,7 +13,7 @@ import { allSchemas } from '../../support/schemas.ts';
 import { fc } from '../../support/seeded-check.ts';
 
 describe('int64', () => {
-  test('safe integers survive the two halves', () => {
+  test('safe integers round-trip through two 32-bit halves', () => {
     const buffer = Buffer.alloc(8);
     fc.assert(
       fc.property(fc.maxSafeInteger(), (value) => {
@@ -24,7 +24,7 @@ describe('int64', () => {
     );
   });
 
-  test('reading saturates at 2^53-1 on both sides', () => {
+  test('reading saturates at ±(2^53-1)', () => {
     const buffer = Buffer.alloc(8);
     fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (value) => {
@@ -36,7 +36,7 @@ describe('int64', () => {
     );
   });
 
-  test('writing refuses what is no safe integer, but for the default Long.MAX_VALUE', () => {
+  test('writing rejects anything but a safe integer or the default Long.MAX_VALUE', () => {
     const buffer = Buffer.alloc(8);
     expect(() => writeInt64(buffer, 0, 2 ** 53)).toThrow(RangeError);
     expect(() => writeInt64(buffer, 0, 0.5)).toThrow(RangeError);
@@ -46,17 +46,17 @@ describe('int64', () => {
 });
 
 describe('encoding', () => {
-  test('fields that are left out have their defaults', () => {
+  test('omitted fields get their defaults', () => {
     const bytes = encode(fetchRequest, 12, { maxWaitMs: 500 });
     expect(decode(fetchRequest, 12, bytes)).toMatchObject({ maxWaitMs: 500, sessionEpoch: -1, topics: [], rackId: '' });
   });
 
-  test('a value that the version lacks is refused unless it may be ignored', () => {
+  test('a field that the version lacks is rejected unless it is ignorable', () => {
     expect(() => encode(metadataRequest, 3, { allowAutoTopicCreation: false })).toThrow(WireError);
     expect(encode(metadataResponse, 1, { throttleTimeMs: 7 })).toEqual(encode(metadataResponse, 1, {}));
   });
 
-  test('null is refused where none may be', () => {
+  test('null is rejected for a non-nullable field', () => {
     expect(() => encode(metadataRequest, 0, { topics: null })).toThrow(/may not be null in version 0/);
   });
 
@@ -71,14 +71,14 @@ describe('encoding', () => {
     expect(writer.size).toBe(Buffer.concat(chunks).length);
   });
 
-  test('a version that the message lacks is refused', () => {
+  test('an unsupported message version is rejected', () => {
     expect(() => encode(produceRequest, 2, {})).toThrow(/no version 2/);
     expect(() => decode(apiVersionsRequest, 99, Buffer.alloc(0))).toThrow(/no version 99/);
   });
 });
 
-describe('decoding what nobody should send', () => {
-  test('a count beyond the bytes left is an error before anything is allocated', () => {
+describe('decoding malformed input', () => {
+  test('a count that exceeds the remaining bytes is an error before anything is allocated', () => {
     const writer = new Writer();
     writer.nullableString(null);
     writer.int16(-1);
@@ -87,17 +87,17 @@ describe('decoding what nobody should send', () => {
     expect(() => decode(produceRequest, 3, writer.toBuffer())).toThrow(/2147483647 elements cannot fit in 0 bytes/);
   });
 
-  test('a length beyond the bytes left is an error', () => {
+  test('a length that exceeds the remaining bytes is an error', () => {
     expect(() => new Reader(Buffer.from([0x7f, 0xff, 1, 2])).string()).toThrow(WireError);
     expect(() => new Reader(Buffer.from([0x7f, 0xff, 0xff, 0xff])).bytes()).toThrow(WireError);
     expect(() => new Reader(Buffer.from([0xff, 0xff, 0xff, 0xff, 0x0f])).compactNullableBytes()).toThrow(WireError);
   });
 
-  test('a varint that does not end is an error', () => {
+  test('an unterminated varint is an error', () => {
     expect(() => new Reader(Buffer.alloc(8, 0xff)).uvarint()).toThrow(WireError);
   });
 
-  test('bytes behind the message are an error', () => {
+  test('trailing bytes are an error', () => {
     const bytes = Buffer.concat([encode(fetchResponse, 12, {}), Buffer.from([0])]);
     expect(() => decode(fetchResponse, 12, bytes)).toThrow(/1 trailing bytes/);
   });

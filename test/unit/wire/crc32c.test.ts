@@ -2,17 +2,17 @@ import { describe, expect, test } from 'vitest';
 import { crc32c, nativeCrc32c, scriptCrc32c } from '../../../src/wire/crc32c.ts';
 
 describe('crc32c', () => {
-  test('has the check value of CRC-32C', () => {
+  test('returns the standard CRC-32C check value', () => {
     expect(crc32c(Buffer.from('123456789'), 0, 9)).toBe(0xe3069283);
     expect(scriptCrc32c(Buffer.from('123456789'), 0, 9)).toBe(0xe3069283);
     expect(crc32c(Buffer.alloc(0), 0, 0)).toBe(0);
   });
 
-  test('the native library is there on this machine', () => {
+  test('the native library loads on this machine', () => {
     expect(nativeCrc32c.use(true)).toBe(true);
   });
 
-  test('native and script agree for any length and place', () => {
+  test('the native and JavaScript implementations agree for various lengths and offsets', () => {
     const bytes = Buffer.alloc(13_000);
     for (let i = 0; i < bytes.length; i++) bytes[i] = (i * 31 + (i >> 3)) & 0xff;
     for (let start = 0; start < 20; start++) {

@@ -17,7 +17,7 @@ interface Vector {
   unknownTags?: { tag: number; hex: string }[];
 }
 
-/** The values beyond ±(2^53-1) of fields that are decoded exactly. */
+/** Returns the values beyond ±(2^53-1) in fields that are decoded exactly. */
 function bigintsIn(value: unknown): bigint[] {
   if (typeof value === 'bigint') return [value];
   if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return [];
@@ -43,7 +43,7 @@ function schemaOf(name: string) {
   return schema;
 }
 
-describe('golden vectors of the official classes', () => {
+describe("golden vectors from Apache Kafka's classes", () => {
   test.each(goldenFiles('messages'))('messages/%s decodes to its JSON and encodes to its bytes', (file) => {
     const vectors = readGolden<Vector>(`messages/${file}`).map((vector) => ({
       ...vector,
@@ -59,14 +59,14 @@ describe('golden vectors of the official classes', () => {
       expect(value.unknownTaggedFields, label).toEqual(unknown);
       const saturated = JSON.stringify(saturateInt64s(vector.json)) !== JSON.stringify(vector.json);
       for (const exact of bigintsIn(value)) expect(JSON.stringify(vector.json), label).toContain(`"${exact}"`);
-      if (saturated) continue; // its exact bytes are what the number policy gives up
+      if (saturated) continue; // Saturation loses the exact bytes by design.
       expect(encode(schema, vector.version, value).toString('hex'), label).toBe(vector.hex);
       const fromJson = { ...messageFromJson(schema, vector.version, vector.json), unknownTaggedFields: unknown };
       expect(encode(schema, vector.version, fromJson).toString('hex'), `${label} from JSON`).toBe(vector.hex);
     }
   });
 
-  // Other vectors, which GOLDEN_DIR names, may be of some messages only.
+  // The vectors in GOLDEN_DIR may cover only some messages.
   if (process.env['GOLDEN_DIR'] === undefined) {
     test('every schema has vectors', () => {
       const covered = new Set(goldenFiles('messages').map((file) => file.replace('.jsonl.gz', '')));
@@ -74,7 +74,7 @@ describe('golden vectors of the official classes', () => {
     });
   }
 
-  test('whole frames decode with the header version of their API and encode back', () => {
+  test('whole frames round-trip with the header version of their API', () => {
     for (const frame of readGolden<Frame>('frames.jsonl.gz')) {
       const label = `${frame.name} v${frame.version}`;
       const bytes = Buffer.from(frame.hex, 'hex');

@@ -24,7 +24,7 @@ const facts = readFacts<{ messages: FactMessage[] }>('messages.json').messages.f
 );
 const schemas = await allSchemas();
 
-/** A schema said in the words of messages.json. */
+/** Converts a schema to the format of messages.json. */
 function messageFacts(schema: MessageSchema): object {
   const common = new Map<string, object>();
   const fields = Object.entries(schema.fields).map(([name, field]) => fieldFacts(name, field, common));
@@ -72,7 +72,7 @@ function fieldFacts(name: string, field: Field, common: Map<string, object>): ob
   };
 }
 
-/** The facts of one message without what a schema does not say (the official module), and 2^63-1 as a `number`. */
+/** Returns a message's entry without the Kafka module, which schemas omit, and with 2^63-1 rounded to a `number`. */
 function expected(fact: FactMessage): object {
   const { module: _module, commonStructs, ...rest } = fact;
   const capitalised = (field: FactField): FactField => ({
@@ -90,13 +90,16 @@ function expected(fact: FactMessage): object {
   };
 }
 
-test.each(facts.map((fact) => [fact.name, fact] as const))('%s is as the protocol facts say', (name, fact) => {
-  const schema = schemas.get(name);
-  if (schema === undefined) throw new Error(`no schema ${name}`);
-  expect(messageFacts(schema)).toEqual(expected(fact));
-});
+test.each(facts.map((fact) => [fact.name, fact] as const))(
+  '%s matches its definition in messages.json',
+  (name, fact) => {
+    const schema = schemas.get(name);
+    if (schema === undefined) throw new Error(`no schema ${name}`);
+    expect(messageFacts(schema)).toEqual(expected(fact));
+  },
+);
 
-test('there is no schema without facts', () => {
+test('every schema has a definition in messages.json', () => {
   const known = new Set(facts.map((fact) => fact.name));
   expect([...schemas.keys()].filter((name) => !known.has(name))).toEqual([]);
 });

@@ -16,7 +16,7 @@ const MAX = 10_000_000;
 
 describe('codecs', () => {
   for (const type of compressionTypes) {
-    test(`${type} gives back what it was given`, () => {
+    test(`${type} round-trips sample inputs`, () => {
       for (const input of [
         Buffer.from('x'),
         text,
@@ -29,7 +29,7 @@ describe('codecs', () => {
       }
     });
 
-    test(`${type} gives back any bytes`, () => {
+    test(`${type} round-trips arbitrary bytes`, () => {
       fc.assert(
         fc.property(fc.uint8Array({ minLength: 1, maxLength: 3000, max: 4 }), (bytes) => {
           const input = Buffer.from(bytes);
@@ -52,13 +52,13 @@ describe('codecs', () => {
       expect(decompress(type, packed, MAX).equals(text)).toBe(true);
     });
 
-    test(`${type} decompresses more than the reused memory holds`, () => {
+    test(`${type} decompresses output that is larger than the reused buffer`, () => {
       const large = Buffer.alloc(REUSED_SIZE + 70_000, text);
       expect(decompress(type, compress(type, null, large), large.length).equals(large)).toBe(true);
       expect(decompress(type, compress(type, null, text), MAX).equals(text)).toBe(true);
     });
 
-    test(`${type} stops at the limit and goes up to it`, () => {
+    test(`${type} decompresses up to the limit, but not beyond it`, () => {
       const bomb = compress(type, null, Buffer.alloc(4_000_000));
       expect(decompress(type, bomb, 4_000_000).length).toBe(4_000_000);
       for (const limit of [3_999_999, 65_536, 100]) {
@@ -69,7 +69,7 @@ describe('codecs', () => {
     });
   }
 
-  test('lz4 at any level gives back what it was given, and looks harder at higher ones', () => {
+  test('lz4 round-trips at any level, and compresses better at higher levels', () => {
     const inputs = [
       Buffer.from('x'),
       text.subarray(0, 70_000),
@@ -95,20 +95,20 @@ describe('codecs', () => {
     expect(size(12)).toBeLessThan(size(9));
   });
 
-  test('an empty snappy stream of Java is empty', () => {
+  test('an empty snappy-java stream decompresses to nothing', () => {
     expect(decompress('snappy', compress('snappy', null, Buffer.alloc(0)), MAX).length).toBe(0);
   });
 
-  test('several snappy streams of Java follow each other', () => {
+  test('concatenated snappy-java streams are decompressed', () => {
     const both = Buffer.concat([compress('snappy', null, text), compress('snappy', null, noise)]);
     expect(decompress('snappy', both, MAX).equals(Buffer.concat([text, noise]))).toBe(true);
   });
 
-  test('a snappy block that announces more than it can hold is refused before anything is allocated', () => {
+  test('a snappy block that declares more than it can hold is rejected before anything is allocated', () => {
     expect(() => decompress('snappy', Buffer.from([0xff, 0xff, 0xff, 0xff, 0x0f, 0, 0]), 2 ** 40)).toThrow(RecordError);
   });
 
-  test('zstd frames, skippable ones among them, and gzip members follow each other', () => {
+  test('concatenated zstd frames, including skippable ones, and concatenated gzip members are decompressed', () => {
     const skippable = Buffer.from([0x53, 0x2a, 0x4d, 0x18, 2, 0, 0, 0, 9, 9]);
     const frames = Buffer.concat([compress('zstd', 1, text), skippable, compress('zstd', 9, noise)]);
     expect(decompress('zstd', frames, MAX).equals(Buffer.concat([text, noise]))).toBe(true);
@@ -122,18 +122,18 @@ describe('codecs', () => {
     expect(() => decompress('gzip', packed, MAX)).toThrow(expect.objectContaining({ kind: 'broken-compression' }));
   });
 
-  test('a zstd frame cannot announce more than its blocks hold', () => {
+  test('a zstd frame that declares more than its blocks hold is rejected', () => {
     const frame = Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0xe0, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f, 1, 0, 0]);
     expect(() => decompress('zstd', frame, MAX)).toThrow(RecordError);
   });
 
-  test('as Kafka does, lz4 ignores what follows the first frame', () => {
+  test('lz4 ignores data after the first frame, as Kafka does', () => {
     const frame = compress('lz4', null, text);
     expect(decompress('lz4', Buffer.concat([frame, Buffer.from('more')]), MAX).equals(text)).toBe(true);
   });
 });
 
-test('xxHash32 has its known values', () => {
+test('xxHash32 matches known test vectors', () => {
   expect(xxHash32(Buffer.alloc(0), 0, 0)).toBe(0x02cc5d05);
   expect(xxHash32(Buffer.from('abc'), 0, 3)).toBe(0x32d153ff);
   const long = Buffer.from('Nobody inspects the spammish repetition');

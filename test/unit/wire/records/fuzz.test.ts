@@ -13,7 +13,7 @@ const seeds = readGoldenBatches()
   .filter(({ size }) => size > 0 && size < 8000)
   .map(({ hex }) => Buffer.from(hex, 'hex'));
 
-/** Where to change what; `value` is written as 1, 4 or 8 bytes, or cuts the bytes at `at`. */
+/** A mutation at position `at`. It writes `value` to 1, 4 or 8 bytes, or truncates, inserts or repeats bytes. */
 const mutation = fc.record({
   at: fc.nat(),
   kind: fc.constantFrom('byte', 'int32', 'int64', 'cut', 'insert', 'repeat'),
@@ -36,7 +36,7 @@ function mutate(seed: Buffer, mutations: readonly { at: number; kind: string; va
   return bytes;
 }
 
-/** Makes the length and the CRC right, so that what is behind them is reached. */
+/** Repairs the length, magic and CRC, so that the checks after them are reached. */
 function mend(bytes: Buffer): Buffer {
   if (bytes.length < header.RECORD_BATCH_OVERHEAD) return bytes;
   header.setBatchLength(bytes, 0, bytes.length - header.LOG_OVERHEAD);
@@ -71,7 +71,7 @@ describe('damaged batches', () => {
     );
   });
 
-  test('the validator refuses them or makes a batch that can be read', () => {
+  test('the validator either rejects them or produces a readable batch', () => {
     fc.assert(
       fc.property(
         anyBytes,
@@ -99,7 +99,7 @@ describe('damaged batches', () => {
     );
   });
 
-  test('no codec makes more than it may of damaged bytes', () => {
+  test('no codec exceeds its output limit on damaged input', () => {
     const payloads = header.compressionTypes.slice(1).map((type) => {
       const value = Buffer.from('abcdefgh'.repeat(300));
       return {

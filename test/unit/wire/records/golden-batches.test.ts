@@ -8,8 +8,8 @@ import { describeBatch } from '../../../support/produce-cases.ts';
 
 const rows = readGoldenBatches();
 
-describe('reads what the official reader reads', () => {
-  test('all 165 rows are here', () => {
+describe('batches are read as Apache Kafka reads them', () => {
+  test('all 165 rows are loaded', () => {
     expect(rows.length).toBe(165);
   });
 
@@ -36,7 +36,7 @@ describe('reads what the official reader reads', () => {
   }
 });
 
-/** The official reader, too, stops at the first bad header: what follows counts as unread. */
+/** Apache Kafka's reader also stops at the first bad header, and the rest counts as unread. */
 function sizeOrError(bytes: Buffer, position: number): number {
   try {
     return batchSizeAt(bytes, position);
@@ -76,7 +76,7 @@ function checkBatch(batch: Buffer, expected: GoldenBatch): void {
   ).toEqual(expected.records);
 }
 
-/** What the header says; the rest of a row is about records. */
+/** Returns the header fields of a row, without those that describe the records. */
 function facts(expected: GoldenBatch): Partial<GoldenBatch> {
   const { records, recordCount, valuesSha256, readError, controlType, legacy, ...rest } = expected;
   return rest;

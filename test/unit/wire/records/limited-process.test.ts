@@ -1,4 +1,4 @@
-// The codecs in processes that have no WebAssembly, or room for only one WebAssembly instance.
+// Tests the codecs in processes that have no WebAssembly, or address space for only one WebAssembly instance.
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
@@ -19,12 +19,12 @@ const roundTrips = (...codecs: string[]) => [
        decompressedChunks(codec, compress(codec, null, input)).next().value.equals(input));`,
 ];
 
-test('lz4 works without WebAssembly, and does not ask for a new installation', async () => {
+test('lz4 works without WebAssembly, and does not suggest reinstalling', async () => {
   const { stdout } = await run(process.execPath, ['--jitless', ...roundTrips('lz4')]);
   expect(stdout).toBe('lz4 true\n');
 });
 
-test.runIf(process.platform === 'linux')('lz4 leaves a limited address space to zstd', async () => {
+test.runIf(process.platform === 'linux')('lz4 leaves enough of a limited address space for zstd', async () => {
   const limited = ['-c', 'ulimit -v 16000000 && exec "$@"', 'sh', process.execPath];
   const { stdout, stderr } = await run('sh', [...limited, ...roundTrips('lz4', 'zstd')]);
   expect(stdout, stderr).toBe('lz4 true\nzstd true\n');

@@ -82,7 +82,7 @@ describe.each(codecs)('%s', (codec) => {
     expect([...decompressedChunks(codec, stored)].length).toBeGreaterThan(stored.length / CHUNK_INPUT_SIZE - 1);
   });
 
-  test('a large record is passed over in many steps and a small window', () => {
+  test('a large record is skipped in many steps, with a small window', () => {
     const records = new RecordStream(batchOf(codec, Buffer.alloc(12 * MIB)));
     const record = runToCompletion(records.nextInSteps()) as LargeRecord;
     expect([...record.inspect()].length).toBeGreaterThan(12);
@@ -151,7 +151,7 @@ test('a record that is too large to load names the limit', () => {
   expect(() => [...recordsOf(batch, { startOffset: 0 })]).toThrow('at most 128 MiB');
 });
 
-test('only a few large batches run at a time, and a failure frees its place', async () => {
+test('only a few large batches run at a time, and a failure frees its slot', async () => {
   const budget = { isSpent: () => true, nextIteration: () => new Promise<void>((resolve) => setImmediate(resolve)) };
   let running = 0;
   let runningMax = 0;

@@ -1,4 +1,4 @@
-// The summary is a shortcut for RecordCursor, so it may accept only what the cursor accepts, with the same result.
+// The summary is a fast path for RecordCursor, so it may accept only what the cursor accepts, with the same result.
 
 import { expect, test } from 'vitest';
 import { RecordCursor } from '../../../../src/wire/records/record-cursor.ts';

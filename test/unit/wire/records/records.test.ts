@@ -14,10 +14,10 @@ const golden = (name: string) => Buffer.from(rows.find((row) => row.name === nam
 const nowMs = 1_700_000_000_000;
 
 describe('buildBatch', () => {
-  test('writes the bytes that the official builder writes', () => {
+  test("writes the same bytes as Apache Kafka's builder", () => {
     for (const { name, read, hex } of rows) {
       const [expected] = read;
-      // The rest is compressed, damaged, or not made by the builder.
+      // The other rows are compressed, damaged, or not made by the builder.
       if (read.length !== 1 || expected?.codec !== 'none' || expected.records === undefined) continue;
       if (
         !['codec', 'nulls-headers', 'time', 'producer', 'stored', 'control'].includes(
@@ -40,7 +40,7 @@ describe('buildBatch', () => {
         nowMs,
         records: expected.records.map(({ offset, timestamp, key, value, headers }, i) => ({
           offset,
-          // The official builder keeps a record's own time under LogAppendTime, where nobody reads it.
+          // With LogAppendTime, Apache Kafka's builder still stores each record's timestamp, although it is never read.
           timestamp: expected.timestampType === 'LogAppendTime' ? expected.baseTimestamp! + 2 * i : timestamp,
           key: key === null ? null : Buffer.from(key, 'base64'),
           value: value === null ? null : Buffer.from(value, 'base64'),
@@ -55,7 +55,7 @@ describe('buildBatch', () => {
     }
   });
 
-  test('timestamps far apart and before 1970 survive', () => {
+  test('preserves timestamps that are far apart or before 1970', () => {
     const times = [0, -1, 2 ** 31, -(2 ** 40), 2 ** 52, 4_102_444_800_000];
     const batch = buildBatch({ nowMs, records: times.map((timestamp) => ({ timestamp, key: null, value: null })) });
     ensureValidBatch(batch, 0);
@@ -64,7 +64,7 @@ describe('buildBatch', () => {
 });
 
 describe('control batches', () => {
-  test('transaction markers are the official ones', () => {
+  test("transaction markers match Apache Kafka's", () => {
     const marker = { partitionLeaderEpoch: 5, producerId: 4244, producerEpoch: 1, coordinatorEpoch: 9, nowMs };
     const commit = buildEndTransactionBatch({ ...marker, baseOffset: 77, type: 'commit' });
     expect(commit.toString('hex')).toBe(golden('commit-marker').toString('hex'));
@@ -75,7 +75,7 @@ describe('control batches', () => {
     expect(readEndTransactionMarker(readRecords(golden('abort-marker'))[0]!)?.type).toBe('abort');
   });
 
-  test('the records of the quorum are the official ones', () => {
+  test("KRaft control records match Apache Kafka's", () => {
     const types = {
       'raft-leader-change': 'leaderChange',
       'raft-snapshot-header': 'snapshotHeader',
@@ -99,7 +99,7 @@ describe('control batches', () => {
 });
 
 describe('header', () => {
-  test('every field is written where it is read', () => {
+  test('every field round-trips through its setter and getter', () => {
     const batch = Buffer.alloc(header.RECORD_BATCH_OVERHEAD);
     header.setBaseOffset(batch, 0, 2 ** 40 + 5);
     header.setBatchLength(batch, 0, 49);
@@ -127,13 +127,13 @@ describe('header', () => {
     expect(header.crc(batch, 0)).toBe(header.computeCrc(batch, 0));
   });
 
-  test('sequences wrap to 0 in both directions', () => {
+  test('sequences wrap around in both directions', () => {
     expect(header.incrementSequence(0x7fff_ffff, 1)).toBe(0);
     expect(header.decrementSequence(0, 1)).toBe(0x7fff_ffff);
   });
 });
 
-test('batches ends before a batch that is cut', () => {
+test('batches() stops before a truncated batch', () => {
   const batch = buildBatch({ nowMs, records: [{ key: null, value: Buffer.from('v') }] });
   const bytes = Buffer.concat([batch, batch, batch.subarray(0, batch.length - 1)]);
   expect([...batches(bytes)]).toEqual([
