@@ -73,7 +73,7 @@ test('a rejected record is copied with its context, and is then archived', async
   await untilArchived(member, 'copied', 3);
 });
 
-test('letters are split by the size limit, and one that cannot fit loses only its payload', async () => {
+test('dead letters are split by the size limit, and one that cannot fit loses only its payload', async () => {
   await shared.createTopic('dlq.sizes', { configs: { ...DEAD_LETTER_TOPIC, 'max.message.bytes': 1000 } });
   // The headers take 175 bytes, the rest of the record 9, and the batch's header 61.
   const values = ['a'.repeat(400), 'b'.repeat(755), 'c'.repeat(756), 'd', 'e'.repeat(600)];
@@ -120,7 +120,7 @@ test.each([
   },
 );
 
-test('a misconfigured queue is reported before a letter is lost, and each loss has its own event', async () => {
+test('a misconfigured queue is reported before a dead letter is lost, and each loss has its own event', async () => {
   const member = await holding('warned', ['a', 'b'], queueConfigs('dlq.absent'));
   expect((await failureOf('warned'))?.message).toMatch(/will archive records .* The topic does not exist/);
   for (const offset of [0, 1]) {

@@ -38,7 +38,7 @@ class Model {
   #logStartOffset = 0;
   #nowMs = 0;
   readonly #held = new Map<number, { readonly memberId: string; deadlineMs: number }>();
-  /** The offsets that may be passed: a member has asked for that, or they have used up their deliveries. */
+  /** The offsets that may be skipped, because a member requested it or they have reached the delivery limit. */
   readonly #mayBeComplete = new Set<number>();
   /** The offsets whose accept, reject or gap has been confirmed to the member. */
   readonly #confirmed = new Set<number>();

@@ -1,4 +1,4 @@
-// The delivery to share consumers on a virtual clock, with a share coordinator whose writes the test controls.
+// Tests delivery to share consumers on a virtual clock, with a share coordinator whose writes the test controls.
 
 import { describe, expect, test } from 'vitest';
 import type { BrokerEvent } from '../../../src/base/event-log.ts';
@@ -33,7 +33,7 @@ class Scene {
   settings: ShareSettings;
   hasDeadLetterQueue = false;
   readError: ErrorName | null = null;
-  /** While this is not null, each write adds a function that ends it. */
+  /** While this is not null, each write adds a function that completes it. */
   heldWrites: ((error?: ErrorName) => void)[] | null = null;
   readonly shares = new ShareDelivery({
     partitions: this.hosted.partitions,

@@ -28,7 +28,7 @@ test('the largest session is closed when the sessions hold too many partitions',
   expect([large.isOpen, small.isOpen, sessions.partitionCount]).toEqual([false, true, 1]);
 });
 
-test('partitions that are forgotten or come into existence no longer count as unknown', () => {
+test('partitions that are forgotten or created no longer count as unknown', () => {
   const sessions = new ShareSessions(10, () => {});
   const session = sessions.open('g', 'm', newConnection());
   for (let partition = 0; partition < UNKNOWN_PARTITIONS_MAX; partition++) sessions.add(session, id(partition), false);

@@ -61,7 +61,7 @@ async function subscribe(topic: string, leader: number, replicas = [leader]): Pr
   await (await memberAt(cluster.leaderOf('__consumer_offsets')!, topic)).join();
 }
 
-test('state and letters cross brokers, and survive pruning and the loss of their leaders', async () => {
+test('share state and dead letters cross brokers, and survive pruning and the loss of their leaders', async () => {
   // The first subscription creates the internal topic.
   await subscribe('first', cluster.nodeIds[0]!);
   const coordinator = cluster.leaderOf(STATE_TOPIC)!;
@@ -76,13 +76,13 @@ test('state and letters cross brokers, and survive pruning and the loss of their
 
   const { offset: endOffset } = await (await connect(coordinator)).listOffset(STATE_TOPIC, -1);
 
-  // The acknowledgement and its letter both wait for a new leader.
+  // The acknowledgement and its dead letter both wait for a new leader.
   await cluster.kill(coordinator);
   expect(await member.acknowledge([[7, 7, 'reject']])).toBe('NONE');
   expect((await lettersIn(await connect(third), 'dlq.g', 2)).map(({ value }) => value)).toEqual(['value 6', 'value 7']);
   expect(await member.acknowledge([[8, 8, 'release']])).toBe('NONE');
 
-  // The first coordinator returns when all that it had is pruned, and takes its partition back.
+  // The first coordinator restarts after all of its records have been pruned, and takes its partition back.
   const substitute = await connect(cluster.leaderOf(STATE_TOPIC)!);
   await until(
     () => substitute.listOffset(STATE_TOPIC, -2),
