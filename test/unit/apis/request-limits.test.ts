@@ -56,7 +56,7 @@ test.each(['IncrementalAlterConfigs', 'AlterConfigs'])('%s can list every config
   expect((await send(api, 1, body))['close']).toContain('limit of 50000 elements in total');
 });
 
-test('a response with an error message field names the limit, and acknowledgement types count less', async () => {
+test('the error message names the limit, and acknowledgement types count less than other elements', async () => {
   const acknowledging = (count: number) => {
     const acknowledgementBatches = [{ acknowledgeTypes: new Array(count).fill(1) }];
     return send('ShareAcknowledge', 2, { topics: [{ partitions: [{ acknowledgementBatches }] }] });

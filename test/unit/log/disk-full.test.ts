@@ -263,9 +263,9 @@ describe('a roll, an epoch change or a write', () => {
 describe('a truncation', () => {
   const CONFIG = { segmentBytes: 200 };
   const SHORTAGES: readonly (readonly [string, (operation: DiskOperation) => DiskFault | null])[] = [
-    ['without room for a byte', onWrites('ENOSPC')],
-    ['without room for a file', ({ kind }) => (kind === 'create' ? 'ENOSPC' : null)],
-    ['without a file handle', ({ kind }) => (/^(open|create|list|sync-directory)$/.test(kind) ? 'EMFILE' : null)],
+    ['without space to write', onWrites('ENOSPC')],
+    ['without space to create a file', ({ kind }) => (kind === 'create' ? 'ENOSPC' : null)],
+    ['without a file descriptor', ({ kind }) => (/^(open|create|list|sync-directory)$/.test(kind) ? 'EMFILE' : null)],
   ];
 
   const filled = async (disk: SimulatedDisk) => {
@@ -279,8 +279,8 @@ describe('a truncation', () => {
   describe.each(SHORTAGES)('%s', (_, fault) => {
     test.each([
       ['to an offset', (log: PartitionLog) => log.truncateTo(3), 3],
-      ['to nothing', (log: PartitionLog) => log.truncateTo(0), 0],
-      ['to begin anew', (log: PartitionLog) => log.truncateFullyAndStartAt(9), 9],
+      ['to an empty log', (log: PartitionLog) => log.truncateTo(0), 0],
+      ['to a new start offset', (log: PartitionLog) => log.truncateFullyAndStartAt(9), 9],
     ] as const)('%s changes nothing, and can be retried', async (_name, cut, end) => {
       const disk = newDisk();
       const { log, directory, offline } = await filled(disk);

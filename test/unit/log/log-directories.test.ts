@@ -292,9 +292,9 @@ describe('the future log of an unfinished move', () => {
   });
 
   test.each([
-    ['does not become the log where that was cut since, and went on under a later leader', [0, 1], [0, 0, 0], '/a'],
+    ['does not replace a current log that was since truncated and continued in a later epoch', [0, 1], [0, 0, 0], '/a'],
     [
-      'becomes the log where it was the log already, was cut, and went on under a later leader',
+      'becomes the current log if it had already taken over, was truncated and continued in a later epoch',
       [0, 0, 0],
       [0, 1],
       '/b',

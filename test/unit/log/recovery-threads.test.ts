@@ -233,7 +233,7 @@ describe('a thread that fails', () => {
   test.each([
     ['dies', () => new Error('Worker terminated due to reaching memory limit')],
     ['finds the disk full', () => diskError('ENOSPC', 'write')],
-    ['finds no file handle', () => diskError('EMFILE', 'open')],
+    ['runs out of file descriptors', () => diskError('EMFILE', 'open')],
   ])('because it %s does no harm, and the log is recovered without it', async (_name, failure) => {
     const { disk, history } = await crashedDisk(3);
     const lines: { message: string; fields: object }[] = [];
@@ -252,9 +252,9 @@ describe('a thread that fails', () => {
   });
 
   test.each([
-    ['reads what the disk cannot give', () => diskError('EIO', 'read')],
+    ['gets a read error', () => diskError('EIO', 'read')],
     ['cannot sync', () => diskError('EIO', 'fsync')],
-    ['cannot sync for want of room', () => diskError('ENOSPC', 'fsync')],
+    ['cannot sync on a full disk', () => diskError('ENOSPC', 'fsync')],
   ])('because it %s takes the directory offline, and nothing else is opened', async (_name, failure) => {
     const { disk } = await crashedDisk(6);
     const threads = new RecoveryInTurns(disk);

@@ -330,8 +330,8 @@ describe('after a power loss', () => {
   );
 
   test.each([
-    ['a batch that reaches further than its first offset', [0, 2_147_483_645], 10],
-    ['batches of one answer that no segment holds together', [0, 100, 101, 2_147_483_700, 5_000_000_000], 1],
+    ['a batch whose first offset fits in the segment but whose last does not', [0, 2_147_483_645], 10],
+    ['batches of one response that do not fit in one segment', [0, 100, 101, 2_147_483_700, 5_000_000_000], 1],
   ])('a follower keeps all records when an offset gap precedes %s', async (_what, baseOffsets, recordCount) => {
     const fileSystem = await powered();
     const { log } = await openLog(fileSystem, { indexIntervalBytes: 0 });
