@@ -23,5 +23,5 @@ export function partsOf(choice, shards) {
   const isHash = /^[0-9a-f]{40,}$/.test(choice);
   const chosen = parts[isHash ? Number.parseInt(choice.slice(0, 8), 16) % parts.length : Number(choice) - 1];
   if (chosen !== undefined) return [...CORE, chosen];
-  return `OTTLA_SHARD is "${choice}". Use a number from 1 to ${parts.length}, a commit's full hash, "core" or "all".`;
+  return `There is no shard "${choice}". Use a number from 1 to ${parts.length}, a commit's full hash, "core" or "all".`;
 }

@@ -31,8 +31,9 @@ function runPart({ title, script, shard, node }, ...files) {
     const { status } = spawnSync('npm', args, { stdio: 'inherit', env });
     if (!existsSync(path)) throw new Error(`npm run ${script} ended without a summary.`);
     const summary = JSON.parse(readFileSync(path, 'utf8'));
-    // An exit code that no counted failure explains is a failure too.
-    return status !== 0 && summary.failed === 0 ? { ...summary, failed: 1 } : summary;
+    // An exit code that the counted failures do not explain is one more failure, which no rerun can excuse.
+    const isExplained = status === 0 || (status === 1 && summary.failed > 0);
+    return isExplained ? summary : { ...summary, failed: summary.failed + 1 };
   } catch (error) {
     console.log(error.message);
     return { passed: 0, failed: 1, files: [] };
