@@ -14,9 +14,10 @@ const roundTrips = (...codecs: string[]) => [
    import { compress, decompress, decompressedChunks } from ${urlOf('wire/records/compression.js')};
    logPackageFailures({ warn: console.log, error: console.log });
    const input = Buffer.from(Array.from({ length: 5000 }, (_, i) => i * i).join());
+   const joined = (chunks) => Buffer.concat(Array.from(chunks, (chunk) => Buffer.from(chunk)));
    for (const codec of ${JSON.stringify(codecs)})
      console.log(codec, decompress(codec, compress(codec, null, input), 1e6).equals(input) &&
-       decompressedChunks(codec, compress(codec, null, input)).next().value.equals(input));`,
+       joined(decompressedChunks(codec, compress(codec, null, input))).equals(input));`,
 ];
 
 test('lz4 works without WebAssembly, and does not suggest reinstalling', async () => {
