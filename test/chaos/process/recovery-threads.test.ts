@@ -48,7 +48,7 @@ if (!isMainThread && deed) {
   };
   const openSync = fs.openSync;
   fs.openSync = (path, ...args) => {
-    if (deed === 'break' && path.includes(after)) {
+    if (deed === 'break' && String(path).includes(after)) {
       throw Object.assign(new Error('EIO: i/o error, open'), { code: 'EIO', syscall: 'open' });
     }
     return openSync(path, ...args);
