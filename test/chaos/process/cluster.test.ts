@@ -1,7 +1,7 @@
 // Injects faults into `ottla --brokers 3` while idempotent producers write continuously with acks=all: kill -9 of one or all brokers, a
 // pause longer than the session timeout, an empty disk, and a leader that returns with unreplicated records. Clients must recover unaided,
 // every acknowledged record must be stored once at its acknowledged offset, and the replicas must be byte-identical. CLUSTER_ROUNDS sets
-// the number of rounds, and a shard runs ten.
+// the number of rounds, and two shards run five each.
 
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
