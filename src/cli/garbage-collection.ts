@@ -14,6 +14,11 @@
 const HEADROOM_BYTES = 64 * 1_048_576;
 /** A full collection is triggered once the old generation has grown by this factor, even if headroom is left. */
 const OBJECT_GROWTH_MAX = 1.5;
+/**
+ * V8 13 (Node.js 24) has a separate limit for buffers, which the headroom does not raise. This flag makes buffers count
+ * as heap growth, as in earlier releases. Other releases are left alone, because an unknown flag prints an error.
+ */
+const SHARED_LIMIT_FLAG = process.versions.v8.startsWith('13.') ? 'external-memory-accounted-in-global-limit' : null;
 
 /** Call this once, after the broker has started. */
 export function tuneGarbageCollection(): void {
@@ -21,9 +26,13 @@ export function tuneGarbageCollection(): void {
   // loaded from V8's code cache cannot call `import()`.
   const v8 = process.getBuiltinModule('node:v8');
   const { PerformanceObserver } = process.getBuiltinModule('node:perf_hooks');
-  // On exit, scripts/load.cjs writes the code cache. `--heap-growing-percent` is reset before that, because V8 rejects
-  // a cache that was created with different flags.
-  process.prependOnceListener('exit', () => v8.setFlagsFromString('--heap-growing-percent=0'));
+  // On exit, scripts/load.cjs writes the code cache. The flags are reset before that, because V8 rejects a cache that
+  // was created with different flags.
+  process.prependOnceListener('exit', () => {
+    v8.setFlagsFromString('--heap-growing-percent=0');
+    if (SHARED_LIMIT_FLAG !== null) v8.setFlagsFromString(`--no-${SHARED_LIMIT_FLAG}`);
+  });
+  if (SHARED_LIMIT_FLAG !== null) v8.setFlagsFromString(`--${SHARED_LIMIT_FLAG}`);
 
   let growingPercent = 0;
   let leastOldBytes = Number.POSITIVE_INFINITY;
