@@ -9,11 +9,22 @@ import { startProcess } from '../../support/processes.ts';
 const hasPrlimit = spawnSync('prlimit', ['--version']).status === 0;
 const patiently = { timeout: 60_000, interval: 50 };
 
+/** The data segment of an empty process. Node.js 24 reserves 512 MiB for code, which counts against the limit. */
+function emptyProcessBytes(): number {
+  const program = "fs.readFileSync('/proc/self/status', 'latin1').match(/VmData:\\s+(\\d+)/)[1]";
+  return 1024 * Number(spawnSync(process.execPath, ['--print', program], { encoding: 'utf8' }).stdout);
+}
+
 test.runIf(hasPrlimit)(
   'an ephemeral broker at its memory limit rejects writes, keeps running, and frees memory',
   async () => {
     const flags = ['--ephemeral', '--port', '0', '--topic', 'bounded:1:1:retention.bytes=10000000', '--topic', 'all:1'];
-    const broker = startProcess('prlimit', ['--data=900000000', process.execPath, ottlaMainPath(), ...flags]);
+    const broker = startProcess('prlimit', [
+      `--data=${emptyProcessBytes() + 850_000_000}`,
+      process.execPath,
+      ottlaMainPath(),
+      ...flags,
+    ]);
     onTestFinished(() => broker.stop('SIGKILL'));
     const address = await vi.waitUntil(() => /"bootstrapServers":"([^"]+)"/.exec(broker.output())?.[1], patiently);
     const residentMb = () =>
