@@ -165,6 +165,8 @@ class ScriptRun {
       const problem = answer.kind === 'answer' ? firstError(answer.body) : answer.kind;
       if (problem !== null)
         throw new Error(`${this.#script.name}: ${title} failed on ${this.#broker.kind}: ${problem}`);
+      if (!holds(step, answer))
+        throw new Error(`${this.#script.name}: ${title} never reached its condition on ${this.#broker.kind}`);
       return;
     }
     this.transcript.push({
