@@ -117,6 +117,8 @@ export class Normaliser {
     text = text.replace(/(?<=directoryId=|\(directory )[\w-]{22}/g, (id) => this.#nameOf('uuid', id));
     // Apache Kafka quotes its whole request object in some authorization errors.
     text = text.replace(/^Request Request\(.*\) needs \w+ permission/s, 'The request needs a permission');
+    // Apache Kafka creates a streams group's topics in the background, and adds this only if the creation has already failed.
+    text = text.replace(/(?<=^Internal topics are missing: \S+); Creation failed: \S+ \(Unable to replicate .*/s, '');
     // This matches the current time minus the largest int64.
     text = text.replace(/(?<=\D)-922337\d{13}\b/g, '<ages ago>');
     text = text.replace(/\b\d{13}\b/g, (digits) => (isAboutNow(Number(digits)) ? '<now>' : digits));

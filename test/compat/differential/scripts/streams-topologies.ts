@@ -4,7 +4,6 @@
 import { ask, createTopic, eachVersion, type RequestStep, type Script, type Step } from '../script.ts';
 
 const GROUP_RESOURCE = 32;
-const MISSING_INTERNAL_TOPICS = 3;
 
 const named = (...names: string[]) => names.map((name) => ({ name }));
 const together = (sourceTopics: number[], repartitionSourceTopics: number[] = []) => ({
@@ -132,11 +131,7 @@ const unusable: Script = {
     join('@malformed-index', [{ ...reading, ...together([4]) }]),
     join('@malformed-same-ids', [reading, { ...reading, subtopologyId: '0' }]),
     join('@malformed-negative', [{ repartitionSourceTopics: [{ name: '@minus', partitions: -2 }] }]),
-    // Apache Kafka adds the reason to the status detail if the creation has failed by the time it responds, so only the code is checked.
-    join('@uncreatable', [{ ...reading, stateChangelogTopics: [{ name: '@wide', replicationFactor: 50 }] }], {
-      setup: true,
-      until: { path: 'status.0.statusCode', is: MISSING_INTERNAL_TOPICS },
-    }),
+    join('@uncreatable', [{ ...reading, stateChangelogTopics: [{ name: '@wide', replicationFactor: 50 }] }]),
     describe('@uncreatable'),
   ]),
 };
