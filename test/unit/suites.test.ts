@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { partsOf } from '../../.ci/parts.js';
 import { ALONE, benchMain, COMPARED } from '../compat/bench/smoke-runs.ts';
-import { SHARDS } from '../support/gate/shards.ts';
+import { SHARDS, selectShard } from '../support/gate/shards.ts';
 import { listedFiles } from '../support/gate/suites.ts';
 import { repositoryPath, runOrThrow } from '../support/processes.ts';
 import { prepareGo, prepareJava, prepareKcat, preparePython } from '../support/toolchain.ts';
@@ -89,7 +89,11 @@ test('consecutive hashes choose each shard once, after the core', () => {
   expect(chosen.map((parts) => parts.map(({ shard }) => shard))).toEqual(
     SHARDS.map((_, index) => ['core', 'core', `${index + 1}`]),
   );
-  expect(partsOf('99', SHARDS)).toContain(`Use a number from 1 to ${SHARDS.length}`);
+});
+
+test.each(['0', '99', 'first', ''])('the shard "%s" is refused', (choice) => {
+  expect(partsOf(choice, SHARDS)).toContain(`Use a number from 1 to ${SHARDS.length}`);
+  expect(() => selectShard([], choice)).toThrow(`Use a number from 1 to ${SHARDS.length}`);
 });
 
 test('the lists of exceptions and the shards name only files that exist', () => {
