@@ -33,7 +33,7 @@ import { onResource, perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import { type Appended, OrderedAppends } from './produce/ordered-appends.ts';
 import { ProduceOrder, type ProduceOrderServices } from './produce/produce-order.ts';
-import { RejectedFirstBatches } from './produce/rejected-first-batches.ts';
+import { RejectedBatches } from './produce/rejected-batches.ts';
 import { type Admit, rejectUnadmitted, rewindsWholeRequest } from './produce/whole-request-rewind.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
@@ -61,9 +61,9 @@ const adminClientId = '__admin_client';
 const noEntries: readonly AppendEntry[] = [];
 
 export function produceHandler(services: ProduceServices): Handler<typeof produceRequest, typeof produceResponse> {
-  const firstBatches = new RejectedFirstBatches();
+  const rejectedBatches = new RejectedBatches();
   const order = new ProduceOrder(services, (request, context, verified) =>
-    prepareAppends(services, firstBatches, request, context, verified),
+    prepareAppends(services, rejectedBatches, request, context, verified),
   );
   return {
     request: produceRequest,
@@ -85,7 +85,7 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
       const entries = entriesOf(request, context, services.metadata);
       if (entries.refused !== null) {
         for (const entry of unknownEntriesOf(entries.refused)) {
-          firstBatches.rejected(connection, entry, 'UNKNOWN_TOPIC_ID');
+          rejectedBatches.rejected(connection, entry, 'UNKNOWN_TOPIC_ID');
         }
       }
       const complete = (appended: readonly Appended[]) => {
@@ -123,16 +123,17 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
 
 function prepareAppends(
   services: ProduceServices,
-  firstBatches: RejectedFirstBatches,
+  rejectedBatches: RejectedBatches,
   request: ProduceRequest,
   context: RequestContext,
   verified: readonly AppendEntry[],
 ): OrderedAppends {
   const { connection } = context;
   const rewinds = rewindsWholeRequest(context.apiVersion);
-  const screened = rewinds ? verified : firstBatches.screen(connection, verified);
+  const screened = rewinds ? verified : rejectedBatches.screen(connection, verified);
   const admitted = services.admit === undefined ? screened : rejectUnadmitted(screened, services.admit, rewinds);
-  const entries = context.injectedErrors === undefined ? admitted : withInjectedErrors(admitted, firstBatches, context);
+  const entries =
+    context.injectedErrors === undefined ? admitted : withInjectedErrors(admitted, rejectedBatches, context);
   const appendSome = (some: Iterable<AppendEntry>, onLargeBatch: (batch: LargeBatch) => void): Appended =>
     services.partitions.append({
       acks: request.acks,
@@ -142,22 +143,22 @@ function prepareAppends(
       nowMs: context.receivedAtMs,
       entries: some,
       onLargeBatch,
-      onRejected: rewinds ? undefined : (entry, error) => firstBatches.rejected(connection, entry, error),
+      onRejected: rewinds ? undefined : (entry, error) => rejectedBatches.rejected(connection, entry, error),
     });
   return new OrderedAppends(entries, appendSome, services.timeBudget, context.usage);
 }
 
-/** An injected error is a rejection like any other, so a producer's second batch cannot overtake the failed one. */
+/** An injected error is a rejection like any other, so a producer's next batch cannot overtake the failed one. */
 function withInjectedErrors(
   entries: readonly AppendEntry[],
-  firstBatches: RejectedFirstBatches,
+  rejectedBatches: RejectedBatches,
   { apiVersion, connection, injectedErrors }: RequestContext,
 ): AppendEntry[] {
   return entries.map((entry) => {
     const rejection = injectedErrors?.(entry.topic, entry.partition);
     if (rejection === undefined) return entry;
     const isRetriable = 'retriable' in errors[rejection.error];
-    if (isRetriable && !rewindsWholeRequest(apiVersion)) firstBatches.willBeRetried(connection, entry);
+    if (isRetriable && !rewindsWholeRequest(apiVersion)) rejectedBatches.willBeRetried(connection, entry);
     return { ...entry, rejection };
   });
 }

@@ -47,14 +47,21 @@ describe.skipIf(python.kind === 'missing')(suiteTitle('librdkafka', python), () 
     expect(await valuesOf(kafka, topic)).toEqual(['0', '0']);
   });
 
-  it('writes every record once and in order if it is idempotent', async () => {
-    const topic = await newTopic(kafka);
-    const rules = [
-      { topic, api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', times: 2 },
+  it.each([
+    [
+      'its first batches are rejected and responses are lost',
+      { api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', times: 2 },
       { ...lostResponse, skip: 5 },
       { api: 'Produce', delayMs: 20, skip: 8 },
       { api: 'Produce', when: 'after', error: 'REQUEST_TIMED_OUT', skip: 12 },
-    ];
+    ],
+    [
+      'a stored but unacknowledged batch is followed by a rejected one',
+      { api: 'Produce', when: 'after', error: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND', skip: 5 },
+      { api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', skip: 5 },
+    ],
+  ])('writes idempotently, once and in order, if %s', async (_, ...rules) => {
+    const topic = await newTopic(kafka);
     expect(await run('idempotent', topic, ...rules)).toEqual([]);
     expect(await valuesOf(kafka, topic)).toEqual(Array.from({ length: 20 }, (_, index) => String(index)));
   });

@@ -108,7 +108,7 @@ describe('Produce', () => {
   });
 });
 
-describe("after a producer's first batch was rejected", () => {
+describe("after a producer's batch was rejected", () => {
   /** A broker that neither knows nor leads the partition until `lead` is called, and one connection to it. */
   function laggingBroker(version: number) {
     const hosted = new Hosted();
@@ -148,11 +148,11 @@ describe("after a producer's first batch was rejected", () => {
     for (const sequence of [0, 2, 4, 6, 8]) expect(await send(sequence)).toBe('NONE');
   });
 
-  test('a batch is rejected only once if the first one is never retried here', async () => {
+  test('the next batch is rejected only once if that batch is never retried here', async () => {
     const { lead, send } = laggingBroker(12);
-    await send(0);
+    await send(10);
     lead();
-    expect([await send(2), await send(2), await send(4)]).toEqual(['NOT_LEADER_OR_FOLLOWER', 'NONE', 'NONE']);
+    expect([await send(12), await send(12), await send(14)]).toEqual(['NOT_LEADER_OR_FOLLOWER', 'NONE', 'NONE']);
   });
 
   test('batches of other producers, and batches that do not follow it, are accepted', async () => {

@@ -1,12 +1,14 @@
 /**
- * Keeps a pipelining producer's second batch from overtaking its first one.
+ * Keeps the pipelined batches of an idempotent producer from overtaking one that was rejected with a retriable error,
+ * for example because the broker became the leader only a moment later. Overtaking does harm in two ways:
  *
- * A log accepts any sequence number from an unknown producer. Suppose that the first batch is rejected with a retriable
- * error, for example because the leader does not know a new topic yet, and the second batch is appended a moment later.
- * Every retry of the first batch is then out of order, and its records fail after `delivery.timeout.ms` (KAFKA-15591).
+ * - A log accepts any sequence number from an unknown producer. If the second batch is appended, every retry of the
+ *   first one is out of order, and its records fail after `delivery.timeout.ms` (KAFKA-15591).
+ * - A known producer gets OUT_OF_ORDER_SEQUENCE_NUMBER. librdkafka then bumps its epoch and resends all unacknowledged
+ *   batches with new sequence numbers, which duplicates those that were already stored.
  *
- * To prevent this, the broker also rejects the batches that directly follow a rejected first batch on the same
- * connection. It rejects each of them only once, and the producer then retries all of them in order.
+ * The broker therefore also rejects the batches that directly follow a rejected batch on the same connection. It
+ * rejects each of them only once, and the producer then retries all of them in order.
  *
  * This module must not reject any other batch, because an extra error can make kafkajs lose records. See
  * `rewindsWholeRequest`.
@@ -34,7 +36,7 @@ const REJECTION: AppendEntry['rejection'] = {
   message: "The producer's previous batch for this partition was rejected, and must be retried first.",
 };
 
-export class RejectedFirstBatches {
+export class RejectedBatches {
   /** The sequence number that follows the last rejected batch, by connection, producer and partition. */
   readonly #nextSequences = new WeakMap<ConnectionContext, Map<string, number>>();
 
@@ -50,14 +52,12 @@ export class RejectedFirstBatches {
     const key = keyOf(entry);
     if (key === null) return;
     const nextSequences = this.#nextSequences.get(connection) ?? new Map<string, number>();
-    const baseSequence = batch.baseSequence(entry.records!, 0);
-    if (baseSequence !== 0 && baseSequence !== nextSequences.get(key)) return;
     this.#nextSequences.set(connection, nextSequences);
     nextSequences.set(key, batch.incrementSequence(batch.lastSequence(entry.records!, 0), 1));
     if (nextSequences.size > PARTITIONS_PER_CONNECTION_MAX) nextSequences.delete(nextSequences.keys().next().value!);
   }
 
-  /** Returns the entries, and marks as rejected each entry that would overtake a rejected first batch. */
+  /** Returns the entries, and marks as rejected each entry that would overtake a rejected batch. */
   screen(connection: ConnectionContext, entries: readonly AppendEntry[]): readonly AppendEntry[] {
     const nextSequences = this.#nextSequences.get(connection);
     if (nextSequences === undefined || nextSequences.size === 0) return entries;
