@@ -188,10 +188,12 @@ async function readAll(kafka: KafkaClient, topic: string): Promise<StoredRecord[
 }
 
 /** Checks that each acknowledged record is at its acknowledged offset, and that there are no duplicates or aborted records. */
-export async function expectAllOnce(kafka: KafkaClient, { topic, acknowledged }: Load): Promise<void> {
+export async function expectAllOnce(kafka: KafkaClient, { topic, acknowledged, said }: Load): Promise<void> {
   const stored = await readAll(kafka, topic);
   const places = new Map(stored.map(({ partition, offset, value }) => [value, { partition, offset }]));
-  expect(places.size, `${topic}: no record twice`).toBe(stored.length);
+  const repeated = stored.filter(({ offset, value }) => places.get(value)!.offset !== offset);
+  const copies = repeated.slice(0, 5).map((record) => [record, places.get(record.value)]);
+  expect(places.size, `${topic}: no record twice: ${JSON.stringify(copies)}\n${said()}`).toBe(stored.length);
   expect(stored.filter(({ value }) => value.startsWith('aborted'))).toEqual([]);
   const lost = acknowledged.filter(({ partition, offset, value }) => {
     const place = places.get(value);
