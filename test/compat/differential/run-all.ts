@@ -1,15 +1,14 @@
 // Runs all scripts against one broker, several at a time. Scripts marked `alone` run last, one by one.
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCode } from '../../../src/wire/errors.ts';
 import type { RunningBroker } from '../../support/clusters/brokers.ts';
+import { until } from '../../support/until.ts';
 import { valueAt } from './normalise.ts';
 import { connectAs, runScript, type ScriptTarget, type TranscriptEntry } from './run-script.ts';
 import { type Script, UNKNOWN_ID } from './script.ts';
 
 const LANES = 4;
 const GROUPS_TRIED = 32;
-const TRIES = 1_000;
 
 /** Script name -> transcript. */
 export type Transcripts = ReadonlyMap<string, readonly TranscriptEntry[]>;
@@ -40,35 +39,21 @@ async function prepare(broker: Target, user: string | undefined): Promise<string
     if (answer.kind !== 'answer') throw new Error(`${api}: ${answer.kind}`);
     return answer.body;
   };
-  const until = async (what: string, holds: () => Promise<boolean>): Promise<void> => {
-    for (let tries = 0; tries < TRIES; tries++) {
-      if (await holds()) return;
-      await sleep(20);
-    }
-    throw new Error(`${broker.kind}: timed out waiting until ${what}\n${broker.output().slice(-2000)}`);
-  };
-  await until('there is a group coordinator', async () => {
-    return valueAt(await ask('FindCoordinator', 0, { key: 'any' }), 'errorCode') === 0;
-  });
+  const succeeds = async (...request: Parameters<typeof ask>) => valueAt(await ask(...request), 'errorCode') === 0;
+  await until(() => succeeds('FindCoordinator', 0, { key: 'any' }));
   for (let i = 0; i < GROUPS_TRIED; i++) {
-    await until('the group coordinator serves', async () => {
-      const fetched = await ask('OffsetFetch', 5, { groupId: `any-${i}`, topics: [] });
-      return valueAt(fetched, 'errorCode') === 0;
-    });
+    await until(() => succeeds('OffsetFetch', 5, { groupId: `any-${i}`, topics: [] }));
   }
-  await until('there is a share coordinator', async () => {
+  await until(async () => {
     const found = await ask('FindCoordinator', 6, { keyType: 2, coordinatorKeys: [`any:${UNKNOWN_ID}:0`] });
     return valueAt(found, 'coordinators.0.errorCode') === 0;
   });
-  await until('the share coordinator serves', async () => {
+  await until(async () => {
     const topics = [{ topicId: UNKNOWN_ID, partitions: [{ partition: 0 }] }];
     const read = await ask('ReadShareGroupStateSummary', 0, { groupId: 'any', topics });
     return valueAt(read, 'results.0.partitions.0.errorCode') === errorCode('UNKNOWN_TOPIC_OR_PARTITION');
   });
-  await until('producer ids can be had', async () => {
-    const initialised = await ask('InitProducerId', 0, { transactionalId: null, transactionTimeoutMs: 1000 });
-    return valueAt(initialised, 'errorCode') === 0;
-  });
+  await until(() => succeeds('InitProducerId', 0, { transactionalId: null, transactionTimeoutMs: 1000 }));
   const cluster = await ask('DescribeCluster', 0, {});
   connection.close();
   return String(valueAt(cluster, 'clusterId'));

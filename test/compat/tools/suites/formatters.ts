@@ -1,13 +1,12 @@
 // Runs the console consumer's formatters and kafka-dump-log's decoders over __consumer_offsets and __transaction_state. The same requests
 // must leave the same records on both brokers.
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { type Body, RawConnection } from '../../../support/clients/raw-client.ts';
+import { until } from '../../../support/until.ts';
 import { expectSame, onBoth, type Side, type Sides } from '../../java/comparison.ts';
 
 const TOPIC = 'formatted';
-const TRIES = 600;
 /** The name of every group, transactional id and topic in this suite starts with this text. */
 const OURS = /formatted/;
 
@@ -26,14 +25,8 @@ async function fill(side: Side): Promise<void> {
     if (answer.kind !== 'answer') throw new Error(`${side.broker.kind}: ${api}: ${answer.kind}`);
     return answer.body;
   };
-  const until = async (api: string, version: number, body: Body, holds: (answer: Body) => boolean): Promise<Body> => {
-    for (let tries = 0; tries < TRIES; tries++) {
-      const answer = await ask(api, version, body);
-      if (holds(answer)) return answer;
-      await sleep(50);
-    }
-    throw new Error(`${side.broker.kind}: ${api} does not come to say what is waited for`);
-  };
+  const poll = (api: string, version: number, body: Body, holds: (answer: Body) => boolean): Promise<Body> =>
+    until(() => ask(api, version, body), holds);
   const succeeds = ({ errorCode }: Body): boolean => errorCode === 0;
 
   const offset = { partitionIndex: 0, committedOffset: 3, committedLeaderEpoch: 0, committedMetadata: 'three' };
@@ -42,7 +35,7 @@ async function fill(side: Side): Promise<void> {
   try {
     // A classic group with a member, which commits and leaves.
     const groupId = 'formatted-classic';
-    await until('FindCoordinator', 2, { key: groupId, keyType: 0 }, succeeds);
+    await poll('FindCoordinator', 2, { key: groupId, keyType: 0 }, succeeds);
     const joining = {
       groupId,
       sessionTimeoutMs: 30_000,
@@ -51,7 +44,7 @@ async function fill(side: Side): Promise<void> {
       protocols: [{ name: 'range', metadata: subscription }],
     };
     // The coordinator assigns no member id while it is loading.
-    const { memberId } = await until('JoinGroup', 9, { ...joining, memberId: '' }, ({ errorCode }) => errorCode === 79);
+    const { memberId } = await poll('JoinGroup', 9, { ...joining, memberId: '' }, ({ errorCode }) => errorCode === 79);
     const { generationId } = await ask('JoinGroup', 9, { ...joining, memberId });
     const assignments = [{ memberId, assignment: Buffer.from('all of it') }];
     const names = { protocolType: 'consumer', protocolName: 'range' };
@@ -60,7 +53,7 @@ async function fill(side: Side): Promise<void> {
     await ask('LeaveGroup', 5, { groupId, members: [{ memberId }] });
 
     // Offsets with an explicit retention time, and offsets that are deleted with their group.
-    await until('FindCoordinator', 2, { key: 'formatted-simple', keyType: 0 }, succeeds);
+    await poll('FindCoordinator', 2, { key: 'formatted-simple', keyType: 0 }, succeeds);
     await commit('formatted-simple', 4, { retentionTimeMs: 86_400_000 });
     await commit('formatted-gone', 9);
     await ask('DeleteGroups', 2, { groupsNames: ['formatted-gone'] });
@@ -78,8 +71,8 @@ async function fill(side: Side): Promise<void> {
 
     // One transaction that is committed, with offsets, and one that is aborted.
     const transactionalId = TOPIC;
-    await until('FindCoordinator', 2, { key: transactionalId, keyType: 1 }, succeeds);
-    const producer = await until('InitProducerId', 4, { transactionalId, transactionTimeoutMs: 60_000 }, succeeds);
+    await poll('FindCoordinator', 2, { key: transactionalId, keyType: 1 }, succeeds);
+    const producer = await poll('InitProducerId', 4, { transactionalId, transactionTimeoutMs: 60_000 }, succeeds);
     const { producerId, producerEpoch } = producer;
     const owner = { transactionalId, producerId, producerEpoch };
     for (const committed of [true, false]) {
@@ -98,7 +91,7 @@ async function fill(side: Side): Promise<void> {
       await ask('EndTxn', 3, { ...owner, committed });
       const state = ({ transactionStates }: Body): unknown => (transactionStates as Body[])[0]?.['transactionState'];
       const done = committed ? 'CompleteCommit' : 'CompleteAbort';
-      await until('DescribeTransactions', 0, { transactionalIds: [transactionalId] }, (body) => state(body) === done);
+      await poll('DescribeTransactions', 0, { transactionalIds: [transactionalId] }, (body) => state(body) === done);
     }
   } finally {
     connection.close();
