@@ -17,15 +17,8 @@ import { createLogger, openOutput, STDERR, STDOUT } from './cli/logger.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
 import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
 import { hideSecrets } from './cli/secret-arguments.ts';
-import { saveEphemeralClientFiles } from './cli/security-arguments.ts';
-import { readSeeds, withSeedTopics } from './cli/seed-arguments.ts';
-import {
-  bootstrapProtocol,
-  bootstrapServesHttp,
-  loadFormatConfig,
-  loadStartConfig,
-  startTopics,
-} from './cli/start-config.ts';
+import { bootstrapProtocol, bootstrapServesHttp, loadFormatConfig, loadStartConfig } from './cli/start-config.ts';
+import { startNode } from './cli/start-node.ts';
 import { onStopSignals } from './cli/stop-signals.ts';
 import { ConfigError } from './config/config-key.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
@@ -33,9 +26,8 @@ import { NodeFileSystem } from './io/node-file-system.ts';
 import { ClusterError } from './local/cluster-layout.ts';
 import { addressOf } from './net/host-lookup.ts';
 import { waitUntilServing } from './net/wait-until-serving.ts';
-import { systemPlatform } from './node/platform.ts';
 import { StartError, WantedTopicError } from './node/public-errors.ts';
-import { Node } from './node.ts';
+import type { Node } from './node.ts';
 import { FormatError } from './quorum/format.ts';
 
 /** How long to wait for startup to finish after a stop signal, before exiting anyway. */
@@ -99,27 +91,12 @@ async function startBroker(command: StartCommand): Promise<void> {
     forceExit: () => process.exit(1),
   });
   const { config, security } = await loadStartConfig(command);
-  const { ephemeral, format } = command;
-  const seeds = readSeeds(command.seeds);
   record = new InstanceRecord({
     listening: config.listeners,
     securityProtocol: bootstrapProtocol(config),
-    dataDirectories: ephemeral ? [] : config.logDirs,
+    dataDirectories: command.ephemeral ? [] : config.logDirs,
   });
-  node = await Node.start({
-    config,
-    ephemeral,
-    format,
-    releaseVersion: command.releaseVersion,
-    clusterId: config.clusterId,
-    topics: withSeedTopics(startTopics(command, config), seeds),
-    seeds,
-    logger,
-    platform: systemPlatform,
-    onDirectoriesLocked: () =>
-      ephemeral ? saveEphemeralClientFiles(security, logger) : security.save(config.metadataLogDir, logger),
-    onFatal: () => process.exit(1),
-  });
+  node = await startNode(command, { config, security }, logger);
   if (stopping) return stop();
   const { advertised, nodeId, bootstrapServers } = node;
   record.update({

@@ -1,0 +1,34 @@
+/** Starts the single node that a command line describes, with its topics and seeds. */
+import type { Logger } from '../base/logger.ts';
+import type { NodeConfig } from '../config/node-config.ts';
+import type { LocalSecurity } from '../local/local-security.ts';
+import { systemPlatform } from '../node/platform.ts';
+import { Node } from '../node.ts';
+import type { StartCommand } from './command-line.ts';
+import { saveEphemeralClientFiles } from './security-arguments.ts';
+import { readSeeds, withSeedTopics } from './seed-arguments.ts';
+import { startTopics } from './start-config.ts';
+
+/** A fatal error after the start exits the process. */
+export async function startNode(
+  command: StartCommand,
+  { config, security }: { readonly config: NodeConfig; readonly security: LocalSecurity },
+  logger: Logger,
+): Promise<Node> {
+  const { ephemeral, format, releaseVersion } = command;
+  const seeds = readSeeds(command.seeds);
+  return Node.start({
+    config,
+    ephemeral,
+    format,
+    releaseVersion,
+    clusterId: config.clusterId,
+    topics: withSeedTopics(startTopics(command, config), seeds),
+    seeds,
+    logger,
+    platform: systemPlatform,
+    onDirectoriesLocked: () =>
+      ephemeral ? saveEphemeralClientFiles(security, logger) : security.save(config.metadataLogDir, logger),
+    onFatal: () => process.exit(1),
+  });
+}
