@@ -48,6 +48,8 @@ export interface StartCommand {
   readonly releaseVersion?: string | undefined;
   readonly topics: readonly TopicSpec[];
   readonly seeds: readonly SeedArgument[];
+  /** The path of an exported snapshot to start from, or null if none was given. */
+  readonly from: string | null;
   /** With 1, a single broker runs in this process, without a supervisor. */
   readonly brokers: number;
   readonly security: SecurityOptions;
@@ -89,6 +91,7 @@ interface StartFlags extends SecurityArguments {
   releaseVersion?: string;
   topic?: TopicSpec[];
   seed?: SeedArgument[];
+  from?: string;
   brokers: number;
 }
 
@@ -164,6 +167,7 @@ export function parseCommandLine(
     )
     .option('--http', 'serve the HTTP API on every broker listener (default: only on loopback)')
     .option('--seed <topic=file>', 'load a JSON Lines file into this topic if it is new; repeatable', collectSeed)
+    .option('--from <file>', 'start as a copy of a snapshot that "ottla snapshot export" wrote')
     .option('--tls', 'encrypt all connections, with certificates from a generated CA')
     .option(
       '--user <name:password>',
@@ -194,6 +198,7 @@ export function parseCommandLine(
         releaseVersion: flags.releaseVersion,
         topics: flags.topic ?? [],
         seeds: flags.seed ?? [],
+        from: flags.from ?? null,
         brokers: flags.brokers,
         security,
       };

@@ -21,6 +21,7 @@ describe('the command line', () => {
       format: true,
       topics: [],
       seeds: [],
+      from: null,
       brokers: 1,
       security: expect.objectContaining({ tls: false, users: [], acl: false }),
     });
