@@ -1,0 +1,82 @@
+/** Reads an exported snapshot from a file, as editors and shells save it. */
+import { isUtf8 } from 'node:buffer';
+import { isAbsolute } from 'node:path';
+import { errorMessage } from '../base/error-text.ts';
+import { printable } from '../base/printable.ts';
+import { runToCompletion } from '../base/steps.ts';
+import { decodeUtf16 } from '../config/sources/properties-encoding.ts';
+import { importSnapshot, isExported } from '../control-api/copy/exported-snapshot.ts';
+import { isTooLarge, readLimited } from '../io/limited-read.ts';
+import { assertJson, JsonLimitError, JsonSyntaxError } from '../json/json-reader.ts';
+import type { ExportedSnapshot } from '../public/snapshots.ts';
+import { invalidOption } from './checked-options.ts';
+
+/** A snapshot has at most 64 MiB of records, which take 171 MiB as base64 in UTF-16. */
+const FILE_BYTES_MAX = 256 * 1024 * 1024;
+/** JSON.parse builds every value, so the limit on the size alone does not bound its memory. */
+const JSON_LIMITS = { depthMax: 32, valuesMax: 5_000_000 } as const;
+const DOS_END_OF_FILE = '\x1a';
+const EXPORT_ADVICE =
+  'Write the file with "ottla snapshot export FILE", or save the result of exportSnapshot() as JSON.';
+
+/** Returns a valid value for the `from` option of `Broker.start`. Throws a StartError that names the file. */
+export function readSnapshotFile(path: string): ExportedSnapshot {
+  const value = parse(path, decode(path, readBytes(path)));
+  if (typeof value !== 'object' || value === null || !isExported(value)) {
+    const isSummary = typeof value === 'object' && value !== null && 'id' in value && 'records' in value;
+    const problem = isSummary ? 'has only the ID of a snapshot, without its content' : 'is not an exported snapshot';
+    throw invalidOption(`${path} ${problem}. ${EXPORT_ADVICE}`);
+  }
+  try {
+    // Startup checks the content too, but its messages cannot name the file.
+    importSnapshot(path, value);
+  } catch (error) {
+    throw invalidOption(errorMessage(error));
+  }
+  return value;
+}
+
+function readBytes(path: string): Buffer {
+  try {
+    return readLimited(path, FILE_BYTES_MAX);
+  } catch (error) {
+    if (isTooLarge(error)) {
+      throw invalidOption(
+        `${path} is larger than ${FILE_BYTES_MAX / 2 ** 20} MiB, which is the limit of a snapshot file.`,
+      );
+    }
+    const { code } = error as NodeJS.ErrnoException;
+    const reasons: Record<string, string> = {
+      ENOENT: `there is no such file${isAbsolute(path) ? '' : ` in ${process.cwd()}`}`,
+      EISDIR: `it is a directory. ${EXPORT_ADVICE}`,
+    };
+    throw invalidOption(`cannot read the snapshot file ${path}: ${reasons[code ?? ''] ?? errorMessage(error)}`);
+  }
+}
+
+function decode(path: string, bytes: Buffer): string {
+  const utf16 = decodeUtf16(bytes);
+  // The bytes do not say which legacy encoding they use, and a wrong guess would silently change the IDs of groups.
+  if (utf16 === null && !isUtf8(bytes)) {
+    throw invalidOption(
+      `${path} is not text in UTF-8 or UTF-16. If it is compressed, unpack it. Otherwise save it as UTF-8.`,
+    );
+  }
+  // This also removes a byte order mark.
+  const text = (utf16 ?? bytes.toString()).trim();
+  return text.endsWith(DOS_END_OF_FILE) ? text.slice(0, -1) : text;
+}
+
+function parse(path: string, text: string): unknown {
+  if (text === '') throw invalidOption(`${path} is empty. ${EXPORT_ADVICE}`);
+  try {
+    runToCompletion(assertJson(Buffer.from(text), JSON_LIMITS));
+  } catch (error) {
+    if (error instanceof JsonLimitError) {
+      throw invalidOption(`${path} has ${error.message}, which is the limit of a snapshot file.`);
+    }
+    if (!(error instanceof JsonSyntaxError)) throw error;
+    throw invalidOption(`${path} is not valid JSON (${printable(error.message)}). ${EXPORT_ADVICE}`);
+  }
+  return JSON.parse(text);
+}
