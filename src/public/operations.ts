@@ -22,7 +22,7 @@ import type {
   SeekOptions,
   WaitCondition,
 } from './groups.ts';
-import type { NewRecord, RecordData, RecordPosition, RecordsOptions } from './records.ts';
+import type { NewRecord, RecordData, RecordEncoding, RecordPosition, RecordsOptions } from './records.ts';
 import type { ExportedSnapshot, ResetOptions, Snapshot } from './snapshots.ts';
 import type { TopicDetails, TopicOptions, TopicSummary } from './topics.ts';
 
@@ -30,11 +30,11 @@ type NoInput = Readonly<Record<string, never>>;
 
 export interface Operations {
   produce: { input: { topic: string; records: readonly NewRecord[] }; output: RecordPosition[] };
-  records: { input: RecordsOptions & { topic: string }; output: RecordData[] };
+  records: { input: RecordsOptions & { topic: string; encoding?: RecordEncoding }; output: RecordData[] };
 
   browseRecords: { input: PageOptions; output: RecordPage };
   tailRecords: { input: TailOptions; output: RecordTail };
-  exportRecords: { input: PageOptions; output: ExportPage };
+  exportRecords: { input: PageOptions & { encoding?: RecordEncoding }; output: ExportPage };
   readRecord: { input: ReadRecordOptions; output: BrowsedRecord };
   topicStatistics: { input: { internal?: boolean; topic?: string }; output: TopicStatistics[] };
 

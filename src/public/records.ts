@@ -49,6 +49,9 @@ export interface RecordsOptions {
   readonly isolation?: 'read_committed' | 'read_uncommitted';
 }
 
+/** Selects the JSON form in which every record has the same fields, and its key, value and headers are in base64. */
+export type RecordEncoding = 'base64';
+
 const SHOWN_LENGTH_MAX = 60;
 
 /** A record that was read from a topic. */

@@ -50,6 +50,11 @@ export function defineConsume(consume: Command, select: Select): void {
     .optionsGroup('Output:')
     .option('--json', 'print JSON Lines, which "ottla produce --json" reads without loss')
     .addOption(
+      new Option('--encoding <base64>', 'print JSON Lines with fixed fields, and all data in base64')
+        .argParser(oneOf(['base64']))
+        .implies({ json: true }),
+    )
+    .addOption(
       textOnly(
         new Option('--print <field,…>', `print these fields, separated by tabs: ${FIELDS.join(', ')}`),
       ).argParser((text) => text.split(',').map(oneOf(FIELDS))),

@@ -1,7 +1,7 @@
 /** Formats the records that `ottla consume` prints. */
 import { printable } from '../../base/printable.ts';
 import { recordToJson } from '../../client/records/record-to-json.ts';
-import type { RecordData } from '../../public/records.ts';
+import type { RecordData, RecordEncoding } from '../../public/records.ts';
 import { type Output, terminalText } from './output.ts';
 
 export const FIELDS = ['partition', 'offset', 'timestamp', 'headers', 'key', 'value'] as const;
@@ -12,6 +12,7 @@ export interface OutputFlags {
   keySeparator?: string;
   delimiter?: string;
   null?: string;
+  encoding?: RecordEncoding;
 }
 
 /** A string is this program's or the user's own text. A Buffer is a record's data, which a terminal must not act on. */
@@ -23,7 +24,7 @@ export function recordFormatter(
 ): (records: readonly RecordData[]) => string | Buffer {
   // A tab can only be whitespace between the tokens of a JSON value, where an escape would be invalid.
   const shown = (line: string): string => (isTerminal ? printable(line.replaceAll('\t', ' ')) : line);
-  if (isJson) return (records) => records.map((record) => `${shown(recordToJson(record))}\n`).join('');
+  if (isJson) return (records) => records.map((record) => `${shown(recordToJson(record, flags.encoding))}\n`).join('');
   const { keySeparator, delimiter = '\n', null: nullText = 'null' } = flags;
   const fields: readonly Field[] = flags.print ?? (keySeparator === undefined ? ['value'] : ['key', 'value']);
   const endings = fields.map((field, index) =>

@@ -15,7 +15,8 @@ import type {
   TailOptions,
 } from '../../public/browse.ts';
 import { TestkitError } from '../../public/errors.ts';
-import type { RecordData } from '../../public/records.ts';
+import type { Input } from '../../public/operations.ts';
+import type { RecordData, RecordEncoding } from '../../public/records.ts';
 import type { LogRange } from '../admin/log-offsets.ts';
 import type { ClientSession } from '../client-session.ts';
 import { RESULT_BYTES_MAX } from '../records/record-collection.ts';
@@ -39,12 +40,12 @@ export async function browseRecords(session: ClientSession, options: PageOptions
   return { records, position, ...progress };
 }
 
-export async function exportRecords(session: ClientSession, options: PageOptions): Promise<ExportPage> {
+export async function exportRecords(session: ClientSession, options: Input<'exportRecords'>): Promise<ExportPage> {
   const budget = timeSlices(session);
   const lines: string[] = [];
   let bytes = 0;
   const { progress } = await readPage(session, options, async (record, scanBytes) => {
-    const line = await runTimeSliced(lineOf(session, record, bytes + scanBytes), budget);
+    const line = await runTimeSliced(lineOf(session, record, bytes + scanBytes, options.encoding), budget);
     lines.push(line);
     bytes += line.length;
     return bytes;
@@ -53,10 +54,15 @@ export async function exportRecords(session: ClientSession, options: PageOptions
 }
 
 /** Escapes can make a line six times as long as its record, so the line is measured while it grows. */
-function* lineOf(session: ClientSession, record: RecordData, heldBytes: number): Steps<string> {
+function* lineOf(
+  session: ClientSession,
+  record: RecordData,
+  heldBytes: number,
+  encoding?: RecordEncoding,
+): Steps<string> {
   const output: JsonOutput = { text: '' };
   let line = '';
-  for (const _step of writeRecord(record, output)) {
+  for (const _step of writeRecord(record, output, encoding)) {
     // A concatenated string keeps each of its pieces on the heap, at many times their length. The copy has no pieces.
     line += Buffer.from(output.text).toString();
     output.text = '';

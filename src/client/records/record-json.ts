@@ -7,6 +7,8 @@
  *   hold. Other text is a string, and bytes that are not UTF-8 are in `keyBase64` or `valueBase64`.
  * - `headers` is an object of strings. If that would lose a repeated name, the order or binary data, it is a list of
  *   `{"name":…,"value":…}` or `{"name":…,"valueBase64":…}`. Input may also use `[name, value]` pairs.
+ * - With the encoding `base64`, the form does not depend on the data. Every record has `keyBase64`, `valueBase64`, a list
+ *   of headers with `valueBase64`, and `transaction`, each of which is null or empty if the record has none.
  * - On input, only `value` is required. A record with an `offset` was read from a topic, so its `topic`, `partition` and
  *   `offset` describe its origin and do not decide where it is written.
  *
@@ -156,7 +158,7 @@ class RecordParser {
   *storedRecord(): Steps<RecordData> {
     const { fields, headers } = yield* this.#record();
     const timestamp = this.#timestamp(fields.get('timestamp') ?? Buffer.from('-1'));
-    const transaction = fields.get('transaction')?.toString();
+    const transaction = (fields.get('transaction') ?? NULL).toString();
     return {
       topic: yield* textOfLiteral(fields.get('topic') ?? Buffer.from('""')),
       partition: Number(fields.get('partition')?.toString()),
@@ -166,7 +168,7 @@ class RecordParser {
       value: yield* this.#content(fields, 'value'),
       rawHeaders: headers,
       ...(typeof timestamp === 'bigint' ? { exactTimestamp: timestamp } : {}),
-      ...(transaction === undefined ? {} : { transaction: transaction === '"open"' ? 'open' : 'aborted' }),
+      ...(transaction === 'null' ? {} : { transaction: transaction === '"open"' ? 'open' : 'aborted' }),
     };
   }
 

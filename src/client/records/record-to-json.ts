@@ -7,7 +7,7 @@ import { CHEAP_ITEMS_PER_STEP, runToCompletion, type Steps } from '../../base/st
 import { BYTES_PER_STEP, hasLineBreak } from '../../json/json-literals.ts';
 import { assertJson, JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';
 import { type JsonOutput, writeBase64, writeString, writeText } from '../../json/json-writer.ts';
-import type { RecordData } from '../../public/records.ts';
+import type { RecordData, RecordEncoding } from '../../public/records.ts';
 import type { EncodedRecord } from './encoded-record.ts';
 
 type Headers = RecordData['rawHeaders'];
@@ -15,19 +15,21 @@ type Headers = RecordData['rawHeaders'];
 /** The limit on the nesting of a key or value. Parsers in other languages refuse or fail on deeper documents. */
 export const DEPTH_MAX = 1000;
 
-export function recordToJson(record: RecordData): string {
+export function recordToJson(record: RecordData, encoding?: RecordEncoding): string {
   const output = { text: '' };
-  runToCompletion(writeRecord(record, output));
+  runToCompletion(writeRecord(record, output, encoding));
   return output.text;
 }
 
-export function* writeRecord(record: RecordData, output: JsonOutput): Steps<void> {
+export function* writeRecord(record: RecordData, output: JsonOutput, encoding?: RecordEncoding): Steps<void> {
   const { topic, partition, offset, transaction } = record;
   output.text += '{"topic":';
   yield* writeString(topic, output);
   output.text += `,"partition":${partition},"offset":${offset},"timestamp":${record.exactTimestamp ?? record.timestamp},`;
-  yield* writeContent(record, record.rawHeaders, output);
-  output.text += transaction === undefined ? '}' : `,"transaction":"${transaction}"}`;
+  const isFixed = encoding === 'base64';
+  yield* isFixed ? writeBase64Content(record, output) : writeContent(record, record.rawHeaders, output);
+  if (isFixed || transaction !== undefined) output.text += `,"transaction":${JSON.stringify(transaction ?? null)}`;
+  output.text += '}';
 }
 
 export function newRecordToJson(record: EncodedRecord): string {
@@ -49,6 +51,26 @@ function* writeContent(
   output.text += ',"headers":';
   if (headers.length === 0) output.text += '{}';
   else yield* writeHeaders(headers, output);
+}
+
+function* writeBase64Content({ key, value, rawHeaders }: RecordData, output: JsonOutput): Steps<void> {
+  yield* writeBase64Member('"keyBase64":', key, output);
+  yield* writeBase64Member(',"valueBase64":', value, output);
+  output.text += ',"headers":[';
+  for (const [index, [name, item]] of rawHeaders.entries()) {
+    output.text += index === 0 ? '{"name":' : ',{"name":';
+    yield* writeString(name, output);
+    yield* writeBase64Member(',"valueBase64":', item, output);
+    output.text += '}';
+    if (output.text.length >= BYTES_PER_STEP) yield;
+  }
+  output.text += ']';
+}
+
+function* writeBase64Member(prefix: string, bytes: Buffer | null, output: JsonOutput): Steps<void> {
+  output.text += prefix;
+  if (bytes === null) output.text += 'null';
+  else yield* writeBase64(bytes, output);
 }
 
 function* writeMember(

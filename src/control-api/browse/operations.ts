@@ -5,6 +5,7 @@ import { integer } from '../../client/checked-input.ts';
 import { PARTITION_MAX } from '../../client/records/encoded-record.ts';
 import { effectiveTopicConfigs } from '../../config/topic-config.ts';
 import type { OperationTable } from '../operation.ts';
+import { encodingField } from '../records/operations.ts';
 import type { Session } from '../session.ts';
 
 type Names = 'browseRecords' | 'tailRecords' | 'exportRecords' | 'readRecord' | 'topicStatistics';
@@ -31,20 +32,23 @@ const filterFields = () => ({
   limit: optional(integer(1, LIMIT_MAX), 'The most records to return. Defaults to 50.'),
 });
 
-const pageInput = () =>
-  v.strictObject({
-    ...filterFields(),
-    cursor: optional(v.string('must be the cursor of a page'), 'Continues after the page that had this cursor.'),
-    offset: optional(integer(0), 'Starts with the record at this offset, and continues with older ones.'),
-    timestamp: optional(
-      integer(0, Number.MAX_SAFE_INTEGER - 1),
-      "Starts before each partition's first record that is later than this time.",
-    ),
-  });
+const pageFields = () => ({
+  ...filterFields(),
+  cursor: optional(v.string('must be the cursor of a page'), 'Continues after the page that had this cursor.'),
+  offset: optional(integer(0), 'Starts with the record at this offset, and continues with older ones.'),
+  timestamp: optional(
+    integer(0, Number.MAX_SAFE_INTEGER - 1),
+    "Starts before each partition's first record that is later than this time.",
+  ),
+});
 
 export const browseOperations: OperationTable<Names> = {
-  browseRecords: { input: pageInput, clusterAccess: null, run: browseRecords },
-  exportRecords: { input: pageInput, clusterAccess: null, run: exportRecords },
+  browseRecords: { input: () => v.strictObject(pageFields()), clusterAccess: null, run: browseRecords },
+  exportRecords: {
+    input: () => v.strictObject({ ...pageFields(), encoding: encodingField() }),
+    clusterAccess: null,
+    run: exportRecords,
+  },
   tailRecords: {
     input: () =>
       v.strictObject({

@@ -8,7 +8,7 @@ import { HttpError } from '../../http/responses.ts';
 import { BYTES_PER_STEP } from '../../json/json-literals.ts';
 import type { JsonOutput } from '../../json/json-writer.ts';
 import { TestkitError } from '../../public/errors.ts';
-import type { NewRecord, RecordData } from '../../public/records.ts';
+import type { NewRecord, RecordData, RecordEncoding } from '../../public/records.ts';
 
 const NEWLINE = 0x0a;
 
@@ -27,11 +27,15 @@ export function* recordsOfBody(body: Buffer, reserve: (bytes: number) => void): 
 }
 
 /** Writes a JSON array with one record on each line. */
-export function* writeRecords(records: readonly RecordData[], output: JsonOutput): Steps<void> {
+export function* writeRecords(
+  records: readonly RecordData[],
+  output: JsonOutput,
+  encoding?: RecordEncoding,
+): Steps<void> {
   output.text += '[';
   for (const [index, record] of records.entries()) {
     if (index > 0) output.text += ',\n';
-    yield* writeRecord(record, output);
+    yield* writeRecord(record, output, encoding);
     if (output.text.length >= BYTES_PER_STEP) yield;
   }
   output.text += ']';

@@ -162,9 +162,9 @@ export class RequestHandler implements ExchangeHandler {
     const { match, query, response, disconnected } = call;
     const slices = this.#slices(disconnected);
     if (match.name === 'records') {
-      const input = inputOfQuery(match, query);
+      const input = checkedInput<'records'>(OPERATIONS.records, inputOfQuery(match, query));
       const records = await this.#inSession(call, (session) => runOperation(session, 'records', input));
-      return streamJson(response, (output) => writeRecords(records, output), slices);
+      return streamJson(response, (output) => writeRecords(records, output, input.encoding), slices);
     }
     if (match.name === 'exportSnapshot') {
       const { id } = checkedInput<'exportSnapshot'>(OPERATIONS.exportSnapshot, inputOfQuery(match, query));

@@ -19,6 +19,9 @@ export function responseSchemas(faultRule: v.GenericSchema) {
     v.union([v.record(text, v.nullable(text)), v.array(header)]),
     'An object, or a list if an object would lose a repeated name, the order or binary data.',
   );
+  const bytes = about(v.nullable(text), 'The bytes in base64, or null.');
+  const newContent = { key: data, keyBase64: v.optional(bytes), value: data, valueBase64: v.optional(bytes) };
+  const newHeader = v.object({ name: text, value: data, valueBase64: v.optional(bytes) });
   const topic = { name: text, internal: v.boolean(), partitionCount: whole, replicas: whole };
   const group = {
     id: text,
@@ -74,14 +77,27 @@ export function responseSchemas(faultRule: v.GenericSchema) {
       headers,
       transaction: v.optional(about(v.picklist(['aborted', 'open']), 'Only with read_uncommitted.')),
     }),
+    Base64Record: about(
+      v.object({
+        ...position,
+        timestamp: about(whole, 'Milliseconds since the epoch, as an exact 64-bit integer.'),
+        keyBase64: bytes,
+        valueBase64: bytes,
+        headers: v.array(v.object({ name: text, valueBase64: bytes })),
+        transaction: about(v.nullable(v.picklist(['aborted', 'open'])), 'Always null with read_committed.'),
+      }),
+      'A record as encoding=base64 returns it. Every field is always present.',
+    ),
     NewRecord: about(
       v.object({
-        ...content,
-        headers: v.optional(v.union([v.record(text, v.unknown()), v.array(v.union([header, v.array(v.unknown())]))])),
+        ...newContent,
+        headers: v.optional(
+          v.union([v.record(text, v.unknown()), v.array(v.union([newHeader, v.array(v.unknown())]))]),
+        ),
         partition: v.optional(about(whole, "Defaults to the Java client's choice for the key.")),
         timestamp: v.optional(time),
       }),
-      'Either value or valueBase64 is required. A Record is accepted too, and its position is then ignored.',
+      'Either value or valueBase64 is required. A Record or Base64Record is accepted too, and its position is then ignored.',
     ),
     TopicSummary: v.object(topic),
     TopicDetails: v.object({
@@ -213,7 +229,7 @@ export function responseSchemas(faultRule: v.GenericSchema) {
     listTopics: v.array(named.TopicSummary),
     createTopic: named.TopicDetails,
     describeTopic: named.TopicDetails,
-    records: v.array(named.Record),
+    records: v.union([v.array(named.Record), v.array(named.Base64Record)]),
     produce: v.array(named.RecordPosition),
     ...browseResponseSchemas(),
     listGroups: v.array(named.GroupSummary),

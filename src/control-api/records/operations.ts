@@ -20,6 +20,13 @@ const optional = (schema: v.GenericSchema, description: string) =>
   v.optional(v.pipe(schema, v.description(description)));
 const topicField = () => v.pipe(v.string('must be the name of a topic'), v.description('The name of the topic.'));
 
+/** The field affects only JSON output, so the `records` operation leaves it to the HTTP handler. */
+export const encodingField = () =>
+  optional(
+    v.picklist(['base64'], 'must be "base64", or be omitted'),
+    'With base64, every record is a Base64Record. By default it is a Record, whose fields depend on its data.',
+  );
+
 export const recordOperations: OperationTable<'produce' | 'records', ClientSession> = {
   produce: {
     input: () =>
@@ -44,6 +51,7 @@ export const recordOperations: OperationTable<'produce' | 'records', ClientSessi
           v.picklist(['read_committed', 'read_uncommitted']),
           'Defaults to read_committed, which omits the records of aborted and open transactions.',
         ),
+        encoding: encodingField(),
       }),
     clusterAccess: null,
     run: readTopic,

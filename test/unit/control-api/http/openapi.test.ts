@@ -53,6 +53,10 @@ function expectMatch(content: Content | undefined, value: unknown, subject: stri
   expect(validate.errors, subject).toBeNull();
 }
 
+/** The description of a new record leaves out the fields that are only ignored. */
+const withoutOrigin = (records: Record<string, unknown>[]) =>
+  records.map(({ topic, offset, transaction, ...content }) => content);
+
 describe('the OpenAPI description', () => {
   it('has every operation once, with valid schemas and a parameter for each part of its path', () => {
     expect(operations.map(({ operationId }) => operationId).sort()).toEqual(
@@ -88,6 +92,7 @@ describe('the OpenAPI description', () => {
       { keyBase64: '/w==', value: null, headers: [['a', '1'], { name: 'a', valueBase64: '/w==' }] },
     ]);
     for (const name of ['records', 'listTopics', 'describeTopic'] as const) await use(name, names);
+    await use('produce', names, await use('records', names, undefined, '?encoding=base64').then(withoutOrigin));
     const { position, records } = await use('browseRecords', names, { limit: 1 });
     await use('tailRecords', names, { position, open: [{ partition: 0, offset: 0 }] });
     await use('exportRecords', names, { search: 'total' });
