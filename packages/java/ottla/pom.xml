@@ -1,0 +1,19 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.ottla</groupId>
+    <artifactId>ottla-parent</artifactId>
+    <version>0.1.0</version>
+  </parent>
+  <artifactId>ottla</artifactId>
+  <name>Ottla</name>
+  <description>Starts a Kafka broker or cluster for a test, and controls it.</description>
+
+  <properties>
+    <module.name>dev.ottla</module.name>
+  </properties>
+
+  <!-- `npm run package` adds one profile for each platform, which selects its Node.js artifact. -->
+  <profiles/>
+</project>

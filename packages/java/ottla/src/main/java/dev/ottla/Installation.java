@@ -1,0 +1,88 @@
+package dev.ottla;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * The files that a broker runs from.
+ *
+ * @param advice what to do if this Node.js cannot run the broker
+ */
+record Installation(Path node, Path main, Path cache, String advice) {
+  static Installation find() {
+    return find(Platform.current(), System.getenv(), Installation.class.getClassLoader());
+  }
+
+  /** Takes Node.js from OTTLA_NODE, the class path or PATH, in that order. */
+  static Installation find(Platform platform, Map<String, String> environment, ClassLoader loader) {
+    PackedFolder broker = PackedFolder.find(loader, "ottla");
+    if (broker == null) {
+      throw new OttlaException(OttlaException.START_FAILED,
+          "The dev.ottla:ottla jar on the class path holds no broker. Build it with \"npm run package\".");
+    }
+    Path cache = platform.cacheFolder(environment);
+    Path main = broker.unpack(cache).resolve("dist/bundle/main.cjs");
+
+    String chosen = environment.getOrDefault("OTTLA_NODE", "");
+    if (!chosen.isEmpty()) {
+      String advice = "Set OTTLA_NODE to the executable of Node.js 24, or unset it.";
+      if (!isProgram(Path.of(chosen))) {
+        throw new OttlaException(OttlaException.START_FAILED,
+            "OTTLA_NODE is \"" + chosen + "\", which is not an executable file. " + advice);
+      }
+      return new Installation(Path.of(chosen).toAbsolutePath(), main, cache, advice);
+    }
+
+    PackedFolder packed = platform.hasNodeArtifact() ? PackedFolder.find(loader, "node-" + platform.name()) : null;
+    if (packed != null) {
+      return new Installation(packed.unpack(cache).resolve(platform.nodeFileName()), main, cache,
+          "If " + cache + " is mounted with noexec, set OTTLA_CACHE_DIR to another folder. On Linux, this Node.js "
+              + "needs glibc 2.28 and libstdc++. To use your own, set OTTLA_NODE to its executable.");
+    }
+
+    String advice = howToGetNode(platform, loader);
+    Path onPath = searchPath(platform, environment);
+    if (onPath == null) {
+      throw new OttlaException(OttlaException.START_FAILED,
+          "Ottla found no Node.js in OTTLA_NODE, on the class path or on PATH. " + advice);
+    }
+    return new Installation(onPath, main, cache, "This Node.js was found on PATH. " + advice);
+  }
+
+  private static String howToGetNode(Platform platform, ClassLoader loader) {
+    if (platform.isMusl()) {
+      return "This system uses musl, and Ottla's Node.js artifacts need glibc. Install Node.js (on Alpine: apk add "
+          + "nodejs), or set OTTLA_NODE to its executable.";
+    }
+    if (!platform.hasNodeArtifact()) {
+      return "Ottla has no Node.js artifact for " + platform.name()
+          + ". Install Node.js 24, or set OTTLA_NODE to its executable.";
+    }
+    return "Maven adds Ottla's own Node.js unless you exclude it. With Gradle, add this dependency:\n"
+        + "    testRuntimeOnly(\"dev.ottla:ottla-node-" + platform.name() + ":"
+        + PackedFolder.readResource(loader, "node-version") + "\")";
+  }
+
+  private static Path searchPath(Platform platform, Map<String, String> environment) {
+    // Windows usually spells the variable "Path".
+    String folders = environment.getOrDefault("PATH", environment.getOrDefault("Path", ""));
+    for (String folder : folders.split(File.pathSeparator)) {
+      try {
+        Path candidate = Path.of(folder, platform.nodeFileName());
+        if (candidate.isAbsolute() && isProgram(candidate)) {
+          return candidate;
+        }
+      } catch (InvalidPathException ignored) {
+        // A malformed entry must not hide the later ones.
+      }
+    }
+    return null;
+  }
+
+  private static boolean isProgram(Path file) {
+    return Files.isRegularFile(file) && Files.isExecutable(file);
+  }
+}

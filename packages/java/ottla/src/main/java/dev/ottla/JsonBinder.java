@@ -1,0 +1,66 @@
+package dev.ottla;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+
+/** Converts parsed JSON to records whose components are named after its fields. Unknown fields are ignored. */
+final class JsonBinder {
+  private JsonBinder() {}
+
+  static <T> T bind(Object json, Class<T> type) {
+    return type.cast(convert(json, type));
+  }
+
+  static <T> List<T> bindList(Object json, Class<T> type) {
+    List<T> items = new ArrayList<>();
+    for (Object item : (List<?>) json) {
+      items.add(bind(item, type));
+    }
+    return Collections.unmodifiableList(items);
+  }
+
+  private static Object convert(Object json, Type type) {
+    if (json == null) {
+      return null;
+    } else if (type instanceof ParameterizedType generic && generic.getRawType() == List.class) {
+      return bindList(json, (Class<?>) generic.getActualTypeArguments()[0]);
+    } else if (type == int.class || type == Integer.class) {
+      return Math.toIntExact(toLong(json));
+    } else if (type == long.class || type == Long.class) {
+      return toLong(json);
+    } else if (type == Instant.class) {
+      return Instant.ofEpochMilli(toLong(json));
+    } else if (type instanceof Class<?> target && target.isRecord()) {
+      return toRecord((Map<?, ?>) json, target);
+    }
+    return json;
+  }
+
+  /** JavaScript rounds Long.MAX_VALUE up, so a number that does not fit is clamped instead of overflowing. */
+  private static long toLong(Object json) {
+    return json instanceof Long exact ? exact : (long) ((Number) json).doubleValue();
+  }
+
+  private static Object toRecord(Map<?, ?> fields, Class<?> type) {
+    RecordComponent[] components = type.getRecordComponents();
+    Class<?>[] types = new Class<?>[components.length];
+    Object[] values = new Object[components.length];
+    for (int i = 0; i < components.length; i++) {
+      types[i] = components[i].getType();
+      values[i] = convert(fields.get(components[i].getName()), components[i].getGenericType());
+    }
+    try {
+      Constructor<?> constructor = type.getDeclaredConstructor(types);
+      return constructor.newInstance(values);
+    } catch (ReflectiveOperationException | IllegalArgumentException e) {
+      throw new OttlaException("OTTLA_REQUEST_FAILED", "The response is not a " + type.getSimpleName() + ".", e);
+    }
+  }
+}

@@ -1,0 +1,313 @@
+package dev.ottla;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * A Kafka broker or cluster in a child process. It stops on {@link #close()}, or when the JVM ends in any way.
+ *
+ * <pre>{@code
+ * try (Ottla kafka = Ottla.builder().topic("orders", 3).start()) {
+ *   runMyApp(kafka.bootstrapServers());
+ *   kafka.produce("orders", "a", "12");
+ * }
+ * }</pre>
+ */
+public final class Ottla extends ControlApi implements AutoCloseable {
+  private static final String SERIALIZATION = "org.apache.kafka.common.serialization.";
+
+  private final BrokerProcess process;
+  private final BrokerProcess.Ready ready;
+  private final Map<String, String> passwords;
+
+  private Ottla(BrokerProcess process, BrokerProcess.Ready ready, Map<String, String> passwords) {
+    super(new ControlConnection(ready.controlUrl(), ready.controlToken(), process));
+    this.process = process;
+    this.ready = ready;
+    this.passwords = passwords;
+  }
+
+  /** Starts one broker on a free port, with its data in memory. */
+  public static Ottla start() {
+    return builder().start();
+  }
+
+  /** Returns a builder whose defaults are those of {@link #start()}. */
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /** Returns the addresses of all brokers, separated by commas. */
+  public String bootstrapServers() {
+    return ready.bootstrapServers();
+  }
+
+  /** Returns the ID and the address of each broker. */
+  public List<BrokerAddress> brokers() {
+    return ready.brokers();
+  }
+
+  /** Returns the Kafka cluster ID. */
+  public String clusterId() {
+    return ready.clusterId();
+  }
+
+  /** Returns Ottla's version. */
+  public String version() {
+    return ready.version();
+  }
+
+  /** Returns the address of the web console and the HTTP API. */
+  public URI httpUrl() {
+    return URI.create(ready.httpUrl());
+  }
+
+  /** Returns the port of the metrics and health checks, or null unless {@link Builder#metricsPort} was set. */
+  public Integer metricsPort() {
+    return ready.metricsPort();
+  }
+
+  /** Returns the certificate that TLS clients must trust, in PEM format, or null without TLS. */
+  public String caCertificate() {
+    return ready.client().caCertificate();
+  }
+
+  /** Returns a file that holds {@link #caCertificate()} while the broker runs, or null without TLS. */
+  public Path caFile() {
+    return ready.client().caFile() == null ? null : Path.of(ready.client().caFile());
+  }
+
+  /** Returns a new map with the addresses and the TLS and SASL settings for any Kafka client, as the first user. */
+  public Map<String, Object> clientProperties() {
+    String username = ready.client().username();
+    return ready.client().toProperties(bootstrapServers(), username, passwords.get(username));
+  }
+
+  /** Returns {@link #clientProperties()} for one of the users that the broker was started with. */
+  public Map<String, Object> clientProperties(String username) {
+    if (!passwords.containsKey(username)) {
+      throw new OttlaException("OTTLA_INVALID_ARGUMENT", "The broker has no user \"" + username + "\". Its users are "
+          + passwords.keySet() + ". Add one with Ottla.builder().user(name, password).");
+    }
+    return ready.client().toProperties(bootstrapServers(), username, passwords.get(username));
+  }
+
+  /** Returns {@link #clientProperties()} with string serializers. */
+  public Map<String, Object> producerProperties() {
+    Map<String, Object> properties = clientProperties();
+    properties.put("key.serializer", SERIALIZATION + "StringSerializer");
+    properties.put("value.serializer", SERIALIZATION + "StringSerializer");
+    return properties;
+  }
+
+  /**
+   * Returns {@link #clientProperties()} with a group and string deserializers. The consumer starts at the earliest
+   * offset and commits every 100 ms, so that it misses no record and its lag drops promptly.
+   */
+  public Map<String, Object> consumerProperties(String group) {
+    Map<String, Object> properties = clientProperties();
+    properties.put("group.id", group);
+    properties.put("auto.offset.reset", "earliest");
+    properties.put("auto.commit.interval.ms", "100");
+    properties.put("key.deserializer", SERIALIZATION + "StringDeserializer");
+    properties.put("value.deserializer", SERIALIZATION + "StringDeserializer");
+    return properties;
+  }
+
+  /** Returns the last 1,000 lines of the broker's log. */
+  public List<String> log() {
+    return process.log();
+  }
+
+  /** Returns the ID of the child process. */
+  public long pid() {
+    return process.pid();
+  }
+
+  /** Returns whether the child process is running. */
+  public boolean isRunning() {
+    return process.isAlive();
+  }
+
+  /** Stops all brokers, and waits until the process has ended. Further calls have no effect. */
+  @Override
+  public void close() {
+    process.stop();
+  }
+
+  @Override
+  public String toString() {
+    return "Ottla[" + bootstrapServers() + "]";
+  }
+
+  /** The options of a start. A builder can start any number of brokers. */
+  public static final class Builder extends Fields {
+    private final Map<String, Object> config = new LinkedHashMap<>();
+    private final Map<String, String> passwords = new LinkedHashMap<>();
+    private final List<Object> topics = new ArrayList<>();
+    private Duration startTimeout = Duration.ofMinutes(2);
+    private String logLevel;
+    private Consumer<String> logListener;
+
+    private Builder() {}
+
+    /** Starts a cluster, whose brokers have the IDs 1, 2 and so on. Even a cluster of one can be killed and restarted. */
+    public Builder brokers(int count) {
+      set("brokers", count);
+      return this;
+    }
+
+    /** Sets the port, from which those of a cluster count up. The default is 0, which takes free ports. */
+    public Builder port(int port) {
+      set("port", port);
+      return this;
+    }
+
+    /** Sets the address to listen on. The default is 127.0.0.1. */
+    public Builder host(String host) {
+      set("host", host);
+      return this;
+    }
+
+    /** Keeps the data in a directory instead of in memory. An empty directory is formatted. */
+    public Builder dataDir(Path directory) {
+      set("dataDir", directory.toAbsolutePath().toString());
+      return this;
+    }
+
+    /** Sets whether the data is only in memory. That is the default without {@link #dataDir}. */
+    public Builder ephemeral(boolean ephemeral) {
+      set("ephemeral", ephemeral);
+      return this;
+    }
+
+    /** Sets the Kafka release, such as {@code "4.3"}, whose feature levels new data gets. */
+    public Builder releaseVersion(String version) {
+      set("releaseVersion", version);
+      return this;
+    }
+
+    /** Adds a broker setting. A Duration becomes milliseconds, and a collection a comma-separated list. */
+    public Builder config(String name, Object value) {
+      config.put(name, Objects.requireNonNull(value, name));
+      return this;
+    }
+
+    /** Adds several broker settings. */
+    public Builder config(Map<String, ?> settings) {
+      settings.forEach(this::config);
+      return this;
+    }
+
+    /** Creates a topic at startup, with the broker's default partition count. */
+    public Builder topic(String name) {
+      return topic(new NewTopic(name));
+    }
+
+    /** Creates a topic at startup. */
+    public Builder topic(String name, int partitions) {
+      return topic(new NewTopic(name).partitions(partitions));
+    }
+
+    /** Creates a topic at startup, with its settings and records. */
+    public Builder topic(NewTopic topic) {
+      topics.add(topic.toJson());
+      return this;
+    }
+
+    /** Encrypts all connections, with a certificate from a new CA. */
+    public Builder tls(boolean tls) {
+      set("tls", tls);
+      return this;
+    }
+
+    /** Adds a user. With users, every client must log in through SASL. */
+    public Builder user(String username, String password) {
+      passwords.put(Objects.requireNonNull(username, "username"), Objects.requireNonNull(password, "password"));
+      return this;
+    }
+
+    /** Enforces ACLs, with the first user as a super user. */
+    public Builder acl(boolean acl) {
+      set("acl", acl);
+      return this;
+    }
+
+    /** Starts as a copy of a snapshot, with the same offsets. */
+    public Builder from(ExportedSnapshot snapshot) {
+      try {
+        set("from", JsonParser.parse(snapshot.json()));
+      } catch (IllegalArgumentException e) {
+        throw new OttlaException("OTTLA_INVALID_OPTION", "The snapshot must come from exportSnapshot. " + e.getMessage());
+      }
+      return this;
+    }
+
+    /** Starts as a copy of the exported snapshot in a file. */
+    public Builder from(Path file) {
+      set("from", file.toAbsolutePath().toString());
+      return this;
+    }
+
+    /** Serves metrics and health checks of a single broker on this port. 0 takes a free one. */
+    public Builder metricsPort(int port) {
+      set("metricsPort", port);
+      return this;
+    }
+
+    /** Sets the level of the broker's log, such as {@code "debug"} or {@code "warn"}. */
+    public Builder logLevel(String level) {
+      logLevel = level;
+      return this;
+    }
+
+    /** Passes each line of the broker's log to a listener, such as {@code System.err::println}, on another thread. */
+    public Builder logTo(Consumer<String> listener) {
+      logListener = listener;
+      return this;
+    }
+
+    /** Limits the wait for the broker to serve. The default is 2 minutes. */
+    public Builder startTimeout(Duration timeout) {
+      startTimeout = Objects.requireNonNull(timeout, "timeout");
+      return this;
+    }
+
+    /**
+     * Starts the broker or the cluster, and waits until it serves.
+     *
+     * @throws OttlaException with the cause and the broker's last log lines
+     */
+    public Ottla start() {
+      return start(Installation.find());
+    }
+
+    Ottla start(Installation installation) {
+      String options = JsonWriter.write(toJson());
+      BrokerProcess process = new BrokerProcess(installation, logLevel, logListener);
+      return new Ottla(process, process.awaitReady(options, startTimeout), new LinkedHashMap<>(passwords));
+    }
+
+    @Override
+    Map<String, Object> toJson() {
+      Map<String, Object> json = super.toJson();
+      json.putIfAbsent("port", 0);
+      json.putIfAbsent("ephemeral", !json.containsKey("dataDir"));
+      json.put("config", configValues(config));
+      json.put("topics", topics);
+      if (!passwords.isEmpty()) {
+        List<Object> users = new ArrayList<>();
+        passwords.forEach((username, password) -> users.add(Map.of("username", username, "password", password)));
+        json.put("users", users);
+      }
+      return json;
+    }
+  }
+}

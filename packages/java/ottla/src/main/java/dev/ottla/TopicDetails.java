@@ -1,0 +1,12 @@
+package dev.ottla;
+
+import java.util.List;
+import java.util.Map;
+
+/** A topic with its partitions, and the settings that are set on the topic itself. */
+public record TopicDetails(String name, boolean internal, int partitionCount, int replicas, String id,
+    List<Partition> partitions, Map<String, String> configs) {
+  /** The leader and the offsets are null if the partition has no leader. */
+  public record Partition(
+      int partition, Integer leader, List<Integer> replicas, List<Integer> isr, Long startOffset, Long endOffset) {}
+}
