@@ -33,7 +33,7 @@ async function succeeds(command: string, args: readonly string[]): Promise<boole
 }
 
 /** Returns the first requirement whose command does not run. With CI=true, missing ones are installed first. */
-async function firstMissing(
+export async function firstMissing(
   requirements: readonly { what: string; command: string; args: readonly string[] }[],
 ): Promise<string | null> {
   if (process.env['OTTLA_TEST_NODE_ONLY'] === '1' && process.env['OTTLA_COMPAT_SELFTEST'] === undefined) {
@@ -50,33 +50,46 @@ async function firstMissing(
   return null;
 }
 
-/**
- * Returns a cache folder, and calls `fill` if it does not exist yet. Test files run concurrently, so the first one fills it while the
- * others wait. A dead lock holder is detected by its process id.
- */
-async function cached(name: string, inputs: readonly string[], fill: (path: string) => Promise<void>): Promise<string> {
-  const hash = createHash('sha256');
-  for (const input of inputs) hash.update(input).update('\0');
-  const path = join(cachePath, `${name}-${hash.digest('hex').slice(0, 12)}`);
-  const lockPath = `${path}.lock`;
-  mkdirSync(cachePath, { recursive: true });
-  while (!existsSync(join(path, '.complete'))) {
+/** Runs `action` while no other test file holds this lock. A dead lock holder is detected by its process id. */
+export async function withLock(lockPath: string, action: () => Promise<void>): Promise<void> {
+  for (;;) {
     try {
       writeFileSync(lockPath, String(process.pid), { flag: 'wx' });
+      break;
     } catch {
       if (!isHeld(lockPath)) rmSync(lockPath, { force: true });
       await sleep(100);
-      continue;
-    }
-    try {
-      rmSync(path, { recursive: true, force: true });
-      mkdirSync(path, { recursive: true });
-      await fill(path);
-      writeFileSync(join(path, '.complete'), '');
-    } finally {
-      rmSync(lockPath, { force: true });
     }
   }
+  try {
+    await action();
+  } finally {
+    rmSync(lockPath, { force: true });
+  }
+}
+
+/**
+ * Returns a cache folder, and calls `fill` if it does not exist yet. Test files run concurrently, so the first one fills it while the
+ * others wait.
+ */
+export async function cached(
+  name: string,
+  inputs: readonly string[],
+  fill: (path: string) => Promise<void>,
+): Promise<string> {
+  const hash = createHash('sha256');
+  for (const input of inputs) hash.update(input).update('\0');
+  const path = join(cachePath, `${name}-${hash.digest('hex').slice(0, 12)}`);
+  const stampPath = join(path, '.complete');
+  if (existsSync(stampPath)) return path;
+  mkdirSync(cachePath, { recursive: true });
+  await withLock(`${path}.lock`, async () => {
+    if (existsSync(stampPath)) return;
+    rmSync(path, { recursive: true, force: true });
+    mkdirSync(path, { recursive: true });
+    await fill(path);
+    writeFileSync(stampPath, '');
+  });
   return path;
 }
 
@@ -150,7 +163,7 @@ async function downloadJars(name: string, pomName: string, folder = javaFolder):
 /** The compiler is the linter of our Java programs. They call deprecated APIs on purpose, and Kafka's jars name missing ones. */
 const JAVA_LINT = ['-proc:none', '-Werror', '-Xlint:all,-deprecation,-removal,-path,-classfile,-serial,-try,-varargs'];
 
-const JAVA_REQUIREMENTS = [
+export const JAVA_REQUIREMENTS = [
   { what: 'java', command: 'javac', args: ['-version'] },
   { what: 'maven', command: 'mvn', args: ['-v'] },
 ];

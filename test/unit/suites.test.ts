@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { partsOf } from '../../.ci/parts.js';
 import { ALONE, benchMain, COMPARED } from '../compat/bench/smoke-runs.ts';
-import { SHARDS, selectShard } from '../support/gate/shards.ts';
+import { owns, SHARDS, selectShard } from '../support/gate/shards.ts';
 import { listedFiles } from '../support/gate/suites.ts';
 import { repositoryPath, runOrThrow } from '../support/processes.ts';
 import { prepareGo, prepareJava, prepareKcat, preparePython } from '../support/toolchain.ts';
@@ -20,7 +20,7 @@ async function filesRunBy({ script, shard }) {
   });
   return (JSON.parse(listing) as { file: string; projectName: string }[]).map(({ file, projectName }) => {
     const path = relative(repositoryPath, file).replaceAll('\\', '/');
-    const isRepeat = SHARDS[shard - 1]?.files.includes(path) === false;
+    const isRepeat = shard !== 'core' && !owns(SHARDS[shard - 1]!, path);
     return { path, shard, isRepeat, ignoresCase: projectName.endsWith('case-insensitive') };
   });
 }

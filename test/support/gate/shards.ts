@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 
 export interface Shard {
   readonly title: string;
-  /** The test files that the core leaves to this shard. */
+  /** The test files, or folders with a trailing slash, that the core leaves to this shard. */
   readonly files: readonly string[];
   /** Files, or folders with a trailing slash, that run again with this shard's `env` or `node`. */
   readonly repeats?: readonly string[];
@@ -16,13 +16,17 @@ export interface Shard {
 
 export const SHARDS: readonly Shard[] = JSON.parse(readFileSync(new URL('./shards.json', import.meta.url), 'utf8'));
 
+export function owns(shard: Shard, path: string): boolean {
+  return shard.files.some((entry) => (entry.endsWith('/') ? path.startsWith(entry) : path === entry));
+}
+
 /** Returns what `npm run test:compat` runs for a value of OTTLA_SHARD. `compat` lists all of that command's files. */
 export function selectShard(compat: readonly string[], choice = 'all'): Shard {
   if (choice === 'all') return { title: 'All files', files: compat };
   if (choice === 'core') {
-    return { title: 'Core', files: compat.filter((path) => !SHARDS.some(({ files }) => files.includes(path))) };
+    return { title: 'Core', files: compat.filter((path) => !SHARDS.some((shard) => owns(shard, path))) };
   }
   const shard = SHARDS[Number(choice) - 1];
-  if (shard !== undefined) return shard;
+  if (shard !== undefined) return { ...shard, files: compat.filter((path) => owns(shard, path)) };
   throw new Error(`OTTLA_SHARD is "${choice}". Use a number from 1 to ${SHARDS.length}, "core" or "all".`);
 }

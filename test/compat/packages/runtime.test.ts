@@ -1,0 +1,44 @@
+// Ottla's folder, which the wheel, the jar and the archives share.
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, test } from 'vitest';
+import { builtPackages } from '../../support/packages.ts';
+import { run, temporaryFolder } from '../../support/processes.ts';
+
+let runtime: string;
+let files: string[];
+
+beforeAll(async () => {
+  runtime = join(await builtPackages('runtime'), 'runtime', 'ottla');
+  files = readdirSync(runtime, { recursive: true, encoding: 'utf8' });
+}, 900_000);
+
+test('it has the addons of every supported platform', () => {
+  const platforms = files.flatMap((path) => /\.([\w-]+)\.node$/.exec(path)?.[1] ?? []);
+  const counts = Object.fromEntries(
+    platforms.map((name) => [name, platforms.filter((other) => other === name).length]),
+  );
+  expect(counts).toEqual({
+    'darwin-arm64': 4,
+    'darwin-x64': 4,
+    'linux-arm64-gnu': 4,
+    'linux-arm64-musl': 4,
+    'linux-x64-gnu': 4,
+    'linux-x64-musl': 4,
+    // There is no zstd addon for this platform.
+    'win32-arm64-msvc': 3,
+    'win32-x64-msvc': 4,
+  });
+});
+
+test('it has no types, source maps or development dependencies', () => {
+  expect(files.filter((path) => /\.([cm]?ts|map)$|node_modules\/(vitest|typescript)/.test(path))).toEqual([]);
+});
+
+test('--out does not replace a folder with other files', async () => {
+  const { path } = temporaryFolder('runtime');
+  writeFileSync(join(path, 'notes.txt'), 'mine');
+  const result = await run(process.execPath, ['scripts/package.js', 'runtime', '--out', path]);
+  expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('Pass a new or empty folder') });
+  expect(readFileSync(join(path, 'notes.txt'), 'utf8')).toBe('mine');
+});
