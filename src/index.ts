@@ -149,7 +149,7 @@ export class Broker extends Testkit implements AsyncDisposable {
  * A running cluster of brokers in this process, which talk to each other over TCP. Create one with
  * `Broker.start({ brokers })`, and use its methods to test how an application handles broker failures.
  *
- * `kill`, `restart`, `isolate` and `heal` reject with a {@link ClusterError} if the node ID is unknown
+ * `kill`, `restart`, `pause`, `isolate` and `heal` reject with a {@link ClusterError} if the node ID is unknown
  * (`OTTLA_NO_SUCH_BROKER`) or the cluster has been stopped (`OTTLA_NOT_RUNNING`). Calls for the same broker run one at
  * a time, in the order in which they were made.
  */
@@ -190,8 +190,8 @@ export class Cluster extends Testkit implements AsyncDisposable {
   }
 
   /**
-   * The node ID of the active controller, or `null` if there is none, as during an election. Isolated brokers are
-   * ignored.
+   * The node ID of the active controller, or `null` if there is none, as during an election. Isolated and paused
+   * brokers are ignored.
    */
   get controllerId(): number | null {
     return this.#cluster.controllerId;
@@ -199,7 +199,7 @@ export class Cluster extends Testkit implements AsyncDisposable {
 
   /**
    * Returns the node ID of a partition's leader, or `null` if the partition has no leader or does not exist. The result
-   * comes from the metadata of a running broker that is not isolated, preferably the active controller.
+   * comes from the metadata of a running broker that is not isolated or paused, preferably the active controller.
    */
   leaderOf(topic: string, partition = 0): number | null {
     return this.#cluster.leaderOf(topic, partition);
@@ -211,16 +211,25 @@ export class Cluster extends Testkit implements AsyncDisposable {
    * which may be before the new leaders are elected. Does nothing if the broker is already down.
    */
   kill(nodeId: number): Promise<void> {
-    return this.#cluster.kill(nodeId).catch(rejectClusterChange);
+    return this.#cluster.change(nodeId, 'kill').catch(rejectClusterChange);
   }
 
   /**
    * Restarts a broker on the same port and with its existing data, even in an ephemeral cluster. A running broker is
-   * first shut down cleanly; an isolated one is killed and reconnected. Resolves once the broker accepts requests, and
+   * first shut down cleanly; an isolated or paused one is killed. Resolves once the broker accepts requests, and
    * can fail for the same reasons as {@link Broker.start}.
    */
   restart(nodeId: number): Promise<void> {
-    return this.#cluster.restart(nodeId).catch(rejectClusterChange);
+    return this.#cluster.change(nodeId, 'restart').catch(rejectClusterChange);
+  }
+
+  /**
+   * Freezes a broker, like SIGSTOP or a long GC pause. Its connections stay open, but it responds to nothing and its timers
+   * do not run until {@link Cluster.heal} is called. The controller fences it when its session expires. Rejects with
+   * `OTTLA_NOT_RUNNING` if the broker is down.
+   */
+  pause(nodeId: number): Promise<void> {
+    return this.#cluster.change(nodeId, 'pause').catch(rejectClusterChange);
   }
 
   /**
@@ -229,12 +238,12 @@ export class Cluster extends Testkit implements AsyncDisposable {
    * 3 seconds by default). Rejects with `OTTLA_NOT_RUNNING` if the broker is down.
    */
   isolate(nodeId: number): Promise<void> {
-    return this.#cluster.isolate(nodeId).catch(rejectClusterChange);
+    return this.#cluster.change(nodeId, 'isolate').catch(rejectClusterChange);
   }
 
-  /** Reconnects a broker after {@link Cluster.isolate}. Does not wait for the broker to catch up and rejoin the ISR. */
+  /** Ends a broker's pause or isolation. Does not wait for the broker to catch up and rejoin the ISR. */
   heal(nodeId: number): Promise<void> {
-    return this.#cluster.heal(nodeId).catch(rejectClusterChange);
+    return this.#cluster.change(nodeId, 'heal').catch(rejectClusterChange);
   }
 
   /**

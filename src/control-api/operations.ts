@@ -5,6 +5,7 @@ import { TestkitError } from '../public/errors.ts';
 import type { OperationName, Output } from '../public/operations.ts';
 import { CLUSTER_RESOURCE_NAME, displayName } from '../security/authorization/acl-types.ts';
 import { adminOperations } from './admin/operations.ts';
+import { brokerOperations } from './brokers/operations.ts';
 import { browseOperations } from './browse/operations.ts';
 import { clientOperations } from './clients/operations.ts';
 import { clusterOperations } from './cluster/operations.ts';
@@ -23,6 +24,7 @@ export const OPERATIONS = {
   ...browseOperations,
   ...adminOperations,
   ...clusterOperations,
+  ...brokerOperations,
   ...configOperations,
   ...faultOperations,
   ...timeOperations,

@@ -4,7 +4,7 @@ import type { ClientSession } from '../client/client-session.ts';
 import { ClusterClient } from '../client/cluster-client.ts';
 import { IdleProducers } from '../client/records/idle-producers.ts';
 import { TestkitError } from '../public/errors.ts';
-import type { Permissions } from '../security/authorization/permissions.ts';
+import { type Permissions, SUPER_USER_PERMISSIONS } from '../security/authorization/permissions.ts';
 import { brokerInsight } from './broker-insight.ts';
 import type { Caller, ClusterLinks } from './link/cluster-links.ts';
 
@@ -24,7 +24,7 @@ export async function inSession<T>(
   { cluster, caller, signal, onResultBytes }: SessionOptions,
   action: (session: Session) => Promise<T>,
 ): Promise<T> {
-  const { clock, timer, random } = cluster.home;
+  const { clock, timer, random } = cluster.platform;
   const ended = new AbortController();
   // Every request in flight listens to the signal.
   setMaxListeners(0, ended.signal);
@@ -34,7 +34,9 @@ export async function inSession<T>(
   if (signal?.aborted === true) cancel();
   signal?.addEventListener('abort', cancel);
   cluster.stopped.addEventListener('abort', stop);
-  const permissions = (): Permissions => cluster.home.permissionsOf(caller);
+  // The owner can restart a broker even if all brokers are down, when there is no home broker.
+  const permissions = (): Permissions =>
+    caller === 'owner' ? SUPER_USER_PERMISSIONS : cluster.home.permissionsOf(caller);
   const waits = { clock, timer, signal: ended.signal };
   try {
     return await action({

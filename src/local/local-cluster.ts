@@ -1,16 +1,11 @@
-/**
- * An in-process cluster for tests. Each broker is a separate node that talks to the others over TCP, and is in one of
- * these states:
- *
- *     running ──kill──> down ──restart──> running
- *        └──isolate──> isolated ──heal──> running
- */
+/** An in-process cluster for tests. Each broker is a separate node that talks to the others over TCP. */
 
 import { Ages } from '../base/ages.ts';
 import type { Logger } from '../base/logger.ts';
 import { systemRandom } from '../base/system.ts';
 import { loadNodeConfig, type NodeConfig } from '../config/node-config.ts';
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
+import type { BrokerAction, BrokerControl } from '../control-api/brokers/broker-control.ts';
 import { copySnapshot } from '../control-api/copy/copy-snapshot.ts';
 import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
 import type { StoredSnapshot } from '../control-api/reset/stored-snapshot.ts';
@@ -24,11 +19,11 @@ import { NodeFileSystem } from '../io/node-file-system.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { NO_LEADER } from '../metadata/metadata-image.ts';
 import { FreePorts } from '../net/free-ports.ts';
-import { SeverableNetwork } from '../net/severable-network.ts';
 import { newMemoryFileSystem } from '../node/node-storage.ts';
-import { systemPlatform } from '../node/platform.ts';
+import { type Platform, systemPlatform } from '../node/platform.ts';
 import { loadSeedsIn } from '../node/startup-seeds.ts';
 import { Node } from '../node.ts';
+import type { LocalState } from '../public/cluster.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import type { AuthorizerFunction } from '../security/authorization/authorization-request.ts';
@@ -43,6 +38,7 @@ import {
 } from './cluster-layout.ts';
 import { createTopicsAt } from './cluster-topics.ts';
 import { embeddedLinks } from './embedded-links.ts';
+import { LocalBroker, noSuchBroker } from './local-broker.ts';
 import type { LocalSecurity } from './local-security.ts';
 import { OwnConnections } from './own-connections.ts';
 
@@ -70,16 +66,12 @@ interface Member {
   readonly nodeId: number;
   readonly port: number;
   readonly fileSystem: FileSystem;
-  readonly network: SeverableNetwork;
-  node: Node | null;
+  readonly broker: LocalBroker;
   /** The metadata quorum of the running node. */
   quorum: MetadataQuorum | null;
-  isIsolated: boolean;
-  /** The last queued operation on this member. Operations run one at a time. */
-  change: Promise<void>;
 }
 
-export class LocalCluster {
+export class LocalCluster implements BrokerControl {
   readonly #options: LocalClusterOptions;
   readonly #directory: ClusterDirectory;
   readonly #freePorts: FreePorts;
@@ -98,22 +90,7 @@ export class LocalCluster {
     this.#options = options;
     this.#directory = directory;
     this.#freePorts = freePorts;
-    this.#members = new Map(
-      nodeIdsOf(options).map((nodeId, index) => [
-        nodeId,
-        {
-          nodeId,
-          port: ports[index]!,
-          // In ephemeral mode, each broker has its own in-memory file system, which survives its restarts.
-          fileSystem: options.dataDir === null ? newMemoryFileSystem(systemPlatform) : new NodeFileSystem(),
-          network: new SeverableNetwork({ ...systemPlatform, openSocket: this.#openSocket }),
-          node: null,
-          quorum: null,
-          isIsolated: false,
-          change: Promise.resolve(),
-        },
-      ]),
-    );
+    this.#members = new Map(nodeIdsOf(options).map((id, index) => [id, this.#newMember(id, ports[index]!)]));
   }
 
   /** Resolves when all brokers accept requests. Rejects with ClusterError, StartError or ConfigError. */
@@ -176,7 +153,7 @@ export class LocalCluster {
 
   /** The control API's links to the brokers. They are function calls, so they also reach an isolated broker. */
   get links(): ClusterLinks {
-    this.#links ??= embeddedLinks(this.#members, this.#stopped.signal);
+    this.#links ??= embeddedLinks(this.#members, this, this.#stopped.signal);
     return this.#links;
   }
 
@@ -196,43 +173,16 @@ export class LocalCluster {
     return leader === NO_LEADER ? null : leader;
   }
 
-  /** Resolves when the broker is down. Does nothing if it is already down. */
-  kill(nodeId: number): Promise<void> {
-    return this.#change(nodeId, async (member) => {
-      const { node } = member;
-      member.node = null;
-      await node?.kill();
-    });
+  stateOf(nodeId: number): LocalState | null {
+    return this.#members.get(nodeId)?.broker.state ?? null;
   }
 
-  /** Stops the broker if it is running, and starts it again. Resolves when it accepts requests. */
-  restart(nodeId: number): Promise<void> {
-    return this.#change(nodeId, async (member) => {
-      const { node } = member;
-      member.node = null;
-      // An isolated broker cannot reach the controller, so it cannot do a controlled shutdown.
-      await (member.isIsolated ? node?.kill() : node?.stop());
-      await this.#start(member);
-    });
-  }
-
-  /** Cuts the broker's network, without waiting for the other brokers to notice. */
-  isolate(nodeId: number): Promise<void> {
-    return this.#change(nodeId, async (member) => {
-      if (member.node === null)
-        throw new ClusterError(`Broker ${nodeId} cannot be isolated, because it is down.`, {
-          code: 'OTTLA_NOT_RUNNING',
-        });
-      member.isIsolated = true;
-      member.network.cut();
-    });
-  }
-
-  heal(nodeId: number): Promise<void> {
-    return this.#change(nodeId, async (member) => {
-      member.isIsolated = false;
-      member.network.mend();
-    });
+  change(nodeId: number, action: BrokerAction): Promise<void> {
+    const member = this.#members.get(nodeId);
+    if (member === undefined) return Promise.reject(noSuchBroker(nodeId, this.nodeIds));
+    if (this.#stopping !== null)
+      return Promise.reject(new ClusterError('The cluster has been stopped.', { code: 'OTTLA_NOT_RUNNING' }));
+    return member.broker.change(action);
   }
 
   stop(): Promise<void> {
@@ -243,9 +193,8 @@ export class LocalCluster {
   async #stop(): Promise<void> {
     this.#stopped.abort(new TestkitError('OTTLA_NOT_RUNNING', 'The cluster has been stopped.'));
     const members = [...this.#members.values()];
-    await Promise.allSettled(members.map(({ change }) => change));
-    for (const member of members) member.network.mend();
-    const nodes = members.flatMap(({ node }) => (node === null ? [] : [node]));
+    await Promise.all(members.map(({ broker }) => broker.change('heal')));
+    const nodes = members.flatMap(({ broker }) => broker.node ?? []);
     // All brokers complete their controlled shutdown before any node stops, because a controlled shutdown needs the
     // controller quorum.
     await Promise.all(nodes.map((node) => node.leaveCluster()));
@@ -255,27 +204,27 @@ export class LocalCluster {
     this.#freePorts.release();
   }
 
-  #change(nodeId: number, action: (member: Member) => Promise<void>): Promise<void> {
-    const member = this.#members.get(nodeId);
-    if (member === undefined) {
-      return Promise.reject(
-        new ClusterError(`There is no broker ${nodeId}. The broker IDs are ${this.nodeIds.join(', ')}.`, {
-          code: 'OTTLA_NO_SUCH_BROKER',
-        }),
-      );
-    }
-    if (this.#stopping !== null)
-      return Promise.reject(new ClusterError('The cluster has been stopped.', { code: 'OTTLA_NOT_RUNNING' }));
-    const changed = member.change.then(() => action(member));
-    member.change = changed.catch(() => undefined);
-    return changed;
+  #newMember(nodeId: number, port: number): Member {
+    const member: Member = {
+      nodeId,
+      port,
+      // In ephemeral mode, each broker has its own in-memory file system, which survives its restarts.
+      fileSystem: this.#options.dataDir === null ? newMemoryFileSystem(systemPlatform) : new NodeFileSystem(),
+      broker: new LocalBroker({
+        nodeId,
+        platform: { ...systemPlatform, openSocket: this.#openSocket },
+        startNode: (platform, othersFailed) => this.#startNode(member, platform, othersFailed),
+      }),
+      quorum: null,
+    };
+    return member;
   }
 
   /** Starts all brokers and waits until each has started or failed. It then rejects with the first failure, if any. */
   async #startAll(): Promise<void> {
     const failure = new AbortController();
     const starts = [...this.#members.values()].map((member) =>
-      this.#start(member, failure.signal).catch((error: unknown) => failure.abort(error)),
+      member.broker.start(failure.signal).catch((error: unknown) => failure.abort(error)),
     );
     await Promise.all(starts);
     if (failure.signal.aborted) throw failure.signal.reason;
@@ -300,13 +249,11 @@ export class LocalCluster {
     });
   }
 
-  async #start(member: Member, othersFailed?: AbortSignal): Promise<void> {
+  async #startNode(member: Member, platform: Platform, othersFailed?: AbortSignal): Promise<Node> {
     const { dataDir, policies, authorizer, logger } = this.#options;
     const { nodeId, fileSystem } = member;
     const { layout } = this.#directory;
-    member.isIsolated = false;
-    member.network.mend();
-    member.node = await Node.start({
+    return Node.start({
       config: this.#configOf(member),
       ephemeral: dataDir === null,
       format: true,
@@ -322,22 +269,20 @@ export class LocalCluster {
       ...(othersFailed === undefined ? {} : { othersFailed }),
       logger: logger.child('node', { node: nodeId }),
       fileSystem,
-      platform: { ...systemPlatform, listen: member.network.listen, openSocket: member.network.openSocket },
+      platform,
       observer: {
         quorumOpened: (quorum) => {
           member.quorum = quorum;
         },
         brokerCreated: () => undefined,
       },
-      onFatal: () => {
-        member.node = null;
-      },
+      onFatal: () => member.broker.failed(),
     });
   }
 
   #reachable(): { readonly nodeId: number; readonly quorum: MetadataQuorum }[] {
-    return [...this.#members.values()].flatMap(({ nodeId, node, quorum, isIsolated }) =>
-      node === null || quorum === null || isIsolated ? [] : [{ nodeId, quorum }],
+    return [...this.#members.values()].flatMap(({ nodeId, broker, quorum }) =>
+      quorum === null || broker.state !== 'running' ? [] : [{ nodeId, quorum }],
     );
   }
 }

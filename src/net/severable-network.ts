@@ -5,11 +5,13 @@ import type { ClientSocket, Listen } from './listening-socket.ts';
 import type { NodeSocket, NodeSocketFactory, SocketEvents } from './node-socket.ts';
 
 const REASON = 'the network is disconnected';
+const ENDPOINT_FIELDS = ['remotePort', 'remoteAddress', 'localPort', 'localAddress'] as const;
 
 export class SeverableNetwork {
   readonly #listen: Listen;
   readonly #openSocket: NodeSocketFactory;
   readonly #incoming = new Set<ClientSocket>();
+  readonly #spared = new Set<ClientSocket>();
   /** One function per outgoing connection, which closes it. */
   readonly #outgoing = new Set<() => void>();
   #isSevered = false;
@@ -30,8 +32,18 @@ export class SeverableNetwork {
     this.#isSevered = false;
   }
 
-  readonly listen: Listen = (address, events) =>
-    this.#listen(address, {
+  /** Exempts an incoming connection from `cut`. `stream` is its socket, or a TLS socket on top of that. */
+  spare(stream: ClientSocket): void {
+    for (const socket of this.#incoming) {
+      if (!ENDPOINT_FIELDS.every((field) => socket[field] === stream[field])) continue;
+      this.#incoming.delete(socket);
+      this.#spared.add(socket);
+      socket.once('close', () => this.#spared.delete(socket));
+    }
+  }
+
+  readonly listen: Listen = async (address, events) => {
+    const listening = await this.#listen(address, {
       failed: (error) => events.failed(error),
       connected: (socket) => {
         if (this.#isSevered) {
@@ -46,6 +58,15 @@ export class SeverableNetwork {
         events.connected(socket);
       },
     });
+    return {
+      port: listening.port,
+      close: async () => {
+        const closed = listening.close();
+        // The port is free at once. A spared connection may stay open until the node has stopped and started again.
+        if (this.#spared.size === 0) await closed;
+      },
+    };
+  };
 
   readonly openSocket: NodeSocketFactory = (address, events) => {
     if (this.#isSevered) return severed(events);

@@ -82,6 +82,8 @@ export interface SocketServerOptions {
   readonly listen?: Listen;
   /** Whether a server accepts connections at an address of this machine. It belongs to the same network as `listen`. */
   readonly isServed?: (host: string, port: number) => Promise<boolean>;
+  /** See `Platform.trackConnection`. Only with this option can a connection be detached. */
+  readonly trackConnection?: ((socket: ClientSocket) => () => void) | undefined;
   /** The pool to which response buffers are returned once they have been written to the kernel. */
   readonly buffers?: BufferPool | undefined;
   /** Called when a connection has closed. */
@@ -422,6 +424,13 @@ export class SocketServer {
       buffers: this.#options.buffers,
     });
     this.#connections.add(connection);
+    const exempt = this.#options.trackConnection?.(socket);
+    if (exempt !== undefined) {
+      peer.detach = () => {
+        this.#forget(connection);
+        exempt();
+      };
+    }
     this.#scheduleIdleSweep();
   }
 

@@ -78,6 +78,7 @@ export class NodeSockets {
       http,
       listen: platform.listen,
       isServed: platform.isServed ?? (async () => false),
+      trackConnection: platform.trackConnection,
       buffers: platform.readBuffers,
       dispatch,
       onDisconnected: (peer) => {

@@ -7,7 +7,7 @@ import { nextIteration, systemClock, systemRandom, systemTimer } from '../base/s
 import { watchDiskBacklog } from '../io/disk-backlog.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
-import { isServed, type Listen, listenTcp } from '../net/listening-socket.ts';
+import { type ClientSocket, isServed, type Listen, listenTcp } from '../net/listening-socket.ts';
 import { type NodeSocketFactory, openNodeSocket } from '../net/node-socket.ts';
 
 /** The capacity of the read buffer pool, which is enough for a few 1 MiB responses in flight at once. */
@@ -26,6 +26,11 @@ export interface Platform {
   /** Whether a server accepts connections at an address of this machine. Omitted if that cannot be checked. */
   readonly isServed?: (host: string, port: number) => Promise<boolean>;
   readonly openSocket: NodeSocketFactory;
+  /**
+   * Receives each incoming connection when the node begins to serve it, on a platform that can disrupt its node. The
+   * returned function exempts the connection from all disruptions.
+   */
+  readonly trackConnection?: (socket: ClientSocket) => () => void;
   /**
    * A pool of buffers for records that are read from a log only to be sent over a socket. Omit the pool if the
    * platform's sockets keep a reference to a buffer after sending it.

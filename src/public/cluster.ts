@@ -5,6 +5,9 @@ export interface BrokerTraffic {
   readonly bytesOut: number;
 }
 
+/** What has been done to a broker of a local cluster. A broker is also `down` while it restarts. */
+export type LocalState = 'running' | 'down' | 'paused' | 'isolated';
+
 export interface BrokerStatus {
   readonly nodeId: number;
   /** The address on the caller's listener. Both parts are `null` if the broker does not have that listener. */
@@ -13,6 +16,8 @@ export interface BrokerStatus {
   readonly rack: string | null;
   /** An `unreachable` broker does not respond, but the controller has not fenced it. */
   readonly state: 'running' | 'unreachable' | 'down';
+  /** `null` unless the broker belongs to a local cluster, whose brokers can be killed, paused and isolated. */
+  readonly localState: LocalState | null;
   /** `null` unless the broker is running and serves the HTTP API. */
   readonly traffic: BrokerTraffic | null;
 }

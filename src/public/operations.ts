@@ -27,6 +27,7 @@ import type { ExportedSnapshot, ResetOptions, Snapshot } from './snapshots.ts';
 import type { TopicDetails, TopicOptions, TopicSummary } from './topics.ts';
 
 type NoInput = Readonly<Record<string, never>>;
+type BrokerChange = { input: { broker: number | string }; output: null };
 
 export interface Operations {
   produce: { input: { topic: string; records: readonly NewRecord[] }; output: RecordPosition[] };
@@ -56,6 +57,12 @@ export interface Operations {
   setTopicConfigs: { input: { topic: string; configs: ConfigChanges }; output: null };
   brokerConfigs: { input: { broker: number | string }; output: ConfigEntry[] };
   setBrokerConfigs: { input: { broker: number | string; configs: ConfigChanges }; output: null };
+
+  killBroker: BrokerChange;
+  restartBroker: BrokerChange;
+  pauseBroker: BrokerChange;
+  isolateBroker: BrokerChange;
+  healBroker: BrokerChange;
 
   faultChoices: { input: NoInput; output: FaultChoices };
   addFault: { input: FaultRule; output: FaultStatus };

@@ -22,11 +22,38 @@ export class RemoteBroker extends Testkit {
   readonly bootstrapServers: string;
   /** The Kafka cluster ID at the time of `connect()`. */
   readonly clusterId: string;
+  readonly #backend: Backend;
 
   /** Use `connect()` to create one. */
   constructor(backend: Backend, identity: { readonly bootstrapServers: string; readonly clusterId: string }) {
     super(backend);
+    this.#backend = backend;
     this.bootstrapServers = identity.bootstrapServers;
     this.clusterId = identity.clusterId;
+  }
+
+  /** Crashes a broker of a local cluster, like `Cluster.kill`. It stays down until it is restarted. */
+  async kill(nodeId: number): Promise<void> {
+    await this.#backend('killBroker', { broker: nodeId });
+  }
+
+  /** Restarts a broker of a local cluster with its data, like `Cluster.restart`. Resolves when it accepts requests. */
+  async restart(nodeId: number): Promise<void> {
+    await this.#backend('restartBroker', { broker: nodeId });
+  }
+
+  /** Freezes a broker of a local cluster until it is healed, like `Cluster.pause`. */
+  async pause(nodeId: number): Promise<void> {
+    await this.#backend('pauseBroker', { broker: nodeId });
+  }
+
+  /** Disconnects a broker of a local cluster until it is healed, like `Cluster.isolate`. */
+  async isolate(nodeId: number): Promise<void> {
+    await this.#backend('isolateBroker', { broker: nodeId });
+  }
+
+  /** Ends a broker's pause or isolation, like `Cluster.heal`. */
+  async heal(nodeId: number): Promise<void> {
+    await this.#backend('healBroker', { broker: nodeId });
   }
 }

@@ -46,6 +46,11 @@ export interface ConnectionContext {
   hasClientLeft?: boolean;
   /** Called once when the socket has closed. Share sessions set it, because they end with their connection. */
   onClosed?: () => void;
+  /**
+   * Takes the connection out of its server, so that it keeps working when the broker is killed, paused or isolated. The
+   * caller must then close it. Only the brokers of a local cluster have this function.
+   */
+  detach?: () => void;
 }
 
 /**

@@ -35,7 +35,8 @@ export async function describeCluster(session: Session): Promise<ClusterStatus> 
     const host = body.brokers.find(({ brokerId }) => brokerId === nodeId)?.host ?? null;
     // A broker without advertised listeners reports the port that the client dialled, which an internal request lacks.
     const port = listeners.find(({ name }) => name === listenerName)?.port ?? null;
-    return { nodeId, host, port, rack, ...(await probe(cluster, nodeId)) };
+    const localState = cluster.control?.stateOf(nodeId) ?? null;
+    return { nodeId, host, port, rack, localState, ...(await probe(cluster, nodeId)) };
   });
   return {
     brokers: await unlessAborted(Promise.all(brokers), signal),

@@ -20,6 +20,7 @@ export const readEvents: NodeOperation<
   NodePage
 > = {
   name: 'events.read',
+  worksWhilePaused: true,
   run(node, { caller, filter, after, limit }) {
     const view = new EventView(node.permissionsOf(caller));
     const { recent } = node.events;
@@ -40,6 +41,7 @@ export const readEvents: NodeOperation<
 /** Resolves when the broker has an event after the position, and at the latest after WATCH_MS. */
 export const watchEvents: NodeOperation<Position, null> = {
   name: 'events.watch',
+  worksWhilePaused: true,
   run(node, { incarnation, sequence }) {
     const { recent } = node.events;
     if (incarnation !== node.service(Incarnation).incarnation || sequence !== recent.sequence) return null;
@@ -60,6 +62,7 @@ export const watchEvents: NodeOperation<Position, null> = {
 /** Forgets the broker's events. Cursors stay valid. */
 export const clearEvents: NodeOperation<null, null> = {
   name: 'events.clear',
+  worksWhilePaused: true,
   run(node) {
     node.events.recent.clear();
     return null;

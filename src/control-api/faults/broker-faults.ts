@@ -134,6 +134,7 @@ function selected(node: TestkitNode, id: string | null): InstalledFault[] {
 
 export const installFault: NodeOperation<FaultDefinition, FaultReport> = {
   name: 'faults.install',
+  worksWhilePaused: true,
   run(node, definition) {
     node.service(BrokerFaults).install(definition);
     return selected(node, definition.id)[0]!.report(node.nodeId);
@@ -142,6 +143,7 @@ export const installFault: NodeOperation<FaultDefinition, FaultReport> = {
 
 export const reportFaults: NodeOperation<string | null, FaultReport[]> = {
   name: 'faults.report',
+  worksWhilePaused: true,
   async run(node, id) {
     const faults = selected(node, id);
     const reports = faults.map((fault) => fault.report(node.nodeId));
@@ -152,6 +154,7 @@ export const reportFaults: NodeOperation<string | null, FaultReport[]> = {
 
 export const releaseFaults: NodeOperation<string, null> = {
   name: 'faults.release',
+  worksWhilePaused: true,
   run(node, id) {
     for (const fault of selected(node, id)) fault.release();
     return null;
@@ -161,6 +164,7 @@ export const releaseFaults: NodeOperation<string, null> = {
 /** Returns the number of faults that it found. */
 export const removeFaults: NodeOperation<string | null, number> = {
   name: 'faults.remove',
+  worksWhilePaused: true,
   run(node, id) {
     const faults = selected(node, id);
     node.service(BrokerFaults).remove(faults);
@@ -170,6 +174,7 @@ export const removeFaults: NodeOperation<string | null, number> = {
 
 export const mergeCounts: NodeOperation<CountsOfFault, null> = {
   name: 'faults.mergeCounts',
+  worksWhilePaused: true,
   run(node, { id, counts }) {
     for (const fault of selected(node, id)) fault.counts = mergedCounts(fault.counts, counts);
     return null;
@@ -178,6 +183,7 @@ export const mergeCounts: NodeOperation<CountsOfFault, null> = {
 
 export const numberMatch: NodeOperation<CountsOfFault, number | null> = {
   name: 'faults.numberMatch',
+  worksWhilePaused: true,
   run(node, { id, counts }) {
     const [fault] = selected(node, id);
     if (fault === undefined) return null;

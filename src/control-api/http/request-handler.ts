@@ -77,6 +77,15 @@ function memoryCapacity({ mibMax, heapShare }: { mibMax: number; heapShare: numb
   return new Capacity(mib * MIB, `${mib} MiB of ${what}`);
 }
 
+/** Lets the response arrive even if the call stops this broker. The connection closes after that response. */
+function detach({ peer, response, interrupted }: Exchange): void {
+  if (peer.detach === undefined) return;
+  // A broker that has begun to stop is already waiting for this connection to close.
+  interrupted.throwIfAborted();
+  response.setHeader('connection', 'close');
+  peer.detach();
+}
+
 export class RequestHandler implements ExchangeHandler {
   readonly #options: RequestHandlerOptions;
   readonly #node: TestkitNode;
@@ -176,15 +185,19 @@ export class RequestHandler implements ExchangeHandler {
       );
     }
     const { status = 200, method, waits } = match.route;
+    if (status === 204) {
+      await this.#bodies.withShare((body) => this.#outputOf(call, body));
+      startResponse(response, status, {});
+      response.end();
+      return;
+    }
     // The response to a change is never refused, because the client would repeat the change.
     const onBytes = method === 'GET' || waits ? call.result.resize : call.result.overdraw;
     // No variable holds the output, so that only the pieces stay in memory during a slow download.
     const pieces = await this.#bodies.withShare(async (body) =>
       jsonPieces(await this.#outputOf(call, body), onBytes, slices),
     );
-    if (status !== 204) return sendPieces(response, { status, pieces }, slices);
-    startResponse(response, status, {});
-    response.end();
+    return sendPieces(response, { status, pieces }, slices);
   }
 
   async #outputOf(call: Call, { add: reserve }: Share): Promise<unknown> {
@@ -208,6 +221,7 @@ export class RequestHandler implements ExchangeHandler {
       return this.#inSession(call, (session) => produceRecords(session, fields['topic']!, records));
     }
     const input = { ...ofQuery, ...(await runTimeSliced(inputOfBody(match, body), budget)) };
+    if (route.outlivesBroker) detach(call);
     return this.#inSession(call, (session) => runOperation(session, name, input));
   }
 

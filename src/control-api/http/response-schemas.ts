@@ -151,6 +151,10 @@ export function responseSchemas(faultRule: v.GenericSchema) {
           port: v.nullable(whole),
           rack: v.nullable(text),
           state: v.picklist(['running', 'unreachable', 'down']),
+          localState: about(
+            v.nullable(v.picklist(['running', 'down', 'paused', 'isolated'])),
+            'Null unless the broker belongs to a local cluster.',
+          ),
           traffic: about(
             v.nullable(v.object({ recordsIn: whole, bytesIn: whole, bytesOut: whole })),
             'The traffic of clients since the broker started.',

@@ -17,6 +17,12 @@ export interface Route {
   readonly status?: 201 | 204;
   /** The operation changes nothing and may wait for a long time. Such calls have their own limit, and end at shutdown. */
   readonly waits?: true;
+  /** The operation may stop the broker that serves it, so the connection is detached from that broker first. */
+  readonly outlivesBroker?: true;
+}
+
+function brokerRoute(action: string, summary: string): Route {
+  return { method: 'POST', path: `/brokers/{broker}/${action}`, status: 204, outlivesBroker: true, summary };
 }
 
 export const ROUTES: { readonly [Name in OperationName]: Route } = {
@@ -62,6 +68,12 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
     status: 204,
     summary: 'Change the settings of one broker or of all brokers',
   },
+
+  killBroker: brokerRoute('kill', 'Crash a broker of a local cluster'),
+  restartBroker: brokerRoute('restart', 'Restart a broker with its data'),
+  pauseBroker: brokerRoute('pause', 'Freeze a broker, whose connections stay open'),
+  isolateBroker: brokerRoute('isolate', 'Disconnect a broker from clients and other brokers'),
+  healBroker: brokerRoute('heal', "End a broker's pause or isolation"),
 
   faultChoices: { method: 'GET', path: '/fault-choices', summary: 'List the APIs and errors that a fault can name' },
   listFaults: { method: 'GET', path: '/faults', summary: 'List the faults' },

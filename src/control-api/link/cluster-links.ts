@@ -25,6 +25,7 @@ import type { Permissions } from '../../security/authorization/permissions.ts';
 import type { ShareDelivery } from '../../share-delivery/share-delivery.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
 import type { VersionRange } from '../../wire/versions.ts';
+import type { BrokerControl } from '../brokers/broker-control.ts';
 import type { BrokerStartup } from '../reset/startup-state.ts';
 
 /**
@@ -43,6 +44,10 @@ export interface ClusterLinks {
   readonly home: TestkitNode;
   /** Aborts when the home broker or the embedded cluster stops. The reason is a TestkitError. */
   readonly stopped: AbortSignal;
+  /** Null unless the brokers form a local cluster. It works even if no broker is running. */
+  readonly control: BrokerControl | null;
+  /** What a call uses for its own waits. It works even if no broker is running. */
+  readonly platform: Pick<TestkitNode, 'clock' | 'timer' | 'random'>;
   /** The IDs of the running brokers, in ascending order. */
   brokerIds(): readonly number[];
   /** Rejects with OTTLA_UNREACHABLE if the broker is down. The time limit applies only to a broker in another process. */
@@ -72,6 +77,8 @@ export function callAll<Args, Result>(
  */
 export interface NodeOperation<Args, Result> {
   readonly name: string;
+  /** The step only touches the control API's own state, so an embedded cluster also runs it in a paused broker. */
+  readonly worksWhilePaused?: true;
   run(node: TestkitNode, args: Args): Result | Promise<Result>;
 }
 

@@ -19,6 +19,9 @@ export interface LinkSource {
   /** Throws a TestkitError if no broker is running. */
   home(): TestkitNode;
   readonly stopped: AbortSignal;
+  readonly control?: ClusterLinks['control'] | undefined;
+  /** Defaults to that of the home broker. */
+  readonly platform?: ClusterLinks['platform'];
   brokerIds(): readonly number[];
   /** Returns null if the broker is not running. */
   linkTo(nodeId: number): NodeLink | null;
@@ -38,6 +41,14 @@ export class LinkedCluster implements ClusterLinks {
 
   get home(): TestkitNode {
     return this.#source.home();
+  }
+
+  get control(): ClusterLinks['control'] {
+    return this.#source.control ?? null;
+  }
+
+  get platform(): ClusterLinks['platform'] {
+    return this.#source.platform ?? this.home;
   }
 
   brokerIds(): readonly number[] {

@@ -98,6 +98,7 @@ export const putSnapshot: NodeOperation<{ id: string; snapshot: SnapshotInTransi
 
 export const getSnapshot: NodeOperation<string, SnapshotInTransit | SnapshotJson | null> = {
   name: 'snapshots.get',
+  worksWhilePaused: true,
   run(node, id) {
     const snapshot = node.service(SnapshotStore).get(id);
     return snapshot === undefined ? null : new SnapshotInTransit(snapshot);
@@ -106,6 +107,7 @@ export const getSnapshot: NodeOperation<string, SnapshotInTransit | SnapshotJson
 
 export const dropSnapshot: NodeOperation<string, boolean> = {
   name: 'snapshots.drop',
+  worksWhilePaused: true,
   run: (node, id) => node.service(SnapshotStore).delete(id),
 };
 

@@ -72,11 +72,12 @@ describe('the OpenAPI description', () => {
 
   it('matches the requests and responses of every operation', async () => {
     const called = new Set<string>();
+    let address = broker.bootstrapServers;
     async function use(name: OperationName | 'index', fields: Record<string, string> = {}, body?: object, query = '') {
       const { method, path, requestBody, responses } = operations.find(({ operationId }) => operationId === name)!;
       if (body !== undefined) expectMatch(requestBody?.content, body, `the body of ${name}`);
       const line = `${method} ${path.replace(/\{(\w+)\}/g, (_, field) => encodeURIComponent(fields[field]!))}`;
-      const { status, json } = await call(broker.bootstrapServers, `${line}${query}`, { body });
+      const { status, json } = await call(address, `${line}${query}`, { body });
       expectMatch((responses[status] ?? responses['default']!).content, json, `${name}: ${status}`);
       if (status in responses) called.add(name);
       return json;
@@ -136,6 +137,14 @@ describe('the OpenAPI description', () => {
     await use('exportSnapshot', snapshot);
     await use('deleteSnapshot', snapshot);
     await use('deleteTopic', names);
+
+    await using cluster = await Broker.start({ brokers: 1, port: 0, ephemeral: true });
+    address = cluster.bootstrapServers;
+    for (const name of ['describeCluster', 'restartBroker', 'healBroker'] as const) await use(name, { broker: '1' });
+    for (const name of ['pauseBroker', 'isolateBroker', 'killBroker'] as const) {
+      await cluster.heal(1);
+      await use(name, { broker: '1' }, {});
+    }
     expect(operations.map(({ operationId }) => operationId).filter((name) => !called.has(name))).toEqual([]);
   });
 });

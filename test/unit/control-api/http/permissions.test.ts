@@ -98,6 +98,13 @@ const REQUESTS: Record<string, () => Request | Promise<Request>> = {
   'POST /topics/{topic}/tail': () => ({ body: { position: Buffer.from('["",[null,null]]').toString('base64url') } }),
   'POST /topics/{topic}/configs': () => ({ body: { configs: { 'retention.ms': 1e9 } } }),
   'POST /brokers/{broker}/configs': () => ({ body: { configs: { 'message.max.bytes': 2e6 } } }),
+  // A broker that is not part of a local cluster refuses these with OTTLA_NOT_ENABLED.
+  ...Object.fromEntries(
+    ['kill', 'restart', 'pause', 'isolate', 'heal'].map((action) => [
+      `POST /brokers/{broker}/${action}`,
+      () => ({ status: 403 }),
+    ]),
+  ),
   'POST /groups/{group}/seek': () => ({ body: { topic: 'orders', to: 'latest' } }),
   'POST /groups/{group}/members/{memberId}/expire': () => ({ status: 404 }),
   'POST /wait': () => ({ body: { group: 'billing', members: 0, timeoutMs: 60_000 } }),
@@ -146,6 +153,7 @@ describe('the documented permissions', () => {
     await grant(needed);
     const response = await send();
     expect(status === undefined ? [200, 201, 204] : [status], response.text).toContain(response.status);
+    expect(response.json?.code).not.toBe('OTTLA_NOT_AUTHORIZED');
     if (needed.length === 0) expect(response.json).toEqual([]);
   });
 
