@@ -1,0 +1,25 @@
+package dev.ottla;
+
+import java.util.Base64;
+import java.util.List;
+
+/**
+ * A preview of a record, whose content may be cut short.
+ *
+ * @param exactTimestamp the digits of a timestamp beyond 2^53, which {@code timestamp} rounds, or else null
+ * @param size the size of the key, the value and the headers
+ * @param transaction {@code "aborted"}, {@code "open"}, or null for a committed record
+ */
+public record BrowsedRecord(int partition, long offset, long timestamp, String exactTimestamp, Content key,
+    Content value, List<Header> headers, int headerCount, long size, boolean truncated, String transaction) {
+  /** A key, a value or a header value, or the start of one. {@code size} is that of the stored bytes. */
+  public record Content(String base64, long size, boolean truncated) {
+    /** Returns the decoded bytes. */
+    public byte[] bytes() {
+      return Base64.getDecoder().decode(base64);
+    }
+  }
+
+  /** A header, whose value may be null. */
+  public record Header(String name, Content value) {}
+}

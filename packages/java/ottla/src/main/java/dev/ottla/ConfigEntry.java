@@ -1,0 +1,13 @@
+package dev.ottla;
+
+/**
+ * A setting of a topic or a broker.
+ *
+ * @param value null if the setting has no value or is sensitive
+ * @param source {@code topic}, {@code broker}, {@code cluster}, {@code startup} or {@code default}
+ * @param inheritedValue the value that would apply if the setting were removed from its source
+ * @param ignored whether Ottla accepts the setting without acting on it
+ */
+public record ConfigEntry(String name, String value, String source, String defaultValue, String inheritedValue,
+    String type, String validValues, boolean readOnly, boolean perBroker, boolean sensitive, boolean ignored,
+    String documentation) {}

@@ -1,0 +1,7 @@
+package dev.ottla;
+
+import java.util.List;
+
+/** A group with its topics. The member count and the lag are null if they are unknown. */
+public record GroupOverview(
+    String id, String type, String protocolType, String state, Integer memberCount, List<String> topics, Long lag) {}

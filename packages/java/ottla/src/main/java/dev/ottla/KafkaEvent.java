@@ -1,0 +1,20 @@
+package dev.ottla;
+
+import java.time.Instant;
+import java.util.Map;
+
+/**
+ * Something that happened in a broker, with its cause. Fields that do not apply are null. Assert on the kind, the
+ * setting and the details, because messages may change.
+ *
+ * @param count the number of occurrences, of which {@code time} is the latest
+ * @param details the facts that are specific to the kind, with whole numbers as Long
+ */
+public record KafkaEvent(String id, Instant time, long count, Instant firstTime, String kind, String message,
+    int nodeId, String topic, String group, String transactionalId, String clientId, String error, String setting,
+    Map<String, Object> details) {
+  @Override
+  public String toString() {
+    return time + " " + kind + ": " + message + (count > 1 ? " (" + count + " times)" : "");
+  }
+}

@@ -1,0 +1,45 @@
+package dev.ottla;
+
+import java.time.Instant;
+
+/** A page of a topic's records, newest first. Calls that continue each other must have the same filters. */
+public final class PageQuery extends Fields {
+  /** Selects the newest page. */
+  public PageQuery() {}
+
+  /** Reads only this partition. */
+  public PageQuery partition(int partition) {
+    set("partition", partition);
+    return this;
+  }
+
+  /** Selects the records whose key, value or headers contain this text, in upper or lower case. */
+  public PageQuery search(String text) {
+    set("search", text);
+    return this;
+  }
+
+  /** Returns at most this many records, up to 500. The default is 50. */
+  public PageQuery limit(int count) {
+    set("limit", count);
+    return this;
+  }
+
+  /** Continues after the page that returned this cursor. */
+  public PageQuery cursor(String cursor) {
+    set("cursor", cursor);
+    return this;
+  }
+
+  /** Starts at this offset in each partition, and continues with older records. */
+  public PageQuery offset(long offset) {
+    set("offset", offset);
+    return this;
+  }
+
+  /** Starts before each partition's first record that is later than this time. */
+  public PageQuery timestamp(Instant time) {
+    set("timestamp", time);
+    return this;
+  }
+}

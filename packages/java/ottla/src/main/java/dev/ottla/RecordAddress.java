@@ -1,0 +1,4 @@
+package dev.ottla;
+
+/** A place in a topic. */
+public record RecordAddress(int partition, long offset) {}

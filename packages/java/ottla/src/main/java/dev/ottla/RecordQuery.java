@@ -1,0 +1,39 @@
+package dev.ottla;
+
+import java.time.Duration;
+
+/** Which records to read, such as {@code new RecordQuery().partition(0).atLeast(2)}. */
+public final class RecordQuery extends Fields {
+  /** Selects all committed records that exist now. */
+  public RecordQuery() {}
+
+  /** Waits until the topic has this many records. */
+  public RecordQuery atLeast(int count) {
+    set("atLeast", count);
+    return this;
+  }
+
+  /** Limits the wait for {@link #atLeast}. The default is 30 seconds. */
+  public RecordQuery timeout(Duration timeout) {
+    set("timeoutMs", timeout);
+    return this;
+  }
+
+  /** Reads only this partition. */
+  public RecordQuery partition(int partition) {
+    set("partition", partition);
+    return this;
+  }
+
+  /** Returns at most this many records, starting with the oldest. */
+  public RecordQuery max(int count) {
+    set("max", count);
+    return this;
+  }
+
+  /** Includes the records of aborted and open transactions. */
+  public RecordQuery readUncommitted() {
+    set("isolation", "read_uncommitted");
+    return this;
+  }
+}
