@@ -1,7 +1,8 @@
 // Loads the bundle, which holds the library and the CLI, with V8's code cache. Compiling a megabyte of source would
 // take longer than the rest of startup. The build copies this file next to the bundle and fills in the bundle's name.
 // A process that finds no usable cache writes one when it exits; the build runs such a process. Each Node version and
-// platform has its own cache. If the folder is read-only, every start compiles the source.
+// platform has its own cache. It is written beside the bundle, or into OTTLA_CACHE_DIR if that is set. If the folder is
+// read-only, every start compiles the source.
 
 // This check comes first, and uses old syntax, so that every release of Node.js can run it. It matches `engines` in
 // package.json: 21 and early releases of 22 lack `process.getBuiltinModule` and TLS's `allowPartialTrustChain`. Bun and
@@ -15,7 +16,7 @@ if (!isSupported && process.versions.bun === undefined && process.versions.deno 
   process.exit(1);
 }
 
-const { readFileSync, renameSync, rmSync, writeFileSync } = require('node:fs');
+const { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
 const { constants, Script } = require('node:vm');
 
@@ -23,17 +24,19 @@ const { constants, Script } = require('node:vm');
 // the same length.
 const name = 'BUNDLE_FILE';
 const file = join(__dirname, name);
-const cacheFile = `${file}.${process.version}-${process.platform}-${process.arch}.cache`;
+const cacheName = `${name}.${process.version}-${process.platform}-${process.arch}.cache`;
+const cacheFolder = process.env.OTTLA_CACHE_DIR ? join(process.env.OTTLA_CACHE_DIR, 'code-cache') : __dirname;
+const cacheFile = join(cacheFolder, cacheName);
 
-function readCache() {
+function readCache(path) {
   try {
-    return readFileSync(cacheFile);
+    return readFileSync(path);
   } catch {
     return undefined;
   }
 }
 
-const cachedData = readCache();
+const cachedData = readCache(cacheFile) ?? readCache(join(__dirname, cacheName));
 // The bundle is a single function expression in ASCII.
 const script = new Script(readFileSync(file, 'latin1'), {
   // The name in stack traces. The cache keeps it, so a full path would be that of the machine where the package was built.
@@ -47,11 +50,15 @@ if (cachedData === undefined || script.cachedDataRejected) {
     // The cache is renamed into place, because another process may be reading it.
     const written = `${cacheFile}.${process.pid}`;
     try {
-      writeFileSync(written, script.createCachedData());
-      renameSync(written, cacheFile);
+      mkdirSync(cacheFolder, { recursive: true });
+      try {
+        writeFileSync(written, script.createCachedData());
+        renameSync(written, cacheFile);
+      } finally {
+        rmSync(written, { force: true });
+      }
     } catch {
-      // The installation is read-only, which only makes startup slower.
-      rmSync(written, { force: true });
+      // The folder is read-only or is not a folder, which only makes startup slower.
     }
   });
 }

@@ -100,8 +100,8 @@ export class Broker extends Testkit implements AsyncDisposable {
   static async start(options: BrokerOptions | ClusterOptions = {}): Promise<Broker | Cluster> {
     checkStartOptions(options);
     if (isCluster(options)) return newCluster(await startCluster(options).catch(rejectStart));
-    const { node, caCertificate } = await startBroker(options).catch(rejectStart);
-    return new Broker(node, caCertificate);
+    const { node, security } = await startBroker(options).catch(rejectStart);
+    return new Broker(node, security.caCertificate);
   }
 
   /**
@@ -176,7 +176,7 @@ export class Cluster extends Testkit implements AsyncDisposable {
 
   /** The certificate that TLS clients must trust, in PEM format, or `null` without the `tls` option. */
   get caCertificate(): string | null {
-    return this.#cluster.caCertificate;
+    return this.#cluster.security.caCertificate;
   }
 
   /** The node IDs of all brokers in ascending order, such as `[1, 2, 3]`. */

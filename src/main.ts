@@ -14,6 +14,7 @@ import { type FormatCommand, parseCommandLine, type StartCommand } from './cli/c
 import { runControlCommand } from './cli/control-commands.ts';
 import { formatNode } from './cli/format-command.ts';
 import { createLogger, openOutput, STDERR, STDOUT } from './cli/logger.ts';
+import { reportUsageError, runManaged } from './cli/managed/managed-command.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
 import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
 import { hideSecrets } from './cli/secret-arguments.ts';
@@ -38,6 +39,7 @@ const STARTING_GRACE_MS = 2000;
 const DEFERRED_INIT_DELAY_MS = 50;
 
 async function start(command: StartCommand): Promise<void> {
+  if (command.managed !== null) return runManaged(command);
   try {
     await (command.brokers > 1 ? startCluster(command) : startBroker(command));
   } catch (error) {
@@ -185,6 +187,7 @@ export async function runCommandLine(): Promise<void> {
       runClusterMember(isForUser);
       break;
     case 'exit':
+      if (command.managedError !== undefined) reportUsageError(command.managedError);
       process.exitCode = command.code;
   }
 }

@@ -15,6 +15,7 @@ import type { WaitCommand } from './client/wait.ts';
 import type { StatusCommand, StopCommand } from './control-commands.ts';
 import type { FormatArguments } from './format-command.ts';
 import { configureHelp } from './help-text.ts';
+import { addManagedOptions, type ManagedArguments, managedArguments } from './managed/managed-arguments.ts';
 import type { Selector } from './running-brokers.ts';
 import { parseSecurityArguments, type SecurityArguments } from './security-arguments.ts';
 import { collectSeed, type SeedArgument } from './seed-arguments.ts';
@@ -53,6 +54,8 @@ export interface StartCommand {
   /** With 1, a single broker runs in this process, without a supervisor. */
   readonly brokers: number;
   readonly security: SecurityOptions;
+  /** Null without `--managed`. */
+  readonly managed: ManagedArguments | null;
 }
 
 /** The arguments of `kafka-storage.sh format`. */
@@ -75,7 +78,12 @@ export type CommandLine =
   | ClientCommand
   | FormatCommand
   | MemberCommandLine
-  | { readonly kind: 'exit'; readonly code: number };
+  | {
+      readonly kind: 'exit';
+      readonly code: number;
+      /** The usage error, if a launcher waits for it on standard output. */
+      readonly managedError?: string;
+    };
 
 interface StartFlags extends SecurityArguments {
   override?: Map<string, string>;
@@ -128,12 +136,18 @@ export function parseCommandLine(
   environment: NodeJS.ProcessEnv = {},
 ): CommandLine {
   let command: CommandLine = { kind: 'exit', code: 0 };
+  let usageError = '';
   const program = new Command('ottla')
     .description('A Kafka broker in Node.js.')
     .version(version, '-v, --version', 'print the version')
     .exitOverride()
-    .configureOutput({ outputError: (message, write) => write(withAdvice(message, args)) });
-  const startCommand = program
+    .configureOutput({
+      outputError: (message, write) => {
+        usageError = withAdvice(message, args);
+        write(usageError);
+      },
+    });
+  const startCommand: Command = program
     .command('start', { isDefault: true })
     .description('start a broker (the default)')
     .argument('[server.properties]', 'a Kafka broker configuration file')
@@ -201,8 +215,10 @@ export function parseCommandLine(
         from: flags.from ?? null,
         brokers: flags.brokers,
         security,
+        managed: managedArguments(startCommand),
       };
     });
+  addManagedOptions(startCommand);
   const refuseMistypedArgument = (word: string): void => {
     const advice =
       adviceForStraySecret(word, args) ?? (args[0] === 'start' ? null : adviceForArgument(word, flagsOf(startCommand)));
@@ -287,6 +303,7 @@ export function parseCommandLine(
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { kind: 'exit', code: 0 };
+    if (args.includes('--managed')) return { kind: 'exit', code: USAGE_EXIT_CODE, managedError: usageError };
     return { kind: 'exit', code: args[0] === formatCommand.name() ? FORMAT_EXIT_CODE : USAGE_EXIT_CODE };
   }
   return command;

@@ -13,13 +13,15 @@ const UNWRITTEN_BYTES_MAX = 1 << 20;
 export interface LoggerOptions {
   /** Readable lines instead of JSON. */
   readonly pretty: boolean;
-  /** Whether the lines end up on a terminal; by default, whether standard output is one. */
+  /** The file descriptor to write to. Defaults to standard output. */
+  readonly descriptor?: number;
+  /** Whether the lines end up on a terminal; by default, whether the descriptor is one. */
   readonly isTerminal?: boolean;
   /** Fields to add to every JSON line. */
   readonly fields?: Readonly<Record<string, unknown>>;
 }
 
-/** Creates a logger that writes synchronously to standard output. `leveled-logger.ts` does the filtering by level. */
+/** Creates a logger that writes synchronously. `leveled-logger.ts` does the filtering by level. */
 export function createLogger(options: LoggerOptions): Logger {
   const settings = {
     level: 'trace',
@@ -29,8 +31,9 @@ export function createLogger(options: LoggerOptions): Logger {
     // `JSON.stringify` would turn an Error into an empty object.
     serializers: { error: (error: unknown) => (error instanceof Error ? error.stack : error) },
   };
-  const output = openOutput(STDOUT);
-  const colour = usesColour(options.isTerminal ?? isatty(STDOUT), process.env);
+  const { descriptor = STDOUT } = options;
+  const output = openOutput(descriptor);
+  const colour = usesColour(options.isTerminal ?? isatty(descriptor), process.env);
   const format = options.pretty
     ? (line: string): string => formatForTerminal(JSON.parse(line) as LogEntry, { colour })
     : // JSON leaves some control characters unescaped. They are escaped here, as piped logs often reach a terminal.

@@ -38,7 +38,8 @@ function sourcesOf(command: StartCommand): NodeConfigSources {
   if (command.logLevel !== null) flags.set('ottla.log.level', command.logLevel);
   return {
     file: command.propertiesFile === null ? null : readPropertiesFile(command.propertiesFile),
-    environment: process.env,
+    // The variables of a managed process belong to the application under test.
+    environment: command.managed === null ? process.env : {},
     flags,
     listenerFlags: { host, port, advertise },
     overrides: command.overrides,

@@ -1,6 +1,6 @@
 /** Starts the broker or the cluster behind `Broker.start`. The options must have passed `checkStartOptions`. */
 import { inspect } from 'node:util';
-import { type LogSink, loggerTo } from '../base/logger.ts';
+import { type Logger, type LogSink, loggerTo } from '../base/logger.ts';
 import { loadNodeConfig } from '../config/node-config.ts';
 import { copySnapshot } from '../control-api/copy/copy-snapshot.ts';
 import { providerAccess } from '../io/regular-file.ts';
@@ -29,7 +29,11 @@ const AUTHORIZER_ERRORS_AS_WARNINGS: LogSink = {
   },
 };
 
-export async function startBroker(options: BrokerOptions): Promise<{ node: Node; caCertificate: string | null }> {
+/** `owner` replaces the `logger` option for a caller that owns the process. */
+export async function startBroker(
+  options: BrokerOptions,
+  owner?: { readonly logger: Logger; readonly onFatal: () => void },
+): Promise<{ node: Node; security: LocalSecurity }> {
   const host = options.host ?? '127.0.0.1';
   const flags = new Map([
     ['listeners', `PLAINTEXT://${host.includes(':') ? `[${host}]` : host}:${options.port ?? 9092}`],
@@ -45,7 +49,7 @@ export async function startBroker(options: BrokerOptions): Promise<{ node: Node;
   };
   const security = await LocalSecurity.prepare(securityOf(options), () => placeOfNode(sources, ephemeral));
   const config = loadNodeConfig({ ...sources, securityFlags: security.flags });
-  const logger = loggerTo(options.logger ?? ERRORS_AS_WARNINGS);
+  const logger = owner?.logger ?? loggerTo(options.logger ?? ERRORS_AS_WARNINGS);
   const startup = await startupOf(
     options,
     { count: 1, firstId: config.nodeId },
@@ -60,6 +64,7 @@ export async function startBroker(options: BrokerOptions): Promise<{ node: Node;
     seeds: startup.seeds,
     startup,
     logger,
+    ...owner,
     ...(ephemeral ? {} : { onDirectoriesLocked: () => security.save(config.metadataLogDir, logger) }),
     ...(options.policies === undefined ? {} : { policies: options.policies }),
     authorizer: options.authorizer && { authorize: options.authorizer },
@@ -70,10 +75,10 @@ export async function startBroker(options: BrokerOptions): Promise<{ node: Node;
       throw error;
     });
   }
-  return { node, caCertificate: security.caCertificate };
+  return { node, security };
 }
 
-export async function startCluster(options: ClusterOptions): Promise<LocalCluster> {
+export async function startCluster(options: ClusterOptions, logger?: Logger): Promise<LocalCluster> {
   const { brokers, port = 9092, host = '127.0.0.1', ephemeral, dataDir = './data', policies } = options;
   const directory = ephemeral === true ? null : dataDir;
   const startup = await startupOf(options, { count: brokers, firstId: 1 }, directory === null ? [] : [directory]);
@@ -88,6 +93,6 @@ export async function startCluster(options: ClusterOptions): Promise<LocalCluste
     ...startup,
     policies,
     authorizer: options.authorizer,
-    logger: loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS),
+    logger: logger ?? loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS),
   });
 }

@@ -136,8 +136,8 @@ export class LocalCluster implements BrokerControl {
     return this.#directory.layout.clusterId;
   }
 
-  get caCertificate(): string | null {
-    return this.#options.security.caCertificate;
+  get security(): LocalSecurity {
+    return this.#options.security;
   }
 
   get nodeIds(): readonly number[] {

@@ -32,7 +32,7 @@ export interface HttpConnectionOptions {
   /** The bytes that have already been read from the socket. */
   readonly head: Buffer;
   readonly isInputEnded: boolean;
-  readonly service: HttpService;
+  readonly service: Pick<HttpService, 'serve'>;
   readonly timer: Timer;
   /** Called after every read and write. */
   readonly onActivity: () => void;

@@ -1,6 +1,7 @@
 /** Decides who serves an HTTP connection to a broker listener. The HTTP server is created for the first one. */
 
 import { errorResponse } from '../control-api/http/error-responses.ts';
+import { ListenerAccess } from '../control-api/http/listener-access.ts';
 import { RequestHandler } from '../control-api/http/request-handler.ts';
 import type { TestkitNode } from '../control-api/link/cluster-links.ts';
 import { HttpServer } from '../http/http-server.ts';
@@ -22,7 +23,7 @@ export function httpService(context: NodeContext, testkit: () => TestkitNode): H
           node,
           clusterId: context.clusterId,
           hostNames: [...addresses.advertised.map(({ host }) => host), ...config.httpHostNames],
-          sasl: (name) => sasl.listener(name),
+          access: new ListenerAccess(node, (name) => sasl.listener(name)),
         });
         server = new HttpServer(handler, node.timer);
       }

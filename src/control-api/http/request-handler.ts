@@ -10,8 +10,7 @@ import { type Slices, timeSlices } from '../../base/time-slices.ts';
 import { randomUuid } from '../../base/uuid.ts';
 import { checkedInput } from '../../client/checked-input.ts';
 import { produceRecords } from '../../client/records/producer.ts';
-import { usesSasl, usesTls } from '../../config/listener-protocols.ts';
-import { BasicLogin } from '../../http/basic-login.ts';
+import { usesTls } from '../../config/listener-protocols.ts';
 import { CallQueue } from '../../http/call-queue.ts';
 import { Capacity, type Share } from '../../http/capacity.ts';
 import { assertJsonType, assertSameSite } from '../../http/guards.ts';
@@ -23,9 +22,9 @@ import type { ErrorResponse } from '../../http/responses.ts';
 import { HttpError, send, startResponse } from '../../http/responses.ts';
 import { wrongMethod } from '../../http/route-matching.ts';
 import { writeJson } from '../../json/json-writer.ts';
-import { loginDenied } from '../../net/refusal-events.ts';
 import { TestkitError } from '../../public/errors.ts';
-import type { SaslListener } from '../../security/sasl/sasl-session.ts';
+import type { Permissions } from '../../security/authorization/permissions.ts';
+import type { ConnectionContext } from '../../wire/connection-context.ts';
 import { KafkaError } from '../../wire/errors.ts';
 import { exportedWithBytes } from '../copy/exported-snapshot.ts';
 import { exportableSnapshot } from '../copy/operations.ts';
@@ -41,20 +40,28 @@ import { assertNoQuery, inputOfBody, inputOfQuery, queryOf } from './request-inp
 import { assertAccess } from './route-access.ts';
 import { matchRoute, type RouteMatch } from './router.ts';
 
+/** Decides who the caller of a request is, and what it may do. */
+export interface HttpAccess {
+  /** Rejects with an HttpError if the login fails. */
+  callerOf(exchange: Exchange): Promise<Caller>;
+  permissionsOf(caller: Caller): Permissions;
+  saslMechanisms(peer: ConnectionContext): string[];
+}
+
+type ServingNode = Pick<TestkitNode, 'nodeId' | 'clock' | 'timer' | 'random' | 'timeBudget' | 'logger' | 'cluster'>;
+
 interface RequestHandlerOptions {
-  readonly node: TestkitNode;
+  readonly node: ServingNode;
   readonly clusterId: string;
   /** The names that are accepted in the Host header, besides localhost and IP addresses. */
   readonly hostNames: readonly string[];
-  readonly sasl: (listenerName: string) => SaslListener | undefined;
+  readonly access: HttpAccess;
 }
-
-type HttpCaller = Exclude<Caller, 'owner'>;
 
 interface Call extends Exchange {
   readonly match: RouteMatch;
   readonly query: URLSearchParams;
-  readonly caller: HttpCaller;
+  readonly caller: Caller;
   /** Ends the operation. */
   readonly signal: AbortSignal;
   /** The memory of the result, until the client has received it. */
@@ -88,11 +95,10 @@ function detach({ peer, response, interrupted }: Exchange): void {
 
 export class RequestHandler implements ExchangeHandler {
   readonly #options: RequestHandlerOptions;
-  readonly #node: TestkitNode;
+  readonly #node: ServingNode;
   readonly #hostNames: ReadonlySet<string>;
   readonly #incarnation: string;
   readonly #documents = newDocuments();
-  readonly #logins = new Map<string, BasicLogin>();
   // Waits and streams have their own limits, so that they cannot keep out the call that would end them.
   readonly #calls = new Capacity(CALLS_MAX, `${CALLS_MAX} concurrent HTTP calls`);
   readonly #waits = new Capacity(WAITS_MAX, `${WAITS_MAX} concurrent reads and waits over HTTP`);
@@ -114,10 +120,10 @@ export class RequestHandler implements ExchangeHandler {
 
   async serve(exchange: Exchange): Promise<void> {
     const { request, response, peer } = exchange;
-    const { clusterId } = this.#options;
+    const { clusterId, access } = this.#options;
     const scheme = usesTls(peer.securityProtocol) ? 'https' : 'http';
     assertSameSite(request, { scheme, hostNames: this.#hostNames });
-    const caller = await this.#callerOf(exchange);
+    const caller = await access.callerOf(exchange);
     const [, typedPath = '', search = ''] = /^([^?]*)(.*)$/s.exec(request.url ?? '') ?? [];
     const path = typedPath.startsWith('/api/') ? typedPath.replace(/\/$/, '') : typedPath;
     const method = request.method === 'HEAD' ? 'GET' : (request.method ?? '');
@@ -128,18 +134,16 @@ export class RequestHandler implements ExchangeHandler {
         clusterId,
         nodeId: this.#node.nodeId,
         incarnation: this.#incarnation,
-        principal: caller.principal,
+        principal: caller === 'owner' ? peer.principal : caller.principal,
         securityProtocol: peer.securityProtocol,
-        saslMechanisms: usesSasl(peer.securityProtocol)
-          ? [...this.#options.sasl(peer.listenerName)!.mechanisms().keys()]
-          : [],
+        saslMechanisms: access.saslMechanisms(peer),
         acceptsHtml: request.headers.accept?.includes('text/html') === true,
       });
       return send(response, 200, body, headers);
     }
     const match = matchRoute(method, path);
     assertJsonType(request);
-    assertAccess(this.#node.permissionsOf(caller), match);
+    assertAccess(access.permissionsOf(caller), match);
     const query = queryOf(search);
     if (match.name === 'events' && wantsEventStream(request)) {
       return this.#streams.during(() => this.#follow(exchange, inputOfQuery(match, query), caller));
@@ -150,21 +154,6 @@ export class RequestHandler implements ExchangeHandler {
     return capacity.during(() =>
       this.#results.withShare((result) => this.#call({ ...exchange, match, query, caller, signal, result })),
     );
-  }
-
-  async #callerOf({ request, peer, disconnected }: Exchange): Promise<HttpCaller> {
-    const { listenerName, securityProtocol, clientAddress, localHost } = peer;
-    const connection = { listenerName, securityProtocol, clientAddress, localHost };
-    if (!usesSasl(securityProtocol)) return { ...connection, principal: peer.principal };
-    const login =
-      this.#logins.get(listenerName) ?? new BasicLogin(this.#options.sasl(listenerName)!, this.#node.random);
-    this.#logins.set(listenerName, login);
-    const principal = await login.principalOf({
-      authorization: request.headers.authorization,
-      signal: disconnected,
-      onFailure: (cause) => this.#node.events.report(loginDenied(peer, `HTTP authentication failed: ${cause}`)),
-    });
-    return { ...connection, principal };
   }
 
   async #call(call: Call): Promise<void> {
@@ -225,12 +214,12 @@ export class RequestHandler implements ExchangeHandler {
     return this.#inSession(call, (session) => runOperation(session, name, input));
   }
 
-  #follow(exchange: Exchange, input: object, caller: HttpCaller): Promise<void> {
+  #follow(exchange: Exchange, input: object, caller: Caller): Promise<void> {
     const { request, response, interrupted: signal } = exchange;
     const read = async (next: object) => {
       const page = await this.#inSession({ caller, signal }, (session) => runOperation(session, 'events', next));
       // The user may have been removed during the wait.
-      await this.#callerOf(exchange);
+      await this.#options.access.callerOf(exchange);
       return page;
     };
     return streamEvents({ request, response, input, read, timer: this.#node.timer, signal });

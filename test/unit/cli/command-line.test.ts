@@ -16,6 +16,7 @@ describe('the command line', () => {
       port: null,
       host: null,
       dataDir: null,
+      managed: null,
       metricsPort: null,
       ephemeral: false,
       format: true,

@@ -1,0 +1,104 @@
+/** Parses `--options`: the options of `Broker.start` as JSON. No message here quotes the text, which holds passwords. */
+import { isUtf8 } from 'node:buffer';
+import { errorMessage } from '../../base/error-text.ts';
+import { runToCompletion } from '../../base/steps.ts';
+import { newRecordsInSteps } from '../../client/records/record-json.ts';
+import { decodeUtf16 } from '../../config/sources/properties-encoding.ts';
+import { isTooLarge, readLimited } from '../../io/limited-read.ts';
+import { JsonLimitError, JsonReader, JsonSyntaxError, OPEN_ARRAY, OPEN_OBJECT } from '../../json/json-reader.ts';
+import type { BrokerOptions, ClusterOptions } from '../../local/broker-options.ts';
+import { invalidOption } from '../../local/checked-options.ts';
+import { readSnapshotFile } from '../../local/snapshot-file.ts';
+import { checkStartOptions } from '../../local/start-options.ts';
+
+/** The options can hold a snapshot, whose 64 MiB of records take 86 MiB as base64. */
+export const OPTIONS_BYTES_MAX = 256 * 1024 * 1024;
+const JSON_LIMITS = { depthMax: 1010, valuesMax: 5_000_000 } as const;
+const CALLBACK_OPTIONS = ['authorizer', 'policies', 'logger'];
+const EXAMPLE = '{"port":0,"ephemeral":true}';
+
+type Fields = Record<string, unknown>;
+
+export function optionsTooLarge(): Error {
+  return invalidOption(
+    `--options is limited to ${OPTIONS_BYTES_MAX / 2 ** 20} MiB. Give 'from' as the path of a file.`,
+  );
+}
+
+export function readOptionsFile(path: string): Buffer {
+  try {
+    return readLimited(path, OPTIONS_BYTES_MAX);
+  } catch (error) {
+    throw isTooLarge(error)
+      ? optionsTooLarge()
+      : invalidOption(`cannot read --options ${path}: ${errorMessage(error)}`);
+  }
+}
+
+/** Throws a StartError. */
+export function parseJsonOptions(bytes: Buffer): BrokerOptions | ClusterOptions {
+  const utf16 = decodeUtf16(bytes);
+  if (utf16 === null && !isUtf8(bytes)) throw invalidOption('--options is not valid UTF-8. Encode the JSON as UTF-8.');
+  // This also removes a byte order mark.
+  const fields = fieldsOf(Buffer.from((utf16 ?? bytes.toString()).trim()));
+  const callback = CALLBACK_OPTIONS.find((name) => name in fields);
+  if (callback !== undefined)
+    throw invalidOption(`'${callback}' takes JavaScript functions, so --options cannot set it.`);
+  if (typeof fields['from'] === 'string') fields['from'] = readSnapshotFile(fields['from']);
+  checkStartOptions(fields);
+  return fields;
+}
+
+function fieldsOf(text: Buffer): Fields {
+  const reader = new JsonReader(text, JSON_LIMITS);
+  if (reader.peek() !== OPEN_OBJECT) throw invalidOption(`--options needs a JSON object, such as ${EXAMPLE}.`);
+  try {
+    const fields = readObject(reader, (name) =>
+      name === 'topics' && reader.peek() === OPEN_ARRAY ? readTopics(reader) : readOption(reader, name),
+    );
+    reader.assertEnd();
+    return fields;
+  } catch (error) {
+    if (error instanceof JsonLimitError) throw invalidOption(`--options has ${error.message}.`);
+    if (!(error instanceof JsonSyntaxError)) throw invalidOption(errorMessage(error));
+    const place = /at byte \d+$/.exec(error.message)?.[0] ?? 'at its end';
+    throw invalidOption(`--options is not valid JSON ${place}. On standard input, the object must be on one line.`);
+  }
+}
+
+/** Records are parsed from their source, because `JSON.parse` would round the large integers in their values. */
+function readTopics(reader: JsonReader): unknown[] {
+  const topics: unknown[] = [];
+  const readField = (name: string): unknown =>
+    name === 'records' && reader.peek() === OPEN_ARRAY
+      ? runToCompletion(newRecordsInSteps(runToCompletion(reader.value()), `topics[${topics.length}]`))
+      : readOption(reader, name);
+  for (let more = reader.enter(OPEN_ARRAY); more; more = reader.hasNext(OPEN_ARRAY)) {
+    topics.push(reader.peek() === OPEN_OBJECT ? readObject(reader, readField) : readValue(reader));
+  }
+  return topics;
+}
+
+/** A null field counts as absent, because many JSON libraries write an unset field that way. */
+function readObject(reader: JsonReader, readField: (name: string) => unknown): Fields {
+  const entries: [string, unknown][] = [];
+  for (let more = reader.enter(OPEN_OBJECT); more; more = reader.hasNext(OPEN_OBJECT)) {
+    const name: string = JSON.parse(runToCompletion(reader.name()).toString());
+    const value = readField(name);
+    if (value !== null) entries.push([name, value]);
+  }
+  return Object.fromEntries(entries);
+}
+
+/** In settings, a number keeps its digits, because one such as `retention.ms` can be as large as 2^63 - 1. */
+function readOption(reader: JsonReader, name: string): unknown {
+  if ((name !== 'config' && name !== 'configs') || reader.peek() !== OPEN_OBJECT) return readValue(reader);
+  return readObject(reader, () => {
+    const source = runToCompletion(reader.value()).toString();
+    return /^-?\d+$/.test(source) ? source : JSON.parse(source);
+  });
+}
+
+function readValue(reader: JsonReader): unknown {
+  return JSON.parse(runToCompletion(reader.value()).toString());
+}

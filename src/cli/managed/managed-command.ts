@@ -1,0 +1,75 @@
+/**
+ * Runs `ottla --managed`, the contract with launchers in other languages (docs/launchers.md). The process prints one
+ * line when it serves or has failed, and stops when its standard input closes.
+ */
+import { errorStack } from '../../base/error-text.ts';
+import type { Logger } from '../../base/logger.ts';
+import { OttlaError } from '../../base/ottla-error.ts';
+import { systemClock, systemTimer } from '../../base/system.ts';
+import { invalidOption } from '../../local/checked-options.ts';
+import { StartError } from '../../node/public-errors.ts';
+import type { StartCommand } from '../command-line.ts';
+import { createLogger, openOutput, STDERR } from '../logger.ts';
+import { prepareForLoad } from '../process-tuning.ts';
+import { onStopSignals } from '../stop-signals.ts';
+import { parseJsonOptions, readOptionsFile } from './json-options.ts';
+import { firstLine, inputClosed } from './launcher-input.ts';
+import { type Managed, startFromFlags, startFromOptions } from './managed-start.ts';
+import { failedLine, printLine, readyLine } from './ready-line.ts';
+
+/** The launcher may be dead, so nothing else would end a start or a shutdown that hangs. */
+const STOP_TIMEOUT_MS = 15_000;
+/** Optional initialization is delayed by this much, so that the launcher's first calls are served first. */
+const DEFERRED_INIT_DELAY_MS = 50;
+
+export async function runManaged(command: StartCommand): Promise<void> {
+  const logger = createLogger({ pretty: true, descriptor: STDERR });
+  let hasPrinted = false;
+  const print = (line: object): void => {
+    if (!hasPrinted) printLine(line);
+    hasPrinted = true;
+  };
+  // This covers a crash and a timeout during startup.
+  process.once('exit', () => print(failedLine(new StartError('The process exited before it served. See its log.'))));
+  const stopRequested = new Promise<string>((resolve) => {
+    onStopSignals(systemClock, { stop: resolve, forceExit: () => process.exit(1) });
+    void inputClosed(process.stdin).then(() => resolve('standard input closed'));
+  });
+  void stopRequested.then(() => systemTimer.schedule(STOP_TIMEOUT_MS, () => process.exit(1)));
+  let managed: Managed;
+  try {
+    managed = await start(command, logger);
+    print(await readyLine(managed, logger));
+  } catch (error) {
+    openOutput(STDERR).write(`ottla: ${error instanceof OttlaError ? error.message : errorStack(error)}\n`);
+    print(failedLine(error));
+    process.exit(1);
+  }
+  const { config } = managed.links().home;
+  systemTimer.schedule(DEFERRED_INIT_DELAY_MS, () => prepareForLoad(config));
+  await stop(managed, await stopRequested, logger);
+}
+
+async function start(command: StartCommand, logger: Logger): Promise<Managed> {
+  const path = command.managed?.options ?? null;
+  if (path === null) return startFromFlags(command, logger);
+  const bytes = path === '-' ? await firstLine(process.stdin) : readOptionsFile(path);
+  return startFromOptions(parseJsonOptions(bytes), { logLevel: command.logLevel, logger });
+}
+
+async function stop(managed: Managed, cause: string, logger: Logger): Promise<never> {
+  try {
+    // Data in memory ends with the process, so a controlled shutdown would only make the test runner wait.
+    if (!managed.isEphemeral) await managed.stop();
+  } catch (error) {
+    logger.error('shutdown failed', { error: errorStack(error) });
+    process.exit(1);
+  }
+  logger.info('stopped', { cause });
+  process.exit(0);
+}
+
+/** Reports a usage error, which the parser has already written to standard error. */
+export function reportUsageError(message: string): void {
+  printLine(failedLine(invalidOption(message.replace(/^error: /, '').trim())));
+}
