@@ -1,6 +1,7 @@
 // The command line of scripts/package.js.
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { buildArchives } from './archives.ts';
 import { root } from './checkout.ts';
 import { buildNodeRuntime, PLATFORMS, type Platform, thisPlatform } from './node-runtime.ts';
 import { buildRuntime } from './runtime.ts';
@@ -53,6 +54,10 @@ async function main(): Promise<void> {
     java: {
       out: join(packages, 'maven'),
       build: async (out) => (await load('java')).buildJava({ runtime, nodeRuntimes: nodeRuntimes(), out }),
+    },
+    archives: {
+      out: join(packages, 'archives'),
+      build: (out) => buildArchives({ runtime, nodeRuntimes: nodeRuntimes(), out }),
     },
   };
   const unknown = positionals.find((name) => !Object.hasOwn(steps, name));

@@ -36,7 +36,7 @@ export const PLATFORMS = Object.keys(NODE_PACKAGES) as Platform[];
 /** This machine in the form of `Platform`, whether or not it is one of them. */
 export const thisPlatform = `${process.platform === 'win32' ? 'win' : process.platform}-${process.arch}`;
 
-export const isWindows = (platform: Platform): boolean => platform.startsWith('win-');
+export const isWindows = (platform: string): boolean => platform.startsWith('win-');
 
 const packageOf = (platform: Platform): PinnedPackage => ({ ...NODE_PACKAGES[platform], version: NODE_VERSION });
 

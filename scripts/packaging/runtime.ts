@@ -10,6 +10,7 @@ import { fetchPackages, type PinnedPackage } from './npm-packages.ts';
 interface LockedPackage extends Omit<PinnedPackage, 'name'> {
   readonly license: string;
   readonly dev?: boolean;
+  readonly optionalDependencies?: Readonly<Record<string, string>>;
   readonly os?: readonly string[];
   readonly cpu?: readonly string[];
 }
@@ -18,7 +19,7 @@ const SYSTEMS = ['linux', 'darwin', 'win32'];
 const PROCESSORS = ['x64', 'arm64'];
 
 /** Types, source maps, documentation, and V8's code caches, which are valid only for one binary of Node.js. */
-const UNUSED_FILE = /\.([cm]?ts|map|cache)$|(^|\/)(readme|changelog)\.md$/i;
+export const UNUSED_FILE = /\.([cm]?ts|map|cache)$|(^|\/)(readme|changelog)\.md$/i;
 
 const LICENSES_FILE = 'THIRD_PARTY_LICENSES';
 

@@ -1,5 +1,5 @@
 // The ustar format, for regular files only. The build cannot rely on a `tar` command, whose options differ by system.
-import type { TreeFile } from './file-tree.ts';
+import { MODIFIED, modeOf, type TreeFile } from './file-tree.ts';
 
 const BLOCK_BYTES = 512;
 const padded = (bytes: number): number => Math.ceil(bytes / BLOCK_BYTES) * BLOCK_BYTES;
@@ -21,4 +21,34 @@ export function readTar(tar: Buffer): TreeFile[] {
     start += BLOCK_BYTES + padded(size);
   }
   return files;
+}
+
+function headerOf(file: TreeFile): Buffer {
+  // The name holds 100 bytes, and the prefix holds the folders before it.
+  const [, prefix = '', name] = /^(?:([ -~]{1,155})\/)?([ -~]{1,100})$/.exec(file.path) ?? [];
+  if (name === undefined) throw new Error(`The path ${file.path} is too long for a tar file, or is not ASCII.`);
+  const header = Buffer.alloc(BLOCK_BYTES);
+  const writeOctal = (value: number, offset: number, bytes: number): number =>
+    header.write(`${value.toString(8).padStart(bytes - 1, '0')}\0`, offset);
+  header.write(name, 0);
+  writeOctal(modeOf(file), 100, 8);
+  writeOctal(0, 108, 8); // user
+  writeOctal(0, 116, 8); // group
+  writeOctal(file.content.length, 124, 12);
+  writeOctal(MODIFIED.getTime() / 1000, 136, 12);
+  header.write('0', 156); // a regular file
+  header.write('ustar\x0000', 257);
+  header.write(prefix, 345);
+  // The checksum is computed with spaces in its own field.
+  header.fill(' ', 148, 156);
+  const checksum = header.reduce((sum, byte) => sum + byte, 0);
+  writeOctal(checksum, 148, 7);
+  return header;
+}
+
+export function writeTar(files: readonly TreeFile[]): Buffer {
+  const entries = files.flatMap((file) => {
+    return [headerOf(file), file.content, Buffer.alloc(padded(file.content.length) - file.content.length)];
+  });
+  return Buffer.concat([...entries, Buffer.alloc(2 * BLOCK_BYTES)]);
 }

@@ -35,6 +35,14 @@ test('it has no types, source maps or development dependencies', () => {
   expect(files.filter((path) => /\.([cm]?ts|map)$|node_modules\/(vitest|typescript)/.test(path))).toEqual([]);
 });
 
+test('it has the licences of packages without a licence file, and of the code inside the binaries', () => {
+  const text = readFileSync(join(runtime, 'THIRD_PARTY_LICENSES'), 'utf8');
+  for (const name of ['commander', 'pako', '@bufbuild/protobuf', 'liblz4', 'libzstd', 'lz4_flex', 'napi']) {
+    expect(text).toMatch(new RegExp(`^${name}[ :,]`, 'm'));
+  }
+  expect(text).toMatch(/^liblz4: Copyright .*\n\nRedistribution and use in source and binary forms/m);
+});
+
 test('--out does not replace a folder with other files', async () => {
   const { path } = temporaryFolder('runtime');
   writeFileSync(join(path, 'notes.txt'), 'mine');

@@ -1,0 +1,44 @@
+// Builds one archive per platform, with Node.js, Ottla's folder, and the launcher from packages/archives/.
+import { createHash } from 'node:crypto';
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { manifest, root } from './checkout.ts';
+import { moveInto, readTree, type TreeFile, writeTree } from './file-tree.ts';
+import { isWindows } from './node-runtime.ts';
+import { UNUSED_FILE } from './runtime.ts';
+import { writeTar } from './tar.ts';
+import { writeZip } from './zip.ts';
+
+function fillTemplate(name: string, platform: string): Buffer {
+  const text = readFileSync(join(root, 'packages', 'archives', name), 'utf8')
+    .replaceAll('@VERSION@', manifest.version)
+    .replaceAll('@PLATFORM@', platform);
+  return Buffer.from(isWindows(platform) ? text.replaceAll('\n', '\r\n') : text);
+}
+
+function archiveOf(platform: string, ottla: readonly TreeFile[], nodeFolder: string): TreeFile {
+  const launcher = isWindows(platform) ? 'ottla.cmd' : 'ottla';
+  const node = readTree(nodeFolder).map((file) => ({ ...file, isExecutable: file.path === 'node' }));
+  const name = `ottla-${manifest.version}-${platform}`;
+  const files = moveInto(name, [
+    { path: 'README.txt', content: fillTemplate('README.txt', platform) },
+    { path: 'LICENSE', content: readFileSync(join(root, 'LICENSE')) },
+    { path: `bin/${launcher}`, content: fillTemplate(launcher, platform), isExecutable: true },
+    ...moveInto('lib/node', node),
+    ...moveInto('lib/ottla', ottla),
+  ]);
+  return isWindows(platform)
+    ? { path: `${name}.zip`, content: writeZip(files) }
+    : { path: `${name}.tar.gz`, content: gzipSync(writeTar(files)) };
+}
+
+/** Replaces `out` with the archives and their SHA256SUMS. `nodeRuntimes` maps each platform to its Node.js folder. */
+export function buildArchives(folders: { runtime: string; nodeRuntimes: Record<string, string>; out: string }): void {
+  // The folder has a code cache if Ottla was started from it.
+  const ottla = readTree(folders.runtime).filter(({ path }) => !UNUSED_FILE.test(path));
+  const archives = Object.entries(folders.nodeRuntimes).map(([platform, node]) => archiveOf(platform, ottla, node));
+  const sums = archives.map(({ path, content }) => `${createHash('sha256').update(content).digest('hex')}  ${path}\n`);
+  rmSync(folders.out, { recursive: true, force: true });
+  writeTree(folders.out, [...archives, { path: 'SHA256SUMS', content: Buffer.from(sums.join('')) }]);
+}
