@@ -15,6 +15,7 @@ import { logPackageFailures } from './base/packages.ts';
 import { KAFKA_RELEASE } from './base/version.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
 import type { NodeConfig } from './config/node-config.ts';
+import { copySnapshot } from './control-api/copy/copy-snapshot.ts';
 import type { TestkitNode } from './control-api/link/cluster-links.ts';
 import { hasSeedingWork } from './control-api/seeds/load-seeds.ts';
 import { SeedJournal } from './control-api/seeds/seed-journal.ts';
@@ -26,6 +27,7 @@ import type { BrokerParts } from './node/broker.ts';
 import { BrokerRole, NO_BROKER_EPOCH } from './node/broker-role.ts';
 import { newControllerDispatch } from './node/controller-apis.ts';
 import { openQuorum, startControllerOnly, startControllerTasks } from './node/controller-role.ts';
+import { CopyMarker } from './node/copy-marker.ts';
 import { NodeContext } from './node/node-context.ts';
 import { httpService } from './node/node-http.ts';
 import { type NodeOptions, StartError, startError } from './node/node-options.ts';
@@ -161,7 +163,11 @@ export class Node {
 
     const storage = this.#storage;
     const logDirectories = storage.open();
+    const copyMarker = new CopyMarker(storage.fileSystem, storage.resolve(config.metadataLogDir));
+    copyMarker.assertAbsent();
     const quorum = await this.#openQuorum(logDirectories);
+    const { from } = this.#options;
+    if (from !== undefined) copyMarker.write();
     monitoring.watchNode({ servers: [brokerServer, controllerServer], quorum, logDirectories });
 
     this.#refuseSeedsInCluster(quorum);
@@ -183,7 +189,10 @@ export class Node {
     const broker = role === null ? null : await role.start(brokerServer, brokerGate);
     this.#broker = broker;
     if (broker === null) await startControllerOnly(context, quorum);
-    else await this.#loadSeeds(broker);
+    else {
+      if (from !== undefined) await copyMarker.removeAfter(() => copySnapshot(broker.testkit.cluster, from));
+      await this.#loadSeeds(broker);
+    }
 
     // Wait for the dynamic TLS configs to be applied, so that no client is served with an outdated key store or trust
     // store.

@@ -7,21 +7,23 @@ import { sleep } from '../base/sleep.ts';
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
 import { formatEndpoint } from '../config/listeners.ts';
 import { givenInEnvironment } from '../config/sources/environment.ts';
-import { hasSeedingWork } from '../control-api/seeds/load-seeds.ts';
+import { hasSeedingWork, loadSeeds } from '../control-api/seeds/load-seeds.ts';
 import { SeedJournal } from '../control-api/seeds/seed-journal.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { brokerPorts, ClusterDirectory, ClusterError, refuseMemberSettings } from '../local/cluster-layout.ts';
-import { loadSeedsAt, SEEDING_CLIENT_ID } from '../local/cluster-seeds.ts';
+import { inSessionAt, SEEDING_CLIENT_ID } from '../local/cluster-seeds.ts';
 import { createTopicsAt } from '../local/cluster-topics.ts';
 import { FreePorts } from '../net/free-ports.ts';
+import { rejectSeeds } from '../node/startup-seeds.ts';
 import { banner } from './banner.ts';
 import type { StartCommand } from './command-line.ts';
 import { createLogger } from './logger.ts';
+import { copyToMembers } from './member-copy.ts';
 import { DEFAULT_DATA_DIR, firstAddress, InstanceRecord } from './running-brokers.ts';
 import { saveEphemeralClientFiles } from './security-arguments.ts';
-import { readSeeds, withSeedTopics } from './seed-arguments.ts';
-import { bootstrapProtocol, bootstrapServesHttp, loadStartConfig, startTopics } from './start-config.ts';
+import { bootstrapProtocol, bootstrapServesHttp, loadStartConfig } from './start-config.ts';
+import { readStartup } from './startup-arguments.ts';
 import { onStopSignals } from './stop-signals.ts';
 import { Supervisor } from './supervisor.ts';
 
@@ -42,8 +44,9 @@ export async function startCluster(command: StartCommand): Promise<void> {
   const { brokers, port, host, metricsPort, overrides, ephemeral, advertise, releaseVersion } = command;
   refuseOptions(command);
   const { config, security } = await loadStartConfig(command);
-  const seeds = readSeeds(command.seeds);
-  const topics = withSeedTopics(startTopics(command, config), seeds);
+  const path = resolve(command.dataDir ?? DEFAULT_DATA_DIR);
+  const startup = readStartup(command, config, ephemeral ? [] : [path]);
+  const { topics, seeds, from } = startup;
   const advertised =
     advertise === null ? null : brokerPorts(advertise.port, brokers).map((each) => ({ ...advertise, port: each }));
   const levels = new LoggerLevelTable();
@@ -53,7 +56,6 @@ export async function startCluster(command: StartCommand): Promise<void> {
   const logger = leveledLogger(output, levels).child('cluster');
   const ports = brokerPorts(port ?? DEFAULT_PORT, brokers);
   const metricsPorts = metricsPort === null ? null : brokerPorts(metricsPort, brokers);
-  const path = resolve(command.dataDir ?? DEFAULT_DATA_DIR);
   const directory = await ClusterDirectory.open({
     fileSystem: ephemeral ? new MemoryFileSystem() : new NodeFileSystem(),
     path,
@@ -76,7 +78,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
   });
   record.update({ clusterId, advertised: advertised?.map(formatEndpoint) ?? [] });
   const seeding = { seeds, journal: ephemeral ? null : new SeedJournal(new NodeFileSystem(), path), logger };
-  const holdsClients = hasSeedingWork(seeding);
+  const holdsClients = hasSeedingWork(seeding) || from !== undefined;
   const supervisor = new Supervisor({
     directory,
     ports,
@@ -86,7 +88,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     metricsPorts,
     overrides,
     security: security.flags,
-    startup: { topics, seeds },
+    startup,
     holdsClients,
     ephemeral,
     releaseVersion,
@@ -120,11 +122,17 @@ export async function startCluster(command: StartCommand): Promise<void> {
   try {
     if (ephemeral) saveEphemeralClientFiles(security, logger);
     else security.save(path, logger);
+    if (from !== undefined) directory.copyMarker.write();
     await supervisor.start();
     const addresses = supervisor.bootstrapServers.split(',').map(firstAddress);
     await createTopicsAt(addresses[0]!, topics, config, holdsClients ? { clientId: SEEDING_CLIENT_ID } : {});
     if (holdsClients) {
-      await loadSeedsAt(addresses, config, seeding);
+      await inSessionAt(addresses, config, async (session) => {
+        if (from !== undefined) {
+          await directory.copyMarker.removeAfter(() => copyToMembers(session, from, (id) => supervisor.processOf(id)));
+        }
+        await loadSeeds(session, seeding).catch(rejectSeeds);
+      });
       supervisor.admitClients();
     }
   } catch (error) {

@@ -16,6 +16,7 @@ import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
 import type { FormatOptions } from '../quorum/format.ts';
 import { createLogger } from './logger.ts';
+import { type CopyCommand, type CopyReport, copyOwnLogs } from './member-copy.ts';
 import { prepareForLoad } from './process-tuning.ts';
 import { STOP_SIGNALS } from './stop-signals.ts';
 
@@ -56,11 +57,13 @@ export interface MemberStart {
  */
 export type MemberCommand =
   | MemberStart
+  | CopyCommand
   | { readonly kind: 'admit' }
   | { readonly kind: 'leave' }
   | { readonly kind: 'stop' };
 
 export type MemberReport =
+  | CopyReport
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
   | { readonly kind: 'left' }
   /** The broker received a stop signal, and waits for the supervisor's `stop`. */
@@ -117,6 +120,10 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
             process.exitCode = 1;
           },
         );
+        break;
+      case 'copy':
+        if (node === null) report({ kind: 'copied', failure: 'a broker was restarted' });
+        else void copyOwnLogs(node.testkit, command).then(report);
         break;
       case 'admit':
         isAdmitted = true;

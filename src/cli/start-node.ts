@@ -1,4 +1,4 @@
-/** Starts the single node that a command line describes, with its topics and seeds. */
+/** Starts the single node that a command line describes, with its topics, seeds and snapshot. */
 import type { Logger } from '../base/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { LocalSecurity } from '../local/local-security.ts';
@@ -6,8 +6,7 @@ import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
 import type { StartCommand } from './command-line.ts';
 import { saveEphemeralClientFiles } from './security-arguments.ts';
-import { readSeeds, withSeedTopics } from './seed-arguments.ts';
-import { startTopics } from './start-config.ts';
+import { readStartup } from './startup-arguments.ts';
 
 /** A fatal error after the start exits the process. */
 export async function startNode(
@@ -16,15 +15,15 @@ export async function startNode(
   logger: Logger,
 ): Promise<Node> {
   const { ephemeral, format, releaseVersion } = command;
-  const seeds = readSeeds(command.seeds);
+  const startup = readStartup(command, config, ephemeral ? [] : [config.metadataLogDir, ...config.logDirs]);
   return Node.start({
     config,
     ephemeral,
     format,
     releaseVersion,
     clusterId: config.clusterId,
-    topics: withSeedTopics(startTopics(command, config), seeds),
-    seeds,
+    ...startup,
+    startup,
     logger,
     platform: systemPlatform,
     onDirectoriesLocked: () =>

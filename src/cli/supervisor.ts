@@ -110,6 +110,11 @@ export class Supervisor {
     for (const { child } of this.#members) if (child !== null) send(child, { kind: 'admit' });
   }
 
+  /** Returns null while the broker's process is not running. */
+  processOf(nodeId: number): ChildProcess | null {
+    return this.#members[nodeId - 1]?.child ?? null;
+  }
+
   /** The addresses of all brokers. */
   get bootstrapServers(): string {
     return this.#members.map(({ bootstrapServers }) => bootstrapServers).join(',');

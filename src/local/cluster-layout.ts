@@ -17,6 +17,7 @@ import { atomicWriteFile } from '../io/atomic-write.ts';
 import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusalMessage } from '../io/file-system.ts';
 import { META_PROPERTIES, readMetaProperties, readOwnFile } from '../log/directory/directory-files.ts';
 import { CorruptFileError } from '../log/storage-error.ts';
+import { CopyMarker } from '../node/copy-marker.ts';
 import { ClusterError } from '../node/public-errors.ts';
 import { CLUSTER_FILE, warnOfForeignEntries } from '../quorum/directory-contents.ts';
 import { FirstStart } from '../quorum/first-start.ts';
@@ -184,6 +185,7 @@ export interface ClusterDirectoryOptions {
 /** A cluster's data directory, which stays locked until `close` is called. */
 export class ClusterDirectory {
   readonly layout: ClusterLayout;
+  readonly copyMarker: CopyMarker;
   readonly #fileSystem: FileSystem;
   readonly #path: string;
   readonly #lock: FileLock;
@@ -199,6 +201,7 @@ export class ClusterDirectory {
     this.#fileSystem = options.fileSystem;
     this.#path = options.path;
     this.#lock = lock;
+    this.copyMarker = new CopyMarker(options.fileSystem, options.path);
     const { isFormed, ...layout } = stored;
     this.layout = layout;
     this.#isFormed = isFormed;
@@ -224,6 +227,7 @@ export class ClusterDirectory {
       );
     }
     try {
+      new CopyMarker(fileSystem, path).assertAbsent();
       const file = `${path}/${CLUSTER_FILE}`;
       const known = fileSystem.exists(file) ? readCluster(fileSystem, file) : null;
       // The cluster cannot grow until all initial controllers are formatted. Otherwise the controllers could be

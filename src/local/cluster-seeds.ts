@@ -1,9 +1,8 @@
-/** Loads the seeds of a cluster whose brokers run in other processes, with the same credentials as the nodes. */
+/** Loads the seeds or the snapshot of a cluster whose brokers run in other processes, with the same credentials as the nodes. */
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
+import type { ClientSession } from '../client/client-session.ts';
 import { ClusterClient } from '../client/cluster-client.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import { loadSeeds, type Seeding } from '../control-api/seeds/load-seeds.ts';
-import { rejectSeeds } from '../node/startup-seeds.ts';
 import type { NodeAddress } from '../peers/controller-channel.ts';
 import { clientsOf } from './cluster-topics.ts';
 
@@ -14,10 +13,10 @@ export const SEEDING_CLIENT_ID = 'testkit-0';
  * `addresses` are the brokers' listening addresses in node ID order. The advertised addresses are not used, because they
  * may be reachable only from outside a container.
  */
-export async function loadSeedsAt(
+export async function inSessionAt(
   addresses: readonly NodeAddress[],
   config: NodeConfig,
-  seeding: Seeding,
+  action: (session: ClientSession) => Promise<void>,
 ): Promise<void> {
   const connect = await clientsOf(config, { clientId: SEEDING_CLIENT_ID });
   const clients = addresses.map((address) => connect(address));
@@ -27,7 +26,7 @@ export async function loadSeedsAt(
     brokers: { bootstrap: () => clients, at: ({ nodeId }) => clients[nodeId - 1]! },
   });
   try {
-    await loadSeeds({ ...waits, random: systemRandom, client }, seeding).catch(rejectSeeds);
+    await action({ ...waits, random: systemRandom, client });
   } finally {
     for (const each of clients) each.close();
   }

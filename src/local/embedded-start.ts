@@ -2,7 +2,6 @@
 import { inspect } from 'node:util';
 import { type Logger, type LogSink, loggerTo } from '../base/logger.ts';
 import { loadNodeConfig } from '../config/node-config.ts';
-import { copySnapshot } from '../control-api/copy/copy-snapshot.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { Node } from '../node.ts';
 import type { BrokerOptions, ClusterOptions } from './broker-options.ts';
@@ -60,8 +59,7 @@ export async function startBroker(
     ephemeral,
     format: true,
     releaseVersion: options.releaseVersion,
-    topics: startup.topics,
-    seeds: startup.seeds,
+    ...startup,
     startup,
     logger,
     ...owner,
@@ -69,12 +67,6 @@ export async function startBroker(
     ...(options.policies === undefined ? {} : { policies: options.policies }),
     authorizer: options.authorizer && { authorize: options.authorizer },
   });
-  if (startup.from !== undefined) {
-    await copySnapshot(node.testkit.cluster, startup.from).catch(async (error: unknown) => {
-      await node.stop();
-      throw error;
-    });
-  }
   return { node, security };
 }
 

@@ -116,13 +116,15 @@ export class LocalCluster implements BrokerControl {
     const cluster = new LocalCluster(options, { directory, freePorts, ports });
     try {
       if (dataDir !== null) options.security.save(dataDir, options.logger.child('cluster'));
+      const { from } = options;
+      if (from !== undefined) directory.copyMarker.write();
       await cluster.#startAll();
       directory.formed();
       const first = cluster.#members.get(1)!;
       await createTopicsAt({ host: options.host, port: first.port }, topics, cluster.#configOf(first), {
         openSocket: cluster.#openSocket,
       });
-      if (options.from !== undefined) await copySnapshot(cluster.links, options.from);
+      if (from !== undefined) await directory.copyMarker.removeAfter(() => copySnapshot(cluster.links, from));
       await cluster.#loadSeeds();
     } catch (error) {
       await cluster.stop();

@@ -2,13 +2,16 @@
 import { isUtf8 } from 'node:buffer';
 import { isAbsolute } from 'node:path';
 import { errorMessage } from '../base/error-text.ts';
+import { quoted } from '../base/phrases.ts';
 import { printable } from '../base/printable.ts';
 import { runToCompletion } from '../base/steps.ts';
 import { decodeUtf16 } from '../config/sources/properties-encoding.ts';
 import { importSnapshot, isExported } from '../control-api/copy/exported-snapshot.ts';
+import { batchPositions, type StoredSnapshot } from '../control-api/reset/stored-snapshot.ts';
 import { isTooLarge, readLimited } from '../io/limited-read.ts';
 import { assertJson, JsonLimitError, JsonSyntaxError } from '../json/json-reader.ts';
 import type { ExportedSnapshot } from '../public/snapshots.ts';
+import { computeCrc, crc } from '../wire/records/record-batch.ts';
 import { invalidOption } from './checked-options.ts';
 
 /** A snapshot has at most 64 MiB of records, which take 171 MiB as base64 in UTF-16. */
@@ -21,6 +24,11 @@ const EXPORT_ADVICE =
 
 /** Returns a valid value for the `from` option of `Broker.start`. Throws a StartError that names the file. */
 export function readSnapshotFile(path: string): ExportedSnapshot {
+  return loadSnapshotFile(path).exported;
+}
+
+/** Like `readSnapshotFile`, and also returns the decoded content. */
+export function loadSnapshotFile(path: string): { exported: ExportedSnapshot; stored: StoredSnapshot } {
   const value = parse(path, decode(path, readBytes(path)));
   if (typeof value !== 'object' || value === null || !isExported(value)) {
     const isSummary = typeof value === 'object' && value !== null && 'id' in value && 'records' in value;
@@ -28,12 +36,25 @@ export function readSnapshotFile(path: string): ExportedSnapshot {
     throw invalidOption(`${path} ${problem}. ${EXPORT_ADVICE}`);
   }
   try {
-    // Startup checks the content too, but its messages cannot name the file.
-    importSnapshot(path, value);
+    const stored = importSnapshot(path, value);
+    verifyChecksums(path, stored);
+    return { exported: value, stored };
   } catch (error) {
     throw invalidOption(errorMessage(error));
   }
-  return value;
+}
+
+/** The logs verify them too, but only after a part of the snapshot has been written. */
+function verifyChecksums(path: string, { topics }: StoredSnapshot): void {
+  for (const { name, partitions } of topics) {
+    const index = partitions.findIndex(({ batches }) =>
+      [...batchPositions(batches)].some((at) => crc(batches, at) !== computeCrc(batches, at)),
+    );
+    if (index < 0) continue;
+    throw new Error(
+      `${path}: partition ${index} of topic ${quoted(name)} has a wrong checksum. Export the snapshot again.`,
+    );
+  }
 }
 
 function readBytes(path: string): Buffer {

@@ -3,6 +3,8 @@ import { errorMessage } from '../base/error-text.ts';
 import { fittedTo } from '../control-api/copy/copy-snapshot.ts';
 import { importSnapshot, isExported } from '../control-api/copy/exported-snapshot.ts';
 import { contentOf, type StoredSnapshot, snapshotHandle } from '../control-api/reset/stored-snapshot.ts';
+import { NodeFileSystem } from '../io/node-file-system.ts';
+import { CopyMarker } from '../node/copy-marker.ts';
 import { StartError } from '../node/public-errors.ts';
 import { downloadOf } from '../public/snapshot-origins.ts';
 import type { ExportedSnapshot, Snapshot } from '../public/snapshots.ts';
@@ -41,12 +43,18 @@ async function storedSnapshot(from: Snapshot | ExportedSnapshot): Promise<Stored
 
 /** Throws StartError if one of the directories already belongs to a broker or a cluster. */
 export function refuseCopyInto(directories: readonly string[]): void {
-  const used = directories.find(isFormatted);
+  const used = usedDirectory(directories);
   if (used === undefined) return;
   throw invalidOption(
     `'from' needs a new data directory, but ${used} already has data. Choose another dataDir, use ephemeral: true, or ` +
       "omit 'from' to keep the existing data",
   );
+}
+
+/** Returns a directory that already has data. Throws StartError if that data is an unfinished copy. */
+export function usedDirectory(directories: readonly string[]): string | undefined {
+  for (const directory of directories) new CopyMarker(new NodeFileSystem(), directory).assertAbsent();
+  return directories.find(isFormatted);
 }
 
 function imported(exported: ExportedSnapshot): StoredSnapshot {

@@ -49,6 +49,8 @@ export interface NodeOptions {
   readonly topics: readonly TopicSpec[];
   /** Records to write to some of these topics at startup, unless a topic has been written to before. */
   readonly seeds?: readonly Seed[];
+  /** A snapshot to copy into this broker before it serves clients. `topics` must include its topics. */
+  readonly from?: StartupState['from'];
   /** The state that the control API's `reset` returns to. Defaults to `topics`. */
   readonly startup?: StartupState;
   /** The policy callbacks of an embedded broker. */

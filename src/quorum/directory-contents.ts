@@ -17,6 +17,8 @@ import { BOOTSTRAP_CHECKPOINT } from './format.ts';
 
 /** The file that marks the directory of a local cluster, just as `meta.properties` marks a broker's directory. */
 export const CLUSTER_FILE = 'cluster.json';
+/** The file that exists while a snapshot is being copied into the directory. */
+export const COPY_MARKER_FILE = 'unfinished-copy.txt';
 
 /**
  * The files that are generated for `--tls` and `--user`. The client settings are written to `client.properties`, or to
@@ -34,6 +36,7 @@ const BROKER_FILES: ReadonlySet<string> = new Set([
   ...CLIENT_PROPERTIES_FILES,
   META_PROPERTIES,
   CLUSTER_FILE,
+  COPY_MARKER_FILE,
   BOOTSTRAP_CHECKPOINT,
   CLEAN_SHUTDOWN_MARKER,
   CLEANER_OFFSET_CHECKPOINT,

@@ -1,7 +1,12 @@
 /** `ottla snapshot` */
+
+import { writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
+import { errorMessage } from '../../base/error-text.ts';
 import { counted } from '../../base/phrases.ts';
+import { TestkitError } from '../../public/errors.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
+import type { Context } from './context.ts';
 
 export function defineSnapshot(snapshot: Command, select: Select): void {
   defaultSubcommand(snapshot, 'create')
@@ -14,6 +19,11 @@ export function defineSnapshot(snapshot: Command, select: Select): void {
       }),
     );
   snapshot
+    .command('export <file>')
+    .description('write the current state to a file, for "ottla start --from"')
+    .option('--id <id>', 'write this snapshot instead of the current state')
+    .action((path: string, { id }: { id?: string }) => select((context) => exportSnapshot(context, path, id)));
+  snapshot
     .command('delete <id>')
     .description('free the memory of a snapshot')
     .action((id: string) =>
@@ -25,5 +35,27 @@ export function defineSnapshot(snapshot: Command, select: Select): void {
   addExamples(snapshot, [
     ['seeded=$(ottla snapshot)', 'in a pipe, only the ID is printed'],
     ['ottla reset "$seeded"', ''],
+    ['ottla snapshot export seeded.json', 'for "ottla start --from seeded.json"'],
   ]);
+}
+
+async function exportSnapshot({ http, output }: Context, path: string, givenId: string | undefined): Promise<void> {
+  const id = givenId ?? (await http('snapshot', {})).id;
+  try {
+    writeFile(path, `${JSON.stringify(await http('exportSnapshot', { id }))}\n`);
+  } finally {
+    // A broker keeps only a limited number of snapshots. If it cannot be reached now, the file is still valid.
+    if (givenId === undefined) await http('deleteSnapshot', { id }).catch(() => undefined);
+  }
+  await output.done({ file: path }, `Wrote the snapshot to ${path}.`);
+}
+
+function writeFile(path: string, text: string): void {
+  try {
+    writeFileSync(path, text);
+  } catch (cause) {
+    const reasons: Record<string, string> = { ENOENT: 'its directory does not exist', EISDIR: 'it is a directory' };
+    const reason = reasons[(cause as NodeJS.ErrnoException).code ?? ''] ?? errorMessage(cause);
+    throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Cannot write the snapshot to ${path}: ${reason}.`, { cause });
+  }
 }

@@ -1,12 +1,12 @@
 /**
- * Turns a new broker or cluster into a copy of a snapshot, for `Broker.start({ from })`. Startup has created the
- * topics; this adds the other configs, the records and the groups' offsets. All brokers are in this process.
+ * Turns a new broker or cluster into a copy of a snapshot, for `Broker.start({ from })` and `--from`. Startup has
+ * created the topics; this adds the other configs, the records and the groups' offsets.
  */
-import { errorMessage } from '../../base/error-text.ts';
 import { groupedBy } from '../../base/grouped-by.ts';
 import { quoted } from '../../base/phrases.ts';
 import { commitOffsets } from '../../client/admin/committed-offsets.ts';
 import type { GroupAddress } from '../../client/admin/group-type.ts';
+import type { ClusterClient } from '../../client/cluster-client.ts';
 import { sendConfigChanges } from '../../client/configs/alter-configs.ts';
 import { assertSuccess, requestError } from '../../client/request-errors.ts';
 import { configResourceType } from '../../config/config-resource.ts';
@@ -56,37 +56,42 @@ export function hasTopic(from: StoredSnapshot, topic: string): boolean {
   return from.topics.some(({ name }) => name === topic);
 }
 
+/** Copies the snapshot into brokers that are all in this process. */
 export async function copySnapshot(cluster: ClusterLinks, from: StoredSnapshot): Promise<void> {
   const nodes = await callAll(cluster, { name: 'copy.node', run: (node) => node }, null);
   // A client that was waiting for the port must not write to a log, or join a group, that is not copied yet.
   for (const node of nodes) node.service(ClientGate).hold(HOLD_KEY, HOLD_LIMIT_MS);
-  try {
-    await inSession({ cluster, caller: 'owner' }, async (session) => {
-      await copyConfigs(session, from.configs);
+  await inSession({ cluster, caller: 'owner' }, (session) => {
+    const copyLogs = async (): Promise<void> => {
       const logs = from.topics.flatMap(({ name, partitions }) =>
         partitions.map((stored, partition) => copyPartition(session, nodes, { topic: name, partition, stored })),
       );
-      await Promise.all([
-        ...logs,
-        copyGroups(session, from.groups, commitOffsets),
-        copyGroups(session, from.shareGroups ?? [], setStartOffsets),
-      ]);
-    });
-  } catch (cause) {
-    const advice = nodes[0]!.ephemeral
-      ? ''
-      : ' The data directory holds a partial copy; delete it before the next attempt.';
-    const message = `The snapshot in 'from' could not be copied: ${errorMessage(cause).replace(/\.?$/, '.')}${advice}`;
-    throw new Error(message, { cause });
-  }
+      await Promise.all(logs);
+    };
+    return copyContent(session.client, from, { nodeId: cluster.home.nodeId, copyLogs });
+  });
   for (const node of nodes) node.service(ClientGate).resume(HOLD_KEY);
 }
 
-async function copyConfigs({ client, cluster }: Session, stored: readonly StoredConfigs[]): Promise<void> {
+/** `nodeId` is any running broker. `copyLogs` is called once the configs, which may affect the logs, are set. */
+export async function copyContent(
+  client: ClusterClient,
+  from: StoredSnapshot,
+  { nodeId, copyLogs }: { readonly nodeId: number; readonly copyLogs: () => Promise<void> },
+): Promise<void> {
+  await copyConfigs(client, nodeId, from.configs);
+  await Promise.all([
+    copyLogs(),
+    copyGroups(client, from.groups, commitOffsets),
+    copyGroups(client, from.shareGroups ?? [], setStartOffsets),
+  ]);
+}
+
+async function copyConfigs(client: ClusterClient, anyNodeId: number, stored: readonly StoredConfigs[]): Promise<void> {
   for (const resource of stored) {
     const { resourceType, resourceName, configs } = resource;
     // Only a broker itself can validate its own settings.
-    const nodeId = brokerOf(resource) ?? cluster.home.nodeId;
+    const nodeId = brokerOf(resource) ?? anyNodeId;
     const changes = [{ resourceType, resourceName, configs: Object.entries(configs) }];
     await client.retrying(async () => {
       await client.metadata([]);
@@ -117,7 +122,7 @@ async function copyPartition(
 }
 
 async function copyGroups<Offsets>(
-  { client }: Session,
+  client: ClusterClient,
   groups: readonly { readonly groupId: string; readonly offsets: Offsets }[],
   store: (group: GroupAddress, offsets: Offsets) => Promise<void>,
 ): Promise<void> {

@@ -32,6 +32,7 @@ export function isExported(value: object): value is ExportedSnapshot {
 /** The value may come from a file, so nothing in it is trusted. Throws a TestkitError that begins with `subject`. */
 export function importSnapshot(subject: string, { version, content }: ExportedSnapshot): StoredSnapshot {
   const invalid = (problem: string) => new TestkitError('OTTLA_INVALID_ARGUMENT', `${subject}: ${problem}`);
+  if (!Number.isInteger(version) || version < 1) throw invalid('the snapshot has no valid version. Export it again.');
   if (version !== VERSION) throw invalid('the snapshot is in the format of a later release. Upgrade Ottla.');
   const stored = snapshotFromJson(checked(subject, contentSchema(), content));
   if (new Set(stored.topics.map(({ name }) => name)).size < stored.topics.length) throw invalid('a topic is repeated.');

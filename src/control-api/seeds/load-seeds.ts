@@ -82,7 +82,8 @@ async function warnOfExpiredRecords(session: ClientSession, seed: Seed, logger: 
   );
 }
 
-async function readyTopic(session: ClientSession, topic: string): Promise<TopicDetails> {
+/** Describes the topic once all its leaders serve it. */
+export async function readyTopic(session: ClientSession, topic: string): Promise<TopicDetails> {
   await pollUntil(session, {
     goal: `the leaders of topic ${quoted(topic)}`,
     timeoutMs: LEADERS_TIMEOUT_MS,

@@ -1,0 +1,41 @@
+/** Combines `--topic`, `--seed` and `--from` into what the brokers start with. */
+import type { NodeConfig } from '../config/node-config.ts';
+import { fittedTo, hasTopic, topicsOfCopy } from '../control-api/copy/copy-snapshot.ts';
+import type { StartupState } from '../control-api/reset/startup-state.ts';
+import type { Seed } from '../control-api/seeds/seed.ts';
+import { invalidOption } from '../local/checked-options.ts';
+import { loadSnapshotFile } from '../local/snapshot-file.ts';
+import { usedDirectory } from '../local/snapshot-option.ts';
+import type { StartCommand } from './command-line.ts';
+import { readSeeds, withSeedTopics } from './seed-arguments.ts';
+import { startTopics } from './start-config.ts';
+
+/** Reads the files. `directories` is empty if the brokers are ephemeral. Throws a StartError. */
+export function readStartup(
+  command: StartCommand,
+  config: NodeConfig,
+  directories: readonly string[],
+): StartupState & { readonly seeds: readonly Seed[] } {
+  const seeds = readSeeds(command.seeds);
+  const topics = withSeedTopics(startTopics(command, config), seeds);
+  if (command.from === null) return { topics, seeds };
+  refuseCopy(command, config, directories);
+  const brokers = { count: command.brokers, firstId: command.brokers > 1 ? 1 : config.nodeId };
+  const from = fittedTo(brokers, loadSnapshotFile(command.from).stored);
+  return { from, topics: topicsOfCopy(from, topics), seeds: seeds.filter(({ topic }) => !hasTopic(from, topic)) };
+}
+
+function refuseCopy({ brokers, format }: StartCommand, config: NodeConfig, directories: readonly string[]): void {
+  if (brokers === 1 && !(config.isBroker && config.isController && config.quorumVoters.length <= 1)) {
+    throw invalidOption(
+      '--from needs a single broker, or a cluster that is started with --brokers. This node is one of several.',
+    );
+  }
+  if (!format) throw invalidOption('--from cannot be used with --no-format, because it needs a new data directory.');
+  const used = usedDirectory(directories);
+  if (used === undefined) return;
+  throw invalidOption(
+    `--from needs a new data directory, but ${used} already has data. Choose another with --data-dir, use --ephemeral, ` +
+      'or omit --from to keep the existing data.',
+  );
+}
