@@ -1,0 +1,140 @@
+package ottlatest
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+// Broker is a running broker or cluster. Its methods are safe for concurrent use, need no login and are not subject to
+// ACLs. Their errors have the type [*Error].
+type Broker struct {
+	ready       readyLine
+	process     *process
+	client      *http.Client
+	waitTimeout time.Duration
+
+	mutex sync.Mutex
+	// users holds the names of the test and the subtests that are using a shared broker, outermost first.
+	users []string
+	// disrupted holds the brokers that were killed, paused or isolated, and whether each of them is down.
+	disrupted map[int]bool
+}
+
+type readyLine struct {
+	Version          string `json:"version"`
+	PID              int    `json:"pid"`
+	BootstrapServers string `json:"bootstrapServers"`
+	HTTPURL          string `json:"httpUrl"`
+	ControlURL       string `json:"controlUrl"`
+	ControlToken     string `json:"controlToken"`
+	ClusterID        string `json:"clusterId"`
+	Brokers          []Node `json:"brokers"`
+	MetricsPort      int    `json:"metricsPort"`
+	Client           struct {
+		ClientSettings
+		CACertificate string `json:"caCertificate"`
+	} `json:"client"`
+}
+
+// Node is one broker of a cluster.
+type Node struct {
+	NodeID int `json:"nodeId"`
+	// Address has the form host:port.
+	Address string `json:"address"`
+}
+
+// ClientSettings holds what a Kafka client needs to connect. Fields that do not apply are empty.
+type ClientSettings struct {
+	// SecurityProtocol is PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.
+	SecurityProtocol string `json:"securityProtocol"`
+	SASLMechanism    string `json:"saslMechanism"`
+	// Username and Password belong to the first [User].
+	Username string `json:"username"`
+	Password string `json:"-"`
+	// CAFile holds the certificate to trust, in PEM format, while the broker runs.
+	CAFile string `json:"caFile"`
+}
+
+// Launch starts a broker that is not tied to a test, such as one that TestMain shares. The context limits only the start.
+// Call [Broker.Stop] when it is no longer needed.
+func Launch(ctx context.Context, options ...Option) (*Broker, error) {
+	applied := applyOptions(options)
+	document, err := encodeJSON(CodeInvalidOption, applied.broker)
+	if err != nil {
+		return nil, err
+	}
+	path, err := findBinary(applied.binary)
+	if err != nil {
+		return nil, err
+	}
+	child, err := startProcess(path, applied)
+	if err != nil {
+		return nil, err
+	}
+	line, err := child.awaitReady(ctx, document, applied.startTimeout)
+	if err != nil {
+		return nil, err
+	}
+	b := &Broker{process: child, client: newHTTPClient(), waitTimeout: applied.waitTimeout, disrupted: map[int]bool{}}
+	if err := json.Unmarshal(line, &b.ready); err != nil || b.ready.ControlURL == "" {
+		child.kill()
+		return nil, newError(CodeStartFailed, err, "%s printed a ready line that is not Ottla's. %s", path, installAdvice)
+	}
+	if users := applied.broker.Users; len(users) > 0 {
+		b.ready.Client.Password = users[0].Password
+	}
+	return b, nil
+}
+
+// Stop shuts the broker down and waits for its process to end. It returns an error if the process had crashed or had to be
+// killed. It can be called more than once.
+func (b *Broker) Stop() error {
+	b.client.CloseIdleConnections()
+	return b.process.stop()
+}
+
+// BootstrapServers returns the addresses of all brokers, separated by commas.
+func (b *Broker) BootstrapServers() string { return b.ready.BootstrapServers }
+
+// Addrs returns the addresses of all brokers as a slice, which is what franz-go, Sarama and kafka-go take.
+func (b *Broker) Addrs() []string { return strings.Split(b.ready.BootstrapServers, ",") }
+
+// Nodes returns the ID and the address of each broker.
+func (b *Broker) Nodes() []Node { return slices.Clone(b.ready.Brokers) }
+
+// ClusterID returns the Kafka cluster ID.
+func (b *Broker) ClusterID() string { return b.ready.ClusterID }
+
+// HTTPURL returns the address of the web console and the HTTP API.
+func (b *Broker) HTTPURL() string { return b.ready.HTTPURL }
+
+// MetricsPort returns the port that the [MetricsPort] option opened, or 0.
+func (b *Broker) MetricsPort() int { return b.ready.MetricsPort }
+
+// Version returns the version of Ottla.
+func (b *Broker) Version() string { return b.ready.Version }
+
+// PID returns the ID of the broker's process.
+func (b *Broker) PID() int { return b.ready.PID }
+
+// ClientSettings returns the security settings for a Kafka client.
+func (b *Broker) ClientSettings() ClientSettings { return b.ready.Client.ClientSettings }
+
+// TLSConfig returns a new client configuration that trusts the broker, or nil without the [TLS] option.
+func (b *Broker) TLSConfig() *tls.Config {
+	roots := x509.NewCertPool()
+	if !roots.AppendCertsFromPEM([]byte(b.ready.Client.CACertificate)) {
+		return nil
+	}
+	return &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
+}
+
+// Log returns the last lines of the broker's log.
+func (b *Broker) Log() string { return b.process.log.String() }

@@ -1,0 +1,179 @@
+package ottlatest
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+)
+
+// RecordAddress identifies a record within a topic.
+type RecordAddress struct {
+	Partition int   `json:"partition"`
+	Offset    int64 `json:"offset"`
+}
+
+// Content is a key, a value or a header value, or the start of one.
+type Content struct {
+	Bytes []byte `json:"base64"`
+	// Size is the size of the stored bytes.
+	Size      int  `json:"size"`
+	Truncated bool `json:"truncated"`
+}
+
+// BrowsedHeader is a header of a [BrowsedRecord].
+type BrowsedHeader struct {
+	Name  string   `json:"name"`
+	Value *Content `json:"value"`
+}
+
+// BrowsedRecord is a preview of a record. If it is Truncated, [Broker.RecordAt] returns the rest.
+type BrowsedRecord struct {
+	RecordAddress
+	Timestamp   time.Time       `json:"-"`
+	Key         *Content        `json:"key"`
+	Value       *Content        `json:"value"`
+	Headers     []BrowsedHeader `json:"headers"`
+	HeaderCount int             `json:"headerCount"`
+	Size        int             `json:"size"`
+	Truncated   bool            `json:"truncated"`
+	// Transaction is "aborted" or "open" if the record's transaction has not committed, and empty otherwise.
+	Transaction string `json:"transaction"`
+}
+
+// UnmarshalJSON reads the form of the HTTP API.
+func (r *BrowsedRecord) UnmarshalJSON(data []byte) error {
+	type fields BrowsedRecord
+	decoded := struct {
+		*fields
+		Rounded float64 `json:"timestamp"`
+		Exact   *int64  `json:"exactTimestamp,string"`
+	}{fields: (*fields)(r)}
+	err := json.Unmarshal(data, &decoded)
+	r.Timestamp = roundedTimeOf(decoded.Rounded)
+	if decoded.Exact != nil {
+		r.Timestamp = timeOf(*decoded.Exact)
+	}
+	return err
+}
+
+// PageOptions selects a page of records. Pages run from the end of the topic, or from Cursor, Offset or Timestamp, toward
+// older records.
+type PageOptions struct {
+	Partition *int `json:"partition,omitempty"`
+	// Search is text that the key, the value or a header must contain, in upper or lower case.
+	Search string `json:"search,omitempty"`
+	// Limit defaults to 50, and is at most 500.
+	Limit int `json:"limit,omitempty"`
+	// Cursor comes from the previous page, whose Partition and Search must be repeated.
+	Cursor    string    `json:"cursor,omitempty"`
+	Offset    *int64    `json:"offset,omitempty"`
+	Timestamp time.Time `json:"-"`
+}
+
+// ExportOptions selects a page of records to export.
+type ExportOptions struct {
+	PageOptions
+	// Base64 gives every line the same shape, with all keys and values in base64.
+	Base64 bool
+}
+
+type pageJSON struct {
+	PageOptions
+	Timestamp *int64 `json:"timestamp,omitempty"`
+	Encoding  string `json:"encoding,omitempty"`
+}
+
+func (o PageOptions) body() pageJSON {
+	return pageJSON{PageOptions: o, Timestamp: epochMs(o.Timestamp)}
+}
+
+// PageProgress says how far a page has come.
+type PageProgress struct {
+	// Cursor continues with older records. It is empty if there are none. A page with a cursor may be short or empty.
+	Cursor string `json:"cursor"`
+	// Scanned and Remaining count the offsets that this page has passed, and those after its cursor.
+	Scanned   int64 `json:"scanned"`
+	Remaining int64 `json:"remaining"`
+	// Unavailable lists the partitions without a reachable leader.
+	Unavailable []int `json:"unavailable"`
+}
+
+// RecordPage holds records, newest first.
+type RecordPage struct {
+	PageProgress
+	Records []BrowsedRecord `json:"records"`
+	// Position is the end of the topic, from which [Broker.TailRecords] continues.
+	Position string `json:"position"`
+}
+
+// ExportPage holds whole records as JSON Lines, newest first.
+type ExportPage struct {
+	PageProgress
+	Lines string `json:"lines"`
+	Count int    `json:"count"`
+}
+
+// TailOptions selects the records after a position.
+type TailOptions struct {
+	// Position comes from the first page or from the previous call, whose Partition and Search must be repeated.
+	Position  string `json:"position"`
+	Partition *int   `json:"partition,omitempty"`
+	Search    string `json:"search,omitempty"`
+	Limit     int    `json:"limit,omitempty"`
+	// Open lists records of open transactions whose outcome should be reported.
+	Open []RecordAddress `json:"open,omitempty"`
+}
+
+// RecordTail holds the newest records after a position, newest first.
+type RecordTail struct {
+	Records []BrowsedRecord `json:"records"`
+	// Skipped counts the older offsets after the position that were not read. Cursor browses them.
+	Skipped  int64  `json:"skipped"`
+	Cursor   string `json:"cursor"`
+	Position string `json:"position"`
+	// Recreated is true if the topic was deleted and created again.
+	Recreated bool `json:"recreated"`
+	// Starts holds the log start offset of each partition.
+	Starts      []RecordAddress `json:"starts"`
+	Settled     []SettledRecord `json:"settled"`
+	Unavailable []int           `json:"unavailable"`
+}
+
+// SettledRecord is a record whose transaction has ended.
+type SettledRecord struct {
+	RecordAddress
+	Aborted bool `json:"aborted"`
+}
+
+// RecordAtOptions selects one record.
+type RecordAtOptions struct {
+	Partition int
+	Offset    int64
+	// MaxBytes limits the key, the value and the headers. The default and the maximum are 16 MiB.
+	MaxBytes int
+}
+
+// BrowseRecords pages back through a topic, or searches it.
+func (b *Broker) BrowseRecords(ctx context.Context, topic string, options PageOptions) (RecordPage, error) {
+	return fetch[RecordPage](ctx, b, post("topics", topic, "browse").withBody(options.body()))
+}
+
+// TailRecords returns the records that were written since an earlier call.
+func (b *Broker) TailRecords(ctx context.Context, topic string, options TailOptions) (RecordTail, error) {
+	return fetch[RecordTail](ctx, b, post("topics", topic, "tail").withBody(options))
+}
+
+// ExportRecords returns a page of records in the format of a seed file.
+func (b *Broker) ExportRecords(ctx context.Context, topic string, options ExportOptions) (ExportPage, error) {
+	body := options.body()
+	if options.Base64 {
+		body.Encoding = "base64"
+	}
+	return fetch[ExportPage](ctx, b, post("topics", topic, "export").withBody(body))
+}
+
+// RecordAt returns the record at an offset.
+func (b *Broker) RecordAt(ctx context.Context, topic string, options RecordAtOptions) (BrowsedRecord, error) {
+	parameters := query{"partition": &options.Partition, "offset": &options.Offset, "maxBytes": options.MaxBytes}
+	return fetch[BrowsedRecord](ctx, b, get("topics", topic, "record-at").withQuery(parameters))
+}

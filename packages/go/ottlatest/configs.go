@@ -1,0 +1,122 @@
+package ottlatest
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Settings holds Kafka settings by name. A value is a string, a number, a bool, a []string, or a time.Duration if the name
+// ends in ".ms". In a change, nil removes the setting.
+type Settings map[string]any
+
+// MarshalJSON writes every value as text, because a JSON number cannot hold each int64.
+func (s Settings) MarshalJSON() ([]byte, error) {
+	texts := make(map[string]*string, len(s))
+	for name, value := range s {
+		if value == nil {
+			texts[name] = nil
+			continue
+		}
+		text, err := settingText(name, value)
+		if err != nil {
+			return nil, err
+		}
+		texts[name] = &text
+	}
+	return json.Marshal(texts)
+}
+
+func settingText(name string, value any) (string, error) {
+	switch value := value.(type) {
+	case time.Duration:
+		if !strings.HasSuffix(name, ".ms") {
+			return "", fmt.Errorf("the setting %s is not in milliseconds, so give it a number instead of a time.Duration", name)
+		}
+		return strconv.FormatInt(value.Milliseconds(), 10), nil
+	case []string:
+		return strings.Join(value, ","), nil
+	}
+	switch reflected := reflect.ValueOf(value); {
+	case reflected.Kind() == reflect.String:
+		return reflected.String(), nil
+	case reflected.Kind() == reflect.Bool:
+		return strconv.FormatBool(reflected.Bool()), nil
+	case reflected.CanInt():
+		return strconv.FormatInt(reflected.Int(), 10), nil
+	case reflected.CanUint():
+		return strconv.FormatUint(reflected.Uint(), 10), nil
+	case reflected.CanFloat():
+		return strconv.FormatFloat(reflected.Float(), 'f', -1, reflected.Type().Bits()), nil
+	}
+	return "", fmt.Errorf("the setting %s must be a string, a number, a bool, a []string or a time.Duration, not a %T", name, value)
+}
+
+// ConfigEntry is one setting of a topic or a broker.
+type ConfigEntry struct {
+	Name string `json:"name"`
+	// Value is nil if the setting has no value or is sensitive.
+	Value *string `json:"value"`
+	// Source is topic, broker, cluster, startup or default.
+	Source       string  `json:"source"`
+	DefaultValue *string `json:"defaultValue"`
+	// InheritedValue would apply if the setting were removed from its source.
+	InheritedValue *string `json:"inheritedValue"`
+	// Type is Kafka's name for the type, such as LONG or LIST.
+	Type        string `json:"type"`
+	ValidValues string `json:"validValues"`
+	ReadOnly    bool   `json:"readOnly"`
+	// PerBroker is true if the setting can be changed only for one broker at a time.
+	PerBroker bool `json:"perBroker"`
+	Sensitive bool `json:"sensitive"`
+	// Ignored is true if Ottla accepts the setting without acting on it.
+	Ignored       bool   `json:"ignored"`
+	Documentation string `json:"documentation"`
+}
+
+// ConfigEntries holds all settings of a topic or a broker.
+type ConfigEntries []ConfigEntry
+
+// Value returns the value of a setting, or "" if it has none.
+func (entries ConfigEntries) Value(name string) string {
+	for _, entry := range entries {
+		if entry.Name == name && entry.Value != nil {
+			return *entry.Value
+		}
+	}
+	return ""
+}
+
+// AllBrokers takes the place of a node ID to address the dynamic settings that all brokers share.
+const AllBrokers = -1
+
+func brokerSegment(nodeID int) any {
+	if nodeID == AllBrokers {
+		return "all"
+	}
+	return nodeID
+}
+
+// TopicConfigs returns all settings of a topic, including the inherited ones.
+func (b *Broker) TopicConfigs(ctx context.Context, topic string) (ConfigEntries, error) {
+	return fetch[ConfigEntries](ctx, b, get("topics", topic, "configs"))
+}
+
+// SetTopicConfigs changes settings of a topic, and returns when the running brokers have them.
+func (b *Broker) SetTopicConfigs(ctx context.Context, topic string, changes Settings) error {
+	return b.run(ctx, post("topics", topic, "configs").withBody(map[string]any{"configs": changes}))
+}
+
+// BrokerConfigs returns the settings of one broker or of [AllBrokers].
+func (b *Broker) BrokerConfigs(ctx context.Context, nodeID int) (ConfigEntries, error) {
+	return fetch[ConfigEntries](ctx, b, get("brokers", brokerSegment(nodeID), "configs"))
+}
+
+// SetBrokerConfigs changes dynamic settings of one broker or of [AllBrokers].
+func (b *Broker) SetBrokerConfigs(ctx context.Context, nodeID int, changes Settings) error {
+	return b.run(ctx, post("brokers", brokerSegment(nodeID), "configs").withBody(map[string]any{"configs": changes}))
+}

@@ -1,0 +1,201 @@
+package ottlatest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+)
+
+// responseTimeout is added to the time that a call asks the broker to wait. It only keeps a hung broker from hanging a test.
+const responseTimeout = 2 * time.Minute
+
+// request is a call of the control API.
+type request struct {
+	method string
+	path   string
+	query  query
+	body   any
+	wait   time.Duration
+}
+
+// pathOf joins segments. The API expects the three values that URLs treat specially in square brackets.
+func pathOf(segments ...any) string {
+	joined := ""
+	for _, segment := range segments {
+		switch text := fmt.Sprint(segment); text {
+		case "", ".", "..":
+			joined += "/[" + text + "]"
+		default:
+			joined += "/" + url.PathEscape(text)
+		}
+	}
+	return joined
+}
+
+func get(segments ...any) request { return request{method: http.MethodGet, path: pathOf(segments...)} }
+
+func remove(segments ...any) request {
+	return request{method: http.MethodDelete, path: pathOf(segments...)}
+}
+
+func post(segments ...any) request {
+	return request{method: http.MethodPost, path: pathOf(segments...), body: struct{}{}}
+}
+
+func (r request) withBody(body any) request {
+	r.body = body
+	return r
+}
+
+func (r request) withQuery(query query) request {
+	r.query = query
+	return r
+}
+
+func (r request) waiting(wait time.Duration) request {
+	r.wait = wait
+	return r
+}
+
+// query holds parameters by name. It omits zero values and nil pointers, so a 0 that must be sent needs a pointer.
+type query map[string]any
+
+func (q query) encode() string {
+	values := url.Values{}
+	for name, value := range q {
+		switch value := value.(type) {
+		case *int:
+			if value != nil {
+				values.Set(name, fmt.Sprint(*value))
+			}
+		case *int64:
+			if value != nil {
+				values.Set(name, fmt.Sprint(*value))
+			}
+		case []EventKind:
+			for _, kind := range value {
+				values.Add(name, string(kind))
+			}
+		default:
+			if value != "" && value != 0 && value != false {
+				values.Set(name, fmt.Sprint(value))
+			}
+		}
+	}
+	return values.Encode()
+}
+
+// newHTTPClient avoids the default transport, which uses proxies and which tests often replace with a mock.
+func newHTTPClient() *http.Client {
+	// A POST is not repeated if the server closes an idle connection at the same moment, so the client closes it first.
+	return &http.Client{Transport: &http.Transport{IdleConnTimeout: time.Second}}
+}
+
+// fetch runs a call and decodes its result.
+func fetch[Result any](ctx context.Context, b *Broker, r request) (Result, error) {
+	var result Result
+	body, err := b.send(ctx, r)
+	if err != nil {
+		return result, err
+	}
+	if err := json.Unmarshal(body, &result); err != nil {
+		const format = "Cannot read the response to %s %s (%v). Use the command and the module of the same release."
+		return result, newError(CodeRequestFailed, err, format, r.method, r.path, err)
+	}
+	return result, nil
+}
+
+// run runs a call that has no result.
+func (b *Broker) run(ctx context.Context, r request) error {
+	_, err := b.send(ctx, r)
+	return err
+}
+
+func (b *Broker) send(ctx context.Context, r request) ([]byte, error) {
+	var content []byte
+	if r.body != nil {
+		var err error
+		if content, err = encodeJSON(CodeInvalidArgument, r.body); err != nil {
+			return nil, err
+		}
+	}
+	address := b.ready.ControlURL + "/api/v1" + r.path
+	if search := r.query.encode(); search != "" {
+		address += "?" + search
+	}
+	ctx, cancel := context.WithTimeout(ctx, max(r.wait, 0)+responseTimeout)
+	defer cancel()
+	httpRequest, err := http.NewRequestWithContext(ctx, r.method, address, bytes.NewReader(content))
+	if err != nil {
+		return nil, newError(CodeInvalidArgument, err, "%v", err)
+	}
+	httpRequest.Header.Set("Authorization", "Bearer "+b.ready.ControlToken)
+	if r.body != nil {
+		httpRequest.Header.Set("Content-Type", "application/json")
+	}
+	response, err := b.client.Do(httpRequest)
+	if err != nil {
+		return nil, b.transportError(ctx, r, err)
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if err != nil {
+		return nil, b.transportError(ctx, r, err)
+	}
+	if response.StatusCode < 300 {
+		return body, nil
+	}
+	failure := &Error{}
+	if json.Unmarshal(body, failure) != nil || failure.Code == "" {
+		failure = newError(CodeRequestFailed, nil, "%s %s returned %s: %.200s", r.method, r.path, response.Status, body)
+	}
+	return nil, failure
+}
+
+func (b *Broker) transportError(ctx context.Context, r request, cause error) error {
+	if ctx.Err() != nil {
+		return contextError(ctx, r.method+" "+r.path)
+	}
+	// The connections of a crashed process close shortly before its exit is reported.
+	if b.process.exitsWithin(2 * time.Second) {
+		return b.process.exitError()
+	}
+	return newError(CodeUnreachable, cause, "Ottla did not respond: %v", cause).withLog(b.process.log)
+}
+
+func contextError(ctx context.Context, subject string) *Error {
+	code := CodeRequestFailed
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		code = CodeTimeout
+	}
+	return newError(code, ctx.Err(), "%s was interrupted: %v.", subject, ctx.Err())
+}
+
+// encodeJSON reports the error of a MarshalJSON method without the wrappers that name this package's internals.
+func encodeJSON(code Code, value any) ([]byte, error) {
+	encoded, err := json.Marshal(value)
+	if err == nil {
+		return encoded, nil
+	}
+	for {
+		wrapper, ok := err.(*json.MarshalerError)
+		if !ok {
+			return nil, newError(code, err, "%v", err)
+		}
+		err = wrapper.Unwrap()
+	}
+}
+
+// timeoutOr returns the timeout of a call, or else that of the WaitTimeout option.
+func (b *Broker) timeoutOr(timeout time.Duration) time.Duration {
+	if timeout == 0 {
+		return b.waitTimeout
+	}
+	return timeout
+}

@@ -1,0 +1,104 @@
+package ottlatest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+const loggedEventsMax = 50
+
+// Start starts a broker for one test, and stops it when the test and its subtests have ended. If the test has failed, the
+// broker's events are logged first.
+func Start(t testing.TB, options ...Option) *Kafka {
+	t.Helper()
+	broker, err := Launch(context.Background(), options...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		t.Helper()
+		broker.logEventsOnFailure(t)
+		if err := broker.Stop(); err != nil {
+			t.Error(err)
+		}
+	})
+	return &Kafka{t, broker}
+}
+
+// Use lends a shared broker to a test. It restores the brokers that an earlier test killed, paused or isolated, and resets
+// the data. If the test fails, the broker's events are logged.
+//
+// A reset would delete the records of any other running test, so Use fails if one has the broker. Parallel tests should call
+// [Start], or use topics of their own through [Broker.For].
+func (b *Broker) Use(t testing.TB) *Kafka {
+	t.Helper()
+	return b.UseWith(t, ResetOptions{})
+}
+
+// UseWith is like [Broker.Use], with options for the reset.
+func (b *Broker) UseWith(t testing.TB, options ResetOptions) *Kafka {
+	t.Helper()
+	if other, ok := b.acquire(t.Name()); !ok {
+		t.Fatalf("The broker is in use by %s, whose records a reset would delete. In parallel tests, call ottlatest.Start, or Broker.For with separate topics.", other)
+	}
+	t.Cleanup(func() { b.release(t.Name()) })
+	kafka := b.For(t)
+	kafka.check(b.restoreNodes(context.Background()))
+	kafka.check(b.Reset(context.Background(), options))
+	return kafka
+}
+
+// For binds the broker to a test or a subtest, without a reset. If the test fails, the broker's events are logged.
+func (b *Broker) For(t testing.TB) *Kafka {
+	t.Helper()
+	t.Cleanup(func() {
+		t.Helper()
+		b.logEventsOnFailure(t)
+	})
+	return &Kafka{t, b}
+}
+
+// acquire lets a test take the broker over from itself or from a parent, which waits for its subtests.
+func (b *Broker) acquire(test string) (other string, ok bool) {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	for _, user := range b.users {
+		if !strings.HasPrefix(test+"/", user+"/") {
+			return user, false
+		}
+	}
+	b.users = append(b.users, test)
+	return "", true
+}
+
+func (b *Broker) release(test string) {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	b.users = slices.DeleteFunc(b.users, func(user string) bool { return user == test })
+}
+
+func (b *Broker) logEventsOnFailure(t testing.TB) {
+	t.Helper()
+	if !t.Failed() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	defer cancel()
+	page, err := b.Events(ctx, EventFilter{Limit: loggedEventsMax})
+	switch {
+	case err != nil:
+		t.Logf("Ottla's events are not available: %v", err)
+	case len(page.Events) == 0:
+		t.Log("Ottla has recorded no events.")
+	default:
+		var report strings.Builder
+		for _, event := range page.Events {
+			fmt.Fprintf(&report, "\n%v", event)
+		}
+		t.Logf("Ottla's latest events:%s", &report)
+	}
+}
