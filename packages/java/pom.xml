@@ -17,6 +17,7 @@
 
   <modules>
     <module>ottla</module>
+    <module>ottla-junit</module>
   </modules>
 
   <properties>

@@ -5,8 +5,15 @@ import java.util.List;
 /** The brokers and the metadata quorum. The active controller is null during an election. */
 public record ClusterStatus(List<Broker> brokers, List<Integer> controllers, Integer activeController,
     boolean ephemeral, boolean resetEnabled, boolean mayAlter) {
-  /** The state is {@code running}, {@code unreachable} or {@code down}. Only a running broker reports its traffic. */
-  public record Broker(int nodeId, String host, Integer port, String rack, String state, Traffic traffic) {}
+  /**
+   * A registered broker.
+   *
+   * @param state {@code running}, {@code unreachable} or {@code down}, as the other brokers see it
+   * @param localState {@code running}, {@code down}, {@code paused} or {@code isolated}, or null without a cluster
+   * @param traffic null unless the broker is running
+   */
+  public record Broker(
+      int nodeId, String host, Integer port, String rack, String state, String localState, Traffic traffic) {}
 
   /** The traffic of clients since the broker started. */
   public record Traffic(long recordsIn, long bytesIn, long bytesOut) {}

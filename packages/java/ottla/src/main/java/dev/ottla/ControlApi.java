@@ -1,6 +1,6 @@
 package dev.ottla;
 
-import static dev.ottla.ControlConnection.encode;
+import static dev.ottla.ControlConnection.segment;
 import static dev.ottla.JsonBinder.bind;
 import static dev.ottla.JsonBinder.bindList;
 
@@ -8,15 +8,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 
 /** The control API of a broker or a cluster. Every method is thread-safe, and fails with an {@link OttlaException}. */
 public class ControlApi {
   /** The broker's own default of 4 seconds is too short for the first Kafka client of a JVM to join a group. */
   static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
-
-  /** A URL cannot carry these as path segments, so the API takes them in brackets. */
-  private static final Set<String> BRACKETED_GROUPS = Set.of("", ".", "..");
 
   private final ControlConnection http;
 
@@ -216,7 +212,7 @@ public class ControlApi {
 
   /** Removes a member from its group, as if its session had timed out. */
   public void expireMember(String group, String memberId) {
-    http.post(groupPath(group) + "/members/" + encode(memberId) + "/expire");
+    http.post(groupPath(group) + "/members/" + segment(memberId) + "/expire");
   }
 
   /** Waits until a group or a topic meets a condition. After a timeout, the exception says what was seen instead. */
@@ -228,7 +224,12 @@ public class ControlApi {
 
   /** Installs a fault, which affects the matching requests of Kafka clients. */
   public Fault fault(FaultRule rule) {
-    return new Fault(http, bind(http.post("/faults", rule.toJson()), FaultStatus.class).id());
+    return fault(bind(http.post("/faults", rule.toJson()), FaultStatus.class).id());
+  }
+
+  /** Returns the handle of a fault from {@link #faults()}. */
+  public Fault fault(String id) {
+    return new Fault(http, id);
   }
 
   /** Lists the installed faults. */
@@ -265,12 +266,12 @@ public class ControlApi {
 
   /** Returns a snapshot with its content, from which another broker can start. */
   public ExportedSnapshot exportSnapshot(Snapshot snapshot) {
-    return new ExportedSnapshot(JsonWriter.write(http.get("/snapshots/" + encode(snapshot.id()))));
+    return new ExportedSnapshot(JsonWriter.write(http.get("/snapshots/" + segment(snapshot.id()))));
   }
 
   /** Frees the memory of a snapshot. */
   public void deleteSnapshot(Snapshot snapshot) {
-    http.delete("/snapshots/" + encode(snapshot.id()));
+    http.delete("/snapshots/" + segment(snapshot.id()));
   }
 
   /** Returns to the state at startup. Clients stay connected, and offsets keep increasing. */
@@ -374,10 +375,10 @@ public class ControlApi {
   }
 
   private static String topicPath(String topic) {
-    return "/topics/" + encode(topic);
+    return "/topics/" + segment(topic);
   }
 
   private static String groupPath(String group) {
-    return "/groups/" + encode(BRACKETED_GROUPS.contains(group) ? "[" + group + "]" : group);
+    return "/groups/" + segment(group);
   }
 }

@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.SocketTimeoutException;
-import java.net.URI;
+import java.net.URL;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.List;
@@ -62,9 +62,13 @@ final class ControlConnection {
     send("DELETE", path, null, 0);
   }
 
-  /** Encodes a path segment or a query value. */
-  static String encode(String text) {
-    return URLEncoder.encode(Objects.requireNonNull(text, "a name or an ID"), UTF_8).replace("+", "%20");
+  /** Encodes a name for a path. The API takes those that a path cannot carry in square brackets. */
+  static String segment(String name) {
+    return List.of("", ".", "..").contains(Objects.requireNonNull(name, "name")) ? "[" + name + "]" : encode(name);
+  }
+
+  private static String encode(String text) {
+    return URLEncoder.encode(text, UTF_8).replace("+", "%20");
   }
 
   private static long waitMs(Map<?, ?> fields) {
@@ -74,8 +78,8 @@ final class ControlConnection {
 
   private Object send(String method, String path, byte[] body, long waitMs) {
     try {
-      HttpURLConnection http =
-          (HttpURLConnection) URI.create(url + "/api/v1" + path).toURL().openConnection(Proxy.NO_PROXY);
+      // java.net.URI would reject the square brackets of a segment.
+      HttpURLConnection http = (HttpURLConnection) new URL(url + "/api/v1" + path).openConnection(Proxy.NO_PROXY);
       http.setRequestMethod(method);
       http.setUseCaches(false);
       http.setInstanceFollowRedirects(false);

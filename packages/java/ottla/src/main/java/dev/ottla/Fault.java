@@ -12,7 +12,7 @@ public final class Fault implements AutoCloseable {
   Fault(ControlConnection http, String id) {
     this.http = http;
     this.id = id;
-    this.path = "/faults/" + ControlConnection.encode(id);
+    this.path = "/faults/" + ControlConnection.segment(id);
   }
 
   /** Returns the fault's ID. */

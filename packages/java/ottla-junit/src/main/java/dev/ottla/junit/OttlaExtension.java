@@ -1,0 +1,74 @@
+package dev.ottla.junit;
+
+import dev.ottla.Ottla;
+import java.util.Optional;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.opentest4j.TestAbortedException;
+
+/** Implements {@link OttlaTest}. It is not public, because only that annotation takes the lock for parallel tests. */
+final class OttlaExtension
+    implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
+  private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(OttlaExtension.class);
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    begin(context);
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) throws InterruptedException {
+    end(context);
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    begin(context);
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) throws InterruptedException {
+    end(context);
+  }
+
+  @Override
+  public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+    return parameter.getParameter().getType() == Ottla.class;
+  }
+
+  @Override
+  public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    return SharedBrokers.get(optionsOf(context));
+  }
+
+  private static void begin(ExtensionContext context) {
+    context.getStore(NAMESPACE).put(context.getUniqueId(), new BrokerUse(optionsOf(context)));
+  }
+
+  private static void end(ExtensionContext context) throws InterruptedException {
+    BrokerUse use = context.getStore(NAMESPACE).remove(context.getUniqueId(), BrokerUse.class);
+    if (use != null) {
+      context.getExecutionException()
+          .filter(failure -> !(failure instanceof TestAbortedException))
+          .ifPresent(failure -> failure.addSuppressed(new BrokerEvents(use.report())));
+      use.end();
+    }
+  }
+
+  private static OttlaTest optionsOf(ExtensionContext context) {
+    for (ExtensionContext scope = context; scope != null; scope = scope.getParent().orElse(null)) {
+      Optional<OttlaTest> options = AnnotationSupport.findAnnotation(scope.getElement(), OttlaTest.class);
+      if (options.isPresent()) {
+        return options.get();
+      }
+    }
+    throw new ExtensionConfigurationException("Annotate " + context.getDisplayName() + " with @OttlaTest.");
+  }
+}

@@ -1,0 +1,60 @@
+package dev.ottla.junit;
+
+import dev.ottla.Ottla;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * Passes a running broker to the {@link Ottla} parameters of tests, lifecycle methods and constructors.
+ *
+ * <p>All tests of a JVM with the same attributes share one broker, which is reset before each test. Under parallel
+ * execution, annotated tests therefore run one at a time, alongside other tests. A failed test reports the broker's
+ * events. The annotation of a method or a nested class replaces that of the enclosing class.
+ */
+@Documented
+@Inherited
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.METHOD})
+@ExtendWith(OttlaExtension.class)
+@ResourceLock("dev.ottla.junit.OttlaTest")
+public @interface OttlaTest {
+  /** The topics to create at startup. */
+  String[] topics() default {};
+
+  /** The partition count of {@link #topics}. The default is the broker's {@code num.partitions}. */
+  int partitions() default 0;
+
+  /** The replication factor of {@link #topics}. The default is the broker's {@code default.replication.factor}. */
+  int replicas() default 0;
+
+  /** Starts a cluster of this size. Brokers that a test has killed, paused or isolated are brought back after it. */
+  int brokers() default 0;
+
+  /** Broker settings, as {@code name=value}. */
+  String[] config() default {};
+
+  /** Encrypts all connections. */
+  boolean tls() default false;
+
+  /** Requires a SASL login as one of these users, each given as {@code name:password}. */
+  String[] users() default {};
+
+  /** Enforces ACLs, with the first user as a super user. */
+  boolean acl() default false;
+
+  /** Classes with a constructor without parameters that set any other option, such as seed records or a snapshot. */
+  Class<? extends Consumer<Ottla.Builder>>[] customizers() default {};
+
+  /** Whether to reset the broker before each test, and to delete the topics that a test has created after it. */
+  boolean reset() default true;
+
+  /** The topics that are neither emptied nor deleted, such as those in which a running service stores its state. */
+  String[] keepTopics() default {};
+}

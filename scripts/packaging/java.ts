@@ -1,0 +1,157 @@
+// The Maven repository with the Java packages. Maven only compiles and archives, in a temporary copy of the sources,
+// so that nothing is installed in ~/.m2 and no file of an earlier build gets into a jar.
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { manifest, root } from './checkout.ts';
+import { moveInto, readTree, type TreeFile, writeTree } from './file-tree.ts';
+import { NODE_VERSION, type Platform } from './node-runtime.ts';
+import { writeZip } from './zip.ts';
+
+const sources = join(root, 'packages', 'java');
+
+/** Where PackedFolder.java looks on the class path. */
+const PACKED = 'dev/ottla/packed';
+
+/** The conditions under which Maven selects each platform's Node.js. */
+const ACTIVATIONS: Record<Platform, string> = {
+  'linux-x64': '<name>linux</name><arch>amd64</arch>',
+  'linux-arm64': '<name>linux</name><arch>aarch64</arch>',
+  'darwin-x64': '<family>mac</family><arch>x86_64</arch>',
+  'darwin-arm64': '<family>mac</family><arch>aarch64</arch>',
+  'win-x64': '<family>windows</family><arch>amd64</arch>',
+};
+
+const textFile = (path: string, text: string): TreeFile => ({ path, content: Buffer.from(text) });
+
+/** Returns the files with the index that PackedFolder.java reads. */
+function packedFolder(name: string, files: readonly TreeFile[]): TreeFile[] {
+  const hash = createHash('sha256');
+  const lines = files.map(({ path, content, isExecutable }) => {
+    const line = `${crc32(content)} ${content.length} ${isExecutable === true ? 'x' : '-'} ${path}`;
+    hash.update(line).update(content);
+    return line;
+  });
+  const index = textFile(`${name}.index`, [hash.digest('hex').slice(0, 16), ...lines].join('\n'));
+  return moveInto(PACKED, [index, ...moveInto(name, files)]);
+}
+
+/** Returns an artifact's files, which are given by the end of their names, with their checksums. */
+function artifact(id: string, version: string, contents: Record<string, Buffer | string>): TreeFile[] {
+  return Object.entries(contents).flatMap(([suffix, content]) => {
+    const path = `dev/ottla/${id}/${version}/${id}-${version}${suffix}`;
+    const checksum = createHash('sha1').update(content).digest('hex');
+    return [{ path, content: Buffer.from(content) }, textFile(`${path}.sha1`, checksum)];
+  });
+}
+
+/** It has no parent, because it changes only with Node.js. */
+function nodeArtifact(platform: Platform, folder: string): TreeFile[] {
+  const id = `ottla-node-${platform}`;
+  const files = readTree(folder).map((file) => ({ ...file, isExecutable: file.path !== 'LICENSE' }));
+  const pom = `<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>dev.ottla</groupId>
+  <artifactId>${id}</artifactId>
+  <version>${NODE_VERSION}</version>
+  <name>Node.js for Ottla on ${platform}</name>
+  <description>The unmodified Node.js executable that runs Ottla.</description>
+  <licenses>
+    <license>
+      <name>MIT</name>
+      <comments>The file LICENSE in the jar also has the licences of the libraries in Node.js.</comments>
+    </license>
+  </licenses>
+</project>
+`;
+  return artifact(id, NODE_VERSION, { '.pom': pom, '.jar': writeZip(packedFolder(`node-${platform}`, files)) });
+}
+
+function nodeProfile(platform: Platform): string {
+  return `    <profile>
+      <id>node-${platform}</id>
+      <activation>
+        <os>${ACTIVATIONS[platform]}</os>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.ottla</groupId>
+          <artifactId>ottla-node-${platform}</artifactId>
+          <version>${NODE_VERSION}</version>
+          <scope>runtime</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+`;
+}
+
+function readPom(module: string): string {
+  const path = join(sources, module, 'pom.xml');
+  const pom = readFileSync(path, 'utf8');
+  const version = /<version>(.*?)<\/version>/.exec(pom)?.[1];
+  if (version !== manifest.version) {
+    throw new Error(`${path} has version ${version}. Change it to ${manifest.version}, as in package.json.`);
+  }
+  return pom;
+}
+
+function runMaven(folder: string): void {
+  // The goals are named, because the package phase would also resolve the dependencies of tests.
+  const { status, error } = spawnSync('mvn', ['-q', '-B', 'resources:resources', 'compiler:compile', 'jar:jar'], {
+    cwd: folder,
+    env: { MAVEN_OPTS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC', ...process.env },
+    stdio: ['ignore', 'inherit', 'inherit'],
+    // On Windows, mvn is a batch file.
+    shell: process.platform === 'win32',
+  });
+  if (error !== undefined) throw new Error(`Cannot run mvn (${error.message}). Install Maven and JDK 17 or later.`);
+  if (status !== 0) throw new Error('Maven could not build packages/java. Its output is above.');
+}
+
+/** Returns each module's jar. */
+function buildJars(modules: readonly string[], runtime: string): Map<string, Buffer> {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-java-'));
+  const resourcesOf = (module: string): string => join(folder, module, 'src', 'main', 'resources');
+  try {
+    cpSync(sources, folder, { recursive: true, filter: (path) => basename(path) !== 'target' });
+    const license = { path: 'META-INF/LICENSE', content: readFileSync(join(root, 'LICENSE')) };
+    for (const module of modules) writeTree(resourcesOf(module), [license]);
+    const nodeVersion = textFile(`${PACKED}/node-version`, NODE_VERSION);
+    writeTree(resourcesOf('ottla'), [...packedFolder('ottla', readTree(runtime)), nodeVersion]);
+    runMaven(folder);
+    const jarOf = (module: string): string => join(folder, module, 'target', `${module}-${manifest.version}.jar`);
+    return new Map(modules.map((module) => [module, readFileSync(jarOf(module))]));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** Replaces `out` with a Maven repository. On a platform that is not in `nodeRuntimes`, Maven selects no Node.js. */
+export async function buildJava(options: {
+  readonly runtime: string;
+  readonly nodeRuntimes: Readonly<Partial<Record<Platform, string>>>;
+  readonly out: string;
+}): Promise<void> {
+  const nodeRuntimes = Object.entries(options.nodeRuntimes) as [Platform, string][];
+  const profiles = `<profiles>\n${nodeRuntimes.map(([platform]) => nodeProfile(platform)).join('')}  </profiles>`;
+  const parent = readPom('.');
+  const modules = [...parent.matchAll(/<module>(.*?)<\/module>/g)].map((match) => match[1]!);
+  const poms = new Map(modules.map((module) => [module, readPom(module).replace('<profiles/>', profiles)]));
+  const jars = buildJars(modules, options.runtime);
+
+  rmSync(options.out, { recursive: true, force: true });
+  writeTree(options.out, artifact('ottla-parent', manifest.version, { '.pom': parent }));
+  for (const module of modules) {
+    const contents = {
+      '.pom': poms.get(module)!,
+      '.jar': jars.get(module)!,
+      '-sources.jar': writeZip(readTree(join(sources, module, 'src', 'main', 'java'))),
+    };
+    writeTree(options.out, artifact(module, manifest.version, contents));
+  }
+  for (const [platform, folder] of nodeRuntimes) writeTree(options.out, nodeArtifact(platform, folder));
+}
