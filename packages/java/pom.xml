@@ -57,6 +57,7 @@
           <version>3.4.2</version>
           <configuration>
             <addDefaultExcludes>false</addDefaultExcludes>
+            <skipIfEmpty>true</skipIfEmpty>
             <archive>
               <manifestEntries>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
