@@ -99,8 +99,11 @@ test('arguments, the exit code and OTTLA_NODE_OPTIONS pass through the launcher'
 
 test.skipIf(namespaces.kind === 'missing')("on a read-only file system, it uses the user's cache folder", async () => {
   const home = join(folder.path, 'home');
+  // The other tests have left a code cache in the installation.
+  const copy = dirname(dirname(partialCopy('read-only')));
+  symlinkSync(join(installation, 'lib/node'), join(copy, 'lib/node'));
   const script = 'mount --bind "$0" "$0" && mount -o remount,bind,ro "$0" && exec "$0/bin/ottla" --version';
-  const result = await run('unshare', ['--map-root-user', '--mount', 'sh', '-c', script, installation], {
+  const result = await run('unshare', ['--map-root-user', '--mount', 'sh', '-c', script, copy], {
     env: { ...env, HOME: home, XDG_CACHE_HOME: '' },
   });
   expect(result).toEqual({ exitCode: 0, stdout: `${manifest.version}\n`, stderr: '' });
