@@ -1,0 +1,47 @@
+// All packages are released together, with the version in package.json. The wheel and the archives read it from there.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { NODE_VERSION } from '../../scripts/packaging/node-runtime.ts';
+import { repositoryPath } from '../support/processes.ts';
+
+const read = (path: string): string => readFileSync(join(repositoryPath, path), 'utf8');
+const { version } = JSON.parse(read('package.json'));
+
+function textFilesIn(folder: string): string[] {
+  return readdirSync(join(repositoryPath, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (/^(\..*|node_modules|target|build|results|_runtime)$/.test(entry.name)) return [];
+    if (entry.isDirectory()) return textFilesIn(path);
+    return /\.(md|xml|kts|gradle|txt|json)$/.test(path) ? [path] : [];
+  });
+}
+
+const files = ['README.md', 'CONTRIBUTING.md', ...['bench', 'docs', 'examples', 'packages'].flatMap(textFilesIn)];
+
+function mentionsOf(...patterns: RegExp[]): { path: string; found: string }[] {
+  return files.flatMap((path) =>
+    patterns.flatMap((pattern) => [...read(path).matchAll(pattern)].map(([, found]) => ({ path, found: found! }))),
+  );
+}
+
+test('the lock file and the changelog have the version of package.json', () => {
+  expect(JSON.parse(read('package-lock.json')).version).toBe(version);
+  expect(/^## ([\d.]+)/m.exec(read('CHANGELOG.md'))?.[1]).toBe(version);
+});
+
+test('the Maven projects, the examples and the docs name that version', () => {
+  const mentions = mentionsOf(
+    /\bottla(?:-|==| v)(\d+\.\d+\.\d+)/g,
+    /dev\.ottla:ottla(?!-node)[\w-]*:(\d[\d.]*)/g,
+    /<groupId>dev\.ottla<\/groupId>\s*<artifactId>ottla(?:-parent|-junit|-spring)?<\/artifactId>\s*<version>(\d[^<]*)/g,
+    /<ottla\.version>([^<]*)/g,
+  );
+  expect(mentions.map(({ path }) => path)).toEqual(expect.arrayContaining(['README.md', 'packages/java/pom.xml']));
+  expect(mentions.filter(({ found }) => found !== version)).toEqual([]);
+});
+
+test('the examples and the docs name the Node.js artifacts that are built', () => {
+  const mentions = mentionsOf(/ottla-node-[\w${}-]+(?::|<\/artifactId>\s*<version>)(\d[\d.]*)/g);
+  expect(mentions.filter(({ found }) => found !== NODE_VERSION)).toEqual([]);
+});
