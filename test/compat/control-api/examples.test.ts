@@ -1,19 +1,16 @@
-// Runs a copy of each project in examples/ with the command in its README. The packages that a user would install are
-// linked from this checkout and from the cached Python environment; test/compat/install checks the installation itself.
+// Runs a copy of the Node.js project in examples/ with the command in its README. The packages that a user would install
+// are linked from this checkout; test/compat/install checks the installation itself. test/compat/packages runs the others.
 import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { UserProject } from '../../support/clusters/user-project.ts';
 import { repositoryPath, runOrThrow } from '../../support/processes.ts';
-import { preparePython, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 
-const python = await preparePython();
 const textOf = (...path: string[]) => readFileSync(join(repositoryPath, ...path), 'utf8');
 
 function copyOf(example: string) {
   const { path } = new UserProject();
-  const filter = (source: string) => !['node_modules', '.venv'].includes(basename(source));
+  const filter = (source: string) => basename(source) !== 'node_modules';
   cpSync(join(repositoryPath, 'examples', example), path, { recursive: true, filter });
   const bin = join(path, 'node_modules', '.bin');
   mkdirSync(bin, { recursive: true });
@@ -38,20 +35,5 @@ describe('examples/vitest-kafkajs', () => {
     }
     symlinkSync(join(repositoryPath, 'node_modules', '.bin', 'vitest'), join(bin, 'vitest'));
     expect(await runOrThrow('npm', ['test', '--no-update-notifier'], options)).toMatch(/Tests +3 passed \(3\)/);
-  });
-});
-
-describe.skipIf(python.kind === 'missing')(suiteTitle('examples/pytest-confluent-kafka', python), () => {
-  test('names the versions that are tested', () => {
-    const tested = textOf('test', 'compat', 'clients', 'python', 'requirements.txt').split('\n');
-    const named = textOf('examples', 'pytest-confluent-kafka', 'requirements.txt').split('\n');
-    expect(tested).toEqual(expect.arrayContaining(named));
-  });
-
-  test('passes', async () => {
-    const { bin, options } = copyOf('pytest-confluent-kafka');
-    symlinkSync(ottlaMainPath(), join(bin, 'ottla'));
-    // The pytest script has the environment's original path in its first line, so it fails if the checkout was moved.
-    expect(await runOrThrow(toolsOf(python).python, ['-I', '-m', 'pytest'], options)).toMatch(/= 3 passed in /);
   });
 });

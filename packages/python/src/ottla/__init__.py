@@ -1,0 +1,27 @@
+"""Ottla, a Kafka broker for tests and development.
+
+with ottla.Broker.start(topics=["orders"]) as broker:
+    run_my_app(broker.bootstrap_servers)
+    [order] = broker.records("orders", at_least=1)
+"""
+
+from . import models
+from ._aio import AsyncBroker, AsyncFault
+from ._broker import Broker
+from ._errors import OttlaError, StartError
+from ._faults import Fault
+from ._options import NewTopic
+from ._records import NewRecord, Record
+
+__all__ = [
+    "AsyncBroker",
+    "AsyncFault",
+    "Broker",
+    "Fault",
+    "NewRecord",
+    "NewTopic",
+    "OttlaError",
+    "Record",
+    "StartError",
+    "models",
+]

@@ -1,0 +1,146 @@
+"""Starts and stops a broker or a cluster."""
+
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, Any
+
+from ._client_configs import ClientSettings
+from ._control import ControlApi
+from ._conversions import Duration, Settings, duration_ms, exact_settings, to_json, without_none
+from ._errors import OttlaError, StartError
+from ._http import ControlPort
+from ._options import FilePath, NewTopic, encode_path, encode_snapshot, encode_topics, encode_users
+from ._process import BrokerProcess, launch
+from .models import ExportedSnapshot
+
+if TYPE_CHECKING:
+    from ._aio import AsyncBroker
+
+__tracebackhide__ = True
+
+
+class Broker(ControlApi):
+    """A broker or a cluster in a child process, which never outlives this one. Create it with `Broker.start`."""
+
+    def __init__(self, process: BrokerProcess, users: Mapping[str, str]) -> None:
+        super().__init__(ControlPort(process))
+        self._process = process
+        ready, client = process.ready, process.ready["client"]
+        self.bootstrap_servers: str = ready["bootstrapServers"]
+        """The addresses of all brokers, separated by commas."""
+        self.addresses: dict[int, str] = {broker["nodeId"]: broker["address"] for broker in ready["brokers"]}
+        """The address of each broker, by its node ID."""
+        self.http_url: str | None = ready["httpUrl"]
+        """The URL of the web console and the HTTP API, unless `config` turns them off."""
+        self.cluster_id: str = ready["clusterId"]
+        self.version: str = ready["version"]
+        self.pid: int = ready["pid"]
+        self.metrics_port: int | None = ready["metricsPort"]
+        self.ca_certificate: str | None = client["caCertificate"]
+        """The certificate that TLS clients must trust, in PEM format."""
+        self.ca_file: str | None = client["caFile"]
+        """A file that holds `ca_certificate` while the broker runs."""
+        self._client_settings = ClientSettings(
+            self.bootstrap_servers, client["securityProtocol"], client["saslMechanism"], self.ca_certificate, users
+        )
+
+    @staticmethod
+    def start(
+        *,
+        topics: Iterable[str | NewTopic] | None = None,
+        brokers: int | None = None,
+        config: Settings | None = None,
+        port: int = 0,
+        host: str | None = None,
+        ephemeral: bool | None = None,
+        data_dir: FilePath | None = None,
+        release_version: str | None = None,
+        tls: bool | None = None,
+        users: Mapping[str, str] | None = None,
+        acl: bool | None = None,
+        from_snapshot: ExportedSnapshot | FilePath | None = None,
+        metrics_port: int | None = None,
+        log_level: str | None = None,
+        start_timeout: Duration = 120,
+    ) -> "Broker":
+        """Returns when the broker serves, or raises a `StartError`. Use the result in a `with` block, or call `stop`.
+
+        Args:
+            topics: The topics to create, each as a name or a `NewTopic`.
+            brokers: Starts a cluster of this size. Only the brokers of a cluster can be killed, paused and isolated.
+            config: Broker settings under Kafka's names.
+            port: The port of the first broker. 0 takes a free one.
+            host: The address to listen on, by default 127.0.0.1.
+            ephemeral: Keeps everything in memory. This is the default without `data_dir`.
+            data_dir: Keeps the data in this directory.
+            release_version: The Kafka release whose feature levels new data gets, such as "4.3".
+            tls: Encrypts all connections, with a generated CA.
+            users: Requires a SASL login. It maps names to passwords.
+            acl: Enforces ACLs, with the first user as a super user.
+            from_snapshot: Starts as a copy of a result of `export_snapshot`, or of a file that holds one.
+            metrics_port: Serves metrics and health checks on this port of a single broker. 0 takes a free one.
+            log_level: The level of the lines that `log` returns, such as "debug".
+            start_timeout: The time limit for the start.
+        """
+        try:
+            options = {
+                "topics": encode_topics(topics),
+                "brokers": brokers,
+                "config": exact_settings(config),
+                "port": port,
+                "host": host,
+                "ephemeral": data_dir is None if ephemeral is None else ephemeral,
+                "dataDir": encode_path(data_dir),
+                "releaseVersion": release_version,
+                "tls": tls,
+                "users": encode_users(users),
+                "acl": acl,
+                "from": encode_snapshot(from_snapshot),
+                "metricsPort": metrics_port,
+            }
+            line = to_json(without_none(options), "An option").encode()
+            timeout = (duration_ms("start_timeout", start_timeout) or 0) / 1000
+        except OttlaError as error:
+            raise StartError("OTTLA_INVALID_OPTION", error.message) from None
+        return Broker(launch(line, log_level=log_level, timeout=timeout), dict(users or {}))
+
+    @property
+    def aio(self) -> "AsyncBroker":
+        """The same broker, with coroutines as methods."""
+        from ._aio import AsyncBroker
+
+        return AsyncBroker(self)
+
+    @property
+    def running(self) -> bool:
+        return self._process.running
+
+    def confluent_kafka_config(
+        self, settings: Mapping[str, Any] | None = None, *, user: str | None = None
+    ) -> dict[str, Any]:
+        """Returns the settings of a confluent-kafka client, with `settings` added. `user` defaults to the first."""
+        return {**self._client_settings.for_librdkafka(user), **(settings or {})}
+
+    def kafka_python_config(self, *, user: str | None = None) -> dict[str, Any]:
+        """Returns the keyword arguments of a kafka-python client. `user` defaults to the first."""
+        return self._client_settings.as_keywords(user)
+
+    def aiokafka_config(self, *, user: str | None = None) -> dict[str, Any]:
+        """Returns the keyword arguments of an aiokafka client. `user` defaults to the first."""
+        return self._client_settings.as_keywords(user)
+
+    def log(self) -> list[str]:
+        """Returns the last 1,000 lines of the broker's log."""
+        return self._process.log()
+
+    def stop(self) -> None:
+        """Stops the broker, and returns when its process has ended. Further calls have no effect."""
+        self._process.stop()
+
+    def __enter__(self) -> "Broker":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.stop()
+
+    def __repr__(self) -> str:
+        return f"<Broker {self.bootstrap_servers}>"

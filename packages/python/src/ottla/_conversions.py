@@ -1,0 +1,82 @@
+"""Converts between Python's values and the JSON of the HTTP API."""
+
+import dataclasses
+import functools
+import json
+import math
+from collections.abc import Iterable, Mapping
+from datetime import datetime, timedelta
+from types import NoneType, UnionType
+from typing import Any, Union, get_args, get_origin
+
+from ._errors import invalid_argument
+
+Duration = float | timedelta
+"""A number of seconds, or a timedelta."""
+
+Time = int | datetime
+"""Milliseconds since the epoch, as in Kafka, or a datetime. A naive datetime is in local time."""
+
+Settings = Mapping[str, str | int | float | bool]
+
+# JavaScript rounds larger integers, such as Long.MAX_VALUE.
+_EXACT_INTEGER_MAX = 2**53
+
+
+@functools.cache
+def camel_case(name: str) -> str:
+    first, *others = name.split("_")
+    return first + "".join(word.capitalize() for word in others)
+
+
+def without_none(fields: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in fields.items() if value is not None}
+
+
+def duration_ms(name: str, duration: Duration | None) -> int | None:
+    if duration is None:
+        return None
+    seconds = duration.total_seconds() if isinstance(duration, timedelta) else duration
+    if not isinstance(seconds, int | float) or not 0 <= seconds < math.inf:
+        raise invalid_argument(f"{name} must be a number of seconds or a timedelta, and at least 0, not {duration!r}.")
+    return round(seconds * 1000)
+
+
+def epoch_ms(time: Time | None) -> int | None:
+    return round(time.timestamp() * 1000) if isinstance(time, datetime) else time
+
+
+def names(given: str | Iterable[str] | None) -> list[str] | None:
+    """A string is one name, although it is iterable."""
+    return None if given is None else [given] if isinstance(given, str) else list(given)
+
+
+def exact_settings(settings: Mapping[str, object] | None) -> Mapping[str, object] | None:
+    if not isinstance(settings, Mapping):
+        return settings
+    return {
+        name: str(value) if isinstance(value, int) and abs(value) >= _EXACT_INTEGER_MAX else value
+        for name, value in settings.items()
+    }
+
+
+def to_json(value: object, subject: str = "An argument", *, ascii_only: bool = True) -> str:
+    try:
+        return json.dumps(value, separators=(",", ":"), allow_nan=False, ensure_ascii=ascii_only)
+    except (TypeError, ValueError) as error:
+        raise invalid_argument(f"{subject} cannot be written as JSON: {error}.") from error
+
+
+def decode(kind: Any, value: Any) -> Any:
+    """Builds the dataclasses in `kind` from parsed JSON. Unknown fields are ignored, and missing ones are None."""
+    if value is None:
+        return None
+    origin = get_origin(kind)
+    if origin is list:
+        [item] = get_args(kind)
+        return [decode(item, each) for each in value]
+    if origin in (Union, UnionType):
+        return decode(next(each for each in get_args(kind) if each is not NoneType), value)
+    if isinstance(kind, type) and dataclasses.is_dataclass(kind):
+        return kind(*(decode(field.type, value.get(camel_case(field.name))) for field in dataclasses.fields(kind)))
+    return value

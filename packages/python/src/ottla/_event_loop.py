@@ -1,0 +1,68 @@
+"""Keeps blocking calls off an asyncio event loop."""
+
+import asyncio
+import contextlib
+import socket
+import threading
+from collections.abc import Callable
+from concurrent.futures import Future
+from contextvars import ContextVar
+from typing import TypeVar
+
+from ._errors import OttlaError
+
+__tracebackhide__ = True
+
+Result = TypeVar("Result")
+
+_cancellation: ContextVar[Future[None] | None] = ContextVar("ottla_cancellation", default=None)
+
+
+def refuse_to_block(call: str, instead: str) -> None:
+    """An application on the same loop could not run during the wait, which would end in a misleading timeout."""
+    try:
+        task = asyncio.current_task()
+    except RuntimeError:
+        return
+    if task is not None:
+        message = f"{call} would block the event loop while it waits. In a coroutine, use `await {instead}`."
+        raise OttlaError("OTTLA_BLOCKING_CALL", message)
+
+
+def close_on_cancel(connection: socket.socket) -> None:
+    """Within `run_in_thread`, lets a cancellation close the connection, which also ends the wait in the broker."""
+
+    def shut_down(_: object) -> None:
+        with contextlib.suppress(OSError):
+            connection.shutdown(socket.SHUT_RDWR)
+
+    if (cancellation := _cancellation.get()) is not None:
+        cancellation.add_done_callback(shut_down)
+
+
+async def run_in_thread(call: Callable[[], Result], discard: Callable[[Result], None] | None = None) -> Result:
+    """Runs a blocking call. If the caller is cancelled, `discard` receives the result that nobody will use.
+
+    The call has its own thread, because long waits would fill the loop's executor, which also resolves host names.
+    """
+    outcome: Future[Result] = Future()
+    outcome.set_running_or_notify_cancel()
+    cancellation: Future[None] = Future()
+
+    def run() -> None:
+        _cancellation.set(cancellation)
+        try:
+            result = call()
+        except BaseException as error:
+            outcome.set_exception(error)
+            return
+        if discard is not None:
+            cancellation.add_done_callback(lambda _: threading.Thread(target=discard, args=(result,)).start())
+        outcome.set_result(result)
+
+    threading.Thread(target=run, name="ottla-call", daemon=True).start()
+    try:
+        return await asyncio.wrap_future(outcome)
+    except asyncio.CancelledError:
+        cancellation.set_result(None)
+        raise

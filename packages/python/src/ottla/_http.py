@@ -1,0 +1,84 @@
+"""Calls the broker's control port.
+
+http.client ignores proxy variables. Each call has its own connection, so threads and forked children can share a port.
+"""
+
+import contextlib
+import http.client
+import json
+import re
+from typing import Any, TypeVar, cast
+from urllib.parse import quote, urlencode, urlsplit
+
+from ._conversions import camel_case, decode, to_json, without_none
+from ._errors import OttlaError, with_log
+from ._event_loop import close_on_cancel
+from ._process import BrokerProcess
+from ._routes import ROUTES
+
+# pytest then shows a failure at the test's own line.
+__tracebackhide__ = True
+
+Result = TypeVar("Result")
+
+# The time that the broker may take beyond the wait that the caller asked for.
+_RESPONSE_TIMEOUT_SECONDS = 120
+
+
+class ControlPort:
+    def __init__(self, process: BrokerProcess) -> None:
+        self._process = process
+        self._address: str = urlsplit(process.ready["controlUrl"]).netloc
+        self._headers = {"Authorization": f"Bearer {process.ready['controlToken']}", "Content-Type": "application/json"}
+
+    def call(self, operation: str, result: type[Result], /, **fields: Any) -> Result:
+        """Runs an operation. Its fields are given in snake case, and those that are None are left out."""
+        method, template = ROUTES[operation]
+        given = without_none({camel_case(name): value for name, value in fields.items()})
+        path = re.sub(r"\{(\w+)\}", lambda match: _segment(match[1], given.pop(match[1], None)), template)
+        wait = max(given.get("timeoutMs", 0), given.get("waitMs", 0)) / 1000
+        body = None
+        if method == "POST":
+            body = to_json(given.get("records") if operation == "produce" else given).encode()
+        elif given:
+            path += "?" + urlencode(given, doseq=True, quote_via=quote, errors="replace")
+        return cast(Result, decode(result, self.request(method, path, body, wait)))
+
+    def request(self, method: str, path: str, body: bytes | None = None, wait: float = 0) -> Any:
+        # Another process may have taken the port of a broker that has ended.
+        if not self._process.running:
+            raise self._failure("the process has ended")
+        try:
+            status, content = self._exchange(method, f"/api/v1{path}", body, wait + _RESPONSE_TIMEOUT_SECONDS)
+            parsed = json.loads(content) if content else None
+        except (OSError, ValueError, http.client.HTTPException) as error:
+            raise self._failure(str(error)) from error
+        if status < 300:
+            return parsed
+        if not isinstance(parsed, dict):
+            raise self._failure(f"status {status}")
+        raise OttlaError(parsed["code"], parsed["message"], parsed.get("kafkaError"))
+
+    def _exchange(self, method: str, path: str, body: bytes | None, timeout: float) -> tuple[int, bytes]:
+        with contextlib.closing(http.client.HTTPConnection(self._address, timeout=timeout)) as connection:
+            connection.connect()
+            close_on_cancel(connection.sock)
+            # The broker refuses a body above its limit without reading it. Its response then explains the failure.
+            with contextlib.suppress(ConnectionError):
+                connection.request(method, path, body, self._headers)
+            with connection.getresponse() as response:
+                return response.status, response.read()
+
+    def _failure(self, cause: str) -> OttlaError:
+        end = self._process.describe_end(wait=1)
+        log = self._process.last_log_lines()
+        if end is not None:
+            return OttlaError("OTTLA_NOT_RUNNING", with_log(f"The broker {end}.", log))
+        return OttlaError("OTTLA_UNREACHABLE", with_log(f"The call to {self._address} failed: {cause}.", log))
+
+
+def _segment(name: str, value: object) -> str:
+    if not isinstance(value, str | int):
+        raise OttlaError("OTTLA_INVALID_ARGUMENT", f"The {name} must be a name or an ID, not {value!r}.")
+    # A URL cannot have these as segments, but they are valid group IDs.
+    return f"[{value}]" if value in ("", ".", "..") else quote(str(value), safe="", errors="replace")

@@ -1,0 +1,116 @@
+"""The brokers that the tests of one pytest process share, and their preparation for each test."""
+
+import contextlib
+import time
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ._broker import Broker
+from ._errors import OttlaError, with_log
+from ._options import NewTopic
+
+__tracebackhide__ = True
+
+# Each broker is a process, so a suite with many different markers must not keep them all.
+_UNPINNED_MAX = 3
+_POLL_SECONDS = 0.05
+_RECOVERY_POLLS = 1200
+
+
+class BrokerPool:
+    def __init__(self) -> None:
+        # The most recently used broker is last. Options hold lists and dicts, so they cannot be keys.
+        self._entries: list[tuple[dict[str, Any], Broker]] = []
+        self._pinned: set[Broker] = set()
+
+    def get(self, options: Mapping[str, Any], *, pin: bool = False) -> Broker:
+        """Returns a running broker with these options. A pinned broker runs until `close`."""
+        for _, broker in self._entries:
+            if not broker.running:
+                broker.stop()
+        self._entries = [entry for entry in self._entries if entry[1].running]
+        entry = next((entry for entry in self._entries if entry[0] == options), None)
+        if entry is None:
+            self._make_space(options)
+            entry = (dict(options), _start(options))
+        else:
+            self._entries.remove(entry)
+        self._entries.append(entry)
+        if pin:
+            self._pinned.add(entry[1])
+        return entry[1]
+
+    def close(self) -> None:
+        while self._entries:
+            self._entries.pop()[1].stop()
+
+    def _make_space(self, wanted: Mapping[str, Any]) -> None:
+        unpinned = [entry for entry in self._entries if entry[1] not in self._pinned]
+        for age, (options, broker) in enumerate(reversed(unpinned), start=1):
+            collides = any(wanted.get(name) and wanted[name] == options.get(name) for name in ("port", "data_dir"))
+            if collides or age >= _UNPINNED_MAX:
+                broker.stop()
+
+
+def prepare(broker: Broker, topics: Iterable[NewTopic], *, delete_topics: bool, keep_topics: Iterable[str]) -> None:
+    """Undoes what the previous test did, and creates the topics of the next one."""
+    _recover(broker)
+    if (baseline := broker._baseline) is not None:
+        broker._baseline = None
+        with contextlib.suppress(OttlaError):
+            broker.delete_snapshot(baseline)
+    broker.reset(delete_topics=delete_topics, keep_topics=keep_topics)
+    for topic in (topics := list(topics)):
+        _create(broker, topic)
+    if topics:
+        broker._baseline = broker.snapshot()
+
+
+def _start(options: Mapping[str, Any]) -> Broker:
+    if options.get("data_dir") is not None or options.get("ephemeral") is False:
+        options = {**options, "config": {"ottla.reset.enable": True, **options["config"]}}
+    return Broker.start(**options)
+
+
+def _create(broker: Broker, topic: NewTopic) -> None:
+    name = topic["name"]
+    try:
+        broker.create_topic(
+            name, partitions=topic.get("partitions"), replicas=topic.get("replicas"), configs=topic.get("configs")
+        )
+    except OttlaError as error:
+        # As at startup, a topic that exists is left as it is, and gets the records only if it has none.
+        if error.code != "OTTLA_ALREADY_EXISTS":
+            raise
+        if broker.records(name, max=1):
+            return
+    if records := topic.get("records"):
+        broker.produce(name, records)
+
+
+def _recover(broker: Broker) -> None:
+    """A reset needs every partition to have a leader, and the next test expects a healthy cluster."""
+    members = broker.cluster().brokers
+    # A broker may need the others to start, so they are healed first.
+    for member in members:
+        if member.local_state in ("paused", "isolated"):
+            broker.heal(member.node_id)
+    for member in members:
+        if member.local_state == "down":
+            broker.restart(member.node_id)
+    # The polls are counted, because a test may have frozen the clock.
+    for _ in range(_RECOVERY_POLLS):
+        if _is_healthy(broker):
+            return
+        time.sleep(_POLL_SECONDS)
+    message = "The cluster did not recover from the previous test."
+    raise OttlaError("OTTLA_TIMEOUT", with_log(message, broker._process.last_log_lines()))
+
+
+def _is_healthy(broker: Broker) -> bool:
+    cluster = broker.cluster()
+    return (
+        cluster.active_controller is not None
+        and all(each.state == "running" for each in cluster.brokers)
+        and all(each.leader is not None and len(each.isr) == len(each.replicas) for each in broker.partitions())
+    )

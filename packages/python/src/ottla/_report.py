@@ -1,0 +1,35 @@
+"""Describes what happened in a broker, for the report of a failed test."""
+
+from datetime import datetime
+
+from ._broker import Broker
+from ._errors import OttlaError
+from .models import Event, FaultStatus
+
+_EVENTS_MAX = 50
+
+
+def describe_activity(broker: Broker) -> str:
+    try:
+        events = broker.events(limit=_EVENTS_MAX + 1)
+        faults = broker.faults()
+    except OttlaError as error:
+        return f"The events are not available. {error}"
+    lines = [_describe_event(event, with_node=len(broker.addresses) > 1) for event in events[-_EVENTS_MAX:]]
+    if len(events) > _EVENTS_MAX:
+        lines.insert(0, f"These are the last {_EVENTS_MAX} events. ottla.events() returns the earlier ones too.")
+    lines += [_describe_miss(fault) for fault in faults if fault.hits == 0 and fault.rule.disk is None]
+    return "\n".join(lines) or "The broker recorded no events."
+
+
+def _describe_event(event: Event, *, with_node: bool) -> str:
+    time = datetime.fromtimestamp(event.time / 1000).time().isoformat("milliseconds")
+    node = f" broker {event.node_id}" if with_node else ""
+    repeats = f" ({event.count} times)" if event.count > 1 else ""
+    return f"{time}{node} {event.kind}: {event.message}{repeats}"
+
+
+def _describe_miss(fault: FaultStatus) -> str:
+    rule = ", ".join(f"{name}={value!r}" for name, value in vars(fault.rule).items() if value is not None)
+    nearest = "" if fault.nearest_miss is None else f" The nearest miss: {fault.nearest_miss}"
+    return f"fault({rule}) was never hit.{nearest}"

@@ -1,0 +1,120 @@
+"""The pytest plugin. pytest loads it through the package's entry point, and no broker starts until a test needs one."""
+
+import inspect
+from collections.abc import Generator, Iterator, Mapping
+from typing import Any
+
+import pytest
+
+from ._aio import AsyncBroker
+from ._broker import Broker
+from ._control import DEFAULT_TIMEOUT_SECONDS
+from ._options import NewTopic, topic_list
+from ._pool import BrokerPool, prepare
+from ._report import describe_activity
+
+_RESET_DEFAULTS = {"delete_topics": True, "keep_topics": ()}
+_OPTION_NAMES = [*inspect.signature(Broker.start).parameters, *_RESET_DEFAULTS]
+_BROKER = pytest.StashKey[Broker]()
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    description = "The default time limit of Ottla's waits, in seconds."
+    parser.addini("ottla_timeout", description, default=str(DEFAULT_TIMEOUT_SECONDS))
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line(
+        "markers",
+        "ottla(**options): the options of ottla.Broker.start for this test, and delete_topics and keep_topics for the "
+        "reset before it.",
+    )
+
+
+@pytest.fixture(scope="session")
+def ottla_options() -> Mapping[str, Any]:
+    """The options of the session's broker, as in the `ottla` marker. Override this fixture in conftest.py."""
+    return {}
+
+
+@pytest.fixture(scope="session")
+def _ottla_pool() -> Iterator[BrokerPool]:
+    pool = BrokerPool()
+    yield pool
+    pool.close()
+
+
+@pytest.fixture(scope="session")
+def ottla_session(_ottla_pool: BrokerPool, ottla_options: Mapping[str, Any], pytestconfig: pytest.Config) -> Broker:
+    """The session's broker, for fixtures that outlive a test. Using it does not reset it."""
+    broker = _ottla_pool.get(_start_options(_checked(ottla_options, "The ottla_options fixture")), pin=True)
+    broker.timeout = _timeout(pytestconfig)
+    return broker
+
+
+@pytest.fixture
+def ottla(request: pytest.FixtureRequest, _ottla_pool: BrokerPool, ottla_options: Mapping[str, Any]) -> Broker:
+    """A Kafka broker that has been reset for this test. `@pytest.mark.ottla(...)` sets its options."""
+    options, own_topics = _options_of(request.node, _checked(ottla_options, "The ottla_options fixture"))
+    broker = _ottla_pool.get(_start_options(options))
+    broker.timeout = _timeout(request.config)
+    request.node.stash[_BROKER] = broker
+    prepare(broker, own_topics, delete_topics=options["delete_topics"], keep_topics=options["keep_topics"])
+    return broker
+
+
+@pytest.fixture
+def async_ottla(ottla: Broker) -> AsyncBroker:
+    """The `ottla` fixture with coroutines as methods. It is not bound to an event loop."""
+    return ottla.aio
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+    report: pytest.TestReport = (yield).get_result()
+    if not report.failed:
+        return
+    broker = item.stash.get(_BROKER, None) or (getattr(item, "funcargs", None) or {}).get("ottla_session")
+    # After the last test's teardown, the pool has stopped the broker.
+    if isinstance(broker, Broker) and (broker.running or report.when != "teardown"):
+        report.sections.append(("Ottla events", describe_activity(broker)))
+
+
+def _options_of(item: pytest.Item, session: dict[str, Any]) -> tuple[dict[str, Any], list[NewTopic]]:
+    """Applies the markers, the closest one last. Their topics are returned separately, as they need no new broker."""
+    options = {**_RESET_DEFAULTS, **session}
+    topics: dict[str, NewTopic] = {}
+    for marker in reversed(list(item.iter_markers("ottla"))):
+        if marker.args:
+            pytest.fail('The ottla marker takes only keyword arguments, such as topics=["orders"].', pytrace=False)
+        given = _checked(marker.kwargs, "The ottla marker")
+        topics.update({topic["name"]: topic for topic in given.pop("topics")})
+        options.update(given, config={**options["config"], **given["config"]})
+    # A bare name only asks for the topic to exist. Another definition replaces the session's.
+    options["topics"] = [
+        topic for topic in session["topics"] if topics.get(topic["name"], topic) in (topic, {"name": topic["name"]})
+    ]
+    at_startup = {topic["name"] for topic in options["topics"]}
+    return options, [topic for name, topic in topics.items() if name not in at_startup]
+
+
+def _checked(options: object, source: str) -> dict[str, Any]:
+    if not isinstance(options, Mapping):
+        pytest.fail(f'{source} must return a dict, such as {{"topics": ["orders"]}}.', pytrace=False)
+    for name in options:
+        if name not in _OPTION_NAMES:
+            known = ", ".join(_OPTION_NAMES)
+            pytest.fail(f"{source} has the unknown option {name!r}. The options are {known}.", pytrace=False)
+    return {**options, "topics": topic_list(options.get("topics")), "config": options.get("config") or {}}
+
+
+def _start_options(options: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in options.items() if name not in _RESET_DEFAULTS}
+
+
+def _timeout(config: pytest.Config) -> float:
+    value = config.getini("ottla_timeout")
+    try:
+        return float(value)
+    except ValueError:
+        pytest.fail(f"ottla_timeout must be a number of seconds, not {value!r}.", pytrace=False)
