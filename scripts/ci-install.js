@@ -10,6 +10,7 @@ const tools = {
   maven: { check: ['mvn', '-v'], packages: ['maven'] },
   'python3-venv': { check: ['python3', '-c', 'import venv, ensurepip'], packages: ['python3', 'python3-venv'] },
   go: { check: ['go', 'version'], packages: ['golang-go', 'ca-certificates'] },
+  git: { check: ['git', '--version'], packages: ['git'] },
   kcat: { check: ['kcat', '-V'], packages: ['kcat'] },
   chromium: { check: ['chromium', '--version'], packages: ['chromium', 'fonts-liberation'] },
   iproute2: { check: ['ip', '-V'], packages: ['iproute2'] },

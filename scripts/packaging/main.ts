@@ -4,6 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildArchives } from './archives.ts';
 import { root } from './checkout.ts';
+import { buildJava } from './java.ts';
 import { buildNodeRuntime, PLATFORMS, type Platform, thisPlatform } from './node-runtime.ts';
 import { buildRuntime } from './runtime.ts';
 
@@ -75,10 +76,7 @@ async function main(): Promise<void> {
 
   if (wants('python'))
     await runStep(join(packages, 'python'), async (out) => (await load('python')).buildPython({ runtime, out }));
-  if (wants('java'))
-    await runStep(join(packages, 'maven'), async (out) =>
-      (await load('java')).buildJava({ runtime, nodeRuntimes, out }),
-    );
+  if (wants('java')) await runStep(join(packages, 'maven'), (out) => buildJava({ runtime, nodeRuntimes, out }));
   if (wants('archives'))
     await runStep(join(packages, 'archives'), (out) => buildArchives({ runtime, nodeRuntimes, out }));
 }

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { builtPackages } from '../../support/packages.ts';
-import { run, temporaryFolder } from '../../support/processes.ts';
+import { run, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 
 let runtime: string;
 let files: string[];
@@ -49,4 +49,11 @@ test('--out does not replace a folder with other files', async () => {
   const result = await run(process.execPath, ['scripts/package.js', 'runtime', '--out', path]);
   expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('Pass a new or empty folder') });
   expect(readFileSync(join(path, 'notes.txt'), 'utf8')).toBe('mine');
+});
+
+test('the npm package contains none of the other packages', async () => {
+  const [packed] = JSON.parse(await runOrThrow('npm', ['pack', '--dry-run', '--json', '--ignore-scripts']));
+  const paths: string[] = packed.files.map(({ path }) => path);
+  expect(paths).toContain('dist/bundle/main.cjs');
+  expect(paths.filter((path) => /^(dist\/)?packages\/|\/(target|build)\//.test(path))).toEqual([]);
 });
