@@ -193,6 +193,23 @@ const seeds = rowsOf(
   },
 );
 
+const snapshotWith = (topics: string): string =>
+  `{"format":"ottla-snapshot","version":1,"content":{"topics":[${topics}],"groups":[],"configs":[]}}`;
+
+const snapshots = rowsOf(
+  { entry: '--from', run: () => ({ args: [...START, '--from', FILE] }) },
+  { ...tooLarge(256), limit: /256 MiB.*limit/, quick: [] },
+  { shape: 'a deep value', pastLimit: 33, limit: /32 levels.*limit/, quick: ['pastLimit'], content: nested },
+  {
+    shape: 'many invalid topics',
+    usual: 190_000,
+    pastLimit: 2_000_000,
+    limit: /2000000 values.*limit/,
+    diagnosis: /name is required/,
+    content: (size) => snapshotWith(times(size, () => '{}', ',')),
+  },
+);
+
 function produce(...flags: string[]): Reader {
   return {
     entry: ['standard input of produce', ...flags].join(' '),
@@ -384,4 +401,11 @@ const dataDirectory = [
   }),
 ];
 
-export const fileRows: readonly CostRow[] = [...properties, ...seeds, ...standardInput, ...security, ...dataDirectory];
+export const fileRows: readonly CostRow[] = [
+  ...properties,
+  ...seeds,
+  ...snapshots,
+  ...standardInput,
+  ...security,
+  ...dataDirectory,
+];

@@ -25,15 +25,17 @@ export function inputSchema(operation: Definition): v.GenericSchema {
 
 /**
  * Returns the parsed value, or throws a TestkitError whose message begins with `subject`. An operation has no subject,
- * because a method, a route and a command each know it by another name.
+ * because a method, a route and a command each know it by another name. Use `abortEarly` for a value of any size, because
+ * every problem that is collected takes memory.
  */
 export function checked<Schema extends v.GenericSchema>(
   subject: string | null,
   schema: Schema,
   value: unknown,
+  { abortEarly = false } = {},
 ): v.InferOutput<Schema> {
   // Every issue carries its own message unless the schema has none, which the marker below shows.
-  const result = v.safeParse(schema, value, { abortPipeEarly: true, message: NO_MESSAGE });
+  const result = v.safeParse(schema, value, { abortEarly, abortPipeEarly: true, message: NO_MESSAGE });
   if (result.success) return result.output;
   // A misspelled field also makes the intended field go missing, and the misspelling is the more useful report.
   const issue = result.issues.find(isUnknownField) ?? result.issues[0];

@@ -17,7 +17,7 @@ import { invalidOption } from './checked-options.ts';
 /** A snapshot has at most 64 MiB of records, which take 171 MiB as base64 in UTF-16. */
 const FILE_BYTES_MAX = 256 * 1024 * 1024;
 /** JSON.parse builds every value, so the limit on the size alone does not bound its memory. */
-const JSON_LIMITS = { depthMax: 32, valuesMax: 5_000_000 } as const;
+const JSON_LIMITS = { depthMax: 32, valuesMax: 2_000_000 } as const;
 const DOS_END_OF_FILE = '\x1a';
 const EXPORT_ADVICE =
   'Write the file with "ottla snapshot export FILE", or save the result of exportSnapshot() as JSON.';
