@@ -12,7 +12,6 @@ import { copyContent } from '../control-api/copy/copy-snapshot.ts';
 import type { TestkitNode } from '../control-api/link/cluster-links.ts';
 import type { StoredSnapshot } from '../control-api/reset/stored-snapshot.ts';
 import { readyTopic } from '../control-api/seeds/load-seeds.ts';
-import type { MemberReport } from './cluster-member.ts';
 
 /** Every broker has the snapshot since its start, so the message only names the partitions. */
 export interface CopyCommand {
@@ -54,7 +53,8 @@ function requestCopy(nodeId: number, child: ChildProcess | null, partitions: Cop
     const onExit = (): void => reject(new Error(`broker ${nodeId} exited`));
     if (child === null) return onExit();
     child.once('close', onExit);
-    child.on('message', (report: MemberReport) => {
+    child.on('message', (report: CopyReport) => {
+      // The broker's other reports are for the supervisor.
       if (report.kind !== 'copied') return;
       if (report.failure === null) resolve();
       else reject(new Error(report.failure));

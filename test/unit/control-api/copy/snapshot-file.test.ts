@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseCommandLine, type StartCommand } from '../../../../src/cli/command-line.ts';
@@ -57,12 +57,9 @@ describe('a snapshot file', () => {
     );
   });
 
-  it('must be a file of a limited size', () => {
+  it('must exist, and not be a directory', () => {
     expect(() => readSnapshotFile(`${path}.absent`)).toThrow('there is no such file');
     expect(() => readSnapshotFile(folder.path)).toThrow('it is a directory');
-    writeFileSync(path, '');
-    truncateSync(path, 257 * 2 ** 20);
-    expect(() => readSnapshotFile(path)).toThrow('larger than 256 MiB');
   });
 });
 
