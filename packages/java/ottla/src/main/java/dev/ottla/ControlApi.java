@@ -79,6 +79,13 @@ public class ControlApi {
     return bind(http.post(topicPath(topic) + "/export", query.toJson()), ExportPage.class);
   }
 
+  /** Returns a page of whole records as JSON Lines, in which every key, value and header value is Base64. */
+  public ExportPage exportRecordsAsBase64(String topic, PageQuery query) {
+    Map<String, Object> json = query.toJson();
+    json.put("encoding", "base64");
+    return bind(http.post(topicPath(topic) + "/export", json), ExportPage.class);
+  }
+
   /** Returns one record, with up to 16 MiB each of its key, its value and its headers. */
   public BrowsedRecord recordAt(String topic, int partition, long offset) {
     return recordAt(topic, Map.of("partition", partition, "offset", offset));
