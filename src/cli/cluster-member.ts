@@ -4,21 +4,27 @@
  *
  *     supervisor: start ──> (admit) ──> leave ──> stop
  *     broker:     serving | failed      left      (exits)
+ *
+ * In between, the broker can be killed and restarted within this process (change-messages.ts).
  */
 
+import { Ages } from '../base/ages.ts';
 import { systemTimer } from '../base/system.ts';
 import { loadNodeConfig } from '../config/node-config.ts';
 import type { SecurityFlags } from '../config/sources/security-flags.ts';
 import { ClientGate } from '../control-api/faults/client-gate.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
 import { providerAccess } from '../io/regular-file.ts';
+import { LocalBroker } from '../local/local-broker.ts';
+import { newMemoryFileSystem } from '../node/node-storage.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
-import type { FormatOptions } from '../quorum/format.ts';
+import { type ChangeCommand, type ChangeReport, failureOf, type MemberPlacement } from './change-messages.ts';
 import { createLogger } from './logger.ts';
 import { type CopyCommand, type CopyReport, copyOwnLogs } from './member-copy.ts';
 import { prepareForLoad } from './process-tuning.ts';
 import { STOP_SIGNALS } from './stop-signals.ts';
+import { SupervisorControl } from './supervisor-control.ts';
 
 /**
  * When the supervisor dies, all brokers start a controlled shutdown at once. Each broker keeps running for this long
@@ -30,14 +36,14 @@ const SEEDING_HOLD = 'seeding';
 const SEEDING_HOLD_MS = 600_000;
 
 /** The supervisor's first message, which configures the broker. It must be serializable. */
-export interface MemberStart {
+export interface MemberStart extends MemberPlacement {
   readonly kind: 'start';
   readonly nodeId: number;
   readonly clusterSize: number;
   readonly clusterId: string;
-  readonly quorum: FormatOptions['quorum'];
-  /** `flags` holds the settings that make the node a cluster member, and `overrides` holds the user's settings. */
-  readonly flags: readonly (readonly [string, string])[];
+  /** The broker was killed on request in an earlier process, so it starts only when it is restarted. */
+  readonly staysDown: boolean;
+  /** The user's settings. */
   readonly overrides: readonly (readonly [string, string])[];
   /** Keys and passwords are sent in this message rather than as process arguments, which other users can read. */
   readonly security: SecurityFlags | undefined;
@@ -58,12 +64,14 @@ export interface MemberStart {
 export type MemberCommand =
   | MemberStart
   | CopyCommand
+  | ChangeCommand
   | { readonly kind: 'admit' }
   | { readonly kind: 'leave' }
   | { readonly kind: 'stop' };
 
 export type MemberReport =
   | CopyReport
+  | ChangeReport
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
   | { readonly kind: 'left' }
   /** The broker received a stop signal, and waits for the supervisor's `stop`. */
@@ -78,38 +86,51 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
     process.exitCode = 2;
     return;
   }
-  let node: Node | null = null;
+  const control = new SupervisorControl(report);
+  let broker: LocalBroker | null = null;
+  let placement: MemberPlacement;
   let stopping = false;
   let isAdmitted = false;
+  /** Returns null if the broker is down or starting. A paused or isolated broker could not shut down cleanly. */
+  const healedNode = async (): Promise<Node | null> => {
+    if (broker?.node) await broker.change('heal');
+    return broker?.node ?? null;
+  };
+  const leave = async (): Promise<void> => (await healedNode())?.leaveCluster();
   const stop = (): void => {
     if (stopping) return;
     stopping = true;
     // A broker that is still starting has not acknowledged any writes, so it can exit at once. It recovers its logs on
     // its next start.
-    if (node === null) process.exit(0);
-    node.stop().then(
-      () => process.exit(0),
-      (error: unknown) => {
-        console.error(error);
-        process.exit(1);
-      },
-    );
+    healedNode()
+      .then((node) => node?.stop())
+      .then(
+        () => process.exit(0),
+        (error: unknown) => {
+          console.error(error);
+          process.exit(1);
+        },
+      );
   };
   // Pressing Ctrl-C or closing the terminal sends a signal to the whole process group. The broker therefore only
   // reports the signal, and the supervisor decides whether to stop this broker or the whole cluster.
   for (const signal of STOP_SIGNALS) process.on(signal, () => report({ kind: 'signalled' }));
   process.on('disconnect', () => {
-    if (node === null) stop();
-    else void node.leaveCluster().finally(() => systemTimer.schedule(OTHERS_LEAVE_MS, stop));
+    if (!broker?.node) stop();
+    else void leave().finally(() => systemTimer.schedule(OTHERS_LEAVE_MS, stop));
   });
   process.on('message', (command: MemberCommand) => {
+    const node = broker?.node ?? null;
     switch (command.kind) {
       case 'start':
-        void start(command).then(
-          (started) => {
-            node = started;
+        placement = command;
+        broker = newBroker(command, control, () => placement);
+        if (command.staysDown) break;
+        void broker.start().then(
+          () => {
+            const started = broker!.node!;
             if (command.holdsClients && !isAdmitted)
-              node.testkit.service(ClientGate).hold(SEEDING_HOLD, SEEDING_HOLD_MS);
+              started.testkit.service(ClientGate).hold(SEEDING_HOLD, SEEDING_HOLD_MS);
             report({ kind: 'serving', bootstrapServers: started.bootstrapServers });
           },
           (error: unknown) => {
@@ -125,12 +146,22 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
         if (node === null) report({ kind: 'copied', failure: 'a broker was restarted' });
         else void copyOwnLogs(node.testkit, command).then(report);
         break;
+      case 'change':
+        placement = command.placement;
+        void failureOf(broker!.change(command.action)).then((failure) =>
+          report({ kind: 'changed', id: command.id, state: broker!.state, failure }),
+        );
+        break;
+      case 'states':
+      case 'result':
+        control.receive(command);
+        break;
       case 'admit':
         isAdmitted = true;
         if (!stopping) node?.testkit.service(ClientGate).resume(SEEDING_HOLD);
         break;
       case 'leave':
-        void (node?.leaveCluster() ?? Promise.resolve()).finally(() => report({ kind: 'left' }));
+        void leave().finally(() => report({ kind: 'left' }));
         break;
       case 'stop':
         stop();
@@ -141,31 +172,47 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
   });
 }
 
-async function start(member: MemberStart): Promise<Node> {
-  const { nodeId, clusterSize, clusterId, quorum, flags, overrides, ephemeral, pretty } = member;
-  const config = loadNodeConfig({
-    environment: process.env,
-    flags: new Map(flags),
-    overrides: new Map(overrides),
-    securityFlags: member.security,
-    providerAccess,
-    clusterSize,
-  });
-  const node = await Node.start({
-    config,
-    ephemeral,
-    format: true,
-    releaseVersion: member.releaseVersion,
-    clusterId,
-    quorum,
-    topics: [],
-    startup: member.startup,
-    logger: createLogger({ pretty, isTerminal: pretty, fields: { node: nodeId } }),
+function newBroker(member: MemberStart, control: SupervisorControl, placement: () => MemberPlacement): LocalBroker {
+  const { nodeId, clusterSize, clusterId, overrides, ephemeral, pretty } = member;
+  const logger = createLogger({ pretty, isTerminal: pretty, fields: { node: nodeId } });
+  const keptAcrossRestarts = {
+    ages: new Ages(),
+    ...(ephemeral ? { fileSystem: newMemoryFileSystem(systemPlatform) } : {}),
+  };
+  let isPrepared = false;
+  return new LocalBroker({
+    nodeId,
     platform: systemPlatform,
-    onFatal: () => process.exit(1),
+    async startNode(platform) {
+      const { flags, quorum } = placement();
+      const config = loadNodeConfig({
+        environment: process.env,
+        flags: new Map(flags),
+        overrides: new Map(overrides),
+        securityFlags: member.security,
+        providerAccess,
+        clusterSize,
+      });
+      const node = await Node.start({
+        ...keptAcrossRestarts,
+        config,
+        ephemeral,
+        format: true,
+        releaseVersion: member.releaseVersion,
+        clusterId,
+        quorum,
+        topics: [],
+        startup: member.startup,
+        brokerControl: control,
+        logger,
+        platform,
+        onFatal: () => process.exit(1),
+      });
+      if (!isPrepared) prepareForLoad(config);
+      isPrepared = true;
+      return node;
+    },
   });
-  prepareForLoad(config);
-  return node;
 }
 
 function report(message: MemberReport): void {

@@ -234,7 +234,9 @@ function bootstrapServersOf({ brokers }: Instance): string | null {
 
 function rowsOf(instance: Described): (readonly [string, string | null])[] {
   const { brokers, bootstrapServers } = instance;
-  const members = brokers.map(({ nodeId, pid }) => `${nodeId} (${pid === null ? 'down' : `process ${pid}`})`);
+  const members = brokers.map(
+    ({ nodeId, pid, disruption }) => `${nodeId} (${disruption ?? (pid === null ? 'down' : `process ${pid}`)})`,
+  );
   return [
     ['state', instance.state],
     ['bootstrap', bootstrapServers],

@@ -22,6 +22,8 @@ export interface BrokerFacts {
   readonly pid: number | null;
   /** Null until the broker has started for the first time. */
   readonly bootstrapServers: string | null;
+  /** Present while a broker of a cluster is killed, paused or isolated on request. */
+  readonly disruption?: 'down' | 'paused' | 'isolated';
 }
 
 /** One broker, or a cluster under its supervisor. */

@@ -3,6 +3,7 @@
  *
  * - Startup locks the directory, spawns all processes, waits until they accept requests, and creates the topics.
  * - A process that exits is restarted with exponential backoff.
+ * - A broker can be killed, paused or isolated on request. Its process then keeps running (member-changes.ts).
  * - Shutdown makes all brokers hand over their partitions, and then stops them. A second signal kills them.
  */
 import { type ChildProcess, fork } from 'node:child_process';
@@ -17,9 +18,11 @@ import {
   memberSettings,
   nodeIdsOf,
 } from '../local/cluster-layout.ts';
+import type { MemberPlacement } from './change-messages.ts';
 import type { MemberCommand, MemberReport, MemberStart } from './cluster-member.ts';
 import { MEMBER_COMMAND } from './command-line.ts';
 import { openOutput, STDERR, STDOUT } from './logger.ts';
+import { MemberChanges } from './member-changes.ts';
 import type { BrokerFacts } from './running-brokers.ts';
 
 export interface SupervisorOptions {
@@ -42,7 +45,7 @@ export interface SupervisorOptions {
   readonly pretty: boolean;
   /** The script that this process runs. */
   readonly script: string;
-  /** Called when a broker's process is spawned, becomes ready or exits. */
+  /** Called when a broker's process is spawned, becomes ready or exits, and when a broker is changed on request. */
   readonly onChange: (brokers: readonly BrokerFacts[]) => void;
   readonly timer: Timer;
   readonly logger: Logger;
@@ -70,6 +73,7 @@ const GROUP_SIGNAL_WAIT_MS = 50;
 export class Supervisor {
   readonly #options: SupervisorOptions;
   readonly #members: readonly Member[];
+  readonly #changes: MemberChanges;
   #isRunning = false;
   #isStopping = false;
   #holdsClients: boolean;
@@ -87,6 +91,13 @@ export class Supervisor {
       failures: 0,
       restart: null,
     }));
+    this.#changes = new MemberChanges({
+      nodeIds: this.#members.map(({ nodeId }) => nodeId),
+      placementOf: (nodeId) => this.#placementOf(this.#members[nodeId - 1]!),
+      isStopping: () => this.#isStopping,
+      onChanged: () => this.#reportChange(),
+      logger: options.logger,
+    });
   }
 
   /**
@@ -122,11 +133,10 @@ export class Supervisor {
 
   #reportChange(): void {
     this.#options.onChange(
-      this.#members.map(({ nodeId, child, bootstrapServers }) => ({
-        nodeId,
-        pid: child?.pid ?? null,
-        bootstrapServers,
-      })),
+      this.#members.map(({ nodeId, child, bootstrapServers }) => {
+        const disruption = this.#changes.disruptionOf(nodeId);
+        return { nodeId, pid: child?.pid ?? null, bootstrapServers, ...(disruption === null ? {} : { disruption }) };
+      }),
     );
   }
 
@@ -185,9 +195,20 @@ export class Supervisor {
     }
   }
 
-  #spawn(member: Member): void {
-    const { script, directory, host, metricsPorts, overrides, ephemeral, pretty } = this.#options;
+  #placementOf({ nodeId, port }: Member): MemberPlacement {
+    const { directory, host, advertised, metricsPorts, logLevel } = this.#options;
     const { layout, isFormed } = directory;
+    const advertise = advertised?.[nodeId - 1];
+    const flags = memberSettings(layout, { nodeId, host, advertise, port, dataDir: directory.memberPath(nodeId) });
+    flags.set('ottla.log.level', logLevel);
+    const metricsPort = metricsPorts?.[nodeId - 1];
+    if (metricsPort !== undefined) flags.set('ottla.metrics.port', String(metricsPort));
+    return { quorum: memberQuorum(layout, nodeId, isFormed), flags: [...flags] };
+  }
+
+  #spawn(member: Member): void {
+    const { script, directory, overrides, ephemeral, pretty } = this.#options;
+    const { layout } = directory;
     const { nodeId } = member;
     const child = fork(script, [MEMBER_COMMAND], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -198,24 +219,13 @@ export class Supervisor {
     // Do not reword this message: programs written against earlier releases search the log for it.
     this.#options.logger.info('a broker is started', { node: nodeId, processId: child.pid });
     this.#forwardOutput(nodeId, child);
-    const advertise = this.#options.advertised?.[nodeId - 1];
-    const flags = memberSettings(layout, {
-      nodeId,
-      host,
-      advertise,
-      port: member.port,
-      dataDir: directory.memberPath(nodeId),
-    });
-    flags.set('ottla.log.level', this.#options.logLevel);
-    const metricsPort = metricsPorts?.[nodeId - 1];
-    if (metricsPort !== undefined) flags.set('ottla.metrics.port', String(metricsPort));
     send(child, {
       kind: 'start',
       nodeId,
       clusterSize: layout.brokers,
       clusterId: layout.clusterId,
-      quorum: memberQuorum(layout, nodeId, isFormed),
-      flags: [...flags],
+      ...this.#placementOf(member),
+      staysDown: this.#changes.disruptionOf(nodeId) === 'down',
       overrides: [...overrides],
       security: this.#options.security,
       startup: this.#options.startup,
@@ -224,6 +234,7 @@ export class Supervisor {
       releaseVersion: this.#options.releaseVersion,
       pretty,
     });
+    this.#changes.spawned(nodeId, (command) => send(child, command));
     let reason: string | null = null;
     let steady: TimerHandle | null = null;
     child.on('message', (report: MemberReport) => {
@@ -231,12 +242,14 @@ export class Supervisor {
         member.bootstrapServers = report.bootstrapServers;
         // A broker that picked a free port keeps that port when it is restarted.
         member.port = Number(report.bootstrapServers.slice(report.bootstrapServers.lastIndexOf(':') + 1));
+        this.#changes.serving(nodeId);
         this.#reportChange();
         steady = this.#options.timer.schedule(STEADY_MS, () => {
           member.failures = 0;
         });
       } else if (report.kind === 'failed') reason = report.message;
       else if (report.kind === 'signalled') this.#stopOne(child);
+      else if (report.kind === 'request' || report.kind === 'changed') this.#changes.receive(nodeId, report);
       this.#wake();
     });
     child.on('error', (error) => {
@@ -245,6 +258,7 @@ export class Supervisor {
     child.on('close', (code, signal) => {
       steady?.cancel();
       member.child = null;
+      this.#changes.exited(nodeId);
       this.#reportChange();
       this.#onExit(member, reason ?? (signal === null ? `exit code ${code}` : `signal ${signal}`));
       this.#wake();

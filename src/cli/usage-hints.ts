@@ -12,7 +12,7 @@ export const COMMAND_NAMES = [...BROKER_COMMANDS, ...Object.keys(CLIENT_COMMANDS
 
 /** What other tools call these commands. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
-  ...['run', 'up', 'serve', 'server', 'broker'].map((word) => [word, 'ottla start'] as const),
+  ...['run', 'up', 'serve', 'server'].map((word) => [word, 'ottla start'] as const),
   ...['down', 'kill', 'shutdown', 'quit'].map((word) => [word, 'ottla stop'] as const),
   ...['ps', 'ls', 'list', 'info'].map((word) => [word, 'ottla status'] as const),
   ['send', 'ottla produce'],
@@ -22,6 +22,7 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['lag', 'ottla groups'],
   ['consumer-groups', 'ottla groups'],
   ['restart', 'ottla stop && ottla start'],
+  ...['pause', 'isolate', 'heal'].map((word) => [word, `ottla broker ${word} <id>`] as const),
   ['cluster', 'ottla --brokers 3'],
   ['version', 'ottla --version'],
 ]);

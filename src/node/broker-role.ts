@@ -36,7 +36,7 @@ export const NO_BROKER_EPOCH = -1;
 export interface BrokerRoleOptions
   extends Pick<
     NodeOptions,
-    'topics' | 'seeds' | 'startup' | 'observer' | 'othersFailed' | 'ephemeral' | 'embeddedCluster'
+    'topics' | 'seeds' | 'startup' | 'observer' | 'othersFailed' | 'ephemeral' | 'embeddedCluster' | 'brokerControl'
   > {
   readonly storage: NodeStorage;
   readonly logDirectories: LogDirectories;
@@ -219,6 +219,7 @@ export class BrokerRole {
       testkitClients: () => this.#clients('interBroker', 'testkit'),
       connections: () => server.openConnections(),
       embeddedCluster: this.#options.embeddedCluster,
+      brokerControl: this.#options.brokerControl,
       ephemeral: this.#options.ephemeral,
       startup: () => ({
         ...(this.#options.startup ?? { topics: this.#options.topics, seeds: this.#options.seeds }),

@@ -2,6 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Api } from '../apis/pipeline/dispatch.ts';
 import type { Random } from '../base/random.ts';
+import type { BrokerControl } from '../control-api/brokers/broker-control.ts';
 import type { Caller, ClusterLinks, NodeService, TestkitNode } from '../control-api/link/cluster-links.ts';
 import { LinkedCluster, localLink, type NodeLink, TESTKIT_CLIENT_ID } from '../control-api/link/linked-cluster.ts';
 import { PeerLinks } from '../control-api/link/peer-links.ts';
@@ -24,6 +25,7 @@ export interface BrokerTestkitOptions extends BrokerApisOptions {
   readonly testkitClients: () => NodeClients;
   /** Returns the links within an embedded cluster, which replace those connections. */
   readonly embeddedCluster: (() => ClusterLinks) | undefined;
+  readonly brokerControl: BrokerControl | undefined;
 }
 
 export class BrokerTestkit implements TestkitNode {
@@ -100,6 +102,7 @@ export class BrokerTestkit implements TestkitNode {
       new LinkedCluster({
         home: () => this,
         stopped: this.stopped,
+        control: options.brokerControl,
         brokerIds: () => this.#brokerIds(),
         linkTo: (nodeId) => this.#linkTo(nodeId),
       });
@@ -139,6 +142,9 @@ export class BrokerTestkit implements TestkitNode {
 
   #linkTo(nodeId: number): NodeLink | null {
     if (nodeId === this.nodeId) return localLink(this);
+    // A call to a paused broker would only end at its timeout.
+    const state = this.#options.brokerControl?.stateOf(nodeId);
+    if (state === 'paused' || state === 'isolated') return null;
     const address = this.#parts.peers.addressOf(nodeId);
     return address === null ? null : this.#peerLinks.to(nodeId, address);
   }

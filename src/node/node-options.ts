@@ -6,6 +6,7 @@ import type { OttlaErrorCode } from '../base/ottla-error.ts';
 import { PackageLoadError } from '../base/packages.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
+import type { BrokerControl } from '../control-api/brokers/broker-control.ts';
 import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
 import type { Seed } from '../control-api/seeds/seed.ts';
@@ -59,6 +60,8 @@ export interface NodeOptions {
   readonly authorizer?: EmbeddedAuthorizer | undefined;
   /** Returns the links through which the control API reaches the brokers of an embedded cluster. */
   readonly embeddedCluster?: () => ClusterLinks;
+  /** Kills and restarts the brokers of a local cluster in which each broker is a process. */
+  readonly brokerControl?: BrokerControl;
   /** The brokers of an embedded cluster share their ages, so that a restart does not lose them. */
   readonly ages?: Ages;
   readonly logger: Logger;

@@ -5,7 +5,7 @@ export interface BrokerTraffic {
   readonly bytesOut: number;
 }
 
-/** What has been done to a broker of a local cluster. A broker is also `down` while it restarts. */
+/** What has been done to a broker of a local cluster. */
 export type LocalState = 'running' | 'down' | 'paused' | 'isolated';
 
 export interface BrokerStatus {

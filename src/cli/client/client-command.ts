@@ -11,6 +11,8 @@ export interface ClientCommand {
   readonly kind: 'client';
   /** If null, the address comes from the properties file or is the default. */
   readonly bootstrap: readonly Endpoint[] | null;
+  /** Whether the command also tries the other brokers of the local cluster that an address belongs to. */
+  readonly findsCluster: boolean;
   readonly propertiesFile: string | null;
   readonly clientId: string;
   readonly json: boolean;

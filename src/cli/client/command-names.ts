@@ -7,6 +7,7 @@ export const CLIENT_COMMANDS = {
   groups: 'list, describe, seek or delete groups, and show their lag',
   events: 'show what happened in the broker, and why',
   fault: 'make requests fail, wait or disconnect on purpose',
+  broker: 'list, kill, restart, pause, isolate or heal brokers',
   advance: 'age the data, so that retention and timeouts apply now',
   snapshot: 'save the topics, records and offsets for reset',
   reset: 'return to a snapshot or to the state at startup',

@@ -1,6 +1,7 @@
 /** The table of client commands. Only the one that the user typed is defined, so the others do not slow startup. */
 import type { Command } from 'commander';
 import { defineAdvance } from './advance.ts';
+import { defineBroker } from './broker.ts';
 import {
   addConnectionFlags,
   bootstrapOf,
@@ -40,6 +41,7 @@ export function addClientCommand(
     onParsed({
       kind: 'client',
       bootstrap: bootstrapOf(flags),
+      findsCluster: name === 'broker',
       propertiesFile: flags.commandConfig ?? null,
       clientId: `ottla-${name}`,
       json: flags.json ?? false,
@@ -53,6 +55,7 @@ export function addClientCommand(
     consume: defineConsume,
     groups: defineGroups,
     fault: defineFault,
+    broker: defineBroker,
     advance: defineAdvance,
     snapshot: defineSnapshot,
     reset: defineReset,

@@ -10,6 +10,7 @@ export function exitCodeOf(code: OttlaErrorCode): number {
     case 'OTTLA_INVALID_CONFIG':
       return 2;
     case 'OTTLA_NOT_FOUND':
+    case 'OTTLA_NO_SUCH_BROKER':
       return 3;
     case 'OTTLA_TIMEOUT':
       return 4;

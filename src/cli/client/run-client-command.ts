@@ -9,6 +9,7 @@ import { TestkitError } from '../../public/errors.ts';
 import type { Backend } from '../../public/operations.ts';
 import { type ClientCommand, DEFAULT_ADDRESS } from './client-command.ts';
 import { type ClientProperties, loadClientProperties } from './client-properties.ts';
+import { withClusterAddresses } from './cluster-addresses.ts';
 import type { Context } from './context.ts';
 import { exitCodeOf } from './exit-codes.ts';
 import { addresses } from './flag-values.ts';
@@ -31,7 +32,8 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
   let brokers: SocketBrokers | null = null;
   try {
     const properties = await loadClientProperties(command.propertiesFile);
-    const bootstrap = command.bootstrap ?? bootstrapIn(properties);
+    const given = command.bootstrap ?? bootstrapIn(properties);
+    const bootstrap = command.findsCluster ? withClusterAddresses(given) : given;
     brokers = new SocketBrokers({
       bootstrap,
       properties,

@@ -8,10 +8,11 @@ import { formatBytes, formatCompact, formatCount } from '../ui/format.ts';
 import { Badge, ErrorNotice, Section, Stats } from '../ui/layout.tsx';
 import { type Column, Table } from '../ui/table.tsx';
 import { Text } from '../ui/text.tsx';
+import { BrokerActions } from './broker-actions.tsx';
 import { type Health, healthOf } from './partition-health.ts';
 import { type Reading, rateBetween } from './traffic.ts';
 
-const STATE_TONES = { running: 'good', unreachable: 'warn', down: 'bad' } as const;
+const STATE_TONES = { running: 'good', unreachable: 'warn', paused: 'warn', isolated: 'warn', down: 'bad' } as const;
 const CHARTS = [
   { title: 'Records in per second', counter: 'recordsIn', format: formatCompact },
   { title: 'Bytes in per second', counter: 'bytesIn', format: formatBytes },
@@ -47,7 +48,7 @@ export function OverviewTab({
       title: 'Broker',
       cell: ({ nodeId }) => <a href={href(['cluster'], { tab: 'settings', broker: nodeId })}>Broker {nodeId}</a>,
     },
-    { title: 'State', cell: ({ state }) => <Badge tone={STATE_TONES[state]}>{state}</Badge> },
+    { title: 'State', cell: (broker) => <Badge tone={STATE_TONES[stateOf(broker)]}>{stateOf(broker)}</Badge> },
     { title: 'Address', cell: (broker) => <Address broker={broker} /> },
     {
       title: 'Roles',
@@ -72,7 +73,13 @@ export function OverviewTab({
     rate('Bytes in/s', 'bytesIn', formatBytes),
     rate('Bytes out/s', 'bytesOut', formatBytes),
   ];
-  const running = brokers.filter(({ state }) => state === 'running').length;
+  if (cluster.mayAlter && brokers.some(({ localState }) => localState !== null)) {
+    columns.push({
+      title: '',
+      cell: ({ nodeId, localState }) => localState !== null && <BrokerActions nodeId={nodeId} state={localState} />,
+    });
+  }
+  const running = brokers.filter((broker) => stateOf(broker) === 'running').length;
   const dedicated = controllers.filter((id) => !brokers.some(({ nodeId }) => nodeId === id));
   return (
     <>
@@ -119,6 +126,10 @@ export function OverviewTab({
       </Section>
     </>
   );
+}
+
+function stateOf({ state, localState }: BrokerStatus): keyof typeof STATE_TONES {
+  return localState === null || localState === 'running' ? state : localState;
 }
 
 function Address({ broker: { host, port, rack } }: { broker: BrokerStatus }): JSX.Element {

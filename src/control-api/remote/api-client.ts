@@ -1,10 +1,19 @@
 /** Calls the HTTP API of a cluster. It moves to the next address after a failure, unless that could repeat a change. */
+import { setMaxListeners } from 'node:events';
 import type { OttlaErrorCode } from '../../base/ottla-error.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { API_ROOT, type ApiIndex } from '../http/routes.ts';
 import { explainFailure, type OptionHints } from './failure-causes.ts';
-import { ACCEPT_TIMEOUT_MS, type HttpCall, type HttpResponse, type HttpTarget, sendHttp } from './http-request.ts';
+import {
+  ACCEPT_TIMEOUT_MS,
+  type HttpCall,
+  type HttpFailure,
+  type HttpResponse,
+  type HttpTarget,
+  sendHttp,
+} from './http-request.ts';
+import { untilStalled } from './stall-watch.ts';
 
 export interface ApiClientOptions extends Omit<HttpTarget, 'address'> {
   readonly addresses: readonly Endpoint[];
@@ -13,7 +22,6 @@ export interface ApiClientOptions extends Omit<HttpTarget, 'address'> {
 }
 
 export interface ApiCall<Result> extends HttpCall {
-  /** Whether the call changes nothing, so that it may be repeated. */
   readonly isReadOnly: boolean;
   /** Decodes the body of a successful response. Throws if the body is not what Ottla sends. */
   decode(body: Buffer): Result;
@@ -58,7 +66,8 @@ export class ApiClient {
       const index = (first + step) % addresses.length;
       const target = { ...this.#options, address: addresses[index]! };
       assertNotCancelled(call);
-      const result = await sendHttp(target, call);
+      const untried = [...addresses, ...addresses].slice(first + step + 1, first + addresses.length);
+      const result = await this.#send(target, call, untried);
       assertNotCancelled(call);
       if ('error' in result) {
         this.#preferred = (index + 1) % addresses.length;
@@ -80,6 +89,14 @@ export class ApiClient {
       }
     }
     throw combined(await Promise.all(failures.map((explain) => explain())));
+  }
+
+  async #send(target: HttpTarget, call: HttpCall, untried: readonly Endpoint[]): Promise<HttpResponse | HttpFailure> {
+    if (untried.length === 0) return sendHttp(target, call);
+    const ended = new AbortController();
+    setMaxListeners(0, ended.signal);
+    const others = untried.map((address) => ({ ...target, address }));
+    return sendHttp(target, call, untilStalled(target, others, ended.signal)).finally(() => ended.abort());
   }
 
   #decode<Result>({ address, login, tls }: HttpTarget, call: ApiCall<Result>, { status, body }: HttpResponse): Result {

@@ -23,6 +23,8 @@ export interface HttpCall {
   /** The time limit for the response, once the broker has the request. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** Whether the call changes nothing, so that it may be repeated. */
+  readonly isReadOnly?: boolean;
 }
 
 export interface HttpResponse {
@@ -39,7 +41,12 @@ export interface HttpFailure {
 /** The time limit for the connection, and for the broker to ask for the body. */
 export const ACCEPT_TIMEOUT_MS = 10_000;
 
-export function sendHttp(target: HttpTarget, call: HttpCall): Promise<HttpResponse | HttpFailure> {
+/** When `stalled` resolves, the request fails, unless it is a change that the broker may already have received. */
+export function sendHttp(
+  target: HttpTarget,
+  call: HttpCall,
+  stalled?: Promise<void>,
+): Promise<HttpResponse | HttpFailure> {
   const { address, tls, timer } = target;
   const { method, path, body, timeoutMs, signal } = call;
   return new Promise((resolve) => {
@@ -78,6 +85,13 @@ export function sendHttp(target: HttpTarget, call: HttpCall): Promise<HttpRespon
       deadline = limit(timeoutMs);
     };
     signal?.addEventListener('abort', abort);
+    stalled?.then(
+      () => {
+        if (phase === 'sent' && call.isReadOnly !== true) return;
+        fail(Object.assign(new Error('the broker is paused or hangs'), { code: 'ETIMEDOUT' }));
+      },
+      () => undefined,
+    );
     request.on('error', fail);
     request.on('socket', (socket) => {
       if (tls !== undefined) explainRefusal(socket, tls.context);

@@ -145,6 +145,25 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's cluster vi
     await expectTexts(states).toEqual(['no leader', 'in sync', 'in sync']);
   });
 
+  test('kills, restarts, pauses, isolates and heals a broker', async () => {
+    const cluster = await startTestkit('cluster');
+    const page = await openConsole(cluster, '#/cluster');
+    const states = rowsOf(page, 'Brokers').locator('.badge');
+    for (const [action, state] of [
+      ['Kill', 'down'],
+      ['Restart', 'running'],
+      ['Pause', 'paused'],
+      ['Heal', 'running'],
+      ['Isolate', 'isolated'],
+    ]) {
+      await button(page, `${action} broker 2`).click();
+      await expectTexts(states).toEqual(['running', state, 'running']);
+    }
+    await screenshots(page, 'overview-isolated');
+    await button(page, 'Kill broker 1').click();
+    await page.getByText('ottla broker restart 1').waitFor();
+  });
+
   test('says which flag or permission a control needs', async () => {
     const users = ['admin', 'app'].map((username) => ({ username, password: 'secret' }));
     const { path: dataDir, remove } = temporaryFolder('console');

@@ -27,6 +27,7 @@ const OTHER_COMPAT_FILES = [
   'test/chaos/process/kill-nine.test.ts',
   'test/chaos/process/transactional-copy.test.ts',
   // These need only Node.js, but are slow.
+  'test/chaos/process/broker-command.test.ts',
   'test/chaos/process/cluster-refusals.test.ts',
   'test/chaos/process/compaction-thread.test.ts',
   'test/chaos/process/ephemeral-memory.test.ts',

@@ -72,6 +72,8 @@ test.each(['stats', 'missing.properties', 'start strat'])('%s names a file', (li
 
 test.each([
   ['strat', 'ottla start'],
+  ['broker kil 1', 'ottla broker kill'],
+  ['pause 2', 'ottla broker pause <id>'],
   ['stauts --json', 'ottla status'],
   ['version', 'ottla --version'],
   ['down', 'ottla stop'],
