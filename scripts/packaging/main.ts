@@ -6,6 +6,7 @@ import { buildArchives } from './archives.ts';
 import { root } from './checkout.ts';
 import { buildJava } from './java.ts';
 import { buildNodeRuntime, PLATFORMS, type Platform, thisPlatform } from './node-runtime.ts';
+import { buildPython } from './python.ts';
 import { buildRuntime } from './runtime.ts';
 
 const STEPS = ['runtime', 'node', 'python', 'java', 'archives'];
@@ -22,7 +23,6 @@ Without a step, all of them run. The last three run the first two if their resul
 --platform is ${PLATFORMS.join(', ')} or all. It can be repeated, and defaults to this machine.`;
 
 const packages = join(root, 'dist', 'packages');
-const load = (name: string) => import(`./${name}.js`);
 
 function choosePlatforms(names: readonly string[]): Platform[] {
   const unknown = names.find((name) => name !== 'all' && !PLATFORMS.includes(name as Platform));
@@ -74,11 +74,10 @@ async function main(): Promise<void> {
   if (!wants('runtime', 'python', 'java', 'archives')) return;
   const runtime = await provide('ottla', wants('runtime'), buildRuntime);
 
-  if (wants('python'))
-    await runStep(join(packages, 'python'), async (out) => (await load('python')).buildPython({ runtime, out }));
-  if (wants('java')) await runStep(join(packages, 'maven'), (out) => buildJava({ runtime, nodeRuntimes, out }));
-  if (wants('archives'))
-    await runStep(join(packages, 'archives'), (out) => buildArchives({ runtime, nodeRuntimes, out }));
+  const folders = { runtime, nodeRuntimes };
+  if (wants('python')) await runStep(join(packages, 'python'), (out) => buildPython({ runtime, out }));
+  if (wants('java')) await runStep(join(packages, 'maven'), (out) => buildJava({ ...folders, out }));
+  if (wants('archives')) await runStep(join(packages, 'archives'), (out) => buildArchives({ ...folders, out }));
 }
 
 try {
