@@ -10,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { thisPlatform } from '../../scripts/packaging/node-runtime.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from './processes.ts';
 import { withLock } from './toolchain.ts';
 
@@ -18,27 +19,39 @@ export type PackageKind = 'runtime' | 'python' | 'java' | 'archives';
 
 const packagesPath = join(repositoryPath, 'dist', 'packages');
 
-/** Names and modification times of the files below `folder`, except what the languages' own tools write there. */
-function listSources(folder: string): string[] {
+/** The folder in dist/packages that each step writes. */
+const RESULTS = {
+  runtime: 'runtime/ottla',
+  node: `runtime/node-${thisPlatform}`,
+  python: 'python',
+  java: 'maven',
+  archives: 'archives',
+};
+type Step = keyof typeof RESULTS;
+
+/** Returns the names and modification times of the files below `folder`, except what tools cache there. */
+function listFiles(folder: string): string[] {
   if (!existsSync(folder)) return [];
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name);
-    if (/^(\..*|target|__pycache__)$/.test(entry.name)) return [];
-    return entry.isDirectory() ? listSources(path) : [`${path} ${statSync(path).mtimeMs}`];
+    if (/^(\..*|.*\.cache|target|__pycache__)$/.test(entry.name)) return [];
+    return entry.isDirectory() ? listFiles(path) : [`${path} ${statSync(path).mtimeMs}`];
   });
 }
 
-async function runStepIfStale(step: string): Promise<void> {
+async function runStepIfStale(step: Step): Promise<void> {
   const stampPath = join(packagesPath, `.built-${step}`);
-  const inputs = (): string =>
+  // The results count too, because a developer may have replaced them with those of another platform.
+  const state = (): string =>
     [
       statSync(join(repositoryPath, 'dist', '.built')).mtimeMs,
-      ...listSources(join(repositoryPath, 'packages', step)),
+      ...listFiles(join(repositoryPath, 'packages', step)),
+      ...listFiles(join(packagesPath, RESULTS[step])),
     ].join('\n');
-  if (existsSync(stampPath) && readFileSync(stampPath, 'utf8') === inputs()) return;
+  if (existsSync(stampPath) && readFileSync(stampPath, 'utf8') === state()) return;
   rmSync(stampPath, { force: true });
   await runOrThrow(process.execPath, ['scripts/package.js', step], { timeoutMs: 900_000 });
-  writeFileSync(stampPath, inputs());
+  writeFileSync(stampPath, state());
 }
 
 /**
@@ -47,12 +60,13 @@ async function runStepIfStale(step: string): Promise<void> {
  */
 export async function builtPackages(...kinds: PackageKind[]): Promise<string> {
   mkdirSync(packagesPath, { recursive: true });
-  const runSteps = (lock: string, steps: readonly string[]): Promise<void> =>
+  const runSteps = (lock: string, steps: readonly Step[]): Promise<void> =>
     withLock(join(packagesPath, `.${lock}.lock`), async () => {
       for (const step of steps) await runStepIfStale(step);
     });
   await runSteps('runtime', ['runtime', 'node']);
-  for (const kind of kinds.length > 0 ? kinds : ['python', 'java', 'archives']) await runSteps(kind, [kind]);
+  const chosen: PackageKind[] = kinds.length > 0 ? kinds : ['python', 'java', 'archives'];
+  for (const kind of chosen) await runSteps(kind, [kind]);
   return packagesPath;
 }
 
