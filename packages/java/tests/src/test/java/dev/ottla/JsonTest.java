@@ -1,0 +1,49 @@
+package dev.ottla;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class JsonTest {
+  @Test
+  void parsesEveryKindOfValue() {
+    Object parsed = JsonParser.parse(" {\"a\" : [true,false,null,-1.5e3,9223372036854775807,{},\"\\u00E9\\n\\/\"]}\n");
+    List<Object> items = Arrays.asList(true, false, null, new BigDecimal("-1.5e3"), Long.MAX_VALUE, Map.of(), "é\n/");
+    assertEquals(Map.of("a", items), parsed);
+  }
+
+  @Test
+  void keepsEveryCharacterOnOneLine() {
+    StringBuilder text = new StringBuilder();
+    for (int unit = 0; unit <= Character.MAX_VALUE; unit++) {
+      text.append((char) unit);
+    }
+    String json = JsonWriter.write(List.of(text.toString()));
+    assertEquals(1, json.lines().count());
+    assertEquals(List.of(text.toString()), JsonParser.parse(json));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "{", "[1,]", "{\"a\"}", "{a:1}", "\"a", "\"\\x\"", "\"\\u12\"", "\"\n\"", "01", "1 2", "nul"})
+  void rejectsInvalidText(String text) {
+    assertThrows(IllegalArgumentException.class, () -> JsonParser.parse(text));
+  }
+
+  @Test
+  void rejectsDeepNestingBeforeTheStackOverflows() {
+    assertThrows(IllegalArgumentException.class, () -> JsonParser.parse("[".repeat(100_000)));
+  }
+
+  @Test
+  void ignoresUnknownFieldsAndClampsARoundedLong() {
+    Object json = JsonParser.parse("{\"partition\":1,\"offset\":9223372036854776000,\"later\":true}");
+    assertEquals(new RecordAddress(1, Long.MAX_VALUE), JsonBinder.bind(json, RecordAddress.class));
+  }
+}

@@ -1,0 +1,224 @@
+package dev.ottla;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Calls every public method with every option against a server that only records requests, and compares those with the
+ * OpenAPI description of a running broker.
+ */
+class OpenApiTest {
+  private record Request(String method, String path, Set<String> fields) {}
+
+  private record Call(Request request, Type result) {}
+
+  private static final List<Call> CALLS = new ArrayList<>();
+  private static Map<?, ?> description;
+
+  @BeforeAll
+  static void recordCalls() throws IOException, ReflectiveOperationException {
+    try (Ottla kafka = Ottla.start()) {
+      description = (Map<?, ?>) new ControlConnection(kafka.httpUrl().toString(), "", null).get("/openapi.json");
+    }
+    BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext("/", exchange -> {
+      requests.add(requestOf(exchange));
+      exchange.getResponseHeaders().set("Connection", "close");
+      exchange.sendResponseHeaders(500, -1);
+      exchange.close();
+    });
+    server.start();
+    try {
+      ControlApi api = new ControlApi(new ControlConnection("http://127.0.0.1:" + server.getAddress().getPort(), "", null));
+      for (Object target : List.of(api, api.fault("id"))) {
+        for (Method method : target.getClass().getDeclaredMethods()) {
+          boolean isLocal = "id".equals(method.getName()) || method.equals(ControlApi.class.getMethod("fault", String.class));
+          if (Modifier.isPublic(method.getModifiers()) && !isLocal) {
+            Object[] arguments = argumentsOf(method);
+            Throwable failure = assertThrows(InvocationTargetException.class, () -> method.invoke(target, arguments));
+            assertInstanceOf(OttlaException.class, failure.getCause(), method.toString());
+            assertEquals(1, requests.size(), method + ": " + failure.getCause());
+            CALLS.add(new Call(requests.remove(), method.getGenericReturnType()));
+          }
+        }
+      }
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void sendsEveryOperationWithEveryInputField() {
+    Map<String, Set<String>> described = new TreeMap<>();
+    Map<String, Set<String>> sent = new TreeMap<>();
+    operations().forEach((route, operation) -> described.put(route, inputsOf(operation)));
+    for (Call call : CALLS) {
+      sent.computeIfAbsent(routeOf(call.request()), route -> new TreeSet<>()).addAll(call.request().fields());
+    }
+    assertEquals(described.keySet(), sent.keySet());
+    described.forEach((route, fields) -> assertEquals(fields, sent.get(route), route));
+  }
+
+  @Test
+  void hasAComponentForEveryFieldOfItsResults() {
+    List<String> differences = new ArrayList<>();
+    for (Call call : CALLS) {
+      String route = routeOf(call.request());
+      Map<?, ?> responses = at(operations().get(route), "responses");
+      Map<?, ?> schema = at(responses, responses.containsKey("201") ? "201" : "200", "content", "application/json", "schema");
+      Type item = itemOf(call.result());
+      // These are not plain copies of a response: they decode it, keep its text, or are a part of it.
+      if (!Set.of(KafkaRecord.class, ExportedSnapshot.class, ConnectedClient.class, KafkaEvent.class).contains(item)) {
+        compare(route, item, schema, differences);
+      }
+    }
+    assertEquals(List.of(), differences);
+  }
+
+  private static void compare(String place, Type type, Map<?, ?> schema, List<String> differences) {
+    if (itemOf(type) instanceof Class<?> result && result.isRecord()) {
+      Map<String, Map<?, ?>> fields = fieldsOf(schema);
+      for (RecordComponent component : result.getRecordComponents()) {
+        Map<?, ?> field = fields.remove(component.getName());
+        if (field == null) {
+          differences.add(place + " has no field " + component.getName());
+        } else {
+          compare(place + " " + component.getName(), component.getGenericType(), field, differences);
+        }
+      }
+      fields.keySet().forEach(name -> differences.add(result.getSimpleName() + " lacks " + name));
+    }
+  }
+
+  private static Type itemOf(Type type) {
+    return type instanceof ParameterizedType list && list.getRawType() == List.class
+        ? list.getActualTypeArguments()[0] : type;
+  }
+
+  private static Map<String, Map<?, ?>> operations() {
+    Map<String, Map<?, ?>> operations = new TreeMap<>();
+    at(description, "paths").forEach((path, methods) -> ((Map<?, ?>) methods)
+        .forEach((method, operation) -> operations.put(method + " " + path, (Map<?, ?>) operation)));
+    return operations;
+  }
+
+  private static String routeOf(Request request) {
+    String sent = request.method() + " " + request.path();
+    return operations().keySet().stream()
+        .filter(route -> sent.matches("(?i)" + route.replaceAll("\\{\\w+}", "[^/]+"))).findFirst().orElse(sent);
+  }
+
+  private static Set<String> inputsOf(Map<?, ?> operation) {
+    Set<String> names = new TreeSet<>(fieldsOf(at(operation, "requestBody", "content", "application/json", "schema")).keySet());
+    for (Object item : listAt(operation, "parameters")) {
+      if (item instanceof Map<?, ?> parameter && "query".equals(parameter.get("in"))) {
+        names.add((String) parameter.get("name"));
+      }
+    }
+    return names;
+  }
+
+  /** Returns the properties of an object, of an array's items, or of all alternatives. */
+  private static Map<String, Map<?, ?>> fieldsOf(Map<?, ?> schema) {
+    if (schema.get("$ref") instanceof String reference) {
+      return fieldsOf(at(description, reference.substring(2).split("/")));
+    } else if (schema.get("items") instanceof Map<?, ?> items) {
+      return fieldsOf(items);
+    }
+    Map<String, Map<?, ?>> fields = new TreeMap<>();
+    at(schema, "properties").forEach((name, field) -> fields.put((String) name, (Map<?, ?>) field));
+    for (String keyword : List.of("anyOf", "oneOf")) {
+      listAt(schema, keyword).forEach(alternative -> fields.putAll(fieldsOf((Map<?, ?>) alternative)));
+    }
+    return fields;
+  }
+
+  private static Map<?, ?> at(Map<?, ?> json, String... path) {
+    Map<?, ?> found = json;
+    for (String name : path) {
+      found = found.get(name) instanceof Map<?, ?> child ? child : Map.of();
+    }
+    return found;
+  }
+
+  private static List<?> listAt(Map<?, ?> json, String name) {
+    return json.get(name) instanceof List<?> list ? list : List.of();
+  }
+
+  private static Request requestOf(HttpExchange exchange) throws IOException {
+    Set<String> fields = new TreeSet<>();
+    String query = exchange.getRequestURI().getRawQuery();
+    for (String parameter : query == null ? new String[0] : query.split("&")) {
+      fields.add(parameter.split("=")[0]);
+    }
+    String text = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+    Object body = text.isEmpty() ? Map.of() : JsonParser.parse(text);
+    for (Object object : body instanceof List<?> list ? list : List.of(body)) {
+      ((Map<?, ?>) object).keySet().forEach(name -> fields.add((String) name));
+    }
+    return new Request(exchange.getRequestMethod(), exchange.getRequestURI().getRawPath(), fields);
+  }
+
+  private static Object[] argumentsOf(Method method) throws ReflectiveOperationException {
+    List<Object> arguments = new ArrayList<>();
+    for (Type type : method.getGenericParameterTypes()) {
+      arguments.add(sampleOf(type));
+    }
+    return arguments.toArray();
+  }
+
+  private static Object sampleOf(Type type) throws ReflectiveOperationException {
+    if (type instanceof ParameterizedType generic) {
+      return generic.getRawType() == List.class ? List.of(sampleOf(itemOf(type))) : Map.of("name", "value");
+    } else if (type == NewRecord[].class) {
+      return new NewRecord[] {NewRecord.of(null, null)};
+    }
+    Fields topicCondition = WaitCondition.topic("name");
+    topicCondition.set("group", "name");
+    List<Object> samples = List.of("name", new String[] {"name"}, new byte[1], Duration.ZERO, Instant.EPOCH,
+        new Snapshot("id", 0, 0, 0), new RecordAddress(0, 0), NewRecord.of("key", "value"), new NewTopic("name"),
+        new RecordQuery(), new PageQuery(), new TailQuery("position"), new EventQuery(), new FaultRule(),
+        new ResetOptions(), Seek.toEarliest(), topicCondition);
+    for (Object sample : samples) {
+      if (sample.getClass() == type) {
+        return sample instanceof Fields options ? withEveryOption(options) : sample;
+      }
+    }
+    return Map.<Type, Object>of(Object.class, "value", int.class, 1, long.class, 1L, boolean.class, true).get(type);
+  }
+
+  private static Object withEveryOption(Fields options) throws ReflectiveOperationException {
+    for (Method method : options.getClass().getMethods()) {
+      if (method.getReturnType() == options.getClass() && !Modifier.isStatic(method.getModifiers())) {
+        method.invoke(options, argumentsOf(method));
+      }
+    }
+    return options;
+  }
+}

@@ -1,0 +1,52 @@
+// Runs the built ottla and ottla-junit jars in projects outside the checkout, without Node.js on the PATH.
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { NODE_VERSION } from '../../../scripts/packaging/node-runtime.ts';
+import { builtMaven, type Maven } from '../../support/maven.ts';
+import { repositoryPath, temporaryFolder } from '../../support/processes.ts';
+import { firstMissing, JAVA_REQUIREMENTS, suiteTitle } from '../../support/toolchain.ts';
+
+const missing = await firstMissing(JAVA_REQUIREMENTS);
+const title = missing === null ? 'Java' : suiteTitle('Java', { kind: 'missing', what: missing });
+const TIMEOUT_MS = 900_000;
+const EXAMPLE = 'examples/junit-kafka-clients';
+
+const read = (path: string): string => readFileSync(join(repositoryPath, path), 'utf8');
+
+describe.skipIf(missing !== null)(title, { timeout: TIMEOUT_MS }, () => {
+  let maven: Maven;
+  beforeAll(async () => {
+    maven = await builtMaven();
+  }, TIMEOUT_MS);
+
+  /** Returns the number of tests that passed, and the text of one report, which includes the class path. */
+  async function mavenTest(project: string, ...args: string[]): Promise<{ passed: number; report: string }> {
+    const { path, remove } = temporaryFolder('java project');
+    onTestFinished(remove);
+    cpSync(join(repositoryPath, project), path, { recursive: true, filter: (file) => basename(file) !== 'target' });
+    const printed = await maven(path, ['test', ...args]);
+    const reports = join(path, 'target', 'surefire-reports');
+    return {
+      passed: Number(/Tests run: (\d+), Failures: 0, Errors: 0, Skipped: 0$/m.exec(printed)?.[1]),
+      report: readFileSync(join(reports, readdirSync(reports).find((name) => name.endsWith('.xml'))!), 'utf8'),
+    };
+  }
+
+  test('the jars pass their tests on JUnit 5.11', async () => {
+    const { passed, report } = await mavenTest('packages/java/tests');
+    expect(passed).toBeGreaterThanOrEqual(50);
+    expect(report).toContain('junit-jupiter-api-5.11.');
+  });
+
+  test(`${EXAMPLE} passes on JUnit 6`, async () => {
+    const { passed, report } = await mavenTest(EXAMPLE, '-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC');
+    expect(passed).toBe(3);
+    expect(report).toContain('junit-jupiter-api-6.');
+  });
+});
+
+test.for([`${EXAMPLE}/build.gradle.kts`, 'docs/java.md'])('%s has the current versions', (path) => {
+  expect(read(path)).toContain(`"dev.ottla:ottla-junit:${JSON.parse(read('package.json')).version}"`);
+  expect(/"dev\.ottla:ottla-node-.*:([\d.]+)"\)/.exec(read(path))?.[1]).toBe(NODE_VERSION);
+});
