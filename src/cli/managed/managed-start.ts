@@ -6,15 +6,15 @@ import type { BrokerOptions, ClusterOptions } from '../../local/broker-options.t
 import { invalidOption } from '../../local/checked-options.ts';
 import { startBroker, startCluster } from '../../local/embedded-start.ts';
 import { LocalCluster } from '../../local/local-cluster.ts';
-import { LocalSecurity } from '../../local/local-security.ts';
+import type { LocalSecurity } from '../../local/local-security.ts';
 import { isCluster } from '../../local/start-options.ts';
 import type { Node } from '../../node.ts';
 import type { StartCommand } from '../command-line.ts';
 import { DEFAULT_DATA_DIR } from '../running-brokers.ts';
 import { saveEphemeralClientFiles } from '../security-arguments.ts';
-import { readSeeds, withSeedTopics } from '../seed-arguments.ts';
 import { loadStartConfig } from '../start-config.ts';
 import { startNode } from '../start-node.ts';
+import { readStartup } from '../startup-arguments.ts';
 
 const DEFAULT_HOST = '127.0.0.1';
 const DEFAULT_PORT = 9092;
@@ -67,17 +67,16 @@ async function startClusterFromFlags(command: StartCommand, logger: Logger): Pro
   }
   const host = command.host ?? DEFAULT_HOST;
   const dataDir = command.ephemeral ? null : resolve(command.dataDir ?? DEFAULT_DATA_DIR);
-  const seeds = readSeeds(command.seeds);
+  const { config, security } = await loadStartConfig({ ...command, host });
   return LocalCluster.start({
     brokers,
     port: command.port ?? DEFAULT_PORT,
     host,
     dataDir,
     releaseVersion,
-    security: await LocalSecurity.prepare(command.security, () => ({ directory: dataDir, hosts: [host] })),
+    security,
     settings: new Map([...(logLevel === null ? [] : [['ottla.log.level', logLevel] as const]), ...command.overrides]),
-    topics: withSeedTopics(command.topics, seeds),
-    seeds,
+    ...readStartup(command, config, dataDir === null ? [] : [dataDir]),
     logger,
   });
 }
