@@ -55,6 +55,10 @@ def test_tests_share_a_broker_that_is_reset(pytester, run):
             assert sorted(topic.name for topic in ottla.topics()) == ["of-module", "seeded", "state"]
             assert (texts(ottla, "state"), len(ottla.snapshots())) == (["kept"], 1)
 
+        def test_a_marker_ends_with_its_test(ottla_session):
+            ottla_session.reset(delete_topics=True)
+            assert [topic.name for topic in ottla_session.topics()] == ["seeded"]
+
         @pytest.mark.ottla(config={"log.retention.ms": 5}, topics=[{"name": "seeded", "partitions": 5}])
         def test_other_options_get_another_broker(ottla, ottla_session):
             assert ottla is not ottla_session
@@ -67,7 +71,7 @@ def test_tests_share_a_broker_that_is_reset(pytester, run):
             ottla.produce("of-module", [{"value": "on disk"}])
             ottla.stop()
     """)
-    result.assert_outcomes(passed=7)
+    result.assert_outcomes(passed=8)
 
 
 def test_a_cluster_is_repaired_for_the_next_test(run):

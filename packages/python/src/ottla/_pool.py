@@ -2,12 +2,13 @@
 
 import contextlib
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ._broker import Broker
 from ._errors import OttlaError, with_log
 from ._options import NewTopic
+from .models import Snapshot
 
 __tracebackhide__ = True
 
@@ -22,6 +23,7 @@ class BrokerPool:
         # The most recently used broker is last. Options hold lists and dicts, so they cannot be keys.
         self._entries: list[tuple[dict[str, Any], Broker]] = []
         self._pinned: set[Broker] = set()
+        self._baselines: dict[Broker, Snapshot] = {}
 
     def get(self, options: Mapping[str, Any], *, pin: bool = False) -> Broker:
         """Returns a running broker with these options. A pinned broker runs until `close`."""
@@ -40,6 +42,26 @@ class BrokerPool:
             self._pinned.add(entry[1])
         return entry[1]
 
+    @contextlib.contextmanager
+    def prepared(
+        self, broker: Broker, topics: Sequence[NewTopic], *, delete_topics: bool, keep_topics: Iterable[str]
+    ) -> Iterator[None]:
+        """Undoes what the previous test did, and creates the topics of the next one, whose `reset` restores them."""
+        _recover(broker)
+        # The previous test may have left the cluster unable to delete its snapshot.
+        if (previous := self._baselines.pop(broker, None)) is not None:
+            with contextlib.suppress(OttlaError):
+                broker.delete_snapshot(previous)
+        broker.reset(delete_topics=delete_topics, keep_topics=keep_topics)
+        for topic in topics:
+            _create(broker, topic)
+        if topics:
+            broker._baseline = self._baselines[broker] = broker.snapshot()
+        try:
+            yield
+        finally:
+            broker._baseline = None
+
     def close(self) -> None:
         while self._entries:
             self._entries.pop()[1].stop()
@@ -50,20 +72,6 @@ class BrokerPool:
             collides = any(wanted.get(name) and wanted[name] == options.get(name) for name in ("port", "data_dir"))
             if collides or age >= _UNPINNED_MAX:
                 broker.stop()
-
-
-def prepare(broker: Broker, topics: Iterable[NewTopic], *, delete_topics: bool, keep_topics: Iterable[str]) -> None:
-    """Undoes what the previous test did, and creates the topics of the next one."""
-    _recover(broker)
-    if (baseline := broker._baseline) is not None:
-        broker._baseline = None
-        with contextlib.suppress(OttlaError):
-            broker.delete_snapshot(baseline)
-    broker.reset(delete_topics=delete_topics, keep_topics=keep_topics)
-    for topic in (topics := list(topics)):
-        _create(broker, topic)
-    if topics:
-        broker._baseline = broker.snapshot()
 
 
 def _start(options: Mapping[str, Any]) -> Broker:

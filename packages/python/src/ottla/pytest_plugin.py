@@ -10,7 +10,7 @@ from ._aio import AsyncBroker
 from ._broker import Broker
 from ._control import DEFAULT_TIMEOUT_SECONDS
 from ._options import NewTopic, topic_list
-from ._pool import BrokerPool, prepare
+from ._pool import BrokerPool
 from ._report import describe_activity
 
 _RESET_DEFAULTS = {"delete_topics": True, "keep_topics": ()}
@@ -53,14 +53,16 @@ def ottla_session(_ottla_pool: BrokerPool, ottla_options: Mapping[str, Any], pyt
 
 
 @pytest.fixture
-def ottla(request: pytest.FixtureRequest, _ottla_pool: BrokerPool, ottla_options: Mapping[str, Any]) -> Broker:
+def ottla(
+    request: pytest.FixtureRequest, _ottla_pool: BrokerPool, ottla_options: Mapping[str, Any]
+) -> Iterator[Broker]:
     """A Kafka broker that has been reset for this test. `@pytest.mark.ottla(...)` sets its options."""
     options, own_topics = _options_of(request.node, _checked(ottla_options, "The ottla_options fixture"))
     broker = _ottla_pool.get(_start_options(options))
     broker.timeout = _timeout(request.config)
     request.node.stash[_BROKER] = broker
-    prepare(broker, own_topics, delete_topics=options["delete_topics"], keep_topics=options["keep_topics"])
-    return broker
+    with _ottla_pool.prepared(broker, own_topics, **{name: options[name] for name in _RESET_DEFAULTS}):
+        yield broker
 
 
 @pytest.fixture
