@@ -56,12 +56,6 @@ print(json.dumps({"requires": m.requires("ottla"), "files": [str(file) for file 
     );
   });
 
-  test('passes its own tests', async () => {
-    expect(await run(python, ['-m', 'pytest'], copyOf('packages/python'))).toMatch(
-      /= \d+ passed(, \d+ warnings?)? in /,
-    );
-  });
-
   test('passes examples/pytest-confluent-kafka, with the versions that it names', async () => {
     expect(textOf('packages/python/tests/requirements.txt').split('\n')).toEqual(
       expect.arrayContaining(textOf('examples/pytest-confluent-kafka/requirements.txt').split('\n')),
@@ -79,8 +73,15 @@ print(json.dumps({"requires": m.requires("ottla"), "files": [str(file) for file 
     expect(await run(python, ['-m', 'pytest', 'test_docs.py'], home)).toContain(`= ${count} passed in `);
   });
 
+  // The two slow tests run at the same time, because the first one mostly uses one core.
+  test.concurrent('passes its own tests', async () => {
+    expect(await run(python, ['-m', 'pytest'], copyOf('packages/python'))).toMatch(
+      /= \d+ passed(, \d+ warnings?)? in /,
+    );
+  });
+
   // pip builds a folder in place, and a git URL in its clone, so both run the same build hook.
-  test('installs from a git URL', async () => {
+  test.concurrent('installs from a git URL', async () => {
     const checkout = join(home, 'checkout');
     const listed = await runOrThrow('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard']);
     for (const file of listed.split('\0').filter((name) => name !== '' && existsSync(join(repositoryPath, name)))) {
