@@ -210,6 +210,26 @@ const snapshots = rowsOf(
   },
 );
 
+const managedOptions = rowsOf(
+  { entry: '--options', run: () => ({ args: ['--managed', '--options', FILE] }) },
+  { ...tooLarge(256), limit: /limited to 256 MiB/, quick: [] },
+  {
+    shape: 'a deep value',
+    pastLimit: 1011,
+    limit: /1010 levels.*limit/,
+    quick: ['pastLimit'],
+    content: (size) => `{"users":${nested(size)}}`,
+  },
+  {
+    shape: 'many invalid topics',
+    usual: 190_000,
+    pastLimit: 2_000_001,
+    limit: /2000000 values.*limit/,
+    diagnosis: /a topic takes an object/,
+    content: (size) => `{"port":0,"ephemeral":true,"topics":[${times(size, () => '1', ',')}]}`,
+  },
+);
+
 function produce(...flags: string[]): Reader {
   return {
     entry: ['standard input of produce', ...flags].join(' '),
@@ -405,6 +425,7 @@ export const fileRows: readonly CostRow[] = [
   ...properties,
   ...seeds,
   ...snapshots,
+  ...managedOptions,
   ...standardInput,
   ...security,
   ...dataDirectory,

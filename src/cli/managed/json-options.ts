@@ -5,7 +5,14 @@ import { runToCompletion } from '../../base/steps.ts';
 import { newRecordsInSteps } from '../../client/records/record-json.ts';
 import { decodeUtf16 } from '../../config/sources/properties-encoding.ts';
 import { isTooLarge, readLimited } from '../../io/limited-read.ts';
-import { JsonLimitError, JsonReader, JsonSyntaxError, OPEN_ARRAY, OPEN_OBJECT } from '../../json/json-reader.ts';
+import {
+  assertJson,
+  JsonLimitError,
+  JsonReader,
+  JsonSyntaxError,
+  OPEN_ARRAY,
+  OPEN_OBJECT,
+} from '../../json/json-reader.ts';
 import type { BrokerOptions, ClusterOptions } from '../../local/broker-options.ts';
 import { invalidOption } from '../../local/checked-options.ts';
 import { readSnapshotFile } from '../../local/snapshot-file.ts';
@@ -13,7 +20,7 @@ import { checkStartOptions } from '../../local/start-options.ts';
 
 /** The options can hold a snapshot, whose 64 MiB of records take 86 MiB as base64. */
 export const OPTIONS_BYTES_MAX = 256 * 1024 * 1024;
-const JSON_LIMITS = { depthMax: 1010, valuesMax: 5_000_000 } as const;
+const JSON_LIMITS = { depthMax: 1010, valuesMax: 2_000_000 } as const;
 const CALLBACK_OPTIONS = ['authorizer', 'policies', 'logger'];
 const EXAMPLE = '{"port":0,"ephemeral":true}';
 
@@ -50,16 +57,15 @@ export function parseJsonOptions(bytes: Buffer): BrokerOptions | ClusterOptions 
 }
 
 function fieldsOf(text: Buffer): Fields {
-  const reader = new JsonReader(text, JSON_LIMITS);
+  const reader = new JsonReader(text, { depthMax: JSON_LIMITS.depthMax });
   if (reader.peek() !== OPEN_OBJECT) throw invalidOption(`--options needs a JSON object, such as ${EXAMPLE}.`);
   try {
-    const fields = readObject(reader, (name) =>
+    runToCompletion(assertJson(text, JSON_LIMITS));
+    return readObject(reader, (name) =>
       name === 'topics' && reader.peek() === OPEN_ARRAY ? readTopics(reader) : readOption(reader, name),
     );
-    reader.assertEnd();
-    return fields;
   } catch (error) {
-    if (error instanceof JsonLimitError) throw invalidOption(`--options has ${error.message}.`);
+    if (error instanceof JsonLimitError) throw invalidOption(`--options has ${error.message}, which is its limit.`);
     if (!(error instanceof JsonSyntaxError)) throw invalidOption(errorMessage(error));
     const place = /at byte \d+$/.exec(error.message)?.[0] ?? 'at its end';
     throw invalidOption(`--options is not valid JSON ${place}. On standard input, the object must be on one line.`);
