@@ -18,6 +18,7 @@
   <modules>
     <module>ottla</module>
     <module>ottla-junit</module>
+    <module>ottla-spring</module>
   </modules>
 
   <properties>

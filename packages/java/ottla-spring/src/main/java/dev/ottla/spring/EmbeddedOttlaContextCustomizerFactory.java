@@ -1,0 +1,60 @@
+package dev.ottla.spring;
+
+import java.util.List;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import org.springframework.kafka.test.context.EmbeddedKafka;
+import org.springframework.test.context.ContextConfigurationAttributes;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.TestContextAnnotationUtils;
+
+/** Adds the broker to the application context of a test. Spring finds this class in META-INF/spring.factories. */
+final class EmbeddedOttlaContextCustomizerFactory implements ContextCustomizerFactory {
+  private static final String OTTLA_BEAN_NAME = "embeddedOttla";
+
+  @Override
+  public ContextCustomizer createContextCustomizer(Class<?> testClass, List<ContextConfigurationAttributes> unused) {
+    EmbeddedOttla annotation = TestContextAnnotationUtils.findMergedAnnotation(testClass, EmbeddedOttla.class);
+    if (annotation == null) {
+      return null;
+    }
+    if (TestContextAnnotationUtils.hasAnnotation(testClass, EmbeddedKafka.class)) {
+      throw new IllegalStateException(
+          testClass.getName()
+              + " has both @EmbeddedOttla and @EmbeddedKafka. Remove @EmbeddedKafka, which may be on a superclass,"
+              + " an enclosing class or another annotation.");
+    }
+    return new Customizer(annotation);
+  }
+
+  /** This is part of the key in Spring's context cache, so tests with equal annotations share a broker. */
+  private record Customizer(EmbeddedOttla annotation) implements ContextCustomizer {
+    @Override
+    public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration unused) {
+      EmbeddedOttlaBroker broker = AnnotatedBroker.start(annotation, context.getEnvironment()::resolvePlaceholders);
+
+      // Spring destroys singletons in reverse order of registration, also after a failed refresh. Unlike a bean
+      // definition, this registration therefore stops the broker in every case, and after all of its clients.
+      DefaultSingletonBeanRegistry beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
+      beans.registerDisposableBean(EmbeddedKafkaBroker.BEAN_NAME, broker);
+      beans.registerSingleton(EmbeddedKafkaBroker.BEAN_NAME, broker);
+      beans.registerSingleton(OTTLA_BEAN_NAME, broker.ottla());
+
+      // The next broker overwrites the system properties while this context is still cached, so it gets its own copy
+      // with the same precedence.
+      MutablePropertySources sources = context.getEnvironment().getPropertySources();
+      MapPropertySource addresses = new MapPropertySource(OTTLA_BEAN_NAME, broker.addressProperties());
+      if (sources.contains(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME)) {
+        sources.addBefore(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME, addresses);
+      } else {
+        sources.addFirst(addresses);
+      }
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package dev.ottla.spring;
+
+import dev.ottla.NewTopic;
+import dev.ottla.Ottla;
+import dev.ottla.OttlaException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
+
+/** The process and the ports of a started {@link EmbeddedOttlaBroker}. */
+final class RunningBrokers implements AutoCloseable {
+  private static final Pattern UNKNOWN_SETTING = Pattern.compile("Kafka has no setting '([^']+)'.*");
+
+  /** The fixed ports of all instances that are running in this JVM. */
+  private static final Set<Integer> FIXED_PORTS = ConcurrentHashMap.newKeySet();
+
+  private final Ottla ottla;
+  private final List<Integer> fixedPorts;
+  private final List<PortForwarder> forwarders = new ArrayList<>();
+  private final String[] addresses;
+
+  private RunningBrokers(Ottla ottla, List<Integer> fixedPorts) {
+    this.ottla = ottla;
+    this.fixedPorts = fixedPorts;
+    this.addresses = ottla.bootstrapServers().split(",");
+    FIXED_PORTS.addAll(fixedPorts);
+  }
+
+  static RunningBrokers start(int count, BrokerSettings wanted, Collection<String> topics, int partitions) {
+    BrokerSettings settings = withoutTakenPorts(wanted);
+    List<Integer> ports = settings.listeners().stream().map(Listener::port).toList();
+    boolean isConsecutive =
+        ports.get(0) != 0 && IntStream.range(0, count).allMatch(i -> ports.get(i) == ports.get(0) + i);
+
+    Map<String, String> config = new TreeMap<>(settings.config());
+    if (count == 1) {
+      config.put("listeners", Listener.format(settings.listeners()));
+    }
+    List<NewTopic> newTopics =
+        topics.stream().map(name -> new NewTopic(name).partitions(partitions).replicas(count)).toList();
+    Ottla ottla = launch(count, isConsecutive ? ports.get(0) : 0, config, newTopics);
+    RunningBrokers running = new RunningBrokers(ottla, settings.fixedPorts());
+    if (count > 1 && !isConsecutive) {
+      running.forward(ports);
+    }
+    return running;
+  }
+
+  Ottla ottla() {
+    return ottla;
+  }
+
+  String bootstrapServers() {
+    return String.join(",", addresses);
+  }
+
+  @Override
+  public void close() {
+    try {
+      forwarders.forEach(PortForwarder::close);
+      ottla.close();
+    } finally {
+      fixedPorts.forEach(FIXED_PORTS::remove);
+    }
+  }
+
+  /** Spring's KRaft broker ignores fixed ports, so existing suites cache several contexts that name the same port. */
+  private static BrokerSettings withoutTakenPorts(BrokerSettings settings) {
+    List<Integer> taken = settings.fixedPorts().stream().filter(FIXED_PORTS::contains).toList();
+    if (taken.isEmpty()) {
+      return settings;
+    }
+    EmbeddedOttlaBroker.LOGGER.warn(
+        "Ottla uses free ports, because the broker of another test still holds "
+            + taken
+            + ". If this test needs its fixed ports, add @DirtiesContext to the other test.");
+    return settings.withFreePorts();
+  }
+
+  /** Kafka ignores unknown settings, whereas Ottla rejects them. Only the broker knows which names it has. */
+  private static Ottla launch(int count, int firstPort, Map<String, String> config, List<NewTopic> topics) {
+    while (true) {
+      Ottla.Builder builder = Ottla.builder();
+      if (count > 1) {
+        builder.brokers(count).port(firstPort);
+      }
+      config.forEach(builder::config);
+      topics.forEach(builder::topic);
+      try {
+        return builder.start();
+      } catch (OttlaException e) {
+        Matcher unknown = UNKNOWN_SETTING.matcher(e.getMessage());
+        if (!unknown.find() || config.remove(unknown.group(1)) == null) {
+          throw e;
+        }
+        EmbeddedOttlaBroker.LOGGER.warn("Ottla ignores a broker property: " + unknown.group());
+      }
+    }
+  }
+
+  private void forward(List<Integer> ports) {
+    try {
+      for (int i = 0; i < ports.size(); i++) {
+        if (ports.get(i) != 0) {
+          forwarders.add(new PortForwarder(ports.get(i), addresses[i]));
+          addresses[i] = EmbeddedKafkaBroker.LOOPBACK + ":" + ports.get(i);
+        }
+      }
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+}
