@@ -150,6 +150,11 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./cases/console.ts')).benchConsole(options),
     isLong: true,
   },
+  spring: {
+    title: 'spring: one Spring Boot test with @EmbeddedOttla and with @EmbeddedKafka (run separately)',
+    run: async (options) => (await import('./cases/spring.ts')).benchSpring(options),
+    isLong: true,
+  },
   wire: {
     title: 'wire: codec, record batches, CRC',
     isInProcess: true,

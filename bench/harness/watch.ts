@@ -19,10 +19,19 @@ const EVENT_LOOP_TARGET_MS = 50;
 
 /** Returns the user and system CPU time that the process has used so far. */
 export function cpuSeconds(pid: number): number {
+  return userAndSystemSeconds(pid, 11);
+}
+
+/** Returns the CPU time of this process's children that have ended, including the children that they waited for. */
+export function endedChildrenCpuSeconds(): number {
+  return userAndSystemSeconds(process.pid, 13);
+}
+
+function userAndSystemSeconds(pid: number, userField: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   // The second field is the process name in parentheses. It may contain spaces, so split only what follows it.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return (Number(fields[11]) + Number(fields[12])) / CLOCK_TICKS_PER_SECOND;
+  return (Number(fields[userField]) + Number(fields[userField + 1])) / CLOCK_TICKS_PER_SECOND;
 }
 
 export function residentMegabytes(pid: number): number {

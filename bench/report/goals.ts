@@ -109,6 +109,8 @@ export const goals: readonly Goal[] = [
     bench: 'soak',
     row: /^resident memory over/,
   },
+  { line: 'Spring Boot test: time to ready', bench: 'spring', row: /^time to ready$/ },
+  { line: 'Spring Boot test: CPU time', bench: 'spring', row: /^CPU time of the whole test$/ },
 ];
 
 export interface Judged {

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { partsOf } from '../../.ci/parts.js';
-import { ALONE, benchMain, COMPARED } from '../compat/bench/smoke-runs.ts';
+import { ALONE, benchMain, COMPARED, WITH_PACKAGES } from '../compat/bench/smoke-runs.ts';
 import { owns, SHARDS, selectShard } from '../support/gate/shards.ts';
 import { listedFiles } from '../support/gate/suites.ts';
 import { repositoryPath, runOrThrow } from '../support/processes.ts';
@@ -63,7 +63,7 @@ test('a shard runs every process test on the release of Node.js that the Dockerf
 test('every benchmark has a smoke run', async () => {
   const usage = await runOrThrow(process.execPath, [benchMain]);
   const names = [...usage.matchAll(/^ {2}([a-z][\w-]*) {2}/gm)].map(([, name]) => name);
-  expect(new Set([...ALONE, ...COMPARED.map(([name]) => name)])).toEqual(new Set(names));
+  expect(new Set([...ALONE, ...WITH_PACKAGES, ...COMPARED.map(([name]) => name)])).toEqual(new Set(names));
 });
 
 test('no environment variable enables tests or seeds that the gate does not run', () => {
