@@ -16,7 +16,7 @@ import {
 const DEFAULT_PORT = 9092;
 const PORTS = /\b909[2-5]\b/g;
 /** A client command without a pipeline, so that a flag can be appended. */
-const CLIENT_COMMAND = /^npx ottla (produce|consume|topics) [^;&|]*$/;
+const CLIENT_COMMAND = /^npx ottla (produce|consume|topics|broker) [^;&|]*$/;
 const TIMEOUT_MS = 280_000;
 /** The first leader of a partition is random. An example that fails for one leader in three passes this many runs in under 1 % of cases. */
 const RUNS_WITH_RANDOM_LEADER = 12;

@@ -70,6 +70,7 @@ describe.skipIf(kcat.kind === 'missing')(suiteTitle('the documented commands', k
     // In a pipe, the command prints one line per partition.
     const partitions = outputOf(/^npx ottla topics describe orders/)?.match(/^\d+(?=\t)/gm);
     expect(partitions).toEqual(['0', '1', '2', '3', '4', '5']);
+    expect(outputOf(/^npx ottla broker list/)).toMatch(/^1\t\S+\tdown\t/);
   });
 
   test('docs/embedding.md', () => follow('docs/embedding.md', 'my-app'));
