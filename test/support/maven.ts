@@ -27,8 +27,8 @@ export async function builtMaven(): Promise<Maven> {
   const folder = temporaryFolder('maven').path;
   const local = repositoryWithoutOttla(join(folder, 'repository'));
   const env = {
+    MAVEN_OPTS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
     ...environmentWithoutNode(),
-    MAVEN_OPTS: `-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${process.env['MAVEN_OPTS'] ?? ''}`,
     OTTLA_CACHE_DIR: join(folder, 'cache'),
   };
   const options = ['-B', '--no-transfer-progress', `-Dmaven.repo.local=${local}`, `-Dottla.repository=${built}`];
