@@ -25,18 +25,32 @@ const { constants, Script } = require('node:vm');
 const name = 'BUNDLE_FILE';
 const file = join(__dirname, name);
 const cacheName = `${name}.${process.version}-${process.platform}-${process.arch}.cache`;
-const cacheFolder = process.env.OTTLA_CACHE_DIR ? join(process.env.OTTLA_CACHE_DIR, 'code-cache') : __dirname;
+const userCache = process.env.OTTLA_CACHE_DIR;
+const cacheFolder = userCache ? join(userCache, 'code-cache') : __dirname;
 const cacheFile = join(cacheFolder, cacheName);
 
-function readCache(path) {
+// V8 checks only the header of a cache, and aborts the process on damage after it. A file in the user's cache folder,
+// which survives a reinstallation, therefore ends with a CRC-32. A plain start does not pay for loading zlib.
+const CRC_BYTES = 4;
+
+function withCrc(data) {
+  const bytes = require('node:buffer').Buffer.concat([data], data.length + CRC_BYTES);
+  bytes.writeUInt32BE(require('node:zlib').crc32(data), data.length);
+  return bytes;
+}
+
+function readCache(folder) {
   try {
-    return readFileSync(path);
+    const bytes = readFileSync(join(folder, cacheName));
+    if (folder === __dirname) return bytes;
+    const data = bytes.subarray(0, -CRC_BYTES);
+    return require('node:zlib').crc32(data) === bytes.readUInt32BE(data.length) ? data : undefined;
   } catch {
     return undefined;
   }
 }
 
-const cachedData = readCache(cacheFile) ?? readCache(join(__dirname, cacheName));
+const cachedData = readCache(cacheFolder) ?? readCache(__dirname);
 // The bundle is a single function expression in ASCII.
 const script = new Script(readFileSync(file, 'latin1'), {
   // The name in stack traces. The cache keeps it, so a full path would be that of the machine where the package was built.
@@ -52,7 +66,8 @@ if (cachedData === undefined || script.cachedDataRejected) {
     try {
       mkdirSync(cacheFolder, { recursive: true });
       try {
-        writeFileSync(written, script.createCachedData());
+        const data = script.createCachedData();
+        writeFileSync(written, userCache ? withCrc(data) : data);
         renameSync(written, cacheFile);
       } finally {
         rmSync(written, { force: true });

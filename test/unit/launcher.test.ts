@@ -1,6 +1,15 @@
 // Tests scripts/load.cjs, which the build copies next to the bundle.
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -18,8 +27,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-function version(): string {
-  return execFileSync(process.execPath, [join(directory, 'main.cjs'), '--version'], { encoding: 'utf8' }).trim();
+function version(env = process.env): string {
+  return execFileSync(process.execPath, [join(directory, 'main.cjs'), '--version'], { encoding: 'utf8', env }).trim();
 }
 
 function caches(): string[] {
@@ -97,6 +106,19 @@ test('a code cache that V8 rejects is replaced', () => {
   writeFileSync(join(directory, cache!), 'not a cache');
   expect(version()).toBe(expected);
   expect(readFileSync(join(directory, cache!)).length).toBeGreaterThan(10_000);
+});
+
+test('a code cache in OTTLA_CACHE_DIR is reused, and replaced if it is damaged after its header', () => {
+  const env = { ...process.env, OTTLA_CACHE_DIR: directory };
+  version(env);
+  const cache = join(directory, 'code-cache', readdirSync(join(directory, 'code-cache'))[0]!);
+  const { ino } = statSync(cache);
+  version(env);
+  expect(statSync(cache).ino).toBe(ino);
+  const damaged = readFileSync(cache).fill(0xff, 1000);
+  writeFileSync(cache, damaged);
+  expect(version(env)).toBe(expected);
+  expect(readFileSync(cache).equals(damaged)).toBe(false);
 });
 
 test('a failure to write the cache is harmless and leaves no files behind', () => {

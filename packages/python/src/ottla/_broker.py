@@ -9,7 +9,7 @@ from ._conversions import Duration, Settings, duration_ms, exact_settings, to_js
 from ._errors import OttlaError, StartError
 from ._http import ControlPort
 from ._options import FilePath, NewTopic, encode_path, encode_snapshot, encode_topics, encode_users
-from ._process import BrokerProcess, launch
+from ._process import BrokerProcess
 from .models import ExportedSnapshot
 
 if TYPE_CHECKING:
@@ -101,7 +101,7 @@ class Broker(ControlApi):
             timeout = (duration_ms("start_timeout", start_timeout) or 0) / 1000
         except OttlaError as error:
             raise StartError("OTTLA_INVALID_OPTION", error.message) from None
-        return Broker(launch(line, log_level=log_level, timeout=timeout), dict(users or {}))
+        return Broker(BrokerProcess(line, log_level=log_level, timeout=timeout), dict(users or {}))
 
     @property
     def aio(self) -> "AsyncBroker":

@@ -1,6 +1,5 @@
 """Finds Node.js and the broker, and prepares their environment."""
 
-import contextlib
 import importlib.util
 import os
 import shutil
@@ -30,13 +29,6 @@ def broker_environment() -> dict[str, str]:
     if not environment.get("OTTLA_CACHE_DIR") and (cache := _user_cache()) is not None:
         environment["OTTLA_CACHE_DIR"] = str(cache / "ottla")
     return environment
-
-
-def discard_code_cache() -> None:
-    if folder := broker_environment().get("OTTLA_CACHE_DIR"):
-        for file in Path(folder, "code-cache").glob("*.cache"):
-            with contextlib.suppress(OSError):
-                file.unlink()
 
 
 def not_executable(node: str, error: OSError) -> StartError:

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from typing import IO, Any
 
 from ._errors import StartError
-from ._installation import broker_command, broker_environment, discard_code_cache, not_executable
+from ._installation import broker_command, broker_environment, not_executable
 from ._lifeline import Lifeline
 
 _PROTOCOL = 1
@@ -28,19 +28,6 @@ elif sys.version_info >= (3, 11):
     _OWN_GROUP: dict[str, Any] = {"process_group": 0}
 else:
     _OWN_GROUP: dict[str, Any] = {"start_new_session": True}
-
-
-class CrashError(StartError):
-    """Node.js crashed before the broker was ready."""
-
-
-def launch(options: bytes, *, log_level: str | None, timeout: float) -> "BrokerProcess":
-    try:
-        return BrokerProcess(options, log_level=log_level, timeout=timeout)
-    except CrashError:
-        # V8 checks only the header of its code cache, and aborts on damage after it.
-        discard_code_cache()
-    return BrokerProcess(options, log_level=log_level, timeout=timeout)
 
 
 class BrokerProcess:
@@ -144,9 +131,6 @@ class BrokerProcess:
         elif self._outcome is None:
             end = self.describe_end(_DRAIN_TIMEOUT_SECONDS) or "closed its output"
             message = f"The broker {end} before it was ready. Its command was: {self._child.args!r}"
-            # A crash is a signal, or on Windows an exception code.
-            if not 0 <= (self._child.returncode or 0) <= 255:
-                raise CrashError(code, message, self.last_log_lines())
         elif self._outcome["event"] == "failed":
             code, message = self._outcome["code"], self._outcome["message"]
             self._has_exited(_DRAIN_TIMEOUT_SECONDS)
