@@ -6,6 +6,7 @@ import type { Logger } from '../base/logger.ts';
 import { sleep } from '../base/sleep.ts';
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
 import { formatEndpoint } from '../config/listeners.ts';
+import { DEFAULT_PORT } from '../config/sources/developer-profile.ts';
 import { givenInEnvironment } from '../config/sources/environment.ts';
 import { hasSeedingWork, loadSeeds } from '../control-api/seeds/load-seeds.ts';
 import { SeedJournal } from '../control-api/seeds/seed-journal.ts';
@@ -27,7 +28,6 @@ import { readStartup } from './startup-arguments.ts';
 import { onStopSignals } from './stop-signals.ts';
 import { Supervisor } from './supervisor.ts';
 
-const DEFAULT_PORT = 9092;
 const DEFAULT_HOST = 'localhost';
 /**
  * How long startup waits for leftover brokers to exit after their supervisor was killed. It is longer than a broker

@@ -1,11 +1,12 @@
 /** Combines `--topic`, `--seed` and `--from` into what the brokers start with. */
 import type { NodeConfig } from '../config/node-config.ts';
-import { fittedTo, hasTopic, topicsOfCopy } from '../control-api/copy/copy-snapshot.ts';
+import { fittedTo } from '../control-api/copy/copy-snapshot.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
 import type { Seed } from '../control-api/seeds/seed.ts';
 import { invalidOption } from '../local/checked-options.ts';
 import { loadSnapshotFile } from '../local/snapshot-file.ts';
 import { usedDirectory } from '../local/snapshot-option.ts';
+import { startupOfCopy } from '../local/start-options.ts';
 import type { StartCommand } from './command-line.ts';
 import { readSeeds, withSeedTopics } from './seed-arguments.ts';
 import { startTopics } from './start-config.ts';
@@ -22,7 +23,7 @@ export function readStartup(
   refuseCopy(command, config, directories);
   const brokers = { count: command.brokers, firstId: command.brokers > 1 ? 1 : config.nodeId };
   const from = fittedTo(brokers, loadSnapshotFile(command.from).stored);
-  return { from, topics: topicsOfCopy(from, topics), seeds: seeds.filter(({ topic }) => !hasTopic(from, topic)) };
+  return startupOfCopy(from, { topics, seeds });
 }
 
 function refuseCopy({ brokers, format }: StartCommand, config: NodeConfig, directories: readonly string[]): void {

@@ -4,6 +4,7 @@ import { likelySetting, unknownNames } from '../config/definitions/setting-names
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import { hasTopic, topicsOfCopy } from '../control-api/copy/copy-snapshot.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
+import type { StoredSnapshot } from '../control-api/reset/stored-snapshot.ts';
 import { type Seed, seedOf } from '../control-api/seeds/seed.ts';
 import { metadataVersionLevel, releaseChoices } from '../metadata/features.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
@@ -109,6 +110,14 @@ export async function startupOf(
   if (options.from === undefined) return { topics, seeds };
   refuseCopyInto(directories);
   const from = await snapshotOption(options.from, brokers);
+  return startupOfCopy(from, { topics, seeds });
+}
+
+/** The snapshot's topics replace the given topics of the same name, and their seeds. */
+export function startupOfCopy(
+  from: StoredSnapshot,
+  { topics, seeds }: { readonly topics: readonly TopicSpec[]; readonly seeds: readonly Seed[] },
+): StartupState & { readonly seeds: readonly Seed[] } {
   return { from, topics: topicsOfCopy(from, topics), seeds: seeds.filter(({ topic }) => !hasTopic(from, topic)) };
 }
 

@@ -1,6 +1,7 @@
 /** Starts what `ottla --managed` runs: one broker or an in-process cluster, from flags or from JSON options. */
 import { resolve } from 'node:path';
 import type { Logger } from '../../base/logger.ts';
+import { DEFAULT_PORT } from '../../config/sources/developer-profile.ts';
 import type { ClusterLinks } from '../../control-api/link/cluster-links.ts';
 import type { BrokerOptions, ClusterOptions } from '../../local/broker-options.ts';
 import { invalidOption } from '../../local/checked-options.ts';
@@ -17,7 +18,6 @@ import { startNode } from '../start-node.ts';
 import { readStartup } from '../startup-arguments.ts';
 
 const DEFAULT_HOST = '127.0.0.1';
-const DEFAULT_PORT = 9092;
 
 /** A running broker or cluster. */
 export interface Managed {

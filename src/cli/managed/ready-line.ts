@@ -5,6 +5,7 @@ import { OttlaError, type OttlaErrorCode } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
 import { version } from '../../base/version.ts';
 import { authorizerSettings } from '../../config/definitions/authorizer-settings.ts';
+import { usesTls } from '../../config/listener-protocols.ts';
 import { openOutput, STDOUT } from '../logger.ts';
 import { bootstrapProtocol, bootstrapServesHttp } from '../start-config.ts';
 import { openControlPort } from './control-port.ts';
@@ -26,7 +27,7 @@ export async function readyLine(managed: Managed, logger: Logger): Promise<objec
     securityProtocol === 'PLAINTEXT' &&
     !authorizerSettings(config.settings).enforcesAcls;
   const control = await openControlPort({ cluster: links, clusterId, nodeId: brokers[0]!.nodeId, isOpen, logger });
-  const brokerUrl = `${securityProtocol.endsWith('SSL') ? 'https' : 'http'}://${brokers[0]!.address}`;
+  const brokerUrl = `${usesTls(securityProtocol) ? 'https' : 'http'}://${brokers[0]!.address}`;
   const { saslMechanism = null, username = null, caFile = null } = security.client ?? {};
   return {
     event: 'ready',
