@@ -24,6 +24,8 @@ export type EventKind =
   | 'reset'
   | 'internal-topic-unavailable'
   | 'streams-group-blocked'
+  | 'old-client'
+  | 'feature-unavailable'
   | 'fault-hit';
 
 /** Something that happened in a broker, with its cause. */

@@ -5,6 +5,10 @@
 import { type ConfigTable, key } from '../config-key.ts';
 
 export const ottlaConfigs = {
+  'ottla.emulate.release': key('STRING', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'The Apache Kafka release whose API versions, defaults and validation clients see: 2.8, 3.0 to 3.9, or 4.0 to 4.4. --emulate also sets it.',
+  }),
   'ottla.ephemeral.max.bytes': key('LONG', null, 'MEDIUM', 'read-only', {
     valid: '[1048576,...]',
     acts: true,
@@ -45,6 +49,10 @@ export const ottlaConfigs = {
     valid: '[0,...,65535]',
     acts: true,
     doc: 'Port for /metrics, /healthz and /readyz; 0 picks a free port. They are disabled if it is not set.',
+  }),
+  'ottla.old.clients.enable': key('BOOLEAN', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Serves the request versions that Apache Kafka 4.0 removed (KIP-896). By default, only the developer profile serves them.',
   }),
   'ottla.reset.enable': key('BOOLEAN', 'false', 'MEDIUM', 'read-only', {
     acts: true,

@@ -19,6 +19,8 @@ export const KINDS: Readonly<Record<EventKind, readonly [label: string, severity
   'internal-topic-unavailable': ['Topic unavailable', 'bad'],
   'streams-group-blocked': ['Streams group blocked', 'bad'],
   'dead-letter-failed': ['Dead letter failed', 'bad'],
+  'feature-unavailable': ['Feature unavailable', 'bad'],
+  'old-client': ['Old client', 'warn'],
   'client-throttled': ['Client throttled', 'warn'],
   'member-timed-out': ['Member timed out', 'warn'],
   'offset-out-of-range': ['Offset out of range', 'warn'],
