@@ -34,6 +34,8 @@ const rules: Record<string, readonly string[]> = {
   peers: ['base', 'wire', 'net', 'raft', 'metadata', 'controller', 'coordinator', 'replication'],
   workers: ['base', 'io', 'log'],
   apis: [...SERVED, 'peers'],
+  'old-clients': [...SERVED, 'apis', 'log'],
+  emulation: [...SERVED, 'apis'],
   monitoring: SERVED,
   public: ['base'],
   json: ['base'],
