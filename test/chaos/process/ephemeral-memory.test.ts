@@ -42,7 +42,8 @@ test.runIf(hasPrlimit)(
     };
 
     await sendMb('bounded', 1000);
-    expect(residentMb()).toBeLessThan(300);
+    // Resident memory includes garbage and freed pages. It levels off at 140 MB on Node.js 20, and near 300 MB on 24.
+    expect(residentMb()).toBeLessThan(450);
 
     await expect(sendMb('all', 1000)).rejects.toThrow(/disk error/i);
     expect(broker.output()).toMatch(/memory limit of \d+ MiB.*ottla\.ephemeral\.max\.bytes/);
