@@ -107,7 +107,7 @@ function isHeld(lockPath: string): boolean {
 
 // ---- Java: Apache Kafka's server and tools -------------------------------------------------------------------------------------
 
-const javaFolder = join(repositoryPath, 'test', 'compat', 'java');
+export const javaFolder = join(repositoryPath, 'test', 'compat', 'java');
 
 export interface JavaToolchain {
   /** The jars in a fixed order, joined with ':'. */
@@ -130,7 +130,7 @@ export function programArguments(
 
 /** Returns the `java` arguments for one of Kafka's main classes, with either a heap size tuned for short-lived programs or custom options. */
 export function javaArguments(
-  java: JavaToolchain,
+  java: Pick<JavaToolchain, 'classPath'>,
   heap: string | readonly string[],
   mainClass: string,
   args: readonly string[],
@@ -145,13 +145,18 @@ export function javaArguments(
   ];
 }
 
-/** Returns the class path of a Maven project's dependencies. */
-export async function downloadJars(name: string, pomName: string, folder = javaFolder): Promise<string> {
+/** Returns the class path of a Maven project's dependencies. `properties` supplies the placeholders of the POM. */
+export async function downloadJars(
+  name: string,
+  pomName: string,
+  folder = javaFolder,
+  properties: Readonly<Record<string, string>> = {},
+): Promise<string> {
   const pomPath = join(folder, pomName);
-  const jars = await cached(name, [readFileSync(pomPath, 'utf8')], async (path) => {
-    await runOrThrow('mvn', ['-q', '-B', '-f', pomPath, 'dependency:copy-dependencies', `-DoutputDirectory=${path}`], {
-      timeoutMs: 300_000,
-    });
+  const defined = Object.entries(properties).map(([key, value]) => `-D${key}=${value}`);
+  const jars = await cached(name, [readFileSync(pomPath, 'utf8'), ...defined], async (path) => {
+    const goal = ['dependency:copy-dependencies', `-DoutputDirectory=${path}`];
+    await runOrThrow('mvn', ['-q', '-B', '-f', pomPath, ...defined, ...goal], { timeoutMs: 300_000 });
   });
   return readdirSync(jars)
     .filter((file) => file.endsWith('.jar'))

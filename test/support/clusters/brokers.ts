@@ -80,8 +80,13 @@ export interface BrokerOptions {
 /** If set, both sides of a comparison are Apache Kafka, which checks the tests themselves. */
 export const selfTest = process.env['OTTLA_COMPAT_SELFTEST'] === 'apache';
 
+export interface NodePorts {
+  readonly broker: number;
+  readonly controller: number;
+}
+
 /** Configures one combined node with low replication factors, short delays and small internal topics. */
-function singleNodeProperties(ports: { broker: number; controller: number }, dataPath: string): Record<string, string> {
+export function singleNodeProperties(ports: NodePorts, dataPath: string): Record<string, string> {
   return {
     'process.roles': 'broker,controller',
     'node.id': '1',
@@ -122,11 +127,12 @@ function isFirstListenerTls(properties: Readonly<Record<string, string>>): boole
   return entries.some((entry) => entry.startsWith(`${name}:`) && entry.endsWith('SSL'));
 }
 
-async function startBroker(
+export async function startBroker(
   kind: RunningBroker['kind'],
   launch: (propertiesPath: string) => RunningProcess,
   prepare: (propertiesPath: string) => Promise<void>,
   options: BrokerOptions,
+  baseProperties = singleNodeProperties,
 ): Promise<RunningBroker> {
   const folder = temporaryFolder(kind);
   const dataPath = options.dataPath ?? join(folder.path, 'data');
@@ -134,7 +140,7 @@ async function startBroker(
   const port = await freePort();
   const controllerPort = await freePort();
   const properties = {
-    ...singleNodeProperties({ broker: port, controller: controllerPort }, dataPath),
+    ...baseProperties({ broker: port, controller: controllerPort }, dataPath),
     ...(options.joins === undefined ? {} : memberProperties(options.joins, port)),
     ...options.properties,
   };
@@ -179,7 +185,7 @@ async function startBroker(
 }
 
 /** The arguments work for both kafka-storage and `ottla`. */
-function formatArguments(propertiesPath: string, { joins, releaseVersion }: BrokerOptions): string[] {
+export function formatArguments(propertiesPath: string, { joins, releaseVersion }: BrokerOptions): string[] {
   // Any 16 bytes make a cluster id.
   const clusterId = joins?.clusterId ?? Buffer.from(propertiesPath.slice(-16)).toString('base64url');
   const quorum = joins === undefined ? ['--standalone'] : [];
