@@ -36,7 +36,7 @@ The *effect* column has ✓ if Ottla implements the setting, and is empty if the
 "Prevents startup" means that the broker refuses to start when the setting is enabled.`;
 
 /** These settings request a feature that Ottla lacks, so enabling one is a configuration error. */
-const PREVENTS_STARTUP = new Set(['client.quota.callback.class', 'remote.log.storage.system.enable']);
+const PREVENTS_STARTUP = new Set(['client.quota.callback.class']);
 /** These settings have Kafka's dynamic update mode, but `dynamic-broker-config.ts` rejects any change to them. */
 const FIXED_AT_RUN_TIME = new Set(['listeners', 'listener.security.protocol.map']);
 

@@ -18,6 +18,7 @@ import { groupConfigs } from './definitions/group-configs.ts';
 import { ipConfigs, userAndClientQuotaConfigs } from './definitions/quota-configs.ts';
 import { allTopicConfigs } from './definitions/topic-configs.ts';
 import { validateGroupConfigs } from './group-config.ts';
+import type { Profile } from './sources/developer-profile.ts';
 import { validateTopicConfigs } from './topic-config.ts';
 
 export type ConfigResourceKind = 'topic' | 'broker' | 'group' | 'client-metrics';
@@ -40,9 +41,11 @@ const closedTables: ReadonlyMap<number, ConfigTable> = new Map<number, ConfigTab
 
 export class ConfigValidator {
   readonly #settings: () => BrokerSettings;
+  readonly #profile: Profile;
 
   /** `settings` returns this node's current effective settings. */
-  constructor(settings: () => BrokerSettings) {
+  constructor(settings: () => BrokerSettings, profile: Profile = 'kafka') {
+    this.#profile = profile;
     this.#settings = settings;
   }
 
@@ -59,7 +62,7 @@ export class ConfigValidator {
           return invalidRequest('The topic name is empty. Set defaults for all topics in the broker configs.');
         return (
           invalidTopic(topicNameProblem(name)) ??
-          invalidConfig(validateTopicConfigs(this.#settings(), configs, existing))
+          invalidConfig(validateTopicConfigs(this.#settings(), configs, existing, this.#profile))
         );
       case 'broker':
         return brokerNameProblem(name);

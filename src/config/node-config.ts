@@ -10,12 +10,13 @@ import {
   suggestionFor,
 } from './checks/config-advice.ts';
 import { checkSettings, checkTopology } from './checks/node-consistency.ts';
-import { completeRequired, refuseUnenforced, removeInvalid } from './checks/setting-checks.ts';
+import { completeRequired, removeInvalid } from './checks/setting-checks.ts';
 import { adviseOnUnusedSecurity } from './checks/unused-security.ts';
 import { ConfigError, findKey } from './config-key.ts';
 import { type ParsedValue, parseConfig, resolve } from './config-value.ts';
 import type { StartTopic } from './containers/image-variables.ts';
 import { checkRegistryVariables, registryAddresses } from './containers/registry-variables.ts';
+import { checkAuthorizerSettings } from './definitions/authorizer-settings.ts';
 import { brokerConfigs } from './definitions/broker-configs.ts';
 import { type OttlaConfigName, ottlaConfigs } from './definitions/ottla-configs.ts';
 import { checkSecurityNames } from './definitions/security-names.ts';
@@ -54,7 +55,7 @@ export function loadNodeConfig(sources: NodeConfigSources): NodeConfig {
   const { given, settings, findings } = composed;
   const isIncomplete = completeRequired(composed);
   const hasTopology = !removeInvalid(settings, findings).some((name) => TOPOLOGY.test(name));
-  refuseUnenforced(settings, findings);
+  checkAuthorizerSettings(settings, findings);
   let config: NodeConfig | undefined;
   const construct = (): void => {
     config = new NodeConfig(composed);
@@ -157,7 +158,7 @@ export class NodeConfig extends BrokerSettings {
     this.clusterId = composed.clusterId;
     this.topics = composed.topics;
     this.logLevel = String(resolve(ottlaConfigs, 'ottla.log.level', this.settings).value).toUpperCase();
-    ({ unknown: this.unknownNames, ignored: this.ignoredNames } = adviseOnNames(given, findings));
+    ({ unknown: this.unknownNames, ignored: this.ignoredNames } = adviseOnNames(this, given, findings));
     this.nodeId = this.number('node.id');
     this.processRoles = new Set(this.list('process.roles') as ProcessRole[]); // validation allows only these values
     this.isBroker = this.processRoles.has('broker');

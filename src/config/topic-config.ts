@@ -3,6 +3,7 @@
  *
  *     topic  >  broker (dynamic, cluster default, static; `.ms` before `.minutes` before `.hours`)  >  default
  */
+
 import { type Long, toLong } from '../base/long.ts';
 import {
   type BrokerSettings,
@@ -15,6 +16,8 @@ import { ConfigError, type ConfigTable, type ConfigType, findKey, type NamesOfTy
 import { defaultValue, type ParsedValue, parseConfig, type ValueByType } from './config-value.ts';
 import { type SubjectStrategy, strategyOf } from './definitions/schema-validation-configs.ts';
 import { allTopicConfigs, type TopicConfigName, topicConfigSynonyms } from './definitions/topic-configs.ts';
+import type { Profile } from './sources/developer-profile.ts';
+import { acceptsTieredTopics, assertTieredTopic } from './tiered-storage.ts';
 
 export type CompressionSetting = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
@@ -49,6 +52,8 @@ export interface TopicConfig {
   readonly minCleanableDirtyRatio: number;
   readonly minInsyncReplicas: number;
   readonly uncleanLeaderElectionEnable: boolean;
+  /** Present if `remote.storage.enable` is true. */
+  readonly remoteStorageEnable?: true;
   /** Absent if neither keys nor values are checked. */
   readonly schemaValidation?: SchemaValidation;
 }
@@ -151,6 +156,7 @@ export function resolveTopicConfig(broker: BrokerSettings, overrides: Configs): 
     minCleanableDirtyRatio: get<'DOUBLE'>(configs, 'min.cleanable.dirty.ratio'),
     minInsyncReplicas: get<'INT'>(configs, 'min.insync.replicas'),
     uncleanLeaderElectionEnable: get<'BOOLEAN'>(configs, 'unclean.leader.election.enable'),
+    ...(get<'BOOLEAN'>(configs, 'remote.storage.enable') ? { remoteStorageEnable: true } : {}),
     ...(key === null && value === null ? {} : { schemaValidation: { key, value } }),
   };
 }
@@ -194,6 +200,7 @@ export function validateTopicConfigs(
   broker: BrokerSettings,
   overrides: ReadonlyMap<string, string | null>,
   existing: Configs = new Map(),
+  profile: Profile = 'kafka',
 ): string | null {
   const absent = [...overrides].filter(([, text]) => text === null).map(([name]) => name);
   if (absent.length > 0)
@@ -207,29 +214,23 @@ export function validateTopicConfigs(
       const text = overrides.get(name);
       if (text !== undefined) configs.set(name, parseConfig(name, configKey, text));
     }
-    return validateTogether(configs, existing);
+    return validateTogether(configs, existing, acceptsTieredTopics(broker, profile));
   } catch (error) {
     if (error instanceof ConfigError) return error.message;
     throw error;
   }
 }
 
-function validateTogether(configs: ReadonlyMap<string, ParsedValue>, existing: Configs): string | null {
+function validateTogether(
+  configs: ReadonlyMap<string, ParsedValue>,
+  existing: Configs,
+  acceptsTiered: boolean,
+): string | null {
   const minLag = configs.get('min.compaction.lag.ms');
   const maxLag = configs.get('max.compaction.lag.ms');
   if (getExact(configs, 'min.compaction.lag.ms') > getExact(configs, 'max.compaction.lag.ms')) {
     return `min.compaction.lag.ms (${minLag?.text}) cannot exceed max.compaction.lag.ms (${maxLag?.text}).`;
   }
-  if (get<'BOOLEAN'>(configs, 'remote.storage.enable')) {
-    return 'Ottla has no tiered storage, so remote.storage.enable must be false.';
-  }
-  const wasRemote = existing.get('remote.storage.enable')?.trim().toLowerCase() === 'true';
-  if (wasRemote && !get<'BOOLEAN'>(configs, 'remote.log.delete.on.disable')) {
-    return (
-      'Turning off remote storage would orphan the remote data. ' +
-      'Set remote.storage.enable=false,remote.log.delete.on.disable=true to delete it. ' +
-      'Keeping it read-only (remote.storage.enable=true,remote.log.copy.disable=true) needs a broker with tiered storage.'
-    );
-  }
+  assertTieredTopic(configs, existing, acceptsTiered);
   return null;
 }

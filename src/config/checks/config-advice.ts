@@ -8,6 +8,7 @@ import { baseName, likelySetting, unknownNames } from '../definitions/setting-na
 import { withinBounds } from '../group-config.ts';
 import { formatListener, isLoopback, type Listener } from '../listeners.ts';
 import { type ConfigFindings, type GivenSettings, spelledLike } from '../sources/given-settings.ts';
+import { DATA_STAYS_LOCAL, isPluginSetting, TIERED_STORAGE_SETTING } from '../tiered-storage.ts';
 import { DIRECTORY_SETTINGS } from './directory-settings.ts';
 import { syntaxAdvice } from './setting-checks.ts';
 
@@ -22,12 +23,18 @@ export function suggestionFor(given: GivenSettings, name: string): string | null
 
 /** Warns about unknown settings and settings that have no effect, naming each as the user typed it. */
 export function adviseOnNames(
+  config: BrokerSettings,
   given: GivenSettings,
   findings: ConfigFindings,
 ): { unknown: string[]; ignored: string[] } {
   const typed = (name: string): string => given.get(name)!.typed;
-  const unknown = unknownNames(given.keys());
-  const ignored = [...given.keys()].filter((name) => findKey(brokerConfigs, baseName(name))?.acts === false);
+  // One warning covers all the settings of tiered storage and its plug-ins.
+  const isTiered = config.boolean(TIERED_STORAGE_SETTING);
+  if (isTiered) findings.warn(DATA_STAYS_LOCAL);
+  const unknown = unknownNames(given.keys()).filter((name) => !(isTiered && isPluginSetting(config, name)));
+  const ignored = [...given.keys()]
+    .filter((name) => findKey(brokerConfigs, baseName(name))?.acts === false)
+    .filter((name) => !(isTiered && /^(remote|log\.remote|log\.local)\./.test(name)));
   const withoutSuggestion = unknown.filter((name) => {
     const message = suggestionFor(given, name);
     if (message === null) return securityCorrection(name) === null;

@@ -1,4 +1,5 @@
 /** Checks the constraints that involve several settings of a node. The rules are the same as Kafka's. */
+
 import { resolve } from 'node:path';
 import { type BrokerSettings, logRetentionMs, logRollJitterMs, logRollMs } from '../broker-settings.ts';
 import { ConfigError } from '../config-key.ts';
@@ -6,6 +7,7 @@ import { elementsOf } from '../config-value.ts';
 import { repeatedTagProblem } from '../group-config.ts';
 import type { Endpoint, Listener, QuorumVoter } from '../listeners.ts';
 import type { ConfigFindings } from '../sources/given-settings.ts';
+import { assertTieredBroker } from '../tiered-storage.ts';
 
 /** The part of `NodeConfig` that these checks read. */
 export interface NodeView extends BrokerSettings {
@@ -76,6 +78,7 @@ function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => 
     'No log directory is configured. Set log.dirs or log.dir.',
   );
   apply(() => assertCordonedDirectories(config));
+  apply(() => assertTieredBroker(config));
   check(
     config.number('log.cleaner.dedupe.buffer.size') / Math.max(config.number('log.cleaner.threads'), 1) > 1024 * 1024,
     'log.cleaner.dedupe.buffer.size is too small. Allow more than 1MB for each cleaner thread.',

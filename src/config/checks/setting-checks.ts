@@ -2,7 +2,6 @@
 
 import { ConfigError, findKey } from '../config-key.ts';
 import { elementsOf, parseConfig } from '../config-value.ts';
-import { checkAuthorizerSettings } from '../definitions/authorizer-settings.ts';
 import { brokerConfigs } from '../definitions/broker-configs.ts';
 import { assertKnownClass, classValuedNames } from '../definitions/known-classes.ts';
 import { ottlaConfigs } from '../definitions/ottla-configs.ts';
@@ -81,14 +80,5 @@ function checkListener(name: string, entry: string): void {
   }
   if (/_\{\w+_COMMAND\}|\$\{/.test(entry)) {
     throw new ConfigError(`${name} has ${entry}, but Ottla expands no placeholders. Write the value itself.`);
-  }
-}
-
-/** Rejects settings that Ottla cannot enforce, because ignoring them could leave data unprotected. */
-export function refuseUnenforced(settings: ReadonlyMap<string, string>, findings: ConfigFindings): void {
-  const text = (name: string): string => settings.get(name)?.trim() ?? '';
-  checkAuthorizerSettings(settings, findings);
-  if (text('remote.log.storage.system.enable').toLowerCase() === 'true') {
-    findings.problem('remote.log.storage.system.enable is true, but Ottla has no tiered storage.');
   }
 }

@@ -87,7 +87,7 @@ export function quorumSettings(
       },
     },
     brokerSessionTimeoutMs: config.number('broker.session.timeout.ms'),
-    rules: new ConfigValidator(() => brokerConfig.current),
+    rules: new ConfigValidator(() => brokerConfig.current, config.profile),
     settings: () => ({
       numPartitions: brokerConfig.current.number('num.partitions'),
       defaultReplicationFactor: brokerConfig.current.number('default.replication.factor'),

@@ -126,12 +126,6 @@ const meant: readonly {
     documented: 'an alias in `config.providers` without a class',
   },
   {
-    setting: /^remote\.log\.storage\.system\.enable=true/i,
-    apache: /^accepts/,
-    ottla: /no tiered storage/,
-    documented: '`remote.log.storage.system.enable=true`',
-  },
-  {
     setting: /^log\.cleaner\.threads=0$/,
     apache: /by zero/,
     ottla: /at least 1/,

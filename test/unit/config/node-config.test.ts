@@ -222,7 +222,6 @@ describe('a security setting that cannot be enforced stops the start', () => {
     'create.topic.policy.class.name=com.example.Policy',
     'group.consumer.assignors=com.example.Assignor',
     'replica.selector.class=com.example.Selector',
-    'remote.log.storage.system.enable=true',
     'config.providers=file',
   ])('%s is refused too', (extra) => {
     expect(refusal(extra)).not.toBe('accepted');

@@ -111,7 +111,10 @@ describe("the controller's validation of configs", () => {
       'topic',
       't',
       { 'remote.storage.enable': 'true' },
-      ['INVALID_CONFIG', 'Ottla has no tiered storage, so remote.storage.enable must be false.'],
+      [
+        'INVALID_CONFIG',
+        'remote.storage.enable is true, but tiered storage is off. Start every node with remote.log.storage.system.enable=true.',
+      ],
     ],
     [
       'topic',

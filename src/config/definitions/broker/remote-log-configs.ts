@@ -1,5 +1,5 @@
 /**
- * Settings for tiered storage, in alphabetical order. None has an effect, and enabling tiered storage fails at startup.
+ * Settings for tiered storage, in alphabetical order. They are validated, but Ottla uploads nothing.
  */
 import { type ConfigTable, key } from '../../config-key.ts';
 
@@ -62,5 +62,8 @@ export const remoteLogConfigs = {
   'remote.log.storage.manager.impl.prefix': key('STRING', 'rsm.config.', 'MEDIUM', 'read-only', {
     valid: 'non-empty string',
   }),
-  'remote.log.storage.system.enable': key('BOOLEAN', 'false', 'MEDIUM', 'read-only'),
+  'remote.log.storage.system.enable': key('BOOLEAN', 'false', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Allows topics with `remote.storage.enable`. No plug-in is loaded, and all data stays local.',
+  }),
 } satisfies ConfigTable;
