@@ -29,6 +29,7 @@ import { startNode } from './cli/start-node.ts';
 import { onStopSignals } from './cli/stop-signals.ts';
 import { ConfigError } from './config/config-key.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
+import { emulatedRelease } from './emulation/emulated-release.ts';
 import { NodeFileSystem } from './io/node-file-system.ts';
 import { ClusterError } from './local/cluster-layout.ts';
 import { addressOf } from './net/host-lookup.ts';
@@ -116,9 +117,14 @@ async function startBroker(command: StartCommand): Promise<void> {
     brokers: [{ nodeId, pid: process.pid, bootstrapServers }],
   });
   const registryUrl = bootstrapServesRegistry(config) ? node.schemaRegistryUrl : null;
-  openOutput(STDERR).write(
-    `${banner(record, { isBroker: config.isBroker, servesHttp: bootstrapServesHttp(config), registryUrl, client: security.client })}\n`,
-  );
+  const summary = banner(record, {
+    isBroker: config.isBroker,
+    servesHttp: bootstrapServesHttp(config),
+    registryUrl,
+    client: security.client,
+    emulated: emulatedRelease(config),
+  });
+  openOutput(STDERR).write(`${summary}\n`);
   systemTimer.schedule(DEFERRED_INIT_DELAY_MS, () => {
     prepareForLoad(config);
     void warnOfUnknownHosts(advertised, logger);

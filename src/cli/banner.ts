@@ -16,11 +16,13 @@ export interface BannerOptions {
   readonly registryUrl?: string | null;
   /** Null unless `--tls` or `--user` secured the broker. */
   readonly client: ClientSettings | null;
+  /** The release that clients see, or null without an emulation. */
+  readonly emulated?: string | null;
 }
 
 export function banner(
   { facts, isPublished }: InstanceRecord,
-  { isBroker, servesHttp, registryUrl = null, client }: BannerOptions,
+  { isBroker, servesHttp, registryUrl = null, client, emulated = null }: BannerOptions,
 ): string {
   const { brokers, listening, advertised, securityProtocol = 'PLAINTEXT' } = facts;
   const isPlaintext = securityProtocol === 'PLAINTEXT';
@@ -52,7 +54,8 @@ export function banner(
     ),
     ['stop', `Ctrl-C   or   ${isPublished ? `${command} stop --port ${first.port}` : `kill ${pid}`}`],
   ]);
-  return ['', `  Ottla ${version}, speaking Apache Kafka ${KAFKA_RELEASE}`, '', ...lines, ''].join('\n');
+  const protocol = emulated === null ? `speaking Apache Kafka ${KAFKA_RELEASE}` : `emulating Apache Kafka ${emulated}`;
+  return ['', `  Ottla ${version}, ${protocol}`, '', ...lines, ''].join('\n');
 }
 
 /**

@@ -11,6 +11,7 @@ import { givenInEnvironment } from '../config/sources/environment.ts';
 import { hasSeedingWork, loadSeeds } from '../control-api/seeds/load-seeds.ts';
 import { SeedJournal } from '../control-api/seeds/seed-journal.ts';
 import { needsRegistry, type StartupContent } from '../control-api/seeds/startup-schemas.ts';
+import { emulatedRelease } from '../emulation/emulated-release.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { brokerPorts, ClusterDirectory, ClusterError, refuseMemberSettings } from '../local/cluster-layout.ts';
@@ -52,6 +53,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
   const { brokers, port, host, metricsPort, overrides, ephemeral, advertise, releaseVersion } = command;
   refuseOptions(command);
   const { config, security } = await loadStartConfig(command);
+  const emulated = emulatedRelease(config);
   const path = resolve(command.dataDir ?? DEFAULT_DATA_DIR);
   const startup = readStartup(command, config, ephemeral ? [] : [path]);
   const acls = readStartupAcls(command, config);
@@ -172,7 +174,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
   });
   const registryUrl = bootstrapServesRegistry(config) ? url : null;
   const servesHttp = bootstrapServesHttp(config);
-  console.error(banner(record, { isBroker: true, servesHttp, registryUrl, client: security.client }));
+  console.error(banner(record, { isBroker: true, servesHttp, registryUrl, client: security.client, emulated }));
 }
 
 /**

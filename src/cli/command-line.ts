@@ -6,6 +6,7 @@ import { KAFKA_RELEASE } from '../base/version.ts';
 import { type Endpoint, isWildcardAddress, parseEndpoint } from '../config/listeners.ts';
 import { REGISTRY_ENABLE, REGISTRY_PORT } from '../config/registry-settings.ts';
 import { parseTopicSpec, type TopicSpec } from '../config/sources/topic-spec.ts';
+import { EMULATE_RELEASE, expectedRelease, parseRelease } from '../emulation/emulated-release.ts';
 import { BROKERS_MAX } from '../local/cluster-layout.ts';
 import type { SecurityOptions } from '../local/local-security.ts';
 import { DEFAULT_METADATA_VERSION, metadataVersionLevel, releaseChoices, releaseOf } from '../metadata/features.ts';
@@ -103,6 +104,7 @@ interface StartFlags extends SecurityArguments {
   registryPort?: number;
   format: boolean;
   releaseVersion?: string;
+  emulate?: string;
   topic?: TopicSpec[];
   schema?: SchemaArgument[];
   seed?: SeedArgument[];
@@ -189,6 +191,7 @@ export function parseCommandLine(
     );
   // The bundle has one line for each statement, and Node prints the whole line above an uncaught error.
   startCommand
+    .option('--emulate <release>', 'behave like this Kafka release towards clients, such as 3.9', parseEmulated)
     .option('--http', 'serve the HTTP API on every broker listener (default: only on loopback)')
     .option('--registry', 'serve the schema registry on every broker listener (default: with the HTTP API)')
     .option('--no-registry', 'turn the schema registry off')
@@ -219,6 +222,7 @@ export function parseCommandLine(
           ...(flags.http ? [['ottla.http.enable', 'true'] as const] : []),
           ...(flags.registry === undefined ? [] : [[REGISTRY_ENABLE, String(flags.registry)] as const]),
           ...(flags.registryPort === undefined ? [] : [[REGISTRY_PORT, String(flags.registryPort)] as const]),
+          ...(flags.emulate === undefined ? [] : [[EMULATE_RELEASE, flags.emulate] as const]),
           ...(flags.override ?? []),
         ]),
         port: flags.port ?? null,
@@ -426,6 +430,12 @@ function parseLogLevel(text: string): string {
 function parseReleaseVersion(text: string): string {
   if (metadataVersionLevel(text) === null) throw new InvalidArgumentError(`It must be ${releaseChoices()}.`);
   return text;
+}
+
+function parseEmulated(text: string): string {
+  const release = parseRelease(text);
+  if (release === null) throw new InvalidArgumentError(`It must be ${expectedRelease(text)}.`);
+  return release;
 }
 
 function parseSeconds(text: string): number {

@@ -63,6 +63,11 @@ export interface BrokerOptions {
    */
   readonly releaseVersion?: string;
   /**
+   * The Apache Kafka release whose API versions, features, defaults and validation clients see, from `'2.8'` to `'4.4'`.
+   * A patch number, as in `'3.9.1'`, is ignored. Unlike `releaseVersion`, it does not affect the format of the data.
+   */
+  readonly emulate?: string;
+  /**
    * Broker settings under their Kafka names, such as `{ 'num.partitions': 3 }`. An unknown name or an invalid value
    * makes `Broker.start` reject with a `ConfigError`.
    */

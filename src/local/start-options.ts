@@ -7,6 +7,7 @@ import { hasTopic, topicsOfCopy } from '../control-api/copy/copy-snapshot.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
 import type { StoredSnapshot } from '../control-api/reset/stored-snapshot.ts';
 import { type Seed, seedOf } from '../control-api/seeds/seed.ts';
+import { EMULATE_RELEASE, expectedRelease, parseRelease } from '../emulation/emulated-release.ts';
 import { metadataVersionLevel, releaseChoices } from '../metadata/features.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
 import type { BrokerOptions, BrokerTopic, ClusterOptions, Settings } from './broker-options.ts';
@@ -22,6 +23,7 @@ const OPTION_TYPES = {
   ephemeral: 'boolean',
   dataDir: 'string',
   releaseVersion: 'string',
+  emulate: 'string',
   config: 'object',
   tls: 'boolean',
   users: 'object',
@@ -67,6 +69,11 @@ export function checkStartOptions(options: BrokerOptions | ClusterOptions): void
   }
   if (options.releaseVersion !== undefined && metadataVersionLevel(options.releaseVersion) === null) {
     throw invalidOption(`'releaseVersion' must be ${releaseChoices()}, not ${JSON.stringify(options.releaseVersion)}`);
+  }
+  if (options.emulate !== undefined && parseRelease(options.emulate) === null) {
+    throw invalidOption(
+      `'emulate' must be ${expectedRelease(options.emulate)}, not ${JSON.stringify(options.emulate)}`,
+    );
   }
   if (options.acl === true && options.authorizer !== undefined) {
     throw invalidOption('acl and authorizer cannot be combined, because the authorizer function replaces ACLs');
@@ -168,9 +175,13 @@ function seedsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): Seed[] {
 
 /** Rejects unknown settings. The CLI only logs a warning, as Kafka does, but an embedded broker often has no log. */
 export function settingsOf(
-  options: Pick<BrokerOptions, 'config' | 'schemaRegistry' | 'registryPort'>,
+  options: Pick<BrokerOptions, 'config' | 'schemaRegistry' | 'registryPort' | 'emulate'>,
 ): Map<string, string> {
-  const ofOptions = textOf({ [REGISTRY_ENABLE]: options.schemaRegistry, [REGISTRY_PORT]: options.registryPort });
+  const ofOptions = textOf({
+    [REGISTRY_ENABLE]: options.schemaRegistry,
+    [REGISTRY_PORT]: options.registryPort,
+    [EMULATE_RELEASE]: options.emulate,
+  });
   const settings = new Map([...ofOptions, ...textOf(options.config)]);
   const [unknown] = unknownNames(settings.keys());
   if (unknown === undefined) return settings;

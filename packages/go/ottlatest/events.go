@@ -37,6 +37,8 @@ const (
 	EventReset                    EventKind = "reset"
 	EventInternalTopicUnavailable EventKind = "internal-topic-unavailable"
 	EventStreamsGroupBlocked      EventKind = "streams-group-blocked"
+	EventOldClient                EventKind = "old-client"
+	EventFeatureUnavailable       EventKind = "feature-unavailable"
 	EventFaultHit                 EventKind = "fault-hit"
 )
 

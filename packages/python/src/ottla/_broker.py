@@ -64,6 +64,7 @@ class Broker(ControlApi):
         ephemeral: bool | None = None,
         data_dir: FilePath | None = None,
         release_version: str | None = None,
+        emulate: str | None = None,
         tls: bool | None = None,
         users: Mapping[str, str] | None = None,
         acl: bool | None = None,
@@ -87,6 +88,7 @@ class Broker(ControlApi):
             ephemeral: Keeps everything in memory. This is the default without `data_dir`.
             data_dir: Keeps the data in this directory.
             release_version: The Kafka release whose feature levels new data gets, such as "4.3".
+            emulate: The Kafka release that the broker behaves like towards clients, such as "3.9".
             tls: Encrypts all connections, with a generated CA.
             users: Requires a SASL login. It maps names to passwords.
             acl: Enforces ACLs, with the first user as a super user.
@@ -109,6 +111,7 @@ class Broker(ControlApi):
                 "ephemeral": data_dir is None if ephemeral is None else ephemeral,
                 "dataDir": encode_path(data_dir),
                 "releaseVersion": release_version,
+                "emulate": emulate,
                 "tls": tls,
                 "users": encode_users(users),
                 "acl": acl,

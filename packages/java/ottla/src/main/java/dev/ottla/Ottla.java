@@ -237,6 +237,12 @@ public final class Ottla extends ControlApi implements AutoCloseable {
       return this;
     }
 
+    /** Makes the broker behave like this Kafka release towards clients, such as {@code "3.9"}. */
+    public Builder emulate(String release) {
+      set("emulate", release);
+      return this;
+    }
+
     /** Adds a broker setting. A Duration becomes milliseconds, and a collection a comma-separated list. */
     public Builder config(String name, Object value) {
       config.put(name, Objects.requireNonNull(value, name));

@@ -40,6 +40,9 @@ public @interface OttlaTest {
   /** Broker settings, as {@code name=value}. */
   String[] config() default {};
 
+  /** The Kafka release that the broker behaves like towards clients, such as {@code "3.9"}. */
+  String emulate() default "";
+
   /** Encrypts all connections. */
   boolean tls() default false;
 

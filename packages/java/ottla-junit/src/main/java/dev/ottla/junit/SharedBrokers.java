@@ -29,6 +29,9 @@ final class SharedBrokers {
 
   private static Ottla.Builder builderOf(OttlaTest options) {
     Ottla.Builder builder = Ottla.builder().tls(options.tls()).acl(options.acl());
+    if (!options.emulate().isEmpty()) {
+      builder.emulate(options.emulate());
+    }
     if (options.brokers() != 0) {
       builder.brokers(options.brokers());
     }
