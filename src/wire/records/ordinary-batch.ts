@@ -20,9 +20,14 @@ const LENIENT: DecompressionRules = { limitsParts: true, isStrict: false };
  */
 export function ordinaryRecordBytes(batch: Buffer, isStrict: boolean): Buffer | null {
   const type = checkedCompressionType(batch);
-  if (isLargeByHeader(batch, type)) return null;
+  return isLargeByHeader(batch, type) ? null : ordinaryContent(type, storedRecordBytes(batch), isStrict);
+}
+
+/** Like `ordinaryRecordBytes`, for data without a batch header. */
+export function ordinaryContent(type: header.CompressionType, bytes: Buffer, isStrict: boolean): Buffer | null {
+  if (type !== 'none' && bytes.length > COMPRESSED_SIZE_MAX) return null;
   try {
-    return decompressTransiently(type, storedRecordBytes(batch), REUSED_SIZE, isStrict ? STRICT : LENIENT);
+    return decompressTransiently(type, bytes, REUSED_SIZE, isStrict ? STRICT : LENIENT);
   } catch (error) {
     if (error instanceof RecordError && error.kind === 'too-large') return null;
     throw error;
