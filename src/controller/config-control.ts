@@ -1,4 +1,5 @@
 /** Dynamic configs of topics, brokers, the cluster, groups and client metrics. */
+
 import { javaSplit } from '../base/java-split.ts';
 import { type SnapshotRegistry, TimelineMap } from '../base/timeline-map.ts';
 import {
@@ -8,6 +9,7 @@ import {
   needsFeatureLevel,
 } from '../metadata/features.ts';
 import { CLUSTER_DEFAULT, configResourceType, resourceKey } from '../metadata/metadata-image.ts';
+import { isTieredTopic } from '../metadata/tiered-topics.ts';
 import { clearElrRecord } from '../wire/schema/clear-elr-record.ts';
 import { type ConfigRecord, configRecord } from '../wire/schema/config-record.ts';
 import type { ConfigResourceKind, ConfigRules, ControllerSettings } from './config-rules.ts';
@@ -46,6 +48,8 @@ export interface ConfigControlOptions {
   readonly settings: () => ControllerSettings;
   /** Returns an error if the resource does not exist, or null if it does. */
   readonly missing: (resource: ConfigResource) => ControlFailure | null;
+  /** Whether brokers of both Ottla and Apache Kafka are registered. */
+  readonly isMixedCluster: () => boolean;
 }
 
 const kinds = new Map<number, ConfigResourceKind>([
@@ -191,6 +195,7 @@ export class ConfigControl {
     const problem =
       this.#changeProblem(resource, change.altered) ??
       this.#options.rules.validate(kind, resource.resourceName, change.target, change.current) ??
+      (kind === 'topic' ? this.#tieringProblem(change.target, change.current) : null) ??
       (change.isNew ? null : this.#options.missing(resource)) ??
       this.#policyProblem(resource, kind, change.explicit);
     if (problem !== null) return problem;
@@ -204,6 +209,16 @@ export class ConfigControl {
       records.push(newControlRecord(clearElrRecord, 0, { topicName }));
     }
     return records;
+  }
+
+  /** An Ottla replica could not serve or replicate the records that an Apache Kafka leader moves to remote storage. */
+  #tieringProblem(target: ReadonlyMap<string, string>, current: ReadonlyMap<string, string>): ControlFailure | null {
+    if (!isTieredTopic(target) || isTieredTopic(current) || !this.#options.isMixedCluster()) return null;
+    return failure(
+      'INVALID_CONFIG',
+      'remote.storage.enable must be false while the cluster has brokers of both Ottla and Apache Kafka, because Ottla ' +
+        'cannot read remote storage. If a broker has left for good, unregister it.',
+    );
   }
 
   #policyProblem(

@@ -14,6 +14,7 @@ import { unreachable } from '../base/assert.ts';
 import type { Offset } from '../base/flavor.ts';
 import { runToCompletion, type Steps } from '../base/steps.ts';
 import { SnapshotRegistry } from '../base/timeline-map.ts';
+import { isMixedCluster } from '../metadata/broker-kinds.ts';
 import {
   allows,
   CONTROLLER_UNREGISTRATION_METADATA_VERSION,
@@ -110,6 +111,7 @@ export class ControllerMachine {
       policies,
       settings,
       missing: (resource) => this.#missing(resource),
+      isMixedCluster: () => isMixedCluster(this.brokers.brokers()),
     });
     this.topics = new TopicControl({
       registry,

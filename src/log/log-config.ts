@@ -49,4 +49,6 @@ export interface LogConfig {
   readonly maxCompactionLagMs: number;
   /** `min.cleanable.dirty.ratio` */
   readonly minCleanableDirtyRatio: number;
+  /** Present if `remote.storage.enable` is true. Nothing is uploaded, so local retention does not apply. */
+  readonly remoteStorageEnable?: true;
 }

@@ -3,12 +3,14 @@
  *
  *     catch up with the metadata → register → load logs → open partitions → bind ports → get unfenced → serve
  */
+
 import { randomUuid } from '../base/uuid.ts';
 import type { BrokerStartup } from '../control-api/reset/startup-state.ts';
 import { presenceClientId } from '../controller/broker-connections.ts';
 import type { RegistrationDeadline } from '../controller/registration-error.ts';
 import { InlineCompaction } from '../log/cleaner/inline-compaction.ts';
 import type { LogDirectories } from '../log/directory/log-directories.ts';
+import { ottlaIncarnationId } from '../metadata/broker-kinds.ts';
 import { isLastActiveBroker } from '../metadata/broker-states.ts';
 import { METADATA_VERSION, supportedFeatures } from '../metadata/features.ts';
 import type { DispatchGate } from '../net/dispatch-gate.ts';
@@ -19,6 +21,7 @@ import type { BrokerWatch } from '../peers/broker-watch.ts';
 import { CONTROLLER_CHANNEL, ControllerChannel } from '../peers/controller-channel.ts';
 import { DirectoryReports } from '../peers/directory-reports.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
+import { refuseRemoteRecords } from '../replication/tiered-takeover.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import { CompactionThread } from '../workers/compaction-thread.ts';
 import { BrokerParts } from './broker.ts';
@@ -73,6 +76,7 @@ export class BrokerRole {
     const timeoutMs = config.number('initial.broker.registration.timeout.ms');
     const registrationTime = { timeoutMs, untilMs: platform.clock.monotonicMs() + timeoutMs };
     await quorum.caughtUp(registrationTime, othersFailed);
+    refuseRemoteRecords(quorum.image, config.nodeId, logDirectories);
     const lifecycle = this.#newLifecycle(registrationTime);
     started.push({ name: 'heartbeats', stop: () => lifecycle.close() });
     const reports = this.#newDirectoryReports(channel, lifecycle);
@@ -158,7 +162,7 @@ export class BrokerRole {
       registration: {
         brokerId: config.nodeId,
         clusterId,
-        incarnationId: randomUuid(platform.random),
+        incarnationId: ottlaIncarnationId(randomUuid(platform.random)),
         listeners: addresses.advertised.map(listenerImage),
         supportedFeatures,
         rack: config.textOrNull('broker.rack'),

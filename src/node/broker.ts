@@ -14,15 +14,18 @@ import type { Offset } from '../base/flavor.ts';
 import { clientMetricsSubscription } from '../config/client-metrics-config.ts';
 import { ConfigError } from '../config/config-key.ts';
 import { configResourceType } from '../config/config-resource.ts';
+import { DATA_STAYS_LOCAL, TIERED_STORAGE_SETTING } from '../config/tiered-storage.ts';
 import { LINK_API_KEY } from '../control-api/link/peer-protocol.ts';
 import { schemaRejection } from '../control-api/registry/batch-check.ts';
 import type { CompactionRunner } from '../log/cleaner/log-cleaner.ts';
 import type { LogDirectories, WantedLog } from '../log/directory/log-directories.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
+import { isMixedCluster } from '../metadata/broker-kinds.ts';
 import { isIsrEligible, unfencedBrokerEpoch } from '../metadata/broker-states.ts';
 import { METADATA_VERSION } from '../metadata/features.ts';
 import type { MetadataChanges } from '../metadata/metadata-delta.ts';
 import { emptyImage, type MetadataImage } from '../metadata/metadata-image.ts';
+import { isTieredTopic } from '../metadata/tiered-topics.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
 import { partitionMetrics } from '../monitoring/broker-metrics.ts';
 import type { Dispatch } from '../net/connection.ts';
@@ -97,6 +100,7 @@ export class BrokerParts {
    */
   #openedImage: MetadataImage = emptyImage;
   #stopped = false;
+  #hasWarnedOfTiering = false;
 
   constructor(options: BrokerOptions) {
     this.#options = options;
@@ -210,6 +214,7 @@ export class BrokerParts {
   async start(): Promise<void> {
     const { config, brokerConfig, logDirectories, timeBudget } = this.#options;
     deleteUnassignedLogs(this.#image, config.nodeId, logDirectories);
+    for (const topic of this.#image.configs.namesOf(configResourceType.TOPIC)) this.#warnIfTiered(topic);
     const changedPartitions = [...this.#image.topicsById.values()].flatMap((topic) =>
       [...topic.partitions].map(([partition, current]) => ({ topic, partition, current })),
     );
@@ -294,6 +299,7 @@ export class BrokerParts {
     if (changedConfigs.length === 0) return;
     for (const { resourceType, resourceName } of changedConfigs) {
       if (resourceType === configResourceType.CLIENT_METRICS) this.#updateTelemetry(resourceName);
+      if (resourceType === configResourceType.TOPIC) this.#warnIfTiered(resourceName);
     }
     if (changedConfigs.some(({ resourceType }) => resourceType === configResourceType.BROKER)) {
       this.#updateBrokerConfig();
@@ -307,6 +313,14 @@ export class BrokerParts {
       this.#topicSettings.forget(resourceName);
       this.#partitions.configsChanged(resourceName);
     }
+  }
+
+  #warnIfTiered(topic: string): void {
+    if (this.#hasWarnedOfTiering || !isTieredTopic(this.#image.configs.topic(topic))) return;
+    this.#hasWarnedOfTiering = true;
+    const { config, logger } = this.#options;
+    // A broker with the setting has logged this warning at startup.
+    if (!config.boolean(TIERED_STORAGE_SETTING)) logger.child('config').warn(DATA_STAYS_LOCAL, { topic });
   }
 
   /** Updates a client metrics subscription from the image, or removes it if it has no configs. */
@@ -350,6 +364,7 @@ export class BrokerParts {
       logConfig: (topic) => this.#topicSettings.of(topic),
       minInsyncReplicas: (topic) => this.#topicSettings.of(topic).minInsyncReplicas,
       highWatermarkCheckpointIntervalMs: config.number('replica.high.watermark.checkpoint.interval.ms'),
+      isMixedCluster: () => isMixedCluster(this.#image.brokers.values()),
       waitingFetchesMax: WAITING_FETCHES_MAX,
       lagTimeMaxMs: config.number('replica.lag.time.max.ms'),
       isIsrEligible: (brokerId) => isIsrEligible(this.#image, brokerId),

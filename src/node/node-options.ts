@@ -14,7 +14,13 @@ import { RegistrationError } from '../controller/registration-error.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { DuplicateLogError } from '../log/directory/log-directories.ts';
 import { LogDirectoryLockedError } from '../log/directory/log-directory.ts';
-import { CorruptFileError, isDiskError, isShortage, StorageError } from '../log/storage-error.ts';
+import {
+  CorruptFileError,
+  isDiskError,
+  isShortage,
+  StorageError,
+  UnsupportedFormatError,
+} from '../log/storage-error.ts';
 import { BindError } from '../net/socket-server.ts';
 import type { Acl } from '../public/security.ts';
 import { FormatError, type FormatOptions } from '../quorum/format.ts';
@@ -105,6 +111,7 @@ export function startError(error: unknown): unknown {
     error instanceof StorageError ||
     error instanceof QuorumStorageError ||
     error instanceof CorruptFileError ||
+    error instanceof UnsupportedFormatError ||
     isDiskError(error) ||
     error instanceof DuplicateLogError ||
     error instanceof RegistrationError ||

@@ -93,6 +93,8 @@ export interface HostedPartitionsOptions {
   readonly isIsrEligible: (brokerId: number) => boolean;
   /** Returns the epoch of the broker's active incarnation, or null if there is none. */
   readonly brokerEpochOf: (brokerId: number) => BrokerEpoch | null;
+  /** Whether Apache Kafka brokers are registered, which may move records to remote storage. Absent means no. */
+  readonly isMixedCluster?: () => boolean;
   /** Requests an ISR change from the controller. */
   readonly isrShouldChange: (partition: Partition, isr: readonly number[]) => void;
   /** Replicates the follower partitions. It is notified whenever a partition's role or leader may have changed. */
@@ -123,6 +125,8 @@ export interface FollowerRoles {
   unfollow(partition: Partition): void;
 }
 
+const TIERED_REPLICA_REFUSED =
+  'refused a replica of a topic with remote.storage.enable, because the cluster has Apache Kafka brokers; reassign the partition to them, or turn off its remote storage';
 const OPEN_RETRY_MS = 1000;
 const PARTITIONS_PER_STEP = 1000;
 
@@ -507,6 +511,12 @@ export class HostedPartitions implements PartitionLookup {
       }
       const known = log !== undefined;
       const config = logConfig(topic.name);
+      // An existing replica has all its records locally, so it keeps working and can be reassigned.
+      if (!known && config.remoteStorageEnable && this.#options.isMixedCluster?.()) {
+        if (!this.#isRetrying) this.#logger.error(TIERED_REPLICA_REFUSED, { topic: topic.name, partition: index });
+        this.#openLater(topic, index, state);
+        return null;
+      }
       // The topic's configs may have changed since the log was opened.
       log?.updateConfig(config);
       log ??= logs.createLog({
@@ -541,7 +551,8 @@ export class HostedPartitions implements PartitionLookup {
 
   /**
    * Retries opening a log until it succeeds or the partition is removed. This is used when the disk is full, file
-   * descriptors have run out, or the name of the partition's folder is already in use (FolderTakenError).
+   * descriptors have run out, the name of the partition's folder is already in use (FolderTakenError), or a tiered
+   * replica is refused.
    */
   #openLater(topic: TopicIdentity, index: number, state: PartitionState): void {
     this.#unopened.set(`${topic.topicId}:${index}`, { topic, index, state });

@@ -3,6 +3,7 @@
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import type { Long } from '../base/long.ts';
 import type { SliceBudget } from '../base/steps.ts';
+import { isInternalTopic } from '../base/topic-name.ts';
 import { CorruptFileError, StorageError } from '../log/storage-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import { RecordError } from '../wire/records/record-error.ts';
@@ -74,12 +75,14 @@ export function listOffset(
       if (isLagging()) return unlistedOffset('OFFSET_NOT_AVAILABLE');
       return { error: 'NONE', timestamp: -1, offset: fetchableEndOffset(), leaderEpoch: partition.leaderEpoch };
     case earliestTimestamp:
-    case earliestLocalTimestamp: {
-      const leaderEpoch = log.epochForOffset(log.logStartOffset);
-      return { error: 'NONE', timestamp: -1, offset: log.logStartOffset, leaderEpoch };
-    }
-    case latestTieredTimestamp:
+    case earliestLocalTimestamp:
+      return earliestOffset(partition);
     case earliestPendingUploadTimestamp:
+      // The whole log of a tiered topic has yet to be uploaded. Kafka never uploads an internal topic.
+      if (!log.config.remoteStorageEnable || isInternalTopic(query.topic)) return unlistedOffset('NONE');
+      if (log.logStartOffset < fetchableEndOffset()) return earliestOffset(partition);
+      return unlistedOffset(isLagging() ? 'OFFSET_NOT_AVAILABLE' : 'NONE');
+    case latestTieredTimestamp:
       // Nothing is in tiered storage, which Apache Kafka reports as offset -1 without an error.
       return unlistedOffset('NONE');
     default:
@@ -96,6 +99,11 @@ export function listOffset(
         return unlistedOffset(isLagging() ? 'OFFSET_NOT_AVAILABLE' : 'NONE');
       });
   }
+}
+
+function earliestOffset({ log }: Partition): ListedOffset {
+  const offset = log.logStartOffset;
+  return { error: 'NONE', timestamp: -1, offset, leaderEpoch: log.epochForOffset(offset) };
 }
 
 /** A storage error fails only this partition, because the request's other partitions may be on healthy disks. */

@@ -60,6 +60,8 @@ interface Followed {
   notBeforeMs: number;
   /** The latest backoff after UNKNOWN_LEADER_EPOCH. Backing off gives a new leader time to learn of its election. */
   epochBackoffMs: number;
+  /** Set once OFFSET_MOVED_TO_TIERED_STORAGE has been logged. */
+  isBehindLocalLog?: true;
   /**
    * The position that was last sent to the leader for this partition. The leader's session stores the position, and the
    * fetch in flight reads from it. The value is null if the partition is not in the session.
@@ -363,6 +365,14 @@ export class ReplicaFetcher {
     const { partition } = followed;
     const error = errorName(data.errorCode);
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#outOfRange(followed);
+    if (error === 'OFFSET_MOVED_TO_TIERED_STORAGE' && !followed.isBehindLocalLog) {
+      // Skipping to the leader's local log would let this replica join the ISR without the remote records.
+      followed.isBehindLocalLog = true;
+      this.#options.logger.error(
+        'cannot replicate records that the leader moved to remote storage; reassign the partition to Apache Kafka brokers',
+        nameOf(partition),
+      );
+    }
     if (error !== 'NONE') {
       this.#backOff(followed, error);
       return null;

@@ -194,7 +194,7 @@ export const leftOut: readonly { readonly reason: string; readonly classes: read
     ],
   },
   {
-    reason: 'These test tiered storage, which Ottla does not implement.',
+    reason: 'These need the plug-ins of tiered storage. Ottla accepts their settings, but uploads nothing.',
     classes: [
       ...inPackage('kafka.admin', ['RemoteTopicCrudTest']),
       ...inPackage('kafka.server', ['ListOffsetsRequestWithRemoteStoreTest']),

@@ -429,19 +429,21 @@ export const expectedFailures: readonly ExpectedFailure[] = [
   },
   {
     kind: 'deviation',
-    reason: 'Not implemented: tiered storage.',
-    error: /Ottla has no tiered storage/,
+    reason: 'Not implemented: uploads to tiered storage, for which these tests wait.',
+    error: /Condition not met within timeout .* result not match/,
     tests: {
       GetOffsetShellTest: [
         'testGetOffsetsByEarliestLocalSpec',
         'testGetOffsetsByEarliestTieredSpec',
         'testGetOffsetsByLatestTieredSpec',
       ],
-      KRaftClusterTest: [
-        'testCreateClusterAndCreateTopicWithRemoteLogManagerInstantiation',
-        'testRemoteLogManagerInstantiation',
-      ],
     },
+  },
+  {
+    kind: 'inspects the JVM',
+    reason: "Looks for the RemoteLogManager object in the broker's JVM.",
+    error: /RemoteLogManager should be initialized/,
+    tests: { KRaftClusterTest: ['testRemoteLogManagerInstantiation'] },
   },
   {
     kind: 'deviation',

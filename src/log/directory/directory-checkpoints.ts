@@ -3,10 +3,12 @@
  * change, and high watermarks whenever the caller asks. A checkpoint may lag behind the logs but is never ahead of
  * them. Periodic writes are asynchronous, because an fsync can take 100 ms or more under heavy write load.
  */
+
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { FileSystem } from '../../io/file-system.ts';
+import type { LogConfig } from '../log-config.ts';
 import {
   CLEANER_OFFSET_CHECKPOINT,
   LOG_START_OFFSET_CHECKPOINT,
@@ -30,6 +32,7 @@ export interface DirectoryCheckpointsOptions {
 }
 
 interface CheckpointedLog {
+  readonly config: Pick<LogConfig, 'remoteStorageEnable'>;
   readonly flushedEndOffset: Offset;
   readonly logStartOffset: Offset;
   readonly savedLogStartOffset: Offset;
@@ -256,7 +259,10 @@ export class DirectoryCheckpoints {
       // A log needs no entry if it starts at its first segment's base offset, because the segment's file name stores
       // that offset. However, a crash could bring back earlier segments whose removal is not durable yet. A start
       // offset that has not been checkpointed before therefore always gets an entry.
-      if (isUnsaved || logStartOffset > log.firstSegmentBaseOffset) logStartOffsets.set(name, logStartOffset);
+      // So does a tiered log, for which Apache Kafka would otherwise look for the deleted records in remote storage.
+      const isTiered = log.config.remoteStorageEnable === true;
+      if (isUnsaved || isTiered || logStartOffset > log.firstSegmentBaseOffset)
+        logStartOffsets.set(name, logStartOffset);
     }
     return { recoveryPoints, logStartOffsets, unsaved };
   }

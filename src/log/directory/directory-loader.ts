@@ -1,12 +1,14 @@
 /** Turns the folders of a log directory into logs. */
+
 import { CLUSTER_METADATA_TOPIC } from '../../base/topic-name.ts';
-import { ZERO_UUID } from '../../base/uuid.ts';
+import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogEnvironment } from '../log-environment.ts';
 import { parseDirectoryName, partitionDirectoryName } from '../log-files.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { type LoadedLog, type LogLoaderOptions, loadLog } from '../recovery/log-loader.ts';
 import type { FoundFolder } from '../recovery/log-opener.ts';
+import { type RemoteRecords, remoteRecordsOf } from '../recovery/remote-records.ts';
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import { readPartitionMetadata } from './directory-files.ts';
 import type { CreateLogOptions, FoundLog } from './directory-types.ts';
@@ -70,6 +72,15 @@ export class DirectoryLoader {
         logs.set(key, this.#newLog(directory, found, loaded));
       },
     };
+  }
+
+  /** Inspects the folder `name` of the log directory at `path`, without changing it. */
+  remoteRecords(path: string, name: string, topicId: Uuid): RemoteRecords | null {
+    const { fileSystem } = this.#environment;
+    const folder = `${path}/${name}`;
+    if (!fileSystem.exists(folder) || folderContent(fileSystem, folder) !== 'log') return null;
+    if (readPartitionMetadata(fileSystem, folder) !== topicId) return null;
+    return remoteRecordsOf(fileSystem, folder, this.#checkpoints.logStartOffset(name));
   }
 
   load(directory: string, log: CreateLogOptions, cleanShutdown: boolean): PartitionLog {

@@ -13,6 +13,7 @@
  * may lag behind the logs but are never ahead of them. Idle logs need no timers: retention uses one timer for the whole
  * directory, and other timers run only while work is pending.
  */
+
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
 import { microtask } from '../../base/microtask.ts';
@@ -37,6 +38,7 @@ import { TailBudget } from '../log-tail.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { IncomingBatch } from '../producers/append-admission.ts';
 import { LogOpener } from '../recovery/log-opener.ts';
+import type { RemoteRecords } from '../recovery/remote-records.ts';
 import { OpenFiles } from '../segment/open-files.ts';
 import { SegmentWrites } from '../segment/segment-writes.ts';
 import { asStorageError, isDiskError, LogDirectoryLockedError, StorageError } from '../storage-error.ts';
@@ -201,6 +203,11 @@ export class LogDirectory {
   /** Takes the directory offline because code outside the logs ran into a disk failure. */
   fail(cause: unknown): void {
     this.#goOffline(cause);
+  }
+
+  /** Returns the records that a tiered log has only in remote storage. Call this before `loadLogs`. */
+  remoteRecords(topic: string, partition: number, topicId: Uuid): RemoteRecords | null {
+    return this.#loader.remoteRecords(this.path, partitionDirectoryName(topic, partition), topicId);
   }
 
   /** Returns the high watermark that was checkpointed before this start, or undefined if there is none. */
