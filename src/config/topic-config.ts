@@ -54,6 +54,8 @@ export interface TopicConfig {
   readonly uncleanLeaderElectionEnable: boolean;
   /** Present if `remote.storage.enable` is true. */
   readonly remoteStorageEnable?: true;
+  /** Present if `message.downconversion.enable` is false, which only an emulated release before 4.0 allows. */
+  readonly refusesDownConversion?: true;
   /** Absent if neither keys nor values are checked. */
   readonly schemaValidation?: SchemaValidation;
 }
