@@ -5,7 +5,7 @@
  * The constructor parses and validates every setting, so the getters never fail.
  */
 
-import { findKey } from './config-key.ts';
+import { type ConfigTable, findKey } from './config-key.ts';
 import { type ConfigValue, defaultValue, type ParsedValue, parseConfig } from './config-value.ts';
 import {
   type BrokerConfigName,
@@ -13,6 +13,7 @@ import {
   brokerConfigSynonyms,
   brokerConfigs,
 } from './definitions/broker-configs.ts';
+import type { EmulatedSettings } from './emulated-settings.ts';
 import { ProvidedValues } from './providers/provided-values.ts';
 
 type NumberName =
@@ -29,14 +30,24 @@ export class BrokerSettings {
   readonly settings: ReadonlyMap<string, string>;
   /** The values that came from config providers. They must not appear in messages or responses. */
   readonly provided: ProvidedValues;
+  /** Null unless the node emulates a release. */
+  readonly emulated: EmulatedSettings | null;
+  /** The definitions by which the settings are parsed. */
+  readonly table: ConfigTable;
   readonly #parsed = new Map<string, ParsedValue>();
 
   /** Throws ConfigError. */
-  constructor(settings: ReadonlyMap<string, string>, provided = new ProvidedValues()) {
+  constructor(
+    settings: ReadonlyMap<string, string>,
+    provided = new ProvidedValues(),
+    emulated: EmulatedSettings | null = null,
+  ) {
+    this.emulated = emulated;
+    this.table = emulated?.nodeTable ?? brokerConfigs;
     this.settings = settings;
     this.provided = provided;
     for (const [name, text] of settings) {
-      const configKey = findKey(brokerConfigs, name);
+      const configKey = findKey(this.table, name);
       if (configKey !== undefined) this.#parsed.set(name, parseConfig(name, configKey, text));
     }
     for (const name of requiredNames) {
@@ -49,9 +60,14 @@ export class BrokerSettings {
   }
 
   parsed(name: BrokerConfigName): ParsedValue {
+    return this.parsedFromTable(name);
+  }
+
+  /** Like `parsed`, for any name in `table`. That includes the removed settings of an emulated release. */
+  parsedFromTable(name: string): ParsedValue {
     let parsed = this.#parsed.get(name);
     if (parsed === undefined) {
-      parsed = defaultValue(name, brokerConfigs[name]);
+      parsed = defaultValue(name, this.table[name]!);
       this.#parsed.set(name, parsed);
     }
     return parsed;

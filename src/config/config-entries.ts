@@ -15,6 +15,8 @@ import { baseName } from './definitions/setting-names.ts';
 import { allTopicConfigs, type TopicConfigName, topicConfigSynonyms } from './definitions/topic-configs.ts';
 import type { DynamicBrokerConfig } from './dynamic-broker-config.ts';
 import { effectiveGroupConfigs } from './group-config.ts';
+import { shownClusterDefault } from './implied-min-isr.ts';
+import { isRemovedTopicConfig } from './stored-topic-configs.ts';
 import { effectiveTopicConfigs } from './topic-config.ts';
 
 export interface ConfigSynonym {
@@ -41,45 +43,67 @@ type Configs = ReadonlyMap<string, string>;
 /** Returns one broker's entries: every non-internal setting, plus any other name that is set. */
 export function brokerEntries(config: DynamicBrokerConfig): ConfigEntry[] {
   const { current } = config;
-  const shown = new Map<string, string | null>(current.settings);
-  for (const [name, configKey] of Object.entries<ConfigKey>(brokerConfigs)) {
-    if (!configKey.internal) shown.set(name, current.parsed(name as keyof typeof brokerConfigs).text);
+  // A profile sets some settings that an emulated release lacks, so those are listed only if a client has set them.
+  const isDynamic = (name: string) => config.dynamic.broker.has(name) || config.dynamic.clusterDefault.has(name);
+  const shown = new Map<string, string | null>(
+    [...current.settings].filter(([name]) => isDynamic(name) || !current.emulated?.missing('broker', name)),
+  );
+  for (const [name, configKey] of Object.entries(brokerTable(config))) {
+    if (configKey.internal) continue;
+    shown.set(name, current.settings.has(name) ? current.parsedFromTable(name).text : configKey.defaultText);
   }
   return [...shown].map(([name, text]) =>
-    concealedIf(current.provided.has(name), brokerEntry(name, text, brokerSynonyms(config, name))),
+    concealedIf(current.provided.has(name), brokerEntry(config, name, text, brokerSynonyms(config, name))),
   );
 }
 
 /** Returns the entries of the cluster-wide default, which include only the settings that are set there. */
 export function clusterDefaultEntries(config: DynamicBrokerConfig): ConfigEntry[] {
-  return [...config.dynamic.clusterDefault].map(([name, text]) =>
-    brokerEntry(
-      name,
-      text,
-      brokerSynonyms(config, name).filter((synonym) => synonym.source === configSource.DYNAMIC_DEFAULT_BROKER),
-    ),
-  );
+  return [...config.dynamic.clusterDefault]
+    .filter(([name]) => shownClusterDefault(config, name) !== undefined)
+    .map(([name, text]) =>
+      brokerEntry(
+        config,
+        name,
+        text,
+        brokerSynonyms(config, name).filter((synonym) => synonym.source === configSource.DYNAMIC_DEFAULT_BROKER),
+      ),
+    );
 }
 
 export function topicEntries(config: DynamicBrokerConfig, overrides: Configs): ConfigEntry[] {
   const effective = effectiveTopicConfigs(config.current, overrides);
-  return shownNames(allTopicConfigs, overrides).map((name) => {
-    const brokerName = topicConfigSynonyms[name as TopicConfigName]?.[0]?.name;
+  const { emulated } = config.current;
+  const table = emulated?.tables.topic ?? allTopicConfigs;
+  const names = shownNames(table, overrides).filter((name) => effective.has(name) || !isRemovedTopicConfig(name));
+  return names.map((name) => {
+    const brokerName =
+      emulated === null ? topicConfigSynonyms[name as TopicConfigName]?.[0]?.name : emulated.brokerSynonym(name);
     const below = brokerName === undefined ? [] : brokerSynonyms(config, brokerName);
-    const inherited = overrides.has(name) ? [] : (topicConfigSynonyms[name as TopicConfigName] ?? []);
+    const inherited = overrides.has(name) ? [] : (topicConfigSynonyms[name as TopicConfigName] ?? below);
     const isProvided = inherited.some((synonym) => config.current.provided.has(synonym.name));
     return concealedIf(
       isProvided,
-      resourceEntry(allTopicConfigs, name, effective, overrides, configSource.TOPIC, below),
+      resourceEntry(
+        Object.hasOwn(table, name) ? table : allTopicConfigs,
+        name,
+        effective,
+        overrides,
+        configSource.TOPIC,
+        below,
+      ),
     );
   });
 }
 
 export function groupEntries(config: DynamicBrokerConfig, overrides: Configs): ConfigEntry[] {
   const effective = effectiveGroupConfigs(config.current, overrides);
+  const table = config.current.emulated?.tables.group ?? groupConfigs;
   // An internal group config is also shown if the broker setting that supplies its default is set.
-  const inherited = Object.entries(groupConfigSynonyms).filter(([, brokerName]) => config.current.isSet(brokerName));
-  return shownNames(groupConfigs, new Map([...inherited, ...overrides])).map((name) => {
+  const inherited = Object.entries(groupConfigSynonyms).filter(
+    ([name, brokerName]) => Object.hasOwn(table, name) && config.current.isSet(brokerName),
+  );
+  return shownNames(table, new Map([...inherited, ...overrides])).map((name) => {
     const brokerName = groupConfigSynonyms[name as GroupConfigName];
     const defaultText = findKey(groupConfigs, name)?.defaultText ?? null;
     const below =
@@ -131,15 +155,20 @@ function resourceEntry(
   };
 }
 
-function brokerEntry(name: string, text: string | null, synonyms: readonly ConfigSynonym[]): ConfigEntry {
-  const configKey = findBrokerKey(name);
+function brokerEntry(
+  config: DynamicBrokerConfig,
+  name: string,
+  text: string | null,
+  synonyms: readonly ConfigSynonym[],
+): ConfigEntry {
+  const configKey = findBrokerKey(config, name);
   const sensitive = isSensitive(configKey);
   return {
     name,
     value: sensitive ? null : text,
     type: configKey?.type,
     source: synonyms[0]?.source ?? configSource.DEFAULT,
-    readOnly: findKey(dynamicOnlyConfigs, name) === undefined && isReadOnly(findKey(brokerConfigs, name)),
+    readOnly: findKey(dynamicOnlyConfigs, name) === undefined && isReadOnly(findKey(brokerTable(config), name)),
     sensitive,
     synonyms,
     documentation: documentationOf(configKey),
@@ -155,15 +184,20 @@ function isReadOnly(configKey: ConfigKey | undefined): boolean {
   return configKey === undefined || configKey.updateMode === 'read-only';
 }
 
-function findBrokerKey(name: string): ConfigKey | undefined {
-  return findKey(brokerConfigs, name) ?? findKey(dynamicOnlyConfigs, name) ?? findKey(brokerConfigs, baseName(name));
+function brokerTable({ node }: DynamicBrokerConfig): ConfigTable {
+  return node.emulated?.tables.broker ?? brokerConfigs;
+}
+
+function findBrokerKey(config: DynamicBrokerConfig, name: string): ConfigKey | undefined {
+  const table = brokerTable(config);
+  return findKey(table, name) ?? findKey(dynamicOnlyConfigs, name) ?? findKey(table, baseName(name));
 }
 
 /** Returns every value that applies to the broker setting `name`, in order of precedence. */
 function brokerSynonyms(config: DynamicBrokerConfig, name: string): ConfigSynonym[] {
   const base = baseName(name);
   const names = base === name ? brokerConfigSynonyms(name) : [name, base];
-  const sensitive = isSensitive(findBrokerKey(name));
+  const sensitive = isSensitive(findBrokerKey(config, name));
   const found: ConfigSynonym[] = [];
   const add = (source: ConfigSource, textOf: (synonym: string) => string | null | undefined) => {
     for (const synonym of names) {
@@ -175,9 +209,9 @@ function brokerSynonyms(config: DynamicBrokerConfig, name: string): ConfigSynony
     }
   };
   add(configSource.DYNAMIC_BROKER, (synonym) => config.dynamic.broker.get(synonym));
-  add(configSource.DYNAMIC_DEFAULT_BROKER, (synonym) => config.dynamic.clusterDefault.get(synonym));
+  add(configSource.DYNAMIC_DEFAULT_BROKER, (synonym) => shownClusterDefault(config, synonym));
   add(configSource.STATIC_BROKER, (synonym) => config.node.settings.get(synonym));
-  add(configSource.DEFAULT, (synonym) => findKey(brokerConfigs, synonym)?.defaultText);
+  add(configSource.DEFAULT, (synonym) => findKey(brokerTable(config), synonym)?.defaultText);
   // As in Kafka, the list starts at the first entry for `name` itself, and is empty if there is no such entry. For
   // example, `log.retention.ms` has no synonyms if only `log.retention.hours` has an explicit or default value.
   const first = found.findIndex((synonym) => synonym.name === name);

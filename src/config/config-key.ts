@@ -24,6 +24,8 @@ export interface ConfigKey<T extends ConfigType = ConfigType> {
   readonly updateMode: UpdateMode;
   /** The allowed values in Kafka's notation. `config-value.ts` parses this text to validate values. */
   readonly valid: string | null;
+  /** A rule that `valid` cannot express. It returns advice as a sentence, or null if the value is allowed. */
+  readonly problemOf?: (text: string) => string | null;
   /** True if the setting must be given. */
   readonly required: boolean;
   /** If true, DescribeConfigs shows the setting only if it is set. */

@@ -6,6 +6,7 @@
  * controller. As in Kafka, only their resource name is checked here.
  */
 
+import type { EventSink } from '../base/event-log.ts';
 import { topicNameProblem } from '../base/topic-name.ts';
 import type { BrokerSettings } from './broker-settings.ts';
 import { validateClientMetricsConfigs } from './client-metrics-config.ts';
@@ -17,8 +18,10 @@ import { clientMetricsConfigs } from './definitions/client-metrics-configs.ts';
 import { groupConfigs } from './definitions/group-configs.ts';
 import { ipConfigs, userAndClientQuotaConfigs } from './definitions/quota-configs.ts';
 import { allTopicConfigs } from './definitions/topic-configs.ts';
+import type { EmulatedKind } from './emulated-settings.ts';
 import { validateGroupConfigs } from './group-config.ts';
 import type { Profile } from './sources/developer-profile.ts';
+import { isRemovedTopicConfig } from './stored-topic-configs.ts';
 import { validateTopicConfigs } from './topic-config.ts';
 
 export type ConfigResourceKind = 'topic' | 'broker' | 'group' | 'client-metrics';
@@ -42,9 +45,11 @@ const closedTables: ReadonlyMap<number, ConfigTable> = new Map<number, ConfigTab
 export class ConfigValidator {
   readonly #settings: () => BrokerSettings;
   readonly #profile: Profile;
+  readonly #events: EventSink | null;
 
   /** `settings` returns this node's current effective settings. */
-  constructor(settings: () => BrokerSettings, profile: Profile = 'kafka') {
+  constructor(settings: () => BrokerSettings, profile: Profile = 'kafka', events: EventSink | null = null) {
+    this.#events = events;
     this.#profile = profile;
     this.#settings = settings;
   }
@@ -62,24 +67,47 @@ export class ConfigValidator {
           return invalidRequest('The topic name is empty. Set defaults for all topics in the broker configs.');
         return (
           invalidTopic(topicNameProblem(name)) ??
+          this.#missingSettings(kind, name, configs, existing) ??
           invalidConfig(validateTopicConfigs(this.#settings(), configs, existing, this.#profile))
         );
       case 'broker':
+        // Every release accepts unknown broker settings, so these are only reported.
+        this.#missingSettings(kind, name, configs, existing);
         return brokerNameProblem(name);
       case 'group':
         if (name === '')
           return invalidRequest('The group name is empty. Set defaults for all groups in the broker configs.');
-        return invalidConfig(validateGroupConfigs(this.#settings(), configs));
+        return (
+          this.#missingSettings(kind, name, configs, existing) ??
+          invalidConfig(validateGroupConfigs(this.#settings(), configs))
+        );
       case 'client-metrics':
         return validateClientMetricsConfigs(name, configs);
     }
   }
 
+  /** Reports each new value of a setting that the emulated release lacks, and returns the problem of the first. */
+  #missingSettings(
+    kind: EmulatedKind,
+    resourceName: string,
+    configs: ReadonlyMap<string, string | null>,
+    existing: ReadonlyMap<string, string>,
+  ): ConfigProblem | null {
+    const { emulated } = this.#settings();
+    if (emulated === null) return null;
+    const missing = [...configs].flatMap(([name, text]) =>
+      existing.get(name) === text ? [] : (emulated.missing(kind, name) ?? []),
+    );
+    for (const setting of missing) this.#events?.report(setting.event(resourceName));
+    return invalidConfig(missing[0]?.message ?? null);
+  }
+
   /**
-   * Whether the resource type accepts a config of this name. An old metadata record may contain a config that Kafka has
-   * since removed, such as `message.format.version`, and the result is false for such a config.
+   * Whether the metadata keeps a config of this name. The result is the same under every emulation, so that no snapshot
+   * loses what another run has stored.
    */
   isKnown(resourceType: number, name: string): boolean {
+    if (resourceType === configResourceType.TOPIC && isRemovedTopicConfig(name)) return true;
     const table = closedTables.get(resourceType);
     return table === undefined || findKey(table, name) !== undefined;
   }

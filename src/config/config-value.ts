@@ -185,6 +185,8 @@ const duplicatesAllowed = new Set(['match', 'metrics']);
 
 function validate(name: string, configKey: ConfigKey, parsed: ParsedValue): void {
   const { valid, type } = configKey;
+  const problem = parsed.text === null ? null : (configKey.problemOf?.(parsed.text) ?? null);
+  if (problem !== null) throw ConfigError.invalid(name, parsed.text, problem);
   if (type === 'LIST') {
     validateList(name, configKey, parsed);
   } else if (valid === null) {

@@ -12,7 +12,7 @@ import { BrokerSettings, logRetentionMs, withOverrides } from './broker-settings
 import { assertLowerCasePrefix } from './checks/listener-prefixes.ts';
 import { assertSettingsConsistent } from './checks/node-consistency.ts';
 import { assertNotStartupOnly } from './checks/unused-security.ts';
-import { ConfigError, type ConfigKey, findKey } from './config-key.ts';
+import { ConfigError, type ConfigKey, type ConfigTable, findKey } from './config-key.ts';
 import { elementsOf, listText, parseConfig } from './config-value.ts';
 import { brokerConfigs, dynamicOnlyConfigs } from './definitions/broker-configs.ts';
 import { baseName, isProviderSetting } from './definitions/setting-names.ts';
@@ -81,7 +81,7 @@ export class DynamicBrokerConfig {
     const resolve = this.#resolverOfStored(configs);
     const accept = (scope: Scope): ResolvedConfigs => {
       const stored = this.#references[scope].resolveStored(configs[scope], resolve, ignored);
-      return withinStaticBounds(this.node, acceptable(stored, scope === 'broker', ignored));
+      return withinStaticBounds(this.node, acceptable(this.node.table, stored, scope === 'broker', ignored));
     };
     const resolved = { broker: accept('broker'), clusterDefault: accept('clusterDefault') };
     const before = this.#current.settings;
@@ -111,7 +111,7 @@ export class DynamicBrokerConfig {
       assertNotStartupOnly(name);
     }
     const requested = resolveRequested(configs, this.#resolver({ ...this.#written, [scope]: configs }));
-    concealing(requested.provided, () => assertDynamic(requested.configs, scope === 'broker'));
+    concealing(requested.provided, () => assertDynamic(this.node.table, requested.configs, scope === 'broker'));
     for (const [name, text] of requested.configs) {
       if (this.#written[scope].get(name) !== configs.get(name)) assertNoDuplicates(name, text);
     }
@@ -147,7 +147,7 @@ export class DynamicBrokerConfig {
     const settings = withOverrides(withOverrides(node.settings, clusterDefault.configs), broker.configs);
     // An error message may quote both the new and the current value, so values from providers are concealed in both.
     return concealing(new ProvidedValues([...this.#current.provided.bySetting, ...provided.bySetting]), () => {
-      const next = new BrokerSettings(settings, provided);
+      const next = new BrokerSettings(settings, provided, node.emulated);
       check(next);
       return next;
     });
@@ -211,16 +211,16 @@ const clusterLevelListenerConfigs: ReadonlySet<string> = new Set([
   'num.network.threads',
 ]);
 
-function findDynamicKey(name: string): ConfigKey | undefined {
-  return findKey(brokerConfigs, name) ?? findKey(dynamicOnlyConfigs, name);
+function findDynamicKey(table: ConfigTable, name: string): ConfigKey | undefined {
+  return findKey(table, name) ?? findKey(dynamicOnlyConfigs, name);
 }
 
-function isReadOnly(name: string): boolean {
+function isReadOnly(table: ConfigTable, name: string): boolean {
   // A dynamic change to a read-only authentication setting is rejected even if the name has a listener prefix. Kafka
   // accepts such a change but never applies it, so its users do not notice that the change had no effect.
   const base = baseName(name);
   const isAuthentication = /^(sasl\.|connections\.max\.reauth\.ms$|connection\.failed\.authentication\.)/.test(base);
-  return findKey(brokerConfigs, isAuthentication ? base : name)?.updateMode === 'read-only';
+  return findKey(table, isAuthentication ? base : name)?.updateMode === 'read-only';
 }
 
 function isPerBroker(name: string): boolean {
@@ -230,14 +230,17 @@ function isPerBroker(name: string): boolean {
 }
 
 /** Checks names and types in the same order as Kafka. Unknown names are allowed, because a plugin may read them. */
-function assertDynamic(configs: ReadonlyMap<string, string>, perBroker: boolean): void {
+function assertDynamic(table: ConfigTable, configs: ReadonlyMap<string, string>, perBroker: boolean): void {
   const names = [...configs.keys()];
-  refuse(names.filter(isReadOnly), 'These settings need a restart, so change them in the static configuration');
+  refuse(
+    names.filter((name) => isReadOnly(table, name)),
+    'These settings need a restart, so change them in the static configuration',
+  );
   refuse(
     names.filter((name) => perListenerOnly.has(name)),
     'Prefix these TLS settings with the name of a listener to change them at run time',
   );
-  for (const [name, text] of configs) assertType(name, text);
+  for (const [name, text] of configs) assertType(table, name, text);
   if (!perBroker) {
     refuse(
       names.filter(isPerBroker),
@@ -250,9 +253,9 @@ function refuse(names: readonly string[], message: string): void {
   if (names.length > 0) throw new ConfigError(`${message}: ${listText(names)}`);
 }
 
-function assertType(name: string, text: string): void {
+function assertType(table: ConfigTable, name: string, text: string): void {
   const base = baseName(name);
-  const configKey = findDynamicKey(base);
+  const configKey = findDynamicKey(table, base);
   if (configKey !== undefined) parseConfig(base, configKey, text);
 }
 
@@ -262,7 +265,7 @@ function assertType(name: string, text: string): void {
  */
 function assertNoDuplicates(name: string, text: string): void {
   const base = baseName(name);
-  if (findDynamicKey(base)?.type !== 'LIST') return;
+  if (findDynamicKey(brokerConfigs, base)?.type !== 'LIST') return;
   const elements = elementsOf(text);
   if (new Set(elements).size === elements.length) return;
   throw new ConfigError(`${base} has a duplicate element. List each element once.`);
@@ -270,6 +273,7 @@ function assertNoDuplicates(name: string, text: string): void {
 
 /** Returns the stored values that are valid, and adds the others to `ignored`. */
 function acceptable(
+  table: ConfigTable,
   { configs, provided }: ResolvedConfigs,
   perBroker: boolean,
   ignored: { name: string; reason: string }[],
@@ -277,7 +281,7 @@ function acceptable(
   const accepted = new Map<string, string>();
   for (const [name, text] of configs) {
     try {
-      concealing(provided, () => assertDynamic(new Map([[name, text]]), perBroker));
+      concealing(provided, () => assertDynamic(table, new Map([[name, text]]), perBroker));
       accepted.set(name, text);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;

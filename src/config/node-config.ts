@@ -54,14 +54,14 @@ export function loadNodeConfig(sources: NodeConfigSources): NodeConfig {
   const composed = composeSettings(sources);
   const { given, settings, findings } = composed;
   const isIncomplete = completeRequired(composed);
-  const hasTopology = !removeInvalid(settings, findings).some((name) => TOPOLOGY.test(name));
+  const hasTopology = !removeInvalid(composed).some((name) => TOPOLOGY.test(name));
   checkAuthorizerSettings(settings, findings);
   let config: NodeConfig | undefined;
   const construct = (): void => {
     config = new NodeConfig(composed);
   };
   if (!hasTopology || !findings.attempt(construct)) {
-    checkSettings(new BrokerSettings(new Map([...PLACEHOLDERS, ...settings])), findings);
+    checkSettings(new BrokerSettings(new Map([...PLACEHOLDERS, ...settings]), undefined, composed.emulated), findings);
   }
   findings.throwProblems(() => [
     ...unknownNames(given.keys()).flatMap((name) => suggestionFor(given, name) ?? []),
@@ -150,7 +150,7 @@ export class NodeConfig extends BrokerSettings {
    * if validation cannot continue.
    */
   constructor({ settings, given, profile, clusterSize, findings, ...composed }: ComposedSettings) {
-    super(withNodeIdSynonym(settings), composed.provided);
+    super(withNodeIdSynonym(settings), composed.provided, composed.emulated);
     this.providers = composed.providers;
     this.profile = profile;
     this.notes = findings.notes;

@@ -17,6 +17,7 @@ import { defaultValue, type ParsedValue, parseConfig, type ValueByType } from '.
 import { type SubjectStrategy, strategyOf } from './definitions/schema-validation-configs.ts';
 import { allTopicConfigs, type TopicConfigName, topicConfigSynonyms } from './definitions/topic-configs.ts';
 import type { Profile } from './sources/developer-profile.ts';
+import { storedTopicKey } from './stored-topic-configs.ts';
 import { acceptsTieredTopics, assertTieredTopic } from './tiered-storage.ts';
 
 export type CompressionSetting = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
@@ -69,9 +70,10 @@ const defaultsByBroker = new WeakMap<BrokerSettings, ReadonlyMap<string, ParsedV
 export function topicDefaults(broker: BrokerSettings): ReadonlyMap<string, ParsedValue> {
   let defaults = defaultsByBroker.get(broker);
   if (defaults === undefined) {
-    defaults = new Map(
+    const current = new Map(
       Object.keys(allTopicConfigs).map((name) => [name, topicDefault(broker, name as TopicConfigName)]),
     );
+    defaults = broker.emulated?.topicDefaults(current, (name) => broker.parsedFromTable(name)) ?? current;
     defaultsByBroker.set(broker, defaults);
   }
   return defaults;
@@ -111,7 +113,7 @@ export function effectiveTopicConfigs(broker: BrokerSettings, overrides: Configs
   if (overrides.size === 0) return defaults;
   const effective = new Map(defaults);
   for (const [name, text] of overrides) {
-    const configKey = findKey(allTopicConfigs, name);
+    const configKey = storedTopicKey(broker.emulated, name);
     if (configKey === undefined) continue;
     try {
       effective.set(name, parseConfig(name, configKey, text));
@@ -124,7 +126,8 @@ export function effectiveTopicConfigs(broker: BrokerSettings, overrides: Configs
 }
 
 export function resolveTopicConfig(broker: BrokerSettings, overrides: Configs): TopicConfig {
-  const configs = effectiveTopicConfigs(broker, overrides);
+  const effective = effectiveTopicConfigs(broker, overrides);
+  const configs = broker.emulated?.withTimestampLimits(effective) ?? effective;
   const policy = get<'LIST'>(configs, 'cleanup.policy');
   const [key, value] = [subjectStrategy(configs, 'key'), subjectStrategy(configs, 'value')];
   return {
@@ -159,6 +162,7 @@ export function resolveTopicConfig(broker: BrokerSettings, overrides: Configs): 
     minInsyncReplicas: get<'INT'>(configs, 'min.insync.replicas'),
     uncleanLeaderElectionEnable: get<'BOOLEAN'>(configs, 'unclean.leader.election.enable'),
     ...(get<'BOOLEAN'>(configs, 'remote.storage.enable') ? { remoteStorageEnable: true } : {}),
+    ...(configs.get('message.downconversion.enable')?.value === false ? { refusesDownConversion: true } : {}),
     ...(key === null && value === null ? {} : { schemaValidation: { key, value } }),
   };
 }
@@ -208,13 +212,17 @@ export function validateTopicConfigs(
   if (absent.length > 0)
     return `These topic configs are null: ${absent.join(', ')}. Give each a value, or leave it out.`;
   try {
-    const configs = new Map(topicDefaults(broker));
+    const table: ConfigTable = broker.emulated?.tables.topic ?? allTopicConfigs;
+    // A value that is already stored is not checked again, because another release may have allowed it.
+    const kept = new Map([...existing].filter(([name, text]) => overrides.get(name) === text));
+    const configs = new Map(effectiveTopicConfigs(broker, kept));
     for (const name of overrides.keys()) {
-      if (findKey(allTopicConfigs, name) === undefined) return `${name} is not a topic config. Check its spelling.`;
+      if (!kept.has(name) && findKey(table, name) === undefined)
+        return `${name} is not a topic config. Check its spelling.`;
     }
-    for (const [name, configKey] of Object.entries<ConfigTable[string]>(allTopicConfigs)) {
+    for (const [name, configKey] of Object.entries(table)) {
       const text = overrides.get(name);
-      if (text !== undefined) configs.set(name, parseConfig(name, configKey, text));
+      if (text !== undefined && !kept.has(name)) configs.set(name, parseConfig(name, configKey, text));
     }
     return validateTogether(configs, existing, acceptsTieredTopics(broker, profile));
   } catch (error) {

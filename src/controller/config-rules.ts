@@ -31,10 +31,7 @@ export interface ConfigRules {
     configs: ReadonlyMap<string, string | null>,
     existing: ReadonlyMap<string, string>,
   ): { readonly error: ErrorName; readonly message: string } | null;
-  /**
-   * Whether the config is defined. Old records may contain obsolete configs that are not, such as a topic's
-   * `message.format.version`.
-   */
+  /** Whether the config is defined. Records that another build of Kafka wrote may contain configs that are not. */
   isKnown(resourceType: number, name: string): boolean;
   /** Whether the config's value is a list, so that the APPEND and SUBTRACT operations can be applied to it. */
   isList(kind: ConfigResourceKind, name: string): boolean;

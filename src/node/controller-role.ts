@@ -29,7 +29,7 @@ export async function openQuorum(
   const clientId = `raft-client-${config.nodeId}`;
   const requestTimeoutMs = config.number('controller.quorum.request.timeout.ms');
   return await MetadataQuorum.open({
-    ...quorumSettings(config, node.brokerConfig, isCaseInsensitive),
+    ...quorumSettings(config, node.brokerConfig, isCaseInsensitive, node.events),
     nodeId: config.nodeId,
     clusterId,
     directoryId,

@@ -31,9 +31,11 @@ export function adviseOnNames(
   // One warning covers all the settings of tiered storage and its plug-ins.
   const isTiered = config.boolean(TIERED_STORAGE_SETTING);
   if (isTiered) findings.warn(DATA_STAYS_LOCAL);
-  const unknown = unknownNames(given.keys()).filter((name) => !(isTiered && isPluginSetting(config, name)));
+  const unknown = unknownNames(given.keys())
+    .filter((name) => findKey(config.table, name) === undefined)
+    .filter((name) => !(isTiered && isPluginSetting(config, name)));
   const ignored = [...given.keys()]
-    .filter((name) => findKey(brokerConfigs, baseName(name))?.acts === false)
+    .filter((name) => findKey(config.table, baseName(name))?.acts === false)
     .filter((name) => !(isTiered && /^(remote|log\.remote|log\.local)\./.test(name)));
   const withoutSuggestion = unknown.filter((name) => {
     const message = suggestionFor(given, name);
@@ -43,6 +45,11 @@ export function adviseOnNames(
   });
   if (withoutSuggestion.length > 0) findings.warn('ignoring unknown settings', { names: withoutSuggestion.map(typed) });
   if (ignored.length > 0) findings.warn('settings that have no effect in Ottla yet', { names: ignored.map(typed) });
+  for (const [name, { source }] of given) {
+    // Flags also stand for settings that the user never typed, such as those of a local cluster's quorum.
+    const missing = source === 'flag' ? null : config.emulated?.missing('broker', name);
+    if (missing) findings.warn(missing.message, { names: [typed(name)] });
+  }
   return { unknown, ignored };
 }
 

@@ -1,13 +1,13 @@
 /** Checks settings one by one, so that one bad value does not hide the next. */
 
-import { ConfigError, findKey } from '../config-key.ts';
+import { ConfigError, type ConfigTable, findKey } from '../config-key.ts';
 import { elementsOf, parseConfig } from '../config-value.ts';
 import { brokerConfigs } from '../definitions/broker-configs.ts';
 import { assertKnownClass, classValuedNames } from '../definitions/known-classes.ts';
 import { ottlaConfigs } from '../definitions/ottla-configs.ts';
 import { parseBootstrapServers, parseVoters, splitListener } from '../listeners.ts';
 import type { ComposedSettings } from '../sources/compose-settings.ts';
-import { type ConfigFindings, spelledLike } from '../sources/given-settings.ts';
+import { spelledLike } from '../sources/given-settings.ts';
 
 const PROTOCOL_STRING_BYTES_MAX = 32_767;
 
@@ -31,14 +31,17 @@ export function completeRequired({ given, settings, findings }: ComposedSettings
 }
 
 /** Removes the settings whose values are invalid, and returns their names. */
-export function removeInvalid(settings: Map<string, string>, findings: ConfigFindings): string[] {
-  const invalid = [...settings].filter(([name, text]) => !findings.attempt(() => checkValue(name, text), [name]));
+export function removeInvalid({ settings, findings, emulated }: ComposedSettings): string[] {
+  const table = emulated?.nodeTable ?? brokerConfigs;
+  const invalid = [...settings].filter(
+    ([name, text]) => !findings.attempt(() => checkValue(table, name, text), [name]),
+  );
   for (const [name] of invalid) settings.delete(name);
   return invalid.map(([name]) => name);
 }
 
-function checkValue(name: string, text: string): void {
-  const configKey = findKey(brokerConfigs, name) ?? findKey(ottlaConfigs, name);
+function checkValue(table: ConfigTable, name: string, text: string): void {
+  const configKey = findKey(table, name) ?? findKey(ottlaConfigs, name);
   if (configKey === undefined) return;
   if (name === 'broker.rack' && Buffer.byteLength(text.trim()) > PROTOCOL_STRING_BYTES_MAX) {
     throw new ConfigError(`${name} is longer than the protocol's limit of ${PROTOCOL_STRING_BYTES_MAX} bytes.`);

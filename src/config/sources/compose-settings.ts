@@ -12,6 +12,7 @@ import { applyImageSecurity, checkPlaintextAllowed } from '../containers/image-s
 import { readImageVariables, type StartTopic } from '../containers/image-variables.ts';
 import { applyRegistryVariables, type RegistryVariables } from '../containers/registry-variables.ts';
 import { isKnown } from '../definitions/setting-names.ts';
+import type { EmulatedSettings } from '../emulated-settings.ts';
 import { type ConfigProviders, resolveGiven } from '../providers/config-providers.ts';
 import type { ProvidedValues } from '../providers/provided-values.ts';
 import type { ProviderAccess } from '../providers/provider.ts';
@@ -52,6 +53,8 @@ export interface NodeConfigSources {
    * refer to. If it is omitted, every file and variable appears to be missing.
    */
   readonly providerAccess?: ProviderAccess;
+  /** Looks up the value of `ottla.emulate.release`, and returns null if it names no release. */
+  readonly settingsOfRelease?: (text: string) => EmulatedSettings | null;
 }
 
 export interface ComposedSettings {
@@ -59,6 +62,7 @@ export interface ComposedSettings {
   /** The given settings on top of the profile's defaults. They have not been validated yet. */
   readonly settings: Map<string, string>;
   readonly profile: Profile;
+  readonly emulated: EmulatedSettings | null;
   readonly clusterSize: number;
   readonly clientListenerName: string | null;
   /** Whether `--host` was given. */
@@ -99,7 +103,9 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
   }
   const isAlone = !isKraft && clusterSize === 1;
   if (dropZooKeeper(given, isAlone, findings) && isAlone) topics = fitToOneBroker(given, topics, findings);
-  dropObsolete(given, findings);
+  const release = given.get('ottla.emulate.release')?.text;
+  const emulated = release === undefined ? null : (sources.settingsOfRelease?.(release) ?? null);
+  dropObsolete(given, findings, emulated);
   if (isFormatted !== undefined) {
     checkDirectories(given, isFormatted, findings);
     if (!isKraft) warnOfDataLeftBehind(given, isFormatted, findings);
@@ -134,6 +140,7 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
     given,
     settings,
     profile,
+    emulated,
     clusterSize,
     clientListenerName,
     hasHostFlag,

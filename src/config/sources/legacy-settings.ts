@@ -1,6 +1,7 @@
 /** Translates or drops the settings of Kafka 3.9 and earlier, and those of vendors' builds. */
 
 import type { StartTopic } from '../containers/image-variables.ts';
+import type { EmulatedSettings } from '../emulated-settings.ts';
 import { formatEndpoint } from '../listeners.ts';
 import { DEFAULT_HOST, DEFAULT_PORT, INTERNAL_MIN_ISRS, INTERNAL_REPLICATION_FACTORS } from './developer-profile.ts';
 import type { ConfigFindings, GivenSetting, GivenSettings } from './given-settings.ts';
@@ -20,8 +21,8 @@ const OBSOLETE = new RegExp(
 const JMX_REPORTER = 'org.apache.kafka.common.metrics.JmxReporter';
 
 /** Removes the settings whose names match `pattern`, and returns their names as the user typed them. */
-function take(given: GivenSettings, pattern: RegExp): string[] {
-  const taken = [...given].filter(([name]) => pattern.test(name));
+function take(given: GivenSettings, pattern: RegExp, isKept = (_name: string) => false): string[] {
+  const taken = [...given].filter(([name]) => pattern.test(name) && !isKept(name));
   for (const [name] of taken) given.delete(name);
   return taken.map(([, { typed }]) => typed);
 }
@@ -37,8 +38,8 @@ export function dropZooKeeper(given: GivenSettings, isOwnCluster: boolean, findi
   return true;
 }
 
-export function dropObsolete(given: GivenSettings, findings: ConfigFindings): void {
-  const names = take(given, OBSOLETE);
+export function dropObsolete(given: GivenSettings, findings: ConfigFindings, emulated: EmulatedSettings | null): void {
+  const names = take(given, OBSOLETE, (name) => emulated !== null && Object.hasOwn(emulated.tables.broker, name));
   if (names.length > 0) {
     const message = "settings of older Kafka releases or of Confluent's build are ignored";
     findings.notes.push({ level: 'info', message, fields: { names } });

@@ -1,4 +1,6 @@
 /** Maps the settings to the options of the metadata quorum and the controller. */
+
+import type { EventSink } from '../../base/event-log.ts';
 import { topicEntries } from '../../config/config-entries.ts';
 import { ConfigValidator } from '../../config/config-validator.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
@@ -58,6 +60,7 @@ export function quorumSettings(
   config: NodeConfig,
   brokerConfig: DynamicBrokerConfig,
   ignoresCase: boolean,
+  events: EventSink,
 ): QuorumSettings {
   const controllerListenerName = config.controllerListenerNames[0] ?? 'CONTROLLER';
   return {
@@ -87,7 +90,7 @@ export function quorumSettings(
       },
     },
     brokerSessionTimeoutMs: config.number('broker.session.timeout.ms'),
-    rules: new ConfigValidator(() => brokerConfig.current, config.profile),
+    rules: new ConfigValidator(() => brokerConfig.current, config.profile, events),
     settings: () => ({
       numPartitions: brokerConfig.current.number('num.partitions'),
       defaultReplicationFactor: brokerConfig.current.number('default.replication.factor'),

@@ -136,7 +136,10 @@ test('a topic with a config that only Apache Kafka 3 had can still be altered', 
   const { controller } = running.quorum;
   const [altered] = await controller.incrementalAlterConfigs(set('retention.ms', '70000'), { validateOnly: false });
   expect(altered).toMatchObject({ error: 'NONE', message: null });
-  expect(Object.fromEntries(running.quorum.image.configs.topic('t'))).toEqual({ 'retention.ms': '70000' });
+  expect(Object.fromEntries(running.quorum.image.configs.topic('t'))).toEqual({
+    'message.format.version': '2.8',
+    'retention.ms': '70000',
+  });
   await running.close();
 });
 

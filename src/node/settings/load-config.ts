@@ -1,0 +1,15 @@
+/** Loads a node's configuration by the rules of the release that it emulates, if any. */
+import { loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../../config/node-config.ts';
+import { parseRelease } from '../../emulation/emulated-release.ts';
+import { releaseSettings } from '../../emulation/settings/release-settings.ts';
+
+/** Throws a ConfigError that lists every problem. */
+export function loadConfig(sources: NodeConfigSources): NodeConfig {
+  return loadNodeConfig({
+    ...sources,
+    settingsOfRelease(text) {
+      const release = parseRelease(text);
+      return release === null ? null : releaseSettings(release);
+    },
+  });
+}
