@@ -23,6 +23,7 @@ import { type MetadataResponse, metadataRequest, metadataResponse } from '../wir
 import type { MessageSchema } from '../wire/schema.ts';
 import type { BrokerInsight } from './broker-insight.ts';
 import { suggestion } from './checked-input.ts';
+import { missingApiError } from './missing-apis.ts';
 import { assertSuccess, isRetriable, requestError } from './request-errors.ts';
 import { assertTopicName } from './topic-names.ts';
 
@@ -181,7 +182,7 @@ export class ClusterClient {
       return await unlessAborted(sender.send(exchange, options), signal);
     } catch (cause) {
       if (cause instanceof NodeUnavailableError) throw new TestkitError('OTTLA_UNREACHABLE', cause.message, { cause });
-      if (cause instanceof NodeVersionError) throw requestError('use the broker', 'UNSUPPORTED_VERSION', cause.message);
+      if (cause instanceof NodeVersionError) throw missingApiError(exchange.request, cause);
       throw cause;
     }
   }

@@ -30,6 +30,12 @@ export function unlessUnreachable(error: unknown): undefined {
   throw error;
 }
 
+/** Turns the lack of an API in an older broker into null, and throws any other error again. */
+export function nullIfUnsupported(error: unknown): null {
+  if (error instanceof TestkitError && error.kafkaError === 'UNSUPPORTED_VERSION') return null;
+  throw error;
+}
+
 /** Whether a call may succeed if it is repeated with fresh metadata. */
 export function isRetriable(error: unknown): boolean {
   if (!(error instanceof TestkitError)) return false;

@@ -1,11 +1,14 @@
 /** `ottla cluster` */
+
 import type { Command } from 'commander';
-import { describeQuorum, registeredBrokers } from '../../client/admin/cluster.ts';
+import { describeQuorum, type Quorum, registeredBrokers, zooKeeperControllers } from '../../client/admin/cluster.ts';
+import { nullIfUnsupported } from '../../client/request-errors.ts';
 import { formatEndpoint } from '../../config/listeners.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { table } from '../banner.ts';
 import { addExamples, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
+import { inBrokerIfServed } from './in-broker.ts';
 
 export function defineCluster(cluster: Command, select: Select): void {
   cluster.action(() => select(show));
@@ -19,10 +22,22 @@ export function defineCluster(cluster: Command, select: Select): void {
   );
 }
 
-async function show({ session: { client }, output }: Context): Promise<void> {
+async function describeControllers(context: Context): Promise<Quorum> {
+  const { session, http } = context;
+  const quorum = await describeQuorum(session.client).catch(nullIfUnsupported);
+  if (quorum !== null) return quorum;
+  // Ottla has a quorum even if it emulates a release with ZooKeeper.
+  return (await inBrokerIfServed(context)) === http
+    ? http('describeCluster', {})
+    : zooKeeperControllers(session.client);
+}
+
+async function show(context: Context): Promise<void> {
+  const { output } = context;
+  const { client } = context.session;
   const { clusterId, brokers: registered } = await registeredBrokers(client);
   // The brokers are still worth showing if the quorum is down, or if this user may not describe it.
-  const { controllers, activeController } = await describeQuorum(client).catch((error: unknown) => {
+  const { controllers, activeController } = await describeControllers(context).catch((error: unknown) => {
     if (!(error instanceof TestkitError)) throw error;
     const isSilent = error.code === 'OTTLA_UNREACHABLE';
     output.warn(

@@ -9,8 +9,8 @@ interface RegisteredBroker extends BrokerAddress {
   readonly isDown: boolean;
 }
 
-interface Quorum {
-  readonly controllers: number[];
+export interface Quorum {
+  readonly controllers: readonly number[];
   readonly activeController: number | null;
 }
 
@@ -36,7 +36,16 @@ export function registeredBrokers(client: ClusterClient): Promise<{ clusterId: s
   });
 }
 
-/** Only DescribeQuorum has the active controller. Metadata and DescribeCluster name an arbitrary broker (KIP-590). */
+/** A cluster with ZooKeeper has no quorum. Any of its brokers can become the controller, which Metadata names. */
+export async function zooKeeperControllers(client: ClusterClient): Promise<Quorum> {
+  const { brokers, controllerId } = await client.retrying(() => client.metadata([]));
+  return {
+    controllers: brokers.map(({ nodeId }) => nodeId).sort((a, b) => a - b),
+    activeController: controllerId < 0 ? null : controllerId,
+  };
+}
+
+/** In KRaft mode, Metadata and DescribeCluster name an arbitrary broker as the controller (KIP-590). */
 export function describeQuorum(client: ClusterClient): Promise<Quorum> {
   return client.retrying(async () => {
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];

@@ -1,9 +1,8 @@
 /** Describes a group with an API that an older broker lacks, or that a feature level disables. */
 
 import { quoted } from '../../base/phrases.ts';
-import { TestkitError } from '../../public/errors.ts';
 import { errorName } from '../../wire/errors.ts';
-import { assertSuccess } from '../request-errors.ts';
+import { assertSuccess, nullIfUnsupported } from '../request-errors.ts';
 
 /** Resolves with null if the broker has no group of the API's type with this ID. */
 export async function describedIfPresent<Group extends { errorCode: number; errorMessage: string | null }>(
@@ -12,10 +11,7 @@ export async function describedIfPresent<Group extends { errorCode: number; erro
 ): Promise<Group | null> {
   // Only a classic group can have an empty ID, and the other types' requests reject it.
   if (id === '') return null;
-  const response = await send().catch((error: unknown) => {
-    if (error instanceof TestkitError && error.kafkaError === 'UNSUPPORTED_VERSION') return null;
-    throw error;
-  });
+  const response = await send().catch(nullIfUnsupported);
   if (response === null) return null;
   const group = response.body.groups[0]!;
   const error = errorName(group.errorCode);

@@ -13,7 +13,7 @@ import {
   describeShareGroupOffsetsRequest,
   describeShareGroupOffsetsResponse,
 } from '../../wire/schema/describe-share-group-offsets.ts';
-import { assertSuccess } from '../request-errors.ts';
+import { assertSuccess, requestError } from '../request-errors.ts';
 import type { PartitionOffset } from './committed-offsets.ts';
 import type { GroupAddress, GroupBatch } from './group-type.ts';
 import { partitionName } from './phrases.ts';
@@ -77,7 +77,12 @@ export async function alterStartOffsets(
     { request: alterShareGroupOffsetsRequest, response: alterShareGroupOffsetsResponse },
     { body: { groupId: id, topics } },
   );
-  assertSuccess(`change the offsets of share group ${quoted(id)}`, body);
+  const action = `change the offsets of share group ${quoted(id)}`;
+  if (errorName(body.errorCode) === 'UNSUPPORTED_VERSION') {
+    const advice = 'Share groups are off. They need share.version 1, which is the default from Apache Kafka 4.2.';
+    throw requestError(action, 'UNSUPPORTED_VERSION', advice);
+  }
+  assertSuccess(action, body);
   for (const { topicName: topic, partitions } of body.responses) {
     for (const result of partitions) {
       const name = partitionName({ topic, partition: result.partitionIndex });

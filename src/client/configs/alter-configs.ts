@@ -6,6 +6,7 @@ import { isProviderSetting, likelySetting } from '../../config/definitions/setti
 import { configOperation } from '../../config/incremental-configs.ts';
 import type { ConfigChanges } from '../../public/configs.ts';
 import { TestkitError } from '../../public/errors.ts';
+import { errorName } from '../../wire/errors.ts';
 import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsResponse,
@@ -13,9 +14,10 @@ import {
 import { suggestion } from '../checked-input.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
+import { olderReleaseError } from '../missing-apis.ts';
 import { assertSuccess } from '../request-errors.ts';
 import { configsPropagated } from './config-propagation.ts';
-import { type ConfigTarget, definitionOf, sendAbout, tableOf } from './config-target.ts';
+import { brokerTarget, type ConfigTarget, definitionOf, nullIfDenied, sendAbout, tableOf } from './config-target.ts';
 import { describeConfigs } from './describe-configs.ts';
 
 /** Applies all changes or none, and resolves when the running brokers have them. */
@@ -65,7 +67,13 @@ export async function sendConfigChanges(
   }));
   const exchange = { request: incrementalAlterConfigsRequest, response: incrementalAlterConfigsResponse };
   const { responses } = await sendAbout(client, nodeId, exchange, { body: { resources } });
-  for (const result of responses) assertSuccess(actionOf(result.resourceName), result);
+  for (const result of responses) {
+    const action = actionOf(result.resourceName);
+    // Before 4.0, a group is an unknown resource type. Only the message distinguishes that from other invalid requests.
+    if (errorName(result.errorCode) === 'INVALID_REQUEST' && /resource type/i.test(result.errorMessage ?? ''))
+      throw olderReleaseError(action, '4.0');
+    assertSuccess(action, result);
+  }
 }
 
 /** A broker accepts any unknown name for the sake of plugins, which would hide a misspelling. */
@@ -93,8 +101,12 @@ async function isKnownToBroker(
 ): Promise<boolean> {
   const { resourceType, resourceName } = target.resource;
   const stored = session.client.insight?.home?.dynamicConfigs(resourceType, resourceName);
-  if (stored !== undefined) return isRemoval && stored.has(name);
-  const entry = (await describeConfigs(session, target)).find((each) => each.name === name);
+  if (isRemoval && stored?.has(name)) return true;
+  // The cluster-wide default lists only what is set, whereas a broker lists all its settings.
+  const [broker] = target.kind === 'cluster' ? (await session.client.metadata([])).brokers : [];
+  const entryOf = async (described: ConfigTarget) =>
+    (await describeConfigs(session, described).catch(nullIfDenied))?.find((each) => each.name === name);
+  const entry = (await entryOf(target)) ?? (broker && (await entryOf(await brokerTarget(session, broker.nodeId))));
   // A broker reports a name that it does not know as sensitive.
   return entry !== undefined && (!entry.sensitive || (isRemoval && entry.source === target.kind));
 }

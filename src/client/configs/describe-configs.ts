@@ -1,13 +1,16 @@
 /** Reads settings with DescribeConfigs, which authorizes the caller and conceals sensitive values. */
+
 import { configSource } from '../../config/config-resource.ts';
 import { baseName } from '../../config/definitions/setting-names.ts';
 import type { ConfigEntry, ConfigSource } from '../../public/configs.ts';
+import { errorName } from '../../wire/errors.ts';
 import {
   type DescribeConfigsResponse,
   describeConfigsRequest,
   describeConfigsResponse,
 } from '../../wire/schema/describe-configs.ts';
 import type { ClientSession } from '../client-session.ts';
+import { olderReleaseError } from '../missing-apis.ts';
 import { assertSuccess } from '../request-errors.ts';
 import { type ConfigTarget, definitionOf, sendAbout, type TargetKind } from './config-target.ts';
 
@@ -18,6 +21,9 @@ const SOURCES: Readonly<Record<number, ConfigSource>> = {
   [configSource.DYNAMIC_DEFAULT_BROKER]: 'cluster',
   [configSource.STATIC_BROKER]: 'startup',
 };
+
+/** The index is the type's ID in the protocol. */
+const TYPES = [null, 'BOOLEAN', 'STRING', 'INT', 'SHORT', 'LONG', 'DOUBLE', 'LIST', 'CLASS', 'PASSWORD'];
 
 /** DescribeConfigs reports these as writable, as Kafka does, but Ottla refuses to change them at run time. */
 const FIXED_AT_STARTUP = ['listeners', 'listener.security.protocol.map'];
@@ -32,7 +38,11 @@ export async function describeConfigs<Kind extends TargetKind>(
     { request: describeConfigsRequest, response: describeConfigsResponse },
     { body: { resources: [{ ...target.resource, configurationKeys: null }], includeSynonyms: true } },
   );
-  assertSuccess(`read the settings of ${target.title}`, results[0]!);
+  const action = `read the settings of ${target.title}`;
+  // Before 4.0, a group is an unknown resource type. Later releases return this error only for an empty name.
+  const isNamedGroup = target.kind === 'group' && target.resource.resourceName !== '';
+  if (isNamedGroup && errorName(results[0]!.errorCode) === 'INVALID_REQUEST') throw olderReleaseError(action, '4.0');
+  assertSuccess(action, results[0]!);
   // A topic's synonyms omit a broker setting in another unit, such as log.retention.hours.
   const defaults = target.kind === 'topic' ? session.client.insight?.home?.topicDefaults() : undefined;
   const inherited = ({ name, synonyms, configSource: own }: Described, source: ConfigSource | Kind): string | null => {
@@ -47,7 +57,7 @@ export async function describeConfigs<Kind extends TargetKind>(
     .map((described): ConfigEntry<ConfigSource | Kind> => {
       const { name, value, readOnly, isSensitive } = described;
       const definition = definitionOf(target, name);
-      const defaultValue = definition?.defaultText ?? null;
+      const defaultValue = reportedDefault(target, described) ?? definition?.defaultText ?? null;
       // DescribeConfigs reports a value that comes from a broker setting in another unit as a default.
       const isInheritedSilently = target.kind === 'topic' && definition !== undefined && value !== defaultValue;
       const isOwn = described.configSource === configSource.TOPIC || described.configSource === configSource.GROUP;
@@ -60,7 +70,7 @@ export async function describeConfigs<Kind extends TargetKind>(
         source,
         defaultValue,
         inheritedValue: isSensitive ? null : inherited(described, source),
-        type: definition?.type ?? null,
+        type: TYPES[described.configType] ?? definition?.type ?? null,
         validValues: definition?.valid ?? null,
         readOnly: readOnly || FIXED_AT_STARTUP.includes(name),
         perBroker: definition?.updateMode === 'per-broker' || baseName(name) !== name,
@@ -70,4 +80,11 @@ export async function describeConfigs<Kind extends TargetKind>(
       };
     })
     .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** The broker's release may have another default than Ottla's definition. A synonym in another unit does not count. */
+function reportedDefault({ kind }: ConfigTarget, { name, synonyms }: Described): string | null | undefined {
+  const isSameSetting = (synonym: string): boolean =>
+    kind === 'topic' || kind === 'group' ? !/\.(hours|minutes)$/.test(synonym) : synonym === name;
+  return synonyms.find((synonym) => synonym.source === configSource.DEFAULT && isSameSetting(synonym.name))?.value;
 }

@@ -3,6 +3,7 @@ import { listTransactionsRequest, listTransactionsResponse } from '../../wire/sc
 import { LATEST } from '../admin/log-offsets.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
+import { nullIfUnsupported } from '../request-errors.ts';
 import { partitionOffsets } from './partition-requests.ts';
 
 const MARKER_POLL_MS = 5;
@@ -26,8 +27,10 @@ async function pollMarkers(session: ClientSession, name: string): Promise<void> 
     const { brokers } = await client.metadata([]);
     const exchange = { request: listTransactionsRequest, response: listTransactionsResponse };
     const body = { stateFilters: ['PrepareCommit', 'PrepareAbort'] };
-    const responses = await Promise.all(brokers.map(({ nodeId }) => client.send(nodeId, exchange, { body })));
-    if (responses.every((response) => response.body.transactionStates.length === 0)) return;
+    const requests = brokers.map(({ nodeId }) => client.send(nodeId, exchange, { body }));
+    // A broker before 3.0 cannot list its transactions, so any of them may be ending.
+    const responses = await Promise.all(requests).catch(nullIfUnsupported);
+    if (responses?.every((response) => response.body.transactionStates.length === 0)) return;
     await pause(session, MARKER_POLL_MS);
   }
 }

@@ -1,8 +1,10 @@
 /** Lists, adds and removes ACLs over the Kafka protocol. */
+
 import { quoted } from '../../base/phrases.ts';
 import { mapInSteps, runTimeSliced } from '../../base/steps.ts';
 import { timeSlices } from '../../base/time-slices.ts';
 import type { ClientSession } from '../../client/client-session.ts';
+import { olderReleaseError } from '../../client/missing-apis.ts';
 import { assertSuccess, requestError } from '../../client/request-errors.ts';
 import { type AclBinding, ANY, bindingKey, PATTERN_TYPES } from '../../metadata/acl-binding.ts';
 import { isHostRange } from '../../metadata/acl-host-range.ts';
@@ -94,6 +96,8 @@ async function assertRangesSupported(source: Source, acls: readonly Acl[]): Prom
   assertSuccess('read the feature levels', body);
   if (allows.cidrAcls(body.finalizedFeatures.find(({ name }) => name === METADATA_VERSION)?.maxVersionLevel ?? 0))
     return;
+  if (!allows.cidrAcls(body.supportedFeatures.find(({ name }) => name === METADATA_VERSION)?.maxVersion ?? 0))
+    throw olderReleaseError(`add an ACL for the CIDR range ${quoted(host)}`, '4.4');
   const advice = needsFeatureLevel(`The CIDR range ${quoted(host)}`, METADATA_VERSION, CIDR_ACLS_METADATA_VERSION);
   throw requestError('add the ACLs', 'UNSUPPORTED_VERSION', advice);
 }

@@ -1,7 +1,9 @@
 /** The administration commands, which must behave the same against Ottla and Apache Kafka. */
+
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
+import { isBefore, type Release } from '../../../../src/emulation/tables/releases.ts';
 import { type Cli, type CliOptions, clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { acquire } from '../../../support/clients/dead-letters.ts';
 import { hangTransaction, transactionalProducer } from '../../../support/clients/open-transactions.ts';
@@ -23,7 +25,8 @@ const answering = (answer: string): CliOptions => ({
   input: Object.assign(Readable.from([`${answer}\n`]), { isTTY: true }),
 });
 
-export function adminScenarios(bootstrap: () => string): void {
+/** The scenarios that need a later release than `release` are left out. */
+export function adminScenarios(bootstrap: () => string, release: Release = '4.4'): void {
   const { cli, ok, json, fails } = commandsAt(bootstrap);
 
   test('a command for several topics continues after a failure, and says what it did', async () => {
@@ -95,12 +98,13 @@ export function adminScenarios(bootstrap: () => string): void {
     expect(await ok('consume table --until-end')).toBe('');
   });
 
-  test.each([
+  const settings: [target: string, name: string, source: string, inheritedValue: string | null][] = [
     ['--topic tuned', 'max.message.bytes', 'topic', '1048588'],
-    ['--group tuned', 'consumer.session.timeout.ms', 'group', '45000'],
     ['--broker 1', 'log.cleaner.backoff.ms', 'broker', '15000'],
     ['--broker all', 'log.cleaner.delete.retention.ms', 'cluster', null],
-  ])('the settings of %s are set, shown and removed', async (target, name, source, inheritedValue) => {
+  ];
+  if (!isBefore(release, '4.0')) settings.push(['--group tuned', 'consumer.session.timeout.ms', 'group', '45000']);
+  test.each(settings)('the settings of %s are set, shown and removed', async (target, name, source, inheritedValue) => {
     await ok('topics create tuned --if-not-exists');
     const before = await ok(`configs ${target}`);
     await fails(`configs set ${target} ${name}=50000 ${name}s=1`, 2, `Did you mean "${name}"?`);
@@ -113,10 +117,9 @@ export function adminScenarios(bootstrap: () => string): void {
     expect(await ok(`configs ${target}`)).toBe(before);
   });
 
-  test.each([
-    ['classic', ''],
-    ['share', ' --share'],
-  ])('a %s group is shifted within the log, and takes the offsets of another', async (id, flag) => {
+  const groupTypes = isBefore(release, '4.2') ? ['classic'] : ['classic', 'share'];
+  test.each(groupTypes)('a %s group is shifted within the log, and takes the offsets of another', async (id) => {
+    const flag = id === 'share' ? ' --share' : '';
     await ok(`topics create ${id} --partitions 2`);
     await ok(`produce ${id} a b c d e --partition 0`);
     await ok(`topics trim ${id} --to 1 --partition 0`);
@@ -144,6 +147,8 @@ export function adminScenarios(bootstrap: () => string): void {
     expect(await ok('cluster', { isTerminal: true })).toMatch(/^active +\d$/m);
     await fails('configs --broker 7', 3, 'There is no broker 7. Choose from 1');
   });
+
+  if (isBefore(release, '3.0')) return;
 
   test('an open transaction is listed, and is aborted only by its ID', async () => {
     await ok('topics create billed');
