@@ -34,6 +34,8 @@ export interface ClusterStatus {
   readonly resetEnabled: boolean;
   /** Whether the caller has Alter on the cluster, which faults, `advance`, snapshots and `reset` need. */
   readonly mayAlter: boolean;
+  /** The release of Apache Kafka that the brokers emulate, such as `3.9`, or `null` if there is none. */
+  readonly emulatedRelease: string | null;
 }
 
 export interface PartitionState {

@@ -29,6 +29,8 @@ type ClusterStatus struct {
 	Ephemeral        bool `json:"ephemeral"`
 	ResetEnabled     bool `json:"resetEnabled"`
 	MayAlter         bool `json:"mayAlter"`
+	// EmulatedRelease is the release of Apache Kafka that the brokers emulate, or nil.
+	EmulatedRelease *string `json:"emulatedRelease"`
 }
 
 // BrokerStatus describes a registered broker.

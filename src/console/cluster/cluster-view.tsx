@@ -39,6 +39,7 @@ export function ClusterView(): JSX.Element {
         <>
           <span class="mono">{broker.value?.clusterId}</span>
           {polled.data?.ephemeral && <Badge>ephemeral</Badge>}
+          {polled.data?.emulatedRelease && <Badge>emulates Kafka {polled.data.emulatedRelease}</Badge>}
         </>
       }
     >

@@ -46,6 +46,7 @@ export async function describeCluster(session: Session): Promise<ClusterStatus> 
     ephemeral,
     resetEnabled: ephemeral || config.isResetEnabled,
     mayAlter: session.permissions().allowsSilently('ALTER', 'CLUSTER', CLUSTER_RESOURCE_NAME),
+    emulatedRelease: config.emulated?.release ?? null,
   };
 }
 

@@ -183,6 +183,7 @@ export function responseSchemas(faultRule: v.GenericSchema) {
       ephemeral: v.boolean(),
       resetEnabled: v.boolean(),
       mayAlter: about(v.boolean(), 'Whether the caller has the Alter permission on the cluster.'),
+      emulatedRelease: about(v.nullable(text), 'The release of Apache Kafka that the brokers emulate, such as 3.9.'),
     }),
     PartitionState: v.object({
       topic: text,

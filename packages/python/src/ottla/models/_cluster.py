@@ -45,6 +45,7 @@ class ClusterStatus:
     ephemeral: bool
     reset_enabled: bool
     may_alter: bool
+    emulated_release: str | None = None
 
 
 @dataclass(frozen=True)

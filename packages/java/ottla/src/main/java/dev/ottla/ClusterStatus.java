@@ -2,9 +2,12 @@ package dev.ottla;
 
 import java.util.List;
 
-/** The brokers and the metadata quorum. The active controller is null during an election. */
+/**
+ * The brokers and the metadata quorum. The active controller is null during an election, and the emulated release is
+ * null without an emulation.
+ */
 public record ClusterStatus(List<Broker> brokers, List<Integer> controllers, Integer activeController,
-    boolean ephemeral, boolean resetEnabled, boolean mayAlter) {
+    boolean ephemeral, boolean resetEnabled, boolean mayAlter, String emulatedRelease) {
   /**
    * A registered broker.
    *
