@@ -7,7 +7,6 @@
 
 import type { SliceBudget } from '../base/steps.ts';
 import { configResourceType } from '../config/config-resource.ts';
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { Permissions } from '../security/authorization/permissions.ts';
 import { type AlterConfigsRequest, alterConfigsRequest, alterConfigsResponse } from '../wire/schema/alter-configs.ts';
 import {
@@ -23,6 +22,12 @@ import {
   repeatedResources,
 } from './admin/alter-configs-preprocess.ts';
 import { configAccess, configDenial } from './admin/config-access.ts';
+import {
+  type EmulatedConfigServices,
+  keepingMinIsr,
+  missingResourceType,
+  zooKeeperValueProblem,
+} from './admin/emulated-configs.ts';
 import type { Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
 import type { ForwardedClient } from './pipeline/forwarded-requests.ts';
@@ -38,10 +43,9 @@ export interface AlterConfigsController {
   ): Promise<readonly AlterConfigsResult[]>;
 }
 
-export interface AlterConfigsServices {
+export interface AlterConfigsServices extends EmulatedConfigServices {
   readonly timeBudget: SliceBudget;
   readonly controller: AlterConfigsController;
-  readonly brokerConfig: DynamicBrokerConfig;
 }
 
 export function alterConfigsHandler(
@@ -59,10 +63,13 @@ export function alterConfigsHandler(
         if (resources.length > 1 && services.timeBudget.isSpent()) await services.timeBudget.nextIteration();
         const problem = repeated.has(resource)
           ? repeatedResourceProblem
-          : await resourceProblem(services, resource, context.permissions);
+          : (missingResourceType(services, resource) ??
+            (await resourceProblem(services, resource, context.permissions)));
         if (problem !== null) refused.set(resource, problem);
       }
-      const remaining = resources.filter((resource) => !refused.has(resource));
+      const remaining = resources
+        .filter((resource) => !refused.has(resource))
+        .map((resource) => keepingMinIsr(services.brokerConfig, resource, 'deleted'));
       const results =
         remaining.length === 0 ? [] : await services.controller.alterConfigs(remaining, { validateOnly }, context);
       return assemble(resources, refused, results);
@@ -78,7 +85,9 @@ async function resourceProblem(
 ): Promise<Problem | null> {
   const problem = configsProblem(resource.configs, () => true);
   if (problem !== null) return problem;
-  if (isStoredResourceType(resource.resourceType)) return configDenial(permissions, 'ALTER_CONFIGS', resource);
+  if (isStoredResourceType(resource.resourceType)) {
+    return configDenial(permissions, 'ALTER_CONFIGS', resource) ?? zooKeeperValueProblem(brokerConfig, resource);
+  }
   if (resource.resourceType !== configResourceType.BROKER) {
     return invalidRequest(`AlterConfigs does not support resource type ${resource.resourceType}.`);
   }

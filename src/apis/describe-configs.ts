@@ -19,7 +19,6 @@ import {
 } from '../config/config-entries.ts';
 import type { ConfigType } from '../config/config-key.ts';
 import { configResourceType, configSource } from '../config/config-resource.ts';
-import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import {
@@ -29,6 +28,7 @@ import {
   describeConfigsResponse,
 } from '../wire/schema/describe-configs.ts';
 import { configAccess, configDenial } from './admin/config-access.ts';
+import { type EmulatedConfigServices, missingResourceType } from './admin/emulated-configs.ts';
 import { type LoggerLevels, parseNodeId } from './admin/logger-levels.ts';
 import type { Handler, RequestContext } from './handler.ts';
 
@@ -49,8 +49,7 @@ export function configsView(image: () => MetadataImage): ConfigsView {
   };
 }
 
-export interface DescribeConfigsServices {
-  readonly brokerConfig: DynamicBrokerConfig;
+export interface DescribeConfigsServices extends EmulatedConfigServices {
   readonly configs: ConfigsView;
   readonly loggers: LoggerLevels;
   /** The event-loop time budget for handling requests. A response about thousands of topics is time-sliced. */
@@ -87,6 +86,10 @@ export function describeConfigsHandler(
     handle(request, context) {
       if (request.resources.some((resource) => !knownResourceTypes.includes(resource.resourceType))) {
         return allFailed(request, 'INVALID_REQUEST', unknownResourceType);
+      }
+      for (const resource of request.resources) {
+        const problem = missingResourceType(services, resource);
+        if (problem !== null) return allFailed(request, problem.error, problem.message);
       }
       return runTimeSliced(context.usage.charged(describeInSteps(services, request, context)), services.timeBudget);
     },
@@ -157,7 +160,14 @@ function describe(services: DescribeConfigsServices, resource: Resource, request
           'Set the resource name to the name of a client metrics subscription.',
         );
       }
-      return success(resource, request, clientMetricsEntries(configs.clientMetricsConfigs(name)));
+      return success(
+        resource,
+        request,
+        clientMetricsEntries(configs.clientMetricsConfigs(name)).filter(
+          ({ source }) =>
+            source !== configSource.DEFAULT || brokerConfig.node.emulated?.listsClientMetricsDefaults !== false,
+        ),
+      );
     default:
       if (name === '') return failure(resource, 'INVALID_REQUEST', 'Set the resource name to a group id.');
       return success(resource, request, groupEntries(brokerConfig, configs.groupConfigs(name)));

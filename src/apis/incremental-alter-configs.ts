@@ -30,6 +30,12 @@ import {
   repeatedResources,
 } from './admin/alter-configs-preprocess.ts';
 import { configAccess, configDenial } from './admin/config-access.ts';
+import {
+  type EmulatedConfigServices,
+  keepingMinIsr,
+  missingResourceType,
+  zooKeeperValueProblem,
+} from './admin/emulated-configs.ts';
 import { alterLoggerLevels, type LoggerLevels, type Problem } from './admin/logger-levels.ts';
 import type { Handler } from './handler.ts';
 import type { ForwardedClient } from './pipeline/forwarded-requests.ts';
@@ -45,10 +51,9 @@ export interface IncrementalAlterConfigsController {
   ): Promise<readonly AlterConfigsResult[]>;
 }
 
-export interface IncrementalAlterConfigsServices {
+export interface IncrementalAlterConfigsServices extends EmulatedConfigServices {
   readonly timeBudget: SliceBudget;
   readonly controller: IncrementalAlterConfigsController;
-  readonly brokerConfig: DynamicBrokerConfig;
   readonly loggers: LoggerLevels;
 }
 
@@ -69,10 +74,13 @@ export function incrementalAlterConfigsHandler(
         const isLogger = resource.resourceType === configResourceType.BROKER_LOGGER;
         const problem = repeated.has(resource)
           ? repeatedResourceProblem
-          : await resourceProblem(services, resource, validateOnly, context.permissions);
+          : (missingResourceType(services, resource) ??
+            (await resourceProblem(services, resource, validateOnly, context.permissions)));
         if (problem !== null || isLogger) localResults.set(resource, problem);
       }
-      const remaining = resources.filter((resource) => !localResults.has(resource));
+      const remaining = resources
+        .filter((resource) => !localResults.has(resource))
+        .map((resource) => keepingMinIsr(services.brokerConfig, resource, 'kept'));
       const results =
         remaining.length === 0
           ? []
@@ -106,7 +114,7 @@ async function resourceProblem(
       }
       const unknown = configs.find((config) => config.configOperation < 0 || config.configOperation > 3);
       return unknown === undefined
-        ? denial()
+        ? (denial() ?? zooKeeperValueProblem(brokerConfig, resource))
         : invalidRequest(`Operation ${unknown.configOperation} is not supported. Use SET, DELETE, APPEND or SUBTRACT.`);
     }
   }

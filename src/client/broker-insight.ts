@@ -1,3 +1,6 @@
+import type { ConfigTable } from '../config/config-key.ts';
+import type { EmulatedKind } from '../config/emulated-settings.ts';
+
 /**
  * What a client can learn from Ottla beyond the Kafka protocol. Apache Kafka offers none of it, so every user of this
  * interface must also work without it.
@@ -20,6 +23,8 @@ interface HomeBroker {
   registryTopic(): string;
   /** Returns the settings of a topic without overrides. */
   topicDefaults(): readonly { readonly name: string; readonly value: string | null }[];
+  /** Returns null unless the broker emulates a release. */
+  emulatedSettings(kind: EmulatedKind): ConfigTable | null;
   dynamicConfigs(resourceType: number, resourceName: string): ReadonlyMap<string, string>;
   registeredBrokers(): { readonly nodeId: number; readonly isDown: boolean }[];
 }

@@ -43,10 +43,15 @@ type Configs = ReadonlyMap<string, string>;
 /** Returns one broker's entries: every non-internal setting, plus any other name that is set. */
 export function brokerEntries(config: DynamicBrokerConfig): ConfigEntry[] {
   const { current } = config;
-  // A profile sets some settings that an emulated release lacks, so those are listed only if a client has set them.
+  // The node needs settings that an emulated release lacks or hides, such as KRaft's. Only dynamic ones are listed.
+  const { emulated } = current;
+  const isForeign = (name: string) =>
+    emulated !== null &&
+    (emulated.missing('broker', name) !== null ||
+      (emulated.usesZooKeeper && findKey(emulated.tables.broker, name)?.internal === true));
   const isDynamic = (name: string) => config.dynamic.broker.has(name) || config.dynamic.clusterDefault.has(name);
   const shown = new Map<string, string | null>(
-    [...current.settings].filter(([name]) => isDynamic(name) || !current.emulated?.missing('broker', name)),
+    [...current.settings].filter(([name]) => isDynamic(name) || !isForeign(name)),
   );
   for (const [name, configKey] of Object.entries(brokerTable(config))) {
     if (configKey.internal) continue;

@@ -113,7 +113,8 @@ export class DynamicBrokerConfig {
     const requested = resolveRequested(configs, this.#resolver({ ...this.#written, [scope]: configs }));
     concealing(requested.provided, () => assertDynamic(this.node.table, requested.configs, scope === 'broker'));
     for (const [name, text] of requested.configs) {
-      if (this.#written[scope].get(name) !== configs.get(name)) assertNoDuplicates(name, text);
+      const isNew = this.#written[scope].get(name) !== configs.get(name);
+      if (isNew && !this.node.emulated?.allowsDuplicateElements) assertNoDuplicates(name, text);
     }
     return this.#checked({ ...this.#resolved, [scope]: requested }, (next) => {
       assertSettingsConsistent(next);

@@ -17,7 +17,11 @@ export interface EmulatedSettings {
   readonly nodeTable: ConfigTable;
   readonly usesZooKeeper: boolean;
   readonly hasEligibleLeaderReplicas: boolean;
-  hasResourceType(resourceType: number): boolean;
+  /** Whether a dynamic list may repeat an element, as before KIP-1161. */
+  readonly allowsDuplicateElements: boolean;
+  /** Whether DescribeConfigs includes the configs that a client metrics subscription does not set. */
+  readonly listsClientMetricsDefaults: boolean;
+  missingResourceType(resourceType: number): MissingSetting | null;
   /** Returns the broker setting that the release names as the source of a topic config's default. */
   brokerSynonym(name: string): string | undefined;
   /** Adapts today's defaults of the topic configs to the release, and adds those of its removed configs. */

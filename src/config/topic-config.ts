@@ -57,6 +57,8 @@ export interface TopicConfig {
   readonly remoteStorageEnable?: true;
   /** Present if `message.downconversion.enable` is false, which only an emulated release before 4.0 allows. */
   readonly refusesDownConversion?: true;
+  /** Present under an emulated release before 4.0. The two timestamp limits above already reflect it. */
+  readonly messageTimestampDifferenceMaxMs?: number;
   /** Absent if neither keys nor values are checked. */
   readonly schemaValidation?: SchemaValidation;
 }
@@ -128,6 +130,7 @@ export function effectiveTopicConfigs(broker: BrokerSettings, overrides: Configs
 export function resolveTopicConfig(broker: BrokerSettings, overrides: Configs): TopicConfig {
   const effective = effectiveTopicConfigs(broker, overrides);
   const configs = broker.emulated?.withTimestampLimits(effective) ?? effective;
+  const difference = configs.get('message.timestamp.difference.max.ms')?.value;
   const policy = get<'LIST'>(configs, 'cleanup.policy');
   const [key, value] = [subjectStrategy(configs, 'key'), subjectStrategy(configs, 'value')];
   return {
@@ -163,6 +166,7 @@ export function resolveTopicConfig(broker: BrokerSettings, overrides: Configs): 
     uncleanLeaderElectionEnable: get<'BOOLEAN'>(configs, 'unclean.leader.election.enable'),
     ...(get<'BOOLEAN'>(configs, 'remote.storage.enable') ? { remoteStorageEnable: true } : {}),
     ...(configs.get('message.downconversion.enable')?.value === false ? { refusesDownConversion: true } : {}),
+    ...(typeof difference === 'number' ? { messageTimestampDifferenceMaxMs: difference } : {}),
     ...(key === null && value === null ? {} : { schemaValidation: { key, value } }),
   };
 }

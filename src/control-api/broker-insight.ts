@@ -50,6 +50,7 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
       isSuperUser: () => cluster.home.permissionsOf(caller) === SUPER_USER_PERMISSIONS,
       registryTopic: () => cluster.home.config.registry.topic,
       topicDefaults: () => topicEntries(cluster.home.brokerConfig, new Map()),
+      emulatedSettings: (kind) => cluster.home.config.emulated?.tables[kind] ?? null,
       dynamicConfigs: (type, name) => cluster.home.image().configs.resource(type, name),
       registeredBrokers: () =>
         [...cluster.home.image().brokers.keys()].map((nodeId) => ({

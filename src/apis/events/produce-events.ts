@@ -4,6 +4,7 @@
  */
 import { type EventText, partitionName, plain, text, transactionName } from '../../base/event-text.ts';
 import { counted } from '../../base/phrases.ts';
+import type { TopicConfig } from '../../config/topic-config.ts';
 import type { ProducerOfTransaction } from '../../coordinator/transaction/transaction-coordinator.ts';
 import type { EntryResult } from '../../replication/append-records.ts';
 import type { Partition } from '../../replication/partition.ts';
@@ -73,6 +74,14 @@ function explainUnknownProducer(services: ProducerEventServices, producer: Produ
   };
 }
 
+/** Whether a timestamp limit comes from the single config that an emulated release has for both directions. */
+function isFromDifference(setting: string | undefined, config: Partial<TopicConfig> | undefined): boolean {
+  const difference = config?.messageTimestampDifferenceMaxMs;
+  if (difference === undefined) return false;
+  if (setting === 'message.timestamp.before.max.ms') return difference === config?.messageTimestampBeforeMaxMs;
+  return setting === 'message.timestamp.after.max.ms' && difference === config?.messageTimestampAfterMaxMs;
+}
+
 function explain({ result, records }: RejectedBatch, partition: Partition | null): Explanation {
   const { error, recordErrors, rewrittenSize } = result;
   const config = partition?.log.config;
@@ -92,7 +101,7 @@ function explain({ result, records }: RejectedBatch, partition: Partition | null
     recordErrors.find(({ setting }) => (setting === 'cleanup.policy') !== (error === 'INVALID_TIMESTAMP')) ??
     recordErrors[0];
   const reason = cause?.message ?? result.message;
-  const setting = cause?.setting;
+  const setting = isFromDifference(cause?.setting, config) ? 'message.timestamp.difference.max.ms' : cause?.setting;
   if (error === 'MESSAGE_TOO_LARGE') {
     return oversized('records rejected: the batch is too large', 'max.message.bytes', config?.maxMessageBytes);
   }

@@ -1,5 +1,6 @@
 /** Reads settings with DescribeConfigs, which authorizes the caller and conceals sensitive values. */
 
+import { findKey } from '../../config/config-key.ts';
 import { configSource } from '../../config/config-resource.ts';
 import { baseName } from '../../config/definitions/setting-names.ts';
 import type { ConfigEntry, ConfigSource } from '../../public/configs.ts';
@@ -53,10 +54,12 @@ export async function describeConfigs<Kind extends TargetKind>(
     if (source !== 'broker' && source !== 'cluster') return null;
     return synonyms.find((synonym) => synonym.name === name && synonym.source !== own)?.value ?? null;
   };
+  const kind: TargetKind = target.kind;
+  const emulated = session.client.insight?.home?.emulatedSettings(kind === 'cluster' ? 'broker' : kind) ?? {};
   return results[0]!.configs
     .map((described): ConfigEntry<ConfigSource | Kind> => {
       const { name, value, readOnly, isSensitive } = described;
-      const definition = definitionOf(target, name);
+      const definition = findKey(emulated, name) ?? definitionOf(target, name);
       const defaultValue = reportedDefault(target, described) ?? definition?.defaultText ?? null;
       // DescribeConfigs reports a value that comes from a broker setting in another unit as a default.
       const isInheritedSilently = target.kind === 'topic' && definition !== undefined && value !== defaultValue;

@@ -7,6 +7,7 @@ import type { ClusterClient } from '../../client/cluster-client.ts';
 import { sendConfigChanges } from '../../client/configs/alter-configs.ts';
 import { assertSuccess } from '../../client/request-errors.ts';
 import { configResourceType } from '../../config/config-resource.ts';
+import { isSettableTopicConfig } from '../../config/stored-topic-configs.ts';
 import { type MetadataImage, resourceKey } from '../../metadata/metadata-image.ts';
 import { errorName } from '../../wire/errors.ts';
 import { createPartitionsRequest, createPartitionsResponse } from '../../wire/schema/create-partitions.ts';
@@ -31,7 +32,10 @@ export async function restoreMetadata(
   { deleteTopics, keptTopics }: TopicChoices,
 ): Promise<void> {
   const isRestored = (name: string): boolean => !keptTopics.includes(name);
-  const snapshot = { ...whole, topics: whole.topics.filter(({ name }) => isRestored(name)) };
+  const snapshot = {
+    ...whole,
+    topics: whole.topics.filter(({ name }) => isRestored(name)).map((topic) => withSettableConfigs(home, topic)),
+  };
   /** Sends the changes that `find` returns, and waits until it returns none. */
   const apply = async <Change>(
     find: (image: MetadataImage, snapshot: StoredSnapshot) => Change[],
@@ -48,6 +52,15 @@ export async function restoreMetadata(
   if (deleteTopics) await apply((image) => addedTopics(image, snapshot).filter(isRestored), removeTopics);
   await apply(missingTopics, createTopics);
   await apply(smallerTopics, createPartitions);
+}
+
+/** A value that only another release allows stays while the topic has it, but it cannot be set again. */
+function withSettableConfigs(home: TestkitNode, topic: StoredTopic): StoredTopic {
+  const stored = home.image().configs.topic(topic.name);
+  const configs = Object.entries(topic.configs).filter(
+    ([name, text]) => stored.get(name) === text || isSettableTopicConfig(home.config.emulated, name, text),
+  );
+  return { ...topic, configs: Object.fromEntries(configs) };
 }
 
 function changedConfigs(image: MetadataImage, snapshot: StoredSnapshot) {

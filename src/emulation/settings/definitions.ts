@@ -5,24 +5,25 @@ import { groupConfigs } from '../../config/definitions/group-configs.ts';
 import { schemaValidationConfigs } from '../../config/definitions/schema-validation-configs.ts';
 import { topicConfigSynonyms, topicConfigs } from '../../config/definitions/topic-configs.ts';
 import type { EmulatedSettings } from '../../config/emulated-settings.ts';
+import type { Release } from '../tables/releases.ts';
 import type { ReleaseSetting, ReleaseTable } from '../tables/table-types.ts';
 
 type Rows = Iterable<readonly [string, ReleaseSetting]>;
 
-export function releaseDefinitions(table: ReleaseTable): EmulatedSettings['tables'] {
+export function releaseDefinitions(release: Release, table: ReleaseTable): EmulatedSettings['tables'] {
   const brokerRows = [...table.brokerSettings].filter(([name]) => findKey(dynamicOnlyConfigs, name) === undefined);
   return {
     // Schema validation belongs to the registry, which is the same under every emulation.
-    topic: { ...definitions(table.topicSettings, topicConfigs), ...schemaValidationConfigs },
-    broker: definitions(brokerRows, brokerConfigs),
-    group: definitions(table.groupSettings, groupConfigs),
+    topic: { ...definitions(release, table.topicSettings, topicConfigs), ...schemaValidationConfigs },
+    broker: definitions(release, brokerRows, brokerConfigs),
+    group: definitions(release, table.groupSettings, groupConfigs),
   };
 }
 
-function definitions(rows: Rows, current: ConfigTable): ConfigTable {
+function definitions(release: Release, rows: Rows, current: ConfigTable): ConfigTable {
   const table: Record<string, ConfigKey> = {};
   for (const [name, row] of [...rows].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const known = findKey(current, name) ?? removedKey(name, row);
+    const known = findKey(current, name) ?? removedKey(release, name, row);
     table[name] = {
       ...known,
       type: row.type,
@@ -36,12 +37,12 @@ function definitions(rows: Rows, current: ConfigTable): ConfigTable {
   return table;
 }
 
-function removedKey(name: string, { type, defaultText, valid }: ReleaseSetting): ConfigKey {
+function removedKey(release: Release, name: string, { type, defaultText, valid }: ReleaseSetting): ConfigKey {
   const doc = effectOf(name);
   const removed = key(type, defaultText, 'LOW', 'read-only', doc === null ? {} : { acts: true, doc });
   if (valid === undefined) return removed;
   const isVersion = name.endsWith('message.format.version') || name === 'inter.broker.protocol.version';
-  return isVersion ? { ...removed, problemOf: (text) => versionProblem(text, valid) } : removed;
+  return isVersion ? { ...removed, problemOf: (text) => versionProblem(release, text, valid) } : removed;
 }
 
 /** Describes the removed settings that Ottla acts on. */
@@ -57,8 +58,10 @@ function effectOf(name: string): string | null {
 }
 
 /** Kafka ignores a patch number, and accepts a version with or without its `-IV` suffix. */
-function versionProblem(text: string, valid: string): string | null {
-  const versions = valid.slice(1, -1).split(', ');
+function versionProblem(release: Release, text: string, valid: string): string | null {
+  const listed = valid.slice(1, -1).split(', ');
+  // The list ends with the next release's versions, which were still in development.
+  const versions = listed.slice(0, listed.findLastIndex((version) => version.startsWith(`${release}-`)) + 1);
   const significant = text.split('.', text.startsWith('0.') ? 3 : 2).join('.');
   if (versions.some((version) => version === significant || version.startsWith(`${significant}-`))) return null;
   return `Use a Kafka version from ${versions[0]} to ${versions.at(-1)}.`;

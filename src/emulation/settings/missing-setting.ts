@@ -1,5 +1,6 @@
 /** Explains a setting that the emulated release lacks, but that another release has. */
 import { groupName, plain, text, topicName } from '../../base/event-text.ts';
+import { configResourceType } from '../../config/config-resource.ts';
 import type { EmulatedKind, MissingSetting } from '../../config/emulated-settings.ts';
 import { releaseTable } from '../tables/release-table.ts';
 import { allReleases, isBefore, type Release } from '../tables/releases.ts';
@@ -33,5 +34,23 @@ export function missingSetting(release: Release, kind: EmulatedKind, name: strin
         repeatKey: `${kind} ${name} ${resourceName}`,
       };
     },
+  };
+}
+
+export function missingResourceType(release: Release, resourceType: number): MissingSetting | null {
+  const isGroup = resourceType === configResourceType.GROUP;
+  if (!isGroup && resourceType !== configResourceType.CLIENT_METRICS) return null;
+  const [type, introducedIn] = isGroup ? (['GROUP', '4.0'] as const) : (['CLIENT_METRICS', '3.7'] as const);
+  if (!isBefore(release, introducedIn)) return null;
+  const explanation = text`Kafka ${introducedIn} introduced configs of the resource type ${type}, and this broker emulates Kafka ${release}.`;
+  return {
+    message: explanation.toString(),
+    event: () => ({
+      kind: 'feature-unavailable',
+      message: 'a client used a type of config resource that the emulated release lacks',
+      explanation,
+      fields: { feature: `${type} configs`, release, introducedIn },
+      repeatKey: type,
+    }),
   };
 }
