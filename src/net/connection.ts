@@ -107,6 +107,8 @@ export class Connection implements SlowReader {
   readonly #buffers: BufferPool | undefined;
   /** The requests in flight, oldest first. */
   #pending: Pending[] = [];
+  /** Different versions may have different handlers, each of which orders only its own requests. */
+  #pipelinedVersion = -1;
   #pendingBytes = 0;
   /** A complete frame that is waiting to be dispatched. */
   #waiting: Buffer | null = null;
@@ -395,6 +397,7 @@ export class Connection implements SlowReader {
     if (this.#pending.length === 0) return true;
     return (
       isProduce(frame) &&
+      versionOf(frame) === this.#pipelinedVersion &&
       this.#pending[this.#pending.length - 1]!.isProduce &&
       this.#pending.length < PIPELINED_REQUESTS_MAX &&
       this.#pendingBytes + frame.length <= PIPELINED_BYTES_MAX
@@ -415,6 +418,7 @@ export class Connection implements SlowReader {
     // Nothing is pipelined during a login, because a raw SASL message may start with the same two bytes as a Produce
     // request.
     const mayPipeline = isProduce(frame) && !this.#isLoggingIn;
+    if (mayPipeline) this.#pipelinedVersion = versionOf(frame);
     if (!(reply instanceof Promise)) {
       if (reservedBytes > 0) this.#memory.releaseRequest(reservedBytes);
       if (this.#pending.length === 0) this.#send(reply, times);
@@ -602,6 +606,10 @@ function refuseWithoutSasl(): Reply {
  */
 function failedReply(error: unknown): Reply {
   return { close: `a request failed: ${String(error)}` };
+}
+
+function versionOf(frame: Buffer): number {
+  return frame.length < 4 ? -1 : (frame[2]! << 8) | frame[3]!;
 }
 
 function isProduce(frame: Buffer): boolean {

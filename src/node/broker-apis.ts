@@ -13,7 +13,7 @@ import { rejectionObservers } from '../apis/events/rejection-events.ts';
 import { StaleFetchWatch } from '../apis/events/stale-fetch-watch.ts';
 import { metadataObserver, topicObservers } from '../apis/events/topic-events.ts';
 import type { ReplicaSelector } from '../apis/fetch.ts';
-import { configsView, createApiTable, createDispatch } from '../apis/index.ts';
+import { type ApiServices, configsView, createApiTable, createDispatch } from '../apis/index.ts';
 import type { ClientQuotas } from '../apis/pipeline/client-quotas.ts';
 import type { Api, ApiTable, DispatchOptions } from '../apis/pipeline/dispatch.ts';
 import type { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
@@ -25,6 +25,7 @@ import type { SchemaChecks } from '../apis/produce/schema-checks.ts';
 import type { MetadataView } from '../apis/shared/metadata-view.ts';
 import type { QuorumReplica } from '../apis/shared/quorum-replica.ts';
 import type { AssertionError } from '../base/assert.ts';
+import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { EventLog } from '../base/event-log.ts';
 import type { Logger } from '../base/logger.ts';
@@ -52,7 +53,9 @@ import { ALL_PERMISSIONS, type Authorizer } from '../security/authorization/perm
 import type { ShareDelivery } from '../share-delivery/share-delivery.ts';
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import type { BrokerCoordinators } from './broker-coordinators.ts';
+import { oldClientDispatch } from './old-clients.ts';
 import { newDelegationTokens } from './security/tokens.ts';
+import type { TopicSettings } from './settings/topic-settings.ts';
 
 export interface BrokerApisOptions {
   readonly config: NodeConfig;
@@ -66,6 +69,7 @@ export interface BrokerApisOptions {
    */
   readonly responseSizeLimit: (bytesMin: number, bytesMax: number) => number;
   readonly logDirectories: LogDirectories;
+  readonly readBuffers: BufferPool | undefined;
   readonly controller: Controller;
   /** This node's replica of the metadata quorum. Only the leader can describe the whole quorum. */
   readonly quorum: QuorumReplica;
@@ -99,6 +103,7 @@ export interface ServingParts {
   readonly moves: ReplicaMoves;
   readonly coordinators: BrokerCoordinators;
   readonly schemaChecks: SchemaChecks;
+  readonly topicSettings: TopicSettings;
   readonly unlistedApi: (apiKey: number) => Api | undefined;
 }
 
@@ -144,7 +149,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     maxTimeoutMs: config.number('transaction.max.timeout.ms'),
   };
   const metadata = metadataView(options, image);
-  const table = createApiTable({
+  const services: ApiServices = {
     metadata,
     openedMetadata: metadataView(options, parts.openedImage),
     timeBudget: options.requestBudget,
@@ -237,7 +242,8 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     },
     internalTopics,
     newLeaders: coordinators.newLeaders,
-  });
+  };
+  const table = createApiTable(services);
   const shared = {
     authorizer: options.authorizer,
     table,
@@ -266,7 +272,15 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   const interception = new Interception();
   const watch = new AdvertisedAddressWatch({ events, metadata, clock });
   const observers = watch.observing(shared.observers);
-  const dispatch = createDispatch({ ...shared, observers, unlisted: parts.unlistedApi, interception });
+  const oldClients = oldClientDispatch(config, table, {
+    ...services,
+    events,
+    partitions: parts.partitions,
+    logs: options.logDirectories,
+    readBuffers: options.readBuffers,
+    topicSettings: parts.topicSettings,
+  });
+  const dispatch = createDispatch({ ...shared, ...oldClients, observers, unlisted: parts.unlistedApi, interception });
   return {
     table,
     interception,

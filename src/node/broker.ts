@@ -147,6 +147,7 @@ export class BrokerParts {
     };
     const parts = {
       schemaChecks,
+      topicSettings,
       image,
       openedImage,
       changes,

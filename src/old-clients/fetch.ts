@@ -12,8 +12,8 @@ import type { FetchServices } from '../apis/fetch.ts';
 import type { Handler, RequestContext } from '../apis/handler.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Steps } from '../base/steps.ts';
+import type { TopicConfig } from '../config/topic-config.ts';
 import { noRecords } from '../replication/fetch-records.ts';
-import type { PartitionLookup } from '../replication/partition-lookup.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { RecordError } from '../wire/records/record-error.ts';
@@ -23,7 +23,7 @@ import { downConvert } from './message-sets/down-conversion.ts';
 import { partialMessage } from './message-sets/message-writer.ts';
 
 export interface OldFetchServices extends Pick<FetchServices, 'clock' | 'timeBudget' | 'fetchMaxBytes'> {
-  readonly partitions: PartitionLookup;
+  readonly topicSettings: { of(topic: string): TopicConfig };
   readonly readBuffers?: BufferPool | undefined;
 }
 
@@ -162,10 +162,9 @@ class OldFetch {
 
   *#convert(read: Read, stored: PartitionResponse): Steps<PartitionResponse> {
     const { partition, partitionMaxBytes } = read.wanted;
-    const hosted = this.#dependencies.partitions.find(read.topic.topic, partition);
-    if (typeof hosted !== 'string' && hosted.log.config.compressionType === 'zstd') {
-      return failed(partition, 'UNSUPPORTED_COMPRESSION_TYPE');
-    }
+    const config = this.#dependencies.topicSettings.of(read.topic.topic);
+    if (config.compressionType === 'zstd') return failed(partition, 'UNSUPPORTED_COMPRESSION_TYPE');
+    if (config.refusesDownConversion && this.#request.replicaId < 0) return failed(partition, 'UNSUPPORTED_VERSION');
     const records = stored.records ?? noRecords;
     if (records.length === 0 || !this.#hasSpaceFor(read)) return { ...stored, records: noRecords };
     try {

@@ -53,6 +53,7 @@ export interface Api {
   readonly advertised: VersionRange;
   /** The ACLs that the handler declares, for the documentation. */
   readonly access: Access<never>;
+  readonly handler: Handler<MessageSchema, MessageSchema>;
   serve(reader: Reader, context: RequestContext, dependencies: DispatchDependencies): Reply | Promise<Reply>;
 }
 
@@ -85,6 +86,8 @@ export interface DispatchOptions {
   readonly table: ApiTable;
   /** Looks up an API that is not in `table`, and that ApiVersions therefore does not list. */
   readonly unlisted?: (apiKey: number) => Api | undefined;
+  /** Looks up the API that takes a version outside `api.versions`. */
+  readonly otherVersions?: (api: Api, apiVersion: number) => Api | undefined;
   readonly authorizer: Authorizer;
   readonly clock: Clock;
   readonly quotas: TimeQuota;
@@ -141,7 +144,9 @@ export function createDispatch(
     const api = table.get(apiKey) ?? options.unlisted?.(apiKey);
     if (api === undefined)
       return { close: `unknown API key ${apiKey} (version ${apiVersion}), perhaps not a Kafka client` };
-    if (apiVersion < api.versions.min || apiVersion > api.versions.max) {
+    const isCurrent = apiVersion >= api.versions.min && apiVersion <= api.versions.max;
+    const serving = isCurrent ? api : options.otherVersions?.(api, apiVersion);
+    if (serving === undefined) {
       // A client sends ApiVersions in the newest version that it knows, so an unsupported version of this API gets a
       // response instead of a disconnect (KIP-511).
       if (apiKey === apiVersionsRequest.apiKey) {
@@ -178,18 +183,21 @@ export function createDispatch(
       const isBroker = () => context.permissions.allowsSilently('CLUSTER_ACTION', 'CLUSTER', CLUSTER_RESOURCE_NAME);
       reader.limitElements(elementLimitOf({ apiName: api.name, isBroker, partitionCount: partitionCount() }));
     }
-    if (!LongListQueue.applies(api.name, frame.length)) return api.serve(reader, context, dependencies);
+    if (!LongListQueue.applies(api.name, frame.length)) return serving.serve(reader, context, dependencies);
     context.usage.pause();
     return longLists.add(() => {
       context.usage.resume();
-      return api.serve(reader, context, dependencies);
+      return serving.serve(reader, context, dependencies);
     });
   };
 }
 
-/** Hides a handler's message types behind `serve`. */
-export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(handler: Handler<Req, Res>): Api {
-  const { request, response } = handler;
+/** Hides a handler's message types behind `serve`. `messages` are the schemas for decoding and encoding. */
+export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(
+  handler: Handler<Req, Res>,
+  messages: Pick<Handler<Req, Res>, 'request' | 'response'> = handler,
+): Api {
+  const { request, response } = messages;
   const name = request.name.replace(/Request$/, '');
   const versions = handler.versions ?? stableVersions(request);
   if (request.apiKey === undefined) throw new Error(`${request.name} has no API key`);
@@ -361,6 +369,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(hand
     versions,
     advertised: handler.advertised ?? versions,
     access: handler.access,
+    handler: handler as unknown as Api['handler'], // Its own schemas say which messages it takes.
     serve(reader, context, dependencies) {
       const { apiVersion, usage } = context;
       const { timeBudget } = dependencies;

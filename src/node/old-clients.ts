@@ -1,0 +1,45 @@
+/** Decides whether a broker serves the request versions that Apache Kafka 4.0 removed, and wires them into dispatch. */
+import type { ApiTable, DispatchOptions } from '../apis/pipeline/dispatch.ts';
+import { ConfigError } from '../config/config-key.ts';
+import type { NodeConfig } from '../config/node-config.ts';
+import { EMULATE_RELEASE, parseRelease } from '../emulation/emulated-release.ts';
+import { isBefore } from '../emulation/tables/releases.ts';
+import { type OldApiServices, oldApis } from '../old-clients/old-apis.ts';
+import { advertisingOldVersions, isOldVersion, OLD_CLIENTS_ENABLE } from '../old-clients/removed-versions.ts';
+
+const releaseOf = (config: NodeConfig) => parseRelease(config.settings.get(EMULATE_RELEASE) ?? '');
+
+/** Throws ConfigError if the setting contradicts the emulated release. */
+export function servesOldClients(config: NodeConfig): boolean {
+  const text = config.settings.get(OLD_CLIENTS_ENABLE);
+  const configured = text === undefined ? null : text.trim().toLowerCase() === 'true';
+  const release = releaseOf(config);
+  if (release === null) return configured ?? config.profile === 'developer';
+  const serves = isBefore(release, '4.0');
+  if (configured === null || configured === serves) return serves;
+  throw new ConfigError(
+    `${OLD_CLIENTS_ENABLE} is ${configured}, but the emulated Apache Kafka ${release} ${serves ? 'serves' : 'refuses'} old clients. ` +
+      `Remove that setting, or change --emulate (${EMULATE_RELEASE}).`,
+  );
+}
+
+export function oldClientDispatch(
+  config: NodeConfig,
+  table: ApiTable,
+  services: OldApiServices,
+): Pick<DispatchOptions, 'table' | 'otherVersions'> {
+  const serves = servesOldClients(config);
+  const remedy =
+    releaseOf(config) === null
+      ? `set ${OLD_CLIENTS_ENABLE}=true`
+      : `emulate a release before 4.0, or none with ${OLD_CLIENTS_ENABLE}=true`;
+  let oldApiOf: ReturnType<typeof oldApis> | undefined;
+  return {
+    table: serves ? advertisingOldVersions(table) : table,
+    otherVersions(api, apiVersion) {
+      if (!isOldVersion(api, apiVersion)) return undefined;
+      oldApiOf ??= oldApis(services, serves ? null : `upgrade the client, or ${remedy}`);
+      return oldApiOf(api);
+    },
+  };
+}
