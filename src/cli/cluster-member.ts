@@ -10,7 +10,6 @@
 
 import { Ages } from '../base/ages.ts';
 import { systemTimer } from '../base/system.ts';
-import { loadNodeConfig } from '../config/node-config.ts';
 import type { SecurityFlags } from '../config/sources/security-flags.ts';
 import { ClientGate } from '../control-api/faults/client-gate.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
@@ -19,6 +18,7 @@ import { providerAccess } from '../io/regular-file.ts';
 import { LocalBroker } from '../local/local-broker.ts';
 import { newMemoryFileSystem } from '../node/node-storage.ts';
 import { systemPlatform } from '../node/platform.ts';
+import { loadConfig } from '../node/settings/load-config.ts';
 import { Node } from '../node.ts';
 import type { Acl } from '../public/security.ts';
 import { type ChangeCommand, type ChangeReport, failureOf, type MemberPlacement } from './change-messages.ts';
@@ -200,7 +200,7 @@ function newBroker(member: MemberStart, control: SupervisorControl, placement: (
     platform: systemPlatform,
     async startNode(platform) {
       const { flags, quorum } = placement();
-      const config = loadNodeConfig({
+      const config = loadConfig({
         environment: process.env,
         flags: new Map(flags),
         overrides: new Map(overrides),

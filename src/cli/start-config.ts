@@ -1,20 +1,21 @@
 /** Builds a node's configuration from the command line, the environment and the properties file. */
 import { ConfigError } from '../config/config-key.ts';
 import { usesTls } from '../config/listener-protocols.ts';
-import { type BoundListener, loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../config/node-config.ts';
+import type { BoundListener, NodeConfig, NodeConfigSources } from '../config/node-config.ts';
 import { PROPERTIES_BYTES_MAX, type PropertiesFile } from '../config/sources/properties-file.ts';
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import { readLimited } from '../io/limited-read.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { isFormatted } from '../local/formatted-directory.ts';
 import { LocalSecurity, placeOfNode } from '../local/local-security.ts';
+import { loadConfig } from '../node/settings/load-config.ts';
 import type { StartCommand } from './command-line.ts';
 
 /** For a cluster, `config` is what all its brokers have in common. Rejects with ConfigError or StartError. */
 export async function loadStartConfig(command: StartCommand): Promise<{ config: NodeConfig; security: LocalSecurity }> {
   const sources = sourcesOf(command);
   const security = await LocalSecurity.prepare(command.security, () => placeOfNode(sources, command.ephemeral));
-  return { config: loadNodeConfig({ ...sources, securityFlags: security.flags }), security };
+  return { config: loadConfig({ ...sources, securityFlags: security.flags }), security };
 }
 
 /** Returns the protocol of the listener that the banner and `ottla status` show. */
@@ -61,7 +62,7 @@ function sourcesOf(command: StartCommand): NodeConfigSources {
 
 /** Loads the configuration for `ottla format`. Like `kafka-storage.sh`, it ignores environment variables. */
 export function loadFormatConfig(path: string, { addsUsers }: { readonly addsUsers: boolean }): NodeConfig {
-  const config = loadNodeConfig({ file: readPropertiesFile(path), isFormatted, providerAccess });
+  const config = loadConfig({ file: readPropertiesFile(path), isFormatted, providerAccess });
   if (config.profile === 'kafka') return config;
   const aboutUsers = addsUsers
     ? '\n--add-scram had no effect, so no user was added. Add user_<name>="<password>" to the sasl.jaas.config of ' +

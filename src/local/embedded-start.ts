@@ -1,8 +1,8 @@
 /** Starts the broker or the cluster behind `Broker.start`. The options must have passed `checkStartOptions`. */
 import { inspect } from 'node:util';
 import { type Logger, type LogSink, loggerTo } from '../base/logger.ts';
-import { loadNodeConfig } from '../config/node-config.ts';
 import { providerAccess } from '../io/regular-file.ts';
+import { loadConfig } from '../node/settings/load-config.ts';
 import { Node } from '../node.ts';
 import { aclsOption } from './acls-option.ts';
 import type { BrokerOptions, ClusterOptions } from './broker-options.ts';
@@ -48,7 +48,7 @@ export async function startBroker(
     isFormatted: ephemeral ? undefined : isFormatted,
   };
   const security = await LocalSecurity.prepare(securityOf(options), () => placeOfNode(sources, ephemeral));
-  const config = loadNodeConfig({ ...sources, securityFlags: security.flags });
+  const config = loadConfig({ ...sources, securityFlags: security.flags });
   const logger = owner?.logger ?? loggerTo(options.logger ?? ERRORS_AS_WARNINGS);
   const startup = await startupOf(
     options,

@@ -3,7 +3,7 @@
 import { Ages } from '../base/ages.ts';
 import type { Logger } from '../base/logger.ts';
 import { systemRandom } from '../base/system.ts';
-import { loadNodeConfig, type NodeConfig } from '../config/node-config.ts';
+import type { NodeConfig } from '../config/node-config.ts';
 import { REGISTRY_PORT, registrySettings } from '../config/registry-settings.ts';
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import type { BrokerAction, BrokerControl } from '../control-api/brokers/broker-control.ts';
@@ -23,6 +23,7 @@ import { NO_LEADER } from '../metadata/metadata-image.ts';
 import { FreePorts } from '../net/free-ports.ts';
 import { newMemoryFileSystem } from '../node/node-storage.ts';
 import { type Platform, systemPlatform } from '../node/platform.ts';
+import { loadConfig } from '../node/settings/load-config.ts';
 import { applySchemasIn, loadSeedsIn } from '../node/startup-seeds.ts';
 import { Node } from '../node.ts';
 import type { LocalState } from '../public/cluster.ts';
@@ -279,7 +280,7 @@ export class LocalCluster implements BrokerControl {
     const flags = memberSettings(this.#directory.layout, { nodeId, host, port, dataDir });
     const registryPort = this.#registryPorts[nodeId - 1];
     if (registryPort !== undefined) flags.set(REGISTRY_PORT, String(registryPort));
-    return loadNodeConfig({
+    return loadConfig({
       flags,
       overrides: settings,
       securityFlags: security.flags,
