@@ -1,6 +1,6 @@
 /**
- * Produce, key 0, versions 3-13. Versions 0-2 are rejected, but they are advertised because old librdkafka releases
- * require that.
+ * Produce, key 0, versions 3-13. Versions 0-2 are advertised even if old clients are refused, because old librdkafka
+ * releases require that.
  *
  * Version 3 adds the transactional id and message format 2, and version 5 adds the log start offset. Version 7 allows
  * zstd (KIP-110), version 8 adds errors for individual records (KIP-467), and version 9 is flexible. Version 10 returns

@@ -6,6 +6,8 @@ import { decode } from '../../src/wire/codec.ts';
 import { scripts } from '../compat/differential/scripts/index.ts';
 import { type Body, encodeBody, schemaOf } from '../support/clients/raw-client.ts';
 import { readGolden } from '../support/golden.ts';
+import { messageSetOf, oldCodecs } from '../support/old-messages.ts';
+import { oldVersionsOf } from '../support/old-versions.ts';
 
 export interface Seed {
   readonly api: string;
@@ -25,10 +27,35 @@ export function loadCorpus(): Seed[][] {
     const vectors = readGolden<Vector>(`messages/${api}Request.jsonl.gz`);
     for (let version = versions.min; version <= versions.max; version++) {
       const golden = vectors.filter((vector) => vector.version === version).map(({ hex }) => Buffer.from(hex, 'hex'));
-      pairs.push([...golden, ...scripted(api, version)].map((body) => ({ api, version, body })));
+      const bodies = [...golden, ...scripted(api, version)];
+      pairs.push(bodies.map((body) => ({ api, version, body })));
+      if (version === versions.min)
+        pairs.push(
+          ...oldSeeds(
+            api,
+            bodies.map((body) => decode(schemaOf(`${api}Request`), version, body)),
+          ),
+        );
     }
   }
   return pairs;
+}
+
+/** The versions that Kafka 4.0 removed get the requests of the oldest current version, and Produce also gets message sets. */
+function oldSeeds(api: string, requests: readonly Body[]): Seed[][] {
+  return oldVersionsOf(api).map((version) => {
+    const all =
+      api === 'Produce' ? requests.flatMap((request, index) => [request, oldProduce(version, index)]) : requests;
+    return all.map((request) => ({ api, version, body: encodeBody(api, version, request) }));
+  });
+}
+
+function oldProduce(version: number, index: number): Body {
+  const records = messageSetOf(version >> 1, oldCodecs[index % oldCodecs.length]!, [
+    { value: Buffer.from('value') },
+    {},
+  ]);
+  return { acks: 1, topicData: [{ name: 'fuzz-t', partitionData: [{ index: 0, records }] }] };
 }
 
 function scripted(api: string, version: number): Buffer[] {

@@ -5,6 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogSink } from '../../src/base/logger.ts';
 import { Broker } from '../../src/index.ts';
+import { withOldVersions } from '../../src/old-clients/schemas.ts';
 import { decode } from '../../src/wire/codec.ts';
 import { batch } from '../compat/differential/script.ts';
 import {
@@ -340,7 +341,7 @@ class Canary {
 
 /** Removes values that would legitimately slow down, bloat or reconfigure the broker. An undecodable request is left unchanged. */
 function tamed({ api, version }: Seed, body: Buffer): Buffer {
-  const schema = schemaOf(`${api}Request`);
+  const schema = withOldVersions(schemaOf(`${api}Request`));
   try {
     const value = decode(schema, version, body) as Body;
     const tame = tameValue(api, value) as Body;

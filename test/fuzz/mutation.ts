@@ -1,5 +1,6 @@
 // Mutates either a request's fields, so that it still decodes and reaches the API's validation, or its raw bytes.
 
+import { withOldVersions } from '../../src/old-clients/schemas.ts';
 import { decode } from '../../src/wire/codec.ts';
 import { buildBatch } from '../../src/wire/records/records.ts';
 import type { Fields, Type } from '../../src/wire/schema.ts';
@@ -110,7 +111,7 @@ export function mutate(seed: Seed, others: readonly Seed[], dictionary: Dictiona
 }
 
 function mutateFields(seed: Seed, body: Buffer, dictionary: Dictionary, random: SeededRandom): Buffer | null {
-  const schema = schemaOf(`${seed.api}Request`);
+  const schema = withOldVersions(schemaOf(`${seed.api}Request`));
   try {
     const value = decode(schema, seed.version, body) as Body;
     const type: Type = { kind: 'struct', name: seed.api, fields: schema.fields };

@@ -2,6 +2,7 @@
 // against the bytes of the official classes.
 
 import { connect, type Socket } from 'node:net';
+import { withOldVersions } from '../../../src/old-clients/schemas.ts';
 import { decodeFrom, encodeInto } from '../../../src/wire/codec.ts';
 import { errorCode } from '../../../src/wire/errors.ts';
 import { Reader } from '../../../src/wire/reader.ts';
@@ -49,6 +50,12 @@ export function schemaOf(name: string): MessageSchema {
   const schema = schemas.get(name);
   if (schema === undefined) throw new Error(`there is no message ${name}`);
   return schema;
+}
+
+/** Returns the schema that has this version, even if Kafka 4.0 removed it. */
+function schemaAt(name: string, version: number): MessageSchema {
+  const schema = schemaOf(name);
+  return version < parseVersions(schema.versions).min ? withOldVersions(schema) : schema;
 }
 
 /** The stable versions of an API, ascending. */
@@ -195,14 +202,14 @@ export function encodeRequest(request: RawRequest, correlationId: number): Buffe
 
 /** A request's body; fields that the version lacks are left out. */
 export function encodeBody(api: string, version: number, body: Body): Buffer {
-  const schema = schemaOf(`${api}Request`);
+  const schema = withOldVersions(schemaOf(`${api}Request`));
   const writer = new Writer();
   encodeInto(schema, version, pruneFields(schema.fields, version, body), writer);
   return writer.toBuffer();
 }
 
 export function decodeResponse(request: RawRequest, frame: Buffer): Body {
-  const schema = schemaOf(`${request.api}Response`);
+  const schema = schemaAt(`${request.api}Response`, request.version);
   const reader = new Reader(frame);
   const isApiVersions = request.api === 'ApiVersions';
   decodeFrom(
