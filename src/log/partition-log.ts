@@ -353,6 +353,12 @@ export class PartitionLog {
 
   // ---- segments
 
+  /** Returns all segments, oldest first. Reading `modifiedMs` accesses the file. */
+  segmentTimes(): { readonly baseOffset: Offset; readonly modifiedMs: number }[] {
+    const { segments } = this.#state;
+    return [...segments.closedFrom(segments.firstBaseOffset), segments.active];
+  }
+
   /** Returns the inactive segments, oldest first. Retention chooses from these. */
   deletableSegments(): InactiveSegment[] {
     return this.#state.segments.inactive();

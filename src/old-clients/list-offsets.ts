@@ -92,12 +92,7 @@ function* respond(
 
 function offsetsBefore(log: PartitionLog, timestamp: Long, nowMs: number): number[] {
   if (timestamp === earliestTimestamp) return [log.logStartOffset];
-  const inactive = log.deletableSegments();
-  const segments = inactive.map(({ baseOffset, largestTimestampMs }) => ({
-    baseOffset,
-    modifiedMs: largestTimestampMs,
-  }));
-  segments.push({ baseOffset: inactive.at(-1)?.endOffset ?? log.firstSegmentBaseOffset, modifiedMs: nowMs });
+  const segments = log.segmentTimes();
   if (segments.at(-1)?.baseOffset !== log.logEndOffset)
     segments.push({ baseOffset: log.logEndOffset, modifiedMs: nowMs });
   const count =
