@@ -23,9 +23,9 @@ export function expectedRelease(text: string): string {
 }
 
 /** Returns null if the node emulates no release. Throws ConfigError if the setting is invalid. */
-export function emulatedRelease(config: { textOrNull(name: typeof EMULATE_RELEASE): string | null }): Release | null {
-  const text = config.textOrNull(EMULATE_RELEASE);
-  if (text === null || text === '') return null;
+export function emulatedRelease(config: { readonly settings: ReadonlyMap<string, string> }): Release | null {
+  const text = config.settings.get(EMULATE_RELEASE) ?? '';
+  if (text === '') return null;
   const release = parseRelease(text);
   if (release !== null) return release;
   throw new ConfigError(`${EMULATE_RELEASE} is ${JSON.stringify(text)}, but must be ${expectedRelease(text)}.`);

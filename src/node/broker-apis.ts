@@ -33,9 +33,12 @@ import type { SliceBudget } from '../base/steps.ts';
 import { isInternalTopic } from '../base/topic-name.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { isOttlaBroker } from '../control-api/faults/inter-broker-traffic.ts';
 import type { Controller } from '../controller/controller.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-coordinator.ts';
+import { emulatedDispatch } from '../emulation/apis/emulated-dispatch.ts';
+import { emulatedRelease } from '../emulation/emulated-release.ts';
 import type { LogDirectories } from '../log/directory/log-directories.ts';
 import { reachableRack } from '../metadata/broker-states.ts';
 import { supportedFeatureRanges } from '../metadata/features.ts';
@@ -280,7 +283,17 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     readBuffers: options.readBuffers,
     topicSettings: parts.topicSettings,
   });
-  const dispatch = createDispatch({ ...shared, ...oldClients, observers, unlisted: parts.unlistedApi, interception });
+  const listening = { ...shared, ...oldClients, observers, unlisted: parts.unlistedApi, interception };
+  const release = emulatedRelease(config);
+  const dispatch =
+    release === null
+      ? createDispatch(listening)
+      : emulatedDispatch(release, listening, {
+          events,
+          features: services.features,
+          broker: metadata,
+          isOwnNode: isOttlaBroker,
+        });
   return {
     table,
     interception,
