@@ -3,6 +3,7 @@ import { buildBatch } from '../../../src/wire/records/records.ts';
 import type { Field, Fields, Type } from '../../../src/wire/schema.ts';
 import { includesVersion } from '../../../src/wire/versions.ts';
 import type { Body } from '../../../test/support/clients/raw-client.ts';
+import { messageOf } from '../../../test/support/old-messages.ts';
 import { type Facts, groupId, NAME_COUNT, PARTITION_COUNT, topicName, transactionalId } from './broker.ts';
 
 /** Fixed values by field name or by path, such as `timeoutMs` or `topics.numPartitions`. */
@@ -29,6 +30,8 @@ const batch = buildBatch({
   nowMs: Date.now(),
   records: [{ key: null, value: Buffer.from('value'), timestamp: Date.now() }],
 });
+const messageSet = messageOf(0, { value: Buffer.from('value') });
+const FIRST_PRODUCE_VERSION_WITH_BATCHES = 3;
 const PARTITION_FIELD = /^(index|partition|partitionIndex|partitionIndexes|partitions)$/;
 
 /** Lists all fields of a version, at any depth. */
@@ -93,7 +96,7 @@ export function generateBody(
       case 'uuid':
         return name === 'topicId' && !isUnknown ? facts.topicIds[index % NAME_COUNT] : uuidOf(index);
       case 'records':
-        return batch;
+        return message.version < FIRST_PRODUCE_VERSION_WITH_BATCHES ? messageSet : batch;
       case 'bytes':
         return Buffer.from('bytes');
       default:

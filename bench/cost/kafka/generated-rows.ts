@@ -1,6 +1,7 @@
 /** Generates the rows of every Kafka API from its schema. */
 import type { Field } from '../../../src/wire/schema.ts';
 import { type RawConnection, schemaOf, versionsOf } from '../../../test/support/clients/raw-client.ts';
+import { oldVersionsOf } from '../../../test/support/old-versions.ts';
 import { type CostContext, type CostRow, type Outcome, type Scale, SERVED } from '../row.ts';
 import { type ApiInput, apiInputs, commonValues } from './api-inputs.ts';
 import { factsOf, kafkaBroker, lockedBroker } from './broker.ts';
@@ -22,14 +23,29 @@ let lastId = 0;
 export function generatedRows(): CostRow[] {
   const inputs = Object.entries(apiInputs);
   const newest = (api: string): number => versionsOf(api).at(-1)!;
-  const permitted = inputs.flatMap(([api, input]) =>
-    (input.versions ?? [newest(api)]).flatMap((version) => new ApiRows(api, version, input).all()),
-  );
+  const permitted = inputs.flatMap(([api, input]) => [
+    ...(input.versions ?? [newest(api)]).flatMap((version) => new ApiRows(api, version, input).all()),
+    ...oldRows(api, input),
+  ]);
   // The oldest listed version names its topics, which makes the broker check each one.
   const denied = inputs.flatMap(([api, { values = {}, versions }]) =>
-    new ApiRows(api, versions?.[0] ?? newest(api), { values }).withoutPermission(),
+    [...oldVersionsOf(api).slice(-1), versions?.[0] ?? newest(api)].flatMap((version) =>
+      new ApiRows(api, version, { values }).withoutPermission(),
+    ),
   );
   return [...permitted, ...denied];
+}
+
+/** The old versions of an API share their translator, so only the last of them gets every shape. */
+function oldRows(api: string, input: ApiInput): CostRow[] {
+  return oldVersionsOf(api).flatMap((version, _index, versions) => {
+    const rows = new ApiRows(api, version, input).all();
+    if (version === versions.at(-1)) return rows;
+    // CreateTopics v0 has no error message that could name its limit, so these rows stay below that limit.
+    return rows
+      .filter(({ shape }) => shape.endsWith(', unknown'))
+      .map((row) => ({ ...row, usual: USUAL_ELEMENTS / 2, quick: [] }));
+  });
 }
 
 class ApiRows {
