@@ -69,6 +69,7 @@ function* respond(
   const resultOf = (name: string, { partitionIndex, timestamp, maxNumOffsets = 1 }: Query) => {
     const { errorCode: code, offset = -1 } = bounds.get(`${partitionIndex} ${name}`) ?? {};
     if (code !== errorCode('NONE')) return { partitionIndex, errorCode: code };
+    if (timestamp < earliestTimestamp) return { partitionIndex, errorCode: errorCode('UNSUPPORTED_VERSION') };
     const log = logs.log(name, partitionIndex);
     if (log === undefined) return { partitionIndex, errorCode: errorCode('NOT_LEADER_OR_FOLLOWER') };
     const isLatestOnly = timestamp === latestTimestamp && maxNumOffsets === 1;

@@ -126,7 +126,7 @@ function fieldParts(field: Buffer | null): Buffer[] {
 
 /**
  * Returns the first `size` bytes of a message that is longer than that. Before Fetch v3, this is how a consumer learns
- * that its fetch size is too small. As in Kafka, the offset is -1 and the content is zeros.
+ * that its fetch size is too small. Kafka 3.9 returns no bytes when it converts, which leaves the consumer waiting for ever.
  */
 export function partialMessage(size: number): Buffer {
   const bytes = Buffer.alloc(Math.max(size, header.LOG_OVERHEAD));

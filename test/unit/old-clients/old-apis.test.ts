@@ -97,6 +97,7 @@ test('ListOffsets v0 lists the segments, newest first', async () => {
     [0],
     errorCode('UNKNOWN_TOPIC_OR_PARTITION'),
   ]);
+  expect(await list([-3, 1])).toEqual([errorCode('UNSUPPORTED_VERSION')]);
   await broker.fault({ api: 'ListOffsets', topic: 't', error: 'NOT_LEADER_OR_FOLLOWER' });
   expect(await list([-2, 1])).toEqual([errorCode('NOT_LEADER_OR_FOLLOWER')]);
 });
