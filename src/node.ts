@@ -20,6 +20,7 @@ import type { TestkitNode } from './control-api/link/cluster-links.ts';
 import { hasSeedingWork } from './control-api/seeds/load-seeds.ts';
 import { SeedJournal } from './control-api/seeds/seed-journal.ts';
 import { needsRegistry, type StartupContent } from './control-api/seeds/startup-schemas.ts';
+import { emulatedRelease } from './emulation/emulated-release.ts';
 import type { LogDirectories } from './log/directory/log-directories.ts';
 import { DispatchGate } from './net/dispatch-gate.ts';
 import type { HttpService } from './net/http-connection.ts';
@@ -299,6 +300,7 @@ export class Node {
       roles: [...config.processRoles],
       clusterId: this.clusterId,
       kafkaRelease: KAFKA_RELEASE,
+      emulatedRelease: emulatedRelease(config) ?? undefined,
       advertised: addresses.advertisesDialledAddress ? 'as dialled' : addresses.advertised.map(formatListener),
       data: this.ephemeral ? 'in memory' : this.dataDirectories,
       startMs: Math.round(platform.clock.monotonicMs() - startMs),

@@ -82,6 +82,11 @@ func TestStartFromASnapshot(t *testing.T) {
 	equal(t, Start(t, DataDir(data)).Records("orders"), original)
 }
 
+func TestEmulate(t *testing.T) {
+	t.Parallel()
+	equal(t, *must(Start(t, Emulate("3.9.1")).Broker().Cluster(ctx)).EmulatedRelease, "3.9")
+}
+
 func TestClusterFailover(t *testing.T) {
 	t.Parallel()
 	cluster := Start(t, Brokers(3), WaitTimeout(2*time.Minute), Topic("orders", 1, Replicas(3), Seed(NewRecord{Value: "seed"}))).Broker()

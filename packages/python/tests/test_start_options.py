@@ -47,6 +47,11 @@ def test_the_wheel_has_every_codec(ottla, codec):
     assert ottla.records("orders")[0].text() == "a" * 5000
 
 
+def test_emulates_a_release():
+    with Broker.start(emulate="3.9.1") as broker:
+        assert broker.cluster().emulated_release == "3.9"
+
+
 def test_a_data_directory_outlives_the_broker(tmp_path):
     with Broker.start(data_dir=tmp_path / "my data", release_version="4.3", config={"num.partitions": 2}) as broker:
         broker.produce("orders", [{"value": "kept"}])

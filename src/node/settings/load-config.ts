@@ -2,14 +2,18 @@
 import { loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../../config/node-config.ts';
 import { parseRelease } from '../../emulation/emulated-release.ts';
 import { releaseSettings } from '../../emulation/settings/release-settings.ts';
+import { servesOldClients } from '../old-clients.ts';
 
 /** Throws a ConfigError that lists every problem. */
 export function loadConfig(sources: NodeConfigSources): NodeConfig {
-  return loadNodeConfig({
+  const config = loadNodeConfig({
     ...sources,
     settingsOfRelease(text) {
       const release = parseRelease(text);
       return release === null ? null : releaseSettings(release);
     },
   });
+  // This refuses a contradiction before a directory is formatted.
+  servesOldClients(config);
+  return config;
 }

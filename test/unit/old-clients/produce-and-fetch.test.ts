@@ -64,6 +64,13 @@ test.each(oldCodecs)('every version reads what every version wrote, with %s', as
   expect(await broker.records('t')).toHaveLength(4);
 });
 
+test('a topic that disables down-conversion refuses old consumers under an emulation that has this config', async () => {
+  const { client } = await start({ 'message.downconversion.enable': 'false' }, { 'ottla.emulate.release': '3.9' });
+  await client.produce([setOf('a')]);
+  expect(errorsOf(await client.fetch([0]))).toEqual(['UNSUPPORTED_VERSION']);
+  expect(errorsOf(await client.fetch([0], { version: 4 }))).toEqual(['NONE']);
+});
+
 describe('Produce', () => {
   test('keeps the order of pipelined requests of any version after a slow conversion', async () => {
     const { client } = await start();

@@ -76,6 +76,13 @@ class StartOptionsTest {
   }
 
   @Test
+  void emulatesARelease() {
+    try (Ottla kafka = Ottla.builder().emulate("3.9.1").start()) {
+      assertEquals("3.9", kafka.cluster().emulatedRelease());
+    }
+  }
+
+  @Test
   void appliesSettingsAndStops() throws IOException {
     List<String> lines = new CopyOnWriteArrayList<>();
     Ottla kafka = Ottla.builder().host("127.0.0.1").config("num.partitions", 4).topic("orders").metricsPort(0)
