@@ -3,6 +3,7 @@ import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/clients/browser.ts';
+import { transactionalProducer } from '../../support/clients/open-transactions.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
@@ -29,6 +30,18 @@ async function producerOf({ bootstrapServers }: { bootstrapServers: string }, cl
 }
 
 describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's cluster view", browser), () => {
+  test('names the emulated release, and shows transactions although 2.8 cannot list them', async () => {
+    const kafka = await startTestkit('broker', {
+      config: { 'ottla.emulate.release': '2.8' },
+      topics: [{ name: 'orders' }],
+    });
+    await (await transactionalProducer(kafka.bootstrapServers, 'billing'))('orders');
+    const page = await openConsole(kafka, '#/cluster');
+    await page.getByText('emulates Kafka 2.8').waitFor();
+    await openTab(page, 'Transactions');
+    await page.getByText('billing', { exact: true }).waitFor();
+  });
+
   test('creates a topic, holds a request, advances time and resets on one broker', async () => {
     const kafka = await startTestkit('broker');
     const page = await openConsole(kafka, '#/cluster?tab=partitions', { expectedErrors: /status of 400/ });
