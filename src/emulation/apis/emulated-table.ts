@@ -53,8 +53,8 @@ function emulatedFeatures(release: Release, actual: FeatureView): FeatureView {
 
 /** Kafka checks the feature before it authorizes the request. */
 function switchedOff({ handler, apiKey, name }: Api, release: Release, { events }: EmulationServices): Api {
-  // The Java admin client tries this API for every group, and then falls back to DescribeGroups.
-  const isProbe = name === 'ConsumerGroupDescribe';
+  // Admin clients try these APIs to learn a group's type, and then fall back to DescribeGroups.
+  const isProbe = name.endsWith('GroupDescribe');
   return apiOf({
     ...handler,
     access: 'anyone',

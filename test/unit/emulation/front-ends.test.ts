@@ -21,11 +21,9 @@ describe.each(allReleases())('the CLI under --emulate %s', (release) => {
   afterAll(() => broker.stop());
   const bootstrap = () => broker.bootstrapServers;
   kafkaScenarios(commandsAt(bootstrap).cli);
-  // Release 4.1 lists ShareGroupDescribe, so the search for an unknown group is reported as a use of share groups.
-  if (release !== '4.1')
-    test('everyday commands cause no event about releases', async () => {
-      expect(await broker.events({ kind: ['feature-unavailable', 'old-client'] })).toEqual([]);
-    });
+  test('everyday commands cause no event about releases', async () => {
+    expect(await broker.events({ kind: ['feature-unavailable', 'old-client'] })).toEqual([]);
+  });
   releaseScenarios(bootstrap, release);
 });
 
