@@ -41,6 +41,7 @@ const DEAD_LETTER_GROUP_SETTINGS = ['errors.deadletterqueue.topic.name', 'errors
 
 /** For these kinds, the application is a more likely cause than the setting. */
 const ADVICE_WITH_SETTING: Partial<Record<KafkaEvent['kind'], string>> = {
+  'old-client': 'Upgrade the client, or remove the broker version to which it is pinned.',
   'lock-expired': 'Acknowledge records sooner, or renew their locks.',
   'record-archived': 'Find out why the consumers release these records or do not acknowledge them.',
 };
@@ -66,6 +67,9 @@ const ADVICE: Readonly<Record<string, string>> = {
 
 export function remediesOf(event: KafkaEvent): Remedy[] {
   const { setting, details } = event;
+  // The setting of this kind is the one that the release lacks, so it cannot be changed.
+  if (event.kind === 'feature-unavailable')
+    return [{ type: 'advice', text: 'Do without it in the application, or choose another release with --emulate.' }];
   const remedies: Remedy[] = setting === undefined ? [] : [settingRemedy(setting, event)];
   if (typeof details['command'] === 'string') remedies.unshift({ type: 'acl', command: details['command'] });
   const text = ADVICE_WITH_SETTING[event.kind] ?? (remedies.length === 0 ? adviceOf(event) : undefined);
