@@ -9,9 +9,11 @@ import type {
   TailOptions,
   TopicStatistics,
 } from './browse.ts';
+import type { ChaosReport, ChaosSettings, ChaosStatus, CrashWait, StopChaosOptions } from './chaos.ts';
 import type { ClientList } from './clients.ts';
 import type { ClusterStatus, FaultChoices, PartitionState } from './cluster.ts';
 import type { ConfigChanges, ConfigEntry, GroupConfigEntry } from './configs.ts';
+import type { Advice, DeliveryCheck, DeliveryReport } from './delivery.ts';
 import type { EventOptions, EventPage } from './events.ts';
 import type { FaultRule, FaultStatus } from './faults.ts';
 import type {
@@ -128,6 +130,16 @@ export interface Operations {
   releaseFault: { input: { id: string }; output: null };
   removeFault: { input: { id: string }; output: null };
   verifyFaults: { input: NoInput; output: null };
+
+  /** With `crash`, the caller alternates between `waitForCrash` and `finishCrash` until the run ends. */
+  startChaos: { input: ChaosSettings & { crash?: boolean }; output: ChaosReport };
+  chaosStatus: { input: NoInput; output: ChaosStatus };
+  describeChaos: { input: { id: string }; output: ChaosReport };
+  stopChaos: { input: StopChaosOptions & { id: string }; output: ChaosReport };
+  waitForCrash: { input: { id: string; timeoutMs?: number }; output: CrashWait };
+  finishCrash: { input: { id: string; number: number }; output: null };
+  verifyDelivery: { input: DeliveryCheck; output: DeliveryReport };
+  advice: { input: NoInput; output: Advice[] };
 
   advance: { input: { duration: string | number }; output: null };
   expireMember: { input: { group: string; memberId: string }; output: null };

@@ -1,7 +1,10 @@
+import type { Chaos, ChaosOptions, ChaosStatus } from './chaos.ts';
+import { startChaos } from './chaos-handle.ts';
 import type { ConnectedClient } from './clients.ts';
 import type { ClusterStatus } from './cluster.ts';
 import type { ConfigChanges, ConfigEntry, GroupConfigEntry } from './configs.ts';
 import { withCopiedRecords } from './copied-record.ts';
+import type { Advice, DeliveryCheck, DeliveryReport } from './delivery.ts';
 import { TestkitError } from './errors.ts';
 import type { EventOptions, KafkaEvent } from './events.ts';
 import type { Fault, FaultRule, FaultStatus } from './faults.ts';
@@ -280,6 +283,25 @@ export abstract class Testkit {
   /** Rejects if an installed fault was never hit, and names the request that came closest to matching it. */
   async verifyFaults(): Promise<void> {
     await this.#call('verifyFaults', {});
+  }
+
+  /** Starts a seeded schedule of the faults that a healthy production cluster also has. */
+  async chaos(options?: ChaosOptions): Promise<Chaos> {
+    return startChaos(this.#call, { ...optional(options) });
+  }
+
+  async chaosStatus(): Promise<ChaosStatus> {
+    return this.#call('chaosStatus', {});
+  }
+
+  /** Compares an application's output with its input. Rejects with OTTLA_DELIVERY_VIOLATED if it breaks the guarantee. */
+  async verifyDelivery(check: DeliveryCheck): Promise<DeliveryReport> {
+    return this.#call('verifyDelivery', check);
+  }
+
+  /** Lists what is risky in how the clients behave, with the setting to change. */
+  async advice(): Promise<Advice[]> {
+    return this.#call('advice', {});
   }
 
   /**

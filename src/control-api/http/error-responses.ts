@@ -21,6 +21,7 @@ function statusOf(error: TestkitError): number {
       return 404;
     case 'OTTLA_ALREADY_EXISTS':
     case 'OTTLA_FAULT_NOT_HIT':
+    case 'OTTLA_DELIVERY_VIOLATED':
       return 409;
     case 'OTTLA_NOT_RUNNING':
       return 503;

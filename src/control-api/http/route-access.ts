@@ -43,6 +43,7 @@ const NEEDS: { readonly [Name in OperationName]?: readonly Need[] } = {
   ],
   addPartitions: [['ALTER', 'TOPIC']],
   trimTopic: [['DELETE', 'TOPIC']],
+  verifyDelivery: [['READ', 'TOPIC']],
   copyRecords: [['READ', 'TOPIC']],
   records: [['READ', 'TOPIC']],
   produce: [['WRITE', 'TOPIC']],

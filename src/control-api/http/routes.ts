@@ -126,6 +126,29 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
   waitForFault: { method: 'POST', path: '/faults/{id}/wait', waits: true, summary: "Wait for a fault's first hit" },
   releaseFault: { method: 'POST', path: '/faults/{id}/release', status: 204, summary: 'Release the held requests' },
 
+  startChaos: { method: 'POST', path: '/chaos', status: 201, summary: 'Start chaos' },
+  chaosStatus: { method: 'GET', path: '/chaos', summary: 'Describe the current or the last run of chaos' },
+  describeChaos: { method: 'GET', path: '/chaos/{id}', summary: 'List the faults that hit in a run of chaos' },
+  stopChaos: { method: 'POST', path: '/chaos/{id}/stop', summary: 'Stop chaos' },
+  waitForCrash: {
+    method: 'POST',
+    path: '/chaos/{id}/wait',
+    waits: true,
+    summary: 'Wait for a moment to crash the application',
+  },
+  finishCrash: {
+    method: 'POST',
+    path: '/chaos/{id}/crashed',
+    status: 204,
+    summary: 'Report that the application has been crashed',
+  },
+  verifyDelivery: {
+    method: 'POST',
+    path: '/delivery/verify',
+    summary: 'Check for lost, repeated and reordered records',
+  },
+  advice: { method: 'GET', path: '/advice', summary: 'List the risks in how the clients behave' },
+
   advance: { method: 'POST', path: '/advance', status: 204, summary: 'Age the existing data' },
   snapshot: { method: 'POST', path: '/snapshots', status: 201, summary: 'Save the state of the cluster' },
   listSnapshots: { method: 'GET', path: '/snapshots', summary: 'List the snapshots that this broker holds' },

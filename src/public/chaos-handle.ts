@@ -1,0 +1,47 @@
+import type { Chaos, ChaosOptions } from './chaos.ts';
+import { TestkitError } from './errors.ts';
+import type { Backend } from './operations.ts';
+
+const CRASH_WAIT_MS = 10_000;
+
+/** Starts chaos. The broker cannot call a function, so this process waits for the moments at which to call `crash`. */
+export async function startChaos(call: Backend, { crash, ...settings }: ChaosOptions): Promise<Chaos> {
+  if (crash !== undefined && typeof crash !== 'function') {
+    throw new TestkitError(
+      'OTTLA_INVALID_ARGUMENT',
+      'crash must be a function that kills and restarts the application.',
+    );
+  }
+  const { id, seed } = await call('startChaos', { ...settings, crash: crash !== undefined });
+  const crashes = crash === undefined ? Promise.resolve() : crashWhenDue(call, id, crash);
+  // A failure ends the run at once, and `stop` reports it.
+  crashes.catch(() => call('stopChaos', { id })).catch(() => undefined);
+  return {
+    id,
+    seed,
+    report: () => call('describeChaos', { id }),
+    async stop(options) {
+      const stopping = call('stopChaos', { ...options, id });
+      // After an invalid argument the run continues, so the crashes would never end.
+      const hasEnded = await stopping.then(
+        () => true,
+        (error: unknown) => !(error instanceof TestkitError && error.code === 'OTTLA_INVALID_ARGUMENT'),
+      );
+      if (hasEnded) await crashes;
+      return stopping;
+    },
+  };
+}
+
+async function crashWhenDue(call: Backend, id: string, crash: NonNullable<ChaosOptions['crash']>): Promise<void> {
+  for (;;) {
+    const { moment, running } = await call('waitForCrash', { id, timeoutMs: CRASH_WAIT_MS });
+    if (!running) return;
+    if (moment === null) continue;
+    try {
+      await crash(moment);
+    } finally {
+      await call('finishCrash', { id, number: moment.number });
+    }
+  }
+}
