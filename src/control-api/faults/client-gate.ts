@@ -46,6 +46,8 @@ export interface FaultSource {
   match(request: ClientRequest): (() => Promise<FaultPlan>) | null;
 }
 
+type Observer = (request: ClientRequest, response: Response) => void;
+
 export const WAITING_REQUESTS_MAX = 10_000;
 const WAITING_BYTES_MAX = 256 * 1024 * 1024;
 const DRAIN_POLL_MS = 1;
@@ -53,6 +55,10 @@ const DRAIN_POLL_MS = 1;
 export class ClientGate implements Interceptor {
   /** Null while no fault is installed. */
   faults: FaultSource | null = null;
+  /** Null unless chaos is running. It gets the requests that no fault matches. */
+  chaos: FaultSource | null = null;
+  /** Sees what the handlers did for clients, whatever a fault then does to the response. */
+  observer: Observer | null = null;
   readonly #node: TestkitNode;
   readonly #holds = new Map<string, TimerHandle>();
   /** Not null while there is a hold. */
@@ -118,20 +124,25 @@ export class ClientGate implements Interceptor {
     const { connection } = context;
     if (this.#closing.has(connection)) throw new ReplacedResponse('an earlier request of the connection was dropped');
     const mustWait = this.#resumed !== null || this.#queueEnds.has(connection);
-    if ((!mustWait && this.faults === null) || isInterBrokerTraffic(handler.request, body, context)) {
+    const isIdle = !mustWait && this.faults === null && this.chaos === null && this.observer === null;
+    if (isIdle || isInterBrokerTraffic(handler.request, body, context)) {
       return handler.handle(body, context);
     }
     // The gate treats all APIs alike, and passes each handler only its own messages.
-    const request = { handler, body, context } as unknown as ClientRequest;
-    const newPlan = mustWait ? undefined : this.faults?.match(request);
-    if (newPlan === null) return handler.handle(body, context);
-    return this.#serve(request, newPlan) as Promise<InputOf<Res> | null>;
+    const request = observed({ handler, body, context } as unknown as ClientRequest, this.observer);
+    const newPlan = mustWait ? undefined : this.#match(request);
+    const response = newPlan === null ? request.handler.handle(request.body, context) : this.#serve(request, newPlan);
+    return response as InputOf<Res> | null | Promise<InputOf<Res> | null>;
   }
 
   close(): void {
     this.#isClosed = true;
     for (const drop of this.#waiting.values()) drop();
     for (const key of this.#holds.keys()) this.resume(key);
+  }
+
+  #match(request: ClientRequest): (() => Promise<FaultPlan>) | null {
+    return this.faults?.match(request) ?? this.chaos?.match(request) ?? null;
   }
 
   /** `matched` is undefined if the request has not been matched against the faults yet. */
@@ -146,7 +157,7 @@ export class ClientGate implements Interceptor {
     try {
       if (earlier !== undefined) await this.#wait(request, () => earlier);
       if (this.#closing.has(connection)) throw new ReplacedResponse('an earlier request of the connection was dropped');
-      const newPlan = matched ?? this.faults?.match(request);
+      const newPlan = matched ?? this.#match(request);
       if (newPlan) {
         plan = await this.#wait(request, async () => {
           const made = await newPlan();
@@ -195,4 +206,19 @@ export class ClientGate implements Interceptor {
     for (const { apiKey } of [fetchRequest, shareFetchRequest, joinGroupRequest, syncGroupRequest]) counts[apiKey!] = 0;
     return counts.some((count) => count > 0);
   }
+}
+
+/** A fault may pass the handler only a part of the request, and the observer then sees that part. */
+function observed(request: ClientRequest, observer: Observer | null): ClientRequest {
+  if (observer === null) return request;
+  const { handler } = request;
+  const handle: typeof handler.handle = (body, context) => {
+    const seen = (response: Response): Response => {
+      observer({ handler, body, context }, response);
+      return response;
+    };
+    const response = handler.handle(body, context);
+    return response instanceof Promise ? response.then(seen) : seen(response);
+  };
+  return { ...request, handler: { ...handler, handle } };
 }
