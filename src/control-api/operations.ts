@@ -6,6 +6,7 @@ import type { OperationName, Output } from '../public/operations.ts';
 import { CLUSTER_RESOURCE_NAME, displayName } from '../security/authorization/acl-types.ts';
 import { brokerOperations } from './brokers/operations.ts';
 import { browseOperations } from './browse/operations.ts';
+import { chaosOperations } from './chaos/operations.ts';
 import { CLIENT_OPERATIONS } from './client-operations.ts';
 import { clientOperations } from './clients/operations.ts';
 import { clusterOperations } from './cluster/operations.ts';
@@ -25,6 +26,7 @@ export const OPERATIONS = {
   ...clusterOperations,
   ...brokerOperations,
   ...faultOperations,
+  ...chaosOperations,
   ...timeOperations,
   ...resetOperations,
   ...copyOperations,

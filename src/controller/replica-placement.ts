@@ -1,5 +1,7 @@
 /** Chooses the brokers for the replicas of new partitions. */
+
 import { counted } from '../base/phrases.ts';
+import { SeededRandom } from '../base/seeded-random.ts';
 import type { ControlFailure } from './control-record.ts';
 import { failure } from './control-record.ts';
 
@@ -163,30 +165,4 @@ function racksOf(brokers: readonly UsableBroker[], random: SeededRandom): Rack[]
     return a < b ? -1 : 1;
   });
   return sorted.map(([, members]) => new Rack(members, random));
-}
-
-/**
- * A seeded random number generator (mulberry32). It is seeded because the same command must always produce the same
- * records.
- */
-class SeededRandom {
-  #state: number;
-
-  constructor(seed: number) {
-    this.#state = seed | 0;
-  }
-
-  below(bound: number): number {
-    this.#state = (this.#state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) % bound;
-  }
-
-  shuffle(list: unknown[]): void {
-    for (let i = list.length - 1; i > 0; i--) {
-      const j = this.below(i + 1);
-      [list[i], list[j]] = [list[j], list[i]];
-    }
-  }
 }

@@ -22,9 +22,9 @@ export interface ChaosSettings {
   readonly seed?: number;
   /** Affects only the clients with this ID. */
   readonly clientId?: string;
-  /** Affects only this group and the clients of its members. */
+  /** Affects only this group, and other requests with the client IDs of its members. */
   readonly group?: string;
-  /** Affects only this topic and the groups that consume it. */
+  /** Affects only this topic, and the groups and transactions of its clients. */
   readonly topic?: string;
   /** Defaults to every kind that the cluster allows. */
   readonly kinds?: readonly ChaosKind[];

@@ -58,7 +58,7 @@ export function nearerMiss(rule: FaultRule, request: SeenRequest, best: NearMiss
 }
 
 /** Returns a noun phrase, such as `the Produce request of client "app" to broker 1 (topic "orders", partition 0)`. */
-export function requestText({ api, clientId, nodeId }: SeenRequest, subject: Subject): string {
+export function requestText({ api, clientId, nodeId }: Omit<SeenRequest, 'subjects'>, subject: Subject): string {
   const names = SUBJECT_KEYS.flatMap((key) => (subject[key] === undefined ? [] : `${key} ${shown(subject[key])}`));
   const named = names.length === 0 ? '' : ` (${names.join(', ')})`;
   return `the ${api} request of client ${quoted(clientId)} to broker ${nodeId}${named}`;

@@ -4,6 +4,7 @@ import type { OperationName } from '../../public/operations.ts';
 import { browseResponseSchemas } from '../browse/response-schemas.ts';
 import { registrySchemas } from '../schemas/response-schemas.ts';
 import { administrationSchemas } from './administration-schemas.ts';
+import { chaosSchemas } from './chaos-schemas.ts';
 
 /** Returns the schemas that have names in the description, and the response schema of each operation. */
 export function responseSchemas(faultRule: v.GenericSchema) {
@@ -132,6 +133,7 @@ export function responseSchemas(faultRule: v.GenericSchema) {
     }),
     ...registry,
     ...administrationSchemas(),
+    ...chaosSchemas(faultRule),
     GroupSummary: v.object(group),
     GroupOverview: v.object({
       ...group,
@@ -281,6 +283,13 @@ export function responseSchemas(faultRule: v.GenericSchema) {
     addFault: named.FaultStatus,
     describeFault: named.FaultStatus,
     waitForFault: named.FaultStatus,
+    startChaos: named.ChaosReport,
+    chaosStatus: named.ChaosStatus,
+    describeChaos: named.ChaosReport,
+    stopChaos: named.ChaosReport,
+    waitForCrash: named.CrashWait,
+    verifyDelivery: named.DeliveryReport,
+    advice: v.array(named.Advice),
     snapshot: named.Snapshot,
     listSnapshots: v.array(named.Snapshot),
     exportSnapshot: v.object({ format: text, version: whole, content: v.unknown() }),

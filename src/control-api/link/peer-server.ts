@@ -10,6 +10,7 @@ import { TestkitError } from '../../public/errors.ts';
 import { NodeUnavailableError } from '../../wire/node-client.ts';
 import type { InputOf, ValueOf } from '../../wire/schema.ts';
 import { insightNodeOperations } from '../broker-insight.ts';
+import { chaosNodeOperations } from '../chaos/operations.ts';
 import { clientNodeOperations } from '../clients/operations.ts';
 import { clusterNodeOperations } from '../cluster/operations.ts';
 import { eventNodeOperations } from '../events/operations.ts';
@@ -26,6 +27,7 @@ type Response = InputOf<typeof linkResponse>;
 const NODE_OPERATIONS: NodeOperations = [
   ...clusterNodeOperations,
   ...faultNodeOperations,
+  ...chaosNodeOperations,
   ...timeNodeOperations,
   ...resetNodeOperations,
   ...eventNodeOperations,

@@ -8,6 +8,7 @@ import { GROUP_METADATA_TOPIC } from '../../coordinator/group/group-coordinator.
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-coordinator.ts';
 import { type MetadataImage, NO_LEADER } from '../../metadata/metadata-image.ts';
 import { TestkitError } from '../../public/errors.ts';
+import { leaveAllRuns } from '../chaos/cluster-chaos.ts';
 import { removeAllFaults } from '../faults/cluster-faults.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';
@@ -48,7 +49,7 @@ export class HeldCluster {
     await allFinished(this.brokerIds.slice(1).map(lock));
     // The requests that faults were delaying belong to the previous test, so they run before the hold begins. The records
     // are hidden by then, because a delayed Fetch would otherwise deliver them to the next test.
-    if (removesFaults) await removeAllFaults(this.#links);
+    if (removesFaults) await Promise.all([removeAllFaults(this.#links), leaveAllRuns(this.#links)]);
     await untilCurrent(this.home, Math.max(...(await this.callAll(holdClients, this.key))));
   }
 

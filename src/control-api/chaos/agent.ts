@@ -1,0 +1,153 @@
+/** A run of chaos as each broker sees it: it shows the director the requests that a fault could hit. */
+import { setMaxListeners } from 'node:events';
+import { pause } from '../../base/abortable-waits.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { ConnectionContext } from '../../wire/connection-context.ts';
+import type { OffsetCommitRequest } from '../../wire/schema/offset-commit.ts';
+import { ClientGate, type ClientRequest, type FaultPlan, type FaultSource } from '../faults/client-gate.ts';
+import { subjectsOf } from '../faults/request-subjects.ts';
+import { callAll, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
+import { type Agent, ChaosPlan } from './chaos-plan.ts';
+import type { RunSettings } from './chaos-run.ts';
+import { allLanes } from './lanes.ts';
+import { remember, type Sighting } from './sighting.ts';
+
+export interface Assignment extends Pick<RunSettings, 'id' | 'topic' | 'intensity'> {
+  readonly directorId: number;
+}
+
+/** An idle kafkajs consumer would offer one request in five seconds. A broker may always respond early. */
+const FETCH_WAIT_MS_MAX = 100;
+const DIRECTOR_TIMEOUT_MS = 2000;
+/** Reports keep the names of a request, so one with a longer name is spared. `fault()` has the same limit. */
+const NAME_LENGTH_MAX = 1000;
+
+class BrokerAgent implements Agent, FaultSource {
+  readonly node: TestkitNode;
+  readonly runId: string;
+  readonly #assignment: Assignment;
+  readonly #apis = new Set(allLanes().flatMap(({ apis }) => apis));
+  readonly #ended = new AbortController();
+  /** The latest connection of each member, by its ID. */
+  readonly #members = new Map<string, { readonly group: string; readonly connection: ConnectionContext }>();
+
+  constructor(node: TestkitNode, assignment: Assignment) {
+    this.node = node;
+    this.runId = assignment.id;
+    this.#assignment = assignment;
+    setMaxListeners(0, this.#ended.signal);
+  }
+
+  match(request: ClientRequest): (() => Promise<FaultPlan>) | null {
+    const { handler, body, context } = request;
+    // The CLI supplies a test's input, as the control API does.
+    if (context.connection.clientSoftwareName === 'ottla') return null;
+    const { groupId, memberId, maxWaitMs } = body as { groupId?: string; memberId?: string; maxWaitMs?: number };
+    const api = handler.request.name.replace(/Request$/, '');
+    if (groupId && memberId && groupId.length + memberId.length <= NAME_LENGTH_MAX) {
+      remember(this.#members, memberId, { group: groupId, connection: context.connection });
+    }
+    if (!this.#apis.has(api)) return null;
+    const { topic, intensity } = this.#assignment;
+    const subjects = subjectsOf(handler.request, body, this.node).filter(
+      (each) => topic === null || (each.topic ?? topic) === topic,
+    );
+    const [subject] = subjects;
+    if (subject === undefined || (subject.partition === undefined && /Produce|Fetch|Commit/.test(api))) return null;
+    if (subject.group !== undefined && !context.permissions.allowsSilently('READ', 'GROUP', subject.group)) return null;
+    const sighting: Sighting = {
+      ...subject,
+      api,
+      clientId: context.clientId ?? '',
+      nodeId: this.node.nodeId,
+      memberId: memberId || undefined,
+      position: api === 'OffsetCommit' ? positionOf(body as object as OffsetCommitRequest) : undefined,
+    };
+    if (Object.values(sighting).some((value) => String(value).length > NAME_LENGTH_MAX)) return null;
+    const hurries = intensity !== 'gentle' && (maxWaitMs ?? 0) > FETCH_WAIT_MS_MAX;
+    const served = hurries ? { ...request, body: { ...body, maxWaitMs: FETCH_WAIT_MS_MAX } } : request;
+    return async () => new ChaosPlan(this, served, sighting, subjects);
+  }
+
+  async ask<Args, Result>(
+    step: NodeOperation<Args & { readonly id: string }, Result>,
+    args: Args,
+  ): Promise<Result | null> {
+    if (this.#ended.signal.aborted) return null;
+    try {
+      return await this.node.cluster.call(
+        this.#assignment.directorId,
+        step,
+        { ...args, id: this.runId },
+        DIRECTOR_TIMEOUT_MS,
+      );
+    } catch (error) {
+      if (!(error instanceof TestkitError)) throw error;
+      // If the director still runs, it assigns the run again.
+      this.end();
+      return null;
+    }
+  }
+
+  wait(delayMs: number): Promise<void> {
+    return pause({ timer: this.node.timer, signal: this.#ended.signal }, delayMs).catch(() => undefined);
+  }
+
+  async expireDeadMembers(): Promise<void> {
+    // On a broker that cannot be reached, the sessions expire by themselves.
+    await callAll(this.node.cluster, expireDeadMembers, null, DIRECTOR_TIMEOUT_MS).catch(() => undefined);
+  }
+
+  async expireOwnDeadMembers(): Promise<void> {
+    for (const [memberId, { group, connection }] of this.#members) {
+      if (connection.hasClientLeft !== true) continue;
+      this.#members.delete(memberId);
+      await this.node.groups.expireMember(group, memberId);
+    }
+  }
+
+  end(): void {
+    this.#ended.abort();
+    if (agentOf(this.node) !== this || this.node.stopped.aborted) return;
+    this.node.service(ClientGate).chaos = null;
+  }
+}
+
+function positionOf({ topics }: OffsetCommitRequest): number {
+  return topics
+    .flatMap(({ partitions }) => partitions)
+    .reduce((sum, each) => sum + Math.max(0, Number(each.committedOffset)), 0);
+}
+
+function agentOf({ interception: { interceptor } }: TestkitNode): BrokerAgent | null {
+  return interceptor instanceof ClientGate && interceptor.chaos instanceof BrokerAgent ? interceptor.chaos : null;
+}
+
+export const assignRun: NodeOperation<Assignment, null> = {
+  name: 'chaos.assign',
+  worksWhilePaused: true,
+  run(node, assignment) {
+    if (agentOf(node)?.runId === assignment.id) return null;
+    agentOf(node)?.end();
+    node.service(ClientGate).chaos = new BrokerAgent(node, assignment);
+    return null;
+  },
+};
+
+/** Ends the broker's part in a run. With null, for a reset, it ends any run and forgets the history. */
+export const leaveRun: NodeOperation<string | null, null> = {
+  name: 'chaos.leave',
+  worksWhilePaused: true,
+  run(node, id) {
+    if (id === null || agentOf(node)?.runId === id) agentOf(node)?.end();
+    return null;
+  },
+};
+
+export const expireDeadMembers: NodeOperation<null, null> = {
+  name: 'chaos.expireDeadMembers',
+  async run(node) {
+    await agentOf(node)?.expireOwnDeadMembers();
+    return null;
+  },
+};
