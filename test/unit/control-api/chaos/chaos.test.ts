@@ -1,0 +1,224 @@
+import { Kafka, logLevel, Partitioners } from 'kafkajs';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { Broker, connect } from '../../../../src/index.ts';
+import { errorName } from '../../../../src/wire/errors.ts';
+import { buildBatch } from '../../../../src/wire/records/records.ts';
+import { RawConnection } from '../../../support/clients/raw-client.ts';
+
+vi.setConfig({ testTimeout: 120_000 });
+
+async function started(options = {}) {
+  const kafka = await Broker.start({
+    ephemeral: true,
+    port: 0,
+    topics: [{ name: 'orders' }, { name: 'other' }],
+    ...options,
+  });
+  onTestFinished(() => kafka.stop());
+  return kafka;
+}
+
+/** A client that never retries. Each call returns the name of its error, or "closed". */
+function clientOf({ bootstrapServers }, clientId = 'app') {
+  let connection = null;
+  const kill = () => {
+    connection?.close();
+    connection = null;
+  };
+  onTestFinished(kill);
+  const send = async (api, version, body) => {
+    connection ??= await RawConnection.open({ host: '127.0.0.1', port: Number(bootstrapServers.split(':')[1]) });
+    const outcome = await connection.send({ api, version, body, clientId }, 60_000);
+    if (outcome.body === undefined) kill();
+    return outcome.body;
+  };
+  const resultOf = (partition) => (partition === undefined ? 'closed' : errorName(partition.errorCode));
+  const write = (value, name = 'orders') => {
+    const records = buildBatch({ nowMs: Date.now(), records: [{ key: null, value: Buffer.from(String(value)) }] });
+    return send('Produce', 7, {
+      acks: -1,
+      timeoutMs: 60_000,
+      topicData: [{ name, partitionData: [{ index: 0, records }] }],
+    });
+  };
+  const groupId = 'billing';
+  return {
+    kill,
+    write,
+    produce: async (...args) => resultOf((await write(...args))?.responses[0].partitionResponses[0]),
+    async join() {
+      await send('FindCoordinator', 1, { key: groupId });
+      const protocols = [{ name: 'p', metadata: Buffer.alloc(0) }];
+      const { memberId, generationId } = await send('JoinGroup', 2, {
+        groupId,
+        sessionTimeoutMs: 600_000,
+        rebalanceTimeoutMs: 600_000,
+        protocolType: 'test',
+        protocols,
+      });
+      await send('SyncGroup', 1, { groupId, memberId, generationId });
+      return { memberId, generationIdOrMemberEpoch: generationId };
+    },
+    async commit(member, committedOffset) {
+      const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset }] }];
+      return resultOf((await send('OffsetCommit', 5, { groupId, ...member, topics }))?.topics[0].partitions[0]);
+    },
+    async committed() {
+      const topics = [{ name: 'orders', partitionIndexes: [0] }];
+      return (await send('OffsetFetch', 3, { groupId, topics })).topics[0].partitions[0].committedOffset;
+    },
+  };
+}
+
+async function repeated(count, action) {
+  const results = [];
+  for (let index = 0; index < count; index++) results.push(await action(index));
+  return results;
+}
+
+const valuesOf = async (kafka, topic = 'orders') => (await kafka.records(topic)).map(({ value }) => Number(value));
+
+test('the pasted calls of a report repeat what chaos did', async () => {
+  const kafka = await started();
+  const client = clientOf(kafka);
+  const chaos = await kafka.chaos({ seed: 7 });
+  const results = await repeated(30, client.produce);
+  const report = await chaos.stop({ afterFaults: 8 });
+  const stored = await valuesOf(kafka);
+  expect(results.slice(0, 2)).toEqual(['NOT_LEADER_OR_FOLLOWER', 'closed']);
+  expect(stored[0]).toBe(1);
+  expect(stored).toEqual(expect.arrayContaining(results.flatMap((result, index) => (result === 'NONE' ? index : []))));
+  expect(await kafka.events({ kind: 'fault-hit', clientId: 'app' })).toHaveLength(report.faultCount);
+  expect(new Set(await repeated(30, client.produce))).toEqual(new Set(['NONE']));
+  expect(await chaos.stop()).toEqual(report);
+
+  await kafka.reset();
+  await new Function('kafka', `return (async () => {${report.faults.map(({ call }) => call).join('\n')}\n})()`)(kafka);
+  expect(await repeated(30, client.produce)).toEqual(results);
+  expect(await valuesOf(kafka)).toEqual(stored);
+});
+
+test('throttling reaches the client as a throttle time', async () => {
+  const kafka = await started();
+  await kafka.chaos({ kinds: ['throttle'] });
+  const responses = await repeated(4, clientOf(kafka).write);
+  expect(responses.some(({ throttleTimeMs }) => throttleTimeMs > 0)).toBe(true);
+});
+
+test('an expired member is really removed', async () => {
+  const kafka = await started();
+  const client = clientOf(kafka);
+  const member = await client.join();
+  const chaos = await kafka.chaos({ kinds: ['expire-member'] });
+  expect(await repeated(4, (offset) => client.commit(member, offset))).toContain('UNKNOWN_MEMBER_ID');
+  expect((await chaos.stop()).faults).toMatchObject([{ description: expect.stringContaining(member.memberId) }]);
+  expect((await kafka.group('billing')).members).toEqual([]);
+});
+
+test('a narrowed run spares other clients and topics, and a timeout names its scope', async () => {
+  const kafka = await started();
+  const chaos = await kafka.chaos({ clientId: 'app', topic: 'orders' });
+  await kafka.produce('orders', [{ value: '0' }]);
+  expect([await clientOf(kafka, 'else').produce(1), await clientOf(kafka).produce(2, 'other')]).toEqual([
+    'NONE',
+    'NONE',
+  ]);
+  expect(await clientOf(kafka).produce(3)).toBe('NOT_LEADER_OR_FOLLOWER');
+  await expect(chaos.stop({ afterFaults: 2, timeoutMs: 0 })).rejects.toThrow(
+    /1 fault instead of 2.*clientId "app" and topic "orders"/,
+  );
+  expect((await chaos.report()).state).toBe('stopped');
+});
+
+describe.each([
+  ['in the process', async (kafka) => kafka],
+  ['over HTTP', (kafka) => connect(kafka.bootstrapServers)],
+])('crashes %s', (_title, reach) => {
+  test('come before and after a commit, and the new process does not wait for the dead member', async () => {
+    const kafka = await started();
+    const client = clientOf(kafka);
+    const crash = vi.fn(client.kill);
+    const chaos = await (await reach(kafka)).chaos({ kinds: ['crash'], crash });
+    const member = await client.join();
+    expect(await client.commit(member, 0)).toBe('NONE');
+    expect([await client.commit(member, 5), await client.committed()]).toEqual(['closed', 0]);
+    expect([await client.commit(await client.join(), 5), await client.committed()]).toEqual(['closed', 5]);
+    expect((await chaos.stop()).faultCount).toBe(2);
+    expect(crash.mock.calls.flat()).toMatchObject([
+      { number: 1, group: 'billing' },
+      { number: 2, clientId: 'app' },
+    ]);
+  });
+
+  test('that fail end the run, and stop rejects with their error', async () => {
+    const kafka = await started();
+    const client = clientOf(kafka);
+    const chaos = await (await reach(kafka)).chaos({ crash: () => Promise.reject(new Error('no such process')) });
+    await client.commit(await client.join(), 5);
+    await expect(chaos.stop({ afterFaults: 100 })).rejects.toThrow('no such process');
+  });
+});
+
+test('a reset ends chaos, even during a crash', async () => {
+  const kafka = await started();
+  const client = clientOf(kafka);
+  const chaos = await kafka.chaos({ crash: () => kafka.reset() });
+  await expect(kafka.chaos()).rejects.toMatchObject({ code: 'OTTLA_ALREADY_EXISTS' });
+  await client.commit(await client.join(), 5);
+  expect(await chaos.stop()).toMatchObject({ state: 'stopped', faultCount: 1 });
+  expect([await client.produce(1), (await kafka.chaosStatus()).run]).toEqual(['NONE', null]);
+  expect(await client.committed()).not.toBe(5);
+});
+
+test.each([
+  [{ seed: -1 }, /seed/],
+  [{ kinds: ['dealy'] }, /delay/],
+  [{ kinds: [] }, /at least one/],
+  [{ kinds: ['crash'] }, /needs the option crash/],
+  [{ kinds: ['broker-restart'] }, /at least 3 brokers/],
+  [{ crash: true }, /must be a function/],
+])('chaos(%j) is refused', async (options, message) => {
+  const kafka = await started();
+  await expect(kafka.chaos(options)).rejects.toThrow(message);
+  expect((await kafka.chaosStatus()).run).toBeNull();
+});
+
+describe('in a cluster', () => {
+  async function producing() {
+    const kafka = await started({ brokers: 3, topics: [{ name: 'orders', partitions: 3, replicas: 3 }] });
+    const retry = { retries: 200, initialRetryTime: 20, maxRetryTime: 200 };
+    const client = new Kafka({ brokers: kafka.bootstrapServers.split(','), logLevel: logLevel.NOTHING, retry });
+    const producer = client.producer({ createPartitioner: Partitioners.DefaultPartitioner, retry });
+    await producer.connect();
+    onTestFinished(() => producer.disconnect());
+    const send = (value) =>
+      producer.send({ topic: 'orders', acks: 1, messages: [{ partition: value % 3, value: String(value) }] });
+    return { kafka, send };
+  }
+
+  test('leaders move and brokers restart without losing a record that was acknowledged with acks=1', async () => {
+    const { kafka, send } = await producing();
+    const replicas = async () => (await kafka.topic('orders')).partitions.map((each) => each.replicas);
+    const before = await replicas();
+    // The slow disks keep the followers behind their leaders.
+    await kafka.fault({ disk: 'slow', delayMs: 10 });
+    const chaos = await kafka.chaos({ seed: 1, kinds: ['leader-change', 'broker-restart'], intensity: 'harsh' });
+    const countOf = async (wanted) => (await chaos.report()).faults.filter(({ kind }) => kind === wanted).length;
+    let sent = 0;
+    while ((await countOf('leader-change')) < 2 || (await countOf('broker-restart')) < 2) await send(sent++);
+    await chaos.stop();
+    await expect.poll(async () => new Set(await valuesOf(kafka)).size, { timeout: 30_000 }).toBe(sent);
+    expect(await replicas()).toEqual(before);
+  });
+
+  test('clients are served if the directing broker dies, and a new run can start', async () => {
+    const { kafka, send } = await producing();
+    const chaos = await kafka.chaos();
+    await kafka.kill(Number(chaos.id[1]));
+    await repeated(6, send);
+    await expect(chaos.stop()).rejects.toThrow(/is lost/);
+    const next = await kafka.chaos();
+    await send(6);
+    expect((await next.stop()).faultCount).toBeGreaterThan(0);
+  });
+});
