@@ -95,6 +95,14 @@ const COVERED: readonly OperationName[] = [
   'deleteUser',
   'listQuotas',
   'setQuotas',
+  'startChaos',
+  'chaosStatus',
+  'describeChaos',
+  'stopChaos',
+  'waitForCrash',
+  'finishCrash',
+  'verifyDelivery',
+  'advice',
 ];
 
 /** Values that pass the checks of a required field, so that the field under test reaches its operation. */
@@ -110,6 +118,8 @@ const REQUIRED: { readonly [Name in OperationName]?: Readonly<Record<string, str
   trimTopic: { to: 'latest' },
   copyRecords: { to: 'copies' },
   checkAcl: { principal: 'bob', operation: 'READ', topic: 'orders' },
+  finishCrash: { number: 1 },
+  verifyDelivery: { from: 'orders', ids: [] },
   setUser: { password: 'secret' },
   setQuotas: { user: 'bob', quotas: { producer_byte_rate: 1024 } },
 };

@@ -9,6 +9,7 @@ import { type Polled, usePoll } from '../shell/polling.ts';
 import { href, useRoute } from '../shell/route.ts';
 import { formatCount } from '../ui/format.ts';
 import { Empty, Loaded, Notice, Page, Section, Tabs } from '../ui/layout.tsx';
+import { AdviceTab } from './advice-tab.tsx';
 import { AllEvents } from './all-events.tsx';
 import { ClusterNotice } from './cluster-notice.tsx';
 import { ConnectedClients } from './connected-clients.tsx';
@@ -17,16 +18,18 @@ import { ConnectedClients } from './connected-clients.tsx';
 const PROBLEMS_SHOWN = 6;
 
 export function ClientsView(): JSX.Element {
-  const showsEvents = useRoute().segments[1] === 'events';
+  const tab = useRoute().segments[1];
+  const current = ['events', 'advice'].indexOf(tab ?? '') + 1;
   const feed = useEventFeed();
   const unreachable = feed.data?.unreachable ?? [];
   const tabs = [
     { title: 'Overview', href: href(['clients']) },
     { title: 'All events', href: href(['clients', 'events']) },
+    { title: 'Advice', href: href(['clients', 'advice']) },
   ];
   return (
     <Page title="Clients and problems">
-      <Tabs tabs={tabs} current={showsEvents ? 1 : 0} />
+      <Tabs tabs={tabs} current={current} />
       {/* Events and the cluster's state need the same permission, so a principal without it causes no more denials. */}
       {feed.data !== undefined && <ClusterNotice />}
       {unreachable.length > 0 && (
@@ -34,9 +37,9 @@ export function ClientsView(): JSX.Element {
           Clients and new events are missing from brokers that do not respond: {unreachable.join(', ')}.
         </Notice>
       )}
-      {showsEvents ? (
-        <AllEvents feed={feed} />
-      ) : (
+      {tab === 'events' && <AllEvents feed={feed} />}
+      {tab === 'advice' && <AdviceTab />}
+      {current === 0 && (
         <>
           <Problems feed={feed} />
           <ConnectedClients />

@@ -1,4 +1,4 @@
-/** The controls for faults, `advance`, snapshots and `reset`. */
+/** The controls for chaos, faults, `advance`, snapshots and `reset`. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ClusterStatus } from '../../public/cluster.ts';
@@ -11,6 +11,8 @@ import { formatBytes, formatCount, plural } from '../ui/format.ts';
 import { Loaded, Notice, Section } from '../ui/layout.tsx';
 import { type Column, Table } from '../ui/table.tsx';
 import { toast } from '../ui/toast.tsx';
+import { ChaosSection } from './chaos-section.tsx';
+import { DeliverySection } from './delivery-section.tsx';
 import { FaultsSection } from './faults-section.tsx';
 
 export function TestingTab({ polled }: { polled: Polled<ClusterStatus> }): JSX.Element {
@@ -23,6 +25,8 @@ export function TestingTab({ polled }: { polled: Polled<ClusterStatus> }): JSX.E
     <Loaded polled={polled}>
       {({ brokers, ephemeral, resetEnabled }) => (
         <>
+          <ChaosSection />
+          <DeliverySection />
           <FaultsSection nodeIds={brokers.filter(({ state }) => state === 'running').map(({ nodeId }) => nodeId)} />
           <TimeSection isEnabled={ephemeral} />
           <ResetSection isEnabled={resetEnabled} />

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { OPERATIONS } from '../../../../src/control-api/operations.ts';
 import { Broker } from '../../../../src/index.ts';
 import type { OperationName } from '../../../../src/public/operations.ts';
+import { RawConnection } from '../../../support/clients/raw-client.ts';
 import { ACL_SETTINGS } from '../../../support/clusters/secured.ts';
 import { transactionalProducer } from '../browse/browser.ts';
 import { call } from './http-client.ts';
@@ -169,6 +170,17 @@ describe('the OpenAPI description', () => {
       await use(name, fault);
     }
     await use('releaseFault', await use('addFault', {}, { api: 'Produce', hold: true }));
+    const run = await use('startChaos', {}, { kinds: ['crash'], crash: true });
+    const client = await RawConnection.open({ host: '127.0.0.1', port: Number(broker.bootstrapServers.split(':')[1]) });
+    const topics = [{ name: names.topic, partitions: [{ partitionIndex: 0, committedOffset: 1 }] }];
+    const committing = client.send({ api: 'OffsetCommit', version: 5, body: { groupId: 'crashing', topics } });
+    const { moment } = await use('waitForCrash', run, { timeoutMs });
+    await use('finishCrash', run, { number: moment.number });
+    await committing;
+    client.close();
+    for (const name of ['chaosStatus', 'describeChaos', 'stopChaos', 'advice'] as const) await use(name, run);
+    await broker.produce('input', [{ key: 'a', value: '1' }]);
+    await use('verifyDelivery', {}, { from: 'input', ids: ['a'] });
     await use('advance', {}, { duration: '1s' });
     await use('events');
     await use('listClients');

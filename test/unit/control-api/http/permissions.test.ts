@@ -92,6 +92,10 @@ async function newFault(): Promise<Request> {
   return { id: (await broker.fault({ api: 'Produce', hold: true })).id };
 }
 
+async function newRun(): Promise<Request> {
+  return { id: (await broker.chaos({ crash() {} })).id };
+}
+
 async function withSubject(): Promise<Request> {
   await broker.registerSchema('orders-value', { schema: '"int"' });
   return {};
@@ -136,6 +140,11 @@ const REQUESTS: Record<string, () => Request | Promise<Request>> = {
   'DELETE /faults/{id}': newFault,
   'POST /faults/{id}/release': newFault,
   'POST /faults/{id}/wait': async () => ({ ...(await newFault()), body: { timeoutMs: 0 }, status: 504 }),
+  'GET /chaos/{id}': newRun,
+  'POST /chaos/{id}/stop': newRun,
+  'POST /chaos/{id}/wait': async () => ({ ...(await newRun()), body: { timeoutMs: 0 } }),
+  'POST /chaos/{id}/crashed': async () => ({ ...(await newRun()), body: { number: 1 }, status: 404 }),
+  'POST /delivery/verify': () => ({ body: { from: 'orders', id: { expression: 'valueText' }, ids: ['a'] } }),
   'POST /advance': () => ({ body: { duration: 1 } }),
   async 'GET /snapshots/{id}'() {
     // A reset keeps the registry's topic, for which the caller would need the same permissions.
