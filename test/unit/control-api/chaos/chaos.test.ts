@@ -184,8 +184,8 @@ test.each([
 });
 
 describe('in a cluster', () => {
-  async function producing() {
-    const kafka = await started({ brokers: 3, topics: [{ name: 'orders', partitions: 3, replicas: 3 }] });
+  async function producing(config = {}) {
+    const kafka = await started({ brokers: 3, config, topics: [{ name: 'orders', partitions: 3, replicas: 3 }] });
     const retry = { retries: 200, initialRetryTime: 20, maxRetryTime: 200 };
     const client = new Kafka({ brokers: kafka.bootstrapServers.split(','), logLevel: logLevel.NOTHING, retry });
     const producer = client.producer({ createPartitioner: Partitioners.DefaultPartitioner, retry });
@@ -197,11 +197,10 @@ describe('in a cluster', () => {
   }
 
   test('leaders move and brokers restart without losing a record that was acknowledged with acks=1', async () => {
-    const { kafka, send } = await producing();
+    // The followers wait for more bytes than ever arrive, so they are always behind their leaders.
+    const { kafka, send } = await producing({ 'replica.fetch.min.bytes': 1_000_000, 'replica.fetch.wait.max.ms': 300 });
     const replicas = async () => (await kafka.topic('orders')).partitions.map((each) => each.replicas);
     const before = await replicas();
-    // The slow disks keep the followers behind their leaders.
-    await kafka.fault({ disk: 'slow', delayMs: 10 });
     const chaos = await kafka.chaos({ seed: 1, kinds: ['leader-change', 'broker-restart'], intensity: 'harsh' });
     const countOf = async (wanted) => (await chaos.report()).faults.filter(({ kind }) => kind === wanted).length;
     let sent = 0;
