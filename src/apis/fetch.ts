@@ -45,6 +45,7 @@ import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import type { RequestMonitor } from './pipeline/request-monitor.ts';
+import type { ClientHabits } from './shared/client-habits.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
@@ -52,6 +53,7 @@ export interface FetchServices {
   readonly partitions: Pick<HostedPartitions, 'fetch'>;
   readonly sessions: FetchSessionCache;
   readonly metadata: MetadataView;
+  readonly habits?: Pick<ClientHabits, 'fetched'>;
   readonly clock: Clock;
   /** The event-loop time budget for handling requests. A fetch of thousands of partitions is time-sliced. */
   readonly timeBudget: SliceBudget;
@@ -102,6 +104,8 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
     const session = sessions.begin(sessionRequest(request, context, reader, metadata, clock.nowMs()));
     const { interesting, erroneous } = splitUnreadable(session.partitions, context, reader, metadata);
     const complete = (read: readonly FetchResult[]): Response | Promise<Response> => {
+      if (replicaId === consumerReplicaId)
+        services.habits?.fetched(context, read, request.isolationLevel === readCommitted);
       const results = erroneous.length === 0 ? read : [...read, ...erroneous];
       const outcome = { session, results, fromFollower: reader === 'follower' };
       return results.length < PARTITIONS_PER_BUDGET_CHECK

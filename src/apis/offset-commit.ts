@@ -14,12 +14,14 @@ import type { GroupCoordinator } from '../coordinator/group/group-coordinator.ts
 import { offsetCommitRequest, offsetCommitResponse } from '../wire/schema/offset-commit.ts';
 import type { Handler } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
+import type { ClientHabits } from './shared/client-habits.ts';
 import { CommittedTopics, failedTopics } from './shared/committed-topics.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface OffsetCommitServices {
   readonly groups: Pick<GroupCoordinator, 'commitOffsets'>;
   readonly metadata: MetadataView;
+  readonly habits?: Pick<ClientHabits, 'committed'>;
 }
 
 const firstVersionWithTopicIds = 10;
@@ -32,7 +34,8 @@ export function offsetCommitHandler(
     response: offsetCommitResponse,
     access: [onResource('READ', 'GROUP', (request) => request.groupId), perItem('READ', 'TOPIC')],
 
-    async handle(request, { apiVersion, permissions }) {
+    async handle(request, context) {
+      const { apiVersion, permissions } = context;
       const useTopicIds = apiVersion >= firstVersionWithTopicIds;
       const topics = new CommittedTopics(request.topics, { image: services.metadata.image, permissions, useTopicIds });
       if (topics.accepted.length > 0) {
@@ -46,6 +49,10 @@ export function offsetCommitHandler(
           topics: topics.accepted,
         });
         topics.addResult(result);
+        // A commit without a member may come from a tool that consumes nothing.
+        if (request.memberId !== '') {
+          for (const { name } of topics.accepted) services.habits?.committed(context, name, request.groupId);
+        }
       }
       return { topics: topics.response() };
     },

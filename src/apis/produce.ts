@@ -35,6 +35,7 @@ import { type Appended, OrderedAppends } from './produce/ordered-appends.ts';
 import { ProduceOrder, type ProduceOrderServices } from './produce/produce-order.ts';
 import { RejectedBatches } from './produce/rejected-batches.ts';
 import { type Admit, rejectUnadmitted, rewindsWholeRequest } from './produce/whole-request-rewind.ts';
+import type { ClientHabits } from './shared/client-habits.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
@@ -45,6 +46,7 @@ export interface ProduceServices extends ProduceOrderServices {
   readonly onBatchRejected?: (batch: RejectedBatch, context: RequestContext) => void;
   readonly partitions: Pick<HostedPartitions, 'append'>;
   readonly metadata: MetadataView;
+  readonly habits?: Pick<ClientHabits, 'produced'>;
   readonly quotas: Pick<ClientQuotas, 'chargeProduced'>;
 }
 
@@ -91,6 +93,10 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
       const complete = (appended: readonly Appended[]) => {
         const results = joined(appended);
         const finish = (known: readonly EntryResult[]) => {
+          for (let i = 0; i < known.length; i++) {
+            const { error, baseOffset } = known[i]!;
+            if (error === 'NONE') services.habits?.produced(context, entries.known[i]!, request.acks, baseOffset);
+          }
           for (let i = 0; i < known.length; i++) {
             const result = known[i]!;
             if (result.error === 'NONE' || isInjected(entries.known[i]!, result, context)) continue;

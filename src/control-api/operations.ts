@@ -4,6 +4,7 @@ import { checkedInput } from '../client/checked-input.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { OperationName, Output } from '../public/operations.ts';
 import { CLUSTER_RESOURCE_NAME, displayName } from '../security/authorization/acl-types.ts';
+import { adviceOperations } from './advice/operations.ts';
 import { brokerOperations } from './brokers/operations.ts';
 import { browseOperations } from './browse/operations.ts';
 import { chaosOperations } from './chaos/operations.ts';
@@ -32,6 +33,7 @@ export const OPERATIONS = {
   ...copyOperations,
   ...eventOperations,
   ...clientOperations,
+  ...adviceOperations,
 } as OperationTable<OperationName>;
 
 export async function runOperation<Name extends OperationName>(

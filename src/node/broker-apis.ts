@@ -22,6 +22,7 @@ import type { RequestMonitor } from '../apis/pipeline/request-monitor.ts';
 import { waitForNewTopics } from '../apis/produce/new-topic-wait.ts';
 import { ProduceVerification } from '../apis/produce/produce-verification.ts';
 import type { SchemaChecks } from '../apis/produce/schema-checks.ts';
+import { ClientHabits } from '../apis/shared/client-habits.ts';
 import type { MetadataView } from '../apis/shared/metadata-view.ts';
 import type { QuorumReplica } from '../apis/shared/quorum-replica.ts';
 import type { AssertionError } from '../base/assert.ts';
@@ -124,6 +125,7 @@ export interface BrokerApis {
   readonly dispatch: Dispatch;
   /** The interception point of `dispatch`. */
   readonly interception: Interception;
+  readonly habits: ClientHabits;
   /** Serves the control API's own requests, which faults and resets do not affect. */
   readonly testkitDispatch: Dispatch;
 }
@@ -132,6 +134,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   const { config, brokerConfig, controller, clock, timer, logger, events } = options;
   const { image, changes, coordinators } = parts;
   const { groups, transactions, internalTopics } = coordinators;
+  const habits = new ClientHabits(image);
   const transactionSettings = {
     verificationEnabled: () => brokerConfig.current.boolean('transaction.partition.verification.enable'),
     retryBackoffMs: config.number('add.partitions.to.txn.retry.backoff.ms'),
@@ -199,6 +202,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     onBatchRejected: (batch, client) => reportRejectedBatch(eventServices, batch, client),
     onOffsetOutOfRange: (fetch, client) => reportOffsetOutOfRange(eventServices, fetch, client),
     staleFetches: new StaleFetchWatch(events, clock),
+    habits,
     waitForNewTopics: (entries) =>
       waitForNewTopics(
         { partitions: parts.partitions, timer: options.timer, hasPeers: () => image().brokers.size > 1 },
@@ -297,6 +301,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   return {
     table,
     interception,
+    habits,
     dispatch(frame, connection) {
       if (watch.isWaiting) watch.received(frame, connection);
       return dispatch(frame, connection);

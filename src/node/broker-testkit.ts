@@ -57,6 +57,7 @@ export class BrokerTestkit implements TestkitNode {
   readonly authorizer: TestkitNode['authorizer'];
   readonly isStartupUser: TestkitNode['isStartupUser'];
   readonly interception: TestkitNode['interception'];
+  readonly habits: TestkitNode['habits'];
   readonly cluster: ClusterLinks;
   readonly stopped: AbortSignal;
   /** The private API that other brokers call. */
@@ -99,6 +100,7 @@ export class BrokerTestkit implements TestkitNode {
     this.authorizer = options.authorizer;
     this.isStartupUser = options.isStartupUser;
     this.interception = apis.interception;
+    this.habits = apis.habits;
     this.stopped = this.#stop.signal;
     setMaxListeners(0, this.stopped);
     this.#peerLinks = new PeerLinks(options.testkitClients());

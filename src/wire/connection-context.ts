@@ -19,7 +19,10 @@ export interface ConnectionContext {
    * describe the connection from the forwarding broker.
    */
   readonly isForwarded?: boolean;
-  /** True if the control API sends the request for the program that embeds the broker, which is never denied. */
+  /**
+   * True if the control API sends the request for the program that embeds the broker, which is never denied.
+   * It is false for the control API's other requests, and absent on a socket.
+   */
   readonly isOwner?: boolean;
   /**
    * The progress of a SASL login: `handshake` until the client has chosen a mechanism, then `exchange`, and undefined

@@ -2,6 +2,7 @@
 
 import type { ApiTable } from '../../apis/pipeline/dispatch.ts';
 import type { Interception } from '../../apis/pipeline/interception.ts';
+import type { ClientHabits } from '../../apis/shared/client-habits.ts';
 import type { QuorumReplica } from '../../apis/shared/quorum-replica.ts';
 import type { Ages } from '../../base/ages.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
@@ -110,6 +111,7 @@ export interface TestkitNode {
   readonly transactions: TransactionCoordinatorService;
   readonly fetchSessions: FetchSessionCache;
   readonly apis: ApiTable;
+  readonly habits: Pick<ClientHabits, 'notes' | 'clear'>;
   readonly authorizer: Pick<Authorizer, 'acls' | 'explain'>;
   /** The interception point for requests that arrive on the listeners. Use it through `faults/client-gate.ts`. */
   readonly interception: Interception;

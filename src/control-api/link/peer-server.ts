@@ -9,6 +9,7 @@ import { type Api, apiOf } from '../../apis/pipeline/dispatch.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { NodeUnavailableError } from '../../wire/node-client.ts';
 import type { InputOf, ValueOf } from '../../wire/schema.ts';
+import { adviceNodeOperations } from '../advice/operations.ts';
 import { insightNodeOperations } from '../broker-insight.ts';
 import { chaosNodeOperations } from '../chaos/operations.ts';
 import { clientNodeOperations } from '../clients/operations.ts';
@@ -32,6 +33,7 @@ const NODE_OPERATIONS: NodeOperations = [
   ...resetNodeOperations,
   ...eventNodeOperations,
   ...clientNodeOperations,
+  ...adviceNodeOperations,
   ...insightNodeOperations,
   ...registryNodeOperations,
 ];

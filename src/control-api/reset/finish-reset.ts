@@ -37,6 +37,7 @@ export const finishReset: NodeOperation<FinishReset, number[]> = {
     ]);
     node.service(ClientHold).assertHeld(key);
     node.events.recent.clear();
+    node.habits.clear();
     // The next test's clients get their auto-created topics at once, as from a new broker.
     node.partitions.recentDeletions.clear();
     return coordinated;
