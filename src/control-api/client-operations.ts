@@ -2,6 +2,7 @@
 
 import { adminOperations } from './admin/operations.ts';
 import { configOperations } from './configs/operations.ts';
+import { deliveryOperations } from './delivery/operations.ts';
 import { replayOperations } from './replay/operations.ts';
 import { schemaOperations } from './schemas/operations.ts';
 import { securityOperations } from './security/operations.ts';
@@ -10,6 +11,7 @@ import { transactionOperations } from './transactions/operations.ts';
 export const CLIENT_OPERATIONS = {
   ...adminOperations,
   ...configOperations,
+  ...deliveryOperations,
   ...replayOperations,
   ...schemaOperations,
   ...securityOperations,

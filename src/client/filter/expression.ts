@@ -31,7 +31,7 @@ export class Expression {
   #program: ParseResult;
 
   /** Throws a TestkitError. */
-  constructor(text: string, role: 'filter' | 'column') {
+  constructor(text: string, role: 'filter' | 'column' | 'record ID') {
     if (text.length > EXPRESSION_LENGTH_MAX) {
       throw new TestkitError(
         'OTTLA_INVALID_ARGUMENT',
@@ -49,7 +49,7 @@ export class Expression {
       this.#patterns = compilePatterns(this.#source.patterns);
       this.#program = this.#compile();
     } catch (error) {
-      throw invalidExpression(role === 'filter' ? 'The filter' : `The column ${quoted(text)}`, text, error);
+      throw invalidExpression(role === 'filter' ? 'The filter' : `The ${role} ${quoted(text)}`, text, error);
     }
   }
 
