@@ -2,18 +2,19 @@
 import { setMaxListeners } from 'node:events';
 import { pause } from '../../base/abortable-waits.ts';
 import { TestkitError } from '../../public/errors.ts';
-import type { ConnectionContext } from '../../wire/connection-context.ts';
 import type { OffsetCommitRequest } from '../../wire/schema/offset-commit.ts';
 import { ClientGate, type ClientRequest, type FaultPlan, type FaultSource } from '../faults/client-gate.ts';
 import { subjectsOf } from '../faults/request-subjects.ts';
 import { callAll, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
 import { type Agent, ChaosPlan } from './chaos-plan.ts';
 import type { RunSettings } from './chaos-run.ts';
+import { GroupMembers, type KnownMember } from './group-members.ts';
 import { allLanes } from './lanes.ts';
-import { remember, type Sighting } from './sighting.ts';
+import type { Sighting } from './sighting.ts';
 
 export interface Assignment extends Pick<RunSettings, 'id' | 'topic' | 'intensity'> {
   readonly directorId: number;
+  readonly members: readonly KnownMember[];
 }
 
 /** An idle kafkajs consumer would offer one request in five seconds. A broker may always respond early. */
@@ -25,16 +26,16 @@ const NAME_LENGTH_MAX = 1000;
 class BrokerAgent implements Agent, FaultSource {
   readonly node: TestkitNode;
   readonly runId: string;
+  readonly members: GroupMembers;
   readonly #assignment: Assignment;
   readonly #apis = new Set(allLanes().flatMap(({ apis }) => apis));
   readonly #ended = new AbortController();
-  /** The latest connection of each member, by its ID. */
-  readonly #members = new Map<string, { readonly group: string; readonly connection: ConnectionContext }>();
 
   constructor(node: TestkitNode, assignment: Assignment) {
     this.node = node;
     this.runId = assignment.id;
     this.#assignment = assignment;
+    this.members = new GroupMembers(node, assignment.members);
     setMaxListeners(0, this.#ended.signal);
   }
 
@@ -45,7 +46,7 @@ class BrokerAgent implements Agent, FaultSource {
     const { groupId, memberId, maxWaitMs } = body as { groupId?: string; memberId?: string; maxWaitMs?: number };
     const api = handler.request.name.replace(/Request$/, '');
     if (groupId && memberId && groupId.length + memberId.length <= NAME_LENGTH_MAX) {
-      remember(this.#members, memberId, { group: groupId, connection: context.connection });
+      this.members.saw(groupId, memberId, context.connection);
     }
     if (!this.#apis.has(api)) return null;
     const { topic, intensity } = this.#assignment;
@@ -98,14 +99,6 @@ class BrokerAgent implements Agent, FaultSource {
     await callAll(this.node.cluster, expireDeadMembers, null, DIRECTOR_TIMEOUT_MS).catch(() => undefined);
   }
 
-  async expireOwnDeadMembers(): Promise<void> {
-    for (const [memberId, { group, connection }] of this.#members) {
-      if (connection.hasClientLeft !== true) continue;
-      this.#members.delete(memberId);
-      await this.node.groups.expireMember(group, memberId);
-    }
-  }
-
   end(): void {
     this.#ended.abort();
     if (agentOf(this.node) !== this || this.node.stopped.aborted) return;
@@ -147,7 +140,7 @@ export const leaveRun: NodeOperation<string | null, null> = {
 export const expireDeadMembers: NodeOperation<null, null> = {
   name: 'chaos.expireDeadMembers',
   async run(node) {
-    await agentOf(node)?.expireOwnDeadMembers();
+    await agentOf(node)?.members.expireDead();
     return null;
   },
 };

@@ -24,6 +24,7 @@ export interface Agent {
 }
 
 const POLL_MS = 20;
+const LATE_POLLS_MAX = 25;
 
 export class ChaosPlan implements FaultPlan {
   readonly #agent: Agent;
@@ -96,6 +97,13 @@ export class ChaosPlan implements FaultPlan {
     return typeof result !== 'string' && result.kind === 'expired';
   }
 
+  /** Does what the timeout would do. A new process with another transactional ID, as in Kafka Streams, would wait for that. */
+  async #abortTransaction(): Promise<void> {
+    const { handler, body, context } = this.#request;
+    if (this.#sighting.api !== 'EndTxn' || context.connection.hasClientLeft !== true) return;
+    await handler.handle({ ...body, committed: false }, context);
+  }
+
   /**
    * Holds the request while the caller crashes the application, and returns false if nobody did. Dead members are removed
    * meanwhile, because the new process would otherwise wait for their sessions to expire.
@@ -104,13 +112,15 @@ export class ChaosPlan implements FaultPlan {
     const agent = this.#agent;
     const number = await agent.ask(director.offerCrash, { hit, sighting: this.#sighting });
     if (number === null) return false;
-    for (let wasTaken = false; ; ) {
+    for (let wasTaken = false, latePolls = 0; ; ) {
       await agent.wait(POLL_MS);
       const state = await agent.ask(director.crashState, { number });
       wasTaken ||= state?.wasTaken ?? this.#request.context.connection.hasClientLeft === true;
       if (wasTaken) await agent.expireDeadMembers();
       if (state?.isHeld === true) continue;
-      if (wasTaken) await this.#expireMember();
+      // The caller may report the crash before the kernel has closed the connections.
+      if (wasTaken && this.#request.context.connection.hasClientLeft !== true && latePolls++ < LATE_POLLS_MAX) continue;
+      if (wasTaken) await Promise.all([this.#expireMember(), this.#abortTransaction()]);
       return wasTaken;
     }
   }

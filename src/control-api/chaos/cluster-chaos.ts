@@ -10,11 +10,12 @@ import type { ChaosKind, ChaosReport, ChaosStatus, CrashWait } from '../../publi
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
-import type { Session } from '../session.ts';
+import { inSession, type Session } from '../session.ts';
 import { assignRun, expireDeadMembers, leaveRun } from './agent.ts';
 import { ChaosRun } from './chaos-run.ts';
 import { unavailability } from './cluster-changes.ts';
 import { DirectedRuns, director, lastDirectedRun, unknownRun } from './director.ts';
+import { existingMembers, type KnownMember } from './group-members.ts';
 import { allKinds } from './lanes.ts';
 
 const ID_BYTES = 4;
@@ -100,7 +101,8 @@ export async function startChaos(
   directed.add(run);
   try {
     for (const other of await callReachable(cluster, lastDirectedRun, null)) refuseIfRunning(other);
-    await assign(home, run);
+    const findMembers = ({ client }: Session) => client.retrying(() => existingMembers(client, run.settings));
+    await assign(home, run, input.crash === true ? await inSession({ cluster, caller: 'owner' }, findMembers) : []);
   } catch (error) {
     directed.runs.pop();
     throw error;
@@ -110,8 +112,12 @@ export async function startChaos(
   return run.report();
 }
 
-function assign({ cluster, nodeId }: TestkitNode, { settings: { id, topic, intensity } }: ChaosRun): Promise<unknown> {
-  return callReachable(cluster, assignRun, { id, topic, intensity, directorId: nodeId });
+function assign(
+  { cluster, nodeId }: TestkitNode,
+  { settings: { id, topic, intensity } }: ChaosRun,
+  members: readonly KnownMember[] = [],
+): Promise<unknown> {
+  return callReachable(cluster, assignRun, { id, topic, intensity, directorId: nodeId, members });
 }
 
 /** A restarted broker has forgotten the run. */

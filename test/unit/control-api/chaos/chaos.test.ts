@@ -63,6 +63,16 @@ function clientOf({ bootstrapServers }, clientId = 'app') {
       const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset }] }];
       return resultOf((await send('OffsetCommit', 5, { groupId, ...member, topics }))?.topics[0].partitions[0]);
     },
+    async transact() {
+      const transactionalId = 'tx';
+      await send('FindCoordinator', 1, { key: transactionalId, keyType: 1 });
+      const { producerId, producerEpoch } = await send('InitProducerId', 1, {
+        transactionalId,
+        transactionTimeoutMs: 600_000,
+      });
+      await send('AddOffsetsToTxn', 1, { transactionalId, producerId, producerEpoch, groupId });
+      return resultOf(await send('EndTxn', 1, { transactionalId, producerId, producerEpoch, committed: true }));
+    },
     async committed() {
       const topics = [{ name: 'orders', partitionIndexes: [0] }];
       return (await send('OffsetFetch', 3, { groupId, topics })).topics[0].partitions[0].committedOffset;
@@ -157,6 +167,17 @@ describe.each([
     await client.commit(await client.join(), 5);
     await expect(chaos.stop({ afterFaults: 100 })).rejects.toThrow('no such process');
   });
+});
+
+test('a crash in a transaction aborts it, and removes a member that has been silent since chaos began', async () => {
+  const kafka = await started();
+  const client = clientOf(kafka);
+  await client.join();
+  const chaos = await kafka.chaos({ kinds: ['crash'], crash: client.kill });
+  expect(await client.transact()).toBe('closed');
+  await kafka.waitFor({ group: 'billing', members: 0, timeoutMs: 60_000 });
+  expect(await kafka.events({ kind: 'transaction-aborted', waitMs: 60_000 })).toHaveLength(1);
+  await chaos.stop();
 });
 
 test('a reset ends chaos, even during a crash', async () => {
