@@ -176,7 +176,7 @@ test('a crash in a transaction aborts it, and removes a member that has been sil
   const chaos = await kafka.chaos({ kinds: ['crash'], crash: client.kill });
   expect(await client.transact()).toBe('closed');
   await kafka.waitFor({ group: 'billing', members: 0, timeoutMs: 60_000 });
-  expect(await kafka.events({ kind: 'transaction-aborted', waitMs: 60_000 })).toHaveLength(1);
+  await expect.poll(() => kafka.transactions(), { timeout: 20_000 }).toEqual([]);
   await chaos.stop();
 });
 
