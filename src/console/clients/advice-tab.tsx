@@ -12,11 +12,15 @@ const POLL_MS = 10_000;
 const TEXT_LENGTH_MAX = 1000;
 
 const COLUMNS: readonly Column<Advice>[] = [
-  { title: 'Client', cell: ({ clientId }) => <Text value={clientId} /> },
   {
-    title: 'Advice',
-    cell: ({ evidence, risk, setting, remedy }) => (
+    title: 'Client and advice',
+    cell: ({ clientId, evidence, risk, setting, remedy }) => (
       <>
+        <div>
+          <strong>
+            <Text value={clientId} />
+          </strong>
+        </div>
         <Text value={`${evidence} ${risk}`} lengthMax={TEXT_LENGTH_MAX} />
         <div class="muted">
           <code>{setting}</code>: <Text value={remedy} lengthMax={TEXT_LENGTH_MAX} />
