@@ -26,6 +26,7 @@ import {
   loadStartConfig,
 } from './cli/start-config.ts';
 import { startNode } from './cli/start-node.ts';
+import { startGentleChaos } from './cli/startup-chaos.ts';
 import { onStopSignals } from './cli/stop-signals.ts';
 import { ConfigError } from './config/config-key.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
@@ -106,7 +107,15 @@ async function startBroker(command: StartCommand): Promise<void> {
     dataDirectories: command.ephemeral ? [] : config.logDirs,
   });
   if (security.caCertificate !== null) record.update({ caCertificate: security.caCertificate });
-  node = await startNode(command, { config, security }, logger);
+  const started = await startNode(command, { config, security }, logger);
+  let chaosSeed: number | undefined;
+  try {
+    chaosSeed = command.chaos && (await startGentleChaos(started.testkit.cluster, command.chaos));
+  } catch (error) {
+    await started.stop();
+    throw error;
+  }
+  node = started;
   if (stopping) return stop();
   const { advertised, nodeId, bootstrapServers } = node;
   record.update({
@@ -123,6 +132,7 @@ async function startBroker(command: StartCommand): Promise<void> {
     registryUrl,
     client: security.client,
     emulated: emulatedRelease(config),
+    chaosSeed,
   });
   openOutput(STDERR).write(`${summary}\n`);
   systemTimer.schedule(DEFERRED_INIT_DELAY_MS, () => {

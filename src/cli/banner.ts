@@ -18,11 +18,12 @@ export interface BannerOptions {
   readonly client: ClientSettings | null;
   /** The release that clients see, or null without an emulation. */
   readonly emulated?: string | null;
+  readonly chaosSeed?: number | undefined;
 }
 
 export function banner(
   { facts, isPublished }: InstanceRecord,
-  { isBroker, servesHttp, registryUrl = null, client, emulated = null }: BannerOptions,
+  { isBroker, servesHttp, registryUrl = null, client, emulated = null, chaosSeed }: BannerOptions,
 ): string {
   const { brokers, listening, advertised, securityProtocol = 'PLAINTEXT' } = facts;
   const isPlaintext = securityProtocol === 'PLAINTEXT';
@@ -36,6 +37,7 @@ export function banner(
     ['bootstrap', bootstrapServers],
     ['console', servesHttp ? `${usesTls(securityProtocol) ? 'https' : 'http'}://${formatEndpoint(first)}` : null],
     ['registry', registryUrl],
+    ['chaos', chaosSeed === undefined ? null : `seed ${chaosSeed}, gentle; some requests will fail on purpose`],
     ['security', isPlaintext || client !== null ? null : securityProtocol],
     ...(client === null ? [] : clientRows(client)),
     ['listens on', listening.map(formatEndpoint).join(', ')],

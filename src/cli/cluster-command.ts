@@ -34,6 +34,7 @@ import {
   loadStartConfig,
 } from './start-config.ts';
 import { readStartup, readStartupAcls } from './startup-arguments.ts';
+import { requestChaos } from './startup-chaos.ts';
 import { onStopSignals } from './stop-signals.ts';
 import { Supervisor } from './supervisor.ts';
 
@@ -140,6 +141,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     },
     forceExit: () => void supervisor.kill().finally(() => process.exit(1)),
   });
+  let chaosSeed: number | undefined;
   try {
     if (ephemeral) saveEphemeralClientFiles(security, logger);
     else security.save(path, logger);
@@ -158,6 +160,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
       });
       supervisor.admitClients(content);
     }
+    chaosSeed = command.chaos && (await requestChaos(supervisor.processOf(1), command.chaos));
   } catch (error) {
     await supervisor.stop();
     directory.close();
@@ -174,7 +177,9 @@ export async function startCluster(command: StartCommand): Promise<void> {
   });
   const registryUrl = bootstrapServesRegistry(config) ? url : null;
   const servesHttp = bootstrapServesHttp(config);
-  console.error(banner(record, { isBroker: true, servesHttp, registryUrl, client: security.client, emulated }));
+  console.error(
+    banner(record, { isBroker: true, servesHttp, registryUrl, client: security.client, emulated, chaosSeed }),
+  );
 }
 
 /**

@@ -26,6 +26,7 @@ import { createLogger } from './logger.ts';
 import { type CopyCommand, type CopyReport, copyOwnLogs } from './member-copy.ts';
 import { applyOwnSchemas, type SchemasCommand, type SchemasReport } from './member-schemas.ts';
 import { prepareForLoad } from './process-tuning.ts';
+import { type ChaosCommand, type ChaosStarted, startOwnChaos } from './startup-chaos.ts';
 import { STOP_SIGNALS } from './stop-signals.ts';
 import { SupervisorControl } from './supervisor-control.ts';
 
@@ -70,6 +71,7 @@ export type MemberCommand =
   | MemberStart
   | CopyCommand
   | SchemasCommand
+  | ChaosCommand
   | ChangeCommand
   | { readonly kind: 'admit'; readonly content: StartupContent }
   | { readonly kind: 'leave' }
@@ -78,6 +80,7 @@ export type MemberCommand =
 export type MemberReport =
   | CopyReport
   | SchemasReport
+  | ChaosStarted
   | ChangeReport
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
   | { readonly kind: 'left' }
@@ -159,6 +162,10 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
         if (node === null)
           report({ kind: 'applied', failure: 'A broker was restarted while it registered the schemas.' });
         else void applyOwnSchemas(node.testkit).then(report);
+        break;
+      case 'chaos':
+        if (node === null) report({ kind: 'chaos', failure: 'A broker was restarted while it started chaos.' });
+        else void startOwnChaos(node.testkit.cluster, command).then(report);
         break;
       case 'change':
         placement = command.placement;

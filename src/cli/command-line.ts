@@ -22,6 +22,7 @@ import type { Selector } from './running-brokers.ts';
 import { collectSchema, type SchemaArgument } from './schema-arguments.ts';
 import { parseSecurityArguments, type SecurityArguments } from './security-arguments.ts';
 import { collectSeed, type SeedArgument } from './seed-arguments.ts';
+import type { StartupChaos } from './startup-chaos.ts';
 import {
   adviceForArgument,
   adviceForStraySecret,
@@ -59,6 +60,7 @@ export interface StartCommand {
   readonly brokers: number;
   readonly security: SecurityOptions;
   readonly aclFiles?: readonly string[] | undefined;
+  readonly chaos?: StartupChaos | undefined;
   /** Null without `--managed`. */
   readonly managed: ManagedArguments | null;
 }
@@ -110,6 +112,7 @@ interface StartFlags extends SecurityArguments {
   seed?: SeedArgument[];
   from?: string;
   aclFile?: string[];
+  chaos?: StartupChaos | true;
   brokers: number;
 }
 
@@ -134,6 +137,7 @@ interface FormatFlags {
 
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'];
 const DEFAULT_RELEASE = releaseOf(DEFAULT_METADATA_VERSION);
+const CHAOS_SEED_MAX = 2 ** 31 - 1;
 const USAGE_EXIT_CODE = 2;
 /** The exit code of `format` for any error, including a usage error, as in `kafka-storage.sh format`. */
 const FORMAT_EXIT_CODE = 1;
@@ -192,6 +196,7 @@ export function parseCommandLine(
   // The bundle has one line for each statement, and Node prints the whole line above an uncaught error.
   startCommand
     .option('--emulate <release>', 'behave like this Kafka release towards clients, such as 3.9', parseEmulated)
+    .option('--chaos [seed]', 'inject occasional faults that a correct application survives', parseChaos)
     .option('--http', 'serve the HTTP API on every broker listener (default: only on loopback)')
     .option('--registry', 'serve the schema registry on every broker listener (default: with the HTTP API)')
     .option('--no-registry', 'turn the schema registry off')
@@ -241,6 +246,7 @@ export function parseCommandLine(
         brokers: flags.brokers,
         security,
         aclFiles: flags.aclFile,
+        chaos: flags.chaos === true ? {} : flags.chaos,
         managed: managedArguments(startCommand),
       };
     });
@@ -436,6 +442,13 @@ function parseEmulated(text: string): string {
   const release = parseRelease(text);
   if (release === null) throw new InvalidArgumentError(`It must be ${expectedRelease(text)}.`);
   return release;
+}
+
+function parseChaos(text: string): StartupChaos {
+  if (/^\d+$/.test(text) && Number(text) <= CHAOS_SEED_MAX) return { seed: Number(text) };
+  throw new InvalidArgumentError(
+    `The seed must be a number from 0 to ${CHAOS_SEED_MAX}. Put a properties file before --chaos, and use "ottla chaos" for a running broker.`,
+  );
 }
 
 function parseSeconds(text: string): number {

@@ -1,6 +1,7 @@
 /** Starts the single node that a command line describes, with its topics, seeds and snapshot. */
 import type { Logger } from '../base/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { invalidOption } from '../local/checked-options.ts';
 import type { LocalSecurity } from '../local/local-security.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { Node } from '../node.ts';
@@ -15,6 +16,9 @@ export async function startNode(
   logger: Logger,
 ): Promise<Node> {
   const { ephemeral, format, releaseVersion } = command;
+  if (command.chaos !== undefined && !config.isBroker) {
+    throw invalidOption('--chaos needs a broker, but process.roles is only controller.');
+  }
   const startup = readStartup(command, config, ephemeral ? [] : [config.metadataLogDir, ...config.logDirs]);
   return Node.start({
     config,

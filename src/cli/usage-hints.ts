@@ -100,6 +100,7 @@ function intentionOf(word: string, flags: readonly Flag[]): string | null {
     ...SYNONYMS,
     ...flags.map((flag) => [flag.name, `ottla --${flag.name}${flag.takesValue ? ' <value>' : ''}`] as const),
     ...['topic', 'user', 'schema'].map((name) => [name, `ottla ${name}s   or   ottla --${name} <value>`] as const),
+    ['chaos', 'ottla chaos   or   ottla --chaos'],
     ['acl', 'ottla acls   or   ottla --acl'],
     ['registry', 'ottla schemas   or   ottla --registry'],
   ]);

@@ -16,6 +16,8 @@ export const CLIENT_COMMANDS = {
   transactions: 'list open transactions, or abort one',
   events: 'show what happened in the broker, and why',
   fault: 'make requests fail, wait or disconnect on purpose',
+  chaos: 'start, show or stop a seeded schedule of faults',
+  advice: 'list risky settings of the clients',
   broker: 'list, kill, restart, pause, isolate or heal brokers',
   advance: 'age the data, so that retention and timeouts apply now',
   snapshot: 'save the topics, records and offsets for reset',

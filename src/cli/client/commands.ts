@@ -3,7 +3,9 @@ import type { Command } from 'commander';
 import { defineCompletion } from '../completion/completion.ts';
 import { defineAcls } from './acls.ts';
 import { defineAdvance } from './advance.ts';
+import { defineAdvice } from './advice.ts';
 import { defineBroker } from './broker.ts';
+import { defineChaos } from './chaos.ts';
 import {
   addConnectionFlags,
   type ClientCommand,
@@ -76,6 +78,8 @@ export function addClientCommand(
     clients: defineClients,
     transactions: defineTransactions,
     fault: defineFault,
+    chaos: defineChaos,
+    advice: defineAdvice,
     broker: defineBroker,
     advance: defineAdvance,
     snapshot: defineSnapshot,

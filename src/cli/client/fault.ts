@@ -90,7 +90,7 @@ function times(text: string): number | 'always' {
   throw new InvalidArgumentError('It must be a whole number of at least 1, or "always".');
 }
 
-function waitLimitMs(text: string): number {
+export function waitLimitMs(text: string): number {
   const limitMs = Math.ceil(timeoutMs(text));
   if (limitMs > WAIT_MAX_MS) throw new InvalidArgumentError(`It must be at most ${WAIT_MAX_MS / 1000} seconds.`);
   return limitMs;

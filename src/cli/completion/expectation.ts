@@ -111,5 +111,6 @@ function expectedValue(
   }
   const alternatives = placeholder.includes('|') ? placeholder.split('|') : [];
   const choices = definition.argChoices ?? alternatives.filter((each) => each !== 'id' && each !== 'subject');
-  return { kind: 'words', candidates: choices.map((choice) => ({ word: prefix + choice })) };
+  const earlier = placeholder.endsWith(',…') ? typed.slice(0, typed.lastIndexOf(',') + 1) : '';
+  return { kind: 'words', candidates: choices.map((choice) => ({ word: prefix + earlier + choice })) };
 }

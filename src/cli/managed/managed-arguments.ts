@@ -8,7 +8,7 @@ export interface ManagedArguments {
   readonly isCluster: boolean;
 }
 
-const ALLOWED_WITH_OPTIONS = ['managed', 'options', 'logLevel'];
+const ALLOWED_WITH_OPTIONS = ['managed', 'options', 'logLevel', 'chaos'];
 
 export function addManagedOptions(start: Command): void {
   start

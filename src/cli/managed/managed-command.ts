@@ -11,6 +11,7 @@ import { StartError } from '../../node/public-errors.ts';
 import type { StartCommand } from '../command-line.ts';
 import { createLogger, openOutput, STDERR } from '../logger.ts';
 import { prepareForLoad } from '../process-tuning.ts';
+import { startGentleChaos } from '../startup-chaos.ts';
 import { onStopSignals } from '../stop-signals.ts';
 import { parseJsonOptions, readOptionsFile } from './json-options.ts';
 import { firstLine, inputClosed } from './launcher-input.ts';
@@ -39,7 +40,8 @@ export async function runManaged(command: StartCommand): Promise<void> {
   let managed: Managed;
   try {
     managed = await start(command, logger);
-    print(await readyLine(managed, logger));
+    const chaosSeed = command.chaos && (await startGentleChaos(managed.links(), command.chaos));
+    print({ ...(await readyLine(managed, logger)), chaosSeed });
   } catch (error) {
     openOutput(STDERR).write(`ottla: ${error instanceof OttlaError ? error.message : errorStack(error)}\n`);
     print(failedLine(error));
