@@ -1,0 +1,168 @@
+import { crc32 } from 'node:zlib';
+import kafkajs from 'kafkajs';
+import { expect, onTestFinished, test } from 'vitest';
+import { ClientHabits, HABITS_MAX, SAMPLES_MAX } from '../../../../src/apis/shared/client-habits.ts';
+import { Broker, connect } from '../../../../src/index.ts';
+import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { temporaryFolder } from '../../../support/processes.ts';
+
+const { Kafka, Partitioners, CompressionTypes, logLevel } = kafkajs;
+const topics = [{ name: 'orders', partitions: 6 }];
+const keyed = (prefix = 'k', length = 30) => Array.from({ length }, (_, n) => ({ key: `${prefix}${n}`, value: 'v' }));
+const byCrc = (messages) => messages.map((each) => ({ ...each, partition: crc32(each.key) % 6 }));
+const summary = async (kafka) => (await kafka.advice()).map(({ clientId, kind }) => `${clientId} ${kind}`);
+
+function client({ bootstrapServers }, clientId) {
+  return new Kafka({ brokers: bootstrapServers.split(','), clientId, logLevel: logLevel.NOTHING });
+}
+
+async function write(kafka, clientId, { idempotent = true, end = null, ...send } = {}) {
+  const producer = client(kafka, clientId).producer({
+    idempotent,
+    createPartitioner: Partitioners.DefaultPartitioner,
+    ...(end && { transactionalId: clientId }),
+  });
+  await producer.connect();
+  const sender = end ? await producer.transaction() : producer;
+  await sender.send({ topic: 'orders', messages: keyed(), ...send });
+  if (end) await sender[end]();
+  await producer.disconnect();
+}
+
+async function read(kafka, clientId, { groupId = clientId, readUncommitted = true } = {}) {
+  const consumer = client(kafka, clientId).consumer({ groupId, readUncommitted, maxWaitTimeInMs: 20 });
+  const committed = new Promise((resolve) => consumer.on(consumer.events.COMMIT_OFFSETS, resolve));
+  await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+  await consumer.run({ eachMessage: async () => undefined });
+  await committed;
+  await consumer.disconnect();
+}
+
+test.each(['remote broker', 'cluster'])(
+  'names the risks of clients that have left a %s, until a reset',
+  async (kind) => {
+    const kafka = await startTestkit(kind, { topics });
+    await write(kafka, 'careful');
+    await read(kafka, 'dirty', { groupId: 'billing' });
+    expect(await kafka.advice()).toEqual([]);
+
+    await write(kafka, 'atomic', { end: 'commit' });
+    await read(kafka, 'clean', { readUncommitted: false });
+    await write(kafka, 'hasty', { idempotent: false, acks: 1 });
+    await write(kafka, 'other', { messages: byCrc(keyed()), compression: CompressionTypes.GZIP });
+    const advice = await kafka.advice();
+    expect(advice).toMatchObject([
+      {
+        clientId: 'dirty',
+        setting: 'isolation.level',
+        group: 'billing',
+        evidence: expect.stringContaining('"atomic"'),
+      },
+      { clientId: 'hasty', setting: 'acks', topic: 'orders', evidence: 'Client "hasty" wrote to orders with acks=1.' },
+      { clientId: 'hasty', setting: 'enable.idempotence' },
+      { clientId: 'other', setting: 'partitioner.class' },
+    ]);
+    const records = await kafka.records('orders');
+    const [one, other] = [...advice[3].evidence.matchAll(/partition (\d+) \(offset (\d+)\)/g)].map(
+      ([, partition, offset]) =>
+        records.find((each) => each.partition === Number(partition) && each.offset === Number(offset)),
+    );
+    expect(one.key).toEqual(other.key);
+    expect(one.partition).not.toBe(other.partition);
+
+    await kafka.reset();
+    await write(kafka, 'careful');
+    await read(kafka, 'dirty');
+    expect(await kafka.advice()).toEqual([]);
+  },
+);
+
+test('recognizes two partitioners without a common key, but not from a few keys', async () => {
+  const kafka = await startTestkit('broker', { topics });
+  await write(kafka, 'java');
+  await write(kafka, 'python', { messages: byCrc(keyed('p', 5)) });
+  expect(await summary(kafka)).toEqual([]);
+  await write(kafka, 'python', { messages: byCrc(keyed('p')) });
+  expect(await summary(kafka)).toEqual(['python partitioners-disagree']);
+  await kafka.deleteTopic('orders');
+  expect(await summary(kafka)).toEqual([]);
+});
+
+test('blames no partitioner for a common one, records without keys, broadcasts or added partitions', async () => {
+  const kafka = await startTestkit('broker', { topics });
+  for (const [partition, id] of ['a', 'b'].entries()) {
+    await write(kafka, id, {
+      messages: [...byCrc(keyed()), { partition, value: 'v' }, { partition, key: '', value: 'v' }],
+    });
+  }
+  await write(kafka, 'all', { messages: [0, 1, 2].map((partition) => ({ partition, key: 'k1', value: 'v' })) });
+  expect(await summary(kafka)).toEqual([]);
+  await kafka.reset();
+  await write(kafka, 'before');
+  await kafka.addPartitions('orders', { count: 7 });
+  await write(kafka, 'after');
+  expect(await summary(kafka)).toEqual([]);
+});
+
+test('finds transactions from before a restart, and names no group that is in doubt', async () => {
+  const folder = temporaryFolder('advice');
+  onTestFinished(folder.remove);
+  const options = { port: 0, dataDir: folder.path, topics };
+  {
+    await using first = await Broker.start(options);
+    await write(first, 'plain');
+    await write(first, 'atomic', { end: 'abort' });
+  }
+  await using kafka = await Broker.start(options);
+  await read(kafka, 'shared', { groupId: 'one' });
+  await read(kafka, 'shared', { groupId: 'two', readUncommitted: false });
+  expect(await kafka.advice()).toMatchObject([{ group: null, evidence: expect.stringContaining('aborted') }]);
+});
+
+test('needs Describe on the cluster, and hides the topics and groups that the caller may not describe', async () => {
+  let denied = null;
+  const authorizer = ({ resourceType }) => resourceType !== denied;
+  await using kafka = await Broker.start({ port: 0, ephemeral: true, topics, authorizer });
+  await write(kafka, 'atomic', { end: 'commit' });
+  await read(kafka, 'dirty');
+  const remote = await connect(kafka.bootstrapServers);
+  expect(await remote.advice()).toMatchObject([{ group: 'dirty' }]);
+  denied = 'GROUP';
+  expect(await remote.advice()).toMatchObject([{ group: null }]);
+  denied = 'TOPIC';
+  expect(await remote.advice()).toEqual([]);
+  denied = 'CLUSTER';
+  await expect(remote.advice()).rejects.toMatchObject({ code: 'OTTLA_NOT_AUTHORIZED' });
+});
+
+test("ottla advice prints the entries as text, and ignores Ottla's own clients", async () => {
+  const kafka = await startTestkit('broker', { topics });
+  const cli = clientCli('-b', kafka.bootstrapServers);
+  await write(kafka, 'careful');
+  await kafka.produce('orders', byCrc(keyed()));
+  await outputOf(cli('produce orders v --key k1 --partition 0'));
+  await outputOf(cli('produce orders v --key k2 --partition 1'));
+  expect(await outputOf(cli('advice --check', { isTerminal: true }))).toContain('No risk');
+  await write(kafka, 'a\u001b[2J', { idempotent: false, acks: 0 });
+  await kafka.records('orders', { atLeast: 92, timeoutMs: 60_000 });
+  const shown = await outputOf(cli('advice', { isTerminal: true }));
+  expect(shown).toMatch(/^acks-below-all: Client "a\\u001b\[2J" wrote to orders with acks=0\.\n.*\n.*acks=all.*\n$/);
+  expect(await cli('advice --check')).toMatchObject({
+    exitCode: 7,
+    stdout: expect.stringMatching(/^acks-below-all\t/),
+  });
+  expect(JSON.parse(await outputOf(cli('advice --json')))).toEqual(await kafka.advice());
+});
+
+test('keeps a bounded number of notes and samples', () => {
+  const topic = { topicId: 'id', partitions: new Map([0, 1].map((index) => [index, { leaderEpoch: 0 }])) };
+  const habits = new ClientHabits(() => ({ topicsByName: new Map([['orders', topic]]) }));
+  const entry = { topic: 'orders', partition: 0, records: Buffer.alloc(100) };
+  for (let n = 0; n < 3 * HABITS_MAX; n++) {
+    habits.produced({ clientId: `c${Math.min(n, 2 * HABITS_MAX)}`, connection: {}, receivedAtMs: 1 }, entry, 1, n);
+  }
+  const newest = habits.notes.find(({ habit }) => habit.clientId === `c${2 * HABITS_MAX}`);
+  expect([habits.notes.length, newest.topic.byClientId.size]).toEqual([HABITS_MAX, HABITS_MAX]);
+  expect(newest.samples).toHaveLength(SAMPLES_MAX);
+});
