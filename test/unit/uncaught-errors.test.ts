@@ -42,6 +42,9 @@ test.each([
 test('no built script has a line so long that Node would bury a message under it', () => {
   for (const name of readdirSync(bundle).filter((file) => /\.c?js$/.test(file))) {
     const lines = readFileSync(join(bundle, name), 'utf8').split('\n');
-    expect(Math.max(...lines.map((line) => line.length)), name).toBeLessThan(2000);
+    expect(
+      lines.reduce((longest, { length }) => Math.max(longest, length), 0),
+      name,
+    ).toBeLessThan(2000);
   }
 });
