@@ -160,6 +160,11 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./cases/filter.ts')).benchFilter(options),
     isLong: true,
   },
+  delivery: {
+    title: 'delivery: the delivery check on up to a million records (run separately)',
+    run: async (options) => (await import('./cases/delivery.ts')).benchDelivery(options),
+    isLong: true,
+  },
   spring: {
     title: 'spring: one Spring Boot test with @EmbeddedOttla and with @EmbeddedKafka (run separately)',
     run: async (options) => (await import('./cases/spring.ts')).benchSpring(options),

@@ -37,6 +37,7 @@ export const ALONE: readonly string[] = [
   'console',
   'schemas',
   'filter',
+  'delivery',
   'headline',
   'clients',
   'cluster',
