@@ -1,4 +1,3 @@
-import type { TopicPartition } from '../base/topic-partition.ts';
 import type { ConfigTable } from '../config/config-key.ts';
 import type { EmulatedKind } from '../config/emulated-settings.ts';
 
@@ -13,26 +12,8 @@ export interface BrokerInsight {
   fullDisk(nodeId: number): Promise<string | null>;
   /** Returns sentences about the last write to the topic that failed, if the caller may read the event that reports it. */
   lastFailedWrite(topic: string): Promise<string | null>;
-  /** Returns what the brokers saw of these records during chaos, as far as the caller may see it. */
-  explainDelivery?(cases: readonly RecordPath[]): Promise<DeliveryHistory>;
   /** Only a client inside a broker has this. */
   readonly home?: HomeBroker;
-}
-
-export interface Place extends TopicPartition {
-  readonly offset: number;
-}
-
-/** Where an input record is, and where some of its outputs are. */
-export interface RecordPath {
-  readonly input: Place;
-  readonly outputs: readonly Place[];
-}
-
-export interface DeliveryHistory {
-  /** The lines about each case, in the order of the cases. */
-  readonly timelines: readonly (readonly string[])[];
-  readonly notes: readonly string[];
 }
 
 /** What the broker in which the client runs knows without a request. */

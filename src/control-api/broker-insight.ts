@@ -6,6 +6,7 @@ import { TestkitError } from '../public/errors.ts';
 import type { KafkaEvent } from '../public/events.ts';
 import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
 import { SUPER_USER_PERMISSIONS } from '../security/authorization/permissions.ts';
+import { readHistory, readTransactionEnds } from './delivery/history.ts';
 import { readEvents } from './events/node-events.ts';
 import { fullDiskFault } from './faults/broker-faults.ts';
 import type { Caller, ClusterLinks, NodeOperation, NodeOperations } from './link/cluster-links.ts';
@@ -22,7 +23,12 @@ const lastSubscriptions: NodeOperation<readonly string[], (readonly string[] | n
     }),
 };
 
-export const insightNodeOperations: NodeOperations = [lastSubscriptions, fullDiskFault];
+export const insightNodeOperations: NodeOperations = [
+  lastSubscriptions,
+  fullDiskFault,
+  readHistory,
+  readTransactionEnds,
+];
 
 export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsight {
   const ask = <Args, Result>(nodeId: number, operation: NodeOperation<Args, Result>, args: Args) =>
@@ -40,7 +46,7 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
       if (!home.permissionsOf(caller).allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return null;
       const filter = { topic, kind: ['record-rejected', 'access-denied', 'fault-hit'] } as const;
       const query = { caller, filter, after: null, limit: null };
-      const pages = await Promise.all(cluster.brokerIds().map((nodeId) => ask(nodeId, readEvents, query)));
+      const pages = await askAll(cluster, readEvents, query);
       const events = pages.flatMap((page) => page?.events.filter(isAboutWrite) ?? []);
       const event = events.sort((a, b) => a.time - b.time).at(-1);
       if (event === undefined) return null;
@@ -61,13 +67,24 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
   };
 }
 
+/** Runs a step on every running broker. The result is null for a broker that does not respond. */
+export function askAll<Args, Result>(
+  cluster: ClusterLinks,
+  step: NodeOperation<Args, Result>,
+  args: Args,
+): Promise<(Result | null)[]> {
+  return Promise.all(
+    cluster.brokerIds().map((id) => cluster.call(id, step, args, CALL_TIMEOUT_MS).catch(nullIfRefused)),
+  );
+}
+
 function isAboutWrite({ kind, details, error }: KafkaEvent): boolean {
   if (kind === 'access-denied') return details['operation'] === 'WRITE';
   return kind === 'record-rejected' || (details['api'] === 'Produce' && error !== undefined);
 }
 
 /** A broker may be down, may be Apache Kafka, or may have its private API switched off. */
-function nullIfRefused(error: unknown): null {
+export function nullIfRefused(error: unknown): null {
   if (error instanceof TestkitError) return null;
   throw error;
 }

@@ -12,6 +12,7 @@ import { CLIENT_OPERATIONS } from './client-operations.ts';
 import { clientOperations } from './clients/operations.ts';
 import { clusterOperations } from './cluster/operations.ts';
 import { copyOperations } from './copy/operations.ts';
+import { explainedDeliveryOperations } from './delivery/broker-operations.ts';
 import { eventOperations } from './events/operations.ts';
 import { faultOperations } from './faults/operations.ts';
 import type { OperationTable } from './operation.ts';
@@ -24,6 +25,7 @@ export const OPERATIONS = {
   ...recordOperations,
   ...browseOperations,
   ...CLIENT_OPERATIONS,
+  ...explainedDeliveryOperations,
   ...clusterOperations,
   ...brokerOperations,
   ...faultOperations,

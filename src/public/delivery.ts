@@ -38,6 +38,8 @@ export interface DeliveryReport {
   readonly reordered: number;
   /** The number of outputs that belong to no input that had to be delivered. */
   readonly unmatched: number;
+  /** Sentences about the records that an open transaction, deletion or compaction may have hidden from the check. */
+  readonly notes: readonly string[];
 }
 
 /** A risk that the broker can see in how a client behaves. */

@@ -5,6 +5,7 @@ export const CLIENT_COMMANDS = {
   produce: 'write records from the arguments or standard input',
   consume: 'print the records of one or more topics',
   copy: 'copy or replay records to another topic',
+  verify: 'check for lost, repeated and reordered records',
   schemas: 'list, get, register, check or delete schemas',
   groups: 'list, describe, seek or delete groups, and show their lag',
   configs: 'show, set or remove settings of topics, brokers and groups',

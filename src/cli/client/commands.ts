@@ -32,6 +32,7 @@ import { refuseUnknownSubcommand } from './subcommand-hints.ts';
 import { defineTopics } from './topics.ts';
 import { defineTransactions } from './transactions.ts';
 import { defineUsers } from './users.ts';
+import { defineVerify } from './verify.ts';
 import { defineWait, type WaitCommand } from './wait.ts';
 
 export function addClientCommand(
@@ -70,6 +71,7 @@ export function addClientCommand(
     schemas: defineSchemas,
     groups: defineGroups,
     copy: defineCopy,
+    verify: defineVerify,
     configs: defineConfigs,
     acls: defineAcls,
     users: defineUsers,

@@ -5,7 +5,6 @@ import { timeSlices } from '../../base/time-slices.ts';
 import type { DeliveryCheck } from '../../public/delivery.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordData } from '../../public/records.ts';
-import type { Place } from '../broker-insight.ts';
 import type { ClientSession } from '../client-session.ts';
 import { Failure } from '../filter/expression.ts';
 import { RecordMatcher } from '../filter/record-matcher.ts';
@@ -14,6 +13,7 @@ import type { Reader } from '../records/reader.ts';
 import { RecordDecoder } from '../schemas/record-decoder.ts';
 import { type Findings, ID_LIST, Ledger, placeName } from './ledger.ts';
 import { idOfBytes, idOfValue, RecordIds, shownId } from './record-ids.ts';
+import type { Place } from './record-path.ts';
 
 export class Comparison {
   readonly counts = { inputs: 0, excluded: 0, outputs: 0, unmatched: 0 };

@@ -3,8 +3,8 @@ import { CHEAP_ITEMS_PER_STEP, type Steps } from '../../base/steps.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { partitionName } from '../admin/phrases.ts';
-import type { Place, RecordPath } from '../broker-insight.ts';
 import { shownId } from './record-ids.ts';
+import type { Place, RecordPath } from './record-path.ts';
 import { ShardedMap } from './sharded-map.ts';
 
 const INPUTS_MAX = 2_000_000;

@@ -10,9 +10,14 @@ import { assertTopicName } from '../topic-names.ts';
 import { Comparison, invalid } from './comparison.ts';
 import { type Case, placeName, type ViolationKind } from './ledger.ts';
 import { shownId } from './record-ids.ts';
+import type { DeliveryHistory, RecordPath } from './record-path.ts';
 import { openScan } from './topic-scan.ts';
 
-export async function verifyDelivery(session: ClientSession, check: DeliveryCheck): Promise<DeliveryReport> {
+export async function verifyDelivery(
+  session: ClientSession,
+  check: DeliveryCheck,
+  explain?: (paths: readonly RecordPath[]) => Promise<DeliveryHistory>,
+): Promise<DeliveryReport> {
   const { ids, guarantee = 'at-least-once', ordered = ids === undefined } = check;
   const { from, to } = checkedTopics(session, check);
   const comparison = new Comparison(session, check);
@@ -31,12 +36,14 @@ export async function verifyDelivery(session: ClientSession, check: DeliveryChec
   const kinds = (['lost', 'repeated', 'reordered'] as const).filter(
     (kind) => isForbidden[kind] && findings[kind].count > 0,
   );
-  if (kinds.length === 0) return { ...counts, repeated: findings.repeated.count, reordered: findings.reordered.count };
+  if (kinds.length === 0) {
+    return { ...counts, repeated: findings.repeated.count, reordered: findings.reordered.count, notes };
+  }
 
   const totals = kinds.map((kind) => `${findings[kind].count} ${kind}`).join(', ');
   const route = `from ${listed(from, quoted)} to ${ids === undefined ? listed(to, quoted) : 'the given IDs'}`;
   const shown = kinds.flatMap((kind) => findings[kind].cases.map((found) => ({ kind, found })));
-  const history = await session.client.insight?.explainDelivery?.(shown.map(({ found }) => found));
+  const history = await explain?.(shown.map(({ found }) => found));
   const lines = [
     `Delivery ${route} violates ${guarantee}: ${totals} of ${counted(counts.inputs, 'input')}.`,
     ...notes,

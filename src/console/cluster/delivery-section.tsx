@@ -35,8 +35,9 @@ function checkOf({ from, to, guarantee, id, outputId, filter }: typeof INITIAL_F
   };
 }
 
-function summaryOf({ inputs, outputs, repeated, unmatched }: DeliveryReport): string {
-  return `The guarantee holds for ${plural(inputs, 'input')} and ${plural(outputs, 'output')}: ${formatCount(repeated)} repeated, ${formatCount(unmatched)} without an input.`;
+function summaryOf({ inputs, outputs, repeated, unmatched, notes }: DeliveryReport): string {
+  const summary = `The guarantee holds for ${plural(inputs, 'input')} and ${plural(outputs, 'output')}: ${formatCount(repeated)} repeated, ${formatCount(unmatched)} without an input.`;
+  return [summary, ...notes].join('\n');
 }
 
 export function DeliverySection(): JSX.Element {

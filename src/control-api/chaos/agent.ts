@@ -3,6 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { pause } from '../../base/abortable-waits.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { OffsetCommitRequest } from '../../wire/schema/offset-commit.ts';
+import { clearHistory, startHistory, stopHistory } from '../delivery/history.ts';
 import { ClientGate, type ClientRequest, type FaultPlan, type FaultSource } from '../faults/client-gate.ts';
 import { subjectsOf } from '../faults/request-subjects.ts';
 import { callAll, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
@@ -103,6 +104,7 @@ class BrokerAgent implements Agent, FaultSource {
     this.#ended.abort();
     if (agentOf(this.node) !== this || this.node.stopped.aborted) return;
     this.node.service(ClientGate).chaos = null;
+    stopHistory(this.node);
   }
 }
 
@@ -123,6 +125,7 @@ export const assignRun: NodeOperation<Assignment, null> = {
     if (agentOf(node)?.runId === assignment.id) return null;
     agentOf(node)?.end();
     node.service(ClientGate).chaos = new BrokerAgent(node, assignment);
+    startHistory(node, assignment.id);
     return null;
   },
 };
@@ -133,6 +136,7 @@ export const leaveRun: NodeOperation<string | null, null> = {
   worksWhilePaused: true,
   run(node, id) {
     if (id === null || agentOf(node)?.runId === id) agentOf(node)?.end();
+    if (id === null) clearHistory(node);
     return null;
   },
 };

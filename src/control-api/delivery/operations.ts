@@ -9,8 +9,8 @@ export const IDS_MAX = 1_000_000;
 
 const topics = () =>
   v.union(
-    [v.string(), v.pipe(v.array(v.string()), v.maxLength(TOPICS_MAX, `must have at most ${TOPICS_MAX} topics`))],
-    'must be the name of a topic or a list of names',
+    [v.string(), v.pipe(v.array(v.unknown()), v.maxLength(TOPICS_MAX), v.array(v.string()))],
+    `must be the name of a topic, or a list of at most ${TOPICS_MAX} names`,
   );
 
 const identity = () =>

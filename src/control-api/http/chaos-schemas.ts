@@ -41,6 +41,7 @@ export function chaosSchemas(faultRule: v.GenericSchema) {
       repeated: whole,
       reordered: whole,
       unmatched: whole,
+      notes: v.array(text),
     }),
     Advice: v.object({
       kind: text,

@@ -86,7 +86,13 @@ const LISTS = [
 ] as const;
 const CONCURRENT_LISTS = 4;
 export const RECORDS_BODY_BYTES_MAX = 32 * MIB;
+const DELIVERY_BODY_BYTES_MAX = 8 * MIB;
 export const OTHER_BODY_BYTES_MAX = MIB;
+
+export function bodyBytesMax(name: string): number {
+  if (name === 'produce') return RECORDS_BODY_BYTES_MAX;
+  return name === 'verifyDelivery' ? DELIVERY_BODY_BYTES_MAX : OTHER_BODY_BYTES_MAX;
+}
 
 /** Parsed records are on the heap, so a broker with a heap below 1 GiB gets a part of that as its limit. */
 function memoryCapacity({ mibMax, heapShare }: { mibMax: number; heapShare: number }, what: string): Capacity {
@@ -212,7 +218,7 @@ export class RequestHandler implements ExchangeHandler {
       return this.#lists.get(name)?.run(read) ?? read();
     }
     // A DELETE also waits for its body, so that a client knows that nothing has changed before "100 Continue".
-    const bytesMax = name === 'produce' ? RECORDS_BODY_BYTES_MAX : OTHER_BODY_BYTES_MAX;
+    const bytesMax = bodyBytesMax(name);
     const bytes = await readBody({ request, response, bytesMax, reserve, timer, signal: interrupted });
     const budget = timeSlices(this.#slices(signal));
     const body = await runTimeSliced(utf8Of(bytes, reserve), budget);

@@ -16,6 +16,8 @@ import type { RouteMatch } from './router.ts';
 export const QUERY_PARAMETERS_MAX = 100;
 /** The schemas build an object for every invalid value, so the limit on a body's size alone does not bound its cost. */
 export const BODY_LIMITS = { depthMax: 32, valuesMax: 5000 } as const;
+/** A delivery check can list 100,000 IDs. More would block the event loop, because JSON.parse cannot be paused. */
+export const DELIVERY_BODY_LIMITS = { depthMax: 32, valuesMax: 101_000 } as const;
 
 /** `search` is the part of the URL from the question mark on. */
 export function queryOf(search: string): URLSearchParams {
@@ -66,7 +68,7 @@ export function assertNoQuery(query: URLSearchParams): void {
 export function* inputOfBody(match: RouteMatch, bytes: Buffer): Steps<object> {
   if (bytes.every(isWhitespace)) return withPathFields(match, {});
   try {
-    yield* assertJson(bytes, BODY_LIMITS);
+    yield* assertJson(bytes, match.name === 'verifyDelivery' ? DELIVERY_BODY_LIMITS : BODY_LIMITS);
   } catch (error) {
     if (error instanceof JsonSyntaxError) throw invalid(`The body is not valid JSON: ${printable(error.message)}.`);
     if (!(error instanceof JsonLimitError)) throw error;

@@ -68,6 +68,16 @@ export function kafkaScenarios(cli: Cli): void {
     expect((await cli(['consume', 'copy', '--from-beginning', '--max', '1', '--delimiter', ''])).bytes).toEqual(binary);
   });
 
+  test('verify finds a lost and a repeated record', async () => {
+    await ok('produce requests a b');
+    await ok('produce replies a');
+    const verify = 'verify requests replies --id value';
+    expect(await cli(verify)).toMatchObject({ exitCode: 7, stdout: expect.stringContaining('\nLost: "b"') });
+    await ok('produce replies b b');
+    expect(await ok(verify)).toContain('2 inputs in 3 outputs: 0 lost, 1 repeated');
+    expect((await cli(`${verify} --guarantee exactly-once`)).exitCode).toBe(7);
+  });
+
   test('a group is moved, measured, awaited and deleted', async () => {
     await ok('produce jobs a b c');
     expect(await ok('groups seek workers --topic jobs --to 1')).toBe('jobs\t0\t1\t3\t2\t-\n');

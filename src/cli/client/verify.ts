@@ -1,0 +1,132 @@
+/** `ottla verify` */
+import { type Command, Option } from 'commander';
+import { errorMessage } from '../../base/error-text.ts';
+import { counted, quoted } from '../../base/phrases.ts';
+import { decodeTextFile, numberedLines, undecodableLine } from '../../base/text-file.ts';
+import { IDS_MAX } from '../../control-api/delivery/operations.ts';
+import type { DeliveryCheck, DeliveryGuarantee } from '../../public/delivery.ts';
+import { TestkitError } from '../../public/errors.ts';
+import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
+import type { Context } from './context.ts';
+import { NegativeResultError } from './exit-codes.ts';
+import { given, oneOf } from './flag-values.ts';
+import { readInput } from './read-input.ts';
+
+interface Flags {
+  ids?: string;
+  guarantee?: DeliveryGuarantee;
+  id?: string;
+  idHeader?: string;
+  outputId?: string;
+  outputIdHeader?: string;
+  filter?: string;
+  ordered?: boolean;
+}
+
+const FILE_MIB_MAX = 64;
+
+export function defineVerify(verify: Command, select: Select): void {
+  verify
+    .argument('<from-topic,…>', "the application's input topics, separated by commas")
+    .argument('[to-topics...]', 'its output topics')
+    .addOption(
+      new Option('--ids <file>', 'the IDs that arrived outside Kafka, one per line (- for standard input)').conflicts([
+        'outputId',
+        'outputIdHeader',
+      ]),
+    )
+    .option('--guarantee <name>', 'at-least-once (default) or exactly-once', oneOf(['at-least-once', 'exactly-once']))
+    .option('--id <expression>', "what identifies a record, such as 'value.id' (default: its key)")
+    .addOption(new Option('--id-header <name>', 'the header that identifies a record').conflicts('id'))
+    .option('--output-id <expression>', 'what identifies an output, if that differs')
+    .addOption(new Option('--output-id-header <name>', 'the header that identifies an output').conflicts('outputId'))
+    .option('--filter <expression>', 'only the inputs that match need an output')
+    .option('--ordered', 'check the order within each key (default, except with --ids)')
+    .option('--no-ordered', 'allow any order')
+    .action((from: string, to: string[], flags: Flags) =>
+      select(async (context) => report(context, await checkOf(context, { from, to }, flags))),
+    );
+  addRegistryFlag(verify);
+  addExamples(
+    verify,
+    [
+      ['ottla verify orders paid orders.dlq', 'every order is in one of the two topics'],
+      ['ottla verify orders paid --id value.id --guarantee exactly-once', ''],
+      ['ottla verify orders --ids arrived.txt', 'compare with the rows of a database'],
+    ],
+    'Only committed records count. If the guarantee is violated, the exit code is 7.',
+  );
+}
+
+async function checkOf(context: Context, topics: { from: string; to: string[] }, flags: Flags): Promise<DeliveryCheck> {
+  const { ids, guarantee, filter, ordered } = flags;
+  if ((topics.to.length === 0) === (ids === undefined)) {
+    throw invalid('Give either the output topics, as in "ottla verify orders paid", or --ids.');
+  }
+  const identity = (fields: Record<'expression' | 'header', string | undefined>) =>
+    (fields.expression ?? fields.header) === undefined ? undefined : given(fields);
+  const id = identity({ expression: flags.id, header: flags.idHeader });
+  const outputId = identity({ expression: flags.outputId, header: flags.outputIdHeader });
+  return {
+    from: topics.from.split(','),
+    ...(ids === undefined
+      ? { to: topics.to.flatMap((each) => each.split(',')) }
+      : { ids: await readIds(context, ids) }),
+    ...given({ guarantee, filter, ordered, id, outputId }),
+  };
+}
+
+async function readIds({ input }: Context, path: string): Promise<string[]> {
+  const source = path === '-' ? 'standard input' : quoted(path);
+  const unreadable = (reason: string) => invalid(`Cannot read the IDs from ${source}: ${reason}.`);
+  const bytesMax = FILE_MIB_MAX * 1024 * 1024;
+  const stream = path === '-' ? input() : process.getBuiltinModule('node:fs').createReadStream(path);
+  const bytes = await readInput(stream, bytesMax).catch(({ cause }: TestkitError) => {
+    throw unreadable(errorMessage(cause));
+  });
+  if (bytes.length > bytesMax) throw unreadable(`it exceeds the limit of ${FILE_MIB_MAX} MiB`);
+  const text = decodeTextFile(bytes);
+  if (text === null) throw unreadable(`line ${undecodableLine(bytes)} is not valid text. Save it as UTF-8`);
+  const ids: string[] = [];
+  for (const [, line] of numberedLines(text)) {
+    // Database shells pad their columns.
+    const id = line.trim();
+    if (id !== '' && ids.push(id) > IDS_MAX) throw unreadable(`it exceeds the limit of ${IDS_MAX} IDs`);
+  }
+  return ids;
+}
+
+async function report(context: Context, check: DeliveryCheck): Promise<void> {
+  const { kafka, output } = context;
+  const result = await kafka('verifyDelivery', check).catch(async (error: unknown) => {
+    if (!isViolation(error)) throw error;
+    const { code, message, kafkaError } = (await withHistory(context, check)) ?? error;
+    await output.result({ error: { code, message, kafkaError } }, message.split('\n'));
+    throw new NegativeResultError();
+  });
+  const { inputs, outputs, repeated, reordered, excluded, unmatched, notes } = result;
+  if (!output.isJson) for (const note of notes) output.warn(note);
+  await output.result(result, [
+    `Delivered ${counted(inputs, 'input')} in ${counted(outputs, 'output')}: 0 lost, ${repeated} repeated, ${reordered} reordered, ${excluded} excluded, ${unmatched} unmatched.`,
+  ]);
+}
+
+/** Only a broker has the history of a run of chaos, so it repeats a failed check if it can. */
+async function withHistory({ http, session }: Context, check: DeliveryCheck): Promise<TestkitError | null> {
+  if (session.client.insight === undefined) return null;
+  try {
+    if ((await http('chaosStatus', {})).run !== null) await http('verifyDelivery', check);
+    return null;
+  } catch (error) {
+    if (!(error instanceof TestkitError)) throw error;
+    return isViolation(error) ? error : null;
+  }
+}
+
+function isViolation(error: unknown): error is TestkitError {
+  return error instanceof TestkitError && error.code === 'OTTLA_DELIVERY_VIOLATED';
+}
+
+function invalid(message: string): TestkitError {
+  return new TestkitError('OTTLA_INVALID_ARGUMENT', message);
+}
