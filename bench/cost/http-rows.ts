@@ -4,8 +4,8 @@
  */
 
 import { inputSchema } from '../../src/client/checked-input.ts';
-import { OTHER_BODY_BYTES_MAX } from '../../src/control-api/http/request-handler.ts';
-import { BODY_LIMITS, QUERY_PARAMETERS_MAX } from '../../src/control-api/http/request-input.ts';
+import { bodyBytesMax } from '../../src/control-api/http/request-handler.ts';
+import { BODY_LIMITS, DELIVERY_BODY_LIMITS, QUERY_PARAMETERS_MAX } from '../../src/control-api/http/request-input.ts';
 import { isInQuery, pathFields, ROUTES, type Route } from '../../src/control-api/http/routes.ts';
 import { OPERATIONS } from '../../src/control-api/operations.ts';
 import type { OperationName } from '../../src/public/operations.ts';
@@ -19,7 +19,6 @@ import type { BrokerSetup, CostRow } from './row.ts';
 
 const broker: BrokerSetup = { args: ['--topic', 'orders'] };
 const HEAD_LIMIT = { pastLimit: 64 * 1024, limit: /65536 bytes|at most \d+/ };
-const VALUES_LIMIT = { pastLimit: BODY_LIMITS.valuesMax, limit: /5000 values|at most \d+/ };
 
 type Shape = Omit<CostRow, 'entry' | 'run'> & { readonly calls: (size: number) => readonly HttpCall[] };
 
@@ -196,6 +195,7 @@ function urlShapes(name: OperationName, route: Route): Shape[] {
 
 function bodyShapes(name: OperationName, route: Route): Shape[] {
   if (route.method === 'GET' || name === 'produce') return [];
+  const { valuesMax } = name === 'verifyDelivery' ? DELIVERY_BODY_LIMITS : BODY_LIMITS;
   const inEachField = (...sources: string[]): HttpCall[] =>
     [...fieldsOf(name, route), 'unknown'].flatMap((field) =>
       sources.map((source) => ({ body: JSON.stringify({ ...REQUIRED[name], [field]: '?' }).replace('"?"', source) })),
@@ -211,8 +211,9 @@ function bodyShapes(name: OperationName, route: Route): Shape[] {
     },
     {
       shape: 'a wide array or object in each field',
-      usual: BODY_LIMITS.valuesMax / 10 - 1,
-      ...VALUES_LIMIT,
+      usual: Math.floor(valuesMax / 10) - 1,
+      pastLimit: valuesMax,
+      limit: /\d+ values|at most \d+/,
       calls: (size) =>
         inEachField(
           `[${items(size, () => '{}')}]`,
@@ -223,8 +224,8 @@ function bodyShapes(name: OperationName, route: Route): Shape[] {
     {
       shape: 'a long text in each field',
       usual: 100_000,
-      pastLimit: OTHER_BODY_BYTES_MAX,
-      limit: /1 MiB|at most \d+/,
+      pastLimit: bodyBytesMax(name),
+      limit: /\d MiB|at most \d+/,
       calls: (size) =>
         inEachField(
           `"${'1'.repeat(size)}"`,
