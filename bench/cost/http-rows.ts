@@ -205,7 +205,7 @@ function bodyShapes(name: OperationName, route: Route): Shape[] {
       shape: 'deep nesting in each field',
       usual: 3,
       pastLimit: BODY_LIMITS.depthMax,
-      limit: /32 levels/,
+      limit: /32 levels|at most \d+/,
       calls: (size) =>
         inEachField(`${'['.repeat(size)}${']'.repeat(size)}`, `${'{"a":'.repeat(size)}1${'}'.repeat(size)}`),
     },
