@@ -6,6 +6,7 @@
 import { clientName, rejectionEvent } from '../apis/events/response-observer.ts';
 import type { Handler } from '../apis/handler.ts';
 import { type Api, apiOf } from '../apis/pipeline/dispatch.ts';
+import { handlerOf } from '../apis/pipeline/handler-of.ts';
 import type { EventLog } from '../base/event-log.ts';
 import { plain } from '../base/event-text.ts';
 import { printable } from '../base/printable.ts';
@@ -20,7 +21,6 @@ import { type OldFetchServices, oldFetchHandler } from './fetch.ts';
 import { type OldListOffsetsServices, oldListOffsetsHandler } from './list-offsets.ts';
 import { OldClientEvents } from './old-client-events.ts';
 import { type OldProduceServices, oldProduceHandler } from './produce.ts';
-import { handlerOf } from './removed-versions.ts';
 import { withOldVersions } from './schemas.ts';
 
 export interface OldApiServices extends OldProduceServices, OldFetchServices, OldListOffsetsServices {

@@ -1,9 +1,8 @@
 /** Says which versions Apache Kafka 4.0 removed (KIP-896). Every start uses this module, so it imports no translator. */
-import type { Handler } from '../apis/handler.ts';
 import { type Api, type ApiTable, apiOf } from '../apis/pipeline/dispatch.ts';
-import { assert } from '../base/assert.ts';
+import { handlerOf } from '../apis/pipeline/handler-of.ts';
 import { apiVersionsRequest, apiVersionsResponse } from '../wire/schema/api-versions.ts';
-import type { InputOf, MessageSchema } from '../wire/schema.ts';
+import type { InputOf } from '../wire/schema.ts';
 
 export const OLD_CLIENTS_ENABLE = 'ottla.old.clients.enable';
 
@@ -48,14 +47,4 @@ export function advertisingOldVersions(table: ApiTable): ApiTable {
     return response instanceof Promise ? response.then(widened) : widened(response);
   };
   return new Map(table).set(apiKey, apiOf({ ...handler, handle }));
-}
-
-/** Recovers the message types of an API's handler. */
-export function handlerOf<Req extends MessageSchema, Res extends MessageSchema>(
-  api: Api,
-  request: Req,
-  response: Res,
-): Handler<Req, Res> {
-  assert(api.handler.request === request && api.handler.response === response, 'the handler has other messages');
-  return api.handler as unknown as Handler<Req, Res>; // The schemas determine the types.
 }

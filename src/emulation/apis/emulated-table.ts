@@ -5,6 +5,7 @@ import type { EventLog } from '../../base/event-log.ts';
 import { KafkaError } from '../../wire/errors.ts';
 import { releaseTable } from '../tables/release-table.ts';
 import { isBefore, type Release, usesZooKeeper } from '../tables/releases.ts';
+import { withOldGroupDescriptions } from './old-group-descriptions.ts';
 import { groupProtocolOf, unavailableEvent } from './unavailable-events.ts';
 
 export interface EmulationServices extends Omit<ApiVersionsServices, 'apis'> {
@@ -25,6 +26,7 @@ export function emulatedTable(release: Release, native: ApiTable, services: Emul
       return apiOf(apiVersionsHandler({ ...services, apis: () => [...table.values()], features }));
     }
     if (api.name === 'UpdateFeatures') return withFixedFeatures(api, release);
+    if (api.name === 'DescribeGroups' && isBefore(release, '4.0')) return withOldGroupDescriptions(api);
     const protocol = groupProtocolOf(api.name);
     return protocol === null || finalizedFeatures.has(protocol.feature) ? api : switchedOff(api, release, services);
   };
