@@ -7,6 +7,7 @@ import * as header from '../../../src/wire/records/record-batch.ts';
 import type { Fields, MessageSchema, Type } from '../../../src/wire/schema.ts';
 import { includesVersion } from '../../../src/wire/versions.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
+import { messagesOf, outerMessagesOf } from '../../support/old-messages.ts';
 
 const HOUR_MS = 3_600_000;
 const SHORT_BYTES = 200;
@@ -24,6 +25,8 @@ export class Normaliser {
   readonly #numbers = new Map<string, Map<string, number>>();
   /** Whether the current response describes the metadata log. */
   #ofQuorum = false;
+  /** The message format of the current response, if it is v0 or v1. */
+  #oldMagic: number | null = null;
 
   constructor(known: Known) {
     this.#known = known;
@@ -32,6 +35,7 @@ export class Normaliser {
   /** Returns the version's fields as plain JSON values, with the collections at `unordered` sorted. */
   normalise(schema: MessageSchema, version: number, body: Body, unordered: readonly string[]): unknown {
     this.#ofQuorum = schema.name === 'DescribeQuorumResponse';
+    this.#oldMagic = schema.name === 'FetchResponse' && version < 4 ? Math.floor(version / 2) : null;
     const normalised = this.#fields(schema.fields, version, body);
     for (const path of unordered) sortAt(normalised, path.split('.'));
     return normalised;
@@ -63,6 +67,7 @@ export class Normaliser {
       case 'bytes':
         return name === 'hmac' && (value as Buffer).length > 0 ? '<hmac>' : bytesText(value as Buffer);
       case 'records':
+        if (this.#oldMagic !== null) return messageSet(this.#oldMagic, value as Buffer);
         return bytesText(this.#records(value as Buffer));
       case 'int64':
         return this.#int64(name, value as number);
@@ -144,6 +149,25 @@ export class Normaliser {
 /** The range is wide enough to include timestamp bounds of an hour before or after now. */
 function isAboutNow(value: number): boolean {
   return Math.abs(value - Date.now()) <= 2 * HOUR_MS;
+}
+
+/**
+ * Describes what a consumer reads, because two compressors write different bytes. Decoding checks the checksums. Consumers discard a
+ * partial message at the end, unless it is all that they got, in which case they raise their fetch size.
+ */
+function messageSet(magic: number, set: Buffer): string {
+  let end = 0;
+  while (end + 12 <= set.length && end + header.sizeInBytes(set, end) <= set.length)
+    end += header.sizeInBytes(set, end);
+  if (end === 0) return set.length === 0 ? '' : '<partial message>';
+  const whole = set.subarray(0, end);
+  const wrappers = outerMessagesOf(magic, whole).filter(({ attributes }) => (attributes & 7) !== 0);
+  return [...wrappers.map((wrapper) => ({ ...wrapper, value: null })), ...messagesOf(magic, whole)]
+    .map(({ offset, attributes, timestamp, key, value }) => {
+      const time = isAboutNow(Number(timestamp)) ? '<now>' : timestamp;
+      return `${offset} ${attributes} ${time} ${key && bytesText(key)} ${value && bytesText(value)}`;
+    })
+    .join(', ');
 }
 
 function bytesText(bytes: Buffer): string {

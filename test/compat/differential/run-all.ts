@@ -44,15 +44,17 @@ async function prepare(broker: Target, user: string | undefined): Promise<string
   for (let i = 0; i < GROUPS_TRIED; i++) {
     await until(() => succeeds('OffsetFetch', 5, { groupId: `any-${i}`, topics: [] }));
   }
-  await until(async () => {
-    const found = await ask('FindCoordinator', 6, { keyType: 2, coordinatorKeys: [`any:${UNKNOWN_ID}:0`] });
-    return valueAt(found, 'coordinators.0.errorCode') === 0;
-  });
-  await until(async () => {
-    const topics = [{ topicId: UNKNOWN_ID, partitions: [{ partition: 0 }] }];
-    const read = await ask('ReadShareGroupStateSummary', 0, { groupId: 'any', topics });
-    return valueAt(read, 'results.0.partitions.0.errorCode') === errorCode('UNKNOWN_TOPIC_OR_PARTITION');
-  });
+  if (!broker.isBefore4) {
+    await until(async () => {
+      const found = await ask('FindCoordinator', 6, { keyType: 2, coordinatorKeys: [`any:${UNKNOWN_ID}:0`] });
+      return valueAt(found, 'coordinators.0.errorCode') === 0;
+    });
+    await until(async () => {
+      const topics = [{ topicId: UNKNOWN_ID, partitions: [{ partition: 0 }] }];
+      const read = await ask('ReadShareGroupStateSummary', 0, { groupId: 'any', topics });
+      return valueAt(read, 'results.0.partitions.0.errorCode') === errorCode('UNKNOWN_TOPIC_OR_PARTITION');
+    });
+  }
   await until(() => succeeds('InitProducerId', 0, { transactionalId: null, transactionTimeoutMs: 1000 }));
   const cluster = await ask('DescribeCluster', 0, {});
   connection.close();

@@ -1,6 +1,7 @@
 // Runs one script against one broker and returns the transcript, which holds the normalised response of each step.
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withOldVersions } from '../../../src/old-clients/schemas.ts';
 import {
   type Body,
   type RawAnswer,
@@ -11,7 +12,8 @@ import {
 import type { RunningBroker } from '../../support/clusters/brokers.ts';
 import { passwordOf } from '../../support/clusters/secured.ts';
 import { Normaliser, valueAt } from './normalise.ts';
-import { batch, isLateBatch, type NewBatch, type RequestStep, type Script } from './script.ts';
+import { batch, createTopic, isLateBatch, type NewBatch, type RequestStep, type Script } from './script.ts';
+import { fetching, reading } from './scripts/record-requests.ts';
 
 export interface TranscriptEntry {
   readonly step: string;
@@ -40,7 +42,10 @@ const SETTLE_TRIES = 1_000;
 const DYNAMIC_BROKER = 2;
 const DYNAMIC_DEFAULT_BROKER = 3;
 
-export type ScriptTarget = Pick<RunningBroker, 'kind' | 'port' | 'controllerPort' | 'dataPath'>;
+export type ScriptTarget = Pick<RunningBroker, 'kind' | 'port' | 'controllerPort' | 'dataPath'> & {
+  /** The broker is or emulates a release before 4.0, so it has neither share groups nor group configs. */
+  readonly isBefore4?: boolean;
+};
 
 export async function runScript(
   script: Script,
@@ -174,10 +179,12 @@ class ScriptRun {
       api: step.api,
       answer:
         answer.kind === 'answer'
-          ? this.#normaliser.normalise(schemaOf(`${step.api}Response`), step.version, this.#kept(step, answer.body), [
-              ...(UNORDERED[step.api] ?? []),
-              ...(step.unordered ?? []),
-            ])
+          ? this.#normaliser.normalise(
+              withOldVersions(schemaOf(`${step.api}Response`)),
+              step.version,
+              this.#kept(step, answer.body),
+              [...(UNORDERED[step.api] ?? []), ...(step.unordered ?? [])],
+            )
           : answer.kind,
     });
   }
@@ -286,7 +293,36 @@ class ScriptRun {
    * one batch and become visible before they take effect. A second change becomes visible only after they have.
    */
   async #untilConfigsSeen(): Promise<void> {
-    for (let change = 0; change < 2; change++) await this.#untilChangeSeen();
+    for (let change = 0; change < 2; change++) {
+      await (this.#broker.isBefore4 ? this.#untilTopicChangeSeen() : this.#untilChangeSeen());
+    }
+  }
+
+  /**
+   * In ZooKeeper mode, DescribeConfigs shows a change before the broker has applied it. This waits for an effect instead: Fetch v4 fails
+   * while the topic's codec is zstd.
+   */
+  async #untilTopicChangeSeen(): Promise<void> {
+    const topic = `barrier-of-${this.#script.name}`;
+    if (this.#barriers === 0) {
+      await this.#ask(createTopic(topic));
+      await this.#untilServed(topic, null);
+    }
+    const isZstd = this.#barriers++ % 2 === 0;
+    const configs = [{ name: 'compression.type', value: isZstd ? 'zstd' : 'producer' }];
+    await this.#ask({
+      api: 'AlterConfigs',
+      version: 1,
+      body: { resources: [{ resourceType: 2, resourceName: topic, configs }] },
+    });
+    await this.#until('a change of configs is seen', async () => {
+      const fetched = await this.#ask({
+        api: 'Fetch',
+        version: 4,
+        body: fetching([reading(topic, '', { fetchOffset: 0 })]),
+      });
+      return (valueAt(fetched, 'responses.0.partitions.0.errorCode') !== 0) === isZstd;
+    });
   }
 
   async #untilChangeSeen(): Promise<void> {

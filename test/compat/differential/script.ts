@@ -42,6 +42,8 @@ export interface RequestStep extends RawRequest {
   readonly until?: { readonly path: string; readonly is: unknown };
   /** A setup step, whose response is not compared. */
   readonly setup?: true;
+  /** Builds the request for another version. The steps of `eachVersion` have it. */
+  readonly inVersion?: (version: number) => Omit<RequestStep, 'api' | 'version'>;
 }
 
 export interface TakeStep {
@@ -67,7 +69,7 @@ export function eachVersion(
   api: string,
   make: (version: number) => Omit<RequestStep, 'api' | 'version'>,
 ): RequestStep[] {
-  return versionsOf(api).map((version) => ({ api, version, ...make(version) }));
+  return versionsOf(api).map((version) => ({ api, version, inVersion: make, ...make(version) }));
 }
 
 export function newestVersion(api: string): number {

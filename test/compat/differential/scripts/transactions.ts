@@ -143,7 +143,7 @@ function wholeTransaction(version: number, committed: boolean): RequestStep[] {
 }
 
 /** Under KIP-890, writing to a partition or group adds it to the transaction, and each EndTxn bumps the epoch. */
-const newProtocol: RequestStep[] = [
+export const newProtocol: RequestStep[] = [
   begin('@new', 5),
   produceIn('writes', '@new', 12, 0),
   describe('describes', '@new'),
