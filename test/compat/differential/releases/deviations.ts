@@ -40,6 +40,7 @@ export const oldVersionDeviations: readonly Deviation[] = [
 const ofBothReleases: readonly Deviation[] = [
   // The script emulated-configs compares the settings that the two brokers' files do not set.
   listed('`ottla.emulate.release`', /^describe-configs$/, /\d broker( '01')? DescribeConfigs/, /configs\.length$/),
+  listed('the end of a segment', /^emulated-roll$/, /both segments/, /records$/),
   listed('Fetch v4 to v9', /^compression$/, /topic of zstd Fetch v[4-9]$/, /partitions\[0\]/),
   listed('an empty `cleanup.policy`', /^delete-records$/, /empty cleanup policy/, /(errorCode|lowWatermark)$/),
 ];

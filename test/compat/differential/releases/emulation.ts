@@ -3,9 +3,9 @@
 import { everyApi } from '../../../../scripts/generate-api-table.ts';
 import { releaseTable } from '../../../../src/emulation/tables/release-table.ts';
 import type { Release } from '../../../support/clusters/releases.ts';
-import { ask, batch, createTopic, RECORD_TIMESTAMP, type RequestStep, type Script } from '../script.ts';
+import { ask, batch, createTopic, produce, RECORD_TIMESTAMP, type RequestStep, type Script } from '../script.ts';
 import { appending, fetching, reading } from '../scripts/record-requests.ts';
-import { newestIn } from './adapt.ts';
+import { adapted, newestIn } from './adapt.ts';
 
 const YEAR_2100 = 4_102_444_800_000;
 /** The inter-broker APIs that Kafka 2.8 lists. */
@@ -103,6 +103,22 @@ function limits(release: Release): Script {
   };
 }
 
+/** The second timestamp rolls the segment. */
+const rolled: Script = {
+  name: 'emulated-roll',
+  steps: [
+    createTopic('@t'),
+    ...produce('@t', 0, batch(), batch({ firstTimestamp: YEAR_2100 })),
+    ask(
+      'segments',
+      'ListOffsets',
+      { replicaId: -1, topics: [{ name: '@t', partitions: [{ timestamp: -1, maxNumOffsets: 9 }] }] },
+      { version: 0 },
+    ),
+    ask('both segments', 'Fetch', fetching([reading('@t', '$tId', { fetchOffset: 0 })])),
+  ],
+};
+
 export function emulationScripts(release: Release): Script[] {
-  return [refusals(release), settings(release), limits(release)];
+  return [refusals(release), settings(release), limits(release), adapted(rolled, release)];
 }
