@@ -48,8 +48,8 @@ export function assertTieredTopic(
     const wasOn = existing.get('remote.storage.enable')?.trim().toLowerCase() === 'true';
     if (!wasOn || isOn('remote.log.delete.on.disable')) return;
     throw new ConfigError(
-      'To turn off remote storage, set remote.storage.enable=false,remote.log.delete.on.disable=true. ' +
-        'To make it read-only, set remote.storage.enable=true,remote.log.copy.disable=true.',
+      'To turn off remote storage, also set remote.log.delete.on.disable=true. To make it read-only, keep it on and set ' +
+        'remote.log.copy.disable=true. Kafka has both from 3.9; in an earlier release, delete the topic instead.',
     );
   }
   if (!isAccepted) {

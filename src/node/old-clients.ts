@@ -32,7 +32,7 @@ export function oldClientDispatch(
   const remedy =
     releaseOf(config) === null
       ? `set ${OLD_CLIENTS_ENABLE}=true`
-      : `emulate a release before 4.0, or none with ${OLD_CLIENTS_ENABLE}=true`;
+      : `emulate a release before 4.0 (without an emulation, ${OLD_CLIENTS_ENABLE} decides)`;
   let oldApiOf: ReturnType<typeof oldApis> | undefined;
   return {
     table: serves ? advertisingOldVersions(table) : table,
