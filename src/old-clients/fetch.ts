@@ -136,7 +136,11 @@ class OldFetch {
       { ...this.#context, apiVersion: HANDLER_VERSION },
     );
     usage.timeCharged = false;
-    await queue.run(this.#convertAll(response?.responses ?? []), usage);
+    const stored = response?.responses ?? [];
+    const size = stored
+      .flatMap(({ partitions = [] }) => partitions)
+      .reduce((sum, { records }) => sum + (records?.length ?? 0), 0);
+    await queue.run(this.#convertAll(stored), usage, size);
   }
 
   *#convertAll(topics: NonNullable<Response['responses']>): Steps<void> {

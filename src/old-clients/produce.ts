@@ -84,7 +84,7 @@ export function oldProduceHandler(handler: ProduceHandler, services: OldProduceS
         services.waitForNewTopics?.(entries.filter((entry) => mayWrite(entry, context))),
       ];
       const started = Promise.all(waits)
-        .then(() => queue.run(convertAll(services, entries, context), context.usage))
+        .then(() => queue.run(convertAll(services, entries, context), context.usage, context.usage.requestSize))
         // The object keeps the next request from waiting for this one's acknowledgement.
         .then((outcomes) => ({ response: handOver(request, context, outcomes) }));
       handedOver.set(context.connection, started.then(ignore, ignore));
