@@ -28,7 +28,7 @@ export interface RequestContext {
   readonly usage: RequestUsage;
   /** Null or absent unless request metrics or the request log are enabled. */
   readonly times?: RequestTimes | null;
-  /** Set only if a fault fails some partitions of a Produce or Fetch request. */
+  /** Set only if a fault, a format conversion or an emulation may fail some partitions of a Produce or Fetch request. */
   readonly injectedErrors?: InjectedErrors;
 }
 

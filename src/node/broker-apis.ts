@@ -296,6 +296,9 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
           events,
           features: services.features,
           broker: metadata,
+          partitions: parts.partitions,
+          topicSettings: parts.topicSettings,
+          timeBudget: options.requestBudget,
           isOwnNode: isOttlaBroker,
         });
   return {

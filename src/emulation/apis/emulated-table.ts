@@ -1,16 +1,16 @@
 /** Replaces the handlers of the APIs that an emulated release lists, but serves differently. */
 import { type ApiVersionsServices, apiVersionsHandler, type FeatureView } from '../../apis/api-versions.ts';
 import { type Api, type ApiTable, apiOf, apiTableOf } from '../../apis/pipeline/dispatch.ts';
-import type { EventLog } from '../../base/event-log.ts';
 import { KafkaError } from '../../wire/errors.ts';
 import { releaseTable } from '../tables/release-table.ts';
 import { isBefore, type Release, usesZooKeeper } from '../tables/releases.ts';
+import { type OldDeleteRecordsServices, oldDeleteRecords } from './old-delete-records.ts';
 import { withOldGroupDescriptions } from './old-group-descriptions.ts';
 import { groupProtocolOf, unavailableEvent } from './unavailable-events.ts';
+import { type MinIsrServices, withUncappedMinIsr } from './uncapped-min-isr.ts';
+import { withZstdCheck } from './zstd-fetch-check.ts';
 
-export interface EmulationServices extends Omit<ApiVersionsServices, 'apis'> {
-  readonly events: Pick<EventLog, 'report'>;
-}
+export type EmulationServices = Omit<ApiVersionsServices, 'apis'> & MinIsrServices & OldDeleteRecordsServices;
 
 /** Kafka lists these from 3.7, and only if a receiver of client metrics is configured. So does Ottla's own table. */
 const TELEMETRY_APIS: readonly string[] = ['GetTelemetrySubscriptions', 'PushTelemetry'];
@@ -27,6 +27,9 @@ export function emulatedTable(release: Release, native: ApiTable, services: Emul
     }
     if (api.name === 'UpdateFeatures') return withFixedFeatures(api, release);
     if (api.name === 'DescribeGroups' && isBefore(release, '4.0')) return withOldGroupDescriptions(api);
+    if (api.name === 'Produce' && isBefore(release, '3.7')) return withUncappedMinIsr(api, services);
+    if (api.name === 'Fetch' && isBefore(release, '4.0')) return withZstdCheck(api, services.partitions);
+    if (api.name === 'DeleteRecords' && isBefore(release, '4.2')) return oldDeleteRecords(services);
     const protocol = groupProtocolOf(api.name);
     return protocol === null || finalizedFeatures.has(protocol.feature) ? api : switchedOff(api, release, services);
   };

@@ -145,6 +145,8 @@ test('the cluster-wide min.insync.replicas can be deleted in a release without e
   for (const remove of [
     () => broker.setBrokerConfigs('all', { 'min.insync.replicas': null }),
     () => send(broker, 'AlterConfigs', 1, { resources }),
+    // The static value cannot be told apart from a deletion.
+    () => broker.setBrokerConfigs('all', { 'min.insync.replicas': 1 }),
   ]) {
     await broker.setBrokerConfigs('all', { 'min.insync.replicas': 2 });
     expect(await described()).toMatchObject({ results: [{ configs: [{ value: '2' }] }] });

@@ -41,8 +41,6 @@ const ofBothReleases: readonly Deviation[] = [
   // The script emulated-configs compares the settings that the two brokers' files do not set.
   listed('`ottla.emulate.release`', /^describe-configs$/, /\d broker( '01')? DescribeConfigs/, /configs\.length$/),
   listed('the end of a segment', /^emulated-roll$/, /both segments/, /records$/),
-  listed('Fetch v4 to v9', /^compression$/, /topic of zstd Fetch v[4-9]$/, /partitions\[0\]/),
-  listed('an empty `cleanup.policy`', /^delete-records$/, /empty cleanup policy/, /(errorCode|lowWatermark)$/),
 ];
 
 export const releaseDeviations: Readonly<Record<'2.8' | '3.9', readonly Deviation[]>> = {
@@ -51,16 +49,21 @@ export const releaseDeviations: Readonly<Record<'2.8' | '3.9', readonly Deviatio
     // The script emulated-refusals compares the other APIs.
     listed('inter-broker APIs', /^api-versions$/, /^\d+ ApiVersions/, /^apiKeys\.length$/),
     listed('Offsets in ZooKeeper', /^offsets$/, /Offset(Commit|Fetch) v0/, /^topics/),
-    listed('above the replication factor', /^compression$/, /more replicas wanted/, /partitionResponses/),
     listed(
       'a timestamp below -2',
       /^(compression|list-offsets)$/,
       /greatest time|timestamp -([3-7]|100),/,
       /partitions\[0\]/,
     ),
-    listed('The aborted transactions of a failed partition', /^fetch/, /Fetch v/, /abortedTransactions$/, {
-      apache: null,
-    }),
+    listed(
+      'The aborted transactions of a failed partition',
+      /^(fetch|compression$)/,
+      /Fetch v/,
+      /abortedTransactions$/,
+      {
+        apache: null,
+      },
+    ),
     listed('not a replica', /^fetch$/, /as a replica that is none/, /partitions\[0\]/),
     listed(
       'an unknown instance id',
