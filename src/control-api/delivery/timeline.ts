@@ -44,15 +44,21 @@ function relevantObservations({ observations, ends }: Evidence): Observation[] {
   const committedGroups = new Set<string | undefined>();
   const relevant = new Map<string, Observation>();
   for (const each of observations.toSorted(byTime)) {
+    if (relevant.has(identityOf(each))) continue;
     const end = ends.get(each);
     if (each.action === 'commit') {
       if (committedGroups.has(each.group)) continue;
       const isFinal = each.transaction === undefined || end?.action === 'commit-transaction';
       if (each.errorCode === 0 && isFinal) committedGroups.add(each.group);
     }
-    for (const kept of end === undefined ? [each] : [each, end]) relevant.set(`${kept.nodeId} ${kept.sequence}`, kept);
+    for (const kept of end === undefined ? [each] : [each, end]) relevant.set(identityOf(kept), kept);
   }
   return [...relevant.values()].sort(byTime);
+}
+
+/** The retry of an idempotent producer is acknowledged with the same offsets, and is not a second write. */
+function identityOf({ action, range, nodeId, sequence, time }: Observation): string {
+  return action === 'write' ? `${range!.partitionKey} ${range!.startOffset}` : `${nodeId} ${sequence} ${time}`;
 }
 
 /** Returns the faults and rebalances of the record's period, beginning with those nearest to a write or a commit. */

@@ -55,18 +55,18 @@ test('nothing is recorded after chaos', async () => {
   expect(await failureOf(kafka.verifyDelivery(ROUTE))).toContain('The history has nothing about this record.');
 });
 
-test('a commit in a transaction is shown with its outcome, and later commits are left out', async () => {
+test('a commit in a transaction is shown once with its outcome, and later commits are left out', async () => {
   const kafka = await started();
-  await kafka.produce('orders', keyed('a'));
+  await kafka.produce('orders', keyed('ab'));
   await kafka.chaos(HARMLESS);
   const begin = await transactionalProducer(kafka.bootstrapServers, 'tx');
   for (const end of ['abort', 'commit', 'commit']) {
     const transaction = await begin('dlq');
-    const topics = [{ topic: 'orders', partitions: [{ partition: 0, offset: '1' }] }];
+    const topics = [{ topic: 'orders', partitions: [{ partition: 0, offset: '2' }] }];
     await transaction.sendOffsets({ consumerGroupId: 'billing', topics });
     await transaction[end]();
   }
-  const commit = 'Client "tx" committed offset 1 for group "billing" in transaction "tx".';
+  const commit = 'Client "tx" committed offset 2 for group "billing" in transaction "tx".';
   expect((await failureOf(kafka.verifyDelivery(ROUTE))).match(/(?<= s: )(?!.*failed).*/g)).toEqual([
     commit,
     'The transaction "tx" was aborted.',
@@ -125,4 +125,16 @@ test('a timeline has only the faults of its period and the rebalances of its gro
   ];
   expect(timelineOf({ ...evidence, isLost: false })).toEqual(lines);
   expect(timelineOf({ ...evidence, isLost: true })).toEqual([...lines, '0.400 s: Fault 2: Hit.']);
+});
+
+test('a retry that the broker deduplicated is not shown as a second write', () => {
+  const observations = [0, 0, 1].map((startOffset, time) => ({
+    action: 'write',
+    time,
+    sequence: time,
+    clientId: 'app',
+    range: { partitionKey: 'p', startOffset, endOffset: startOffset + 1 },
+  }));
+  const lines = timelineOf({ observations, ends: new Map(), groupEvents: [], run: { startTime: 0, faults: [] } });
+  expect(lines.map((line) => line.slice(0, 5))).toEqual(['0.000', '0.002']);
 });
