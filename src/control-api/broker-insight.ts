@@ -6,7 +6,7 @@ import { TestkitError } from '../public/errors.ts';
 import type { KafkaEvent } from '../public/events.ts';
 import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
 import { SUPER_USER_PERMISSIONS } from '../security/authorization/permissions.ts';
-import { readHistory, readTransactionEnds } from './delivery/history.ts';
+import { exportHistory, readHistory, readTransactionEnds } from './delivery/history.ts';
 import { readEvents } from './events/node-events.ts';
 import { fullDiskFault } from './faults/broker-faults.ts';
 import type { Caller, ClusterLinks, NodeOperation, NodeOperations } from './link/cluster-links.ts';
@@ -26,6 +26,7 @@ const lastSubscriptions: NodeOperation<readonly string[], (readonly string[] | n
 export const insightNodeOperations: NodeOperations = [
   lastSubscriptions,
   fullDiskFault,
+  exportHistory,
   readHistory,
   readTransactionEnds,
 ];

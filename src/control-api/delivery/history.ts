@@ -2,7 +2,7 @@
 import type { Place, RecordPath } from '../../client/delivery/record-path.ts';
 import { RecordError } from '../../wire/records/record-error.ts';
 import { ClientGate, type ClientRequest } from '../faults/client-gate.ts';
-import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { type Fact, factsOf, type TopicFields } from './observations.ts';
 
 export const OBSERVATIONS_MAX = 20_000;
@@ -18,24 +18,31 @@ export interface Observation extends Fact {
   readonly clientId: string;
 }
 
+interface ExportedHistory {
+  readonly runId: string | null;
+  readonly observations: readonly Observation[];
+  readonly hasDropped: boolean;
+}
+
 class History {
   runId: string | null = null;
   readonly #node: TestkitNode;
   #ring: Observation[] = [];
   #count = 0;
+  #lacksAdopted = false;
 
   constructor(node: TestkitNode) {
     this.#node = node;
   }
 
   get hasDropped(): boolean {
-    return this.#count > OBSERVATIONS_MAX;
+    return this.#lacksAdopted || this.#count > OBSERVATIONS_MAX;
   }
 
   /** Returns the oldest first. */
   observations(): Observation[] {
     const oldest = this.#count % OBSERVATIONS_MAX;
-    return this.#ring.slice(oldest).concat(this.#ring.slice(0, oldest));
+    return this.#ring.slice(oldest).concat(this.#ring.slice(0, oldest)).sort(byTime);
   }
 
   record({ handler, body, context }: ClientRequest, response: object | null): void {
@@ -56,10 +63,17 @@ class History {
     }
   }
 
+  adopt({ runId, observations, hasDropped }: ExportedHistory): void {
+    if (runId !== this.runId) return;
+    this.#lacksAdopted ||= hasDropped;
+    for (const each of observations) this.#ring[this.#count++ % OBSERVATIONS_MAX] = each;
+  }
+
   close(): void {
     this.runId = null;
     this.#ring = [];
     this.#count = 0;
+    this.#lacksAdopted = false;
   }
 }
 
@@ -83,6 +97,20 @@ export function stopHistory({ interception: { interceptor } }: TestkitNode): voi
 export function clearHistory(node: TestkitNode): void {
   stopHistory(node);
   node.service(History).close();
+}
+
+export const exportHistory: NodeOperation<null, ExportedHistory> = {
+  name: 'delivery.exportHistory',
+  run(node) {
+    const history = node.service(History);
+    return { runId: history.runId, observations: history.observations(), hasDropped: history.hasDropped };
+  },
+};
+
+/** Copies the history of a broker that is about to restart to the home broker. */
+export async function adoptHistory(cluster: ClusterLinks, nodeId: number): Promise<void> {
+  const exported = await cluster.call(nodeId, exportHistory, null);
+  cluster.home.service(History).adopt(exported);
 }
 
 /** Returns the first observations about each record, or null if the broker has no history of the run. */
