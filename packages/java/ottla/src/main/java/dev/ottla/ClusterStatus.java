@@ -8,6 +8,12 @@ import java.util.List;
  */
 public record ClusterStatus(List<Broker> brokers, List<Integer> controllers, Integer activeController,
     boolean ephemeral, boolean resetEnabled, boolean mayAlter, String emulatedRelease) {
+  /** Describes a cluster without an emulation. */
+  public ClusterStatus(List<Broker> brokers, List<Integer> controllers, Integer activeController, boolean ephemeral,
+      boolean resetEnabled, boolean mayAlter) {
+    this(brokers, controllers, activeController, ephemeral, resetEnabled, mayAlter, null);
+  }
+
   /**
    * A registered broker.
    *
