@@ -25,7 +25,7 @@ type brokerOptions struct {
 	Ephemeral      bool           `json:"ephemeral,omitempty"`
 	DataDir        *string        `json:"dataDir,omitempty"`
 	ReleaseVersion string         `json:"releaseVersion,omitempty"`
-	Emulate        string         `json:"emulate,omitempty"`
+	Emulate        *string        `json:"emulate,omitempty"`
 	Config         Settings       `json:"config,omitempty"`
 	TLS            bool           `json:"tls,omitempty"`
 	Users          []user         `json:"users,omitempty"`
@@ -103,7 +103,7 @@ func ReleaseVersion(version string) Option {
 }
 
 // Emulate makes the broker behave like an Apache Kafka release towards clients, such as "3.9".
-func Emulate(release string) Option { return func(o *launchOptions) { o.broker.Emulate = release } }
+func Emulate(release string) Option { return func(o *launchOptions) { o.broker.Emulate = &release } }
 
 // TLS encrypts all connections. Give [Broker.TLSConfig] to the clients.
 func TLS() Option { return func(o *launchOptions) { o.broker.TLS = true } }

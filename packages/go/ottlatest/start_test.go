@@ -85,6 +85,7 @@ func TestStartFromASnapshot(t *testing.T) {
 func TestEmulate(t *testing.T) {
 	t.Parallel()
 	equal(t, *must(Start(t, Emulate("3.9.1")).Broker().Cluster(ctx)).EmulatedRelease, "3.9")
+	failsWith(t, errorOf(Launch(ctx, Emulate(""))), CodeInvalidOption, "emulate")
 }
 
 func TestClusterFailover(t *testing.T) {
