@@ -8,7 +8,7 @@ from collections import defaultdict
 
 import pytest
 
-from ottla import AclRule, AsyncBroker, AsyncFault, Broker, Fault, NewRecord, models
+from ottla import AclRule, AsyncBroker, AsyncChaos, AsyncFault, Broker, Chaos, Fault, NewRecord, RecordIdentity, models
 from ottla._control import ControlApi
 from ottla._conversions import camel_case, decode
 from ottla._routes import ROUTES
@@ -23,6 +23,11 @@ SAMPLES = {
     "rules": [],
     "columns": [],
     "password": "a",
+    "crash": lambda _: None,
+    "kinds": [],
+    "from_": "a",
+    "to": "a",
+    "ids": [],
 }
 # These parameters are other forms of the field `to`, of which a call takes only one.
 ALTERNATIVES = {"seek": ["offset", "timestamp", "shift", "to_group"], "trim_topic": ["timestamp"]}
@@ -42,6 +47,8 @@ class RecordingPort:
         self.results[operation] = result
         if operation == "copyRecords" and fields["cursor"] is None:
             return decode(result, {"cursor": "next"})
+        if operation == "waitForCrash":
+            return decode(result, {"running": True, "moment": {"number": 1}})
         raise Intercepted
 
 
@@ -67,7 +74,10 @@ def operations(description):
 def sent():
     """What the client sends when every public method is called with all of its parameters."""
     port = RecordingPort()
-    for target in (ControlApi(port), Fault("id", port, lambda _: 1)):
+    chaos = Chaos(decode(models.ChaosReport, {"id": "id"}), port, lambda _: 1, None)
+    with contextlib.suppress(Intercepted):
+        chaos._crash_when_due(SAMPLES["crash"])
+    for target in (ControlApi(port), chaos, Fault("id", port, lambda _: 1)):
         for method in (getattr(target, name) for name in public(type(target))):
             arguments = {name: SAMPLES.get(name, 1) for name in inspect.signature(method).parameters}
             for name in ALTERNATIVES.get(method.__name__, []):
@@ -82,7 +92,7 @@ def resolved(description, schema):
     if "$ref" in schema:
         return resolved(description, description["components"]["schemas"][schema["$ref"].rpartition("/")[2]])
     if "items" in schema or "anyOf" in schema:
-        return resolved(description, schema.get("items") or schema["anyOf"][0])
+        return resolved(description, schema["items"] if "items" in schema else schema["anyOf"][0])
     return schema
 
 
@@ -128,6 +138,11 @@ def test_an_acl_rule_has_every_field(description, operations):
     assert set(shape_of_schema(description, body)["acls"]) == {camel_case(name) for name in AclRule.__annotations__}
 
 
+def test_a_record_identity_has_every_field(description, operations):
+    body = operations["verifyDelivery"]["requestBody"]["content"]["application/json"]["schema"]
+    assert set(shape_of_schema(description, body)["id"]) == set(RecordIdentity.__annotations__)
+
+
 def test_every_result_field_has_an_attribute(description, operations, sent):
     # Records have their own decoder, which test_control_api.py covers.
     for name in operations.keys() - {"records"}:
@@ -140,3 +155,4 @@ def test_every_result_field_has_an_attribute(description, operations, sent):
 def test_the_asyncio_classes_have_every_member(ottla_session: Broker):
     assert public(AsyncBroker(ottla_session)) - {"sync"} == public(ottla_session) - {"aio"}
     assert public(AsyncFault) == public(Fault) | {"id"}
+    assert public(AsyncChaos) == public(Chaos)

@@ -19,5 +19,9 @@ async def awaiting() -> models.FaultStatus:
     async with await AsyncBroker.start(brokers=3) as broker:
         await broker.records("a", at_least="1")  # type: ignore[arg-type]
         await broker.check_acl("bob", "REED", topic="a")  # type: ignore[arg-type]
+        await broker.chaos(kinds=["eror"])  # type: ignore[list-item]
+        async with await broker.chaos(crash=lambda moment: moment.client_id) as chaos:
+            await chaos.stop(after_faults=1)
+        await broker.verify_delivery("a", to="b", id={"heder": "id"})  # type: ignore[arg-type]
         fault = await broker.fault(api="Produce", hold=True)
         return await fault.hit()

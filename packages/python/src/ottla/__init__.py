@@ -7,8 +7,10 @@ with ottla.Broker.start(topics=["orders"]) as broker:
 
 from . import models
 from ._acls import AclRule
-from ._aio import AsyncBroker, AsyncFault
+from ._aio import AsyncBroker, AsyncChaos, AsyncFault
 from ._broker import Broker
+from ._chaos import Chaos
+from ._control.delivery import RecordIdentity
 from ._errors import OttlaError, StartError
 from ._faults import Fault
 from ._options import NewTopic
@@ -18,8 +20,10 @@ from ._schemas import NewReference, NewSchema
 __all__ = [
     "AclRule",
     "AsyncBroker",
+    "AsyncChaos",
     "AsyncFault",
     "Broker",
+    "Chaos",
     "Fault",
     "NewRecord",
     "NewReference",
@@ -27,6 +31,7 @@ __all__ = [
     "NewTopic",
     "OttlaError",
     "Record",
+    "RecordIdentity",
     "StartError",
     "models",
 ]

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable, Coroutine
-from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
+from typing import Any, Concatenate, Generic, ParamSpec, TypeVar, cast
 
 from ._broker import Broker
+from ._chaos import Chaos, Crash, check_crash
 from ._conversions import Duration
-from ._event_loop import run_in_thread
+from ._event_loop import on_this_loop, run_in_thread
 from ._faults import Fault
 
 __tracebackhide__ = True
@@ -45,6 +46,19 @@ def _with_async_fault(
     return call
 
 
+def _with_async_chaos(
+    method: Callable[Concatenate[Broker, Arguments], Chaos],
+) -> Callable[Concatenate[_Counterpart[Broker], Arguments], Coroutine[Any, Any, AsyncChaos]]:
+    @functools.wraps(method)
+    async def call(self: _Counterpart[Broker], /, *args: Arguments.args, **kwargs: Arguments.kwargs) -> AsyncChaos:
+        if (crash := cast("Crash | None", kwargs.get("crash"))) is not None:
+            check_crash(crash)
+            kwargs["crash"] = on_this_loop(crash)
+        return AsyncChaos(await run_in_thread(lambda: method(self.sync, *args, **kwargs), discard=Chaos._end))
+
+    return call
+
+
 def _with_async_broker(start: Callable[Arguments, Broker]) -> Callable[Arguments, Coroutine[Any, Any, AsyncBroker]]:
     @functools.wraps(start)
     async def call(*args: Arguments.args, **kwargs: Arguments.kwargs) -> AsyncBroker:
@@ -67,6 +81,24 @@ class AsyncFault(_Counterpart[Fault]):
     remove = _awaitable(Fault.remove)
 
     async def __aenter__(self) -> AsyncFault:
+        return self
+
+    async def __aexit__(self, error_type: type[BaseException] | None, *_: object) -> None:
+        await run_in_thread(lambda: self.sync.__exit__(error_type))
+
+
+class AsyncChaos(_Counterpart[Chaos]):
+    """A `Chaos` with coroutines as methods."""
+
+    def __init__(self, sync: Chaos) -> None:
+        super().__init__(sync)
+        self.id = sync.id
+        self.seed = sync.seed
+
+    report = _awaitable(Chaos.report)
+    stop = _awaitable(Chaos.stop)
+
+    async def __aenter__(self) -> AsyncChaos:
         return self
 
     async def __aexit__(self, error_type: type[BaseException] | None, *_: object) -> None:
@@ -157,6 +189,10 @@ class AsyncBroker(_Counterpart[Broker]):
     faults = _awaitable(Broker.faults)
     fault_choices = _awaitable(Broker.fault_choices)
     verify_faults = _awaitable(Broker.verify_faults)
+    chaos = _with_async_chaos(Broker.chaos)
+    chaos_status = _awaitable(Broker.chaos_status)
+    verify_delivery = _awaitable(Broker.verify_delivery)
+    advice = _awaitable(Broker.advice)
     advance = _awaitable(Broker.advance)
     snapshot = _awaitable(Broker.snapshot)
     snapshots = _awaitable(Broker.snapshots)

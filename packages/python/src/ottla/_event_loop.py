@@ -2,17 +2,19 @@
 
 import asyncio
 import contextlib
+import inspect
 import socket
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future
-from contextvars import ContextVar
+from contextvars import ContextVar, copy_context
 from typing import TypeVar
 
 from ._errors import OttlaError
 
 __tracebackhide__ = True
 
+Argument = TypeVar("Argument")
 Result = TypeVar("Result")
 
 _cancellation: ContextVar[Future[None] | None] = ContextVar("ottla_cancellation", default=None)
@@ -38,6 +40,19 @@ def close_on_cancel(connection: socket.socket) -> None:
 
     if (cancellation := _cancellation.get()) is not None:
         cancellation.add_done_callback(shut_down)
+
+
+def on_this_loop(callback: Callable[[Argument], object]) -> Callable[[Argument], None]:
+    """Returns a function with which another thread runs the callback on the current loop, and waits for its end."""
+    loop = asyncio.get_running_loop()
+
+    async def run(argument: Argument) -> None:
+        if inspect.isawaitable(result := callback(argument)):
+            await result
+
+    # The other thread has none of the caller's context variables.
+    context = copy_context()
+    return lambda argument: context.run(asyncio.run_coroutine_threadsafe, run(argument), loop).result()
 
 
 async def run_in_thread(call: Callable[[], Result], discard: Callable[[Result], None] | None = None) -> Result:

@@ -68,6 +68,8 @@ class BrokerPool:
             yield
         finally:
             broker._baseline = None
+            # A run that the test has left would keep restarting its application until the next reset.
+            broker._end_chaos()
 
     def close(self) -> None:
         while self._entries:

@@ -1,8 +1,10 @@
 """The control API, with one method for each operation of the HTTP API."""
 
 from .browse import BrowseApi
+from .chaos import ChaosApi
 from .cluster import ClusterApi
 from .configs import ConfigsApi
+from .delivery import DeliveryApi
 from .diagnosis import DiagnosisApi
 from .faults import FaultsApi
 from .groups import GroupsApi
@@ -16,8 +18,10 @@ from .transactions import TransactionsApi
 
 class ControlApi(
     BrowseApi,
+    ChaosApi,
     ClusterApi,
     ConfigsApi,
+    DeliveryApi,
     DiagnosisApi,
     FaultsApi,
     GroupsApi,

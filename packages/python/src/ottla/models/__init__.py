@@ -15,8 +15,10 @@ from ._browse import (
     SearchMatch,
     SettledRecord,
 )
+from ._chaos import ChaosFault, ChaosIntensity, ChaosKind, ChaosReport, ChaosStatus, CrashMoment
 from ._cluster import BrokerInfo, BrokerStatus, BrokerTraffic, ClusterStatus, PartitionState
 from ._configs import ConfigEntry, GroupConfigEntry
+from ._delivery import Advice, DeliveryReport
 from ._diagnosis import ClientList, ConnectedClient, Event, EventPage
 from ._faults import FaultApi, FaultChoices, FaultRule, FaultStatus
 from ._groups import Assignment, GroupDetails, GroupMember, GroupOverview, GroupPartition, GroupSummary, StreamsTasks
@@ -53,12 +55,18 @@ __all__ = [
     "AclDecision",
     "AclOperation",
     "AclPermission",
+    "Advice",
     "Assignment",
     "BrokerInfo",
     "BrokerStatus",
     "BrokerTraffic",
     "BrowsedHeader",
     "BrowsedRecord",
+    "ChaosFault",
+    "ChaosIntensity",
+    "ChaosKind",
+    "ChaosReport",
+    "ChaosStatus",
     "ClientList",
     "ClientQuota",
     "ClusterStatus",
@@ -68,6 +76,8 @@ __all__ = [
     "ConnectedClient",
     "Content",
     "CopyResult",
+    "CrashMoment",
+    "DeliveryReport",
     "Event",
     "EventPage",
     "ExportPage",
