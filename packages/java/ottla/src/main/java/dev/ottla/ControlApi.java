@@ -1,14 +1,16 @@
 package dev.ottla;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** The control API of a broker or a cluster. Every method is thread-safe, and fails with an {@link OttlaException}. */
-public non-sealed class ControlApi implements BrowseApi, ClusterApi, ConfigsApi, DiagnosisApi, FaultsApi, GroupsApi,
-    RecordsApi, SchemasApi, SecurityApi, SnapshotsApi, TopicsApi, TransactionsApi {
+public non-sealed class ControlApi implements BrowseApi, ChaosApi, ClusterApi, ConfigsApi, DeliveryApi, DiagnosisApi,
+    FaultsApi, GroupsApi, RecordsApi, SchemasApi, SecurityApi, SnapshotsApi, TopicsApi, TransactionsApi {
   /** The broker's own default of 4 seconds is too short for the first Kafka client of a JVM to join a group. */
   static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
   private final ControlConnection http;
+  private final AtomicReference<Chaos> lastChaos = new AtomicReference<>();
 
   ControlApi(ControlConnection http) {
     this.http = http;
@@ -17,5 +19,9 @@ public non-sealed class ControlApi implements BrowseApi, ClusterApi, ConfigsApi,
   /** An accessor in the interfaces would have to be public. They permit only this class, so the cast is safe. */
   static ControlConnection http(Object api) {
     return ((ControlApi) api).http;
+  }
+
+  static AtomicReference<Chaos> lastChaos(Object api) {
+    return ((ControlApi) api).lastChaos;
   }
 }

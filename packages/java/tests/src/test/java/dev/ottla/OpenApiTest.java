@@ -14,6 +14,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,10 +63,17 @@ class OpenApiTest {
     });
     server.start();
     try {
-      ControlApi api = new ControlApi(new ControlConnection("http://127.0.0.1:" + server.getAddress().getPort(), "", null));
-      for (Object target : List.of(api, api.fault("id"))) {
+      ControlConnection http = new ControlConnection("http://127.0.0.1:" + server.getAddress().getPort(), "", null);
+      ControlApi api = new ControlApi(http);
+      Chaos chaos = new Chaos(http, JsonBinder.bind(Map.of("id", "id", "seed", 1, "faultCount", 0), ChaosReport.class), null);
+      assertThrows(OttlaException.class, chaos::waitForCrash);
+      CALLS.add(new Call(requests.remove(), Chaos.CrashWait.class));
+      assertThrows(OttlaException.class, () -> chaos.finishCrash(1));
+      CALLS.add(new Call(requests.remove(), void.class));
+      for (Object target : List.of(api, api.fault("id"), chaos)) {
         for (Method method : target.getClass().getMethods()) {
-          boolean isLocal = "id".equals(method.getName()) || method.equals(ControlApi.class.getMethod("fault", String.class));
+          boolean isLocal = method.getName().matches("id|seed|stopChaos")
+              || method.equals(ControlApi.class.getMethod("fault", String.class));
           if (method.getDeclaringClass() != Object.class && !isLocal) {
             Object[] arguments = argumentsOf(method);
             Throwable failure = assertThrows(InvocationTargetException.class, () -> method.invoke(target, arguments));
@@ -208,7 +216,12 @@ class OpenApiTest {
 
   private static Object sampleOf(Type type) throws ReflectiveOperationException {
     if (type instanceof ParameterizedType generic) {
-      return generic.getRawType() == List.class ? List.of(sampleOf(itemOf(type))) : Map.of("name", "value");
+      return generic.getRawType() == Map.class ? Map.of("name", "value")
+          : List.of(sampleOf(generic.getActualTypeArguments()[0]));
+    } else if (type instanceof WildcardType) {
+      return "value";
+    } else if (type == ChaosOptions.Crash.class) {
+      return (ChaosOptions.Crash) moment -> {};
     } else if (type == NewRecord[].class) {
       return new NewRecord[] {NewRecord.of(null, null)};
     } else if (type instanceof Class<?> choices && choices.isEnum()) {
@@ -221,6 +234,7 @@ class OpenApiTest {
         new RecordQuery(), new PageQuery(), new TailQuery("position"), new EventQuery(), new FaultRule(),
         new ResetOptions(), Seek.toEarliest(), topicCondition, NewSchema.avro("text"), new ProduceOptions(),
         new DeleteSubjectOptions(), Trim.toLatest(), CopyOptions.to("name"), new UserOptions(), new QuotaEntity(),
+        new ChaosOptions(), new ChaosKind[0], DeliveryCheck.from("name"),
         new AclRule[0], new AclFilter(), new AclQuery("name", Acl.Operation.READ),
         new Acl("name", "*", Acl.Permission.ALLOW, Acl.Operation.READ, Acl.ResourceType.TOPIC, "*", Acl.PatternType.LITERAL));
     for (Object sample : samples) {

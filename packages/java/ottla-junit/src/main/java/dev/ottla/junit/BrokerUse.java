@@ -51,6 +51,8 @@ final class BrokerUse {
     if (!options.reset() || !broker.isRunning()) {
       return;
     }
+    // A run that the test has left would keep restarting its application until the next reset.
+    broker.stopChaos();
     if (options.brokers() != 0 || options.customizers().length > 0) {
       ClusterRecovery.recover(broker);
     }

@@ -1,0 +1,10 @@
+package dev.ottla;
+
+import java.util.List;
+
+/**
+ * The state of chaos in a cluster.
+ *
+ * @param run the current run, or else the last one since the last reset, or null
+ */
+public record ChaosStatus(ChaosReport run, List<ChaosKind> availableKinds) {}

@@ -1,0 +1,4 @@
+package dev.ottla;
+
+/** A moment at which a crash would do the most harm. The broker holds the application there. The group may be null. */
+public record CrashMoment(int number, String description, String clientId, String group) {}
