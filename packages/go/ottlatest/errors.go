@@ -26,6 +26,7 @@ const (
 	CodeNotEnabled       Code = "OTTLA_NOT_ENABLED"
 	CodeLimitExceeded    Code = "OTTLA_LIMIT_EXCEEDED"
 	CodeFaultNotHit      Code = "OTTLA_FAULT_NOT_HIT"
+	CodeDeliveryViolated Code = "OTTLA_DELIVERY_VIOLATED"
 	CodeRequestFailed    Code = "OTTLA_REQUEST_FAILED"
 	CodeNoSuchBroker     Code = "OTTLA_NO_SUCH_BROKER"
 	CodeNotRunning       Code = "OTTLA_NOT_RUNNING"

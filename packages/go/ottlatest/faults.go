@@ -135,11 +135,7 @@ func (b *Broker) FaultStatus(ctx context.Context, id string) (FaultStatus, error
 
 // WaitForFault waits for the first hit. With a timeout of 0, the [WaitTimeout] option applies.
 func (b *Broker) WaitForFault(ctx context.Context, id string, timeout time.Duration) (FaultStatus, error) {
-	timeout = b.timeoutOr(timeout)
-	body := struct {
-		TimeoutMs *int64 `json:"timeoutMs,omitempty"`
-	}{durationMs(timeout)}
-	return fetch[FaultStatus](ctx, b, post("faults", id, "wait").withBody(body).waiting(timeout))
+	return fetch[FaultStatus](ctx, b, post("faults", id, "wait").withTimeout(b.timeoutOr(timeout)))
 }
 
 // ReleaseFault lets the requests that are held at this moment continue. The fault stays installed.

@@ -147,6 +147,8 @@ func filled(kind reflect.Type, target SeekTarget) reflect.Value {
 		value.Set(reflect.Append(value, filled(kind.Elem(), target)))
 	case reflect.String, reflect.Interface:
 		value.Set(reflect.ValueOf("text").Convert(kind))
+	case reflect.Func:
+		// A callback is not an input of the HTTP API.
 	case reflect.Bool:
 		value.SetBool(true)
 	default:

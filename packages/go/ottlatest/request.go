@@ -63,6 +63,14 @@ func (r request) waiting(wait time.Duration) request {
 	return r
 }
 
+// withTimeout completes a wait whose only input is its timeout.
+func (r request) withTimeout(timeout time.Duration) request {
+	body := struct {
+		TimeoutMs *int64 `json:"timeoutMs,omitempty"`
+	}{durationMs(timeout)}
+	return r.withBody(body).waiting(timeout)
+}
+
 // query holds parameters by name. It omits zero values and nil pointers, so a 0 that must be sent needs a pointer.
 type query map[string]any
 

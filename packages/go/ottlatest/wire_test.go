@@ -14,6 +14,7 @@ import (
 
 const (
 	metadataKey           = 3
+	offsetCommitKey       = 8
 	findCoordinatorKey    = 10
 	saslHandshakeKey      = 17
 	apiVersionsKey        = 18
