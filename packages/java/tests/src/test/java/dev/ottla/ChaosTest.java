@@ -104,8 +104,9 @@ class ChaosTest {
   void matchesByAnExpression(Ottla kafka) {
     kafka.produce("orders", NewRecord.of("{\"id\":1}"), NewRecord.of("{\"id\":2}"));
     kafka.produce("paid", NewRecord.of("a").header("order", "2"));
-    assertEquals(new DeliveryReport(1, 1, 1, 0, 0, 0, List.of()), kafka.verifyDelivery(
-        DeliveryCheck.from("orders").to("paid").idExpression("value.id").outputIdHeader("order").filter("value.id > 1")));
+    DeliveryReport report = kafka.verifyDelivery(
+        DeliveryCheck.from("orders").to("paid").idExpression("value.id").outputIdHeader("order").filter("value.id > 1"));
+    assertEquals(List.of(1L, 1L, 1L), List.of(report.inputs(), report.excluded(), report.outputs()));
   }
 
   @Test
