@@ -18,13 +18,13 @@ const variants = {
 };
 
 async function sendThenCommit({ consumer, producer, batch }) {
-  await producer.sendBatch(outputsFor(batch));
+  await send(producer, batch);
   await consumer.commitOffsets([positionAfter(batch)]);
 }
 
 async function transact({ producer, batch }) {
   const transaction = await producer.transaction();
-  await transaction.sendBatch(outputsFor(batch));
+  await send(transaction, batch);
   const topics = [{ topic: batch.topic, partitions: [positionAfter(batch)] }];
   await transaction.sendOffsets({ consumerGroupId: GROUP, topics });
   await transaction.commit();
@@ -33,29 +33,32 @@ async function transact({ producer, batch }) {
 // Bug: a crash after the commit loses the batch.
 async function commitThenSend({ consumer, producer, batch }) {
   await consumer.commitOffsets([positionAfter(batch)]);
-  await producer.sendBatch(outputsFor(batch));
+  await send(producer, batch);
 }
 
 // Bug: the offsets are committed even if the send has failed.
 async function ignoreFailures({ consumer, producer, batch }) {
-  await producer.sendBatch(outputsFor(batch)).catch(console.error);
+  await send(producer, batch).catch(console.error);
   await consumer.commitOffsets([positionAfter(batch)]);
 }
 
 // Bug: a crash between the two commits repeats the batch.
 async function transactThenCommit({ consumer, producer, batch }) {
   const transaction = await producer.transaction();
-  await transaction.sendBatch(outputsFor(batch));
+  await send(transaction, batch);
   await transaction.commit();
   await consumer.commitOffsets([positionAfter(batch)]);
 }
 
-function outputsFor({ messages }) {
-  const topicMessages = messages.map(({ key, value }) => ({
-    topic: /^\d+$/.test(value) ? 'paid' : 'orders.dlq',
-    messages: [{ key, value: `${randomUUID()} ${value}` }],
-  }));
-  return { topicMessages };
+/** Each call writes to one partition, because kafkajs can lose a part of a call that spans brokers. See the README. */
+async function send(sender, { partition, messages: orders }) {
+  const outputs = { paid: [], 'orders.dlq': [] };
+  for (const { key, value } of orders) {
+    outputs[/^\d+$/.test(value) ? 'paid' : 'orders.dlq'].push({ partition, key, value: `${randomUUID()} ${value}` });
+  }
+  for (const [topic, messages] of Object.entries(outputs)) {
+    if (messages.length > 0) await sender.send({ topic, messages });
+  }
 }
 
 function positionAfter(batch) {
@@ -73,20 +76,23 @@ async function serve({ settings, handle }) {
     if (settings.transactionalId) await (await producer.transaction()).abort();
     await consumer.connect();
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+    // A failure is final, because the producer's state is then unknown. The consumer stops itself on such an error,
+    // whereas disconnect() can hang if it is called while the set of brokers changes.
+    let failure;
+    const eachBatch = async ({ batch }) => {
+      if (failure) throw failure;
+      try {
+        await handle({ consumer, producer, batch });
+      } catch (error) {
+        failure = Object.assign(new Error(error.message), { retriable: false });
+        throw failure;
+      }
+    };
     await new Promise((_, reject) => {
-      let hasFailed = false;
-      const fail = (error) => {
-        hasFailed = true;
-        reject(error);
-      };
-      // If the handler threw, kafkajs would call it again with a producer whose state is unknown.
-      const eachBatch = async ({ batch }) => {
-        if (!hasFailed) await handle({ consumer, producer, batch }).catch(fail);
-      };
       consumer.on(consumer.events.CRASH, ({ payload }) => {
-        if (!payload.restart) fail(payload.error);
+        if (!payload.restart) reject(payload.error);
       });
-      consumer.run({ autoCommit: false, eachBatch }).catch(fail);
+      consumer.run({ autoCommit: false, eachBatch }).catch(reject);
     });
   } finally {
     await Promise.allSettled([consumer.disconnect(), producer.disconnect()]);
