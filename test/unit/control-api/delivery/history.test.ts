@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { timelineOf } from '../../../../src/control-api/delivery/timeline.ts';
@@ -5,6 +6,7 @@ import { connect } from '../../../../src/index.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { transactionalProducer } from '../../../support/clients/open-transactions.ts';
 import { PlainClient } from '../../../support/clients/plain-client.ts';
+import { until } from '../../../support/until.ts';
 import { failureOf, keyed, ROUTE, started } from './fixtures.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -137,4 +139,31 @@ test('a retry that the broker deduplicated is not shown as a second write', () =
   }));
   const lines = timelineOf({ observations, ends: new Map(), groupEvents: [], run: { startTime: 0, faults: [] } });
   expect(lines.map((line) => line.slice(0, 5))).toEqual(['0.000', '0.002']);
+});
+
+test('the history survives the restarts that chaos makes', async () => {
+  const kafka = await started({ brokers: 3 });
+  await kafka.createTopic('spread', { partitions: 3 });
+  await kafka.produce(
+    'spread',
+    [0, 1, 2].map((partition) => ({ key: `${partition}`, value: 'v', partition })),
+  );
+  const chaos = await kafka.chaos({ seed: 7, kinds: ['broker-restart'], intensity: 'harsh', topic: 'orders' });
+  const fetchFrom = async (address, topic) => {
+    const client = await PlainClient.open(address);
+    const partitions = [0, 1, 2].map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1000 }));
+    await client.send('Fetch', 11, { topics: [{ topic, partitions }] }).finally(() => client.close());
+  };
+  const fetchAll = (topic) =>
+    Promise.allSettled(kafka.bootstrapServers.split(',').map((each) => fetchFrom(each, topic)));
+  const explanation = () => failureOf(kafka.verifyDelivery({ from: 'spread', ids: [] }));
+  await until(
+    () => fetchAll('spread').then(explanation),
+    (message) => !message.includes('has nothing'),
+  );
+  await kafka.produce('orders', keyed('a'));
+  const { faultCount } = await chaos.report();
+  while ((await chaos.report()).faultCount === faultCount) await fetchAll('orders').then(() => setTimeout(50));
+  await chaos.stop();
+  expect(await explanation()).not.toContain('has nothing');
 });
