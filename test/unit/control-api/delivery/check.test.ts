@@ -1,10 +1,10 @@
-import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { runToCompletion } from '../../../../src/base/steps.ts';
 import { Ledger } from '../../../../src/client/delivery/ledger.ts';
 import { connect } from '../../../../src/index.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { transactionalProducer } from '../../../support/clients/open-transactions.ts';
+import { fc } from '../../../support/seeded-check.ts';
 import { failureOf, keyed, ROUTE, started } from './fixtures.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
