@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { RECORDS_MAX } from '../../src/client/records/encoded-record.ts';
 import { HEADERS_MAX } from '../../src/client/records/record-json.ts';
 import { DEPTH_MAX } from '../../src/client/records/record-to-json.ts';
+import { IDS_MAX } from '../../src/control-api/delivery/operations.ts';
 import { ACLS_MAX } from '../../src/control-api/security/acl-rules.ts';
 import { MAX_ENTRIES } from '../../src/security/tls/stores/store.ts';
 import { repositoryPath } from '../../test/support/processes.ts';
@@ -463,6 +464,16 @@ const aclFiles = [
   ),
 ];
 
+const idFiles = rowsOf(
+  {
+    entry: '--ids',
+    broker: BROKER,
+    run: (context) => ({ args: ['verify', 't', '--ids', FILE, ...bootstrap(context)] }),
+  },
+  { ...tooLarge(64), quick: [] },
+  { shape: 'many IDs', pastLimit: IDS_MAX + 1, limit: /limit of \d+ IDs/, content: (size) => '1\n'.repeat(size) },
+);
+
 /** A file of this name that the user keeps in the data directory may have any size. */
 function inDataDirectory(name: string, flags: string[], ...shapes: Shape[]): CostRow[] {
   const run = () => ({ args: ['--port', '0', '--data-dir', 'data', ...flags] });
@@ -509,5 +520,6 @@ export const fileRows: readonly CostRow[] = [
   ...standardInput,
   ...security,
   ...aclFiles,
+  ...idFiles,
   ...dataDirectory,
 ];
