@@ -53,7 +53,7 @@ export class GroupMembers {
     for (const [memberId, { group, connections }] of this.#members) {
       if (!connections.some(({ hasClientLeft }) => hasClientLeft === true)) continue;
       this.#members.delete(memberId);
-      await this.#node.groups.expireMember(group, memberId);
+      await this.#node.groups.expireMember(group, memberId, 'chaos');
     }
   }
 }

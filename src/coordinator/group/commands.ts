@@ -2,6 +2,7 @@
  * The commands of a group shard: requests, timers, and the results of earlier writes. Ids and times arrive with the
  * command or as `nowMs`. `requestId` identifies a request whose response may be delayed.
  */
+
 import type { BrokerEvent } from '../../base/event-log.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Uuid } from '../../base/uuid.ts';
@@ -25,6 +26,7 @@ import type {
   SyncGroupResult,
   TransactionalOffsetCommitInput,
 } from './group-coordinator.ts';
+import type { ExpiryCause } from './group-events.ts';
 import type { GroupRecord } from './group-records.ts';
 import type { ShareCommand, ShareResponses } from './share/share-commands.ts';
 import type { StreamsCommand, StreamsResponses } from './streams/streams-commands.ts';
@@ -156,7 +158,7 @@ export type GroupCommand =
     }
   // The control API.
   /** `memberId` may also be the instance id of a static member. */
-  | { readonly kind: 'expireMember'; readonly groupId: string; readonly memberId: string }
+  | { readonly kind: 'expireMember'; readonly groupId: string; readonly memberId: string; readonly cause?: ExpiryCause }
   /** Runs one slice of an expiry pass that is independent of the periodic one. The response is true after the last. */
   | { readonly kind: 'expireOffsetsNow'; readonly isFirstSlice: boolean }
   // Timers.

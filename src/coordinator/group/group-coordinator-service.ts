@@ -57,6 +57,7 @@ import {
   type SyncGroupResult,
   type TransactionalOffsetCommitInput,
 } from './group-coordinator.ts';
+import type { ExpiryCause } from './group-events.ts';
 import { type GroupRecord, groupRecordCodec } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
 import type { GroupShards } from './group-shards.ts';
@@ -415,8 +416,17 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   }
 
   /** Removes a member as if its session had timed out. `memberId` may also be a static member's instance id. */
-  async expireMember(groupId: string, memberId: string): Promise<MemberExpiry | ErrorName> {
-    const outcome = await this.#submitTo(this.partitionFor(groupId), { kind: 'expireMember', groupId, memberId });
+  async expireMember(
+    groupId: string,
+    memberId: string,
+    cause: ExpiryCause = 'session-timeout',
+  ): Promise<MemberExpiry | ErrorName> {
+    const outcome = await this.#submitTo(this.partitionFor(groupId), {
+      kind: 'expireMember',
+      groupId,
+      memberId,
+      cause,
+    });
     return outcome.kind === 'done' ? outcome.value : toGroupError(outcome.error);
   }
 

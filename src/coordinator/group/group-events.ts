@@ -4,7 +4,10 @@ import type { BrokerEvent } from '../../base/event-log.ts';
 import { type EventText, groupName, joined, plain, text, topicName, unchecked } from '../../base/event-text.ts';
 import { clientPhrase, counted } from '../../base/phrases.ts';
 
-export type LeaveCause = 'left' | 'session-timeout' | 'rebalance-timeout';
+type TimeoutCause = 'session-timeout' | 'rebalance-timeout';
+/** Chaos ends a session as its timeout would, but the events must not blame the client or a setting. */
+export type ExpiryCause = 'session-timeout' | 'chaos';
+export type LeaveCause = 'left' | TimeoutCause | ExpiryCause;
 
 export type RebalanceCause =
   | 'member-joined'
@@ -12,6 +15,7 @@ export type RebalanceCause =
   | 'member-rejoined'
   | 'session-timeout'
   | 'rebalance-timeout'
+  | 'chaos'
   | 'subscription-changed'
   | 'member-changed'
   | 'config-changed'
@@ -77,6 +81,10 @@ export function memberLeft(groupId: string, member: EventMember, departure: Depa
     const explanation = text`member ${plain(member.memberId)} left group ${groupName(groupId)}${givenReason(reason)}`;
     return { kind: 'member-left', message: 'member left', explanation, fields };
   }
+  if (cause === 'chaos') {
+    const explanation = text`chaos removed member ${plain(member.memberId)} from group ${groupName(groupId)}`;
+    return { kind: 'member-timed-out', message: 'member removed by chaos', explanation, fields };
+  }
   return {
     kind: 'member-timed-out',
     message: `member removed: it missed its ${cause === 'session-timeout' ? 'session' : 'rebalance'} timeout`,
@@ -98,7 +106,7 @@ export function rebalanceStarted(groupId: string, trigger: RebalanceTrigger): Br
       clientId: member?.clientId,
       reason,
       setting: settingOf(trigger),
-      limit: timeoutMs,
+      limit: cause === 'chaos' ? undefined : timeoutMs,
     },
   };
 }
@@ -132,6 +140,8 @@ function causeOf({ cause, member, timeoutMs }: RebalanceTrigger): string {
     case 'session-timeout':
     case 'rebalance-timeout':
       return `${who} ${missed(cause, member, timeoutMs)}`;
+    case 'chaos':
+      return `chaos removed ${who}`;
     case 'subscription-changed':
       return `${who} changed its subscription`;
     case 'member-changed':
@@ -166,11 +176,7 @@ function settingOf({ cause, member, hasOwnSessionTimeout }: RebalanceTrigger): s
     : null;
 }
 
-function missed(
-  cause: Exclude<LeaveCause, 'left'>,
-  member: EventMember | undefined,
-  timeoutMs: number | undefined,
-): string {
+function missed(cause: TimeoutCause, member: EventMember | undefined, timeoutMs: number | undefined): string {
   if (cause === 'session-timeout' && member?.isNew) return `was still waiting to join at the limit of ${timeoutMs} ms`;
   const length = timeoutMs === undefined ? '' : ` of ${timeoutMs} ms`;
   // A classic group waits for the longest rebalance timeout of its members.
@@ -178,7 +184,7 @@ function missed(
   return `missed ${isOfOthers ? "the group's" : 'its'} ${cause === 'session-timeout' ? 'session' : 'rebalance'} timeout${length}`;
 }
 
-function timeoutSetting(cause: Exclude<LeaveCause, 'left'>, member: EventMember, isOfGroup = false): string | null {
+function timeoutSetting(cause: TimeoutCause, member: EventMember, isOfGroup = false): string | null {
   if (cause === 'rebalance-timeout') return 'max.poll.interval.ms';
   if (member.isNew) return null;
   return speaksClassic(member)

@@ -222,11 +222,11 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
 
   /** Unlike a timer, this also expires a classic member that is waiting for a JoinGroup or SyncGroup response. */
   #expireMember(
-    { groupId, memberId }: Extract<GroupCommand, { kind: 'expireMember' }>,
+    { groupId, memberId, cause = 'session-timeout' }: Extract<GroupCommand, { kind: 'expireMember' }>,
     decision: DecisionBuilder,
   ): MemberExpiry {
     if (this.#lookup.forWrite(groupId) === undefined) return { kind: 'unknownGroup' };
-    if (this.share.has(groupId)) return this.share.expireMember(groupId, memberId, decision);
+    if (this.share.has(groupId)) return this.share.expireMember(groupId, memberId, decision, cause);
     const consumerGroup = this.#consumer.get(groupId);
     const classicGroup = consumerGroup === undefined ? this.#classic.get(groupId) : undefined;
     const classicMembers = [...(classicGroup?.members.values() ?? [])];
@@ -242,11 +242,11 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
         kind: 'unknownMember',
         memberIds: members.flatMap((member) => [member.memberId, member.instanceId ?? []].flat()),
       };
-    if (streamsGroup !== undefined) this.#streams.sessionExpired(groupId, found, decision);
+    if (streamsGroup !== undefined) this.#streams.sessionExpired(groupId, found, decision, cause);
     else if (classicGroup === undefined) {
       this.#classicMembers.expired(groupId, found);
-      this.#consumer.memberExpired(groupId, found, 'session-timeout', decision);
-    } else this.#classic.rebalance.endSession(classicGroup, classicGroup.members.get(found)!, decision);
+      this.#consumer.memberExpired(groupId, found, cause, decision);
+    } else this.#classic.rebalance.endSession(classicGroup, classicGroup.members.get(found)!, decision, cause);
     return { kind: 'expired' };
   }
 

@@ -12,7 +12,13 @@ import { assert } from '../../../base/assert.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
 import { type DecisionBuilder, joinGroupFailure, syncGroupFailure } from '../commands.ts';
 import type { GroupConfig } from '../group-config.ts';
-import { type Departure, memberLeft, type RebalanceTrigger, rebalanceStarted } from '../group-events.ts';
+import {
+  type Departure,
+  type ExpiryCause,
+  memberLeft,
+  type RebalanceTrigger,
+  rebalanceStarted,
+} from '../group-events.ts';
 import { newGroupMetadataRecord } from '../group-records.ts';
 import type { ClassicGroup, ClassicMember } from './classic-group.ts';
 
@@ -181,8 +187,12 @@ export class Rebalance {
   }
 
   /** Removes a member whose session has timed out, and rebalances the group. */
-  endSession(group: ClassicGroup, member: ClassicMember, decision: DecisionBuilder): void {
-    const cause = 'session-timeout';
+  endSession(
+    group: ClassicGroup,
+    member: ClassicMember,
+    decision: DecisionBuilder,
+    cause: ExpiryCause = 'session-timeout',
+  ): void {
     const timeoutMs = member.isNew ? this.#config.newMemberJoinTimeoutMs : member.sessionTimeoutMs;
     this.removeMember(group, member, { cause, timeoutMs }, decision);
     if (group.state === 'Stable' || group.state === 'CompletingRebalance') {

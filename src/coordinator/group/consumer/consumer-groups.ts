@@ -393,7 +393,7 @@ export class ConsumerGroups {
     if (group === undefined || member === undefined) return;
     const { hasOwnSessionTimeout, ...times } = this.#config.timesOf(groupId);
     const sessionTimeoutMs = member.classic?.sessionTimeoutMs ?? times.sessionTimeoutMs;
-    const timeoutMs = cause === 'session-timeout' ? sessionTimeoutMs : member.rebalanceTimeoutMs;
+    const timeoutMs = cause === 'rebalance-timeout' ? member.rebalanceTimeoutMs : sessionTimeoutMs;
     this.removeMembers(group, [member], { cause, timeoutMs, hasOwnSessionTimeout }, decision);
   }
 

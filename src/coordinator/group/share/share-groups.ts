@@ -15,7 +15,14 @@ import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { DecisionBuilder, GroupResponse, MemberExpiry } from '../commands.ts';
 import type { GroupClient } from '../group-coordinator.ts';
-import { type Departure, memberJoined, memberLeft, type RebalanceTrigger, rebalanceStarted } from '../group-events.ts';
+import {
+  type Departure,
+  type ExpiryCause,
+  memberJoined,
+  memberLeft,
+  type RebalanceTrigger,
+  rebalanceStarted,
+} from '../group-events.ts';
 import type { GroupStore } from '../group-store.ts';
 import { isWithinAssignmentInterval } from '../modern/group-times.ts';
 import { groupNotFoundError, heartbeatFailure, lostGroupError } from '../modern/heartbeat-errors.ts';
@@ -255,14 +262,19 @@ export class ShareGroups {
   }
 
   /** Removes a member whose session has timed out. */
-  expireMember(groupId: string, memberId: string, decision: DecisionBuilder): MemberExpiry {
+  expireMember(
+    groupId: string,
+    memberId: string,
+    decision: DecisionBuilder,
+    cause: ExpiryCause = 'session-timeout',
+  ): MemberExpiry {
     const group = findShareGroup(this.#store, groupId);
     if (group.kind === 'failed') return { kind: 'unknownGroup' };
     const member = group.member(memberId);
     if (member === undefined)
       return { kind: 'unknownMember', memberIds: [...group.members()].map((each) => each.memberId) };
     const { sessionTimeoutMs: timeoutMs, hasOwnSessionTimeout } = this.#config.timesOf(groupId);
-    this.#remove(group, member, { cause: 'session-timeout', timeoutMs, hasOwnSessionTimeout }, decision);
+    this.#remove(group, member, { cause, timeoutMs, hasOwnSessionTimeout }, decision);
     return { kind: 'expired' };
   }
 

@@ -7,7 +7,7 @@ import { SnapshotRegistry } from '../../../base/timeline-map.ts';
 import { KafkaError } from '../../../wire/errors.ts';
 import type { ClassicGroups } from '../classic/classic-groups.ts';
 import type { DecisionBuilder } from '../commands.ts';
-import { type Departure, memberLeft } from '../group-events.ts';
+import { type Departure, type ExpiryCause, memberLeft } from '../group-events.ts';
 import { newGroupMetadataTombstone } from '../group-records.ts';
 import type { GroupStore } from '../group-store.ts';
 import { groupNotFoundError, lostGroupError } from '../modern/heartbeat-errors.ts';
@@ -101,7 +101,12 @@ export class StreamsGroups {
     }
   }
 
-  sessionExpired(groupId: string, memberId: string, decision: DecisionBuilder): void {
+  sessionExpired(
+    groupId: string,
+    memberId: string,
+    decision: DecisionBuilder,
+    cause: ExpiryCause = 'session-timeout',
+  ): void {
     this.#pace.forget(memberKey(groupId, memberId));
     const group = this.get(groupId);
     // The member's join may have been rolled back after its soft state was noted.
@@ -109,7 +114,7 @@ export class StreamsGroups {
     const member = group?.member(memberId);
     if (group === undefined || member === undefined) return;
     const { sessionTimeoutMs: timeoutMs, hasOwnSessionTimeout } = this.#config.settingsOf(groupId);
-    this.#remove(group, member, { cause: 'session-timeout', timeoutMs, hasOwnSessionTimeout }, decision);
+    this.#remove(group, member, { cause, timeoutMs, hasOwnSessionTimeout }, decision);
   }
 
   loaded(decision: DecisionBuilder): void {
