@@ -237,7 +237,7 @@ export class NodeConnection implements NodeClient {
       // An older node responds with UNSUPPORTED_VERSION in version 0, listing only ApiVersions or no API at all.
       const isRefusal = reader.buffer.readInt16BE(reader.position) === errorCode('UNSUPPORTED_VERSION');
       if (isRefusal && apiVersion > 0) {
-        this.#requestVersions(0);
+        this.#requestVersions(fallbackVersion(reader, apiVersion));
         return;
       }
       const response = decodeFrom(apiVersionsResponse, apiVersion, reader);
@@ -386,6 +386,17 @@ export class NodeConnection implements NodeClient {
       isConnectTimeout,
       reason,
     });
+  }
+}
+
+/** Returns the highest version that a refusal names (KIP-511), because only version 3 and later identify this client. */
+function fallbackVersion(refusal: Reader, refusedVersion: number): number {
+  try {
+    const { apiKeys } = decodeFrom(apiVersionsResponse, 0, refusal);
+    const named = apiKeys.find(({ apiKey }) => apiKey === apiVersionsRequest.apiKey)?.maxVersion ?? 0;
+    return named > 0 && named < refusedVersion ? named : 0;
+  } catch {
+    return 0; // Another implementation may refuse in another format, and every broker serves version 0.
   }
 }
 

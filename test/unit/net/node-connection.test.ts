@@ -223,6 +223,17 @@ describe('on a scripted socket', () => {
     expect((await sent).body.throttleTimeMs).toBe(9);
   });
 
+  test('ApiVersions is retried with the version that the node names, but never with a rejected one', () => {
+    const { sockets, client } = scripted();
+    void outcome(client.versions());
+    const [{ events, written }] = sockets;
+    events.connected();
+    const refusal = encode(apiVersionsResponse, 0, { errorCode: 35, apiKeys: [{ apiKey: 18, maxVersion: 3 }] });
+    for (const index of [0, 1]) events.data(answer(written[index], 0, refusal));
+    expect(written.slice(1).map((frame) => frame.readInt16BE(6))).toEqual([3, 0]);
+    expect(written[1].includes('ottla')).toBe(true);
+  });
+
   test('in-flight and queued requests are both limited', async () => {
     const { sockets, client } = scripted();
     const sent = Array.from({ length: 101 }, () => outcome(client.send(heartbeats, heartbeat(1))));

@@ -31,6 +31,7 @@ async function runFaultyService(kafka, config = {}) {
 
 test.each([
   ['a broker', {}],
+  ['a broker that emulates Kafka 2.8', { emulate: '2.8' }],
   ['a cluster', { brokers: 3 }],
 ])('%s says who fetched, wrote and committed a record', async (_, options) => {
   const kafka = await started(options);
