@@ -1,6 +1,7 @@
 // Parses the command line into a command object, which main.ts runs.
 
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import { CHAOS_SEED_MAX } from '../base/chaos-seed.ts';
 import { errorMessage } from '../base/error-text.ts';
 import { KAFKA_RELEASE } from '../base/version.ts';
 import { type Endpoint, isWildcardAddress, parseEndpoint } from '../config/listeners.ts';
@@ -137,7 +138,6 @@ interface FormatFlags {
 
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'];
 const DEFAULT_RELEASE = releaseOf(DEFAULT_METADATA_VERSION);
-const CHAOS_SEED_MAX = 2 ** 31 - 1;
 const USAGE_EXIT_CODE = 2;
 /** The exit code of `format` for any error, including a usage error, as in `kafka-storage.sh format`. */
 const FORMAT_EXIT_CODE = 1;

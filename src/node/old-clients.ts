@@ -2,18 +2,16 @@
 import type { ApiTable, DispatchOptions } from '../apis/pipeline/dispatch.ts';
 import { ConfigError } from '../config/config-key.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import { EMULATE_RELEASE, parseRelease } from '../emulation/emulated-release.ts';
+import { EMULATE_RELEASE, emulatedRelease } from '../emulation/emulated-release.ts';
 import { isBefore } from '../emulation/tables/releases.ts';
 import { type OldApiServices, oldApis } from '../old-clients/old-apis.ts';
 import { advertisingOldVersions, isOldVersion, OLD_CLIENTS_ENABLE } from '../old-clients/removed-versions.ts';
-
-const releaseOf = (config: NodeConfig) => parseRelease(config.settings.get(EMULATE_RELEASE) ?? '');
 
 /** Throws ConfigError if the setting contradicts the emulated release. */
 export function servesOldClients(config: NodeConfig): boolean {
   const text = config.settings.get(OLD_CLIENTS_ENABLE);
   const configured = text === undefined ? null : text.trim().toLowerCase() === 'true';
-  const release = releaseOf(config);
+  const release = emulatedRelease(config);
   if (release === null) return configured ?? config.profile === 'developer';
   const serves = isBefore(release, '4.0');
   if (configured === null || configured === serves) return serves;
@@ -30,7 +28,7 @@ export function oldClientDispatch(
 ): Pick<DispatchOptions, 'table' | 'otherVersions'> {
   const serves = servesOldClients(config);
   const remedy =
-    releaseOf(config) === null
+    emulatedRelease(config) === null
       ? `set ${OLD_CLIENTS_ENABLE}=true`
       : `emulate a release before 4.0 (without an emulation, ${OLD_CLIENTS_ENABLE} decides)`;
   let oldApiOf: ReturnType<typeof oldApis> | undefined;

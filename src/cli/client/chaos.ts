@@ -1,6 +1,8 @@
 /** `ottla chaos` */
+
 import { type Command, InvalidArgumentError } from 'commander';
 import { pause } from '../../base/abortable-waits.ts';
+import { CHAOS_SEED_MAX } from '../../base/chaos-seed.ts';
 import { counted, quoted } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
 import { allKinds } from '../../control-api/chaos/lanes.ts';
@@ -10,7 +12,7 @@ import { TestkitError } from '../../public/errors.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { waitLimitMs } from './fault.ts';
-import { given, INT32_MAX, oneOf, wholeNumber } from './flag-values.ts';
+import { given, oneOf, wholeNumber } from './flag-values.ts';
 import { interruptibly } from './interruption.ts';
 
 interface StopFlags {
@@ -32,7 +34,11 @@ export function defineChaos(chaos: Command, select: Select): void {
   chaos
     .command('start')
     .description('start a seeded schedule of faults, and print its seed')
-    .option('--seed <number>', 'the same seed gives the same schedule (default: random)', wholeNumber(0, INT32_MAX))
+    .option(
+      '--seed <number>',
+      'the same seed gives the same schedule (default: random)',
+      wholeNumber(0, CHAOS_SEED_MAX),
+    )
     .option('--client-id <id>', 'affect only the clients with this ID')
     .option('--group <group>', 'affect only this group and its clients')
     .option('--topic <topic>', 'affect only this topic and its groups')

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { CHAOS_SEED_MAX } from '../../base/chaos-seed.ts';
 import { integer } from '../../client/checked-input.ts';
 import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
 import { flag, name, optional, text } from '../input-fields.ts';
@@ -12,14 +13,12 @@ import { allKinds } from './lanes.ts';
 
 type ChaosOperationName = 'startChaos' | 'chaosStatus' | 'describeChaos' | 'stopChaos' | 'waitForCrash' | 'finishCrash';
 
-export const SEED_MAX = 2 ** 31 - 1;
-
 const ofRun = (fields: v.ObjectEntries = {}) => v.strictObject({ id: name('The ID of the run.'), ...fields });
 const timeout = (description: string) => optional(integer(0, WAIT_MAX_MS), description);
 
 const settings = () =>
   v.strictObject({
-    seed: optional(integer(0, SEED_MAX), 'The same seed gives the same schedule. Defaults to a random one.'),
+    seed: optional(integer(0, CHAOS_SEED_MAX), 'The same seed gives the same schedule. Defaults to a random one.'),
     clientId: optional(text(), 'Affects only the clients with this ID.'),
     group: v.optional(name('Affects only this group, and other requests with the client IDs of its members.')),
     topic: v.optional(name('Affects only this topic, and the groups and transactions of its clients.')),
