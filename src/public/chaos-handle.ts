@@ -22,10 +22,10 @@ export async function startChaos(call: Backend, { crash, ...settings }: ChaosOpt
     report: () => call('describeChaos', { id }),
     async stop(options) {
       const stopping = call('stopChaos', { ...options, id });
-      // After an invalid argument the run continues, so the crashes would never end.
+      // After any failure but a timeout the run may continue, so the crashes might never end.
       const hasEnded = await stopping.then(
         () => true,
-        (error: unknown) => !(error instanceof TestkitError && error.code === 'OTTLA_INVALID_ARGUMENT'),
+        (error: unknown) => error instanceof TestkitError && error.code === 'OTTLA_TIMEOUT',
       );
       if (hasEnded) await crashes;
       return stopping;
@@ -38,10 +38,13 @@ async function crashWhenDue(call: Backend, id: string, crash: NonNullable<ChaosO
     const { moment, running } = await call('waitForCrash', { id, timeoutMs: CRASH_WAIT_MS });
     if (!running) return;
     if (moment === null) continue;
+    const finish = (): Promise<unknown> => call('finishCrash', { id, number: moment.number });
     try {
       await crash(moment);
-    } finally {
-      await call('finishCrash', { id, number: moment.number });
+    } catch (error) {
+      await finish().catch(() => undefined);
+      throw error;
     }
+    await finish();
   }
 }

@@ -13,13 +13,11 @@ import { GroupMembers, type KnownMember } from './group-members.ts';
 import { allLanes } from './lanes.ts';
 import type { Sighting } from './sighting.ts';
 
-export interface Assignment extends Pick<RunSettings, 'id' | 'topic' | 'intensity'> {
+export interface Assignment extends Pick<RunSettings, 'id' | 'clientId' | 'group' | 'topic' | 'intensity'> {
   readonly directorId: number;
   readonly members: readonly KnownMember[];
 }
 
-/** An idle kafkajs consumer would offer one request in five seconds. A broker may always respond early. */
-const FETCH_WAIT_MS_MAX = 100;
 const DIRECTOR_TIMEOUT_MS = 2000;
 /** Reports keep the names of a request, so one with a longer name is spared. `fault()` has the same limit. */
 const NAME_LENGTH_MAX = 1000;
@@ -27,6 +25,7 @@ const NAME_LENGTH_MAX = 1000;
 class BrokerAgent implements Agent, FaultSource {
   readonly node: TestkitNode;
   readonly runId: string;
+  readonly hurriesFetches: boolean;
   readonly members: GroupMembers;
   readonly #assignment: Assignment;
   readonly #apis = new Set(allLanes().flatMap(({ apis }) => apis));
@@ -35,6 +34,7 @@ class BrokerAgent implements Agent, FaultSource {
   constructor(node: TestkitNode, assignment: Assignment) {
     this.node = node;
     this.runId = assignment.id;
+    this.hurriesFetches = assignment.intensity !== 'gentle';
     this.#assignment = assignment;
     this.members = new GroupMembers(node, assignment.members);
     setMaxListeners(0, this.#ended.signal);
@@ -44,19 +44,21 @@ class BrokerAgent implements Agent, FaultSource {
     const { handler, body, context } = request;
     // The CLI supplies a test's input, as the control API does.
     if (context.connection.clientSoftwareName === 'ottla') return null;
-    const { groupId, memberId, maxWaitMs } = body as { groupId?: string; memberId?: string; maxWaitMs?: number };
+    const { clientId, group, topic } = this.#assignment;
+    if (clientId !== null && clientId !== (context.clientId ?? '')) return null;
+    const { groupId, memberId } = body as { groupId?: string; memberId?: string };
+    if (groupId && ((group ?? groupId) !== groupId || !context.permissions.allowsSilently('READ', 'GROUP', groupId)))
+      return null;
     const api = handler.request.name.replace(/Request$/, '');
     if (groupId && memberId && groupId.length + memberId.length <= NAME_LENGTH_MAX) {
       this.members.saw(groupId, memberId, context.connection);
     }
     if (!this.#apis.has(api)) return null;
-    const { topic, intensity } = this.#assignment;
     const subjects = subjectsOf(handler.request, body, this.node).filter(
       (each) => topic === null || (each.topic ?? topic) === topic,
     );
     const [subject] = subjects;
     if (subject === undefined || (subject.partition === undefined && /Produce|Fetch|Commit/.test(api))) return null;
-    if (subject.group !== undefined && !context.permissions.allowsSilently('READ', 'GROUP', subject.group)) return null;
     const sighting: Sighting = {
       ...subject,
       api,
@@ -66,9 +68,7 @@ class BrokerAgent implements Agent, FaultSource {
       position: api === 'OffsetCommit' ? positionOf(body as object as OffsetCommitRequest) : undefined,
     };
     if (Object.values(sighting).some((value) => String(value).length > NAME_LENGTH_MAX)) return null;
-    const hurries = intensity !== 'gentle' && (maxWaitMs ?? 0) > FETCH_WAIT_MS_MAX;
-    const served = hurries ? { ...request, body: { ...body, maxWaitMs: FETCH_WAIT_MS_MAX } } : request;
-    return async () => new ChaosPlan(this, served, sighting, subjects);
+    return async () => new ChaosPlan(this, request, sighting, subjects);
   }
 
   async ask<Args, Result>(

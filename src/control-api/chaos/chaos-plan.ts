@@ -15,6 +15,7 @@ import type { Sighting } from './sighting.ts';
 export interface Agent {
   readonly node: TestkitNode;
   readonly runId: string;
+  readonly hurriesFetches: boolean;
   /** Returns null if the run has ended, or if its director cannot be reached. */
   ask<Args, Result>(step: NodeOperation<Args & { readonly id: string }, Result>, args: Args): Promise<Result | null>;
   /** Resolves early if the run ends. */
@@ -23,6 +24,8 @@ export interface Agent {
   expireDeadMembers(): Promise<void>;
 }
 
+/** An idle kafkajs consumer would offer one request in five seconds. A broker may always respond early. */
+const FETCH_WAIT_MS_MAX = 100;
 const POLL_MS = 20;
 const LATE_POLLS_MAX = 25;
 
@@ -56,7 +59,10 @@ export class ChaosPlan implements FaultPlan {
       // The application would not have sent this request if the crash had been instant.
       if (this.#request.context.connection.hasClientLeft === true) return this.#inject({ disconnect: true });
     }
-    if (this.#verdict?.action !== 'apply') return;
+    if (this.#verdict === null || this.#verdict.action === 'spare') return;
+    const body = this.#request.body as { maxWaitMs?: number };
+    if (agent.hurriesFetches && (body.maxWaitMs ?? 0) > FETCH_WAIT_MS_MAX) body.maxWaitMs = FETCH_WAIT_MS_MAX;
+    if (this.#verdict.action !== 'apply') return;
     const { step, hit } = this.#verdict;
     if (step.kind === 'delay') await agent.wait(step.durationMs);
     else if (step.kind === 'expire-member') {

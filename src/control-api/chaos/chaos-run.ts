@@ -14,9 +14,9 @@ import { remember, Scope, type Sighting } from './sighting.ts';
 
 export type RunSettings = Omit<ChaosReport, 'state' | 'faultCount' | 'faults'>;
 
-/** With `hold`, a crash is in progress, and the broker asks again shortly. */
+/** With `spare`, the request is outside the scope. With `hold`, a crash is in progress, and the broker asks again shortly. */
 export type Verdict =
-  | { readonly action: 'pass' | 'hold' }
+  | { readonly action: 'spare' | 'pass' | 'hold' }
   | { readonly action: 'apply'; readonly step: Step; readonly hit: Hit };
 
 const REPORTED_FAULTS_MAX = 1000;
@@ -65,7 +65,7 @@ export class ChaosRun {
   }
 
   decide(sighting: Sighting): Verdict {
-    if (!this.#scope.includes(sighting)) return { action: 'pass' };
+    if (!this.#scope.includes(sighting)) return { action: 'spare' };
     const { api, clientId, position } = sighting;
     const isPolling = POLLING_API.test(api);
     if (!isPolling && this.crashes.holdsRequests) return { action: 'hold' };

@@ -51,7 +51,11 @@ export const resumeClients: NodeOperation<null, null> = {
   },
 };
 
-async function whileQuiet(cluster: ClusterLinks, nodeId: number, change: () => Promise<Hit>): Promise<Hit | null> {
+async function whileQuiet(
+  cluster: ClusterLinks,
+  nodeId: number,
+  change: () => Promise<Hit | null>,
+): Promise<Hit | null> {
   try {
     return isHealthy(cluster) && (await cluster.call(nodeId, quiesceBroker, null)) ? await change() : null;
   } finally {
@@ -89,13 +93,21 @@ export async function moveLeader(
       { body: { topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas: order }] }] } },
     );
   return whileQuiet(cluster, leader, async () => {
+    // Somebody else may reassign the partition at any time, and that must not be undone.
+    const hasOrder = (order: readonly number[]): boolean => current()?.replicas.join() === order.join();
+    if (!hasOrder(replicas) || !isHealthy(cluster)) return null;
     // Kafka can only elect the first replica.
-    await reorder([next, ...replicas.filter((nodeId) => nodeId !== next)]);
+    const preferred = [next, ...replicas.filter((nodeId) => nodeId !== next)];
+    if ((await reorder(preferred)).body.responses[0]?.partitions[0]?.errorCode !== 0) return null;
     try {
       const body = { topicPartitions: [{ topic, partitions: [partition] }] };
-      await client.sendToAny({ request: electLeadersRequest, response: electLeadersResponse }, { body });
+      const election = await client.sendToAny(
+        { request: electLeadersRequest, response: electLeadersResponse },
+        { body },
+      );
+      if (election.body.replicaElectionResults[0]?.partitionResult[0]?.errorCode !== 0) return null;
     } finally {
-      await reorder(replicas);
+      if (hasOrder(preferred) || hasOrder(replicas)) await reorder(replicas);
     }
     await untilClear(cluster.home, () => (current()?.leader === next ? null : `Broker ${next} was not elected.`));
     // The old leader must know of the change before it serves its clients again.

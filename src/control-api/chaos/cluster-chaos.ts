@@ -104,7 +104,7 @@ export async function startChaos(
     const findMembers = ({ client }: Session) => client.retrying(() => existingMembers(client, run.settings));
     await assign(home, run, input.crash === true ? await inSession({ cluster, caller: 'owner' }, findMembers) : []);
   } catch (error) {
-    directed.runs.pop();
+    directed.remove(run);
     throw error;
   }
   // The loop rejects only when the broker stops.
@@ -114,10 +114,10 @@ export async function startChaos(
 
 function assign(
   { cluster, nodeId }: TestkitNode,
-  { settings: { id, topic, intensity } }: ChaosRun,
+  { settings: { id, clientId, group, topic, intensity } }: ChaosRun,
   members: readonly KnownMember[] = [],
 ): Promise<unknown> {
-  return callReachable(cluster, assignRun, { id, topic, intensity, directorId: nodeId, members });
+  return callReachable(cluster, assignRun, { id, clientId, group, topic, intensity, directorId: nodeId, members });
 }
 
 /** A restarted broker has forgotten the run. */

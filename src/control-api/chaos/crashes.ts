@@ -16,8 +16,8 @@ interface Pending {
 
 export class Crashes {
   readonly #clock: Clock;
+  readonly #taken = new Set<number>();
   #count = 0;
-  #lastTaken = 0;
   #latest: Pending | null = null;
 
   constructor(clock: Clock) {
@@ -34,7 +34,7 @@ export class Crashes {
   }
 
   wasTaken(number: number): boolean {
-    return this.#lastTaken >= number;
+    return this.#taken.has(number);
   }
 
   offer(moment: Omit<CrashMoment, 'number'>, callbacks: Pick<Pending, 'onTaken' | 'onFinished'>): number {
@@ -51,7 +51,7 @@ export class Crashes {
     const pending = this.#pending;
     if (pending === null) return null;
     if (!this.wasTaken(pending.moment.number)) pending.onTaken();
-    this.#lastTaken = pending.moment.number;
+    this.#taken.add(pending.moment.number);
     return pending.moment;
   }
 

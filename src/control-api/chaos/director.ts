@@ -10,11 +10,15 @@ import type { Sighting } from './sighting.ts';
 const RUNS_MAX = 20;
 
 export class DirectedRuns {
-  readonly runs: ChaosRun[] = [];
+  runs: ChaosRun[] = [];
 
   add(run: ChaosRun): void {
     this.runs.push(run);
     if (this.runs.length > RUNS_MAX) this.runs.shift();
+  }
+
+  remove(run: ChaosRun): void {
+    this.runs = this.runs.filter((each) => each !== run);
   }
 
   close(): void {

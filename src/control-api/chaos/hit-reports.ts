@@ -32,13 +32,13 @@ export function requestHit(step: Step, sighting: Sighting, matchers: FaultRule):
     return hit(`Expired member ${quoted(sighting.memberId ?? '')} before ${request}.`, { error: 'UNKNOWN_MEMBER_ID' });
   }
   if (kind === 'crash') {
-    const description = `A crash ${when === 'after' ? 'after the broker applied' : 'before the broker could apply'} ${request}.`;
+    const description = `A crash ${when === 'after' ? 'after the broker handled' : 'before the broker could apply'} ${request}.`;
     return hit(description, { hold: true, disconnect: true }, 'Crash the application when it hits.');
   }
   const effect = error === undefined ? { disconnect: true } : { error };
   const reaction = error === undefined ? 'closed the connection' : `responded with ${error}`;
   return hit(
-    when === 'after' ? `Applied ${request}, but ${reaction}.` : `Dropped ${request}, and ${reaction}.`,
+    when === 'after' ? `Handled ${request}, but ${reaction}.` : `Dropped ${request}, and ${reaction}.`,
     effect,
   );
 }

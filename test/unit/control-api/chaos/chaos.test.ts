@@ -73,6 +73,11 @@ function clientOf({ bootstrapServers }, clientId = 'app') {
       await send('AddOffsetsToTxn', 1, { transactionalId, producerId, producerEpoch, groupId });
       return resultOf(await send('EndTxn', 1, { transactionalId, producerId, producerEpoch, committed: true }));
     },
+    async fetchedBytes() {
+      const topics = [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }];
+      const { responses } = await send('Fetch', 4, { maxWaitMs: 600_000, minBytes: 1, topics });
+      return responses[0].partitions[0].records?.length ?? 0;
+    },
     async committed() {
       const topics = [{ name: 'orders', partitionIndexes: [0] }];
       return (await send('OffsetFetch', 3, { groupId, topics })).topics[0].partitions[0].committedOffset;
@@ -241,4 +246,26 @@ describe('in a cluster', () => {
     await send(6);
     expect((await next.stop()).faultCount).toBeGreaterThan(0);
   });
+});
+
+test('a crash leaves a disconnected member alone if it is outside the scope', async () => {
+  const kafka = await started();
+  const [client, other] = [clientOf(kafka), clientOf(kafka, 'else')];
+  const chaos = await kafka.chaos({ clientId: 'app', kinds: ['crash'], crash: client.kill });
+  await other.join();
+  other.kill();
+  expect(await client.transact()).toBe('closed');
+  await chaos.stop();
+  expect((await kafka.group('billing')).members).toMatchObject([{ clientId: 'else' }]);
+});
+
+test('only the fetches within the scope return early', async () => {
+  const kafka = await started();
+  const client = clientOf(kafka);
+  await kafka.chaos({ group: 'billing', kinds: ['rebalance'] });
+  await client.commit(await client.join(), 0);
+  const waiting = clientOf(kafka, 'else').fetchedBytes();
+  expect(await repeated(3, client.fetchedBytes)).toEqual([0, 0, 0]);
+  await kafka.produce('orders', [{ value: '0' }]);
+  expect(await waiting).toBeGreaterThan(0);
 });
