@@ -1,6 +1,7 @@
 import type { Chaos, ChaosOptions } from './chaos.ts';
 import { TestkitError } from './errors.ts';
 import type { Backend } from './operations.ts';
+import { optional } from './optional.ts';
 
 const CRASH_WAIT_MS = 10_000;
 
@@ -21,7 +22,7 @@ export async function startChaos(call: Backend, { crash, ...settings }: ChaosOpt
     seed,
     report: () => call('describeChaos', { id }),
     async stop(options) {
-      const stopping = call('stopChaos', { ...options, id });
+      const stopping = call('stopChaos', { ...optional(options, '{ afterFaults: 20 }'), id });
       // After any failure but a timeout the run may continue, so the crashes might never end.
       const hasEnded = await stopping.then(
         () => true,

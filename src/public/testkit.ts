@@ -10,6 +10,7 @@ import type { EventOptions, KafkaEvent } from './events.ts';
 import type { Fault, FaultRule, FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
 import type { Backend } from './operations.ts';
+import { optional } from './optional.ts';
 import { KafkaRecord, type NewRecord, type RecordPosition, type RecordsOptions } from './records.ts';
 import type { CopyOptions, CopyResult } from './replay.ts';
 import type {
@@ -287,7 +288,7 @@ export abstract class Testkit {
 
   /** Starts a seeded schedule of the faults that a healthy production cluster also has. */
   async chaos(options?: ChaosOptions): Promise<Chaos> {
-    return startChaos(this.#call, { ...optional(options) });
+    return startChaos(this.#call, { ...optional(options, '{ seed: 7 }') });
   }
 
   async chaosStatus(): Promise<ChaosStatus> {
@@ -363,13 +364,6 @@ export abstract class Testkit {
   async events(options?: EventOptions): Promise<KafkaEvent[]> {
     return [...(await this.#call('events', withMilliseconds(optional(options), 'since'))).events];
   }
-}
-
-/** Spreading a value that is not an object would hide the caller's mistake. */
-function optional<Options extends object>(options: Options | undefined, example = '{ timeoutMs: 5000 }'): Options {
-  if (options === undefined) return {} as Options;
-  if (typeof options === 'object' && options !== null && !Array.isArray(options)) return options;
-  throw new TestkitError('OTTLA_INVALID_ARGUMENT', `The options must be an object, such as ${example}.`);
 }
 
 function checkedSignal(signal: AbortSignal | undefined): AbortSignal | undefined {

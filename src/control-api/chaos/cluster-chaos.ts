@@ -92,7 +92,7 @@ export async function startChaos(
   });
   const refuseIfRunning = (other: ChaosReport | undefined): void => {
     if (other?.state !== 'running' || other.id === id) return;
-    const message = `Chaos is already running as ${other.id}, with seed ${other.seed}. Stop it first, or call reset().`;
+    const message = `Chaos is already running as ${other.id}, with seed ${other.seed}. Stop it first.`;
     throw new TestkitError('OTTLA_ALREADY_EXISTS', message);
   };
   const directed = home.service(DirectedRuns);
@@ -165,7 +165,7 @@ export async function stopChaos(
     'OTTLA_TIMEOUT',
     `Chaos with seed ${report.seed} stopped after ${counted(report.faultCount, 'fault')} instead of ${afterFaults}. Faults hit only the ` +
       `requests of Kafka clients, so check that the application is still running${scope.length === 0 ? '' : ` and uses ${scope.join(' and ')}`}, ` +
-      `or wait longer than ${timeoutMs} ms.`,
+      `or wait longer than ${timeoutMs} ms. An application that restarted by itself first waits for the session of its old process to expire.`,
   );
 }
 

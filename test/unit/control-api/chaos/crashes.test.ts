@@ -26,3 +26,7 @@ test('stop reports the error of the callback, even if the end of the crash canno
   const chaos = await startChaos(call, { crash: () => Promise.reject(new Error('no such process')) });
   await expect(chaos.stop()).rejects.toThrow('no such process');
 });
+
+test('stop refuses a bare number of faults', async () => {
+  await expect((await startChaos(backend({}), {})).stop(20)).rejects.toThrow('{ afterFaults: 20 }');
+});
