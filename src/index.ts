@@ -57,6 +57,7 @@ export type { FaultApi, FaultError } from './public/fault-names.ts';
 export type { Fault, FaultRule, FaultStatus } from './public/faults.ts';
 export type * from './public/filters.ts';
 export type * from './public/groups.ts';
+export type * from './public/kerberos.ts';
 export type { KafkaRecord, NewRecord, RecordPosition, RecordsOptions } from './public/records.ts';
 export type { ConnectOptions, RemoteBroker } from './public/remote.ts';
 export type { CopyOptions, CopyResult } from './public/replay.ts';
