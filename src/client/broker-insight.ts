@@ -16,7 +16,7 @@ export interface BrokerInsight {
   readonly home?: HomeBroker;
 }
 
-/** What the broker in which the client runs knows without a request. */
+/** What the broker in which the client runs knows without a Kafka request. */
 interface HomeBroker {
   /** Whether the caller is the broker's owner or one of its `super.users`. */
   isSuperUser(): boolean;
@@ -26,5 +26,7 @@ interface HomeBroker {
   /** Returns null unless the broker emulates a release. */
   emulatedSettings(kind: EmulatedKind): ConfigTable | null;
   dynamicConfigs(resourceType: number, resourceName: string): ReadonlyMap<string, string>;
+  /** Asks the brokers at which offset the last reset left each partition of the topic. */
+  resetOffsets(topic: string): Promise<ReadonlyMap<number, number>>;
   registeredBrokers(): { readonly nodeId: number; readonly isDown: boolean }[];
 }

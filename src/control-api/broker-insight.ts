@@ -23,7 +23,17 @@ const lastSubscriptions: NodeOperation<readonly string[], (readonly string[] | n
     }),
 };
 
+const resetOffsets: NodeOperation<string, [partition: number, offset: number][]> = {
+  name: 'reset.offsets',
+  worksWhilePaused: true,
+  run: (node, topic) =>
+    [...node.partitions.online()]
+      .filter((each) => each.topic === topic)
+      .map((each) => [each.partition, each.resetOffset]),
+};
+
 export const insightNodeOperations: NodeOperations = [
+  resetOffsets,
   lastSubscriptions,
   fullDiskFault,
   exportHistory,
@@ -59,6 +69,11 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
       topicDefaults: () => topicEntries(cluster.home.brokerConfig, new Map()),
       emulatedSettings: (kind) => cluster.home.config.emulated?.tables[kind] ?? null,
       dynamicConfigs: (type, name) => cluster.home.image().configs.resource(type, name),
+      async resetOffsets(topic) {
+        const entries = (await askAll(cluster, resetOffsets, topic)).flatMap((each) => each ?? []);
+        // A replica that has restarted reports 0, so the largest offset wins.
+        return new Map(entries.sort((a, b) => a[1] - b[1]));
+      },
       registeredBrokers: () =>
         [...cluster.home.image().brokers.keys()].map((nodeId) => ({
           nodeId,

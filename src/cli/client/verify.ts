@@ -4,7 +4,7 @@ import { errorMessage } from '../../base/error-text.ts';
 import { counted, quoted } from '../../base/phrases.ts';
 import { decodeTextFile, numberedLines, undecodableLine } from '../../base/text-file.ts';
 import { IDS_MAX } from '../../control-api/delivery/operations.ts';
-import type { DeliveryCheck, DeliveryGuarantee } from '../../public/delivery.ts';
+import type { DeliveryCheck, DeliveryGuarantee, DeliveryReport } from '../../public/delivery.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
@@ -98,12 +98,14 @@ async function readIds({ input }: Context, path: string): Promise<string[]> {
 
 async function report(context: Context, check: DeliveryCheck): Promise<void> {
   const { kafka, output } = context;
-  const result = await kafka('verifyDelivery', check).catch(async (error: unknown) => {
-    if (!isViolation(error)) throw error;
-    const { code, message, kafkaError } = (await withHistory(context, check)) ?? error;
+  let result = await kafka('verifyDelivery', check).catch(asViolation);
+  if (result instanceof TestkitError || result.notes.length > 0)
+    result = await withBrokerDetail(context, check, result);
+  if (result instanceof TestkitError) {
+    const { code, message, kafkaError } = result;
     await output.result({ error: { code, message, kafkaError } }, message.split('\n'));
     throw new NegativeResultError();
-  });
+  }
   const { inputs, outputs, repeated, reordered, excluded, unmatched, notes } = result;
   if (!output.isJson) for (const note of notes) output.warn(note);
   await output.result(result, [
@@ -111,20 +113,28 @@ async function report(context: Context, check: DeliveryCheck): Promise<void> {
   ]);
 }
 
-/** Only a broker has the history of a run of chaos, so it repeats a failed check if it can. */
-async function withHistory({ http, session }: Context, check: DeliveryCheck): Promise<TestkitError | null> {
-  if (session.client.insight === undefined) return null;
+type Outcome = DeliveryReport | TestkitError;
+
+/** Only a broker has the history of chaos and knows what a reset deleted, so it repeats the check if it can. */
+async function withBrokerDetail({ http, session }: Context, check: DeliveryCheck, own: Outcome): Promise<Outcome> {
+  if (session.client.insight === undefined) return own;
   try {
-    if ((await http('chaosStatus', {})).run !== null) await http('verifyDelivery', check);
-    return null;
+    const detailed = await http('verifyDelivery', check).catch(asViolation);
+    // The broker may see other records by now, or decode them with another registry.
+    return totalsOf(detailed) === totalsOf(own) ? detailed : own;
   } catch (error) {
-    if (!(error instanceof TestkitError)) throw error;
-    return isViolation(error) ? error : null;
+    if (error instanceof TestkitError) return own;
+    throw error;
   }
 }
 
-function isViolation(error: unknown): error is TestkitError {
-  return error instanceof TestkitError && error.code === 'OTTLA_DELIVERY_VIOLATED';
+function totalsOf(outcome: Outcome): string {
+  return outcome instanceof TestkitError ? outcome.message.split('\n')[0]! : JSON.stringify({ ...outcome, notes: [] });
+}
+
+function asViolation(error: unknown): TestkitError {
+  if (error instanceof TestkitError && error.code === 'OTTLA_DELIVERY_VIOLATED') return error;
+  throw error;
 }
 
 function invalid(message: string): TestkitError {

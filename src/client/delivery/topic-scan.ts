@@ -32,7 +32,7 @@ export async function openScan(session: ClientSession, topic: string): Promise<T
         const places = listed(blocked, ({ partition, endOffset }) => `${topic}-${partition} from offset ${endOffset}`);
         notes.push(`An open transaction hides ${places}. Check again when it has ended.`);
       }
-      const trimmed = [...(await offsetsOf(session, topic, EARLIEST))].filter(([, offset]) => offset > 0);
+      const trimmed = await trimmedStarts(session, topic);
       if (trimmed.length > 0) {
         const places = listed(trimmed, ([partition, offset]) => `${topic}-${partition} before offset ${offset}`);
         notes.push(`Records have been deleted from ${places}, so the check did not see them.`);
@@ -43,6 +43,14 @@ export async function openScan(session: ClientSession, topic: string): Promise<T
       return notes;
     },
   };
+}
+
+/** The records that a reset deleted belong to an earlier test, so the check does not miss them. */
+async function trimmedStarts(session: ClientSession, topic: string): Promise<[partition: number, offset: number][]> {
+  const starts = [...(await offsetsOf(session, topic, EARLIEST))].filter(([, offset]) => offset > 0);
+  if (starts.length === 0) return [];
+  const resetOffsets = await session.client.insight?.home?.resetOffsets(topic);
+  return starts.filter(([partition, offset]) => offset > (resetOffsets?.get(partition) ?? 0));
 }
 
 function offsetsOf({ client }: ClientSession, name: string, timestamp: number): Promise<Map<number, number>> {
