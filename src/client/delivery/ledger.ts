@@ -3,12 +3,12 @@ import { CHEAP_ITEMS_PER_STEP, type Steps } from '../../base/steps.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { partitionName } from '../admin/phrases.ts';
+import { sampleOf } from './case-choice.ts';
 import { shownId } from './record-ids.ts';
 import type { Place, RecordPath } from './record-path.ts';
 import { ShardedMap } from './sharded-map.ts';
 
 const INPUTS_MAX = 2_000_000;
-const CASES_MAX = 3;
 /** These estimate the heap that an entry takes, and that its key takes while the order is checked, without the texts. */
 const ENTRY_BYTES = 180;
 const KEY_BYTES = 100;
@@ -24,7 +24,7 @@ export interface Case extends RecordPath {
 }
 
 export type ViolationKind = 'lost' | 'repeated' | 'reordered';
-export type Findings = Record<ViolationKind, { count: number; readonly cases: Case[] }>;
+export type Findings = Record<ViolationKind, { readonly count: number; readonly cases: Case[] }>;
 
 /** The partitions are indexes into the ledger's list, because a Place for each would double the memory. */
 interface Entry {
@@ -102,22 +102,27 @@ export class Ledger {
   }
 
   *findings(): Steps<Findings> {
-    const none = () => ({ count: 0, cases: [] });
-    const findings: Findings = { lost: none(), repeated: none(), reordered: none() };
-    // The scan runs backwards, so the cases that remain are the first ones.
-    const note = (kind: ViolationKind, found: Case): void => {
-      findings[kind].count++;
-      if (findings[kind].cases.unshift(found) > CASES_MAX) findings[kind].cases.pop();
-    };
+    const positions: Record<ViolationKind, number[]> = { lost: [], repeated: [], reordered: [] };
+    const overtakers: Entry[] = [];
     const earliest = new ShardedMap<Entry>();
     for (let index = this.#entries.length - 1; index >= 0; index--) {
       const entry = this.#entries[index]!;
-      if (entry.outputCount !== 1) note(entry.outputCount === 0 ? 'lost' : 'repeated', this.#caseOf(entry));
+      if (entry.outputCount !== 1) positions[entry.outputCount === 0 ? 'lost' : 'repeated'].push(index);
       const later = overtakerOf(entry, earliest);
-      if (later !== null) note('reordered', { ...this.#caseOf(entry), overtakenBy: this.#caseOf(later) });
+      if (later !== null) {
+        positions.reordered.push(index);
+        overtakers.push(later);
+      }
       if (index % CHEAP_ITEMS_PER_STEP === 0) yield;
     }
-    return findings;
+    const findingOf = (kind: ViolationKind) => ({
+      count: positions[kind].length,
+      cases: sampleOf(positions[kind].toReversed()).map((position) => ({
+        ...this.#caseOf(this.#entries[position]!),
+        ...(kind === 'reordered' && { overtakenBy: this.#caseOf(overtakers[positions[kind].indexOf(position)]!) }),
+      })),
+    });
+    return { lost: findingOf('lost'), repeated: findingOf('repeated'), reordered: findingOf('reordered') };
   }
 
   #assertCapacity(): void {

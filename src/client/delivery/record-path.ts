@@ -10,8 +10,14 @@ export interface RecordPath {
   readonly outputs: readonly Place[];
 }
 
+export interface Timeline {
+  readonly lines: readonly string[];
+  /** It is equal for two records if the same things happened to them. */
+  readonly pattern: string;
+}
+
 export interface DeliveryHistory {
   /** The lines about each record, in the order of the paths. */
-  readonly timelines: readonly (readonly string[])[];
+  readonly timelines: readonly Timeline[];
   readonly notes: readonly string[];
 }

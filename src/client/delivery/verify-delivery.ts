@@ -7,6 +7,7 @@ import { listed } from '../admin/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
 import { requestError } from '../request-errors.ts';
 import { assertTopicName } from '../topic-names.ts';
+import { caseLines } from './case-choice.ts';
 import { Comparison, invalid } from './comparison.ts';
 import { type Case, placeName, type ViolationKind } from './ledger.ts';
 import { shownId } from './record-ids.ts';
@@ -42,16 +43,20 @@ export async function verifyDelivery(
 
   const totals = kinds.map((kind) => `${findings[kind].count} ${kind}`).join(', ');
   const route = `from ${listed(from, quoted)} to ${ids === undefined ? listed(to, quoted) : 'the given IDs'}`;
-  const shown = kinds.flatMap((kind) => findings[kind].cases.map((found) => ({ kind, found })));
-  const history = await explain?.(shown.map(({ found }) => found));
+  const candidates = kinds.flatMap((kind) =>
+    findings[kind].cases.map((found) => ({
+      kind,
+      found,
+      name: shownId(found.id),
+      sentence: caseSentence(kind, found),
+    })),
+  );
+  const history = await explain?.(candidates.map(({ found }) => found));
   const lines = [
     `Delivery ${route} violates ${guarantee}: ${totals} of ${counted(counts.inputs, 'input')}.`,
     ...notes,
     ...(findings.lost.count > 0 ? comparison.unmatchedNotes() : []),
-    ...shown.flatMap(({ kind, found }, index) => [
-      caseSentence(kind, found),
-      ...(history?.timelines[index] ?? []).map((line) => `  ${line}`),
-    ]),
+    ...caseLines(candidates, history?.timelines ?? []),
     ...(history?.notes ?? []),
   ];
   throw new TestkitError('OTTLA_DELIVERY_VIOLATED', lines.map(printable).join('\n'));

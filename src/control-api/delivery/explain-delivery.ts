@@ -43,14 +43,7 @@ export async function explainDelivery(
   if (isBrokerMissing || run.faults.some(({ kind }) => kind === 'broker-restart')) {
     notes.push('The history may be incomplete, because a broker was restarted or did not respond.');
   }
-  return { timelines: withoutRepetitions(await Promise.all(timelines)), notes };
-}
-
-/** The records of one batch usually share their history. */
-function withoutRepetitions(timelines: readonly string[][]): string[][] {
-  const isRepeated = (lines: string[], index: number): boolean =>
-    lines.length > 1 && lines.join() === timelines[index - 1]?.join();
-  return timelines.map((lines, index) => (isRepeated(lines, index) ? ['Its history is the same.'] : lines));
+  return { timelines: await Promise.all(timelines), notes };
 }
 
 /** A transaction ends on its coordinator, which need not be the broker that saw the write or the commit. */

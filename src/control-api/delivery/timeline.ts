@@ -1,6 +1,7 @@
 /** Writes the lines about one record. They state what happened and when, and never name a cause. */
 import { counted, quoted } from '../../base/phrases.ts';
-import type { ChaosReport } from '../../public/chaos.ts';
+import type { Timeline } from '../../client/delivery/record-path.ts';
+import type { ChaosKind, ChaosReport } from '../../public/chaos.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import { errorName } from '../../wire/errors.ts';
 import { byTime, type Observation } from './history.ts';
@@ -22,21 +23,35 @@ export interface Evidence {
 interface Line {
   readonly time: number;
   readonly text: string;
+  /** What the line has in common with that of a neighbouring record. By default, that is the whole line. */
+  readonly pattern?: string;
 }
 
-export function timelineOf(evidence: Evidence): string[] {
+export function timelineOf(evidence: Evidence): Timeline {
   const observations = relevantObservations(evidence);
-  if (observations.length === 0) return ['The history has nothing about this record.'];
+  if (observations.length === 0) return { lines: ['The history has nothing about this record.'], pattern: '' };
   const disturbances = disturbancesAround(observations, evidence);
   const lines: Line[] = [
-    ...observations.slice(0, OBSERVATIONS_SHOWN).map((each) => ({ time: each.time, text: sentenceOf(each) })),
+    ...observations.slice(0, OBSERVATIONS_SHOWN).map((each) => lineOf(each, evidence)),
     ...disturbances.slice(0, DISTURBANCES_SHOWN),
   ].sort((a, b) => a.time - b.time);
   const omitted = observations.length + disturbances.length - lines.length;
-  return [
+  const texts = [
     ...lines.map(({ time, text }) => `${((time - evidence.run.startTime) / 1000).toFixed(3)} s: ${text}`),
     ...(omitted > 0 ? [`Not shown: ${counted(omitted, 'more event')} in this period.`] : []),
   ];
+  const patterns = lines.map(({ time, text, pattern }) => pattern ?? `${time} ${text}`);
+  return { lines: texts, pattern: patterns.sort().join('\n') };
+}
+
+/**
+ * An application may write and commit each record of a fetch separately, which does not make their histories differ.
+ * The commit that passed a lost record is the loss itself, so it does.
+ */
+function lineOf(observation: Observation, { isLost }: Evidence): Line {
+  const { time, action, clientId, group, errorCode } = observation;
+  const line = { time, text: sentenceOf(observation) };
+  return action === 'fetch' || isLost ? line : { ...line, pattern: [action, clientId, group, errorCode].join() };
 }
 
 /** Every later commit of a group also covers the record, so only those up to the first effective one matter. */
@@ -61,7 +76,7 @@ function identityOf({ action, range, nodeId, sequence, time }: Observation): str
   return action === 'write' ? `${range!.partitionKey} ${range!.startOffset}` : `${nodeId} ${sequence} ${time}`;
 }
 
-/** Returns the faults and rebalances of the record's period, beginning with those nearest to a write or a commit. */
+/** Returns the faults and rebalances of the record's period, by rank and then by nearness to a write or a commit. */
 function disturbancesAround(observations: readonly Observation[], { run, groupEvents, isLost }: Evidence): Line[] {
   const [startTime, endTime] = [observations[0]!.time, observations.at(-1)!.time + (isLost ? AFTERMATH_MS : 0)];
   const groups = new Set(observations.map(({ group }) => group));
@@ -69,11 +84,23 @@ function disturbancesAround(observations: readonly Observation[], { run, groupEv
   const distance = ({ time }: Line): number =>
     Math.min(...(changes.length > 0 ? changes : observations).map((each) => Math.abs(each.time - time)));
   return [
-    ...run.faults.map(({ time, number, description }) => ({ time, text: `Fault ${number}: ${description}` })),
-    ...groupEvents.filter(({ group }) => groups.has(group)).map(({ time, message }) => ({ time, text: message })),
+    ...run.faults.map(({ time, number, kind, description }) => ({
+      time,
+      rank: rankOf(kind),
+      text: `Fault ${number}: ${description}`,
+    })),
+    ...groupEvents
+      .filter(({ group }) => groups.has(group))
+      .map(({ time, message }) => ({ time, rank: rankOf('rebalance'), text: message })),
   ]
     .filter(({ time }) => startTime <= time && time <= endTime)
-    .sort((a, b) => distance(a) - distance(b));
+    .sort((a, b) => a.rank - b.rank || distance(a) - distance(b));
+}
+
+/** A crash is the likeliest to lose or repeat a record, and a fault that only slows a client down is the least likely. */
+function rankOf(kind: ChaosKind): number {
+  if (kind === 'crash') return 0;
+  return kind === 'delay' || kind === 'throttle' ? 2 : 1;
 }
 
 function sentenceOf({ action, clientId, range, group, transaction, errorCode, isIdempotent }: Observation): string {

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { runToCompletion } from '../../../../src/base/steps.ts';
+import { sampleOf } from '../../../../src/client/delivery/case-choice.ts';
 import { Ledger } from '../../../../src/client/delivery/ledger.ts';
 import { connect } from '../../../../src/index.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
@@ -62,8 +63,8 @@ test('the ledger agrees with a comparison of all pairs', () => {
       return { id, path, count: targets.length, first: outputs.findIndex((each) => each.id === id) };
     });
     const found = (isCase) => {
-      const cases = rows.filter(isCase).map(({ id }) => ({ id: `${id}` }));
-      return { count: cases.length, cases: cases.slice(0, 3) };
+      const cases = rows.filter(isCase).map(({ id }) => id);
+      return { count: cases.length, cases: sampleOf(cases).map((id) => ({ id: `${id}` })) };
     };
     expect(runToCompletion(ledger.findings())).toMatchObject({
       lost: found(({ count }) => count === 0),
@@ -168,4 +169,22 @@ test('the CLI reads IDs as database shells save them', async () => {
     stderr: expect.stringContaining('"absent.txt"'),
   });
   expect((await cli('verify orders')).exitCode).toBe(2);
+});
+
+test.each([{}, { brokers: 3 }])('only what was deleted after a reset gets a note, with %o', async (options) => {
+  const kafka = await started(options);
+  const cli = clientCli('-b', kafka.bootstrapServers);
+  for (const topic of ['orders', 'paid']) await kafka.produce(topic, keyed('xy'));
+  await kafka.reset();
+  await kafka.produce('orders', keyed('ab'));
+  expect(await failureOf(kafka.verifyDelivery(ROUTE))).not.toContain('deleted');
+  expect(await cli('verify orders paid')).toMatchObject({
+    exitCode: 7,
+    stdout: expect.not.stringContaining('deleted'),
+  });
+  await kafka.produce('paid', keyed('ab'));
+  expect((await kafka.verifyDelivery(ROUTE)).notes).toEqual([]);
+  expect(await cli('verify orders paid')).toMatchObject({ exitCode: 0, stderr: '' });
+  await kafka.emptyTopic('paid');
+  expect(await failureOf(kafka.verifyDelivery(ROUTE))).toContain('deleted from paid-0');
 });

@@ -126,8 +126,8 @@ test('a timeline has only the faults of its period and the rebalances of its gro
     '0.250 s: g rebalances.',
     '0.300 s: Client "app" failed to commit offset 1 for group "g": REBALANCE_IN_PROGRESS.',
   ];
-  expect(timelineOf({ ...evidence, isLost: false })).toEqual(lines);
-  expect(timelineOf({ ...evidence, isLost: true })).toEqual([...lines, '0.400 s: Fault 2: Hit.']);
+  expect(timelineOf({ ...evidence, isLost: false }).lines).toEqual(lines);
+  expect(timelineOf({ ...evidence, isLost: true }).lines).toEqual([...lines, '0.400 s: Fault 2: Hit.']);
 });
 
 test('a retry that the broker deduplicated is not shown as a second write', () => {
@@ -138,7 +138,7 @@ test('a retry that the broker deduplicated is not shown as a second write', () =
     clientId: 'app',
     range: { partitionKey: 'p', startOffset, endOffset: startOffset + 1 },
   }));
-  const lines = timelineOf({ observations, ends: new Map(), groupEvents: [], run: { startTime: 0, faults: [] } });
+  const { lines } = timelineOf({ observations, ends: new Map(), groupEvents: [], run: { startTime: 0, faults: [] } });
   expect(lines.map((line) => line.slice(0, 5))).toEqual(['0.000', '0.002']);
 });
 
@@ -167,4 +167,50 @@ test('the history survives the restarts that chaos makes', async () => {
   while ((await chaos.report()).faultCount === faultCount) await fetchAll('orders').then(() => setTimeout(50));
   await chaos.stop();
   expect(await explanation()).not.toContain('has nothing');
+});
+
+test.each([
+  ['one long series', [100, 200], () => true],
+  ['a single record between two series', [100, 103, 200], (offset) => offset !== 100 && offset !== 102],
+])('the cases have different histories if %s is lost', async (_, commits, isLost) => {
+  const kafka = await started();
+  const keys = Array.from({ length: 200 }, (_, offset) => `${offset}`);
+  await kafka.produce('orders', keyed(keys));
+  await kafka.chaos(HARMLESS);
+  const client = await PlainClient.open(kafka.bootstrapServers);
+  onTestFinished(() => client.close());
+  await client.findCoordinator('group', 'g');
+  for (const committedOffset of commits) {
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset }] }];
+    await client.send('OffsetCommit', 5, { groupId: 'g', topics });
+  }
+  const message = await failureOf(kafka.verifyDelivery({ from: 'orders', ids: keys.filter((key) => !isLost(+key)) }));
+  expect(message.match(/(?<=committed offset )\d+/g).map(Number)).toEqual(commits);
+  expect(message.match(/^Lost/gm)).toHaveLength(commits.length);
+});
+
+test('histories that differ only in the offsets and times of their writes are shown once', async () => {
+  const kafka = await started();
+  await kafka.produce(
+    'orders',
+    [1, 2].map((value) => ({ key: 'k', value: `${value}` })),
+  );
+  await kafka.chaos(HARMLESS);
+  const client = new Kafka({ brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING });
+  const producer = client.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+  onTestFinished(() => producer.disconnect());
+  await producer.connect();
+  for (const value of '2121') await producer.send({ topic: 'paid', messages: [{ key: 'k', value }] });
+  const check = { ...ROUTE, id: { expression: 'value' }, guarantee: 'exactly-once' };
+  expect(await failureOf(kafka.verifyDelivery(check))).toMatch(
+    /inputs\.\nRepeated: "1".*\n(.*wrote.*\n){2}Reordered: "1".*\n {2}See the history of "1" above\.\nTimes/,
+  );
+});
+
+test('crashes and failures are shown before delays that were nearer to the commit', () => {
+  const observations = [{ action: 'commit', time: 0, clientId: 'app', range: { startOffset: 0, endOffset: 1 } }];
+  const kinds = ['throttle', 'delay', 'error', 'lost-response', 'error', 'error', 'error', 'crash'];
+  const run = { startTime: 0, faults: kinds.map((kind, time) => ({ kind, time, number: time, description: kind })) };
+  const { lines } = timelineOf({ observations, ends: new Map(), groupEvents: [], run, isLost: true });
+  expect(lines.join().match(/(?<=Fault )\d/g)).toEqual([...'23457']);
 });
