@@ -25,13 +25,14 @@ const options = new Cli('node scripts/chaos-matrix.js')
   .addOption(new Option('--clients <names...>').choices(CLIENTS).default(CLIENTS, 'all'))
   .addOption(new Option('--variants <names...>').choices(variants).default(variants, 'all'))
   .option('--seeds <count>', 'seeds per case (default: 10 per bug, 50 per correct variant)', count)
+  .option('--brokers <count>', 'brokers per run', count, 1)
   .option('--jobs <count>', 'concurrent runs', count, 6)
   .option('--results <folder>', 'holds a file per run; runs that have one are skipped', join(cachePath, 'chaos-matrix'))
   .parse()
-  .opts<{ clients: Client[]; variants: string[]; seeds?: number; jobs: number; results: string }>();
+  .opts<{ clients: Client[]; variants: string[]; seeds?: number; brokers: number; jobs: number; results: string }>();
 
 const pathOf = ({ client, row, seed }: Run) =>
-  join(options.results, `${client}-${row.name.replace(/\W+/g, '-')}-${seed}.json`);
+  join(options.results, `${client}-${row.name.replace(/\W+/g, '-')}-${seed}-on-${options.brokers}.json`);
 const trialOf = (run: Run): Trial => JSON.parse(readFileSync(pathOf(run), 'utf8'));
 const succeeded = (run: Run) => isAsExpected(run.row, trialOf(run));
 
@@ -59,7 +60,7 @@ for (const run of runs) if (!succeeded(run)) console.info(`Unexpected: ${pathOf(
 
 async function work(): Promise<void> {
   for (let run = pending.shift(); run !== undefined; run = pending.shift()) {
-    const trial = await runTrial(run.command, run.row, run.seed);
+    const trial = await runTrial(run.command, run.row, run.seed, options.brokers);
     writeFileSync(`${pathOf(run)}.tmp`, JSON.stringify(trial, null, 2));
     renameSync(`${pathOf(run)}.tmp`, pathOf(run));
     console.error(

@@ -33,8 +33,10 @@ export async function runTrial(
   command: Command,
   { variant, guarantee, crashes }: TrialSettings,
   seed: number,
+  brokers = 1,
 ): Promise<Trial> {
-  const kafka = await Broker.start({ port: 0, ephemeral: true, topics: TOPICS });
+  const options = { port: 0, ephemeral: true, topics: TOPICS };
+  const kafka = await (brokers === 1 ? Broker.start(options) : Broker.start({ ...options, brokers }));
   const start = () => startService(command, variant, kafka.bootstrapServers);
   const services = [start()];
   const kill = () => services.at(-1)!.stop('SIGKILL');
