@@ -5,12 +5,16 @@ import sys
 import time
 import uuid
 from collections.abc import Callable
+from concurrent import futures
 from contextlib import closing
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer
 
 Settings = dict[str, str | int | bool]
 Handler = Callable[[Consumer, Producer, list[Message]], None]
+
+OFFSETS_THREAD = futures.ThreadPoolExecutor(1)
+OFFSETS_TIMEOUT_SECONDS = 5
 
 
 def send_then_commit(consumer: Consumer, producer: Producer, orders: list[Message]) -> None:
@@ -21,7 +25,7 @@ def send_then_commit(consumer: Consumer, producer: Producer, orders: list[Messag
 def transact(consumer: Consumer, producer: Producer, orders: list[Message]) -> None:
     producer.begin_transaction()
     check(send(producer, orders))
-    producer.send_offsets_to_transaction(consumer.position(consumer.assignment()), consumer.consumer_group_metadata())
+    send_offsets(consumer, producer)
     producer.commit_transaction()
 
 
@@ -74,6 +78,13 @@ def send(producer: Producer, orders: list[Message]) -> list[KafkaError | None]:
     return results
 
 
+def send_offsets(consumer: Consumer, producer: Producer) -> None:
+    """Makes the call in a thread, because it can hang after the group coordinator has stopped. See the README."""
+    offsets, group = consumer.position(consumer.assignment()), consumer.consumer_group_metadata()
+    call = OFFSETS_THREAD.submit(producer.send_offsets_to_transaction, offsets, group, OFFSETS_TIMEOUT_SECONDS)
+    call.result(2 * OFFSETS_TIMEOUT_SECONDS)
+
+
 def check(results: list[KafkaError | None]) -> None:
     for error in results:
         if error is not None:
@@ -104,3 +115,7 @@ if __name__ == "__main__":
         except KafkaException as failure:
             print(f"Resuming from the committed offsets after: {failure}", file=sys.stderr)
             time.sleep(0.1)
+        except futures.TimeoutError:
+            # The call cannot be cancelled, so only a new process releases its thread and its producer.
+            print("Restarting, because send_offsets_to_transaction() ignored its timeout.", file=sys.stderr)
+            os.execv(sys.executable, [sys.executable, *sys.argv])

@@ -8,10 +8,13 @@ import { startApacheKafka, startOttla } from '../../support/clusters/brokers.ts'
 import { runOrThrow } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
-import { prepareService } from './services.ts';
+import { prepareService, startService, TOPICS } from './services.ts';
 
 const java = await prepareJava();
 const python = java.kind === 'missing' ? java : await prepareService('librdkafka');
+
+/** With one partition, the leader of `__consumer_offsets` is the coordinator of every group. */
+const ONE_COORDINATOR = { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' };
 
 describe.skipIf(python.kind === 'missing')(suiteTitle('librdkafka', python), () => {
   test.each([
@@ -25,6 +28,40 @@ describe.skipIf(python.kind === 'missing')(suiteTitle('librdkafka', python), () 
 
     expect(await outcomeOf('none', '60')).toBe('committed\ncommitted\n');
     expect(await outcomeOf('rebootstrap', '5')).toBe('committed\nhangs\n');
+  });
+
+  test.each([
+    ['Apache Kafka', () => startApacheCluster(toolsOf(java), ONE_COORDINATOR)],
+    ['Ottla', () => startOttlaCluster(ONE_COORDINATOR)],
+  ])('hangs after the group coordinator of %s has stopped, and the service recovers', async (_, start) => {
+    const cluster = await start();
+    onTestFinished(() => cluster.remove());
+    const kafka = new kafkajs.Kafka({ brokers: cluster.bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING });
+    const admin = kafka.admin();
+    const producer = kafka.producer({ allowAutoTopicCreation: false });
+    onTestFinished(async () => void (await Promise.all([admin.disconnect(), producer.disconnect()])));
+    await Promise.all([admin.connect(), producer.connect()]);
+    const topics = TOPICS.map(({ name }) => ({ topic: name, numPartitions: 1, replicationFactor: 3 }));
+    await admin.createTopics({ topics, waitForLeaders: false });
+    const service = startService(toolsOf(python), 'transactional', cluster.bootstrap);
+    onTestFinished(() => service.stop('SIGKILL'));
+    const handleOrder = async () => {
+      const [sent] = await until(() =>
+        producer.send({ topic: 'orders', messages: [{ value: '1' }] }).catch(() => undefined),
+      );
+      await until(async () => {
+        const [committed] = await admin.fetchOffsets({ groupId: 'billing', topics: ['orders'] }).catch(() => []);
+        return Number(committed?.partitions[0]?.offset) > Number(sent!.baseOffset);
+      });
+    };
+    await handleOrder();
+    expect(service.output()).not.toContain('ignored its timeout');
+
+    const metadata = await admin.fetchTopicMetadata({ topics: ['__consumer_offsets'] });
+    await cluster.stopNode(metadata.topics[0]!.partitions[0]!.leader);
+    await handleOrder();
+
+    expect(service.output()).toContain('ignored its timeout');
   });
 });
 
