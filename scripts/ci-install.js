@@ -3,8 +3,12 @@
 // machine, tests that lack a tool are skipped. It is plain JavaScript because it runs before anything is installed or
 // compiled.
 import { spawnSync } from 'node:child_process';
+import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 
-/** For each tool, a command that detects it and the packages that provide it. */
+const unpackedPath = join(import.meta.dirname, '..', '.cache', 'debian');
+
+/** For each tool, a command that detects it, the packages to install, and the packages to unpack into `unpackedPath`. */
 const tools = {
   java: { check: ['javac', '-version'], packages: ['default-jdk-headless'] },
   maven: { check: ['mvn', '-v'], packages: ['maven'] },
@@ -15,6 +19,16 @@ const tools = {
   zsh: { check: ['zsh', '--version'], packages: ['zsh'] },
   chromium: { check: ['chromium', '--version'], packages: ['chromium', 'fonts-liberation'] },
   iproute2: { check: ['ip', '-V'], packages: ['iproute2'] },
+  'sasl-gssapi': {
+    check: ['sh', '-c', 'ls /usr/lib/*/sasl2/libgssapiv2.so'],
+    packages: ['libsasl2-modules-gssapi-mit'],
+  },
+  // Installing the programs would start two services, search DNS for a realm and write /etc/krb5.conf.
+  'mit-kerberos': {
+    check: [join(unpackedPath, 'usr', 'bin', 'ktutil')],
+    packages: ['libkadm5srv-mit12', 'libverto1', 'libverto-libev1', 'libss2'],
+    unpacked: ['krb5-kdc', 'krb5-admin-server', 'krb5-user'],
+  },
 };
 
 const runs = ([command, ...args]) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;
@@ -25,6 +39,16 @@ function aptGet(...args) {
   const [program, ...rest] = command;
   const environment = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
   return spawnSync(program, rest, { stdio: ['ignore', 'inherit', 'inherit'], env: environment }).status === 0;
+}
+
+function unpack(packages) {
+  mkdirSync(unpackedPath, { recursive: true });
+  const options = { cwd: unpackedPath, stdio: ['ignore', 'inherit', 'inherit'] };
+  spawnSync('apt-get', ['download', ...packages], options);
+  for (const file of readdirSync(unpackedPath).filter((name) => name.endsWith('.deb'))) {
+    spawnSync('dpkg-deb', ['--extract', file, '.'], options);
+    rmSync(join(unpackedPath, file));
+  }
 }
 
 const asked = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(tools);
@@ -38,6 +62,8 @@ if (missing.length > 0) {
   console.log(`installing ${missing.join(', ')}`);
   if (!aptGet('update')) console.error('apt-get update failed; trying with the lists there are');
   aptGet('install', '-y', '--no-install-recommends', ...missing.flatMap((name) => tools[name].packages));
+  const unpacked = missing.flatMap((name) => tools[name].unpacked ?? []);
+  if (unpacked.length > 0) unpack(unpacked);
 }
 const still = asked.filter((name) => !runs(tools[name].check));
 if (still.length > 0) console.error(`could not be installed: ${still.join(', ')}`);
