@@ -128,6 +128,8 @@ export class NodeConfig extends BrokerSettings {
   readonly ephemeralMaxBytes: number | null;
   /** The number of brokers in the local cluster, including this one. */
   readonly clusterSize: number;
+  /** Whether the configuration describes a whole cluster of one node. Other nodes can still join it. */
+  readonly isSingleNode: boolean;
   /** The names that are set but unknown. As in Kafka, they only cause a warning. */
   readonly unknownNames: readonly string[];
   /** The settings that are accepted but have no effect in Ottla. They are logged once at startup. */
@@ -223,6 +225,7 @@ export class NodeConfig extends BrokerSettings {
     const ephemeralMaxBytes = resolve(ottlaConfigs, 'ottla.ephemeral.max.bytes', this.settings).value;
     this.ephemeralMaxBytes = ephemeralMaxBytes === null ? null : Number(ephemeralMaxBytes);
     this.clusterSize = clusterSize;
+    this.isSingleNode = this.isBroker && isWholeCluster && clusterSize <= 1;
     checkTopology(this, findings);
     checkSecurityNames(this, given, findings);
     adviseOnValues(given, findings);

@@ -14,6 +14,10 @@ const SECRETS_DIRECTORY = '/etc/kafka/secrets';
 /** This variable overrides the images' secrets folder, which does not exist outside a container. */
 const SECRETS_DIRECTORY_VARIABLE = 'OTTLA_SECRETS_DIR';
 const JAAS_OPTION = /-Djava\.security\.auth\.login\.config==?["']?(?:file:(?:\/\/)?)?([^\s"']+)/g;
+const KERBEROS_OPTIONS = [
+  ['ottla.sasl.kerberos.config.file', /-Djava\.security\.krb5\.conf=["']?([^\s"']+)/g],
+  ['ottla.sasl.kerberos.realm', /-Djava\.security\.krb5\.realm=["']?([^\s"']+)/g],
+] as const;
 const STORE_VARIABLES = /^KAFKA_SSL_(KEY|KEYSTORE|TRUSTSTORE)_(FILENAME|CREDENTIALS)$/;
 
 const SECRET_FILES = [
@@ -51,7 +55,16 @@ export function applyImageSecurity(context: ImageContext): void {
   }
   if (protocols.some(usesTls)) applySecretFiles(context);
   applyJaasOption(context, protocols.some(usesSasl));
+  if (protocols.some(usesSasl)) applyKerberosOptions(context);
   applyBitnamiSecurity(context);
+}
+
+function applyKerberosOptions(context: ImageContext): void {
+  for (const [name, option] of KERBEROS_OPTIONS) {
+    const value = [...(context.environment['KAFKA_OPTS'] ?? '').matchAll(option)].at(-1)?.[1];
+    if (value !== undefined && !context.given.has(name))
+      setFromVariable(context, { name, variable: 'KAFKA_OPTS' }, value);
+  }
 }
 
 /** Reads the JVM option that names the JAAS file. Java also accepts `==` and a file URL, and the last option wins. */

@@ -9,6 +9,7 @@ const oauth = 'org.apache.kafka.common.security.oauthbearer';
 
 /** The values of `sasl.server.callback.handler.class`. Kafka 3.1 to 3.9 also had the class in the package `secured`. */
 export const saslServerHandlers = {
+  gssapi: 'org.apache.kafka.common.security.authenticator.SaslServerCallbackHandler',
   plain: 'org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler',
   scram: 'org.apache.kafka.common.security.scram.internals.ScramServerCallbackHandler',
   signedTokens: [
@@ -36,6 +37,7 @@ const knownClasses: Readonly<Record<string, readonly string[]>> = {
   ],
   'sasl.login.class': [
     'org.apache.kafka.common.security.authenticator.DefaultLogin',
+    'org.apache.kafka.common.security.kerberos.KerberosLogin',
     `${oauth}.internals.OAuthBearerRefreshingLogin`,
   ],
   'metric.reporters': ['org.apache.kafka.common.metrics.JmxReporter'],

@@ -62,6 +62,14 @@ export const ottlaConfigs = {
     acts: true,
     doc: 'Path of a JAAS file with a KafkaServer section. -Djava.security.auth.login.config in KAFKA_OPTS also sets it.',
   }),
+  'ottla.sasl.kerberos.config.file': key('STRING', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Path of krb5.conf, if it is not /etc/krb5.conf. -Djava.security.krb5.conf in KAFKA_OPTS also sets it.',
+  }),
+  'ottla.sasl.kerberos.realm': key('STRING', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'The default Kerberos realm, in place of the one in krb5.conf. -Djava.security.krb5.realm in KAFKA_OPTS also sets it.',
+  }),
   'ottla.schema.registry.compatibility': key('STRING', 'BACKWARD', 'MEDIUM', 'read-only', {
     acts: true,
     doc: "The schema registry's compatibility level until PUT /config sets one: NONE, BACKWARD, FORWARD, FULL, or one of the last three with _TRANSITIVE.",

@@ -111,10 +111,14 @@ export class NodePeers {
     const mechanism = config.text(setting);
     if (!isSaslMechanism(mechanism)) {
       const value = config.isSet(setting) ? `is ${mechanism}` : `is not set, and its default is ${mechanism}`;
-      throw new ConfigError(
-        `This node logs in to other nodes on listener ${name}, but ${setting} ${value}, which Ottla does not support. ` +
-          `Set it to one of ${SASL_MECHANISMS.join(', ')}.`,
-      );
+      const problem =
+        `This node logs in to other nodes on listener ${name}, but ${setting} ${value}, which Ottla does not support between nodes. ` +
+        `Set it to one of ${SASL_MECHANISMS.join(', ')}, or give the nodes an SSL listener of their own.`;
+      if (mechanism !== 'GSSAPI' || !config.isSingleNode) throw new ConfigError(problem);
+      // GSSAPI is Kafka's default, and a single node never logs in. The problem is reported if another node joins.
+      const login = { mechanism, authenticate: () => Promise.reject(new SaslError(problem)) };
+      this.#logins.set(listener, { login, source: 'the JAAS configuration' });
+      return;
     }
     const settings = new ListenerSettings(config, name, mechanism);
     const enabled = settings.list('sasl.enabled.mechanisms');

@@ -14,15 +14,18 @@ import { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import { usesSasl } from '../../config/listener-protocols.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
 import { readFailure } from '../../config/sources/read-failure.ts';
+import { isPresent } from '../../io/private-files.ts';
 import type { MetricSource } from '../../metrics/metric-family.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
-import { type JaasFile, jaasSettingName, kerberosModules, parseJaasFile } from '../../security/sasl/jaas.ts';
+import { GssapiMechanisms } from '../../security/kerberos/gssapi-mechanisms.ts';
+import { type JaasFile, jaasSettingName, parseJaasFile } from '../../security/sasl/jaas.ts';
 import { listenerMechanisms } from '../../security/sasl/listener-mechanisms.ts';
 import type { ServerMechanism } from '../../security/sasl/mechanism.ts';
 import { SaslCounters, type SaslListener } from '../../security/sasl/sasl-session.ts';
 import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
 import { decodeMetadataRecord } from '../../wire/record-framing.ts';
 import type { UserScramCredentialRecord } from '../../wire/schema/user-scram-credential-record.ts';
+import { servesOldClients } from '../old-clients.ts';
 import type { Platform } from '../platform.ts';
 import { JwksEndpoints } from './jwks-endpoints.ts';
 import { ignoredNamesOf, loggedConfigs } from './logged-configs.ts';
@@ -40,7 +43,7 @@ type Metadata = Pick<MetadataQuorum, 'image' | 'bootstrapRecords' | 'hasCaughtUp
 
 const JAAS_FILE = 'ottla.sasl.jaas.file';
 /** Matches the dynamic settings that decide who can log in. */
-const LOGIN_SETTING = /sasl\.(jaas\.config|enabled\.mechanisms)$/;
+const LOGIN_SETTING = /sasl\.(jaas\.config|enabled\.mechanisms|kerberos\.principal\.to\.local\.rules)$/;
 
 export class NodeSasl {
   readonly #options: NodeSaslOptions;
@@ -53,6 +56,7 @@ export class NodeSasl {
   /** Whether the dynamic configs from the committed metadata have been applied since the node started. */
   #isUpToDate = false;
   #jaasFile: JaasFile | null | undefined;
+  #gssapi: GssapiMechanisms | null = null;
   #metadata: Metadata | null = null;
   #bootstrapCredentials: readonly UserScramCredentialRecord[] | null = null;
 
@@ -84,6 +88,7 @@ export class NodeSasl {
         mechanisms: () => this.#mechanisms.get(name)!,
         frameSizeMax: own.number('sasl.server.max.receive.size'),
         failureDelayMs: own.number('connection.failed.authentication.delay.ms'),
+        servesOldClients: servesOldClients(brokerConfig.node),
         counters: new SaslCounters(),
         clock: platform.clock,
         timer: platform.timer,
@@ -212,10 +217,24 @@ export class NodeSasl {
       bootstrapCredentials: () => this.#readBootstrapCredentials(),
       tokens: (tokenId) => tokens.loginOf(this.#metadata!.image.delegationTokens.get(tokenId)),
       keysOf: (listener, module) => this.#jwks.keysOf(listener, module).resolve,
+      gssapi: (listener, module) => this.#gssapiMechanisms().build(listener, module),
       warn,
       clock,
       random,
     });
+  }
+
+  #gssapiMechanisms(): GssapiMechanisms {
+    const { platform, logger } = this.#options;
+    this.#gssapi ??= new GssapiMechanisms({
+      readFile: readSettingFile,
+      listFiles: (directory) => platform.fileSystem.list(directory),
+      exists: isPresent,
+      clock: platform.clock,
+      random: platform.random,
+      warn: (message) => logger.warn(message),
+    });
+    return this.#gssapi;
   }
 
   #readBootstrapCredentials(): readonly UserScramCredentialRecord[] {
@@ -225,14 +244,11 @@ export class NodeSasl {
     return this.#bootstrapCredentials;
   }
 
-  /** Warns about the parts of the JAAS file that cannot be used. A listener that needs them has already failed. */
+  /** Warns if the JAAS file cannot be used. A listener that needs it has already failed. */
   #reviewJaasFile(): void {
     const { logger } = this.#options;
     try {
-      const file = this.jaasFile;
-      for (const { source, className } of file === null ? [] : kerberosModules(file)) {
-        logger.warn(`${source} has ${className}, which is not used because Ottla does not support GSSAPI (Kerberos)`);
-      }
+      void this.jaasFile;
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       logger.warn(`the JAAS file is not used, because every listener has its own sasl.jaas.config: ${error.message}`);

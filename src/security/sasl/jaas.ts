@@ -10,10 +10,15 @@ import { ConfigError } from '../../config/config-key.ts';
 import type { ListenerSettings } from '../../config/listener-settings.ts';
 import { type JaasToken, JaasTokens } from './jaas-tokens.ts';
 
+/** The mechanisms with which Ottla can log in. */
 export const SASL_MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
 export type SaslMechanismName = (typeof SASL_MECHANISMS)[number];
+/** The mechanisms that a listener can accept. */
+export const SERVER_MECHANISMS = ['GSSAPI', ...SASL_MECHANISMS] as const;
+export type ServerMechanismName = (typeof SERVER_MECHANISMS)[number];
 
-export const LOGIN_MODULE_CLASSES: Readonly<Record<SaslMechanismName, string>> = {
+export const LOGIN_MODULE_CLASSES: Readonly<Record<ServerMechanismName, string>> = {
+  GSSAPI: 'com.sun.security.auth.module.Krb5LoginModule',
   PLAIN: 'org.apache.kafka.common.security.plain.PlainLoginModule',
   'SCRAM-SHA-256': 'org.apache.kafka.common.security.scram.ScramLoginModule',
   'SCRAM-SHA-512': 'org.apache.kafka.common.security.scram.ScramLoginModule',
@@ -33,7 +38,8 @@ export interface JaasFile {
 }
 
 const SERVER_SECTION = 'KafkaServer';
-const KERBEROS_MODULE = /^com\.(sun|ibm)\.security\.auth\.module\.Krb5LoginModule$/;
+/** A section may contain this module, but its options differ, so GSSAPI does not use it. */
+const IBM_KERBEROS_MODULE = 'com.ibm.security.auth.module.Krb5LoginModule';
 const FLAGS = ['required', 'requisite', 'sufficient', 'optional'];
 
 export function isSaslMechanism(name: string): name is SaslMechanismName {
@@ -77,7 +83,7 @@ export function parseJaasFile(bytes: Buffer, path: string): JaasFile {
  */
 export function findLoginModules(
   { listenerName, settings }: Pick<ListenerSettings, 'listenerName' | 'settings'>,
-  mechanism: SaslMechanismName,
+  mechanism: ServerMechanismName,
   readFile: () => JaasFile | null,
   { mayBeAbsent = false } = {},
 ): readonly LoginModule[] {
@@ -89,6 +95,10 @@ export function findLoginModules(
     if (module.className === className) return [module];
     throw new ConfigError(`${name} names the login module ${module.className}, but ${mechanism} needs ${className}.`);
   }
+  const byDefault =
+    mechanism === 'GSSAPI' && !settings.has('sasl.enabled.mechanisms')
+      ? ` sasl.enabled.mechanisms is not set, and its default is GSSAPI (Kerberos). The others are ${SASL_MECHANISMS.join(', ')}.`
+      : '';
   const file = readFile();
   const section =
     file?.sections.get(`${listenerName.toLowerCase()}.${SERVER_SECTION}`) ?? file?.sections.get(SERVER_SECTION);
@@ -100,7 +110,7 @@ export function findLoginModules(
     const unprefixed = settings.has('sasl.jaas.config') ? ' sasl.jaas.config applies only with these prefixes.' : '';
     throw new ConfigError(
       `Listener ${listenerName} enables ${mechanism}, but has no JAAS configuration for it. ` +
-        `Set ${name}=${className} required …; or ${inFile}.${unprefixed}`,
+        `Set ${name}=${className} required …; or ${inFile}.${unprefixed}${byDefault}`,
     );
   }
   for (const module of section) assertSupported(module);
@@ -109,7 +119,7 @@ export function findLoginModules(
   if (matching.length > 0 || mayBeAbsent) return matching;
   throw new ConfigError(
     `${section[0]!.source} has no login module for ${mechanism}, which listener ${listenerName} enables. ` +
-      `Add ${className}, or remove ${mechanism} from sasl.enabled.mechanisms.`,
+      `Add ${className}, or remove ${mechanism} from sasl.enabled.mechanisms.${byDefault}`,
   );
 }
 
@@ -117,16 +127,9 @@ export function jaasSettingName(listenerName: string, mechanism: string): string
   return `listener.name.${listenerName}.${mechanism}.sasl.jaas.config`.toLowerCase();
 }
 
-/** Returns the Kerberos modules of the brokers' sections. Only GSSAPI would use them, and it cannot be enabled. */
-export function kerberosModules({ sections }: JaasFile): LoginModule[] {
-  return [...sections]
-    .filter(([name]) => name.split('.').at(-1) === SERVER_SECTION)
-    .flatMap(([, modules]) => modules.filter(({ className }) => KERBEROS_MODULE.test(className)));
-}
-
 function assertSupported({ className, source }: LoginModule): void {
   const known = [...new Set(Object.values(LOGIN_MODULE_CLASSES))];
-  if (!known.includes(className) && !KERBEROS_MODULE.test(className)) {
+  if (!known.includes(className) && className !== IBM_KERBEROS_MODULE) {
     throw new ConfigError(
       `${source} names the login module ${className}. Ottla runs no Java classes, and has only these built in: ${known.join(', ')}.`,
     );

@@ -7,11 +7,10 @@ import { ListenerSettings } from '../../config/listener-settings.ts';
 import { scramMechanisms } from '../../metadata/scram-credential.ts';
 import {
   findLoginModules,
-  isSaslMechanism,
   type JaasFile,
   type LoginModule,
-  SASL_MECHANISMS,
-  type SaslMechanismName,
+  SERVER_MECHANISMS,
+  type ServerMechanismName,
 } from './jaas.ts';
 import type { ServerMechanism } from './mechanism.ts';
 import { oauthBearerExchange, type TokenValidator } from './oauthbearer-server.ts';
@@ -26,6 +25,7 @@ export interface MechanismSources extends ScramSources {
   readonly jaasFile: () => JaasFile | null;
   /** Returns the keys at the listener's JWKS URL. The login module may hold the TLS settings for that URL. */
   readonly keysOf: (settings: ListenerSettings, module: LoginModule) => JWTVerifyGetKey;
+  readonly gssapi: (settings: ListenerSettings, module: LoginModule) => Pick<ServerMechanism, 'begin'>;
   readonly warn: (message: string) => void;
 }
 
@@ -60,19 +60,21 @@ export function listenerMechanisms(
   return mechanisms;
 }
 
-function enabledMechanisms(settings: ListenerSettings): SaslMechanismName[] {
+function isServerMechanism(name: string): name is ServerMechanismName {
+  return SERVER_MECHANISMS.some((known) => known === name);
+}
+
+function enabledMechanisms(settings: ListenerSettings): ServerMechanismName[] {
   const name = settings.nameAsSet('sasl.enabled.mechanisms');
   const enabled = settings.list('sasl.enabled.mechanisms');
-  const unsupported = enabled.find((mechanism) => !isSaslMechanism(mechanism));
-  if (enabled.length > 0 && unsupported === undefined) return enabled.filter(isSaslMechanism);
+  const unsupported = enabled.find((mechanism) => !isServerMechanism(mechanism));
+  if (enabled.length > 0 && unsupported === undefined) return enabled.filter(isServerMechanism);
   let problem = `${name} has ${unsupported}, which Ottla does not support`;
-  if (!settings.isSet('sasl.enabled.mechanisms')) {
-    problem = `${name} is not set, and Ottla does not support its default, GSSAPI (Kerberos)`;
-  } else if (unsupported === undefined) problem = `${name} is empty`;
-  else if (unsupported === 'GSSAPI') problem = `${name} has GSSAPI (Kerberos), which Ottla does not support`;
-  else if (isSaslMechanism(unsupported.toUpperCase())) problem = `${name} has ${unsupported}, which is not upper case`;
+  if (unsupported === undefined) problem = `${name} is empty`;
+  else if (isServerMechanism(unsupported.toUpperCase()))
+    problem = `${name} has ${unsupported}, which is not upper case`;
   throw new ConfigError(
-    `Listener ${settings.listenerName} uses SASL, but ${problem}. Set it to one or more of ${SASL_MECHANISMS.join(', ')}.`,
+    `Listener ${settings.listenerName} uses SASL, but ${problem}. Set it to one or more of ${SERVER_MECHANISMS.join(', ')}.`,
   );
 }
 
@@ -80,24 +82,30 @@ function enabledMechanisms(settings: ListenerSettings): SaslMechanismName[] {
  * Throws ConfigError if the callback handler that is set with this mechanism's prefix belongs to another mechanism. A
  * handler that is set without a mechanism prefix is not checked, because the other mechanisms ignore it.
  */
-function assertHandlerFits(settings: ListenerSettings, mechanism: SaslMechanismName): void {
+function assertHandlerFits(settings: ListenerSettings, mechanism: ServerMechanismName): void {
   const handler = settings.textOrNull(HANDLER);
   const name = settings.nameAsSet(HANDLER);
   if (handler === null || !name.endsWith(`.${mechanism.toLowerCase()}.${HANDLER}`)) return;
-  const { plain, scram, signedTokens, unsecuredTokens } = saslServerHandlers;
-  const fitting: readonly string[] =
-    mechanism === 'PLAIN' ? [plain] : mechanism === 'OAUTHBEARER' ? [...signedTokens, unsecuredTokens] : [scram];
+  const { gssapi, plain, scram, signedTokens, unsecuredTokens } = saslServerHandlers;
+  const fitting: readonly string[] = {
+    GSSAPI: [gssapi],
+    PLAIN: [plain],
+    'SCRAM-SHA-256': [scram],
+    'SCRAM-SHA-512': [scram],
+    OAUTHBEARER: [...signedTokens, unsecuredTokens],
+  }[mechanism];
   if (!fitting.includes(handler)) throw ConfigError.invalid(name, handler, `${mechanism} needs ${fitting[0]}.`);
 }
 
 function serverOf(
   settings: ListenerSettings,
-  name: SaslMechanismName,
+  name: ServerMechanismName,
   sources: MechanismSources,
 ): Omit<ServerMechanism, 'reauthenticationMs'> {
   const scram = scramMechanisms.find((mechanism) => mechanism.name === name);
   // SCRAM checks logins against the stored credentials, and Kafka starts without its module too.
   const modules = findLoginModules(settings, name, sources.jaasFile, { mayBeAbsent: scram !== undefined });
+  if (name === 'GSSAPI') return sources.gssapi(settings, modules[0]!);
   if (name === 'OAUTHBEARER') {
     const validate = tokenValidator(settings, modules, sources);
     return { begin: () => oauthBearerExchange(validate) };

@@ -18,6 +18,8 @@ export interface SaslStep {
   readonly challenge: Buffer;
   /** Set when the client has proved who it is. */
   readonly identity?: Identity;
+  /** GSSAPI has no last challenge, so a client that sends bare messages expects no frame for it. */
+  readonly omitsBareFrame?: true;
   /** Set if the challenge reports an error. The login fails when the client has acknowledged it. */
   readonly failure?: SaslError;
 }

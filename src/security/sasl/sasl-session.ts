@@ -4,6 +4,7 @@
  *     versions      ApiVersions                          -> handshake (versions, if the request fails)
  *     versions,
  *     handshake     SaslHandshake                        -> exchange
+ *     versions      an old client's bare GSSAPI token    -> exchange
  *     exchange      SaslAuthenticate, or a bare message
  *                   after SaslHandshake v0               -> exchange or authenticated
  *     authenticated SaslHandshake, if the session has a
@@ -44,6 +45,7 @@ export interface SaslListener {
   readonly frameSizeMax: number;
   /** `connection.failed.authentication.delay.ms` */
   readonly failureDelayMs: number;
+  readonly servesOldClients: boolean;
   readonly counters: SaslCounters;
   readonly clock: Clock;
   readonly timer: Timer;
@@ -79,6 +81,8 @@ type State =
   | { readonly kind: 'exchange'; readonly attempt: Attempt }
   | { readonly kind: 'authenticated'; readonly login: Login };
 
+/** The first byte of a GSS-API token. No API key begins with it. */
+const GSSAPI_TOKEN_TAG = 0x60;
 /** The minimum time between two re-authentications of a connection, as in Kafka. */
 const REAUTHENTICATION_INTERVAL_MS = 1000;
 /**
@@ -181,6 +185,14 @@ export class SaslSession {
   #beforeHandshake(frame: Buffer): Reply | Promise<Reply> {
     const apiKey = apiKeyOf(frame);
     if (apiKey === saslHandshakeRequest.apiKey) return this.#handshake(frame);
+    const gssapi = this.#listener.mechanisms().get('GSSAPI');
+    if (gssapi !== undefined && frame[0] === GSSAPI_TOKEN_TAG) {
+      // GSSAPI is older than SaslHandshake, and Kafka accepted it without one until 4.0. Sarama long relied on that.
+      if (this.#listener.servesOldClients && this.#state.kind === 'versions') {
+        return this.#exchange(frame, this.#begin('GSSAPI', gssapi, { isBare: true }));
+      }
+      return this.#fail('a GSSAPI token came before SaslHandshake; upgrade the client, or set its SASL version to 1');
+    }
     if (apiKey !== apiVersionsRequest.apiKey || this.#state.kind !== 'versions') {
       const protocol = this.#peer.securityProtocol;
       this.attempt.setting = 'security.protocol';
@@ -211,12 +223,17 @@ export class SaslSession {
         request.respond({ errorCode: errorCode('UNSUPPORTED_SASL_MECHANISM'), mechanisms }),
       );
     }
+    this.#begin(mechanismName, mechanism, { isBare: request.version === 0 });
+    return request.respond({ mechanisms });
+  }
+
+  #begin(mechanismName: string, mechanism: ServerMechanism, { isBare }: Pick<Attempt, 'isBare'>): Attempt {
     this.attempt.mechanism = mechanismName;
     const { reauthenticationMs } = mechanism;
-    const attempt = { mechanismName, reauthenticationMs, exchange: mechanism.begin(), isBare: request.version === 0 };
+    const attempt = { mechanismName, reauthenticationMs, exchange: mechanism.begin(), isBare };
     this.#state = { kind: 'exchange', attempt };
     this.#peer.loginPhase = 'exchange';
-    return request.respond({ mechanisms });
+    return attempt;
   }
 
   async #exchange(frame: Buffer, attempt: Attempt): Promise<Reply> {
@@ -247,6 +264,7 @@ export class SaslSession {
         request?.respond({ errorCode: errorCode('SASL_AUTHENTICATION_FAILED'), errorMessage: clientMessage }),
       );
     }
+    if (isBare && step.omitsBareFrame) return null;
     const response = request?.respond({ authBytes: step.challenge, sessionLifetimeMs }) ?? frameBytes(step.challenge);
     if (step.failure === undefined) return response;
     this.#announcedFailure = step.failure;

@@ -1,5 +1,5 @@
 /**
- * Reads and writes the ASN.1 encoding of certificates, keys and key stores (X.690).
+ * Reads and writes the ASN.1 encoding of certificates, keys, key stores and Kerberos messages (X.690).
  *
  * The reader decodes one level at a time and returns views of the input, so its work is bounded by the input's size.
  * It also accepts BER's indefinite lengths and split octet strings, which some tools write into PKCS12 files. The
@@ -87,11 +87,15 @@ export function expectTag(element: DerElement | undefined, tag: number): DerElem
 }
 
 /** Returns the elements of a sequence. Pass `tag` to read a set or an explicitly tagged field instead. */
-export function childrenOf(element: DerElement | undefined, tag: number = Tag.SEQUENCE): DerElement[] {
+export function childrenOf(
+  element: DerElement | undefined,
+  tag: number = Tag.SEQUENCE,
+  countMax = MAX_CHILDREN,
+): DerElement[] {
   const { content } = expectTag(element, tag);
   const children: DerElement[] = [];
   for (let offset = 0; offset < content.length; ) {
-    if (children.length === MAX_CHILDREN) throw new DerError('an element has too many members');
+    if (children.length === countMax) throw new DerError('an element has too many members');
     const child = elementAt(content, offset, 0);
     children.push(child);
     offset += child.bytes.length;

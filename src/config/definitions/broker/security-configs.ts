@@ -43,7 +43,7 @@ export const securityConfigs = {
   'sasl.client.callback.handler.class': key('CLASS', null, 'MEDIUM', 'read-only'),
   'sasl.enabled.mechanisms': key('LIST', 'GSSAPI', 'MEDIUM', 'per-broker', {
     acts: true,
-    doc: 'The mechanisms of SASL listeners: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER. GSSAPI, the default, is not supported.',
+    doc: 'The mechanisms of SASL listeners: GSSAPI, PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER.',
   }),
   'sasl.jaas.config': key('PASSWORD', null, 'MEDIUM', 'per-broker', {
     acts: true,
@@ -51,8 +51,14 @@ export const securityConfigs = {
   }),
   'sasl.kerberos.kinit.cmd': key('STRING', '/usr/bin/kinit', 'MEDIUM', 'per-broker'),
   'sasl.kerberos.min.time.before.relogin': key('LONG', '60000', 'MEDIUM', 'per-broker'),
-  'sasl.kerberos.principal.to.local.rules': key('LIST', 'DEFAULT', 'MEDIUM', 'per-broker'),
-  'sasl.kerberos.service.name': key('STRING', null, 'MEDIUM', 'per-broker'),
+  'sasl.kerberos.principal.to.local.rules': key('LIST', 'DEFAULT', 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: 'The rules that map a Kerberos principal to a user name. The first that applies decides.',
+  }),
+  'sasl.kerberos.service.name': key('STRING', null, 'MEDIUM', 'per-broker', {
+    acts: true,
+    doc: "The first component of the broker's Kerberos principal, usually kafka.",
+  }),
   'sasl.kerberos.ticket.renew.jitter': key('DOUBLE', '0.05', 'MEDIUM', 'per-broker'),
   'sasl.kerberos.ticket.renew.window.factor': key('DOUBLE', '0.8', 'MEDIUM', 'per-broker'),
   'sasl.login.callback.handler.class': key('CLASS', null, 'MEDIUM', 'read-only', {
