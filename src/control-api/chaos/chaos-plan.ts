@@ -99,7 +99,7 @@ export class ChaosPlan implements FaultPlan {
   async #expireMember(): Promise<boolean> {
     const { group, memberId } = this.#sighting;
     if (group === undefined || memberId === undefined) return false;
-    const result = await this.#agent.node.groups.expireMember(group, memberId);
+    const result = await this.#agent.node.groups.expireMember(group, memberId, 'chaos');
     return typeof result !== 'string' && result.kind === 'expired';
   }
 
