@@ -4,6 +4,8 @@ import type { Backend } from './operations.ts';
 import { optional } from './optional.ts';
 
 const CRASH_WAIT_MS = 10_000;
+/** The run continues if the caller has not reported the end of a crash by then. */
+export const CRASH_LIMIT_MS = 60_000;
 
 /** Starts chaos. The broker cannot call a function, so this process waits for the moments at which to call `crash`. */
 export async function startChaos(call: Backend, { crash, ...settings }: ChaosOptions): Promise<Chaos> {
@@ -41,11 +43,21 @@ async function crashWhenDue(call: Backend, id: string, crash: NonNullable<ChaosO
     if (moment === null) continue;
     const finish = (): Promise<unknown> => call('finishCrash', { id, number: moment.number });
     try {
-      await crash(moment);
+      await Promise.race([crash(moment), overdue()]);
     } catch (error) {
       await finish().catch(() => undefined);
       throw error;
     }
     await finish();
   }
+}
+
+/** The signal's timer keeps no process alive. */
+function overdue(): Promise<never> {
+  const message = `The crash function did not return within ${CRASH_LIMIT_MS} ms. It must return once the new process has started.`;
+  return new Promise((_resolve, reject) =>
+    AbortSignal.timeout(CRASH_LIMIT_MS).addEventListener('abort', () =>
+      reject(new TestkitError('OTTLA_TIMEOUT', message)),
+    ),
+  );
 }

@@ -154,16 +154,19 @@ export async function stopChaos(
     if (state === 'stopped' || faultCount >= afterFaults) break;
     await pause(session, POLL_MS);
   }
+  const wasEnded = (await callDirector(cluster, director.progress, { id })).state === 'stopped';
   await endRun(session, id, false);
   await callReachable(cluster, leaveRun, id);
   const report = await describeChaos(session, { id });
   if (report.faultCount >= afterFaults) return report;
+  const outcome = `Chaos with seed ${report.seed} stopped after ${counted(report.faultCount, 'fault')} instead of ${afterFaults}`;
+  if (wasEnded) throw new TestkitError('OTTLA_TIMEOUT', `${outcome}, because a reset or another call ended it.`);
   const scope = (['clientId', 'group', 'topic'] as const).flatMap((key) =>
     report[key] === null ? [] : `${key} ${quoted(report[key])}`,
   );
   throw new TestkitError(
     'OTTLA_TIMEOUT',
-    `Chaos with seed ${report.seed} stopped after ${counted(report.faultCount, 'fault')} instead of ${afterFaults}. Faults hit only the ` +
+    `${outcome}. Faults hit only the ` +
       `requests of Kafka clients, so check that the application is still running${scope.length === 0 ? '' : ` and uses ${scope.join(' and ')}`}, ` +
       `or wait longer than ${timeoutMs} ms. An application that restarted by itself first waits for the session of its old process to expire.`,
   );

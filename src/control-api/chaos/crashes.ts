@@ -1,11 +1,10 @@
 /** The crash moments of a run. One at a time is offered, then taken by the caller, and then finished. */
 import type { Clock } from '../../base/clock.ts';
 import type { CrashMoment } from '../../public/chaos.ts';
+import { CRASH_LIMIT_MS } from '../../public/chaos-handle.ts';
 
 /** A moment that nobody takes is withdrawn. Requests are not held for longer either, because the callback may wait for one. */
 export const CRASH_HOLD_MS = 5000;
-/** The run continues if the caller never reports the end of a crash. */
-const CRASH_LIMIT_MS = 60_000;
 
 interface Pending {
   readonly moment: CrashMoment;

@@ -192,6 +192,7 @@ test('a reset ends chaos, even during a crash', async () => {
   await expect(kafka.chaos()).rejects.toMatchObject({ code: 'OTTLA_ALREADY_EXISTS' });
   await client.commit(await client.join(), 5);
   expect(await chaos.stop()).toMatchObject({ state: 'stopped', faultCount: 1 });
+  await expect(chaos.stop({ afterFaults: 2 })).rejects.toThrow('because a reset');
   expect([await client.produce(1), (await kafka.chaosStatus()).run]).toEqual(['NONE', null]);
   expect(await client.committed()).not.toBe(5);
 });

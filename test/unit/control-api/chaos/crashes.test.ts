@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { CRASH_HOLD_MS, Crashes } from '../../../../src/control-api/chaos/crashes.ts';
 import { startChaos } from '../../../../src/public/chaos-handle.ts';
 
@@ -29,4 +29,13 @@ test('stop reports the error of the callback, even if the end of the crash canno
 
 test('stop refuses a bare number of faults', async () => {
   await expect((await startChaos(backend({}), {})).stop(20)).rejects.toThrow('{ afterFaults: 20 }');
+});
+
+test('stop rejects if the callback never returns', async () => {
+  const limit = new AbortController();
+  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(limit.signal);
+  onTestFinished(() => timeout.mockRestore());
+  const call = backend({ waitForCrash: () => ({ moment: { number: 1 }, running: true }) });
+  const chaos = await startChaos(call, { crash: () => new Promise(() => setImmediate(() => limit.abort())) });
+  await expect(chaos.stop()).rejects.toThrow('did not return');
 });
