@@ -35,8 +35,10 @@ import type { BrokerOptions, ClusterOptions } from './local/broker-options.ts';
 import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { startBroker, startCluster } from './local/embedded-start.ts';
 import type { LocalCluster } from './local/local-cluster.ts';
+import type { LocalSecurity } from './local/local-security.ts';
 import { checkStartOptions, isCluster } from './local/start-options.ts';
 import type { Node } from './node.ts';
+import type { KerberosFiles } from './public/kerberos.ts';
 import type { ConnectOptions, RemoteBroker } from './public/remote.ts';
 import { Testkit } from './public/testkit.ts';
 
@@ -91,12 +93,12 @@ let newCluster: (cluster: LocalCluster) => Cluster;
  */
 export class Broker extends Testkit implements AsyncDisposable {
   readonly #node: Node;
-  readonly #caCertificate: string | null;
+  readonly #security: LocalSecurity;
 
-  private constructor(node: Node, caCertificate: string | null) {
+  private constructor(node: Node, security: LocalSecurity) {
     super(localBackend(() => node.testkit.cluster, 'owner'));
     this.#node = node;
-    this.#caCertificate = caCertificate;
+    this.#security = security;
   }
 
   /**
@@ -123,7 +125,7 @@ export class Broker extends Testkit implements AsyncDisposable {
     checkStartOptions(options);
     if (isCluster(options)) return newCluster(await startCluster(options).catch(rejectStart));
     const { node, security } = await startBroker(options).catch(rejectStart);
-    return new Broker(node, security.caCertificate);
+    return new Broker(node, security);
   }
 
   /**
@@ -140,7 +142,12 @@ export class Broker extends Testkit implements AsyncDisposable {
 
   /** The certificate that TLS clients must trust, in PEM format, or `null` without the `tls` option. */
   get caCertificate(): string | null {
-    return this.#caCertificate;
+    return this.#security.caCertificate;
+  }
+
+  /** The test KDC and the files for its clients, or `null` without the `kerberos` option. */
+  get kerberos(): KerberosFiles | null {
+    return this.#security.kerberos;
   }
 
   /** The broker's `node.id`, which is 1 unless `config` sets it. */
@@ -212,6 +219,11 @@ export class Cluster extends Testkit implements AsyncDisposable {
   /** The certificate that TLS clients must trust, in PEM format, or `null` without the `tls` option. */
   get caCertificate(): string | null {
     return this.#cluster.security.caCertificate;
+  }
+
+  /** The test KDC and the files for its clients, or `null` without the `kerberos` option. */
+  get kerberos(): KerberosFiles | null {
+    return this.#cluster.security.kerberos;
   }
 
   /** The node IDs of all brokers in ascending order, such as `[1, 2, 3]`. */

@@ -157,6 +157,7 @@ export class Node {
     const { config, platform, logger, started, monitoring, addresses } = context;
     const startMs = platform.clock.monotonicMs();
     this.#logConfigNotes();
+    started.push({ name: "owner's resources", stop: () => this.#options.onStopped?.() });
     started.push({ name: 'package failure log', stop: logPackageFailures(logger.child('node')) });
     await context.tls.start();
     started.push({ name: 'SASL', stop: () => context.sasl.stop() });

@@ -4,6 +4,7 @@ import { KAFKA_RELEASE, version } from '../base/version.ts';
 import { usesTls } from '../config/listener-protocols.ts';
 import { type Endpoint, formatEndpoint, isLoopback } from '../config/listeners.ts';
 import type { ClientSettings } from '../local/local-security.ts';
+import type { KerberosFiles } from '../public/kerberos.ts';
 import { invocation, shellWord } from './invocation.ts';
 import { firstAddress, type InstanceRecord } from './running-brokers.ts';
 
@@ -39,7 +40,7 @@ export function banner(
     ['registry', registryUrl],
     ['chaos', chaosSeed === undefined ? null : `seed ${chaosSeed}, gentle; some requests will fail on purpose`],
     ['security', isPlaintext || client !== null ? null : securityProtocol],
-    ...(client === null ? [] : clientRows(client)),
+    ...(client === null ? [] : clientRows(client, first)),
     ['listens on', listening.map(formatEndpoint).join(', ')],
     ['advertised', isBroker ? advertisedText(advertised) : null],
     ...(isBroker && !listening.every(({ host }) => isLoopback(host)) ? portMappingAdvice(advertised) : []).map(
@@ -64,7 +65,7 @@ export function banner(
  * Lists the client settings under librdkafka's names. Java clients and Kafka's tools can use the generated
  * `client.properties` file instead.
  */
-function clientRows(client: ClientSettings): (readonly [string, string])[] {
+function clientRows(client: ClientSettings, address: Endpoint): (readonly [string, string])[] {
   const settings = [
     ['security.protocol', client.securityProtocol],
     ['ssl.ca.location', client.caFile],
@@ -74,7 +75,20 @@ function clientRows(client: ClientSettings): (readonly [string, string])[] {
   ].filter(([, value]) => value !== null);
   return [
     ...settings.map(([name, value], index) => [index === 0 ? 'clients' : '', `${name}=${value}`] as const),
-    ['Java tools', client.propertiesFile],
+    ...(client.kerberos === null
+      ? [['Java tools', client.propertiesFile] as const]
+      : kerberosRows(client.kerberos, address)),
+  ];
+}
+
+function kerberosRows(files: KerberosFiles, address: Endpoint): (readonly [string, string])[] {
+  const { realm, kdcAddress, krb5ConfFile, propertiesFile, librdkafkaFile } = files;
+  return [
+    ['Kerberos', `realm ${realm}, KDC on ${kdcAddress}; this KDC is for tests only`],
+    ['Java tools', propertiesFile],
+    ['', `with KAFKA_OPTS=${shellWord(`-Djava.security.krb5.conf=${krb5ConfFile}`)}`],
+    ['MIT clients', `export KRB5_CONFIG=${shellWord(krb5ConfFile)}`],
+    ['', `kcat -F ${shellWord(librdkafkaFile)} -b ${shellWord(formatEndpoint(address))} -L`],
   ];
 }
 

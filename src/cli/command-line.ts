@@ -210,6 +210,7 @@ export function parseCommandLine(
       'require a SASL login (PLAIN or SCRAM), and add this user; repeatable',
       collectText,
     )
+    .option('--kerberos', 'start a test KDC, so that each --user can also log in with GSSAPI')
     .option('--acl', 'enforce ACLs, with the first --user as a super user')
     .option('--acl-file <file>', 'add the ACLs in this JSON file; repeatable', collectText)
     .action((propertiesFile: string | undefined, flags: StartFlags) => {

@@ -13,6 +13,7 @@ const EXAMPLES: Readonly<Record<string, Examples>> = {
     ['ottla --schema orders-value=order.avsc', 'with a schema in its registry'],
     ['ottla --brokers 3', 'a cluster on the ports 9092 to 9094'],
     ['ottla --tls --user alice:secret --acl', 'with TLS, SASL and ACLs'],
+    ['ottla --kerberos --user alice:secret', 'with Kerberos and a test KDC'],
     ['ottla start server.properties', 'with a Kafka configuration file'],
     ['ottla --host 0.0.0.0 --advertise localhost:29092', 'behind a port mapping'],
   ],

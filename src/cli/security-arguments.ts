@@ -1,27 +1,27 @@
-/** `--tls`, `--user` and `--acl` on the command line. No message here contains a password. */
+/** `--tls`, `--user`, `--kerberos` and `--acl` on the command line. No message here contains a password. */
 import { errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
-import { privateTemporaryDirectory } from '../io/private-files.ts';
 import { type LocalSecurity, type SecurityOptions, securityOptionsProblem } from '../local/local-security.ts';
 
 export interface SecurityArguments {
   tls?: boolean;
   /** Each is `name:password`. The option parser must not validate them, because its errors quote the argument. */
   user?: string[];
+  kerberos?: boolean;
   acl?: boolean;
 }
 
-const NAMES = { tls: '--tls', sasl: '--user', acl: '--acl' };
+const NAMES = { tls: '--tls', sasl: '--user', kerberos: '--kerberos', acl: '--acl' };
 
 /** Returns the parsed options, or an error message if the arguments are invalid. */
 export function parseSecurityArguments(given: SecurityArguments): SecurityOptions | string {
-  const { tls = false, user = [], acl = false } = given;
+  const { tls = false, user = [], kerberos = false, acl = false } = given;
   if (user.some((text) => !text.includes(':'))) return '--user takes name:password, such as --user alice:secret.';
   const users = user.map((text) => {
     const colon = text.indexOf(':');
     return { username: text.slice(0, colon), password: text.slice(colon + 1) };
   });
-  const options = { tls, users, acl, names: NAMES };
+  const options = { tls, users, kerberos, acl, names: NAMES };
   return securityOptionsProblem(options) ?? options;
 }
 
@@ -30,9 +30,8 @@ export function parseSecurityArguments(given: SecurityArguments): SecurityOption
  * directory that lasts only as long as the process.
  */
 export function saveEphemeralClientFiles(security: LocalSecurity, logger: Logger): void {
-  if (security.flags === undefined) return;
   try {
-    security.saveForClients(privateTemporaryDirectory());
+    security.saveForClients();
   } catch (error) {
     logger.warn('cannot write client.properties; set TMPDIR to a writable directory', {
       error: errorMessage(error),

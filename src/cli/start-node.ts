@@ -33,6 +33,7 @@ export async function startNode(
     platform: systemPlatform,
     onDirectoriesLocked: () =>
       ephemeral ? saveEphemeralClientFiles(security, logger) : security.save(config.metadataLogDir, logger),
+    onStopped: () => security.close(),
     onFatal: () => process.exit(1),
   });
 }

@@ -11,16 +11,20 @@ import { removeFile } from './remove-file.ts';
 export const OWNER_ONLY = 0o600;
 export const WORLD_READABLE = 0o644;
 
-const TEXT_BYTES_MAX = 1024 * 1024;
+const FILE_BYTES_MAX = 1024 * 1024;
 
 /** Returns null if there is no such file. Throws an error with the code EFBIG if it is too large. */
-export function readTextIfPresent(path: string): string | null {
+export function readIfPresent(path: string): Buffer | null {
   try {
-    return fs.existsSync(path) ? readLimited(path, TEXT_BYTES_MAX).toString() : null;
+    return fs.existsSync(path) ? readLimited(path, FILE_BYTES_MAX) : null;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw error;
   }
+}
+
+export function readTextIfPresent(path: string): string | null {
+  return readIfPresent(path)?.toString() ?? null;
 }
 
 /** Whether anything has this name, even a broken link. */
@@ -32,16 +36,31 @@ export function isPresent(path: string): boolean {
  * Replaces a file atomically. The temporary file is newly created with the permissions in `mode`, so no other user can
  * have opened it under weaker permissions.
  */
-export function replaceFileWithMode(path: string, text: string, mode: number): void {
+export function replaceFileWithMode(path: string, content: string | Buffer, mode: number): void {
   const temporary = `${path}.tmp`;
   removeFile(temporary);
-  fs.writeFileSync(temporary, text, { flag: 'wx', mode, flush: true });
+  fs.writeFileSync(temporary, content, { flag: 'wx', mode, flush: true });
   fs.renameSync(temporary, path);
 }
+
+/** The directories share one exit listener, because a process can run any number of brokers. */
+const temporaryDirectories = new Set<string>();
 
 /** Creates a directory that only its owner can enter, and deletes it when the process exits. */
 export function privateTemporaryDirectory(): string {
   const path = fs.mkdtempSync(join(tmpdir(), 'ottla-client-'));
-  process.once('exit', () => fs.rmSync(path, { recursive: true, force: true }));
+  if (temporaryDirectories.size === 0) process.on('exit', removeTemporaryDirectories);
+  temporaryDirectories.add(path);
   return path;
+}
+
+/** Deletes a directory of `privateTemporaryDirectory` before the process exits. */
+export function removeTemporaryDirectory(path: string): void {
+  if (!temporaryDirectories.delete(path)) return;
+  if (temporaryDirectories.size === 0) process.off('exit', removeTemporaryDirectories);
+  fs.rmSync(path, { recursive: true, force: true });
+}
+
+function removeTemporaryDirectories(): void {
+  for (const path of temporaryDirectories) removeTemporaryDirectory(path);
 }

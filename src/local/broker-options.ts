@@ -80,6 +80,11 @@ export interface BrokerOptions {
   /** Requires every client to log in as one of these users, with SASL PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. */
   readonly users?: readonly BrokerUser[];
   /**
+   * Starts a KDC for tests on loopback, so that `users` can also log in with SASL GSSAPI. `Broker.kerberos` names the
+   * files that clients need. Defaults to `false`.
+   */
+  readonly kerberos?: boolean;
+  /**
    * Enforces ACLs. The first of `users` is a super user, and the others can do nothing until an ACL allows it. Defaults
    * to `false`.
    */

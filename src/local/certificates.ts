@@ -101,7 +101,7 @@ function usableKeyStore(text: string, authority: CertifiedKey, nowMs: number): C
  * Returns the names for the broker certificate. A broker on a wildcard address advertises whichever address a client
  * connected to, so its certificate must cover all addresses of the machine.
  */
-function certifiedNames(hosts: readonly string[]): string[] {
+export function certifiedNames(hosts: readonly string[]): string[] {
   const { hostname, networkInterfaces } = process.getBuiltinModule('node:os');
   const addresses = hosts.some(isWildcardAddress)
     ? Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address))

@@ -11,20 +11,24 @@ import { CLIENT_PROPERTIES_FILES } from '../quorum/directory-contents.ts';
 
 export const CLIENT_MECHANISM = 'SCRAM-SHA-256';
 /** The first line of a generated file. It distinguishes that file from a `client.properties` that the user wrote. */
-const HEADING = '# Written by Ottla at every start. Copy this file before you change it.\n';
+export const HEADING = '# Written by Ottla at every start. Copy this file before you change it.\n';
 
 /** The certificate is inline, so that the file still works after it is copied into a container. */
-function clientProperties(flags: SecurityFlags): string {
-  const settings = new Map<string, string>([['security.protocol', protocolOf(flags)]]);
-  if (flags.sasl !== null) {
-    settings.set('sasl.mechanism', CLIENT_MECHANISM);
-    settings.set('sasl.jaas.config', loginModuleText(CLIENT_MECHANISM, { own: flags.sasl.users[0] }));
-  }
+export function clientProperties(flags: SecurityFlags, login = scramLogin(flags)): string {
+  const settings = new Map<string, string>([['security.protocol', protocolOf(flags)], ...Object.entries(login)]);
   if (flags.tls !== null) {
     settings.set('ssl.truststore.type', 'PEM');
     settings.set('ssl.truststore.certificates', flags.tls.caPem.trim());
   }
   return HEADING + [...settings].map(([name, value]) => `${name}=${escaped(value)}\n`).join('');
+}
+
+function scramLogin({ sasl }: SecurityFlags): Record<string, string> {
+  if (sasl === null) return {};
+  return {
+    'sasl.mechanism': CLIENT_MECHANISM,
+    'sasl.jaas.config': loginModuleText(CLIENT_MECHANISM, { own: sasl.users[0] }),
+  };
 }
 
 /** Java reads a properties file as Latin-1, so everything but printable ASCII is escaped. */

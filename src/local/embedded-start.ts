@@ -48,28 +48,31 @@ export async function startBroker(
     isFormatted: ephemeral ? undefined : isFormatted,
   };
   const security = await LocalSecurity.prepare(securityOf(options), () => placeOfNode(sources, ephemeral));
-  const config = loadConfig({ ...sources, securityFlags: security.flags });
-  const logger = owner?.logger ?? loggerTo(options.logger ?? ERRORS_AS_WARNINGS);
-  const startup = await startupOf(
-    options,
-    { count: 1, firstId: config.nodeId },
-    ephemeral ? [] : [config.metadataLogDir, ...config.logDirs],
-  );
-  const node = await Node.start({
-    config,
-    ephemeral,
-    format: true,
-    releaseVersion: options.releaseVersion,
-    ...startup,
-    startup,
-    acls: aclsOption(options, sources.overrides),
-    logger,
-    ...owner,
-    ...(ephemeral ? {} : { onDirectoriesLocked: () => security.save(config.metadataLogDir, logger) }),
-    ...(options.policies === undefined ? {} : { policies: options.policies }),
-    authorizer: options.authorizer && { authorize: options.authorizer },
+  return security.closingOnFailure(async () => {
+    const config = loadConfig({ ...sources, securityFlags: security.flags });
+    const logger = owner?.logger ?? loggerTo(options.logger ?? ERRORS_AS_WARNINGS);
+    const startup = await startupOf(
+      options,
+      { count: 1, firstId: config.nodeId },
+      ephemeral ? [] : [config.metadataLogDir, ...config.logDirs],
+    );
+    const node = await Node.start({
+      config,
+      ephemeral,
+      format: true,
+      releaseVersion: options.releaseVersion,
+      ...startup,
+      startup,
+      acls: aclsOption(options, sources.overrides),
+      logger,
+      ...owner,
+      onStopped: () => security.close(),
+      ...(ephemeral ? {} : { onDirectoriesLocked: () => security.save(config.metadataLogDir, logger) }),
+      ...(options.policies === undefined ? {} : { policies: options.policies }),
+      authorizer: options.authorizer && { authorize: options.authorizer },
+    });
+    return { node, security };
   });
-  return { node, security };
 }
 
 export async function startCluster(options: ClusterOptions, logger?: Logger): Promise<LocalCluster> {
@@ -77,18 +80,21 @@ export async function startCluster(options: ClusterOptions, logger?: Logger): Pr
   const directory = ephemeral === true ? null : dataDir;
   const startup = await startupOf(options, { count: brokers, firstId: 1 }, directory === null ? [] : [directory]);
   const settings = settingsOf(options);
-  return LocalCluster.start({
-    brokers,
-    port,
-    host,
-    dataDir: directory,
-    releaseVersion: options.releaseVersion,
-    security: await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host] })),
-    settings,
-    acls: aclsOption(options, settings),
-    ...startup,
-    policies,
-    authorizer: options.authorizer,
-    logger: logger ?? loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS),
-  });
+  const security = await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host] }));
+  return security.closingOnFailure(() =>
+    LocalCluster.start({
+      brokers,
+      port,
+      host,
+      dataDir: directory,
+      releaseVersion: options.releaseVersion,
+      security,
+      settings,
+      acls: aclsOption(options, settings),
+      ...startup,
+      policies,
+      authorizer: options.authorizer,
+      logger: logger ?? loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS),
+    }),
+  );
 }

@@ -235,6 +235,7 @@ export class LocalCluster implements BrokerControl {
     for (const { fileSystem } of members) if (fileSystem instanceof MemoryFileSystem) fileSystem.clear();
     this.#directory.close();
     this.#freePorts.release();
+    await this.security.close();
   }
 
   #newMember(nodeId: number, port: number): Member {

@@ -1,7 +1,7 @@
 /**
- * The secrets and files behind `--tls`, `--user` and `--acl`, and behind the same options of `Broker.start`. They are
- * prepared in memory, and saved only once the data directory is locked. The files lie directly in that directory,
- * because Apache Kafka ignores unknown files in a log directory but refuses unknown folders.
+ * The secrets and files behind `--tls`, `--user`, `--kerberos` and `--acl`, and behind the same options of
+ * `Broker.start`. They are prepared in memory, and saved only once the data directory is locked. The files lie directly
+ * in that directory, because Apache Kafka ignores unknown files in a log directory but refuses unknown folders.
  */
 import { resolve } from 'node:path';
 import { errorMessage } from '../base/error-text.ts';
@@ -13,15 +13,24 @@ import { splitListener } from '../config/listeners.ts';
 import { composeSettings, type NodeConfigSources } from '../config/sources/compose-settings.ts';
 import type { Login } from '../config/sources/login-module-text.ts';
 import { protocolOf, type SecurityFlagNames, type SecurityFlags } from '../config/sources/security-flags.ts';
-import { replaceFileWithMode } from '../io/private-files.ts';
+import type { KdcControl } from '../control-api/kdc/kdc-control.ts';
+import {
+  isPresent,
+  privateTemporaryDirectory,
+  removeTemporaryDirectory,
+  replaceFileWithMode,
+} from '../io/private-files.ts';
 import { StartError } from '../node/public-errors.ts';
-import { CA_CERTIFICATE_FILE } from '../quorum/directory-contents.ts';
-import { type Certificates, prepareCertificates } from './certificates.ts';
+import type { KerberosFiles } from '../public/kerberos.ts';
+import { CA_CERTIFICATE_FILE, KDC_STATE_FILE } from '../quorum/directory-contents.ts';
+import { type Certificates, certifiedNames, prepareCertificates } from './certificates.ts';
 import { CLIENT_MECHANISM, removeClientProperties, writeClientProperties } from './client-properties.ts';
+import { type LocalKerberos, removeLocalKerberos, startLocalKerberos } from './kerberos/local-kerberos.ts';
 
 export interface SecurityOptions {
   readonly tls: boolean;
   readonly users: readonly Login[];
+  readonly kerberos: boolean;
   readonly acl: boolean;
   readonly names: SecurityFlagNames;
 }
@@ -33,14 +42,21 @@ export interface ClientSettings {
   readonly username: string | null;
   readonly caFile: string | null;
   readonly propertiesFile: string;
+  /** The GSSAPI login, which is an alternative to the login above. */
+  readonly kerberos: KerberosFiles | null;
 }
 
 /** The nodes authenticate to each other as this user, with a password that is generated at each start. */
 const NODE_USERNAME = 'ottla-node';
 const NODE_PASSWORD_BYTES = 32;
+/** The name becomes part of a keytab's file name. */
+const PRINCIPAL_LENGTH_MAX = 128;
 
 /** Returns what is wrong with the options, or null. The text never contains a password. */
-export function securityOptionsProblem({ users, acl, names }: SecurityOptions): string | null {
+export function securityOptionsProblem({ users, kerberos, acl, names }: SecurityOptions): string | null {
+  if (kerberos && users.length === 0) {
+    return `${names.kerberos} needs ${names.sasl}, because the KDC's principals are those users.`;
+  }
   if (acl && users.length === 0) {
     return `${names.acl} needs ${names.sasl}, because ACLs apply to authenticated users. The first user is a super user.`;
   }
@@ -53,6 +69,12 @@ export function securityOptionsProblem({ users, acl, names }: SecurityOptions): 
     if (username === NODE_USERNAME) return `${subject} is reserved for the brokers themselves. Choose another name.`;
     if (username === 'ANONYMOUS') return `${subject} stands for unauthenticated clients. Choose another name.`;
     if (users.findIndex((user) => user.username === username) < index) return `${subject} is given twice.`;
+    if (kerberos && (/[^\w.+-]/.test(username) || username.length > PRINCIPAL_LENGTH_MAX)) {
+      return (
+        `${subject} cannot be a Kerberos principal. With ${names.kerberos}, a name has no realm, and consists of at ` +
+        `most ${PRINCIPAL_LENGTH_MAX} ASCII letters, digits and the characters _ . + -`
+      );
+    }
     if (password === '') return `${subject} has an empty password.`;
     if (/[\0\ufffd\p{Cs}]/u.test(password)) return `${subject} has a password that contains NUL or is not valid UTF-8.`;
   }
@@ -65,34 +87,57 @@ export class LocalSecurity {
   /** The settings for clients. They refer to files, so this is null until `save` has written those files. */
   client: ClientSettings | null = null;
   readonly #certificates: Certificates | null;
+  readonly #kerberos: LocalKerberos | null;
+  #temporaryDirectory: string | null = null;
 
-  private constructor(flags: SecurityFlags | undefined, certificates: Certificates | null) {
+  private constructor(
+    flags: SecurityFlags | undefined,
+    certificates: Certificates | null,
+    kerberos: LocalKerberos | null,
+  ) {
     this.flags = flags;
     this.#certificates = certificates;
+    this.#kerberos = kerberos;
   }
 
   /**
-   * Prepares the secrets in memory. `place` is called only if TLS is enabled, and returns a null directory for an
-   * ephemeral broker. Rejects with StartError.
+   * Prepares the secrets in memory, and starts the KDC, which runs until `close`. `place` is called only for TLS and
+   * Kerberos, and returns a null directory for an ephemeral broker. Rejects with StartError.
    */
   static async prepare(
-    { tls, users, acl, names }: SecurityOptions,
+    { tls, users, kerberos, acl, names }: SecurityOptions,
     place: () => { readonly directory: string | null; readonly hosts: readonly string[] },
   ): Promise<LocalSecurity> {
-    if (!tls && users.length === 0) return new LocalSecurity(undefined, null);
+    if (!tls && users.length === 0) return new LocalSecurity(undefined, null, null);
     const certificates = !tls
       ? null
-      : await prepareCertificates({ ...place(), nowMs: systemClock.nowMs() }).catch((cause: unknown) => {
-          throw cause instanceof OttlaError ? cause : new StartError(`${names.tls}: ${errorMessage(cause)}`, { cause });
-        });
+      : await prepareCertificates({ ...place(), nowMs: systemClock.nowMs() }).catch(failureOf(names.tls));
+    const kdcPlace = kerberos ? place() : null;
+    const started =
+      kdcPlace &&
+      (await startLocalKerberos({ ...kdcPlace, hosts: certifiedNames(kdcPlace.hosts), users }).catch(
+        failureOf(names.kerberos),
+      ));
     const node = { username: NODE_USERNAME, password: systemRandom.bytes(NODE_PASSWORD_BYTES).toString('hex') };
     const flags = {
       tls: certificates === null ? null : { ...certificates.broker, caPem: certificates.authority.certificatePem },
       sasl: users.length === 0 ? null : { users, node },
+      kerberos: started?.flag ?? null,
       acl,
       names,
     };
-    return new LocalSecurity(flags, certificates);
+    const security = new LocalSecurity(flags, certificates, started);
+    // Kerberos clients cannot do without files, so even an embedded, ephemeral broker writes them.
+    if (kdcPlace?.directory === null) await security.closingOnFailure(async () => security.saveForClients());
+    return security;
+  }
+
+  get kdc(): KdcControl | null {
+    return this.#kerberos?.kdc ?? null;
+  }
+
+  get kerberos(): KerberosFiles | null {
+    return this.client?.kerberos ?? null;
   }
 
   get caCertificate(): string | null {
@@ -101,18 +146,52 @@ export class LocalSecurity {
 
   /** Writes the files into the locked data directory. Throws StartError. */
   save(directory: string, logger: Logger): void {
+    if (this.#kerberos === null && isPresent(resolve(directory, KDC_STATE_FILE))) removeLocalKerberos(directory);
     if (this.flags === undefined) removeClientProperties(directory);
     else this.#write(directory, this.flags, this.#certificates?.unsaved ?? []);
+    if (this.#kerberos?.lostPort) {
+      logger.warn('the KDC has a new port, because its previous one is in use; clients must read krb5.conf again', {
+        previousPort: this.#kerberos.lostPort,
+        kdcAddress: this.kerberos?.kdcAddress,
+      });
+    }
     if (this.#certificates?.replacesAuthority !== true) return;
     logger.warn('created a new certificate authority, because the previous one was deleted or expires soon', {
       path: this.client?.caFile,
     });
   }
 
-  /** Writes only the files that clients need. An ephemeral broker's keys stay in memory. Throws StartError. */
-  saveForClients(directory: string): void {
+  /**
+   * Writes only the files that clients need, once, into a temporary directory. An ephemeral broker's keys stay in
+   * memory. Throws StartError.
+   */
+  saveForClients(): void {
+    if (this.flags === undefined || this.client !== null) return;
+    try {
+      this.#temporaryDirectory = privateTemporaryDirectory();
+    } catch (cause) {
+      throw new StartError(
+        `Cannot write the clients' files (${errorMessage(cause)}). Set TMPDIR to a writable directory.`,
+        { cause },
+      );
+    }
     const files = this.#certificates?.unsaved.filter(({ name }) => name === CA_CERTIFICATE_FILE) ?? [];
-    if (this.flags !== undefined) this.#write(directory, this.flags, files);
+    this.#write(this.#temporaryDirectory, this.flags, files);
+  }
+
+  /** Stops the KDC, and removes the temporary files. It is idempotent. */
+  async close(): Promise<void> {
+    await this.#kerberos?.close();
+    if (this.#temporaryDirectory !== null) removeTemporaryDirectory(this.#temporaryDirectory);
+  }
+
+  async closingOnFailure<Result>(start: () => Promise<Result>): Promise<Result> {
+    try {
+      return await start();
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
   }
 
   #write(directory: string, flags: SecurityFlags, files: Certificates['unsaved']): void {
@@ -123,12 +202,21 @@ export class LocalSecurity {
         saslMechanism: flags.sasl === null ? null : CLIENT_MECHANISM,
         username: flags.sasl?.users[0]?.username ?? null,
         caFile: flags.tls === null ? null : resolve(directory, CA_CERTIFICATE_FILE),
-        propertiesFile: writeClientProperties(resolve(directory), flags),
+        ...(this.#kerberos?.save(resolve(directory), flags) ?? {
+          propertiesFile: writeClientProperties(resolve(directory), flags),
+          kerberos: null,
+        }),
       };
     } catch (cause) {
       throw new StartError(`Cannot write the security files to ${directory}: ${errorMessage(cause)}`, { cause });
     }
   }
+}
+
+function failureOf(flagName: string): (cause: unknown) => never {
+  return (cause) => {
+    throw cause instanceof OttlaError ? cause : new StartError(`${flagName}: ${errorMessage(cause)}`, { cause });
+  };
 }
 
 /**

@@ -27,6 +27,7 @@ const OPTION_TYPES = {
   config: 'object',
   tls: 'boolean',
   users: 'object',
+  kerberos: 'boolean',
   acl: 'boolean',
   acls: 'object',
   authorizer: 'function',
@@ -112,9 +113,15 @@ function checkTls(tls: unknown): void {
   );
 }
 
-export function securityOf({ tls = false, users = [], acl = false }: BrokerOptions): SecurityOptions {
+export function securityOf({ tls = false, users = [], kerberos = false, acl = false }: BrokerOptions): SecurityOptions {
   const logins = users.map(({ username, password }) => ({ username, password }));
-  const security = { tls, users: logins, acl, names: { tls: "'tls'", sasl: "'users'", acl: "'acl'" } };
+  const security = {
+    tls,
+    users: logins,
+    kerberos,
+    acl,
+    names: { tls: "'tls'", sasl: "'users'", kerberos: "'kerberos'", acl: "'acl'" },
+  };
   const problem = securityOptionsProblem(security);
   if (problem !== null) throw invalidOption(problem);
   return security;

@@ -7,8 +7,7 @@ import type { Random } from '../base/random.ts';
  * port is not safe, because an outgoing connection could take it before the broker binds it, or while the broker
  * restarts.
  */
-const FIRST_PORT = 20_000;
-const PORT_COUNT = 12_000;
+const PORTS = { first: 20_000, count: 12_000 };
 const ATTEMPTS_MAX = 1_000;
 
 /**
@@ -17,10 +16,12 @@ const ATTEMPTS_MAX = 1_000;
  */
 export class FreePorts {
   readonly #random: Random;
+  readonly #range: typeof PORTS;
   readonly #guards: Server[] = [];
 
-  constructor(random: Random) {
+  constructor(random: Random, range = PORTS) {
     this.#random = random;
+    this.#range = range;
   }
 
   /** Reserves `count` distinct ports that are not in `except`. */
@@ -28,14 +29,18 @@ export class FreePorts {
     const ports: number[] = [];
     for (let attempt = 0; ports.length < count; attempt++) {
       if (attempt === ATTEMPTS_MAX + count) throw new Error('there is no free port on 127.0.0.1');
-      const port = FIRST_PORT + 2 * this.#random.nextInt(PORT_COUNT / 2);
-      if (except.includes(port)) continue;
-      const guard = await listenOn(port + 1);
-      if (guard === null) continue;
-      this.#guards.push(guard);
-      if (await isFree(port)) ports.push(port);
+      const port = this.#range.first + 2 * this.#random.nextInt(this.#range.count / 2);
+      if (!except.includes(port) && (await this.reserve(port))) ports.push(port);
     }
     return ports;
+  }
+
+  /** Reserves a given port. Resolves with false if it is already reserved or in use. */
+  async reserve(port: number): Promise<boolean> {
+    const guard = await listenOn(port + 1);
+    if (guard === null) return false;
+    this.#guards.push(guard);
+    return isFree(port);
   }
 
   /** Releases the reservations. Other instances may then take any of the ports that is not bound. */

@@ -83,6 +83,8 @@ export interface NodeOptions {
   readonly observer?: NodeObserver;
   /** Called once the data directories are locked and formatted. If it throws, startup fails. */
   readonly onDirectoriesLocked?: () => void;
+  /** Called as the last step of stopping, whatever the reason for the stop. */
+  readonly onStopped?: () => Promise<void>;
   /**
    * This signal aborts if nodes that were started together with this node have failed. This node then stops waiting for
    * a quorum.

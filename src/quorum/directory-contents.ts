@@ -29,11 +29,25 @@ export const CA_KEY_FILE = 'ottla-ca.key';
 export const BROKER_KEY_STORE_FILE = 'ottla-broker.pem';
 export const CLIENT_PROPERTIES_FILES = ['client.properties', 'ottla-client.properties'] as const;
 
+/** The files of `--kerberos`. Where there are two names, the second is used if the first is taken. */
+export const KDC_STATE_FILE = 'ottla-kdc.json';
+export const TICKET_CACHE_FILE = 'ottla-krb5.ccache';
+export const CLI_PROPERTIES_FILE = 'ottla-cli.properties';
+export const KRB5_CONF_FILES = ['krb5.conf', 'ottla-krb5.conf'] as const;
+export const LIBRDKAFKA_FILES = ['librdkafka.properties', 'ottla-librdkafka.properties'] as const;
+/** The first group is the user's name. */
+export const KEYTAB_FILE = /^ottla-([\w.+-]+)(?:~\d+)?\.keytab$/;
+
 const BROKER_FILES: ReadonlySet<string> = new Set([
   CA_CERTIFICATE_FILE,
   CA_KEY_FILE,
   BROKER_KEY_STORE_FILE,
   ...CLIENT_PROPERTIES_FILES,
+  KDC_STATE_FILE,
+  TICKET_CACHE_FILE,
+  CLI_PROPERTIES_FILE,
+  ...KRB5_CONF_FILES,
+  ...LIBRDKAFKA_FILES,
   META_PROPERTIES,
   CLUSTER_FILE,
   COPY_MARKER_FILE,
@@ -60,7 +74,8 @@ const EXAMPLES_MAX = 3;
 
 /** Whether the entry `name` of `directory` is one that a broker writes. */
 export function isBrokerEntry(fileSystem: FileSystem, directory: string, name: string): boolean {
-  if (BROKER_FILES.has(name.replace(/(\.tmp)+$/, '')) || name === LOCK_FILE || name.startsWith(`${LOCK_FILE}.`)) {
+  const file = name.replace(/(\.tmp)+$/, '');
+  if (BROKER_FILES.has(file) || KEYTAB_FILE.test(file) || name === LOCK_FILE || name.startsWith(`${LOCK_FILE}.`)) {
     return true;
   }
   const parsed = parseDirectoryName(name);

@@ -43,6 +43,7 @@ export async function readyLine(managed: Managed, logger: Logger): Promise<objec
     brokers,
     metricsPort,
     client: { securityProtocol, saslMechanism, username, caFile, caCertificate: security.caCertificate },
+    kerberos: security.kerberos,
   };
 }
 

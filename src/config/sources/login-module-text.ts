@@ -8,6 +8,8 @@ export interface Login {
 /** The mechanisms that authenticate with a user name and a password. */
 export const PASSWORD_MECHANISMS: readonly string[] = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
+export const KERBEROS_LOGIN_MODULE = 'com.sun.security.auth.module.Krb5LoginModule';
+
 export interface LoginModuleContent {
   /** The login for outgoing connections. */
   readonly own?: Login | undefined;
@@ -32,7 +34,7 @@ export function loginModuleSetting(listenerName: string, mechanism: string): str
  * Quotes a JAAS option value. The `$` of `${` is escaped too, because `config.providers` would otherwise treat it as
  * the start of a reference.
  */
-function jaasQuoted(text: string): string {
+export function jaasQuoted(text: string): string {
   const octal = (character: string): string => `\\${character.charCodeAt(0).toString(8).padStart(3, '0')}`;
   return `"${text.replace(/["\\]/g, '\\$&').replace(/\p{Cc}|\$(?=\{)/gu, octal)}"`;
 }

@@ -1,26 +1,39 @@
 /**
- * Translates `--tls`, `--user` and `--acl` into Kafka's settings. Every listener gets the same protocol and the same
- * users, including the controller and inter-broker listeners, so that a client cannot bypass security through another
- * port.
+ * Translates `--tls`, `--user`, `--kerberos` and `--acl` into Kafka's settings. Every listener gets the same protocol
+ * and the same users, including the controller and inter-broker listeners, so that a client cannot bypass security
+ * through another port.
  */
 import { elementsOf } from '../config-value.ts';
 import { baseName } from '../definitions/setting-names.ts';
 import { listenerProtocols } from '../listener-protocols.ts';
 import type { SecurityProtocol } from '../listeners.ts';
 import type { ListenerContext } from './listener-flags.ts';
-import { type Login, loginModuleSetting, loginModuleText, PASSWORD_MECHANISMS } from './login-module-text.ts';
+import {
+  KERBEROS_LOGIN_MODULE,
+  type Login,
+  loginModuleSetting,
+  loginModuleText,
+  PASSWORD_MECHANISMS,
+} from './login-module-text.ts';
 
 /** The flags together with the secrets generated for them. A supervisor sends this to its brokers as JSON. */
 export interface SecurityFlags {
   readonly tls: { readonly caPem: string; readonly certificatePem: string; readonly keyPem: string } | null;
   /** `node` is the login with which the nodes authenticate to each other. */
   readonly sasl: { readonly users: readonly Login[]; readonly node: Login } | null;
+  readonly kerberos: KerberosFlag | null;
   readonly acl: boolean;
   /** The flags as the user typed them, for error messages. */
   readonly names: SecurityFlagNames;
 }
 
-export type SecurityFlagNames = Readonly<Record<'tls' | 'sasl' | 'acl', string>>;
+export interface KerberosFlag {
+  readonly serviceName: string;
+  /** The keys of the brokers' service principals. */
+  readonly keytabBase64: string;
+}
+
+export type SecurityFlagNames = Readonly<Record<'tls' | 'sasl' | 'kerberos' | 'acl', string>>;
 
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 
@@ -28,6 +41,7 @@ const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthor
 const DETERMINED = {
   tls: /^ssl\.(keystore\.|truststore\.|key\.password$|client\.auth$)/,
   sasl: /^(ottla\.)?sasl\.(jaas\.(config|file)|enabled\.mechanisms|mechanism\..+|.*callback\.handler\.class)$/,
+  kerberos: /^sasl\.kerberos\.service\.name$/,
   acl: /^authorizer\.class\.name$/,
 } as const;
 
@@ -44,7 +58,7 @@ export function securedName(listenerName: string, flags: SecurityFlags): string 
 export function applySecurityFlags(context: ListenerContext, flags: SecurityFlags): void {
   if (reportConflicts(context, flags)) return;
   const { settings } = context;
-  const { tls, sasl, acl } = flags;
+  const { tls, sasl, kerberos, acl } = flags;
   const protocol = protocolOf(flags);
   renamePlaintextListener(settings, protocol);
   const listenerNames = [...listenerProtocols(settings).keys()];
@@ -58,7 +72,7 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
   }
   if (sasl === null) return;
   const { users, node } = sasl;
-  settings.set('sasl.enabled.mechanisms', PASSWORD_MECHANISMS.join(','));
+  settings.set('sasl.enabled.mechanisms', [...PASSWORD_MECHANISMS, ...(kerberos === null ? [] : ['GSSAPI'])].join(','));
   // The nodes log in to each other with PLAIN. With SCRAM, a client could replace their credential through the admin
   // API.
   settings.set('sasl.mechanism.inter.broker.protocol', 'PLAIN');
@@ -66,6 +80,11 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
   for (const mechanism of PASSWORD_MECHANISMS) {
     const text = loginModuleText(mechanism, mechanism === 'PLAIN' ? { own: node, users: [...users, node] } : { users });
     for (const name of listenerNames) settings.set(loginModuleSetting(name, mechanism), text);
+  }
+  if (kerberos !== null) {
+    settings.set('sasl.kerberos.service.name', kerberos.serviceName);
+    const text = `${KERBEROS_LOGIN_MODULE} required principal="*" ottlaKeyTab="${kerberos.keytabBase64}";`;
+    for (const name of listenerNames) settings.set(loginModuleSetting(name, 'GSSAPI'), text);
   }
   if (acl) settings.set('authorizer.class.name', STANDARD_AUTHORIZER);
   // The nodes must be super users under any authorizer, including one that the user configured without --acl.
@@ -91,7 +110,7 @@ function renamePlaintextListener(settings: Map<string, string>, name: string): v
 
 /** Reports the settings that conflict with the flags, and returns true if there are any. */
 function reportConflicts({ given, settings, profile, findings }: ListenerContext, flags: SecurityFlags): boolean {
-  const used = (['tls', 'sasl', 'acl'] as const).filter((flag) => flags[flag]);
+  const used = (['tls', 'sasl', 'kerberos', 'acl'] as const).filter((flag) => flags[flag]);
   const all = used.map((flag) => flags.names[flag]).join(' and ');
   const reasons: string[] = [];
   for (const flag of used) {
