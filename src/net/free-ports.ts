@@ -7,7 +7,9 @@ import type { Random } from '../base/random.ts';
  * port is not safe, because an outgoing connection could take it before the broker binds it, or while the broker
  * restarts.
  */
-const PORTS = { first: 20_000, count: 12_000 };
+const PORTS = { first: 20_000, count: 10_000 };
+/** The test KDC binds before the brokers do. Its own range keeps it off the ports that a cluster has stored. */
+export const KDC_PORTS = { first: 30_000, count: 2_768 };
 const ATTEMPTS_MAX = 1_000;
 
 /**

@@ -1,5 +1,6 @@
 /** The TCP transport of the test KDC (RFC 4120, section 7.2.2). Each message follows its length in four bytes. */
 import { createServer, type Server, type Socket } from 'node:net';
+import type { Timer } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
 import { FrameDecoder, FrameError } from './frame-decoder.ts';
 
@@ -10,12 +11,14 @@ export interface KdcServerOptions {
   readonly requestBytesMax: number;
   /** At this limit, a new connection closes the oldest one, so that idle connections cannot keep clients out. */
   readonly connectionsMax: number;
+  /** The time that a connection has to send its request and read the response. */
   readonly idleMsMax: number;
+  readonly timer: Timer;
   handle(request: Buffer): Buffer;
   onRefusal(cause: string): void;
 }
 
-/** Its sockets do not keep the process alive, because the KDC is of no use without its brokers. */
+/** Its port does not keep the process alive, because the KDC is of no use without its brokers. */
 export class KdcServer {
   readonly #options: KdcServerOptions;
   readonly #server: Server;
@@ -42,12 +45,16 @@ export class KdcServer {
   }
 
   #accept(socket: Socket): void {
-    const { connectionsMax, idleMsMax, requestBytesMax, handle, onRefusal } = this.#options;
+    const { connectionsMax, idleMsMax, timer, requestBytesMax, handle, onRefusal } = this.#options;
     const [oldest] = this.#sockets;
     if (oldest !== undefined && this.#sockets.size >= connectionsMax) this.#sockets.delete(oldest.destroy());
     this.#sockets.add(socket);
-    socket.unref().setTimeout(idleMsMax, () => socket.destroy());
-    socket.on('error', () => socket.destroy()).on('close', () => this.#sockets.delete(socket));
+    const timeout = timer.schedule(idleMsMax, () => socket.destroy());
+    socket.on('error', () => socket.destroy());
+    socket.on('close', () => {
+      timeout.cancel();
+      this.#sockets.delete(socket);
+    });
     const decoder = new FrameDecoder(requestBytesMax);
     socket.on('data', (chunk: Buffer) => {
       try {

@@ -1,8 +1,9 @@
 /** Builds a client's SASL logins from the flags and the `sasl.*` settings of Java or librdkafka. */
 import { systemClock, systemRandom } from '../../base/system.ts';
 import { ConfigError } from '../../config/config-key.ts';
-import { type Login, PASSWORD_MECHANISMS } from '../../config/sources/login-module-text.ts';
+import { KERBEROS_LOGIN_MODULE, type Login, PASSWORD_MECHANISMS } from '../../config/sources/login-module-text.ts';
 import { httpPoster } from '../../net/http-post.ts';
+import { CLI_PROPERTIES_FILE } from '../../quorum/directory-contents.ts';
 import { configuredLogin } from '../../security/sasl/client/configured-login.ts';
 import type { SaslLogin } from '../../security/sasl/client/sasl-login.ts';
 import {
@@ -67,6 +68,14 @@ export async function loadSasl(values: ClientSettings, overrides: SaslOverrides)
 function mechanismOf(values: ClientSettings, overrides: SaslOverrides): SaslMechanismName | null {
   const setting = values.has('sasl.mechanism') ? 'sasl.mechanism' : 'sasl.mechanisms';
   const mechanism = overrides.mechanism ?? values.get(setting)?.toUpperCase() ?? '';
+  // GSSAPI is the default of Java clients, so their files need not name it.
+  const impliesKerberos = mechanism === '' && values.get('sasl.jaas.config')?.includes(KERBEROS_LOGIN_MODULE);
+  if (overrides.login === undefined && (mechanism === 'GSSAPI' || impliesKerberos)) {
+    throw new ConfigError(
+      'This command cannot log in with Kerberos (GSSAPI). If the broker was started with --kerberos, use ' +
+        `${CLI_PROPERTIES_FILE}, which is next to its client.properties. Otherwise, add --user NAME:PASSWORD.`,
+    );
+  }
   if (mechanism === '' || (overrides.login !== undefined && !PASSWORD_MECHANISMS.includes(mechanism))) return null;
   if (isSaslMechanism(mechanism)) return mechanism;
   throw new ConfigError(`Set ${setting} to one of ${SASL_MECHANISMS.join(', ')}.`);

@@ -2,9 +2,10 @@
  * Writes and removes the files of Kerberos clients. A file is recognised as Ottla's by its name and its content, and
  * is replaced atomically, because running clients read it again whenever they log in.
  */
-import { readdirSync } from 'node:fs';
+
 import { join } from 'node:path';
 import type { SecurityFlags } from '../../config/sources/security-flags.ts';
+import { NodeFileSystem } from '../../io/node-file-system.ts';
 import { isPresent, OWNER_ONLY, readIfPresent, replaceFileWithMode, WORLD_READABLE } from '../../io/private-files.ts';
 import { removeFile } from '../../io/remove-file.ts';
 import type { KerberosFiles } from '../../public/kerberos.ts';
@@ -74,7 +75,8 @@ export function writeClientFiles(directory: string, running: RunningKdc, flags: 
 
 export function removeClientFiles(directory: string, keptPaths: ReadonlySet<string> = new Set()): void {
   const texts: string[] = [...KRB5_CONF_FILES, ...CLIENT_PROPERTIES_FILES, ...LIBRDKAFKA_FILES, CLI_PROPERTIES_FILE];
-  for (const name of readdirSync(directory).filter((each) => texts.includes(each) || KEYTAB_FILE.test(each))) {
+  const names = new NodeFileSystem().list(directory);
+  for (const name of names.filter((each) => texts.includes(each) || KEYTAB_FILE.test(each))) {
     const path = join(directory, name);
     if (!keptPaths.has(path) && isGenerated(directory, name)) removeFile(path);
   }

@@ -1,9 +1,9 @@
 /** The test KDC together with its port, which tests can close and open again. */
 import { errorMessage } from '../../base/error-text.ts';
-import { systemClock, systemRandom } from '../../base/system.ts';
+import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
 import type { Login } from '../../config/sources/login-module-text.ts';
 import type { KdcControl } from '../../control-api/kdc/kdc-control.ts';
-import { FreePorts } from '../../net/free-ports.ts';
+import { FreePorts, KDC_PORTS } from '../../net/free-ports.ts';
 import { KDC_HOST, KdcServer } from '../../net/kdc-server.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { KdcChange, KdcStatus } from '../../public/kerberos.ts';
@@ -12,8 +12,6 @@ import { DEFAULT_KDC_SETTINGS, KDC_REQUEST_BYTES_MAX, Kdc } from '../../security
 export const REALM = 'OTTLA.TEST';
 export const SERVICE_NAME = 'kafka';
 
-/** The KDC binds before the brokers do, so it avoids the range of their stored ports, and usual ones such as 19092. */
-const PORTS = { first: 13_000, count: 5_000 };
 const CONNECTIONS_MAX = 256;
 const IDLE_MS_MAX = 30_000;
 
@@ -28,7 +26,7 @@ export interface RunningKdcOptions {
 export class RunningKdc implements KdcControl {
   onRefusal: (cause: string) => void = () => undefined;
   readonly kdc: Kdc;
-  readonly #freePorts = new FreePorts(systemRandom, PORTS);
+  readonly #freePorts = new FreePorts(systemRandom, KDC_PORTS);
   #port = 0;
   #server: KdcServer | null = null;
   #isClosed = false;
@@ -105,6 +103,7 @@ export class RunningKdc implements KdcControl {
       requestBytesMax: KDC_REQUEST_BYTES_MAX,
       connectionsMax: CONNECTIONS_MAX,
       idleMsMax: IDLE_MS_MAX,
+      timer: systemTimer,
       handle: (request) => this.kdc.handle(request),
       onRefusal: (cause) => this.onRefusal(cause),
     }).catch((cause: unknown) => {

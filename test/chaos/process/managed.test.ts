@@ -52,6 +52,26 @@ describe('a managed broker', () => {
     expect(await (await start()).call('/topics/orders/records')).toMatchObject([{ value: 'a' }, { value: 'b' }]);
   });
 
+  test('keeps the secret and the port of its KDC across a kill -9', async () => {
+    const dataDir = join(folder.path, 'kerberos');
+    const state = () => readFileSync(join(dataDir, 'ottla-kdc.json'), 'utf8');
+    const first = await startManaged(['--port', '0', '--data-dir', dataDir, '--kerberos', '--user', 'alice:secret']);
+    expect(first.line).toMatchObject({
+      client: { saslMechanism: 'SCRAM-SHA-256' },
+      kerberos: { krb5ConfFile: join(dataDir, 'krb5.conf') },
+    });
+    const before = state();
+    await first.stop('SIGKILL');
+    const second = await startWithOptions({
+      dataDir,
+      kerberos: true,
+      users: [{ username: 'alice', password: 'secret' }],
+    });
+    expect(second.line.kerberos).toEqual(first.line.kerberos);
+    expect(state()).toBe(before);
+    expect(await second.closeInput()).toBe(0);
+  });
+
   test('tells clients how to connect, and gives only the holder of the token full access', async () => {
     const users = [{ username: 'alice', password: 'secret' }];
     const { line, call } = await startWithOptions({ ephemeral: true, tls: true, users, acl: true });

@@ -178,7 +178,7 @@ describe("librdkafka's settings", () => {
   test.each([
     ['Set sasl.password or OTTLA_PASSWORD', { 'sasl.password': '' }],
     ['Line 4 is not name=value', { 'sasl.password': '\nbob-secret' }],
-    ['Set sasl.mechanisms to', { 'sasl.mechanisms': 'GSSAPI' }],
+    ['Set sasl.mechanisms to', { 'sasl.mechanisms': 'NTLM' }],
     ['"C:\\users\\ca.pem" (ssl.ca.location)', { 'ssl.ca.location': 'C:\\users\\ca.pem' }],
     ['Cannot load ssl.ca.pem', { 'ssl.ca.pem': 'nonsense' }],
     ['ssl.certificate.location is set, so ssl.key.location must', { 'ssl.certificate.location': ca }],
