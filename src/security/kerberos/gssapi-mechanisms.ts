@@ -59,7 +59,6 @@ export class GssapiMechanisms {
       principal,
       serviceName: serviceNameOf(settings, module),
       conf,
-      clock,
       warn,
     });
     const localName = parseLocalRules(

@@ -1,5 +1,4 @@
 /** The keys with which a listener accepts tickets. The keytab is read again while the broker runs, so keys can be rotated. */
-import type { Clock } from '../../base/clock.ts';
 import { groupedBy } from '../../base/grouped-by.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { loggedName } from '../sasl/sasl-error.ts';
@@ -18,18 +17,15 @@ export interface ServiceKeysOptions {
   readonly principal: string;
   readonly serviceName: string;
   readonly conf: Krb5Conf;
-  readonly clock: Clock;
   readonly warn: (message: string) => void;
 }
 
-const REREAD_INTERVAL_MS = 1000;
 const LISTED_MAX = 5;
 
 export class ServiceKeys {
   readonly #options: ServiceKeysOptions;
   #file: Buffer;
   #byPrincipal: ReadonlyMap<string, readonly KeytabEntry[]>;
-  #readMs: number;
   #problem: string | null = null;
 
   /** Throws ConfigError. */
@@ -37,7 +33,6 @@ export class ServiceKeys {
     this.#options = options;
     this.#file = options.read();
     this.#byPrincipal = this.#select(this.#file);
-    this.#readMs = options.clock.monotonicMs();
   }
 
   get firstPrincipal(): Principal {
@@ -59,10 +54,9 @@ export class ServiceKeys {
     );
   };
 
+  /** Every login reads the file, because a KDC uses a new key at once, and clients do not retry a refused login. */
   #refresh(): void {
-    const { clock, read, warn } = this.#options;
-    if (clock.monotonicMs() - this.#readMs < REREAD_INTERVAL_MS) return;
-    this.#readMs = clock.monotonicMs();
+    const { read, warn } = this.#options;
     try {
       const file = read();
       if (file.equals(this.#file)) return;
