@@ -102,6 +102,8 @@ const COVERED: readonly OperationName[] = [
   'finishCrash',
   'verifyDelivery',
   'advice',
+  'kdc',
+  'changeKdc',
 ];
 
 /** Values that pass the checks of a required field, so that the field under test reaches its operation. */

@@ -40,11 +40,9 @@ export type ChangeReport =
 
 /** Resolves with null if the change succeeds. */
 export function failureOf(change: Promise<void>): Promise<ChangeFailure | null> {
-  return change.then(
-    () => null,
-    (error: unknown) => ({
-      code: error instanceof OttlaError ? error.code : 'OTTLA_CLUSTER_FAILED',
-      message: errorMessage(error),
-    }),
-  );
+  return change.then(() => null, asFailure);
+}
+
+export function asFailure(error: unknown): ChangeFailure {
+  return { code: error instanceof OttlaError ? error.code : 'OTTLA_CLUSTER_FAILED', message: errorMessage(error) };
 }

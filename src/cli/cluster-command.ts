@@ -109,6 +109,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     registryPorts,
     overrides,
     security: security.flags,
+    kdc: security.kdc,
     startup,
     acls,
     holdsClients,

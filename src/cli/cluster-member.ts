@@ -12,6 +12,7 @@ import { Ages } from '../base/ages.ts';
 import { systemTimer } from '../base/system.ts';
 import type { SecurityFlags } from '../config/sources/security-flags.ts';
 import { ClientGate } from '../control-api/faults/client-gate.ts';
+import { reportRefusals } from '../control-api/kdc/refusals.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
 import type { StartupContent } from '../control-api/seeds/startup-schemas.ts';
 import { providerAccess } from '../io/regular-file.ts';
@@ -24,6 +25,7 @@ import type { Acl } from '../public/security.ts';
 import { type ChangeCommand, type ChangeReport, failureOf, type MemberPlacement } from './change-messages.ts';
 import { createLogger } from './logger.ts';
 import { type CopyCommand, type CopyReport, copyOwnLogs } from './member-copy.ts';
+import { type KdcCommand, type KdcRequest, SupervisorKdc } from './member-kdc.ts';
 import { applyOwnSchemas, type SchemasCommand, type SchemasReport } from './member-schemas.ts';
 import { prepareForLoad } from './process-tuning.ts';
 import { type ChaosCommand, type ChaosStarted, startOwnChaos } from './startup-chaos.ts';
@@ -51,6 +53,8 @@ export interface MemberStart extends MemberPlacement {
   readonly overrides: readonly (readonly [string, string])[];
   /** Keys and passwords are sent in this message rather than as process arguments, which other users can read. */
   readonly security: SecurityFlags | undefined;
+  /** Whether the supervisor runs a test KDC. */
+  readonly hasKdc: boolean;
   /** The supervisor creates the topics. A broker needs them only for the control API's `reset`. */
   readonly startup: StartupState;
   /** They are added only when the cluster starts, so that a broker's restart does not bring back a removed ACL. */
@@ -73,6 +77,7 @@ export type MemberCommand =
   | SchemasCommand
   | ChaosCommand
   | ChangeCommand
+  | KdcCommand
   | { readonly kind: 'admit'; readonly content: StartupContent }
   | { readonly kind: 'leave' }
   | { readonly kind: 'stop' };
@@ -82,6 +87,7 @@ export type MemberReport =
   | SchemasReport
   | ChaosStarted
   | ChangeReport
+  | KdcRequest
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
   | { readonly kind: 'left' }
   /** The broker received a stop signal, and waits for the supervisor's `stop`. */
@@ -98,6 +104,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
   }
   const control = new SupervisorControl(report);
   let broker: LocalBroker | null = null;
+  let kdc: SupervisorKdc | null = null;
   let placement: MemberPlacement;
   let startup: StartupState;
   let stopping = false;
@@ -136,7 +143,9 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
       case 'start':
         placement = command;
         startup = command.startup;
-        broker = newBroker(command, control, () => placement);
+        kdc = command.hasKdc ? new SupervisorKdc(report) : null;
+        reportRefusals(kdc, () => broker?.node?.testkit);
+        broker = newBroker(command, control, kdc, () => placement);
         if (command.staysDown) break;
         void broker.start().then(
           () => {
@@ -177,6 +186,10 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
       case 'result':
         control.receive(command);
         break;
+      case 'kdc-result':
+      case 'kdc-refusal':
+        kdc?.receive(command);
+        break;
       case 'admit':
         isAdmitted = true;
         Object.assign(startup, command.content);
@@ -194,7 +207,12 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
   });
 }
 
-function newBroker(member: MemberStart, control: SupervisorControl, placement: () => MemberPlacement): LocalBroker {
+function newBroker(
+  member: MemberStart,
+  control: SupervisorControl,
+  kdc: SupervisorKdc | null,
+  placement: () => MemberPlacement,
+): LocalBroker {
   const { nodeId, clusterSize, clusterId, overrides, ephemeral, pretty } = member;
   const logger = createLogger({ pretty, isTerminal: pretty, fields: { node: nodeId } });
   const keptAcrossRestarts = {
@@ -227,6 +245,7 @@ function newBroker(member: MemberStart, control: SupervisorControl, placement: (
         acls: hasStarted ? [] : member.acls,
         startup: member.startup,
         brokerControl: control,
+        kdc,
         logger,
         platform,
         onFatal: () => process.exit(1),

@@ -45,6 +45,10 @@ export class MemberChanges {
     return state === 'running' ? null : state;
   }
 
+  isRunning(nodeId: number): boolean {
+    return this.#members.get(nodeId)!.state === 'running';
+  }
+
   spawned(nodeId: number, send: Send): void {
     this.#members.get(nodeId)!.send = send;
     this.#publishStates();

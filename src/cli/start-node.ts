@@ -1,6 +1,7 @@
 /** Starts the single node that a command line describes, with its topics, seeds and snapshot. */
 import type { Logger } from '../base/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { reportRefusals } from '../control-api/kdc/refusals.ts';
 import { invalidOption } from '../local/checked-options.ts';
 import type { LocalSecurity } from '../local/local-security.ts';
 import { systemPlatform } from '../node/platform.ts';
@@ -20,7 +21,7 @@ export async function startNode(
     throw invalidOption('--chaos needs a broker, but process.roles is only controller.');
   }
   const startup = readStartup(command, config, ephemeral ? [] : [config.metadataLogDir, ...config.logDirs]);
-  return Node.start({
+  const node = await Node.start({
     config,
     ephemeral,
     format,
@@ -29,6 +30,7 @@ export async function startNode(
     ...startup,
     startup,
     acls: readStartupAcls(command, config),
+    kdc: security.kdc,
     logger,
     platform: systemPlatform,
     onDirectoriesLocked: () =>
@@ -36,4 +38,6 @@ export async function startNode(
     onStopped: () => security.close(),
     onFatal: () => process.exit(1),
   });
+  reportRefusals(security.kdc, () => node.testkit);
+  return node;
 }

@@ -12,6 +12,7 @@ import type { Logger } from '../base/logger.ts';
 import type { Endpoint } from '../config/listeners.ts';
 import { REGISTRY_PORT } from '../config/registry-settings.ts';
 import type { SecurityFlags } from '../config/sources/security-flags.ts';
+import type { KdcControl } from '../control-api/kdc/kdc-control.ts';
 import type { StartupContent } from '../control-api/seeds/startup-schemas.ts';
 import {
   type ClusterDirectory,
@@ -25,6 +26,7 @@ import type { MemberCommand, MemberReport, MemberStart } from './cluster-member.
 import { MEMBER_COMMAND } from './command-line.ts';
 import { openOutput, STDERR, STDOUT } from './logger.ts';
 import { MemberChanges } from './member-changes.ts';
+import { forwardRefusals, serveKdcRequest } from './member-kdc.ts';
 import type { BrokerFacts } from './running-brokers.ts';
 
 export interface SupervisorOptions {
@@ -41,6 +43,7 @@ export interface SupervisorOptions {
   readonly registryPorts?: readonly number[];
   readonly overrides: ReadonlyMap<string, string>;
   readonly security: SecurityFlags | undefined;
+  readonly kdc?: KdcControl | null;
   readonly startup: MemberStart['startup'];
   readonly acls?: MemberStart['acls'];
   /** Makes the brokers hold the requests of clients until `admitClients` is called. */
@@ -103,6 +106,7 @@ export class Supervisor {
       onChanged: () => this.#reportChange(),
       logger: options.logger,
     });
+    if (options.kdc) forwardRefusals(options.kdc, () => this.#firstRunning());
   }
 
   /**
@@ -136,6 +140,10 @@ export class Supervisor {
   /** The addresses of all brokers. */
   get bootstrapServers(): string {
     return this.#members.map(({ bootstrapServers }) => bootstrapServers).join(',');
+  }
+
+  #firstRunning(): ChildProcess | null {
+    return this.#members.find(({ nodeId }) => this.#changes.isRunning(nodeId))?.child ?? null;
   }
 
   #reportChange(): void {
@@ -216,7 +224,7 @@ export class Supervisor {
   }
 
   #spawn(member: Member): void {
-    const { script, directory, overrides, ephemeral, pretty } = this.#options;
+    const { script, directory, overrides, ephemeral, pretty, kdc = null } = this.#options;
     const { layout } = directory;
     const { nodeId } = member;
     const child = fork(script, [MEMBER_COMMAND], {
@@ -237,6 +245,7 @@ export class Supervisor {
       staysDown: this.#changes.disruptionOf(nodeId) === 'down',
       overrides: [...overrides],
       security: this.#options.security,
+      hasKdc: kdc !== null,
       startup: this.#options.startup,
       acls: this.#isRunning ? [] : this.#options.acls,
       holdsClients: this.#holdsClients,
@@ -260,6 +269,7 @@ export class Supervisor {
       } else if (report.kind === 'failed') reason = report.message;
       else if (report.kind === 'signalled') this.#stopOne(child);
       else if (report.kind === 'request' || report.kind === 'changed') this.#changes.receive(nodeId, report);
+      else if (report.kind === 'kdc-request') void serveKdcRequest(kdc!, report).then((result) => send(child, result));
       this.#wake();
     });
     child.on('error', (error) => {

@@ -15,6 +15,7 @@ import { copyOperations } from './copy/operations.ts';
 import { explainedDeliveryOperations } from './delivery/broker-operations.ts';
 import { eventOperations } from './events/operations.ts';
 import { faultOperations } from './faults/operations.ts';
+import { kdcOperations } from './kdc/operations.ts';
 import type { OperationTable } from './operation.ts';
 import { recordOperations } from './records/operations.ts';
 import { resetOperations } from './reset/operations.ts';
@@ -31,6 +32,7 @@ export const OPERATIONS = {
   ...faultOperations,
   ...chaosOperations,
   ...timeOperations,
+  ...kdcOperations,
   ...resetOperations,
   ...copyOperations,
   ...eventOperations,

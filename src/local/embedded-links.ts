@@ -19,11 +19,13 @@ export function embeddedLinks(
   members: ReadonlyMap<number, Member>,
   control: BrokerControl,
   stopped: AbortSignal,
+  kdc: ClusterLinks['kdc'],
 ): ClusterLinks {
   setMaxListeners(0, stopped);
   return new LinkedCluster({
     stopped,
     control,
+    kdc,
     // A broker's own timer stops while that broker is paused.
     platform: systemPlatform,
     home() {

@@ -1,6 +1,7 @@
 /** Starts the broker or the cluster behind `Broker.start`. The options must have passed `checkStartOptions`. */
 import { inspect } from 'node:util';
 import { type Logger, type LogSink, loggerTo } from '../base/logger.ts';
+import { reportRefusals } from '../control-api/kdc/refusals.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { loadConfig } from '../node/settings/load-config.ts';
 import { Node } from '../node.ts';
@@ -64,6 +65,7 @@ export async function startBroker(
       ...startup,
       startup,
       acls: aclsOption(options, sources.overrides),
+      kdc: security.kdc,
       logger,
       ...owner,
       onStopped: () => security.close(),
@@ -71,6 +73,7 @@ export async function startBroker(
       ...(options.policies === undefined ? {} : { policies: options.policies }),
       authorizer: options.authorizer && { authorize: options.authorizer },
     });
+    reportRefusals(security.kdc, () => node.testkit);
     return { node, security };
   });
 }

@@ -8,6 +8,7 @@ import { REGISTRY_PORT, registrySettings } from '../config/registry-settings.ts'
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import type { BrokerAction, BrokerControl } from '../control-api/brokers/broker-control.ts';
 import { copySnapshot } from '../control-api/copy/copy-snapshot.ts';
+import { reportRefusals } from '../control-api/kdc/refusals.ts';
 import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
 import type { StoredSnapshot } from '../control-api/reset/stored-snapshot.ts';
@@ -110,6 +111,7 @@ export class LocalCluster implements BrokerControl {
     this.#freePorts = freePorts;
     this.#registryPorts = registryPorts;
     this.#members = new Map(nodeIdsOf(options).map((id, index) => [id, this.#newMember(id, ports[index]!)]));
+    reportRefusals(options.security.kdc, () => this.links.home);
   }
 
   /** Resolves when all brokers accept requests. Rejects with ClusterError, StartError or ConfigError. */
@@ -186,7 +188,7 @@ export class LocalCluster implements BrokerControl {
 
   /** The control API's links to the brokers. They are function calls, so they also reach an isolated broker. */
   get links(): ClusterLinks {
-    this.#links ??= embeddedLinks(this.#members, this, this.#stopped.signal);
+    this.#links ??= embeddedLinks(this.#members, this, this.#stopped.signal, this.security.kdc);
     return this.#links;
   }
 

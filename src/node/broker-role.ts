@@ -39,7 +39,15 @@ export const NO_BROKER_EPOCH = -1;
 export interface BrokerRoleOptions
   extends Pick<
     NodeOptions,
-    'topics' | 'seeds' | 'startup' | 'observer' | 'othersFailed' | 'ephemeral' | 'embeddedCluster' | 'brokerControl'
+    | 'topics'
+    | 'seeds'
+    | 'startup'
+    | 'observer'
+    | 'othersFailed'
+    | 'ephemeral'
+    | 'embeddedCluster'
+    | 'brokerControl'
+    | 'kdc'
   > {
   readonly storage: NodeStorage;
   readonly logDirectories: LogDirectories;
@@ -224,6 +232,7 @@ export class BrokerRole {
       connections: () => server.openConnections(),
       embeddedCluster: this.#options.embeddedCluster,
       brokerControl: this.#options.brokerControl,
+      kdc: this.#options.kdc ?? null,
       ephemeral: this.#options.ephemeral,
       startup: () => ({
         ...(this.#options.startup ?? { topics: this.#options.topics, seeds: this.#options.seeds }),

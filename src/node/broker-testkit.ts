@@ -27,6 +27,7 @@ export interface BrokerTestkitOptions extends BrokerApisOptions {
   /** Returns the links within an embedded cluster, which replace those connections. */
   readonly embeddedCluster: (() => ClusterLinks) | undefined;
   readonly brokerControl: BrokerControl | undefined;
+  readonly kdc: ClusterLinks['kdc'];
 }
 
 export class BrokerTestkit implements TestkitNode {
@@ -110,6 +111,7 @@ export class BrokerTestkit implements TestkitNode {
         home: () => this,
         stopped: this.stopped,
         control: options.brokerControl,
+        kdc: options.kdc,
         brokerIds: () => this.#brokerIds(),
         linkTo: (nodeId) => this.#linkTo(nodeId),
       });

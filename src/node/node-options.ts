@@ -7,6 +7,7 @@ import { PackageLoadError } from '../base/packages.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import type { BrokerControl } from '../control-api/brokers/broker-control.ts';
+import type { KdcControl } from '../control-api/kdc/kdc-control.ts';
 import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
 import type { Policies } from '../controller/policies.ts';
@@ -72,6 +73,8 @@ export interface NodeOptions {
   readonly embeddedCluster?: () => ClusterLinks;
   /** Kills and restarts the brokers of a local cluster in which each broker is a process. */
   readonly brokerControl?: BrokerControl;
+  /** The test KDC that the control API changes. The node neither starts nor stops it. */
+  readonly kdc?: KdcControl | null;
   /** The brokers of an embedded cluster share their ages, so that a restart does not lose them. */
   readonly ages?: Ages;
   readonly logger: Logger;

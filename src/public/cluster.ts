@@ -32,6 +32,8 @@ export interface ClusterStatus {
   /** `advance` works only in an ephemeral cluster. */
   readonly ephemeral: boolean;
   readonly resetEnabled: boolean;
+  /** Whether the cluster has a test KDC, which may be stopped. */
+  readonly kdcEnabled: boolean;
   /** Whether the caller has Alter on the cluster, which faults, `advance`, snapshots and `reset` need. */
   readonly mayAlter: boolean;
   /** The release of Apache Kafka that the brokers emulate, such as `3.9`, or `null` if there is none. */

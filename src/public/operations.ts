@@ -24,6 +24,7 @@ import type {
   SeekOptions,
   WaitCondition,
 } from './groups.ts';
+import type { KdcChange, KdcStatus } from './kerberos.ts';
 import type { NewRecord, RecordData, RecordEncoding, RecordPosition, RecordsOptions } from './records.ts';
 import type { CopyOptions, CopyStep, CopyStepOptions } from './replay.ts';
 import type {
@@ -142,6 +143,8 @@ export interface Operations {
   advice: { input: NoInput; output: Advice[] };
 
   advance: { input: { duration: string | number }; output: null };
+  kdc: { input: NoInput; output: KdcStatus };
+  changeKdc: { input: KdcChange; output: KdcStatus };
   expireMember: { input: { group: string; memberId: string }; output: null };
 
   snapshot: { input: NoInput; output: Snapshot };

@@ -9,6 +9,7 @@ import { TestkitError } from './errors.ts';
 import type { EventOptions, KafkaEvent } from './events.ts';
 import type { Fault, FaultRule, FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupPartition, GroupSummary, SeekOptions, WaitCondition } from './groups.ts';
+import type { KdcChange, KdcStatus } from './kerberos.ts';
 import type { Backend } from './operations.ts';
 import { optional } from './optional.ts';
 import { KafkaRecord, type NewRecord, type RecordPosition, type RecordsOptions } from './records.ts';
@@ -316,6 +317,16 @@ export abstract class Testkit {
   /** Removes a member from its group, as if its session had timed out. */
   async expireMember(group: string, memberId: string): Promise<void> {
     await this.#call('expireMember', { group, memberId });
+  }
+
+  /** Describes the test KDC. Rejects with `OTTLA_NOT_ENABLED` unless the broker was started with `kerberos`. */
+  async kdc(): Promise<KdcStatus> {
+    return this.#call('kdc', {});
+  }
+
+  /** Stops or starts the test KDC, or changes its clock or the lifetimes of new tickets. `reset` undoes all changes. */
+  async changeKdc(change: KdcChange): Promise<KdcStatus> {
+    return this.#call('changeKdc', change);
   }
 
   /** Saves the topics, records, configs and committed offsets, for `reset` and for `Broker.start({ from })`. */

@@ -20,6 +20,7 @@ export const CLIENT_COMMANDS = {
   chaos: 'start, show or stop a seeded schedule of faults',
   advice: 'list risky settings of the clients',
   broker: 'list, kill, restart, pause, isolate or heal brokers',
+  kdc: 'show, stop, start or configure the test KDC',
   advance: 'age the data, so that retention and timeouts apply now',
   snapshot: 'save the topics, records and offsets for reset',
   reset: 'return to a snapshot or to the state at startup',

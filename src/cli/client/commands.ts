@@ -22,6 +22,7 @@ import { defineCopy } from './copy.ts';
 import { defineEvents } from './events.ts';
 import { defineFault } from './fault.ts';
 import { defineGroups } from './groups.ts';
+import { defineKdc } from './kdc.ts';
 import { defineProduce } from './produce.ts';
 import { defineQuotas } from './quotas.ts';
 import { watchRepeatedFlags } from './repeated-flags.ts';
@@ -83,6 +84,7 @@ export function addClientCommand(
     chaos: defineChaos,
     advice: defineAdvice,
     broker: defineBroker,
+    kdc: defineKdc,
     advance: defineAdvance,
     snapshot: defineSnapshot,
     reset: defineReset,

@@ -1,4 +1,4 @@
-/** The controls for chaos, faults, `advance`, snapshots and `reset`. */
+/** The controls for chaos, faults, the KDC, `advance`, snapshots and `reset`. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ClusterStatus } from '../../public/cluster.ts';
@@ -14,6 +14,7 @@ import { toast } from '../ui/toast.tsx';
 import { ChaosSection } from './chaos-section.tsx';
 import { DeliverySection } from './delivery-section.tsx';
 import { FaultsSection } from './faults-section.tsx';
+import { KdcSection } from './kdc-section.tsx';
 
 export function TestingTab({ polled }: { polled: Polled<ClusterStatus> }): JSX.Element {
   // Alter implies Describe, so a caller that may not describe the cluster may not alter it either.
@@ -23,11 +24,12 @@ export function TestingTab({ polled }: { polled: Polled<ClusterStatus> }): JSX.E
   }
   return (
     <Loaded polled={polled}>
-      {({ brokers, ephemeral, resetEnabled }) => (
+      {({ brokers, ephemeral, resetEnabled, kdcEnabled }) => (
         <>
           <ChaosSection />
           <DeliverySection />
           <FaultsSection nodeIds={brokers.filter(({ state }) => state === 'running').map(({ nodeId }) => nodeId)} />
+          {kdcEnabled && <KdcSection />}
           <TimeSection isEnabled={ephemeral} />
           <ResetSection isEnabled={resetEnabled} />
         </>

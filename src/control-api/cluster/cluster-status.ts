@@ -45,6 +45,7 @@ export async function describeCluster(session: Session): Promise<ClusterStatus> 
     activeController: quorum.leaderId,
     ephemeral,
     resetEnabled: ephemeral || config.isResetEnabled,
+    kdcEnabled: cluster.kdc !== null,
     mayAlter: session.permissions().allowsSilently('ALTER', 'CLUSTER', CLUSTER_RESOURCE_NAME),
     emulatedRelease: config.emulated?.release ?? null,
   };

@@ -162,6 +162,14 @@ export function responseSchemas(faultRule: v.GenericSchema) {
       partitions: v.array(GroupPartition),
       lag: about(whole, 'The sum of the known lags.'),
     }),
+    KdcStatus: v.object({
+      realm: text,
+      kdcAddress: text,
+      running: v.boolean(),
+      ticketLifetimeMs: whole,
+      renewLifetimeMs: whole,
+      clockOffsetMs: whole,
+    }),
     ClusterStatus: v.object({
       brokers: v.array(
         v.object({
@@ -184,6 +192,7 @@ export function responseSchemas(faultRule: v.GenericSchema) {
       activeController: v.nullable(whole),
       ephemeral: v.boolean(),
       resetEnabled: v.boolean(),
+      kdcEnabled: v.boolean(),
       mayAlter: about(v.boolean(), 'Whether the caller has the Alter permission on the cluster.'),
       emulatedRelease: about(v.nullable(text), 'The release of Apache Kafka that the brokers emulate, such as 3.9.'),
     }),
@@ -290,6 +299,8 @@ export function responseSchemas(faultRule: v.GenericSchema) {
     waitForCrash: named.CrashWait,
     verifyDelivery: named.DeliveryReport,
     advice: v.array(named.Advice),
+    kdc: named.KdcStatus,
+    changeKdc: named.KdcStatus,
     snapshot: named.Snapshot,
     listSnapshots: v.array(named.Snapshot),
     exportSnapshot: v.object({ format: text, version: whole, content: v.unknown() }),

@@ -150,6 +150,8 @@ export const ROUTES: { readonly [Name in OperationName]: Route } = {
   advice: { method: 'GET', path: '/advice', summary: 'List the risks in how the clients behave' },
 
   advance: { method: 'POST', path: '/advance', status: 204, summary: 'Age the existing data' },
+  kdc: { method: 'GET', path: '/kdc', summary: 'Describe the test KDC' },
+  changeKdc: { method: 'POST', path: '/kdc', summary: 'Stop, start or configure the test KDC' },
   snapshot: { method: 'POST', path: '/snapshots', status: 201, summary: 'Save the state of the cluster' },
   listSnapshots: { method: 'GET', path: '/snapshots', summary: 'List the snapshots that this broker holds' },
   exportSnapshot: {

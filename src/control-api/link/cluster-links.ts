@@ -27,6 +27,7 @@ import type { ShareDelivery } from '../../share-delivery/share-delivery.ts';
 import type { ConnectionContext, Reply } from '../../wire/connection-context.ts';
 import type { VersionRange } from '../../wire/versions.ts';
 import type { BrokerControl } from '../brokers/broker-control.ts';
+import type { KdcControl } from '../kdc/kdc-control.ts';
 import type { BrokerStartup } from '../reset/startup-state.ts';
 
 /**
@@ -47,6 +48,8 @@ export interface ClusterLinks {
   readonly stopped: AbortSignal;
   /** Null unless the brokers form a local cluster. It works even if no broker is running. */
   readonly control: BrokerControl | null;
+  /** Null unless the cluster has a test KDC. It works even if no broker is running. */
+  readonly kdc: KdcControl | null;
   /** What a call uses for its own waits. It works even if no broker is running. */
   readonly platform: Pick<TestkitNode, 'clock' | 'timer' | 'random'>;
   /** The IDs of the running brokers, in ascending order. */

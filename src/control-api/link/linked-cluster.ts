@@ -20,6 +20,7 @@ export interface LinkSource {
   home(): TestkitNode;
   readonly stopped: AbortSignal;
   readonly control?: ClusterLinks['control'] | undefined;
+  readonly kdc?: ClusterLinks['kdc'] | undefined;
   /** Defaults to that of the home broker. */
   readonly platform?: ClusterLinks['platform'];
   brokerIds(): readonly number[];
@@ -45,6 +46,10 @@ export class LinkedCluster implements ClusterLinks {
 
   get control(): ClusterLinks['control'] {
     return this.#source.control ?? null;
+  }
+
+  get kdc(): ClusterLinks['kdc'] {
+    return this.#source.kdc ?? null;
   }
 
   get platform(): ClusterLinks['platform'] {

@@ -11,6 +11,7 @@ import { groupedBy } from '../../base/grouped-by.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import type { Input } from '../../public/operations.ts';
 import { resetChaos } from '../chaos/cluster-chaos.ts';
+import { resetKdc } from '../kdc/cluster-kdc.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { assertRegistryOn } from '../registry/call-registry.ts';
 import { inSession, type Session } from '../session.ts';
@@ -46,6 +47,7 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
   if (found === undefined && id !== STARTUP_ID) throw unknownSnapshot(id);
   // This comes first, because chaos may be restarting a broker.
   await resetChaos(session);
+  await resetKdc(links);
   // The reset has a session of its own. It is completed even if its caller goes away, and it needs no further ACLs.
   await inSession({ cluster: links, caller: 'owner' }, (own) =>
     whileHeld(own, { action: 'reset the cluster', removesFaults: true, keepTopics }, async (cluster) => {

@@ -8,7 +8,7 @@ import { ottlaMainPath } from './brokers.ts';
 export const TESTKIT_KINDS = ['broker', 'cluster', 'remote broker', 'processes'] as const;
 export type TestkitKind = (typeof TESTKIT_KINDS)[number];
 
-export interface TestkitOptions extends Pick<BrokerOptions, 'topics' | 'config' | 'users' | 'acl'> {
+export interface TestkitOptions extends Pick<BrokerOptions, 'topics' | 'config' | 'users' | 'acl' | 'kerberos'> {
   /** More arguments for `ottla`. They apply only to 'processes'. */
   readonly args?: readonly string[];
   /** Receives the function that stops the brokers. A file that shares them passes its own, and calls that in `afterAll`. */
@@ -66,7 +66,14 @@ async function startProcesses(options: TestkitOptions): Promise<ProcessesTestkit
   });
 }
 
-function commandLineOf({ topics = [], config, users = [], acl = false, args = [] }: TestkitOptions): string[] {
+function commandLineOf({
+  topics = [],
+  config,
+  users = [],
+  acl = false,
+  kerberos,
+  args = [],
+}: TestkitOptions): string[] {
   const pairs = (settings: BrokerOptions['config'] = {}): string[] =>
     Object.entries(settings).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
   return [
@@ -79,6 +86,7 @@ function commandLineOf({ topics = [], config, users = [], acl = false, args = []
     ...pairs(config).flatMap((pair) => ['--override', pair]),
     ...users.flatMap(({ username, password }) => ['--user', `${username}:${password}`]),
     ...(acl ? ['--acl'] : []),
+    ...(kerberos ? ['--kerberos'] : []),
     ...args,
   ];
 }

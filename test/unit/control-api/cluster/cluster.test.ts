@@ -17,6 +17,7 @@ it('reports the real controller, the traffic, and a broker that is down', async 
     activeController: cluster.controllerId,
     ephemeral: true,
     mayAlter: true,
+    kdcEnabled: false,
   });
   expect(status.brokers.map(({ host, port }) => `${host}:${port}`)).toEqual(addresses);
   expect(status.brokers.map(({ traffic }) => traffic!.recordsIn).sort()).toEqual([0, 0, 2]);

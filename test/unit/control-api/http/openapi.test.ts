@@ -80,11 +80,12 @@ describe('the OpenAPI description', () => {
   it('matches the requests and responses of every operation', async () => {
     const called = new Set<string>();
     let address = broker.bootstrapServers;
+    const headers: Record<string, string> = {};
     async function use(name: OperationName | 'index', fields: Record<string, string> = {}, body?: object, query = '') {
       const { method, path, requestBody, responses } = operations.find(({ operationId }) => operationId === name)!;
       if (body !== undefined) expectMatch(requestBody?.content, body, `the body of ${name}`);
       const line = `${method} ${path.replace(/\{(\w+)\}/g, (_, field) => encodeURIComponent(fields[field]!))}`;
-      const { status, json } = await call(address, `${line}${query}`, { body });
+      const { status, json } = await call(address, `${line}${query}`, { body, headers });
       expectMatch((responses[status] ?? responses['default']!).content, json, `${name}: ${status}`);
       if (status in responses) called.add(name);
       return json;
@@ -198,6 +199,13 @@ describe('the OpenAPI description', () => {
       await cluster.heal(1);
       await use(name, { broker: '1' }, {});
     }
+
+    const users = [{ username: 'alice', password: 'secret' }];
+    await using kerberized = await Broker.start({ port: 0, ephemeral: true, kerberos: true, users });
+    address = kerberized.bootstrapServers;
+    headers['authorization'] = `Basic ${btoa('alice:secret')}`;
+    await use('changeKdc', {}, { running: false, clockOffsetMs: -1000 });
+    await use('kdc');
     expect(operations.map(({ operationId }) => operationId).filter((name) => !called.has(name))).toEqual([]);
   });
 });

@@ -146,6 +146,8 @@ const REQUESTS: Record<string, () => Request | Promise<Request>> = {
   'POST /chaos/{id}/crashed': async () => ({ ...(await newRun()), body: { number: 1 }, status: 404 }),
   'POST /delivery/verify': () => ({ body: { from: 'orders', id: { expression: 'valueText' }, ids: ['a'] } }),
   'POST /advance': () => ({ body: { duration: 1 } }),
+  'GET /kdc': () => ({ status: 403 }),
+  'POST /kdc': () => ({ status: 403 }),
   async 'GET /snapshots/{id}'() {
     // A reset keeps the registry's topic, for which the caller would need the same permissions.
     if ((await broker.topics()).some(({ name }) => name === '_schemas')) await broker.deleteTopic('_schemas');

@@ -1,0 +1,30 @@
+import { describe, expect, test } from 'vitest';
+import { browser, buttonOf, openConsole, screenshots } from '../../../support/clients/browser.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { suiteTitle } from '../../../support/toolchain.ts';
+
+describe.skipIf(browser.kind === 'missing')(suiteTitle('the KDC in the console', browser), () => {
+  test('stops, configures and starts the KDC, and has no panel without one', async () => {
+    const alice = { username: 'alice', password: 'secret' };
+    const kafka = await startTestkit('broker', { kerberos: true, users: [alice] });
+    const page = await openConsole(kafka, '#/cluster?tab=testing', { httpCredentials: alice });
+    await buttonOf(page, 'Stop KDC').click();
+    await buttonOf(page, 'Start KDC').waitFor();
+    await buttonOf(page, 'Change KDC').click();
+    await page.getByLabel('Ticket lifetime').fill('30');
+    await page.getByLabel('Clock offset').fill('-10m');
+    await buttonOf(page, 'Save').click();
+    await page.getByText('The ticket lifetime needs a unit').waitFor();
+    await page.getByLabel('Ticket lifetime').fill('30s');
+    await buttonOf(page, 'Save').click();
+    await page.getByText('tickets last 30s').waitFor();
+    await screenshots(page, 'kdc');
+    expect(await kafka.kdc()).toMatchObject({ running: false, ticketLifetimeMs: 30_000, clockOffsetMs: -600_000 });
+    await buttonOf(page, 'Start KDC').click();
+    await buttonOf(page, 'Stop KDC').waitFor();
+
+    const plain = await openConsole(await startTestkit('broker'), '#/cluster?tab=testing');
+    await buttonOf(plain, 'Start chaos').waitFor();
+    expect(await plain.getByRole('heading', { name: 'Kerberos' }).count()).toBe(0);
+  });
+});
