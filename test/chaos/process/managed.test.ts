@@ -5,6 +5,8 @@ import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { version } from '../../../src/base/version.ts';
 import { kafkajsClient } from '../../support/clients/cluster-loads.ts';
+import { logInWithTicket, overTcp, serviceTicket } from '../../support/clients/kerberos-client.ts';
+import { RawConnection } from '../../support/clients/raw-client.ts';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { startManaged, startWithOptions } from '../../support/clusters/managed.ts';
 import { repositoryPath, temporaryFolder } from '../../support/processes.ts';
@@ -52,15 +54,15 @@ describe('a managed broker', () => {
     expect(await (await start()).call('/topics/orders/records')).toMatchObject([{ value: 'a' }, { value: 'b' }]);
   });
 
-  test('keeps the secret and the port of its KDC across a kill -9', async () => {
+  test('keeps its KDC on the same port, and its tickets valid, across a kill -9', async () => {
     const dataDir = join(folder.path, 'kerberos');
-    const state = () => readFileSync(join(dataDir, 'ottla-kdc.json'), 'utf8');
     const first = await startManaged(['--port', '0', '--data-dir', dataDir, '--kerberos', '--user', 'alice:secret']);
     expect(first.line).toMatchObject({
       client: { saslMechanism: 'SCRAM-SHA-256' },
       kerberos: { krb5ConfFile: join(dataDir, 'krb5.conf') },
     });
-    const before = state();
+    const { kdcAddress, users } = first.line.kerberos;
+    const ticket = await serviceTicket(overTcp(kdcAddress), readFileSync(users[0].keytabFile));
     await first.stop('SIGKILL');
     const second = await startWithOptions({
       dataDir,
@@ -68,7 +70,8 @@ describe('a managed broker', () => {
       users: [{ username: 'alice', password: 'secret' }],
     });
     expect(second.line.kerberos).toEqual(first.line.kerberos);
-    expect(state()).toBe(before);
+    const connection = await RawConnection.open({ host: '127.0.0.1', port: Number(new URL(second.line.httpUrl).port) });
+    expect(await logInWithTicket(connection, ticket).finally(() => connection.close())).toMatchObject({ errorCode: 0 });
     expect(await second.closeInput()).toBe(0);
   });
 

@@ -10,6 +10,7 @@ import { startLocalKerberos } from '../../../src/local/kerberos/local-kerberos.t
 import { isFree } from '../../../src/net/free-ports.ts';
 import { parseJaas } from '../../../src/security/sasl/jaas.ts';
 import { clientCli, outputOf } from '../../support/clients/client-cli.ts';
+import { overTcp, serviceTicket } from '../../support/clients/kerberos-client.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 
 const user = (username: string) => ({ username, password: 'the-password' });
@@ -39,7 +40,8 @@ describe('the KDC', () => {
     await using cluster = await Broker.start({ ...KERBEROS, brokers: 3, ephemeral: true, tls: true, acl: true });
     const files = cluster.kerberos!;
     await cluster.kill(1);
-    expect(await isFree(portOf(files))).toBe(false);
+    const ticket = await serviceTicket(overTcp(files.kdcAddress), readFileSync(files.users[1]!.keytabFile));
+    expect(ticket.client.components).toEqual(['bob']);
     expect(statSync(dirname(files.krb5ConfFile)).mode & 0o777).toBe(0o700);
     const [, caFile] = /ssl.ca.location=(.*)/.exec(readFileSync(files.librdkafkaFile, 'utf8'))!;
     expect(readFileSync(caFile!, 'utf8')).toBe(cluster.caCertificate);
