@@ -36,7 +36,11 @@ function anchorsOf(path: string): string[] {
 }
 
 test.each(pages)('every relative link in %s has a target', (path) => {
-  const broken = [...read(path).matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g)].filter(([, file, anchor]) => {
+  const broken = [
+    ...read(path)
+      .replace(/^```.*?^```/gms, '')
+      .matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g),
+  ].filter(([, file, anchor]) => {
     const target = file === '' ? path : join(dirname(path), file!);
     return !existsSync(join(root, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
   });
