@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { printHeadlineTables } from './cases/headline-rows.ts';
-import { type BenchOptions, type BenchRow, printRows } from './harness/bench.ts';
+import { type BenchOptions, type BenchRow, BenchUsageError, printRows } from './harness/bench.ts';
 import { areClientsCold, keepClientsCold, stopWarmClients } from './harness/java-clients.ts';
 import { printProfiles, profileArguments, startProfiling } from './harness/profile.ts';
 import { takeRaw } from './harness/raw.ts';
@@ -66,8 +66,8 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./cases/small-producers.ts')).benchSmallProducers(options),
   },
   start: {
-    title: 'start: process start to first response, resident memory',
-    run: async () => (await import('./cases/start.ts')).benchStart(),
+    title: 'start: start times and idle memory, against the releases; --only <pattern>, --runs <count>',
+    run: async (options) => (await import('./cases/start.ts')).benchStart(options),
   },
   idle: {
     title: 'idle: start time, memory and CPU time of an idle broker',
@@ -257,6 +257,19 @@ function printUsage(): void {
   console.log('\n`all` omits the benchmarks that are marked "run separately".');
 }
 
+function runsOf(args: readonly string[]): number | undefined {
+  if (!args.includes('--runs')) return undefined;
+  const runs = Number(args[args.indexOf('--runs') + 1]);
+  if (!Number.isInteger(runs) || runs < 1) throw new BenchUsageError('--runs needs a positive integer, such as 5.');
+  return runs;
+}
+
+function reportUsageError(error: unknown): number {
+  if (!(error instanceof BenchUsageError)) throw error;
+  console.error(error.message);
+  return 1;
+}
+
 async function runCommand(words: readonly string[]): Promise<number> {
   const isProfiled = words.includes('--profile');
   const [command, ...args] = words.filter((word) => word !== '--profile');
@@ -280,7 +293,7 @@ async function runCommand(words: readonly string[]): Promise<number> {
     return status;
   }
   const only = args.includes('--only') ? new RegExp(args[args.indexOf('--only') + 1] ?? '', 'i') : undefined;
-  const result = await runBench(command, bench, { size, only });
+  const result = await runBench(command, bench, { size, only, runs: runsOf(args) });
   // A subset must not replace the results of the whole benchmark.
   if (only !== undefined && jsonAt === -1) return 0;
   writeResult(file, result);
@@ -292,4 +305,4 @@ async function runCommand(words: readonly string[]): Promise<number> {
 // Some machines set this variable globally. Every Node.js process then loads all certificates first, which takes as long as starting a
 // broker.
 delete process.env['NODE_EXTRA_CA_CERTS'];
-process.exitCode = await runCommand(process.argv.slice(2)).finally(stopWarmClients);
+process.exitCode = await runCommand(process.argv.slice(2)).catch(reportUsageError).finally(stopWarmClients);

@@ -1,93 +1,82 @@
-// Measures the time from `node main.cjs` to the broker's first response, and its resident memory afterwards.
-import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import type { Readable } from 'node:stream';
-import { fileURLToPath } from 'node:url';
-import { systemClock, systemTimer } from '../../src/base/system.ts';
-import { waitUntilServing } from '../../src/net/wait-until-serving.ts';
-import { freePort } from '../../test/support/processes.ts';
-import { type BenchRow, median } from '../harness/bench.ts';
-import { profileArguments } from '../harness/profile.ts';
-import { residentMegabytes } from '../harness/side-by-side.ts';
+// Compares the start of the working tree with that of each release. bench/README.md describes the method.
+import { temporaryFolder } from '../../test/support/processes.ts';
+import { type BenchOptions, type BenchRow, BenchUsageError, median } from '../harness/bench.ts';
+import { noteRaw } from '../harness/raw.ts';
+import { isOttlaAlone } from '../harness/side-by-side.ts';
+import { markdownTable } from '../report/markdown-table.ts';
+import { BASELINE, type Build, releasedBuilds, WORKING_TREE } from '../start/builds.ts';
+import { SCENARIOS, type Scenario } from '../start/scenarios.ts';
+import { LIMITS, targetRows } from '../start/targets.ts';
 
-const ROUNDS = 15;
-/** The retry interval, in case the broker logs "serving" before it responds. */
-const RETRY_MS = 2;
-const SERVING = '"msg":"serving"';
-const IDLE_MS = 3000;
-const SERVING_TARGET_MS = 200;
-const RESIDENT_TARGET_MB = 80;
+const RUNS = { smoke: 1, quick: 5, full: 15 };
+const MAX_MEMORY_RUNS = 3;
 
-async function stop(broker: ChildProcess): Promise<void> {
-  broker.kill('SIGTERM');
-  await once(broker, 'exit');
+interface Column {
+  readonly build: Build;
+  readonly medians: Map<string, number>;
 }
 
-/** Waits for the "serving" log line. Polling the port instead would take CPU time from the starting broker. */
-async function saysServing({ stdout }: ChildProcessByStdio<null, Readable, null>): Promise<void> {
-  let printed = '';
-  while (!printed.includes(SERVING)) printed += String((await once(stdout, 'data'))[0]);
-  stdout.resume();
-}
-
-/** Starts a broker on an empty or existing directory. Returns the process and the milliseconds until it served. */
-async function startBroker(directory: string): Promise<{ broker: ChildProcess; servingMs: number }> {
-  const port = await freePort();
-  const main = fileURLToPath(new URL('../../bundle/main.cjs', import.meta.url));
-  const startMs = performance.now();
-  const args = [...profileArguments(), main, '--port', String(port), '--data-dir', directory];
-  const broker = spawn(process.execPath, args, {
-    stdio: ['ignore', 'pipe', 'ignore'],
-  });
-  await saysServing(broker);
-  await waitUntilServing({
-    host: '127.0.0.1',
-    port,
-    timeoutMs: 20_000,
-    retryMs: RETRY_MS,
-    clock: systemClock,
-    timer: systemTimer,
-  });
-  return { broker, servingMs: performance.now() - startMs };
-}
-
-/** Times an empty Node.js process, which is the part of a start that does not depend on Ottla. */
-async function bareNodeMs(): Promise<number> {
-  const startMs = performance.now();
-  await once(spawn(process.execPath, ['-e', '0'], { stdio: 'ignore' }), 'exit');
-  return performance.now() - startMs;
-}
-
-export async function benchStart(): Promise<BenchRow[]> {
-  const empty: number[] = [];
-  const again: number[] = [];
-  const resident: number[] = [];
-  const bare: number[] = [];
-  for (let round = 0; round < ROUNDS; round++) {
-    const directory = mkdtempSync(join(tmpdir(), 'ottla-bench-'));
-    try {
-      const first = await startBroker(directory);
-      empty.push(first.servingMs);
-      if (round % 5 === 0) {
-        await new Promise((resolve) => setTimeout(resolve, IDLE_MS));
-        resident.push(residentMegabytes(first.broker.pid!));
-      }
-      await stop(first.broker);
-      const second = await startBroker(directory);
-      again.push(second.servingMs);
-      await stop(second.broker);
-      bare.push(await bareNodeMs());
-    } finally {
-      rmSync(directory, { recursive: true, force: true });
+/** Runs a scenario on every build that supports it, and adds its medians to their columns. */
+async function measure(
+  scenario: Scenario,
+  columns: readonly Column[],
+  { warmUps, runs, scratch }: { warmUps: number; runs: number; scratch: string },
+): Promise<void> {
+  const subjects = columns
+    .filter(({ build }) => !build.lacks.some((feature) => feature === scenario.needs))
+    .map((column) => ({ ...column, results: [] as number[][] }));
+  const runOnce = async ({ build, results }: (typeof subjects)[number]) =>
+    results.push(await scenario.measure(build, scratch));
+  // Memory hardly varies and each run waits for seconds, so there are fewer runs and the builds idle concurrently.
+  const isMemory = scenario.unit === 'MB';
+  const rounds = warmUps + (isMemory ? Math.min(runs, MAX_MEMORY_RUNS) : runs);
+  for (let round = 0; round < rounds; round++) {
+    if (isMemory) await Promise.all(subjects.map(runOnce));
+    else for (const subject of subjects) await runOnce(subject);
+    // The order rotates, so that no build is always first.
+    subjects.push(...subjects.splice(0, 1));
+  }
+  for (const { build, medians, results } of subjects) {
+    for (const [index, row] of scenario.rows.entries()) {
+      const samples = results.slice(warmUps).flatMap((figures) => figures[index] ?? []);
+      if (samples.length === 0) continue;
+      medians.set(row, median(samples));
+      noteRaw(`${build.name}: ${row}: ${samples.map((sample) => sample.toFixed(1)).join(' ')}`);
     }
   }
-  return [
-    { name: 'start to serving, empty directory', value: median(empty), unit: 'ms', target: SERVING_TARGET_MS },
-    { name: 'start to serving, existing directory', value: median(again), unit: 'ms' },
-    { name: 'a Node process that does nothing, start to exit', value: median(bare), unit: 'ms' },
-    { name: 'resident memory, idle', value: median(resident), unit: 'MB', target: RESIDENT_TARGET_MB },
-  ];
+}
+
+export async function benchStart({ size, only, runs = RUNS[size] }: BenchOptions): Promise<BenchRow[]> {
+  const scenarios = SCENARIOS.filter(({ name, rows }) => [name, ...rows].some((text) => only?.test(text) ?? true));
+  if (scenarios.length === 0) {
+    const names = SCENARIOS.map(({ name }) => name).join(', ');
+    throw new BenchUsageError(`--only matches no row and no scenario. The scenarios are ${names}.`);
+  }
+  const releases = isOttlaAlone() ? [] : await releasedBuilds();
+  const tree: Column = { build: WORKING_TREE, medians: new Map() };
+  const columns = [...releases.map((build): Column => ({ build, medians: new Map() })), tree];
+  const scratch = temporaryFolder('bench');
+  try {
+    for (const scenario of scenarios) {
+      console.error(`Measuring ${scenario.name}`);
+      await measure(scenario, columns, { warmUps: size === 'smoke' ? 0 : 1, runs, scratch: scratch.path });
+    }
+  } finally {
+    scratch.remove();
+  }
+
+  const rows = scenarios.flatMap(({ rows, unit }) => rows.map((name) => ({ name, unit })));
+  const cells = rows.map(({ name, unit }) => [
+    `${name} (${unit})`,
+    ...columns.map(({ medians }) => medians.get(name)?.toFixed(1) ?? '-'),
+  ]);
+  console.log(`\n${markdownTable(['Median', ...columns.map(({ build }) => build.name)], cells)}`);
+  const baseline = columns.find(({ build }) => build.name === BASELINE);
+  if (baseline === undefined)
+    console.log(`\nThe required targets are not checked, because ${BASELINE} was not measured.`);
+  const measured = rows.flatMap(({ name, unit }) => {
+    const [value, target] = [tree.medians.get(name), LIMITS.get(name)];
+    return value === undefined ? [] : { name, value, unit, ...(target !== undefined && { target }) };
+  });
+  return [...measured, ...targetRows(tree.medians, baseline?.medians)];
 }

@@ -19,9 +19,14 @@ export type BenchSize = 'smoke' | 'quick' | 'full';
 /** The command-line options that a benchmark receives. */
 export interface BenchOptions {
   readonly size: BenchSize;
-  /** Selects rows of the `cost` benchmark by name. */
+  /** Selects rows of the `cost` and `start` benchmarks by name. */
   readonly only?: RegExp | undefined;
+  /** Overrides the number of runs of the `start` benchmark. */
+  readonly runs?: number | undefined;
 }
+
+/** A mistake on the command line, which is printed without a stack trace. */
+export class BenchUsageError extends Error {}
 
 /** Microseconds per call: the median over `rounds` runs of about `roundMs` each, after a warm-up. */
 export function measureMicroseconds(action: () => unknown, roundMs = 100, rounds = 5): number {

@@ -1,0 +1,62 @@
+// The builds that the start benchmark compares: the working tree, and each release as its own lock file and build script make it.
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { repositoryPath, run, runOrThrow } from '../../test/support/processes.ts';
+import { cached } from '../../test/support/toolchain.ts';
+
+export type Feature = 'reset' | 'security flags' | 'client commands' | 'pytest';
+
+export interface Build {
+  readonly name: string;
+  /** The folder that holds package.json and dist/. */
+  readonly root: string;
+  readonly lacks: readonly Feature[];
+}
+
+export const WORKING_TREE: Build = { name: 'working tree', root: repositoryPath, lacks: [] };
+
+/** No start may take longer than it did in this release. */
+export const BASELINE = '5dc382f';
+
+const RELEASES: readonly { commit: string; lacks: readonly Feature[] }[] = [
+  {
+    commit: '5dc382fef9679beb7d195739ad879dbfa77c8fcd',
+    lacks: ['reset', 'security flags', 'client commands', 'pytest'],
+  },
+  { commit: 'e388e528abcc4dccaeee6de5009d51babe41a7ca', lacks: ['pytest'] },
+];
+
+class MissingCommitError extends Error {}
+
+export const mainOf = ({ root }: Build): string => join(root, 'dist', 'bundle', 'main.cjs');
+
+async function buildRelease(commit: string, root: string): Promise<void> {
+  if ((await run('git', ['cat-file', '-e', `${commit}^{commit}`])).exitCode !== 0) throw new MissingCommitError();
+  console.error(`Building a release in ${root}. Later runs reuse it.`);
+  const archive = join(root, 'source.tar');
+  const options = { cwd: root, timeoutMs: 600_000 };
+  await runOrThrow('git', ['archive', '--output', archive, commit]);
+  await runOrThrow('tar', ['-xf', archive], options);
+  rmSync(archive);
+  await runOrThrow('npm', ['ci', '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund'], options);
+  await runOrThrow(process.execPath, [join('scripts', 'build.js')], options);
+}
+
+/** Returns the releases that are cached or can be built, and prints a message for each of the others. */
+export async function releasedBuilds(): Promise<Build[]> {
+  const builds: Build[] = [];
+  for (const { commit, lacks } of RELEASES) {
+    const name = commit.slice(0, BASELINE.length);
+    try {
+      // A build includes V8's code cache, which is valid for only one version of Node.js.
+      const root = await cached(`release-${name}`, [commit, process.version], (path) => buildRelease(commit, path));
+      builds.push({ name, root, lacks });
+    } catch (error) {
+      if (!(error instanceof MissingCommitError)) throw error;
+      console.error(
+        `Release ${name} is not measured, because git cannot find that commit. Use a full clone, or run "git fetch --unshallow".`,
+      );
+    }
+  }
+  return builds;
+}

@@ -1,0 +1,32 @@
+// Derives the required targets and the aims of the start benchmark from its medians.
+import type { BenchRow } from '../harness/bench.ts';
+import { BASELINE } from './builds.ts';
+import { ROWS } from './scenarios.ts';
+
+/** The medians of one build, by row name. */
+export type Medians = ReadonlyMap<string, number>;
+
+/** Returns a row for each target whose figures were all measured. */
+export function targetRows(tree: Medians, baseline: Medians | undefined): BenchRow[] {
+  const own = (row: string) => tree.get(row) ?? Number.NaN;
+  const relative = (row: string) => own(row) / (baseline?.get(row) ?? Number.NaN);
+  const targets: [name: string, value: number, target: number, unit: string][] = [
+    [`required: the command, relative to ${BASELINE}`, relative(ROWS.command), 1, '×'],
+    [`required: the first embedded start, relative to ${BASELINE}`, relative(ROWS.firstStart), 1, '×'],
+    ['aim: the command, relative to an empty program', own(ROWS.command) / own(ROWS.emptyProgram), 2, '×'],
+    ['aim: a second start', own(ROWS.secondStart), 10, 'ms'],
+    ['aim: the first reset', own(ROWS.firstReset), 10, 'ms'],
+    ['aim: a second reset', own(ROWS.secondReset), 10, 'ms'],
+    ["aim: the broker's share of the first round trip", own(ROWS.brokerShare), 20, 'ms'],
+    ['aim: idle memory above an empty program', own(ROWS.idleMemory) - own(ROWS.emptyMemory), 15, 'MB'],
+  ];
+  return targets
+    .map(([name, value, target, unit]) => ({ name, value, unit, target }))
+    .filter(({ value }) => !Number.isNaN(value));
+}
+
+/** The upper bounds of measured rows. */
+export const LIMITS: ReadonlyMap<string, number> = new Map([
+  [ROWS.emptyDirectory, 200],
+  [ROWS.idleMemory, 80],
+]);
