@@ -1,6 +1,5 @@
 /** Verifies an AP-REQ, which is a ticket with the proof that the sender has its session key (RFC 4120, section 3.2). */
 import type { Random } from '../../base/random.ts';
-import { readElement } from '../tls/der.ts';
 import {
   bytesOf,
   encodeEncrypted,
@@ -9,6 +8,7 @@ import {
   encryptedOf,
   expectNumber,
   fieldsOf,
+  firstElement,
   flagsOf,
   keyOf,
   messageOf,
@@ -59,15 +59,16 @@ export function verifyApRequest(bytes: Buffer, keysOf: KeyLookup, usage: number,
   const { typeId, cipher } = encryptedOf(sealedAuthenticator);
   const plain = typeId === ticket.sessionKey.type.id ? decrypt(ticket.sessionKey, usage, cipher) : null;
   if (plain === null) throw new Refusal('BAD_INTEGRITY', `${subject} was altered, or belongs to another ticket`);
-  const [ownVersion, realm, name, checksum, microseconds, time, subkey, sequence] = messageOf(
-    readElement(plain),
+  const [ownVersion, realm, name, checksum, fraction, time, subkey, sequence] = messageOf(
+    firstElement(plain),
     AUTHENTICATOR,
   );
   expectNumber(ownVersion, PROTOCOL_VERSION);
   if (!isSamePrincipal(principalOf({ realm, name }), ticket.client)) {
     throw new Refusal('BADMATCH', `${subject} names another client than its ticket`);
   }
-  const timeMs = timeOf(time);
+  const microseconds = numberOf(fraction) >>> 0;
+  const timeMs = timeOf(time) + Math.min(999, Math.floor(microseconds / 1000));
   checkSkew(ticket.client, timeMs, window);
   checkValidity(ticket, window);
   const [checksumType, checksumBytes] = checksum === undefined ? [] : fieldsOf(checksum);
@@ -77,7 +78,7 @@ export function verifyApRequest(bytes: Buffer, keysOf: KeyLookup, usage: number,
     authenticator: cipher,
     checksum: checksum === undefined ? null : { type: numberOf(checksumType), bytes: bytesOf(checksumBytes) },
     timeMs,
-    microseconds: numberOf(microseconds) >>> 0,
+    microseconds,
     subkey: subkey === undefined ? null : keyOf(subkey),
     // Some implementations encode this unsigned number as a negative one.
     sequenceNumber: sequence === undefined ? 0 : numberOf(sequence) >>> 0,
@@ -94,7 +95,8 @@ export function checkSkew(client: Principal, timeMs: number, { nowMs, skewMs }: 
   );
 }
 
-export function checkValidity({ client, flags, startMs, endMs }: Ticket, { nowMs, skewMs }: TimeWindow): void {
+function checkValidity(ticket: Ticket, { nowMs, skewMs }: TimeWindow): void {
+  const { client, flags, startMs, endMs } = ticket;
   const subject = `the ticket of ${loggedPrincipal(client)}`;
   if (flags & TicketFlag.INVALID)
     throw new Refusal('TKT_NYV', `${subject} is postdated, and the KDC has not validated it`);
@@ -104,12 +106,14 @@ export function checkValidity({ client, flags, startMs, endMs }: Ticket, { nowMs
       `${subject} is not valid until ${new Date(startMs).toISOString()}; check the KDC's clock`,
     );
   }
-  if (nowMs - endMs > skewMs) {
-    throw new Refusal(
-      'TKT_EXPIRED',
-      `${subject} expired at ${new Date(endMs).toISOString()}; the client must get a new one`,
-    );
-  }
+  if (nowMs - endMs > skewMs) throw expiredTicket(ticket);
+}
+
+export function expiredTicket({ client, endMs }: Ticket): Refusal {
+  return new Refusal(
+    'TKT_EXPIRED',
+    `the ticket of ${loggedPrincipal(client)} expired at ${new Date(endMs).toISOString()}; the client must get a new one`,
+  );
 }
 
 /** The reply asserts no subkey, and starts from the client's sequence number, so the context is the same as without a reply. */

@@ -6,7 +6,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { Random } from '../../base/random.ts';
 import {
-  childrenOf,
   type DerElement,
   DerError,
   encode,
@@ -32,17 +31,27 @@ export const APPLICATION = 0x60;
 const GENERAL_STRING = 0x1b;
 const ITEMS_MAX = 32;
 const STRING_BYTES_MAX = 1024;
-/** The highest registered name type is NT-SRV-HST-DOMAIN. */
-const NAME_TYPE_MAX = 12;
 
-export function itemsOf(sequence: Field): DerElement[] {
-  return childrenOf(sequence, Tag.SEQUENCE, ITEMS_MAX);
+/** Reads the element at the start of the bytes. Kerberos has no indefinite lengths, which would take recursion to read. */
+export function firstElement(bytes: Buffer): DerElement {
+  if (bytes[1] === 0x80) throw new DerError('an element has no length');
+  return readElement(bytes);
 }
 
-/** Reads an element that must fill the bytes, and have a definite length. */
+export function itemsOf(sequence: Field): DerElement[] {
+  const items: DerElement[] = [];
+  for (let rest = expectTag(sequence, Tag.SEQUENCE).content; rest.length > 0; ) {
+    if (items.length === ITEMS_MAX) throw new DerError(`an element has more than ${ITEMS_MAX} members`);
+    const item = firstElement(rest);
+    items.push(item);
+    rest = rest.subarray(item.bytes.length);
+  }
+  return items;
+}
+
+/** Reads an element that must fill the bytes. */
 export function wholeElement(bytes: Buffer): DerElement {
-  if (bytes[1] === 0x80) throw new DerError('an element has no length');
-  const element = readElement(bytes);
+  const element = firstElement(bytes);
   if (element.bytes.length < bytes.length) throw new DerError('an element has trailing bytes');
   return element;
 }
@@ -101,7 +110,8 @@ export function flagsOf(field: Field): number {
 export function principalOf({ realm, name }: { realm: Field; name: Field }): Principal {
   const [type, parts] = fieldsOf(name);
   const components = itemsOf(parts).map(stringOf);
-  if (numberOf(type) > NAME_TYPE_MAX || components.length === 0) throw new DerError('a name is invalid');
+  expectTag(type, Tag.INTEGER);
+  if (components.length === 0) throw new DerError('a name is invalid');
   return { components, realm: stringOf(realm) };
 }
 

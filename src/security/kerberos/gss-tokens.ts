@@ -1,6 +1,6 @@
 /** The tokens of the Kerberos GSS-API mechanism (RFC 4121). The readers throw Refusal or DerError. */
-import { DerError, encode, encodeOid, expectTag, oidOf, readElement } from '../tls/der.ts';
-import { APPLICATION, wholeElement } from './asn1.ts';
+import { DerError, encode, encodeOid, expectTag, oidOf } from '../tls/der.ts';
+import { APPLICATION, firstElement, wholeElement } from './asn1.ts';
 import { checksum, isSameSecret, type Key, Usage } from './encryption.ts';
 import { Refusal } from './refusal.ts';
 
@@ -25,7 +25,7 @@ export function contextToken(sender: Sender, message: Buffer): Buffer {
 
 export function readContextToken(sender: Sender, token: Buffer): Buffer {
   const { content } = expectTag(wholeElement(token), APPLICATION);
-  const mechanism = readElement(content);
+  const mechanism = firstElement(content);
   const oid = oidOf(mechanism);
   if (oid !== KERBEROS_OID) {
     throw new Refusal(

@@ -11,9 +11,10 @@ import type { Random } from '../../base/random.ts';
 import { NO_CHALLENGE, type SaslExchange, type SaslStep } from '../sasl/mechanism.ts';
 import { SaslError } from '../sasl/sasl-error.ts';
 import { type ApRequest, encodeApReply, verifyApRequest } from './ap-request.ts';
-import { Usage } from './encryption.ts';
+import { type EncryptionType, Usage } from './encryption.ts';
 import { contextToken, readContextToken, unwrap, wrap } from './gss-tokens.ts';
 import type { LocalNamer } from './local-names.ts';
+import { loggedPrincipal } from './principal.ts';
 import { asRefusal, Refusal } from './refusal.ts';
 import type { ReplayCache } from './replay-cache.ts';
 import type { KeyLookup } from './ticket.ts';
@@ -23,6 +24,7 @@ export interface Acceptor {
   readonly localName: LocalNamer;
   readonly replays: ReplayCache;
   readonly skewMs: number;
+  readonly permittedTypes: readonly EncryptionType[];
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -52,12 +54,13 @@ export function gssapiExchange(acceptor: Acceptor): SaslExchange {
 }
 
 function* accept(
-  { keysOf, localName, replays, skewMs, clock, random }: Acceptor,
+  { keysOf, localName, replays, skewMs, permittedTypes, clock, random }: Acceptor,
   token: Buffer,
 ): Generator<SaslStep, SaslStep, Buffer> {
   const window = { nowMs: clock.nowMs(), skewMs };
   const request = verifyApRequest(readContextToken('initiator', token), keysOf, Usage.AUTHENTICATOR, window);
   const isMutual = (gssFlagsOf(request) & GSS_MUTUAL_FLAG) !== 0 || request.requiresReply;
+  checkKeyTypes(request, permittedTypes);
   replays.admit(request, window);
   const principal = `User:${localName(request.ticket.client)}`;
   if (isMutual) {
@@ -75,6 +78,15 @@ function* accept(
   }
   // As in Kafka, the authorization id has no effect. Some Python clients send the broker's name there.
   return { challenge: NO_CHALLENGE, identity: { principal }, omitsBareFrame: true };
+}
+
+function checkKeyTypes({ ticket, subkey }: ApRequest, permitted: readonly EncryptionType[]): void {
+  const excluded = [ticket.sessionKey, subkey].find((key) => key !== null && !permitted.includes(key.type));
+  if (!excluded) return;
+  throw new Refusal(
+    'ETYPE_NOSUPP',
+    `the session key of ${loggedPrincipal(ticket.client)} has the encryption type ${excluded.type.name}, which permitted_enctypes in krb5.conf excludes`,
+  );
 }
 
 function gssFlagsOf({ checksum }: ApRequest): number {

@@ -66,7 +66,8 @@ export class GssapiMechanisms {
       settings.list(RULES),
       conf.defaultRealm ?? keys.firstPrincipal.realm,
     );
-    const acceptor = { keysOf: keys.lookup, localName, replays: this.#replays, skewMs: conf.skewMs, clock, random };
+    const { skewMs, permittedTypes } = conf;
+    const acceptor = { keysOf: keys.lookup, localName, replays: this.#replays, skewMs, permittedTypes, clock, random };
     return { begin: () => gssapiExchange(acceptor) };
   }
 

@@ -36,6 +36,8 @@ export interface KdcRequest {
   readonly service: Principal;
   readonly preauthentication: ReadonlyMap<number, Buffer>;
   readonly options: number;
+  /** This is 0 if the ticket is to start at once. */
+  readonly fromMs: number;
   /** These two are infinite if the client wants the longest time. */
   readonly untilMs: number;
   readonly renewUntilMs: number;
@@ -64,7 +66,7 @@ export function readKdcRequest(bytes: Buffer): KdcRequest {
   const [, version, type, data, body] = messageOf(wholeElement(bytes), exchange.request);
   expectNumber(version, PROTOCOL_VERSION);
   expectNumber(type, exchange.request);
-  const [options, clientName, realm, serviceName, , until, renewUntil, nonce, types] = fieldsOf(body);
+  const [options, clientName, realm, serviceName, from, until, renewUntil, nonce, types] = fieldsOf(body);
   const limitOf = (time: Field): number => (time && timeOf(time)) || Number.POSITIVE_INFINITY;
   const items = data === undefined ? [] : itemsOf(data).map(fieldsOf);
   return {
@@ -72,6 +74,7 @@ export function readKdcRequest(bytes: Buffer): KdcRequest {
     service: principalOf({ realm, name: serviceName }),
     preauthentication: new Map(items.map(([, kind, value]) => [numberOf(kind), bytesOf(value)])),
     options: flagsOf(options),
+    fromMs: from === undefined ? 0 : timeOf(from),
     untilMs: limitOf(until),
     renewUntilMs: limitOf(renewUntil),
     typeIds: itemsOf(types).map(numberOf),

@@ -1,6 +1,7 @@
 /** Decides the flags and the times of a new ticket (RFC 4120, sections 3.1.3 and 3.3.3). */
+import { DEFAULT_SKEW_MS } from './ap-request.ts';
 import type { KdcRequest } from './kdc-messages.ts';
-import { isSamePrincipal, loggedPrincipal } from './principal.ts';
+import { loggedPrincipal } from './principal.ts';
 import { Refusal } from './refusal.ts';
 import { type Ticket, TicketFlag } from './ticket.ts';
 
@@ -12,7 +13,7 @@ export interface Lifetimes {
 
 type Terms = Pick<Ticket, 'flags' | 'authTimeMs' | 'startMs' | 'endMs' | 'renewUntilMs'>;
 
-const RENEW = 0x02;
+export const RENEW = 0x02;
 const RENEWABLE_OK = 0x10;
 /** PROXY, POSTDATED, constrained delegation, ENC-TKT-IN-SKEY and VALIDATE. */
 const UNSUPPORTED_OPTIONS = 0x0800_0000 | 0x0200_0000 | 0x0002_0000 | 0x08 | 0x01;
@@ -23,7 +24,9 @@ export function termsOf(request: KdcRequest, parent: Ticket | null, lifetimes: L
   const { FORWARDABLE, FORWARDED, PROXIABLE, RENEWABLE, INITIAL, PRE_AUTHENTICATED } = TicketFlag;
   if (options & UNSUPPORTED_OPTIONS)
     throw new Refusal('BADOPTION', 'the test KDC issues no proxy, postdated or user-to-user tickets');
-  if (options & RENEW) return renewal(request, parent, lifetimes, nowMs);
+  if (options & RENEW) return renewal(parent, lifetimes, nowMs);
+  if (request.fromMs - nowMs > DEFAULT_SKEW_MS)
+    throw new Refusal('CANNOT_POSTDATE', 'the requested start of the ticket is in the future; check the clocks');
   if (options & FORWARDED && !((parent?.flags ?? 0) & FORWARDABLE))
     throw new Refusal('BADOPTION', 'the ticket is not forwardable');
   const endMs = Math.min(untilMs, nowMs + lifetimes.ticketLifetimeMs, parent?.endMs ?? untilMs);
@@ -46,8 +49,8 @@ export function termsOf(request: KdcRequest, parent: Ticket | null, lifetimes: L
   };
 }
 
-function renewal({ service }: KdcRequest, old: Ticket | null, { ticketLifetimeMs }: Lifetimes, nowMs: number): Terms {
-  if (old === null || old.renewUntilMs === null || !isSamePrincipal(service, old.service)) {
+function renewal(old: Ticket | null, { ticketLifetimeMs }: Lifetimes, nowMs: number): Terms {
+  if (old === null || old.renewUntilMs === null) {
     throw new Refusal('BADOPTION', 'the ticket is not renewable');
   }
   const { client, flags, authTimeMs, renewUntilMs } = old;

@@ -3,9 +3,8 @@ import { createHash, createHmac } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import type { Login } from '../../config/sources/login-module-text.ts';
-import { readElement } from '../tls/der.ts';
-import { checkSkew, checkValidity, DEFAULT_SKEW_MS, verifyApRequest } from './ap-request.ts';
-import { encryptedOf, fieldsOf, timeOf, wholeElement } from './asn1.ts';
+import { checkSkew, DEFAULT_SKEW_MS, expiredTicket, verifyApRequest } from './ap-request.ts';
+import { encryptedOf, fieldsOf, firstElement, timeOf, wholeElement } from './asn1.ts';
 import {
   checksum,
   decrypt,
@@ -27,7 +26,7 @@ import {
   preauthenticationHint,
   readKdcRequest,
 } from './kdc-messages.ts';
-import { type Lifetimes, termsOf } from './kdc-terms.ts';
+import { type Lifetimes, RENEW, termsOf } from './kdc-terms.ts';
 import { encodeKeytab, type KeytabEntry } from './keytab.ts';
 import { isSamePrincipal, loggedPrincipal, type Principal } from './principal.ts';
 import { asRefusal, Refusal } from './refusal.ts';
@@ -165,16 +164,19 @@ export class Kdc {
     const plain = decrypt(replyKey, Usage.TIMESTAMP, cipher);
     if (plain === null)
       throw new Refusal('PREAUTH_FAILED', `the password or the keytab of ${loggedPrincipal(client)} is wrong`, hint);
-    checkSkew(client, timeOf(fieldsOf(readElement(plain))[0]), { nowMs, skewMs: DEFAULT_SKEW_MS });
+    checkSkew(client, timeOf(fieldsOf(firstElement(plain))[0]), { nowMs, skewMs: DEFAULT_SKEW_MS });
     return { client, parent: null, replyKey, replyUsage: Usage.AS_REPLY };
   }
 
-  #checkTicket({ preauthentication, body }: KdcRequest, nowMs: number): Proof {
+  #checkTicket(request: KdcRequest, nowMs: number): Proof {
+    const { preauthentication, body } = request;
     const message = preauthentication.get(Preauthentication.TGS_REQUEST);
     const noTicket = 'the request has no ticket-granting ticket of this realm';
     if (message === undefined) throw new Refusal('PADATA_TYPE_NOSUPP', noTicket);
     const keysOf = (service: Principal): KeytabEntry[] => {
-      if (!isSamePrincipal(service, this.#own)) throw new Refusal('NOT_US', noTicket);
+      // A renewal presents the ticket that it renews, which may be a service ticket.
+      if (!isSamePrincipal(service, request.options & RENEW ? request.service : this.#own))
+        throw new Refusal('NOT_US', noTicket);
       return ENCRYPTION_TYPES.map((type) => this.#serviceKey(service, type));
     };
     const {
@@ -183,7 +185,7 @@ export class Kdc {
       checksum: given,
     } = verifyApRequest(message, keysOf, Usage.TGS_AUTHENTICATOR, { nowMs, skewMs: DEFAULT_SKEW_MS });
     // This KDC's own clock set the end, so no skew is allowed there.
-    if (ticket.endMs < nowMs) checkValidity(ticket, { nowMs, skewMs: 0 });
+    if (ticket.endMs <= nowMs) throw expiredTicket(ticket);
     const { client, sessionKey } = ticket;
     const subject = `the request of ${loggedPrincipal(client)}`;
     if (given === null || (given.type !== RSA_MD5 && given.type !== sessionKey.type.checksumId)) {

@@ -62,12 +62,12 @@ function libdefaultsOf(mainPath: string, files: ConfFiles): Map<string, string> 
         count(0);
         for (const name of files.list(target).toSorted())
           if (/^[\w-]+$|^[^.].*\.conf$/.test(name)) read(`${target}/${name}`);
-      } else if (line.startsWith('[')) [section, depth] = [line.toLowerCase(), 0];
+      } else if (line.startsWith('[')) [section, depth] = [line.toLowerCase().replace(/\s/g, ''), 0];
       else if (line.endsWith('{')) depth++;
-      else if (line.startsWith('}')) depth--;
+      else if (line.startsWith('}')) depth = Math.max(0, depth - 1);
       else if (section.startsWith('[libdefaults]') && depth === 0) {
         const [, name, value = ''] = /^(\w+)\s*=\s*(.*)/.exec(line) ?? [];
-        if (name !== undefined && !values.has(name)) values.set(name, value.replace(/^"(.*)"$/, '$1'));
+        if (name !== undefined && !values.has(name)) values.set(name, value.replace(/^(["'])(.*)\1$/, '$2'));
       }
     }
   };

@@ -4,6 +4,7 @@ import { DerError } from '../tls/der.ts';
 export const KERBEROS_ERRORS = {
   C_PRINCIPAL_UNKNOWN: 6,
   S_PRINCIPAL_UNKNOWN: 7,
+  CANNOT_POSTDATE: 10,
   NEVER_VALID: 11,
   BADOPTION: 13,
   ETYPE_NOSUPP: 14,

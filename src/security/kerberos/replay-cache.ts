@@ -24,10 +24,16 @@ export class ReplayCache {
   admit({ ticket, authenticator, timeMs }: ApRequest, window: TimeWindow): void {
     const client = loggedPrincipal(ticket.client);
     const id = createHash('sha256').update(authenticator).digest('base64');
-    if (this.#entries.has(id) || timeMs <= (this.#forgottenMs.get(client) ?? 0)) {
+    if (this.#entries.has(id)) {
       throw new Refusal(
         'REPEAT',
         `the authenticator of ${client} is a replay; a client must create a new one for each login`,
+      );
+    }
+    if (timeMs <= (this.#forgottenMs.get(client) ?? 0)) {
+      throw new Refusal(
+        'REPEAT',
+        `the authenticator of ${client} may be a replay, because the node remembers at most the last ${this.#entriesMax} logins; synchronize the clients' clocks, or reuse connections`,
       );
     }
     this.#entries.set(id, { client, timeMs });

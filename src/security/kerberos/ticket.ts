@@ -1,6 +1,5 @@
 /** Seals and opens tickets (RFC 4120, section 5.3). */
 import type { Random } from '../../base/random.ts';
-import { readElement } from '../tls/der.ts';
 import {
   type EncryptedData,
   encodeBytes,
@@ -15,6 +14,7 @@ import {
   expectNumber,
   type Field,
   type FieldValues,
+  firstElement,
   flagsOf,
   keyOf,
   messageOf,
@@ -91,7 +91,7 @@ export function openTicket(element: Field, keysOf: KeyLookup): Ticket {
   const service = principalOf({ realm: serviceRealm, name: serviceName });
   const plain = decryptTicket(encryptedOf(encrypted), keysOf(service), `the ticket for ${loggedPrincipal(service)}`);
   const [flags, key, realm, name, , authTime, start, end, renewUntil] = messageOf(
-    readElement(plain),
+    firstElement(plain),
     ENCRYPTED_TICKET_PART,
   );
   return {
@@ -117,7 +117,7 @@ function decryptTicket(
   if (newest === undefined) {
     throw new Refusal(
       'NOKEY',
-      `${subject} has the encryption type ${type.name}, for which the keytab has no key; export the keytab again`,
+      `${subject} has the encryption type ${type.name}, for which the keytab has no usable key; export the keytab again, or correct permitted_enctypes in krb5.conf`,
     );
   }
   // As in Java, version 0 in a keytab stands for any version. Keytabs for Active Directory often rely on that.
