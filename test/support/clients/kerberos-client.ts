@@ -59,6 +59,8 @@ interface Authenticator {
   readonly timeMs?: number;
   readonly subkey?: Key;
   readonly isMutual?: boolean;
+  /** Replaces the encoded GSS-API checksum. */
+  readonly checksum?: Buffer;
 }
 
 function apRequest(
@@ -72,7 +74,7 @@ function apRequest(
     client.realm,
     encodeName(client),
     sum,
-    0,
+    (timeMs % 1000) * 1000,
     encodeKerberosTime(timeMs),
     subkey && encodeKey(subkey),
     7,
@@ -87,7 +89,7 @@ function apRequest(
 }
 
 export function initialToken(credential: Credential, options: Authenticator = {}): Buffer {
-  const sum = encodeFields([0x8003, encodeBytes(Buffer.concat([Buffer.of(16)], 24))]);
+  const sum = options.checksum ?? encodeFields([0x8003, encodeBytes(Buffer.concat([Buffer.of(16)], 24))]);
   return contextToken('initiator', apRequest(credential, Usage.AUTHENTICATOR, sum, options));
 }
 
@@ -96,7 +98,7 @@ export async function requestTicket(
   send: KdcTransport,
   proof: KeytabEntry | Credential,
   service: string,
-  { options = 0, timeMs = Date.now() } = {},
+  { options = 0, timeMs = Date.now(), fields: bodyFields = {} } = {},
 ): Promise<Credential> {
   const isTgs = 'ticket' in proof;
   const [client, key] = isTgs ? [proof.client, proof.sessionKey] : [proof.principal, proof];
@@ -108,6 +110,7 @@ export async function requestTicket(
     5: encodeKerberosTime(0),
     7: 1,
     8: encodeSequence(encodeInteger(key.type.id)),
+    ...bodyFields,
   });
   const sum = encodeFields([key.type.checksumId, encodeBytes(checksum(key, Usage.TGS_CHECKSUM, body))]);
   const data = isTgs

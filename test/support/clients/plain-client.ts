@@ -22,7 +22,7 @@ export function errorOf(body: Body): ErrorName {
 export class PlainClient {
   readonly #connection: RawConnection;
 
-  private constructor(connection: RawConnection) {
+  constructor(connection: RawConnection) {
     this.#connection = connection;
   }
 

@@ -59,12 +59,12 @@ export class ShareClient {
     this.#topic = topic;
   }
 
-  /** Connects to the last address in `bootstrapServers`. */
+  /** Connects to the last address in `broker`, or uses a client that has logged in. */
   static async open(
-    bootstrapServers: string,
+    broker: string | PlainClient,
     { groupId, memberId, topic }: { readonly groupId: string; readonly memberId: string; readonly topic: string },
   ): Promise<ShareClient> {
-    const plain = await PlainClient.open(bootstrapServers);
+    const plain = typeof broker === 'string' ? await PlainClient.open(broker) : broker;
     const metadata = await plain.send('Metadata', 12, { topics: [{ name: topic }], allowAutoTopicCreation: false });
     return new ShareClient(plain, groupId, memberId, topic, first(metadata, 'topics')['topicId'] as string);
   }

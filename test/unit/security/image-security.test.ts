@@ -62,6 +62,14 @@ test.each(['=/etc/jaas.conf', '==/etc/jaas.conf', '=file:///etc/jaas.conf', '="/
   },
 );
 
+test('KAFKA_OPTS names krb5.conf and the realm, and the last option wins', () => {
+  const KAFKA_OPTS = '-Djava.security.krb5.conf=/a -Djava.security.krb5.realm=A.TEST -Djava.security.krb5.conf="/b"';
+  expect(settingsOf({ KAFKA_LISTENERS: 'SASL_PLAINTEXT://:9092', KAFKA_OPTS })).toMatchObject({
+    'ottla.sasl.kerberos.config.file': '/b',
+    'ottla.sasl.kerberos.realm': 'A.TEST',
+  });
+});
+
 describe('Bitnami', () => {
   const tls = { KAFKA_CFG_LISTENERS: 'SSL://:9092' };
   const certs = (folder: string, ...names: string[]): Texts =>

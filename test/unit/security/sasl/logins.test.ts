@@ -287,7 +287,7 @@ describe('settings', () => {
       return first((await admin.send({ api: 'IncrementalAlterConfigs', version: 1, body }))!, 'responses');
     };
     const refusalOf = async (settings: Settings) => (await set(settings))['errorMessage'];
-    expect(await refusalOf({ 'sasl.enabled.mechanisms': 'GSSAPI' })).toMatch(/GSSAPI \(Kerberos\)/);
+    expect(await refusalOf({ 'sasl.enabled.mechanisms': 'GSSAPI' })).toMatch(/GSSAPI, but has no JAAS/);
     expect(await refusalOf({ 'sasl.enabled.mechanisms': 'SCRAM-SHA-256' })).toMatch(/no JAAS configuration/);
     expect(await refusalOf(moduleSetting('PLAIN', 'user_a="a-secret'))).toMatch(/^(?!.*secret).*line 1, column/);
     expect(await refusalOf({ 'sasl.jaas.config': 'A required;' })).toMatch(/no effect on a broker/);
@@ -340,7 +340,7 @@ describe('settings', () => {
     expect(broker.lines.filter((line) => line.includes(path))).toEqual([expect.stringContaining('not used')]);
   });
 
-  test('the modules of a JAAS file that belong to other mechanisms are skipped, Kerberos with a warning', async () => {
+  test('the modules of a JAAS file that belong to other mechanisms are skipped', async () => {
     const folder = temporaryFolder('sasl');
     onTestFinished(folder.remove);
     const path = join(folder.path, 'jaas.conf');
@@ -357,7 +357,7 @@ describe('settings', () => {
     const broker = await startSaslBroker({ ...mechanisms, 'ottla.sasl.jaas.file': path });
     onTestFinished(() => broker.broker.stop());
     await loggedIn(broker);
-    expect(broker.lines.filter((line) => line.includes('Krb5LoginModule'))).toHaveLength(1);
+    expect(broker.lines.filter((line) => line.includes('Krb5LoginModule'))).toEqual([]);
   });
 
   test('SCRAM uses only the stored credentials if the JAAS section has no module for it', async () => {
@@ -384,8 +384,8 @@ describe('settings', () => {
   const jwks = (url: string): Settings => ({ 'sasl.oauthbearer.jwks.endpoint.url': url });
 
   test.each<[Settings, RegExp]>([
-    [{}, /sasl.enabled.mechanisms is not set, and Ottla does not support its default, GSSAPI/],
-    [{ ...PLAIN_SETTINGS, 'sasl.enabled.mechanisms': 'PLAIN,GSSAPI' }, /has GSSAPI \(Kerberos\)/],
+    [{}, /sasl.enabled.mechanisms is not set, and its default is GSSAPI/],
+    [{ ...PLAIN_SETTINGS, 'sasl.enabled.mechanisms': 'PLAIN,GSSAPI' }, /enables GSSAPI, but has no JAAS configuration/],
     [{ 'listener.name.clients.sasl.enabled.mechanisms': 'plain' }, /clients.sasl.enabled.mechanisms has plain/],
     [{ 'sasl.enabled.mechanisms': 'PLAIN' }, /Set listener.name.clients.plain.sasl.jaas.config=/],
     [{ 'sasl.enabled.mechanisms': 'PLAIN', 'ottla.sasl.jaas.file': 'no-such.conf' }, /JAAS file no-such.conf/],

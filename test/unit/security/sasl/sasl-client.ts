@@ -3,13 +3,13 @@
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { onTestFinished } from 'vitest';
 import { Broker, type BrokerOptions } from '../../../../src/index.ts';
-import { LOGIN_MODULE_CLASSES, type SaslMechanismName } from '../../../../src/security/sasl/jaas.ts';
+import { LOGIN_MODULE_CLASSES, type ServerMechanismName } from '../../../../src/security/sasl/jaas.ts';
 import { type Body, RawConnection, type RawRequest } from '../../../support/clients/raw-client.ts';
 
 export type Settings = Record<string, string>;
 
 /** The `sasl.jaas.config` of the listener CLIENTS. */
-export function moduleSetting(mechanism: SaslMechanismName, options = ''): Settings {
+export function moduleSetting(mechanism: ServerMechanismName, options = ''): Settings {
   const name = `listener.name.clients.${mechanism.toLowerCase()}.sasl.jaas.config`;
   return { [name]: `${LOGIN_MODULE_CLASSES[mechanism]} required ${options};` };
 }
