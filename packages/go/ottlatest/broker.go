@@ -43,6 +43,7 @@ type readyLine struct {
 		ClientSettings
 		CACertificate string `json:"caCertificate"`
 	} `json:"client"`
+	Kerberos *KerberosFiles `json:"kerberos"`
 }
 
 // Node is one broker of a cluster.

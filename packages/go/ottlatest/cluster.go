@@ -31,6 +31,8 @@ type ClusterStatus struct {
 	MayAlter         bool `json:"mayAlter"`
 	// EmulatedRelease is the release of Apache Kafka that the brokers emulate, or nil.
 	EmulatedRelease *string `json:"emulatedRelease"`
+	// KDCEnabled reports whether there is a test KDC, even if it is stopped.
+	KDCEnabled bool `json:"kdcEnabled"`
 }
 
 // BrokerStatus describes a registered broker.

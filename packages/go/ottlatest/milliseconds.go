@@ -19,6 +19,14 @@ func durationMs(duration time.Duration) *int64 {
 	return &ms
 }
 
+// optionalMs is for a setting in which a duration of 0 differs from none.
+func optionalMs(duration *time.Duration) *int64 {
+	if duration == nil {
+		return nil
+	}
+	return Ptr(duration.Milliseconds())
+}
+
 func epochMs(instant time.Time) *int64 {
 	if instant.IsZero() {
 		return nil

@@ -29,6 +29,7 @@ type brokerOptions struct {
 	Config         Settings       `json:"config,omitempty"`
 	TLS            bool           `json:"tls,omitempty"`
 	Users          []user         `json:"users,omitempty"`
+	Kerberos       bool           `json:"kerberos,omitempty"`
 	ACL            bool           `json:"acl,omitempty"`
 	ACLs           []ACLRule      `json:"acls,omitempty"`
 	Topics         []topicOptions `json:"topics,omitempty"`
@@ -112,6 +113,10 @@ func TLS() Option { return func(o *launchOptions) { o.broker.TLS = true } }
 func User(username, password string) Option {
 	return func(o *launchOptions) { o.broker.Users = append(o.broker.Users, user{username, password}) }
 }
+
+// Kerberos starts a test KDC with a principal for each [User], and also accepts GSSAPI logins. [Broker.Kerberos] returns
+// the settings for the clients.
+func Kerberos() Option { return func(o *launchOptions) { o.broker.Kerberos = true } }
 
 // ACL enforces ACLs. The first [User] is a super user, and the others can do nothing until an ACL allows it.
 func ACL() Option { return func(o *launchOptions) { o.broker.ACL = true } }

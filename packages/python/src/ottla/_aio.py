@@ -120,6 +120,8 @@ class AsyncBroker(_Counterpart[Broker]):
         self.metrics_port = sync.metrics_port
         self.ca_certificate = sync.ca_certificate
         self.ca_file = sync.ca_file
+        self.kerberos = sync.kerberos
+        self.kerberos_environment = sync.kerberos_environment
         self.confluent_kafka_config = sync.confluent_kafka_config
         self.kafka_python_config = sync.kafka_python_config
         self.aiokafka_config = sync.aiokafka_config
@@ -172,6 +174,8 @@ class AsyncBroker(_Counterpart[Broker]):
     delete_user = _awaitable(Broker.delete_user)
     quotas = _awaitable(Broker.quotas)
     set_quotas = _awaitable(Broker.set_quotas)
+    kdc = _awaitable(Broker.kdc)
+    change_kdc = _awaitable(Broker.change_kdc)
     transactions = _awaitable(Broker.transactions)
     abort_transaction = _awaitable(Broker.abort_transaction)
     schemas = _awaitable(Broker.schemas)

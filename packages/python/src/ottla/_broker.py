@@ -6,13 +6,13 @@ from typing import TYPE_CHECKING, Any
 from ._acls import AclRules, encode_acls
 from ._client_configs import ClientSettings
 from ._control import ControlApi
-from ._conversions import Duration, Settings, duration_ms, exact_settings, to_json, without_none
+from ._conversions import Duration, Settings, decode, duration_ms, exact_settings, to_json, without_none
 from ._errors import OttlaError, StartError
 from ._http import ControlPort
 from ._options import FilePath, NewTopic, encode_path, encode_snapshot, encode_topics, encode_users
 from ._process import BrokerProcess
 from ._schemas import NewSchema, encode_schemas
-from .models import ExportedSnapshot
+from .models import ExportedSnapshot, KerberosFiles
 
 if TYPE_CHECKING:
     from ._aio import AsyncBroker
@@ -43,6 +43,8 @@ class Broker(ControlApi):
         """The certificate that TLS clients must trust, in PEM format."""
         self.ca_file: str | None = client["caFile"]
         """A file that holds `ca_certificate` while the broker runs."""
+        self.kerberos: KerberosFiles | None = decode(KerberosFiles, ready.get("kerberos"))
+        """The realm and the files of the test KDC, if the broker was started with `kerberos=True`."""
         self._client_settings = ClientSettings(
             self.bootstrap_servers,
             client["securityProtocol"],
@@ -50,6 +52,7 @@ class Broker(ControlApi):
             self.ca_certificate,
             users,
             self._scram_logins,
+            self.kerberos,
         )
 
     @staticmethod
@@ -67,6 +70,7 @@ class Broker(ControlApi):
         emulate: str | None = None,
         tls: bool | None = None,
         users: Mapping[str, str] | None = None,
+        kerberos: bool | None = None,
         acl: bool | None = None,
         acls: AclRules | None = None,
         from_snapshot: ExportedSnapshot | FilePath | None = None,
@@ -91,6 +95,7 @@ class Broker(ControlApi):
             emulate: The Kafka release that the broker behaves like towards clients, such as "3.9".
             tls: Encrypts all connections, with a generated CA.
             users: Requires a SASL login. It maps names to passwords.
+            kerberos: Starts a test KDC with a principal for each of the `users`, and also accepts GSSAPI logins.
             acl: Enforces ACLs, with the first user as a super user.
             acls: The ACLs to add at startup, each as an `AclRule`. They need `acl`.
             from_snapshot: Starts as a copy of a result of `export_snapshot`, or of a file that holds one.
@@ -114,6 +119,7 @@ class Broker(ControlApi):
                 "emulate": emulate,
                 "tls": tls,
                 "users": encode_users(users),
+                "kerberos": kerberos,
                 "acl": acl,
                 "acls": None if acls is None else encode_acls(acls),
                 "from": encode_snapshot(from_snapshot),
@@ -139,18 +145,34 @@ class Broker(ControlApi):
         return self._process.running
 
     def confluent_kafka_config(
-        self, settings: Mapping[str, Any] | None = None, *, user: str | None = None
+        self, settings: Mapping[str, Any] | None = None, *, user: str | None = None, kerberos: bool = False
     ) -> dict[str, Any]:
-        """Returns the settings of a confluent-kafka client, with `settings` added. `user` defaults to the first."""
-        return {**self._client_settings.for_librdkafka(user), **(settings or {})}
+        """Returns the settings of a confluent-kafka client, with `settings` added. `user` defaults to the first.
 
-    def kafka_python_config(self, *, user: str | None = None) -> dict[str, Any]:
-        """Returns the keyword arguments of a kafka-python client. `user` defaults to the first."""
-        return self._client_settings.as_keywords(user)
+        With `kerberos`, it logs in with GSSAPI, as the user of `kerberos_environment`.
+        """
+        return {**self._client_settings.for_librdkafka(user, kerberos), **(settings or {})}
 
-    def aiokafka_config(self, *, user: str | None = None) -> dict[str, Any]:
-        """Returns the keyword arguments of an aiokafka client. `user` defaults to the first."""
-        return self._client_settings.as_keywords(user)
+    def kafka_python_config(self, *, user: str | None = None, kerberos: bool = False) -> dict[str, Any]:
+        """Returns the keyword arguments of a kafka-python client. `user` defaults to the first.
+
+        With `kerberos`, it logs in with GSSAPI, as the user of `kerberos_environment`.
+        """
+        return self._client_settings.as_keywords(user, kerberos)
+
+    def aiokafka_config(self, *, user: str | None = None, kerberos: bool = False) -> dict[str, Any]:
+        """Returns the keyword arguments of an aiokafka client. `user` defaults to the first.
+
+        With `kerberos`, it logs in with GSSAPI, as the user of `kerberos_environment`.
+        """
+        return self._client_settings.as_keywords(user, kerberos)
+
+    def kerberos_environment(self, *, user: str | None = None) -> dict[str, str]:
+        """Returns the variables with which MIT Kerberos logs in without `kinit`. `user` defaults to the first.
+
+        They must be in the environment of a GSSAPI client for as long as it runs.
+        """
+        return self._client_settings.kerberos_environment(user)
 
     def schema_registry_config(self, *, user: str | None = None) -> dict[str, Any]:
         """Returns the settings of confluent-kafka's SchemaRegistryClient. `user` defaults to the first."""

@@ -1,12 +1,14 @@
 """The settings with which the common Kafka clients reach a broker."""
 
 import ssl
+import uuid
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from ._conversions import without_none
-from ._errors import invalid_argument
+from ._errors import OttlaError, invalid_argument
+from .models import KerberosFiles
 
 
 @dataclass(frozen=True)
@@ -15,6 +17,7 @@ class Login:
     password: str | None = field(default=None, repr=False)
     mechanism: str | None = None
     """It is set if the password is valid for only one mechanism."""
+    kerberos_service: str | None = None
 
 
 @dataclass(frozen=True)
@@ -26,9 +29,10 @@ class ClientSettings:
     passwords: Mapping[str, str] = field(repr=False)
     scram_logins: Mapping[str, Login]
     """The broker object updates this mapping in `set_user` and `delete_user`."""
+    kerberos: KerberosFiles | None
 
-    def for_librdkafka(self, user: str | None) -> dict[str, Any]:
-        login = self._login(user)
+    def for_librdkafka(self, user: str | None, kerberos: bool) -> dict[str, Any]:
+        login = self._kerberos_login(user) if kerberos else self._login(user)
         return without_none(
             {
                 "bootstrap.servers": self.bootstrap_servers,
@@ -37,12 +41,15 @@ class ClientSettings:
                 "sasl.mechanism": login.mechanism or self.sasl_mechanism,
                 "sasl.username": login.username,
                 "sasl.password": login.password,
+                "sasl.kerberos.service.name": login.kerberos_service,
+                # This stops librdkafka from running kinit. The Kerberos library gets its tickets with the keytab.
+                "sasl.kerberos.min.time.before.relogin": 0 if kerberos else None,
             }
         )
 
-    def as_keywords(self, user: str | None) -> dict[str, Any]:
+    def as_keywords(self, user: str | None, kerberos: bool) -> dict[str, Any]:
         """kafka-python and aiokafka have the same names for these."""
-        login = self._login(user)
+        login = self._kerberos_login(user) if kerberos else self._login(user)
         trusted = self.ca_certificate
         return without_none(
             {
@@ -52,6 +59,7 @@ class ClientSettings:
                 "sasl_mechanism": login.mechanism or self.sasl_mechanism,
                 "sasl_plain_username": login.username,
                 "sasl_plain_password": login.password,
+                "sasl_kerberos_service_name": login.kerberos_service,
             }
         )
 
@@ -59,6 +67,29 @@ class ClientSettings:
         login = self._login(user)
         user_info = None if login.username is None else f"{login.username}:{login.password}"
         return without_none({"url": url, "ssl.ca.location": ca_file, "basic.auth.user.info": user_info})
+
+    def kerberos_environment(self, user: str | None) -> dict[str, str]:
+        files = self._kerberos_files()
+        found = next((each for each in files.users if user in (None, each.username)), None)
+        if found is None:
+            known = ", ".join(each.username for each in files.users)
+            raise invalid_argument(f'"{user}" has no Kerberos principal. Only the users from the start do ({known}).')
+        return {
+            "KRB5_CONFIG": files.krb5_conf_file,
+            "KRB5_CLIENT_KTNAME": f"FILE:{found.keytab_file}",
+            # A new cache has no tickets from an earlier test, and leaves those of the developer alone.
+            "KRB5CCNAME": f"MEMORY:ottla-{uuid.uuid4()}",
+        }
+
+    def _kerberos_files(self) -> KerberosFiles:
+        if self.kerberos is None:
+            raise OttlaError("OTTLA_NOT_ENABLED", "The broker has no KDC. Start it with kerberos=True and users.")
+        return self.kerberos
+
+    def _kerberos_login(self, user: str | None) -> Login:
+        if user is not None:
+            raise invalid_argument("GSSAPI takes the user from the environment. Pass user to kerberos_environment.")
+        return Login(mechanism="GSSAPI", kerberos_service=self._kerberos_files().service_name)
 
     def _login(self, user: str | None) -> Login:
         if user is None and not self.passwords:

@@ -40,12 +40,13 @@ def check_fields(subject: str, fields: Iterable[str], kind: type) -> None:
         raise invalid_argument(f"{subject} has the unknown field {unknown[0]!r}. The fields are {known}.")
 
 
-def duration_ms(name: str, duration: Duration | None) -> int | None:
+def duration_ms(name: str, duration: Duration | None, *, signed: bool = False) -> int | None:
     if duration is None:
         return None
     seconds = duration.total_seconds() if isinstance(duration, timedelta) else duration
-    if not isinstance(seconds, int | float) or not 0 <= seconds < math.inf:
-        raise invalid_argument(f"{name} must be a number of seconds or a timedelta, and at least 0, not {duration!r}.")
+    if not isinstance(seconds, int | float) or not abs(seconds) < math.inf or (seconds < 0 and not signed):
+        limit = "" if signed else ", and at least 0"
+        raise invalid_argument(f"{name} must be a number of seconds or a timedelta{limit}, not {duration!r}.")
     return round(seconds * 1000)
 
 

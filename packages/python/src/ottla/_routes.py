@@ -46,6 +46,8 @@ ROUTES = {
     "deleteUser": ("DELETE", "/users/{user}"),
     "listQuotas": ("GET", "/quotas"),
     "setQuotas": ("POST", "/quotas"),
+    "kdc": ("GET", "/kdc"),
+    "changeKdc": ("POST", "/kdc"),
     "describeCluster": ("GET", "/cluster"),
     "listPartitions": ("GET", "/partitions"),
     "killBroker": ("POST", "/brokers/{broker}/kill"),

@@ -8,6 +8,7 @@ from .delivery import DeliveryApi
 from .diagnosis import DiagnosisApi
 from .faults import FaultsApi
 from .groups import GroupsApi
+from .kdc import KdcApi
 from .records import RecordsApi
 from .schemas import SchemasApi
 from .security import SecurityApi
@@ -25,6 +26,7 @@ class ControlApi(
     DiagnosisApi,
     FaultsApi,
     GroupsApi,
+    KdcApi,
     RecordsApi,
     SchemasApi,
     SecurityApi,

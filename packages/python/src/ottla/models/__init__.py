@@ -22,6 +22,7 @@ from ._delivery import Advice, DeliveryReport
 from ._diagnosis import ClientList, ConnectedClient, Event, EventPage
 from ._faults import FaultApi, FaultChoices, FaultRule, FaultStatus
 from ._groups import Assignment, GroupDetails, GroupMember, GroupOverview, GroupPartition, GroupSummary, StreamsTasks
+from ._kerberos import KdcStatus, KerberosFiles, KerberosUser
 from ._records import Compression, CopyResult, FailureReason, FilterFailures, RecordPosition
 from ._schemas import (
     CompatibilityLevel,
@@ -94,6 +95,9 @@ __all__ = [
     "GroupOverview",
     "GroupPartition",
     "GroupSummary",
+    "KdcStatus",
+    "KerberosFiles",
+    "KerberosUser",
     "OpenTransaction",
     "PageProgress",
     "PartitionDetails",

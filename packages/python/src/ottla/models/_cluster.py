@@ -46,6 +46,7 @@ class ClusterStatus:
     reset_enabled: bool
     may_alter: bool
     emulated_release: str | None = None
+    kdc_enabled: bool = False
 
 
 @dataclass(frozen=True)

@@ -28,7 +28,8 @@ final class BrokerProcess {
 
   /** The line that a serving broker prints. */
   record Ready(String version, String bootstrapServers, String httpUrl, String controlUrl, String controlToken,
-      String clusterId, List<BrokerAddress> brokers, Integer metricsPort, String schemaRegistryUrl, ClientSettings client) {}
+      String clusterId, List<BrokerAddress> brokers, Integer metricsPort, String schemaRegistryUrl, ClientSettings client,
+      KerberosFiles kerberos) {}
 
   private final Installation installation;
   private final Process process;

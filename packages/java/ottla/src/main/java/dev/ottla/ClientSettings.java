@@ -45,7 +45,7 @@ record ClientSettings(
   }
 
   /** Kafka reads the JAAS configuration with a StreamTokenizer, which ends a string at a line break. */
-  private static String quote(String text) {
+  static String quote(String text) {
     return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n").replace("\r", "\\r") + '"';
   }
 }

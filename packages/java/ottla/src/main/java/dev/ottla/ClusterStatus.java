@@ -7,7 +7,13 @@ import java.util.List;
  * null without an emulation.
  */
 public record ClusterStatus(List<Broker> brokers, List<Integer> controllers, Integer activeController,
-    boolean ephemeral, boolean resetEnabled, boolean mayAlter, String emulatedRelease) {
+    boolean ephemeral, boolean resetEnabled, boolean mayAlter, String emulatedRelease, boolean kdcEnabled) {
+  /** Describes a cluster without a test KDC. */
+  public ClusterStatus(List<Broker> brokers, List<Integer> controllers, Integer activeController, boolean ephemeral,
+      boolean resetEnabled, boolean mayAlter, String emulatedRelease) {
+    this(brokers, controllers, activeController, ephemeral, resetEnabled, mayAlter, emulatedRelease, false);
+  }
+
   /** Describes a cluster without an emulation. */
   public ClusterStatus(List<Broker> brokers, List<Integer> controllers, Integer activeController, boolean ephemeral,
       boolean resetEnabled, boolean mayAlter) {

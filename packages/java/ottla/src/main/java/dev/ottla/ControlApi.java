@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** The control API of a broker or a cluster. Every method is thread-safe, and fails with an {@link OttlaException}. */
 public non-sealed class ControlApi implements BrowseApi, ChaosApi, ClusterApi, ConfigsApi, DeliveryApi, DiagnosisApi,
-    FaultsApi, GroupsApi, RecordsApi, SchemasApi, SecurityApi, SnapshotsApi, TopicsApi, TransactionsApi {
+    FaultsApi, GroupsApi, KdcApi, RecordsApi, SchemasApi, SecurityApi, SnapshotsApi, TopicsApi, TransactionsApi {
   /** The broker's own default of 4 seconds is too short for the first Kafka client of a JVM to join a group. */
   static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 

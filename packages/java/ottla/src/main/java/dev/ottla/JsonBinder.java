@@ -4,6 +4,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,6 +44,8 @@ final class JsonBinder {
       return Math.toIntExact(toLong(json));
     } else if (type == long.class || type == Long.class) {
       return toLong(json);
+    } else if (type == Path.class) {
+      return Path.of((String) json);
     } else if (type == Instant.class) {
       return Instant.ofEpochMilli(toLong(json));
     } else if (type instanceof Class<?> target && target.isRecord()) {

@@ -103,16 +103,25 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     return ready.client().caFile() == null ? null : Path.of(ready.client().caFile());
   }
 
-  /** Returns a new map with the addresses and the TLS and SASL settings for any Kafka client, as the first user. */
+  /** Returns the realm and the files of the test KDC, or null unless {@link Builder#kerberos} was set. */
+  public KerberosFiles kerberos() {
+    return ready.kerberos();
+  }
+
+  /**
+   * Returns a new map with the addresses and the TLS and SASL settings for any Kafka client, as the first user.
+   *
+   * <p>With {@link Builder#kerberos}, the client logs in with GSSAPI. A JVM has one Kerberos configuration, so this call
+   * then also points the system property {@code java.security.krb5.conf} to this broker's KDC, until {@link #close()}.
+   */
   public Map<String, Object> clientProperties() {
-    String username = ready.client().username();
-    return ready.client().toProperties(bootstrapServers(), username, passwords.get(username));
+    return startUserProperties(ready.client().username());
   }
 
   /** Returns {@link #clientProperties()} for a user of the start, or for one that {@link #setUser} has added. */
   public Map<String, Object> clientProperties(String username) {
     if (passwords.containsKey(username)) {
-      return ready.client().toProperties(bootstrapServers(), username, passwords.get(username));
+      return startUserProperties(username);
     }
     Map<String, Object> login = username == null ? null : scramLogins.get(username);
     if (login == null) {
@@ -122,6 +131,14 @@ public final class Ottla extends ControlApi implements AutoCloseable {
           + known + ". Add one with Ottla.builder().user(name, password).");
     }
     return new LinkedHashMap<>(login);
+  }
+
+  private Map<String, Object> startUserProperties(String username) {
+    Map<String, Object> properties = ready.client().toProperties(bootstrapServers(), username, passwords.get(username));
+    if (kerberos() != null) {
+      properties.putAll(KerberosLogins.prepare(kerberos(), username));
+    }
+    return properties;
   }
 
   @Override
@@ -180,6 +197,9 @@ public final class Ottla extends ControlApi implements AutoCloseable {
   /** Stops all brokers, and waits until the process has ended. Further calls have no effect. */
   @Override
   public void close() {
+    if (kerberos() != null) {
+      KerberosLogins.release(kerberos());
+    }
     process.stop();
   }
 
@@ -298,6 +318,12 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     /** Adds a user. With users, every client must log in through SASL. */
     public Builder user(String username, String password) {
       passwords.put(Objects.requireNonNull(username, "username"), Objects.requireNonNull(password, "password"));
+      return this;
+    }
+
+    /** Starts a test KDC with a principal for each {@link #user}. {@link Ottla#clientProperties()} then uses GSSAPI. */
+    public Builder kerberos(boolean kerberos) {
+      set("kerberos", kerberos);
       return this;
     }
 

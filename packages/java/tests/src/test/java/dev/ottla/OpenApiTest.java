@@ -234,7 +234,7 @@ class OpenApiTest {
         new RecordQuery(), new PageQuery(), new TailQuery("position"), new EventQuery(), new FaultRule(),
         new ResetOptions(), Seek.toEarliest(), topicCondition, NewSchema.avro("text"), new ProduceOptions(),
         new DeleteSubjectOptions(), Trim.toLatest(), CopyOptions.to("name"), new UserOptions(), new QuotaEntity(),
-        new ChaosOptions(), new ChaosKind[0], DeliveryCheck.from("name"),
+        new ChaosOptions(), new ChaosKind[0], DeliveryCheck.from("name"), new KdcChange(),
         new AclRule[0], new AclFilter(), new AclQuery("name", Acl.Operation.READ),
         new Acl("name", "*", Acl.Permission.ALLOW, Acl.Operation.READ, Acl.ResourceType.TOPIC, "*", Acl.PatternType.LITERAL));
     for (Object sample : samples) {

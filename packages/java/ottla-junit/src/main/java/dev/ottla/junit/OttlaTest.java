@@ -49,6 +49,9 @@ public @interface OttlaTest {
   /** Requires a SASL login as one of these users, each given as {@code name:password}. */
   String[] users() default {};
 
+  /** Starts a test KDC with a principal for each of the {@link #users}. The client properties then use GSSAPI. */
+  boolean kerberos() default false;
+
   /** Enforces ACLs, with the first user as a super user. */
   boolean acl() default false;
 

@@ -28,7 +28,7 @@ final class SharedBrokers {
   }
 
   private static Ottla.Builder builderOf(OttlaTest options) {
-    Ottla.Builder builder = Ottla.builder().tls(options.tls()).acl(options.acl());
+    Ottla.Builder builder = Ottla.builder().tls(options.tls()).kerberos(options.kerberos()).acl(options.acl());
     if (!options.emulate().isEmpty()) {
       builder.emulate(options.emulate());
     }
