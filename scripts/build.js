@@ -17,25 +17,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildConsole } from './build-console.js';
-import { isInstalled } from './is-installed.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const stamp = join(root, 'dist', '.built');
-
-/**
- * Keeps names and one statement per line, because Node prints the source line of an uncaught error before its stack.
- */
-const readable = {
-  minify: { compress: { joinVars: false, sequences: false }, mangle: false, codegen: { removeWhitespace: false } },
-  comments: false,
-};
-
-/**
- * Every start would load these as many small files. They are development dependencies, because users get them inside
- * the bundle.
- */
-const BUNDLED_DEPENDENCIES =
-  /^(commander|crc-32\/crc32c\.js|get-east-asian-width|pino|valibot|@valibot\/to-json-schema|@cfworker\/json-schema|@marcbachmann\/cel-js)$/;
 
 function newestMtimeMs(path) {
   const stat = statSync(path, { throwIfNoEntry: false });
@@ -76,15 +60,6 @@ function licensesOf(moduleIds) {
 }
 
 /**
- * Wraps a CommonJS script in the function that scripts/load.cjs calls, and escapes it to ASCII. V8 can then use the
- * file, read as latin1, without decoding or copying it.
- */
-function asFunction(script) {
-  const body = script.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
-  return `(function (exports, require, module, __filename, __dirname) {${body}\n})`;
-}
-
-/**
  * Creates V8's code cache and checks that the bundle starts. Without this, the first process to exit would write the
  * cache.
  */
@@ -92,39 +67,19 @@ function warmCodeCache(bundles) {
   const directory = mkdtempSync(join(tmpdir(), 'ottla-build-'));
   try {
     const script = join(root, 'scripts', 'warm-code-cache.cjs');
-    const { status } = spawnSync(process.execPath, [script, bundles, directory], { stdio: 'ignore' });
-    if (status !== 0) throw new Error(`the built bundle failed to start: exit code ${status}`);
+    // The builder's own variables must neither configure these brokers nor move their caches.
+    const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(KAFKA|OTTLA)_/.test(name)));
+    for (const stage of ['plain', 'features']) {
+      const { status, stderr } = spawnSync(process.execPath, [script, bundles, directory, stage], {
+        env,
+        stdio: ['ignore', 'ignore', 'pipe'],
+      });
+      if (status !== 0) throw new Error(`the built bundle failed to start: exit code ${status}\n${stderr}`);
+    }
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
 }
-
-/** A virtual entry module that exports the library and the CLI. */
-const ENTRY = 'ottla-bundle';
-const entry = {
-  name: ENTRY,
-  resolveId: (id) => (id === ENTRY ? id : null),
-  load(id) {
-    if (id !== ENTRY) return null;
-    const [library, command] = ['index.js', 'main.js'].map((file) => JSON.stringify(join(root, 'dist/src', file)));
-    return `export * from ${library}; export { runCommandLine } from ${command};`;
-  },
-};
-
-/**
- * Turns the `requireFrom` call for a bundled package into a plain `require`, which rolldown can follow. The package is
- * then part of the bundle, but its modules run only when the call does.
- */
-const bundledOnDemand = {
-  name: 'bundled-on-demand',
-  transform: {
-    filter: { code: 'requireFrom(import.meta.url)' },
-    handler: (code) =>
-      code.replace(/requireFrom\(import\.meta\.url\)\('([^']+)'\)/g, (call, id) =>
-        BUNDLED_DEPENDENCIES.test(id) ? `require('${id}')` : call,
-      ),
-  },
-};
 
 async function build() {
   const startMs = Date.now();
@@ -133,49 +88,16 @@ async function build() {
   if (compiled.status !== 0) return compiled.status ?? 1;
   const bundles = join(root, 'dist/bundle');
   rmSync(bundles, { recursive: true, force: true });
-  const { rolldown } = await import('rolldown');
-  // Worker threads need their own entry files. compaction-thread.ts and recovery-thread.ts expect them next to the
-  // bundle.
-  const workers = ['compaction-worker', 'recovery-worker'];
-  const worker = await rolldown({
-    input: Object.fromEntries(workers.map((name) => [name, join(root, 'dist/src/workers', `${name}.js`)])),
-    platform: 'node',
-    // Installed packages stay external, and Node resolves them at run time.
-    external: (id) => isInstalled(id) && !BUNDLED_DEPENDENCIES.test(id),
-    logLevel: 'warn',
-  });
-  await worker.write({ dir: bundles, format: 'esm', ...readable });
-  await worker.close();
-  // The code cache needs a single script, so this one holds the library, the CLI and the dependencies of every start.
-  const bundle = await rolldown({
-    input: { ottla: ENTRY },
-    plugins: [entry, bundledOnDemand],
-    platform: 'node',
-    // The dependencies of a bundled package are bundled too.
-    external: (id, importer) =>
-      isInstalled(id) && id !== ENTRY && !BUNDLED_DEPENDENCIES.test(id) && importer?.includes('node_modules') !== true,
-    logLevel: 'warn',
-  });
-  const { output } = await bundle.write({
-    dir: bundles,
-    format: 'cjs',
-    ...readable,
-    entryFileNames: '[name]-[hash].cjs',
-    codeSplitting: false,
-  });
-  await bundle.close();
-  const [{ fileName, moduleIds, exports }] = output;
-  const file = join(bundles, fileName);
-  writeFileSync(file, asFunction(readFileSync(file, 'utf8')), 'latin1');
-  const load = readFileSync(join(root, 'scripts/load.cjs'), 'utf8').replace('BUNDLE_FILE', fileName);
+  // An unchanged tree does not pay for loading the bundler.
+  const { buildBundle, buildWorkers } = await import('./build-bundle.js');
+  await buildWorkers(root, bundles);
+  const { manifest, moduleIds, exports } = await buildBundle(root, bundles);
+  const load = readFileSync(join(root, 'scripts/load.cjs'), 'utf8').replace('MANIFEST', JSON.stringify(manifest));
   writeFileSync(join(bundles, 'load.cjs'), load);
   // main.cjs repeats the loader instead of requiring it, because resolving another file takes a millisecond.
   const command = `#!/usr/bin/env node\n${load}\nexports.runCommandLine();\n`;
   writeFileSync(join(bundles, 'main.cjs'), command, { mode: 0o755 });
-  const library = `{ ${exports
-    .filter((name) => name !== 'runCommandLine')
-    .sort()
-    .join(', ')} }`;
+  const library = `{ ${exports.join(', ')} }`;
   writeFileSync(join(bundles, 'index.js'), `import bundle from './load.cjs';\n\nexport const ${library} = bundle;\n`);
   // A CommonJS entry point, for callers such as Jest that cannot `require` an ES module.
   writeFileSync(

@@ -1,6 +1,6 @@
-// Usage: `node warm-code-cache.cjs <bundle folder> <empty folder>`. It runs the common startup paths, so that the code
-// cache written at exit contains their functions. It starts a broker in memory, on an empty directory and on an
-// existing one, through the library and through the CLI, and sends it a first request.
+// Usage: `node warm-code-cache.cjs <bundle folder> <empty folder> [features]`. It runs common paths, so that the code
+// caches written at exit contain their functions. The first run starts plain brokers and serves a round trip. A second
+// run, with `features`, writes the caches of the other parts and leaves those of a plain start as small as they are.
 const { join } = require('node:path');
 const { setFlagsFromString } = require('node:v8');
 
@@ -10,18 +10,32 @@ const { setFlagsFromString } = require('node:v8');
 setFlagsFromString('--no-sparkplug');
 process.once('exit', () => setFlagsFromString('--sparkplug'));
 
-const [bundles, directory] = process.argv.slice(2);
-const { Broker, runCommandLine } = require(join(bundles, 'load.cjs'));
+const [bundles, directory, stage] = process.argv.slice(2);
+const { Broker, parts, runCommandLine } = require(join(bundles, 'load.cjs'));
 
 function command(...args) {
   process.argv.splice(2, Number.POSITIVE_INFINITY, ...args);
   return runCommandLine();
 }
 
-async function warm() {
+/** @param {{ bootstrapServers: string }} broker */
+async function roundTrip({ bootstrapServers }) {
+  const { Kafka, logLevel } = require('kafkajs');
+  const kafka = new Kafka({ brokers: [bootstrapServers], logLevel: logLevel.NOTHING });
+  const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'warm', maxWaitTimeInMs: 10 })];
+  await producer.connect();
+  await producer.send({ topic: 'warm', messages: [{ value: 'warm' }] });
+  await consumer.subscribe({ topic: 'warm', fromBeginning: true });
+  await new Promise((resolve) => consumer.run({ eachMessage: async () => resolve() }));
+  await Promise.all([producer.disconnect(), consumer.disconnect()]);
+}
+
+const common = { port: 0, topics: [{ name: 'warm' }] };
+
+async function warmPlainStart() {
   for (const options of [{ ephemeral: true }, { dataDir: directory }, { dataDir: directory }]) {
-    const broker = await Broker.start({ port: 0, ...options });
-    await command('wait', '--bootstrap', broker.bootstrapServers);
+    const broker = await Broker.start({ ...common, ...options });
+    if (options.ephemeral) await roundTrip(broker);
     await broker.stop();
   }
   await command('--port', '0', '--data-dir', directory);
@@ -29,4 +43,21 @@ async function warm() {
   process.emit('SIGTERM', 'SIGTERM');
 }
 
-void warm();
+async function warmFeatures() {
+  // This fails if the top-level code of two parts uses each other.
+  for (const name of parts.names) parts.load(name);
+  const secured = { tls: true, users: [{ username: 'warm', password: 'warm' }], acl: true };
+  for (const options of [{}, secured, { brokers: 3 }]) {
+    const broker = await Broker.start({ ...common, ephemeral: true, ...options });
+    await broker.produce('warm', [{ value: 'warm' }]);
+    await broker.records('warm');
+    await broker.reset();
+    if (options !== secured) {
+      const [address] = broker.bootstrapServers.split(',');
+      for (const words of [['wait'], ['topics', 'list'], ['reset']]) await command(...words, '--bootstrap', address);
+    }
+    await broker.stop();
+  }
+}
+
+void (stage === 'features' ? warmFeatures() : warmPlainStart());

@@ -192,7 +192,9 @@ export class Node {
     this.#refuseSeedsInCluster(quorum);
     await context.tls.follow(quorum);
     await context.sasl.applyLoggedConfigs(quorum);
-    controllerGate.open(newControllerDispatch(context, quorum), (peer) => quorum.brokerConnections.closed(peer));
+    if (config.controllerListeners.length > 0) {
+      controllerGate.open(newControllerDispatch(context, quorum), (peer) => quorum.brokerConnections.closed(peer));
+    }
     controllerServer.open();
     started.push({
       name: 'controller connections',

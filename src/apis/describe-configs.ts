@@ -19,7 +19,6 @@ import {
 } from '../config/config-entries.ts';
 import type { ConfigType } from '../config/config-key.ts';
 import { configResourceType, configSource } from '../config/config-resource.ts';
-import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { type ErrorName, errorCode } from '../wire/errors.ts';
 import {
   type DescribeConfigsRequest,
@@ -31,23 +30,7 @@ import { configAccess, configDenial } from './admin/config-access.ts';
 import { type EmulatedConfigServices, missingResourceType } from './admin/emulated-configs.ts';
 import { type LoggerLevels, parseNodeId } from './admin/logger-levels.ts';
 import type { Handler, RequestContext } from './handler.ts';
-
-/** The committed configs in the cluster metadata. */
-export interface ConfigsView {
-  topicExists(name: string): boolean;
-  topicConfigs(name: string): ReadonlyMap<string, string>;
-  groupConfigs(name: string): ReadonlyMap<string, string>;
-  clientMetricsConfigs(name: string): ReadonlyMap<string, string>;
-}
-
-export function configsView(image: () => MetadataImage): ConfigsView {
-  return {
-    topicExists: (name) => image().topicsByName.has(name),
-    topicConfigs: (name) => image().configs.topic(name),
-    groupConfigs: (name) => image().configs.group(name),
-    clientMetricsConfigs: (name) => image().configs.clientMetrics(name),
-  };
-}
+import type { ConfigsView } from './shared/configs-view.ts';
 
 export interface DescribeConfigsServices extends EmulatedConfigServices {
   readonly configs: ConfigsView;

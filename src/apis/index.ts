@@ -4,6 +4,80 @@
  * list it here.
  */
 
+import { addOffsetsToTxnRequest } from '../wire/schema/add-offsets-to-txn.ts';
+import { addPartitionsToTxnRequest } from '../wire/schema/add-partitions-to-txn.ts';
+import { addRaftVoterRequest } from '../wire/schema/add-raft-voter.ts';
+import { alterClientQuotasRequest } from '../wire/schema/alter-client-quotas.ts';
+import { alterConfigsRequest } from '../wire/schema/alter-configs.ts';
+import { alterPartitionReassignmentsRequest } from '../wire/schema/alter-partition-reassignments.ts';
+import { alterReplicaLogDirsRequest } from '../wire/schema/alter-replica-log-dirs.ts';
+import { alterShareGroupOffsetsRequest } from '../wire/schema/alter-share-group-offsets.ts';
+import { alterUserScramCredentialsRequest } from '../wire/schema/alter-user-scram-credentials.ts';
+import { consumerGroupDescribeRequest } from '../wire/schema/consumer-group-describe.ts';
+import { consumerGroupHeartbeatRequest } from '../wire/schema/consumer-group-heartbeat.ts';
+import { createAclsRequest } from '../wire/schema/create-acls.ts';
+import { createDelegationTokenRequest } from '../wire/schema/create-delegation-token.ts';
+import { createPartitionsRequest } from '../wire/schema/create-partitions.ts';
+import { createTopicsRequest } from '../wire/schema/create-topics.ts';
+import { deleteAclsRequest } from '../wire/schema/delete-acls.ts';
+import { deleteGroupsRequest } from '../wire/schema/delete-groups.ts';
+import { deleteRecordsRequest } from '../wire/schema/delete-records.ts';
+import { deleteShareGroupOffsetsRequest } from '../wire/schema/delete-share-group-offsets.ts';
+import { deleteShareGroupStateRequest } from '../wire/schema/delete-share-group-state.ts';
+import { deleteTopicsRequest } from '../wire/schema/delete-topics.ts';
+import { describeAclsRequest } from '../wire/schema/describe-acls.ts';
+import { describeClientQuotasRequest } from '../wire/schema/describe-client-quotas.ts';
+import { describeClusterRequest } from '../wire/schema/describe-cluster.ts';
+import { describeConfigsRequest } from '../wire/schema/describe-configs.ts';
+import { describeDelegationTokenRequest } from '../wire/schema/describe-delegation-token.ts';
+import { describeGroupsRequest } from '../wire/schema/describe-groups.ts';
+import { describeLogDirsRequest } from '../wire/schema/describe-log-dirs.ts';
+import { describeProducersRequest } from '../wire/schema/describe-producers.ts';
+import { describeQuorumRequest } from '../wire/schema/describe-quorum.ts';
+import { describeShareGroupOffsetsRequest } from '../wire/schema/describe-share-group-offsets.ts';
+import { describeTopicPartitionsRequest } from '../wire/schema/describe-topic-partitions.ts';
+import { describeTransactionsRequest } from '../wire/schema/describe-transactions.ts';
+import { describeUserScramCredentialsRequest } from '../wire/schema/describe-user-scram-credentials.ts';
+import { electLeadersRequest } from '../wire/schema/elect-leaders.ts';
+import { endTxnRequest } from '../wire/schema/end-txn.ts';
+import { expireDelegationTokenRequest } from '../wire/schema/expire-delegation-token.ts';
+import { findCoordinatorRequest } from '../wire/schema/find-coordinator.ts';
+import { getTelemetrySubscriptionsRequest } from '../wire/schema/get-telemetry-subscriptions.ts';
+import { heartbeatRequest } from '../wire/schema/heartbeat.ts';
+import { incrementalAlterConfigsRequest } from '../wire/schema/incremental-alter-configs.ts';
+import { initializeShareGroupStateRequest } from '../wire/schema/initialize-share-group-state.ts';
+import { joinGroupRequest } from '../wire/schema/join-group.ts';
+import { leaveGroupRequest } from '../wire/schema/leave-group.ts';
+import { listConfigResourcesRequest } from '../wire/schema/list-config-resources.ts';
+import { listGroupsRequest } from '../wire/schema/list-groups.ts';
+import { listOffsetsRequest } from '../wire/schema/list-offsets.ts';
+import { listPartitionReassignmentsRequest } from '../wire/schema/list-partition-reassignments.ts';
+import { listTransactionsRequest } from '../wire/schema/list-transactions.ts';
+import { offsetCommitRequest } from '../wire/schema/offset-commit.ts';
+import { offsetDeleteRequest } from '../wire/schema/offset-delete.ts';
+import { offsetFetchRequest } from '../wire/schema/offset-fetch.ts';
+import { offsetForLeaderEpochRequest } from '../wire/schema/offset-for-leader-epoch.ts';
+import { pushTelemetryRequest } from '../wire/schema/push-telemetry.ts';
+import { readShareGroupStateRequest } from '../wire/schema/read-share-group-state.ts';
+import { readShareGroupStateSummaryRequest } from '../wire/schema/read-share-group-state-summary.ts';
+import { removeRaftVoterRequest } from '../wire/schema/remove-raft-voter.ts';
+import { renewDelegationTokenRequest } from '../wire/schema/renew-delegation-token.ts';
+import { saslAuthenticateRequest } from '../wire/schema/sasl-authenticate.ts';
+import { saslHandshakeRequest } from '../wire/schema/sasl-handshake.ts';
+import { shareAcknowledgeRequest } from '../wire/schema/share-acknowledge.ts';
+import { shareFetchRequest } from '../wire/schema/share-fetch.ts';
+import { shareGroupDescribeRequest } from '../wire/schema/share-group-describe.ts';
+import { shareGroupHeartbeatRequest } from '../wire/schema/share-group-heartbeat.ts';
+import { streamsGroupDescribeRequest } from '../wire/schema/streams-group-describe.ts';
+import { streamsGroupHeartbeatRequest } from '../wire/schema/streams-group-heartbeat.ts';
+import { streamsGroupTopologyDescriptionUpdateRequest } from '../wire/schema/streams-group-topology-description-update.ts';
+import { syncGroupRequest } from '../wire/schema/sync-group.ts';
+import { txnOffsetCommitRequest } from '../wire/schema/txn-offset-commit.ts';
+import { unregisterBrokerRequest } from '../wire/schema/unregister-broker.ts';
+import { unregisterControllerRequest } from '../wire/schema/unregister-controller.ts';
+import { updateFeaturesRequest } from '../wire/schema/update-features.ts';
+import { writeShareGroupStateRequest } from '../wire/schema/write-share-group-state.ts';
+import { writeTxnMarkersRequest } from '../wire/schema/write-txn-markers.ts';
 import { addOffsetsToTxnHandler } from './add-offsets-to-txn.ts';
 import { addPartitionsToTxnHandler } from './add-partitions-to-txn.ts';
 import { addRaftVoterHandler } from './add-raft-voter.ts';
@@ -64,6 +138,7 @@ import { offsetFetchHandler } from './offset-fetch.ts';
 import { offsetForLeaderEpochHandler } from './offset-for-leader-epoch.ts';
 import { type Api, type ApiTable, apiOf, apiTableOf } from './pipeline/dispatch.ts';
 import { type Forwarding, forwarded } from './pipeline/forwarding.ts';
+import { lazyApi } from './pipeline/lazy-api.ts';
 import { produceHandler } from './produce.ts';
 import { pushTelemetryHandler } from './push-telemetry.ts';
 import { readShareGroupStateHandler } from './read-share-group-state.ts';
@@ -92,8 +167,8 @@ import { writeShareGroupStateHandler } from './write-share-group-state.ts';
 import { writeTxnMarkersHandler } from './write-txn-markers.ts';
 
 export { type ControllerApiServices, createControllerApiTable, createForwardedApiTable } from './controller-table.ts';
-export { configsView } from './describe-configs.ts';
 export { type Api, type ApiTable, createDispatch, type DispatchOptions } from './pipeline/dispatch.ts';
+export { configsView } from './shared/configs-view.ts';
 
 /** The services that a handler factory requires. */
 type ServicesOf<Factory extends (services: never) => unknown> = Parameters<Factory>[0];
@@ -178,94 +253,113 @@ export function createApiTable(services: ApiServices): ApiTable {
         broker: services.metadata,
       }),
     ),
-    apiOf(
+    lazyApi(createTopicsRequest, () =>
       forwarded(createTopicsHandler(services), services.forwarding, createdTopicsVisible(services.topicVisibility)),
     ),
-    apiOf(forwarded(deleteTopicsHandler(services), services.forwarding, deletedTopicsGone(services.topicVisibility))),
-    apiOf(forwarded(createPartitionsHandler(services), services.forwarding)),
-    apiOf(describeClusterHandler(services)),
-    apiOf(listConfigResourcesHandler(services)),
-    apiOf(describeTopicPartitionsHandler({ metadata, limits })),
+    lazyApi(deleteTopicsRequest, () =>
+      forwarded(deleteTopicsHandler(services), services.forwarding, deletedTopicsGone(services.topicVisibility)),
+    ),
+    lazyApi(createPartitionsRequest, () => forwarded(createPartitionsHandler(services), services.forwarding)),
+    lazyApi(describeClusterRequest, () => describeClusterHandler(services)),
+    lazyApi(listConfigResourcesRequest, () => listConfigResourcesHandler(services)),
+    lazyApi(describeTopicPartitionsRequest, () => describeTopicPartitionsHandler({ metadata, limits })),
     apiOf(produceHandler(services)),
     apiOf(fetchHandler(services)),
-    apiOf(shareFetchHandler(services)),
-    apiOf(shareAcknowledgeHandler(services)),
-    apiOf(listOffsetsHandler(services)),
-    apiOf(deleteRecordsHandler(services)),
-    apiOf(offsetForLeaderEpochHandler(services)),
+    lazyApi(shareFetchRequest, () => shareFetchHandler(services)),
+    lazyApi(shareAcknowledgeRequest, () => shareAcknowledgeHandler(services)),
+    lazyApi(listOffsetsRequest, () => listOffsetsHandler(services)),
+    lazyApi(deleteRecordsRequest, () => deleteRecordsHandler(services)),
+    lazyApi(offsetForLeaderEpochRequest, () => offsetForLeaderEpochHandler(services)),
     apiOf(initProducerIdHandler(services)),
-    apiOf(describeConfigsHandler(services)),
-    apiOf(alterConfigsHandler(services)),
-    apiOf(incrementalAlterConfigsHandler(services)),
-    apiOf(describeClientQuotasHandler(services)),
-    apiOf(forwarded(alterClientQuotasHandler(services), services.forwarding)),
-    apiOf(describeUserScramCredentialsHandler(services)),
-    apiOf(forwarded(alterUserScramCredentialsHandler(services), services.forwarding)),
-    apiOf(saslHandshakeHandler),
-    apiOf(saslAuthenticateHandler),
-    apiOf(describeAclsHandler(services)),
-    apiOf(forwarded(createAclsHandler(services), services.forwarding, createdAclsInForce(services))),
-    apiOf(forwarded(deleteAclsHandler(services), services.forwarding, deletedAclsGone(services))),
-    apiOf(
+    lazyApi(describeConfigsRequest, () => describeConfigsHandler(services)),
+    lazyApi(alterConfigsRequest, () => alterConfigsHandler(services)),
+    lazyApi(incrementalAlterConfigsRequest, () => incrementalAlterConfigsHandler(services)),
+    lazyApi(describeClientQuotasRequest, () => describeClientQuotasHandler(services)),
+    lazyApi(alterClientQuotasRequest, () => forwarded(alterClientQuotasHandler(services), services.forwarding)),
+    lazyApi(describeUserScramCredentialsRequest, () => describeUserScramCredentialsHandler(services)),
+    lazyApi(alterUserScramCredentialsRequest, () =>
+      forwarded(alterUserScramCredentialsHandler(services), services.forwarding),
+    ),
+    lazyApi(saslHandshakeRequest, () => saslHandshakeHandler),
+    lazyApi(saslAuthenticateRequest, () => saslAuthenticateHandler),
+    lazyApi(describeAclsRequest, () => describeAclsHandler(services)),
+    lazyApi(createAclsRequest, () =>
+      forwarded(createAclsHandler(services), services.forwarding, createdAclsInForce(services)),
+    ),
+    lazyApi(deleteAclsRequest, () =>
+      forwarded(deleteAclsHandler(services), services.forwarding, deletedAclsGone(services)),
+    ),
+    lazyApi(createDelegationTokenRequest, () =>
       forwardedTokenRequest(createDelegationTokenHandler(services), forwarding, createdTokenVisible(topicVisibility)),
     ),
-    apiOf(forwardedTokenRequest(renewDelegationTokenHandler(services), forwarding)),
-    apiOf(
+    lazyApi(renewDelegationTokenRequest, () =>
+      forwardedTokenRequest(renewDelegationTokenHandler(services), forwarding),
+    ),
+    lazyApi(expireDelegationTokenRequest, () =>
       forwardedTokenRequest(
         expireDelegationTokenHandler(services),
         forwarding,
         tokenExpiryVisible(topicVisibility, tokens),
       ),
     ),
-    apiOf(describeDelegationTokenHandler(services)),
-    apiOf(findCoordinatorHandler({ metadata, coordinators, internalTopics, newLeaders, timeBudget })),
-    apiOf(joinGroupHandler(services)),
-    apiOf(syncGroupHandler(services)),
-    apiOf(heartbeatHandler(services)),
-    apiOf(leaveGroupHandler(services)),
-    apiOf(offsetCommitHandler(services)),
-    apiOf(offsetFetchHandler(services)),
-    apiOf(describeGroupsHandler(services)),
-    apiOf(listGroupsHandler(services)),
-    apiOf(deleteGroupsHandler(services)),
-    apiOf(offsetDeleteHandler(services)),
-    apiOf(addPartitionsToTxnHandler(services)),
-    apiOf(addOffsetsToTxnHandler(services)),
-    apiOf(endTxnHandler(services)),
-    apiOf(writeTxnMarkersHandler(services)),
-    apiOf(txnOffsetCommitHandler(services)),
-    apiOf(describeProducersHandler(services)),
-    apiOf(describeTransactionsHandler(services)),
-    apiOf(listTransactionsHandler(services)),
-    apiOf(consumerGroupHeartbeatHandler(services)),
-    apiOf(consumerGroupDescribeHandler(services)),
-    apiOf(streamsGroupHeartbeatHandler(services)),
-    apiOf(streamsGroupDescribeHandler(services)),
-    apiOf(streamsGroupTopologyDescriptionUpdateHandler(services)),
-    apiOf(shareGroupHeartbeatHandler(services)),
-    apiOf(shareGroupDescribeHandler(services)),
-    apiOf(describeShareGroupOffsetsHandler(services)),
-    apiOf(alterShareGroupOffsetsHandler(services)),
-    apiOf(deleteShareGroupOffsetsHandler(services)),
-    apiOf(forwarded(updateFeaturesHandler(services), services.forwarding)),
-    apiOf(forwarded(describeQuorumHandler(services), services.forwarding)),
-    apiOf(forwarded(addRaftVoterHandler(services), services.forwarding)),
-    apiOf(forwarded(removeRaftVoterHandler(services), services.forwarding)),
-    apiOf(forwarded(unregisterBrokerHandler(services), services.forwarding)),
-    apiOf(forwarded(unregisterControllerHandler(services), services.forwarding)),
-    apiOf(forwarded(listPartitionReassignmentsHandler(services), services.forwarding)),
-    apiOf(forwarded(electLeadersHandler(services), services.forwarding)),
-    apiOf(forwarded(alterPartitionReassignmentsHandler(services), services.forwarding)),
+    lazyApi(describeDelegationTokenRequest, () => describeDelegationTokenHandler(services)),
+    lazyApi(findCoordinatorRequest, () =>
+      findCoordinatorHandler({ metadata, coordinators, internalTopics, newLeaders, timeBudget }),
+    ),
+    lazyApi(joinGroupRequest, () => joinGroupHandler(services)),
+    lazyApi(syncGroupRequest, () => syncGroupHandler(services)),
+    lazyApi(heartbeatRequest, () => heartbeatHandler(services)),
+    lazyApi(leaveGroupRequest, () => leaveGroupHandler(services)),
+    lazyApi(offsetCommitRequest, () => offsetCommitHandler(services)),
+    lazyApi(offsetFetchRequest, () => offsetFetchHandler(services)),
+    lazyApi(describeGroupsRequest, () => describeGroupsHandler(services)),
+    lazyApi(listGroupsRequest, () => listGroupsHandler(services)),
+    lazyApi(deleteGroupsRequest, () => deleteGroupsHandler(services)),
+    lazyApi(offsetDeleteRequest, () => offsetDeleteHandler(services)),
+    lazyApi(addPartitionsToTxnRequest, () => addPartitionsToTxnHandler(services)),
+    lazyApi(addOffsetsToTxnRequest, () => addOffsetsToTxnHandler(services)),
+    lazyApi(endTxnRequest, () => endTxnHandler(services)),
+    lazyApi(writeTxnMarkersRequest, () => writeTxnMarkersHandler(services)),
+    lazyApi(txnOffsetCommitRequest, () => txnOffsetCommitHandler(services)),
+    lazyApi(describeProducersRequest, () => describeProducersHandler(services)),
+    lazyApi(describeTransactionsRequest, () => describeTransactionsHandler(services)),
+    lazyApi(listTransactionsRequest, () => listTransactionsHandler(services)),
+    lazyApi(consumerGroupHeartbeatRequest, () => consumerGroupHeartbeatHandler(services)),
+    lazyApi(consumerGroupDescribeRequest, () => consumerGroupDescribeHandler(services)),
+    lazyApi(streamsGroupHeartbeatRequest, () => streamsGroupHeartbeatHandler(services)),
+    lazyApi(streamsGroupDescribeRequest, () => streamsGroupDescribeHandler(services)),
+    lazyApi(streamsGroupTopologyDescriptionUpdateRequest, () => streamsGroupTopologyDescriptionUpdateHandler(services)),
+    lazyApi(shareGroupHeartbeatRequest, () => shareGroupHeartbeatHandler(services)),
+    lazyApi(shareGroupDescribeRequest, () => shareGroupDescribeHandler(services)),
+    lazyApi(describeShareGroupOffsetsRequest, () => describeShareGroupOffsetsHandler(services)),
+    lazyApi(alterShareGroupOffsetsRequest, () => alterShareGroupOffsetsHandler(services)),
+    lazyApi(deleteShareGroupOffsetsRequest, () => deleteShareGroupOffsetsHandler(services)),
+    lazyApi(updateFeaturesRequest, () => forwarded(updateFeaturesHandler(services), services.forwarding)),
+    lazyApi(describeQuorumRequest, () => forwarded(describeQuorumHandler(services), services.forwarding)),
+    lazyApi(addRaftVoterRequest, () => forwarded(addRaftVoterHandler(services), services.forwarding)),
+    lazyApi(removeRaftVoterRequest, () => forwarded(removeRaftVoterHandler(services), services.forwarding)),
+    lazyApi(unregisterBrokerRequest, () => forwarded(unregisterBrokerHandler(services), services.forwarding)),
+    lazyApi(unregisterControllerRequest, () => forwarded(unregisterControllerHandler(services), services.forwarding)),
+    lazyApi(listPartitionReassignmentsRequest, () =>
+      forwarded(listPartitionReassignmentsHandler(services), services.forwarding),
+    ),
+    lazyApi(electLeadersRequest, () => forwarded(electLeadersHandler(services), services.forwarding)),
+    lazyApi(alterPartitionReassignmentsRequest, () =>
+      forwarded(alterPartitionReassignmentsHandler(services), services.forwarding),
+    ),
     ...(telemetry === null
       ? []
-      : [apiOf(getTelemetrySubscriptionsHandler({ telemetry })), apiOf(pushTelemetryHandler({ telemetry }))]),
-    apiOf(describeLogDirsHandler(services)),
-    apiOf(alterReplicaLogDirsHandler(services)),
-    apiOf(initializeShareGroupStateHandler(services)),
-    apiOf(readShareGroupStateHandler(services)),
-    apiOf(writeShareGroupStateHandler(services)),
-    apiOf(deleteShareGroupStateHandler(services)),
-    apiOf(readShareGroupStateSummaryHandler(services)),
+      : [
+          lazyApi(getTelemetrySubscriptionsRequest, () => getTelemetrySubscriptionsHandler({ telemetry })),
+          lazyApi(pushTelemetryRequest, () => pushTelemetryHandler({ telemetry })),
+        ]),
+    lazyApi(describeLogDirsRequest, () => describeLogDirsHandler(services)),
+    lazyApi(alterReplicaLogDirsRequest, () => alterReplicaLogDirsHandler(services)),
+    lazyApi(initializeShareGroupStateRequest, () => initializeShareGroupStateHandler(services)),
+    lazyApi(readShareGroupStateRequest, () => readShareGroupStateHandler(services)),
+    lazyApi(writeShareGroupStateRequest, () => writeShareGroupStateHandler(services)),
+    lazyApi(deleteShareGroupStateRequest, () => deleteShareGroupStateHandler(services)),
+    lazyApi(readShareGroupStateSummaryRequest, () => readShareGroupStateSummaryHandler(services)),
   ]);
   return table;
 }

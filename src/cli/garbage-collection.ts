@@ -6,6 +6,7 @@
  * Large or compressed batches would therefore trigger many full collections per second. To prevent that, a small heap
  * gets extra headroom, which only buffers may use.
  */
+import { changeV8Flag } from './v8-flags.ts';
 
 /**
  * The extra growth that a small heap is allowed between full collections. It is twice the amount of new buffer memory
@@ -26,13 +27,8 @@ export function tuneGarbageCollection(): void {
   // loaded from V8's code cache cannot call `import()`.
   const v8 = process.getBuiltinModule('node:v8');
   const { PerformanceObserver } = process.getBuiltinModule('node:perf_hooks');
-  // On exit, scripts/load.cjs writes the code cache. The flags are reset before that, because V8 rejects a cache that
-  // was created with different flags.
-  process.prependOnceListener('exit', () => {
-    v8.setFlagsFromString('--heap-growing-percent=0');
-    if (SHARED_LIMIT_FLAG !== null) v8.setFlagsFromString(`--no-${SHARED_LIMIT_FLAG}`);
-  });
-  if (SHARED_LIMIT_FLAG !== null) v8.setFlagsFromString(`--${SHARED_LIMIT_FLAG}`);
+  if (SHARED_LIMIT_FLAG !== null)
+    changeV8Flag({ flag: `--${SHARED_LIMIT_FLAG}`, byDefault: `--no-${SHARED_LIMIT_FLAG}` });
 
   let growingPercent = 0;
   let leastOldBytes = Number.POSITIVE_INFINITY;
@@ -44,7 +40,8 @@ export function tuneGarbageCollection(): void {
     // V8's flag takes a percentage of the old generation's size, so the headroom is converted to such a percentage. If
     // the old generation is larger than the headroom, the flag is set to 0, which restores V8's default behaviour.
     const percent = 100 * Math.floor(HEADROOM_BYTES / oldBytes);
-    if (percent !== growingPercent) v8.setFlagsFromString(`--heap-growing-percent=${percent}`);
+    if (percent !== growingPercent)
+      changeV8Flag({ flag: `--heap-growing-percent=${percent}`, byDefault: '--heap-growing-percent=0' });
     growingPercent = percent;
 
     leastOldBytes = Math.min(leastOldBytes, oldBytes);

@@ -32,7 +32,7 @@ const resetOffsets: NodeOperation<string, [partition: number, offset: number][]>
       .map((each) => [each.partition, each.resetOffset]),
 };
 
-export const insightNodeOperations: NodeOperations = [
+export const insightNodeOperations = (): NodeOperations => [
   resetOffsets,
   lastSubscriptions,
   fullDiskFault,

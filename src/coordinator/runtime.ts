@@ -41,7 +41,8 @@ import { ShardHost } from './shard-host.ts';
 export interface RuntimeOptions<LogRecord, Reply, Shard> {
   readonly topic: string;
   readonly newShard: (partition: number, registry: SnapshotRegistry) => Shard;
-  readonly codec: RecordCodec<LogRecord>;
+  /** This is first called when a shard loads, so that an idle coordinator does not load its record formats. */
+  readonly codec: () => RecordCodec<LogRecord>;
   readonly writer: PartitionWriter;
   readonly clock: Clock;
   readonly timer: Timer;
@@ -208,7 +209,8 @@ export class CoordinatorRuntime<
   }
 
   async #load(partition: number, slot: Slot<Command, Response, LogRecord, Reply, Shard>): Promise<void> {
-    const { writer, topic, codec, logger, clock, timeBudget } = this.#options;
+    const { writer, topic, logger, clock, timeBudget } = this.#options;
+    const codec = this.#options.codec();
     const topicPartition: TopicPartition = { topic, partition };
     const registry = new SnapshotRegistry();
     const shard = this.#options.newShard(partition, registry);

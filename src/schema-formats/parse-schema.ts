@@ -4,10 +4,11 @@ import { parseJsonSchema } from './json-schema/json-schema.ts';
 import { type ParsedSchema, SCHEMA_LENGTH_MAX, SchemaError, type SchemaSource } from './parsed-schema.ts';
 import { parseProtobuf } from './protobuf/protobuf-schema.ts';
 
+/** The arrow functions keep one format from loading the others. */
 const PARSERS: Record<SchemaType, (source: SchemaSource) => ParsedSchema> = {
-  AVRO: parseAvro,
-  JSON: parseJsonSchema,
-  PROTOBUF: parseProtobuf,
+  AVRO: (source) => parseAvro(source),
+  JSON: (source) => parseJsonSchema(source),
+  PROTOBUF: (source) => parseProtobuf(source),
 };
 
 /** Throws a SchemaError. */

@@ -32,7 +32,7 @@ function version(env = process.env): string {
 }
 
 function caches(): string[] {
-  return readdirSync(directory).filter((name) => name.endsWith('.cache'));
+  return readdirSync(directory).filter((name) => /\.core\..*\.cache$/.test(name));
 }
 
 const { version: expected } = JSON.parse(readFileSync(join(repositoryPath, 'package.json'), 'utf8')) as {

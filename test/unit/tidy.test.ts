@@ -262,7 +262,7 @@ describe('tidy:', () => {
       const names = handlerNames(text);
       if (names.length === 0) missing.push(`${path}: no handler is exported`);
       for (const name of names) {
-        if (!new RegExp(`\\b(apiOf|newApi)\\(${name}\\b`).test(table)) missing.push(`${path}: ${name}`);
+        if (!new RegExp(`(\\b(apiOf|newApi)\\(|\\(\\) =>\\s*)${name}\\b`).test(table)) missing.push(`${path}: ${name}`);
       }
     }
     expect(missing).toEqual([]);

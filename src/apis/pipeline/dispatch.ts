@@ -403,7 +403,7 @@ function enforceLogin(apiKey: number, { loginPhase }: ConnectionContext): void {
 }
 
 /** Returns the versions that Kafka supports when `unstable.api.versions.enable` is off. */
-function stableVersions(schema: MessageSchema): VersionRange {
+export function stableVersions(schema: MessageSchema): VersionRange {
   const { min, max } = parseVersions(schema.versions);
   return schema.latestVersionUnstable ? { min, max: max - 1 } : { min, max };
 }

@@ -31,9 +31,9 @@ const settings = () =>
   });
 
 export const chaosOperations: OperationTable<ChaosOperationName> = {
-  startChaos: { input: settings, clusterAccess: 'ALTER', run: startChaos },
-  chaosStatus: { input: () => v.strictObject({}), clusterAccess: 'ALTER', run: chaosStatus },
-  describeChaos: { input: ofRun, clusterAccess: 'ALTER', run: describeChaos },
+  startChaos: { input: settings, clusterAccess: 'ALTER', run: (session, input) => startChaos(session, input) },
+  chaosStatus: { input: () => v.strictObject({}), clusterAccess: 'ALTER', run: (session) => chaosStatus(session) },
+  describeChaos: { input: ofRun, clusterAccess: 'ALTER', run: (session, input) => describeChaos(session, input) },
   stopChaos: {
     input: () =>
       ofRun({
@@ -41,21 +41,21 @@ export const chaosOperations: OperationTable<ChaosOperationName> = {
         timeoutMs: timeout('How long to wait for them. Defaults to 60000.'),
       }),
     clusterAccess: 'ALTER',
-    run: stopChaos,
+    run: (session, input) => stopChaos(session, input),
   },
   waitForCrash: {
     input: () => ofRun({ timeoutMs: timeout('How long to wait for a moment. Defaults to 4000.') }),
     clusterAccess: 'ALTER',
-    run: waitForCrash,
+    run: (session, input) => waitForCrash(session, input),
   },
   finishCrash: {
     input: () => ofRun({ number: v.pipe(integer(1), v.description('The number of the moment.')) }),
     clusterAccess: 'ALTER',
-    run: finishCrash,
+    run: (session, input) => finishCrash(session, input),
   },
 };
 
-export const chaosNodeOperations: NodeOperations = [
+export const chaosNodeOperations = (): NodeOperations => [
   ...Object.values(director),
   lastDirectedRun,
   assignRun,

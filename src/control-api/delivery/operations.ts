@@ -40,6 +40,6 @@ export const deliveryOperations: OperationTable<'verifyDelivery', ClientSession>
         ordered: optional(flag(), 'Whether a change of order within a key is a violation. Defaults to true with to.'),
       }),
     clusterAccess: null,
-    run: verifyDelivery,
+    run: (session, input) => verifyDelivery(session, input),
   },
 };

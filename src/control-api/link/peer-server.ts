@@ -25,16 +25,17 @@ import { jsonBytes, KAFKA_REQUEST, linkRequest, linkResponse, NO_FRAME } from '.
 
 type Response = InputOf<typeof linkResponse>;
 
-const NODE_OPERATIONS: NodeOperations = [
+/** This is a function, so that a single broker does not load every feature that has a step. */
+const nodeOperations = (): NodeOperations => [
   ...clusterNodeOperations,
   ...faultNodeOperations,
-  ...chaosNodeOperations,
+  ...chaosNodeOperations(),
   ...timeNodeOperations,
   ...resetNodeOperations,
   ...eventNodeOperations,
   ...clientNodeOperations,
-  ...adviceNodeOperations,
-  ...insightNodeOperations,
+  ...adviceNodeOperations(),
+  ...insightNodeOperations(),
   ...registryNodeOperations,
 ];
 
@@ -75,7 +76,7 @@ async function serve(
   const args = parsed(json);
   const link = localLink(node);
   if (name === KAFKA_REQUEST) return { code: '', json: jsonBytes(null), frame: await link.request(frame, args) };
-  const operation = NODE_OPERATIONS.find((candidate) => candidate.name === name);
+  const operation = nodeOperations().find((candidate) => candidate.name === name);
   if (operation === undefined) {
     throw new TestkitError(
       'OTTLA_REQUEST_FAILED',

@@ -121,7 +121,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     this.#runtime = new CoordinatorRuntime({
       topic: GROUP_METADATA_TOPIC,
       newShard: (_partition, registry) => new GroupShard(options.config, registry),
-      codec: groupRecordCodec,
+      codec: () => groupRecordCodec,
       writer: options.writer,
       clock: options.clock,
       timer: options.timer,

@@ -50,14 +50,17 @@ import { StreamsGroups } from './streams/streams-groups.ts';
 const EXPIRY_KEY = 'expire offsets';
 
 export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse, GroupRecord, GroupReply> {
-  readonly share: ShareGroups;
   readonly #config: GroupConfig;
   readonly #groups: GroupStore;
   readonly #offsets: OffsetStore;
   readonly #classic: ClassicGroups;
-  readonly #consumer: ConsumerGroups;
-  readonly #classicMembers: ConsumerClassicMembers;
-  readonly #streams: StreamsGroups;
+  /** These are created on first use, because most shards have only classic groups, or none. */
+  readonly #created: {
+    consumer?: ConsumerGroups;
+    classicMembers?: ConsumerClassicMembers;
+    share?: ShareGroups;
+    streams?: StreamsGroups;
+  } = {};
   readonly #lookup: GroupLookup;
   readonly #groupOffsets: GroupOffsets;
   readonly #expiry: OffsetExpiry;
@@ -68,13 +71,33 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     this.#groups = new GroupStore(registry);
     this.#offsets = new OffsetStore(registry);
     this.#classic = new ClassicGroups(config, this.#groups);
-    this.#consumer = new ConsumerGroups(config.consumer, this.#groups, new GroupMigration(config, this.#classic));
-    this.#classicMembers = new ConsumerClassicMembers(config.consumer, this.#consumer);
-    this.share = new ShareGroups(config.share, this.#groups);
-    this.#streams = new StreamsGroups(config.streams, this.#groups, this.#classic);
     this.#lookup = new GroupLookup(config, this.#groups, this.#classic);
     this.#groupOffsets = new GroupOffsets(config, this.#lookup, this.#offsets);
     this.#expiry = new OffsetExpiry(config, this.#lookup, this.#offsets);
+  }
+
+  get share(): ShareGroups {
+    this.#created.share ??= new ShareGroups(this.#config.share, this.#groups);
+    return this.#created.share;
+  }
+
+  get #consumer(): ConsumerGroups {
+    this.#created.consumer ??= new ConsumerGroups(
+      this.#config.consumer,
+      this.#groups,
+      new GroupMigration(this.#config, this.#classic),
+    );
+    return this.#created.consumer;
+  }
+
+  get #classicMembers(): ConsumerClassicMembers {
+    this.#created.classicMembers ??= new ConsumerClassicMembers(this.#config.consumer, this.#consumer);
+    return this.#created.classicMembers;
+  }
+
+  get #streams(): StreamsGroups {
+    this.#created.streams ??= new StreamsGroups(this.#config.streams, this.#groups, this.#classic);
+    return this.#created.streams;
   }
 
   handle(command: GroupCommand, nowMs: number): GroupDecision {
@@ -90,8 +113,8 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
       case 'consumerHeartbeat':
         return decision.build(this.#consumer.heartbeat(command, decision));
       case 'topicsChanged':
-        this.#consumer.topicsChanged(command.names, command.createdAtVersion);
-        this.share.topicsChanged(command.names, decision);
+        this.#created.consumer?.topicsChanged(command.names, command.createdAtVersion);
+        if (!this.#groups.shareGroups().next().done) this.share.topicsChanged(command.names, decision);
         return decision.build(null, true);
       case 'consumerMemberExpired':
         this.#classicMembers.expired(command.groupId, command.memberId);
@@ -167,7 +190,8 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     command: Extract<GroupCommand, { kind: 'joinGroup' | 'syncGroup' | 'heartbeat' | 'leaveGroup' }>,
     decision: DecisionBuilder,
   ): GroupDecision {
-    const consumerGroup = this.#consumer.get('input' in command ? command.input.groupId : command.groupId);
+    const group = this.#groups.get('input' in command ? command.input.groupId : command.groupId);
+    const consumerGroup = group?.kind === 'consumer' ? group : undefined;
     switch (command.kind) {
       case 'joinGroup':
         if (consumerGroup === undefined || consumerGroup.memberCount === 0) this.#classic.join(command, decision);
@@ -298,9 +322,10 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
   loaded(nowMs: number): GroupDecision {
     const decision = new DecisionBuilder(nowMs);
     this.#classic.loaded(decision);
-    this.#consumer.loaded(decision);
-    this.share.loaded(decision);
-    this.#streams.loaded(decision);
+    const kinds = new Set(Array.from(this.#groups.entries(), ([, { kind }]) => kind));
+    if (kinds.has('consumer')) this.#consumer.loaded(decision);
+    if (kinds.has('share')) this.share.loaded(decision);
+    if (kinds.has('streams')) this.#streams.loaded(decision);
     this.#scheduleExpiry(decision, this.#config.offsetsRetentionCheckIntervalMs);
     return decision.build(null);
   }

@@ -45,7 +45,7 @@ export class ShareCoordinatorService implements ShareCoordinator {
       ...runtime,
       topic: SHARE_STATE_TOPIC,
       newShard: (_partition, registry) => new ShareShard(config, registry),
-      codec: shareRecordCodec,
+      codec: () => shareRecordCodec,
       reply: () => {},
     });
     this.#pruning = new LogPruning({

@@ -106,7 +106,7 @@ export class TransactionCoordinatorService implements TransactionCoordinator {
     this.#runtime = new CoordinatorRuntime({
       topic: TRANSACTION_STATE_TOPIC,
       newShard: (partition, registry) => new TransactionShard(options.config, partition, registry),
-      codec: transactionRecordCodec,
+      codec: () => transactionRecordCodec,
       writer: options.writer,
       clock: options.clock,
       timer: options.timer,

@@ -81,7 +81,7 @@ export class NodeAuthorization {
    */
   follow(quorum: MetadataQuorum): void {
     const { authorizer } = this;
-    if (!(authorizer instanceof StandardAuthorizer)) return;
+    if (authorizer === NO_AUTHORIZER || !(authorizer instanceof StandardAuthorizer)) return;
     authorizer.update(quorum.image.acls, quorum.image.acls.keys());
     quorum.onImage(({ changedAcls }, { acls }) => {
       if (changedAcls.length > 0) authorizer.update(acls, changedAcls);

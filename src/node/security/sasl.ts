@@ -50,20 +50,19 @@ export class NodeSasl {
   readonly #listenerNames: readonly string[];
   readonly #listeners = new Map<string, SaslListener>();
   readonly #mechanisms = new Map<string, Mechanisms>();
-  readonly #jwks: JwksEndpoints;
   /** The SASL settings that each listener's mechanisms were last built from, as `saslText` returns them. */
   readonly #applied = new Map<string, string>();
   /** Whether the dynamic configs from the committed metadata have been applied since the node started. */
   #isUpToDate = false;
   #jaasFile: JaasFile | null | undefined;
+  #jwks: JwksEndpoints | null = null;
   #gssapi: GssapiMechanisms | null = null;
   #metadata: Metadata | null = null;
   #bootstrapCredentials: readonly UserScramCredentialRecord[] | null = null;
 
   constructor(options: NodeSaslOptions) {
-    const { brokerConfig, platform, logger } = options;
+    const { brokerConfig } = options;
     this.#options = options;
-    this.#jwks = new JwksEndpoints(platform, logger, allowsWeakCertificates(brokerConfig.node.settings));
     this.#listenerNames = brokerConfig.node.listeners
       .filter(({ securityProtocol }) => usesSasl(securityProtocol))
       .map(({ name }) => name);
@@ -78,6 +77,8 @@ export class NodeSasl {
   /** Checks the static configuration and loads the JWKS. Rejects with ConfigError. */
   async start(): Promise<void> {
     const { brokerConfig, platform, logger } = this.#options;
+    if (this.#listenerNames.length === 0) return;
+    this.#jwks = new JwksEndpoints(platform, logger, allowsWeakCertificates(brokerConfig.node.settings));
     const settings = brokerConfig.current;
     for (const name of this.#listenerNames) {
       const mechanisms = this.#build(settings, name, (message) => logger.warn(message));
@@ -94,7 +95,6 @@ export class NodeSasl {
         timer: platform.timer,
       });
     }
-    if (this.#listenerNames.length === 0) return;
     brokerConfig.addCheck((next) => this.#check(next));
     for (const name of unprefixedJaasNames(settings)) logger.warn(unprefixedProblem(name));
     this.#reviewJaasFile();
@@ -102,7 +102,7 @@ export class NodeSasl {
   }
 
   stop(): void {
-    this.#jwks.stop();
+    this.#jwks?.stop();
   }
 
   /** Sets the source of SCRAM credentials and delegation tokens. Call it before any listener opens. */
@@ -216,7 +216,7 @@ export class NodeSasl {
       image: () => this.#metadata!.image,
       bootstrapCredentials: () => this.#readBootstrapCredentials(),
       tokens: (tokenId) => tokens.loginOf(this.#metadata!.image.delegationTokens.get(tokenId)),
-      keysOf: (listener, module) => this.#jwks.keysOf(listener, module).resolve,
+      keysOf: (listener, module) => this.#jwks!.keysOf(listener, module).resolve,
       gssapi: (listener, module) => this.#gssapiMechanisms().build(listener, module),
       warn,
       clock,

@@ -68,18 +68,20 @@ test('old-generation garbage is collected before it fills the headroom meant for
   expect(fullCollections(printed)).toBeGreaterThan(0);
 });
 
-test('the code cache that a process writes at exit is valid for the next process', { timeout: 60_000 }, async () => {
-  // The exit listener is registered first, like the one in scripts/load.cjs.
+test('code caches are read and written under the default flags', { timeout: 60_000 }, async () => {
   const program = `
     import { setImmediate } from 'node:timers/promises';
     import { cachedDataVersionTag } from 'node:v8';
     import { tuneGarbageCollection } from '${moduleUrl}';
+    import { withDefaultV8Flags } from '${new URL('v8-flags.js', moduleUrl)}';
     const atStart = cachedDataVersionTag();
-    process.once('exit', () => console.log(cachedDataVersionTag() === atStart ? 'fits' : 'is rejected'));
+    process.once('exit', () => console.log(withDefaultV8Flags(cachedDataVersionTag) === atStart, cachedDataVersionTag() === atStart));
     tuneGarbageCollection();
     for (let turn = 0; turn < 5; turn++) {
       gc();
       await setImmediate();
     }`;
-  expect(await runOrThrow(process.execPath, ['--expose-gc', '--input-type=module', '--eval', program])).toBe('fits\n');
+  expect(await runOrThrow(process.execPath, ['--expose-gc', '--input-type=module', '--eval', program])).toBe(
+    'true false\n',
+  );
 });

@@ -1,0 +1,84 @@
+// Assigns modules to the parts of the bundle. A part is compiled and run when code first reads one of its exports, so the
+// source imports it like any other module. Two rules follow, and the build checks both: the core's top-level code must not
+// use a part, and the top-level code of two parts must not use each other.
+
+/** The first match applies. A pattern names a file without its extension, a folder, or a package as `npm/NAME`. */
+const PARTS = {
+  // Everything that no pattern matches is in the core too. These are the exceptions in the folders of other parts.
+  core: [
+    'apis/(index|handler|api-versions|metadata|produce|fetch|init-producer-id|list-offsets|pipeline|events)',
+    'apis/admin/(cluster-changes|cluster-service|topic-service|.*-creation|within-timeout)',
+    'apis/shared/(client-habits|configs-view|authorized-operations|metadata-view|current-leader|item-access|topic-names)',
+    'cli/v8-flags',
+    'control-api/(backend|kdc/refusals|seeds/(seed-journal|load-seeds|startup-schemas))',
+    'coordinator/.*-(service|coordinator)',
+    'coordinator/(group/share/share-(group-offsets|state-driver|commands)|share-state/(log-pruning|share-state|commands))',
+    'coordinator/group/streams/description/streams-descriptions',
+    'emulation/emulated-release',
+    'npm/crc-32',
+    'old-clients/removed-versions',
+    'security/(authorization/(acl-types|permissions)|tokens/delegation-tokens)',
+    'share-delivery/(share-(delivery|events|sessions)|dead-letter/dead-letter-writer)',
+  ],
+  'share-groups': ['share-delivery', 'coordinator/(share-state|group/share)', 'apis/.*share-.*'],
+  'streams-groups': ['coordinator/group/streams', 'apis/streams-.*'],
+  'consumer-groups': [
+    'coordinator/group/(consumer/(?!embedded-protocol).*|modern|group-migration)',
+    'apis/consumer-.*',
+  ],
+  groups: [
+    'coordinator/group',
+    'apis/((join|sync|leave)-group|heartbeat|offset-(commit|fetch)|find-coordinator|shared/(group-client|committed-topics))',
+  ],
+  transactions: ['coordinator/transaction', 'apis/.*(txn|transactions).*'],
+  'admin-apis': ['apis'],
+  compaction: [
+    'log/cleaner/(batch-compaction|cleaned-transactions|compaction|key-offset-map|keyed-record|log-cleaning|segment-swap)',
+  ],
+  kerberos: ['(security|local)/kerberos', 'net/kdc-.*'],
+  security: [
+    'security',
+    'net/(tls-.*|trial-handshake|sasl-sockets|http-get|http-post)',
+    'node/security/(listener-tls|logged-configs|jwks-endpoints)',
+    'local/certificates',
+    'config/sources/security-flags',
+  ],
+  'old-clients': ['old-clients'],
+  emulation: ['emulation'],
+  avro: ['schema-formats/avro'],
+  protobuf: ['schema-formats/protobuf'],
+  'json-schema': ['schema-formats/json-schema', 'npm/@cfworker'],
+  registry: ['schema-formats', 'schema-registry', 'control-api/registry/(?!call-registry).*'],
+  filters: ['client/filter', 'npm/@marcbachmann'],
+  chaos: ['control-api/(chaos|delivery|advice)/(?!.*operations).*', 'client/delivery'],
+  http: ['http', 'control-api/(http|remote)', 'npm/@valibot'],
+  'control-api': ['control-api', 'node/broker-testkit', 'npm/valibot'],
+  client: ['client', 'json'],
+  commands: [
+    'cli/(client/(?!command-names).*|completion|control-commands|format-command|scram-argument)',
+    'npm/get-east-asian-width',
+  ],
+  supervisor: ['cli/(supervisor.*|cluster-.*|member-.*|change-messages)'],
+  cli: ['main', 'cli', 'npm'],
+  cluster: [
+    'local/(local-cluster|local-broker|cluster-.*|embedded-links|own-connections|pausable-platform)',
+    'net/(free-ports|severable-network|node-connection)',
+    'raft/raft-wire',
+    'replication/replica-fetcher',
+  ],
+  monitoring: ['monitoring', 'telemetry', 'metrics/(exposition|histogram|metric-table|request-metrics)'],
+};
+
+const patterns = Object.entries(PARTS).map(([name, paths]) => [name, new RegExp(`^(${paths.join('|')})($|/)`)]);
+
+/**
+ * @param {string} moduleId The path of a compiled module or of a package's file.
+ * @returns {string}
+ */
+export function partOf(moduleId) {
+  const path = moduleId
+    .replaceAll('\\', '/')
+    .replace(/^.*\/(node_modules|dist\/src)\//, (_prefix, folder) => (folder === 'node_modules' ? 'npm/' : ''))
+    .replace(/\.js$/, '');
+  return patterns.find(([, pattern]) => pattern.test(path))?.[0] ?? 'core';
+}

@@ -1,0 +1,23 @@
+/** Changes V8's flags in a way that can be undone briefly. V8 rejects a code cache that was created with other flags. */
+
+/** Maps the flag that restores a default to the flag that is in force. */
+const changes = new Map<string, string>();
+
+function setFlags(flags: Iterable<string>): void {
+  for (const flag of flags) process.getBuiltinModule('node:v8').setFlagsFromString(flag);
+}
+
+export function changeV8Flag({ flag, byDefault }: { readonly flag: string; readonly byDefault: string }): void {
+  changes.set(byDefault, flag);
+  setFlags([flag]);
+}
+
+/** scripts/load.cjs reads and writes code caches through this function. */
+export function withDefaultV8Flags<Result>(action: () => Result): Result {
+  setFlags(changes.keys());
+  try {
+    return action();
+  } finally {
+    setFlags(changes.values());
+  }
+}
