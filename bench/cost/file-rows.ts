@@ -12,6 +12,7 @@ import { IDS_MAX } from '../../src/control-api/delivery/operations.ts';
 import { ACLS_MAX } from '../../src/control-api/security/acl-rules.ts';
 import { MAX_ENTRIES } from '../../src/security/tls/stores/store.ts';
 import { repositoryPath } from '../../test/support/processes.ts';
+import { gssapiSettings, keytabOf } from './kerberos-rows.ts';
 import { type BrokerSetup, type CliRun, type CostContext, type CostRow, SERVED } from './row.ts';
 
 const MIB = 1024 * 1024;
@@ -511,6 +512,31 @@ const dataDirectory = [
   }),
 ];
 
+const kerberos = [
+  ...rowsOf({ entry: 'keyTab', run: () => startWith({ ...SASL, ...gssapiSettings(FILE) }) }, tooLarge(4), {
+    shape: 'many principals',
+    usual: 1000,
+    pastLimit: 10_001,
+    limit: /10000 entries/,
+    content: keytabOf,
+  }),
+  ...rowsOf(
+    {
+      entry: 'ottla.sasl.kerberos.config.file',
+      run: () => startWith({ ...SASL, ...gssapiSettings(), 'ottla.sasl.kerberos.config.file': FILE }),
+    },
+    { ...tooLarge(1), limit: /1 MiB/ },
+    { shape: 'many values', usual: 10_000, content: (size) => `[libdefaults]\n${times(size, (i) => `k${i}=v\n`)}` },
+    { shape: 'a long run of spaces', usual: 100_000, content: (size) => `[libdefaults]\na${' '.repeat(size)}b` },
+    {
+      shape: 'many encryption types',
+      usual: 25_000,
+      content: (size) => `[libdefaults]\npermitted_enctypes = aes${' des'.repeat(size)}`,
+    },
+    { shape: 'includes itself', pastLimit: 2, limit: /100 files/, content: (size) => `include ${FILE}\n`.repeat(size) },
+  ),
+];
+
 export const fileRows: readonly CostRow[] = [
   ...properties,
   ...seeds,
@@ -519,6 +545,7 @@ export const fileRows: readonly CostRow[] = [
   ...managedOptions,
   ...standardInput,
   ...security,
+  ...kerberos,
   ...aclFiles,
   ...idFiles,
   ...dataDirectory,

@@ -2,6 +2,7 @@
 import { fileRows } from './file-rows.ts';
 import { httpRows } from './http-rows.ts';
 import { kafkaRows } from './kafka-rows.ts';
+import { kerberosRows } from './kerberos-rows.ts';
 import { registryRows } from './registry-rows.ts';
 import type { CostRow } from './row.ts';
 
@@ -9,5 +10,6 @@ export const costTable: Readonly<Record<string, readonly CostRow[]>> = {
   kafka: kafkaRows,
   http: httpRows,
   registry: registryRows,
+  kerberos: kerberosRows,
   files: fileRows,
 };
