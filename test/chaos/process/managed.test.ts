@@ -120,7 +120,7 @@ describe('a managed broker', () => {
     for (const OTTLA_CACHE_DIR of [cache, main]) {
       expect(await (await startManaged(EPHEMERAL, { main, env: { OTTLA_CACHE_DIR } })).closeInput()).toBe(0);
     }
-    expect(readdirSync(join(cache, 'code-cache'))).toEqual([expect.stringMatching(/\.cache$/)]);
+    expect(readdirSync(join(cache, 'code-cache'))).toContainEqual(expect.stringMatching(/\.core\..*\.cache$/));
     expect(readdirSync(bundle)).toEqual(before);
   });
 });
