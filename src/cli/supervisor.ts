@@ -24,7 +24,7 @@ import {
 import type { MemberPlacement } from './change-messages.ts';
 import type { MemberCommand, MemberReport, MemberStart } from './cluster-member.ts';
 import { MEMBER_COMMAND } from './command-line.ts';
-import { openOutput, STDERR, STDOUT } from './logger.ts';
+import { openOutput, STDERR, STDOUT } from './descriptor-output.ts';
 import { MemberChanges } from './member-changes.ts';
 import { forwardRefusals, serveKdcRequest } from './member-kdc.ts';
 import type { BrokerFacts } from './running-brokers.ts';

@@ -5,7 +5,7 @@ import { OttlaError, type OttlaErrorCode } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
 import { version } from '../../base/version.ts';
 import { authorizerSettings } from '../../config/definitions/authorizer-settings.ts';
-import { openOutput, STDOUT } from '../logger.ts';
+import { openOutput, STDOUT } from '../descriptor-output.ts';
 import { bootstrapProtocol, bootstrapServesHttp, bootstrapServesRegistry, bootstrapUrl } from '../start-config.ts';
 import { openControlPort } from './control-port.ts';
 import type { Managed } from './managed-start.ts';
