@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { partOf } from './bundle-parts.js';
 import { isInstalled } from './is-installed.js';
+import { precompiledCodecs } from './precompile-codecs.js';
 
 /**
  * Keeps names and one statement per line, because Node prints the source line of an uncaught error before its stack.
@@ -20,7 +21,7 @@ const readable = {
  * the bundle.
  */
 const BUNDLED_DEPENDENCIES =
-  /^(commander|crc-32\/crc32c\.js|get-east-asian-width|pino|valibot|@valibot\/to-json-schema|@cfworker\/json-schema|@marcbachmann\/cel-js)$/;
+  /^(commander|crc-32\/crc32c\.js|get-east-asian-width|valibot|@valibot\/to-json-schema|@cfworker\/json-schema|@marcbachmann\/cel-js)$/;
 
 /** A virtual module that exports the library, and what the loader needs. */
 const ENTRY = 'ottla-bundle';
@@ -109,7 +110,7 @@ export async function buildWorkers(root, bundles) {
 export async function buildBundle(root, bundles) {
   const bundle = await rolldown({
     input: { entry: ENTRY },
-    plugins: [entryPlugin(root), bundledOnDemand],
+    plugins: [entryPlugin(root), bundledOnDemand, precompiledCodecs(root)],
     platform: 'node',
     // The dependencies of a bundled package are bundled too.
     external: (id, importer) =>

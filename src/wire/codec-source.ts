@@ -10,6 +10,7 @@
  */
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../base/steps.ts';
 import { defaultOf, isDefault } from './defaults.ts';
+import { type CodecFactory, precompiledCodec } from './precompiled-codecs.ts';
 import { MAX_TAGGED_FIELDS, type Reader } from './reader.ts';
 import type { Field, Fields, MessageSchema, PrimitiveName, Type, UnknownTaggedField } from './schema.ts';
 import { includesVersion } from './versions.ts';
@@ -20,17 +21,19 @@ import { Writer } from './writer.ts';
 const INT8S_PER_ELEMENT = 8;
 const MESSAGE_LENGTH_MAX = 4000;
 
+type Direction = 'decode' | 'encode';
 type StructType = Type & { kind: 'struct' };
 
 /** Collects the functions of one codec and the objects that they refer to. */
 class SourceFile {
-  readonly functions: string[] = [];
-  readonly constants: unknown[] = [];
+  readonly declarations: string[] = [];
+  readonly #fields: readonly Field[];
   readonly #byStruct = new Map<Fields, string>();
 
   readonly inSteps: boolean;
 
-  constructor(inSteps: boolean) {
+  constructor(schema: MessageSchema, inSteps: boolean) {
+    this.#fields = allFields(schema.fields);
     this.inSteps = inSteps;
   }
 
@@ -51,10 +54,16 @@ class SourceFile {
     return this.inSteps ? `{ ${statement} if (++s.count % ${CHEAP_ITEMS_PER_STEP} === 0) yield; }` : statement;
   }
 
-  /** Returns an expression that refers to a value which cannot be written as a literal. */
-  constant(value: unknown): string {
-    this.constants.push(value);
-    return `c[${this.constants.length - 1}]`;
+  /** Returns an expression that refers to the definition of a field. */
+  field(field: Field): string {
+    return `fields[${this.#fields.indexOf(field)}]`;
+  }
+
+  /** Returns the name of a constant with a default that cannot be written as a literal. */
+  defaultOf(field: Field): string {
+    const name = `default${this.declarations.length}`;
+    this.declarations.push(`const ${name} = runtime.defaultOf(${this.field(field)});`);
+    return name;
   }
 
   /**
@@ -67,27 +76,49 @@ class SourceFile {
       name = `f${this.#byStruct.size}`;
       this.#byStruct.set(fields, name);
       const body = write();
-      this.functions.push(`function${this.inSteps ? '*' : ''} ${name}${body}`);
+      this.declarations.push(`function${this.inSteps ? '*' : ''} ${name}${body}`);
     }
     return name;
   }
 }
 
-function compile<F>(direction: 'decode' | 'encode', schema: MessageSchema, version: number, inSteps = false): F {
-  const label = `${direction}${inSteps ? '-in-steps' : ''}/${schema.name}-v${version}`;
-  const file = new SourceFile(inSteps);
+/** Lists the fields of a message and of its structs. */
+function allFields(fields: Fields, list: Field[] = []): Field[] {
+  for (const field of Object.values(fields)) {
+    list.push(field);
+    const type = field.type.kind === 'array' ? field.type.element : field.type;
+    if (type.kind === 'struct') allFields(type.fields, list);
+  }
+  return list;
+}
+
+/** Returns the body of a CodecFactory. */
+export function codecSource(direction: Direction, schema: MessageSchema, version: number, inSteps = false): string {
+  const file = new SourceFile(schema, inSteps);
   const write = direction === 'decode' ? structDecoder : structEncoder;
   const main = write(file, schema.name, schema.fields, version, includesVersion(schema.flexibleVersions, version));
-  const factory = new Function(
-    'runtime, c',
-    `'use strict';\n${file.functions.join('\n')}\nreturn ${main};\n//# sourceURL=ottla-codec/${label}.js`,
-  );
-  return factory(runtime, file.constants) as F; // The generated source returns exactly this function.
+  return `'use strict';\n${file.declarations.join('\n')}\nreturn ${main};`;
+}
+
+export function codecLabel(direction: Direction, schema: MessageSchema, version: number, inSteps = false): string {
+  return `${direction}${inSteps ? '-in-steps' : ''}/${schema.name}-v${version}`;
+}
+
+function compile<F>(direction: Direction, schema: MessageSchema, version: number, inSteps = false): F {
+  const label = codecLabel(direction, schema, version, inSteps);
+  const factory =
+    precompiledCodec(label) ??
+    (new Function(
+      'runtime, fields',
+      `${codecSource(direction, schema, version, inSteps)}\n//# sourceURL=ottla-codec/${label}.js`,
+    ) as CodecFactory);
+  return factory(runtime, allFields(schema.fields)) as F; // The generated source returns exactly this function.
 }
 
 /** Helpers that the generated code calls in addition to the methods of Reader and Writer. */
 const runtime = {
   Writer,
+  defaultOf,
   isDefault,
   fail(text: string): never {
     throw new WireError(text);
@@ -265,7 +296,7 @@ function defaultSource(file: SourceFile, field: Field): string {
   if (Array.isArray(value)) return '[]';
   if (value === null || typeof value !== 'object') return JSON.stringify(value);
   // All decoded messages share one default struct or empty buffer, which is safe because decoded values are read-only.
-  return file.constant(value);
+  return file.defaultOf(field);
 }
 
 // ---------------------------------------------------------------------------------------------------------------------
@@ -291,13 +322,13 @@ function structEncoder(file: SourceFile, name: string, fields: Fields, version: 
         if (field.options.ignorable) continue;
         const text = `${name}.${shape.name} cannot be encoded in version ${version}`;
         lines.push(
-          `if (o.${shape.name} !== undefined && !runtime.isDefault(${file.constant(field)}, o.${shape.name})) runtime.fail(${JSON.stringify(text)});`,
+          `if (o.${shape.name} !== undefined && !runtime.isDefault(${file.field(field)}, o.${shape.name})) runtime.fail(${JSON.stringify(text)});`,
         );
         continue;
       }
       if (shape.tag !== undefined) {
         tagged.push(
-          `if (o.${shape.name} !== undefined && !runtime.isDefault(${file.constant(field)}, o.${shape.name})) {
+          `if (o.${shape.name} !== undefined && !runtime.isDefault(${file.field(field)}, o.${shape.name})) {
   const v = o.${shape.name}; const w = new runtime.Writer(64);
   ${writeSource(file, name, shape, version)}
   known.push([${shape.tag}, w]);
