@@ -2,13 +2,15 @@
 // source imports it like any other module. Two rules follow, and the build checks both: the core's top-level code must not
 // use a part, and the top-level code of two parts must not use each other.
 
+import { STARTUP_SCHEMAS } from './precompile-codecs.js';
+
 /** The first match applies. A pattern names a file without its extension, a folder, or a package as `npm/NAME`. */
 const PARTS = {
   // Everything that no pattern matches is in the core too. These are the exceptions in the folders of other parts.
   core: [
-    'apis/(index|handler|api-versions|metadata|produce|fetch|init-producer-id|list-offsets|pipeline|events)',
-    'apis/admin/(cluster-changes|cluster-service|topic-service|.*-creation|within-timeout)',
-    'apis/shared/(client-habits|configs-view|authorized-operations|metadata-view|current-leader|item-access|topic-names)',
+    'apis/(admin/(cluster-changes|internal-topic-creation|topic-service|within-timeout)|events/topic-events)',
+    'apis/pipeline/(client-quotas|forwarded-requests|request-monitor)',
+    `wire/schema/(${STARTUP_SCHEMAS.join('|')}|(?!.*(group|share|offset|transaction-log)).*-record|offset-for-leader-epoch|producer-snapshot)`,
     'cli/v8-flags',
     'control-api/(backend|kdc/refusals|seeds/(seed-journal|load-seeds|startup-schemas))',
     'coordinator/.*-(service|coordinator)',
@@ -20,6 +22,20 @@ const PARTS = {
     'security/(authorization/(acl-types|permissions)|tokens/delegation-tokens)',
     'share-delivery/(share-(delivery|events|sessions)|dead-letter/dead-letter-writer)',
   ],
+  // The first request of any client loads this part.
+  requests: [
+    'apis/(index|handler|api-versions|metadata|produce|fetch|init-producer-id|list-offsets|pipeline|events)',
+    'apis/admin/(cluster-service|streams-topic-creation)',
+    'apis/shared/(client-habits|configs-view|authorized-operations|metadata-view|current-leader|item-access|topic-names)',
+    'coordinator/shard-host',
+    'log/log-(reader|reads|validator)',
+    'net/(connection|frame-decoder|http-connection)',
+    'node/broker-apis',
+    'peers/remote-transactions',
+    'replication/(append-records|committed-batches|fetch-records|fetch-session|offset-waits|partition-offsets|transactions)',
+    'wire/(schema/.*|message-framing|records/(batch-rewriter|record-summary))',
+  ],
+  compression: ['wire/records/((gzip|lz4|snappy|zstd).*|byte-window|record-stream|large-record|wasm-module|xx-hash32)'],
   'share-groups': ['share-delivery', 'coordinator/(share-state|group/share)', 'apis/.*share-.*'],
   'streams-groups': ['coordinator/group/streams', 'apis/streams-.*'],
   'consumer-groups': [
@@ -31,7 +47,7 @@ const PARTS = {
     'apis/((join|sync|leave)-group|heartbeat|offset-(commit|fetch)|find-coordinator|shared/(group-client|committed-topics))',
   ],
   transactions: ['coordinator/transaction', 'apis/.*(txn|transactions).*'],
-  'admin-apis': ['apis'],
+  'admin-apis': ['apis', 'config/(client-metrics-config|incremental-configs)', 'replication/delete-records'],
   compaction: [
     'log/cleaner/(batch-compaction|cleaned-transactions|compaction|key-offset-map|keyed-record|log-cleaning|segment-swap)',
   ],
@@ -52,13 +68,21 @@ const PARTS = {
   filters: ['client/filter', 'npm/@marcbachmann'],
   chaos: ['control-api/(chaos|delivery|advice)/(?!.*operations).*', 'client/delivery'],
   http: ['http', 'control-api/(http|remote)', 'npm/@valibot'],
-  'control-api': ['control-api', 'node/broker-testkit', 'npm/valibot'],
+  'control-api': [
+    'control-api',
+    'node/broker-testkit',
+    'local/snapshot-.*',
+    'replication/partition-reset',
+    'npm/valibot',
+  ],
   client: ['client', 'json'],
   commands: [
     'cli/(client/(?!command-names).*|completion|control-commands|format-command|scram-argument)',
+    'net/wait-until-serving',
     'npm/get-east-asian-width',
   ],
   supervisor: ['cli/(supervisor.*|cluster-.*|member-.*|change-messages)'],
+  managed: ['cli/managed/(?!managed-arguments).*'],
   cli: ['main', 'cli', 'npm'],
   cluster: [
     'local/(local-cluster|local-broker|cluster-.*|embedded-links|own-connections|pausable-platform)',

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 /** Files in src/wire/schema. A codec is found by its message's name, so no other schema may have one of these names. */
-const SCHEMAS = [
+export const STARTUP_SCHEMAS = [
   'begin-transaction-record',
   'broker-registration-change-record',
   'config-record',
@@ -11,6 +11,7 @@ const SCHEMAS = [
   'feature-level-record',
   'k-raft-version-record',
   'leader-change-message',
+  'no-op-record',
   'partition-record',
   'register-broker-record',
   'register-controller-record',
@@ -29,7 +30,7 @@ export function precompiledCodecs(root) {
   const handler = async () => {
     const { codecLabel, codecSource } = await load('codec-source');
     const { parseVersions } = await load('versions');
-    const modules = await Promise.all(SCHEMAS.map((name) => load(`schema/${name}`)));
+    const modules = await Promise.all(STARTUP_SCHEMAS.map((name) => load(`schema/${name}`)));
     const cases = [];
     for (const schema of modules.flatMap(Object.values)) {
       const { min, max } = parseVersions(schema.versions);

@@ -4,14 +4,18 @@
 const { join } = require('node:path');
 const { setFlagsFromString } = require('node:v8');
 
+const [bundles, directory, stage] = process.argv.slice(2);
+const { Broker, parts, runCommandLine } = require(join(bundles, 'load.cjs'));
+
+// This comes before the change of flags, which would make V8 reject the first run's caches. It also fails if the
+// top-level code of two parts uses each other.
+if (stage === 'features') for (const name of parts.names) parts.load(name);
+
 // The cache records which functions had baseline (Sparkplug) code, and V8 then compiles those on their first call. That
 // is wasted on functions that startup calls once. The flag is restored before the cache is written, because V8 accepts
 // a cache only in a process with the same flags.
 setFlagsFromString('--no-sparkplug');
-process.once('exit', () => setFlagsFromString('--sparkplug'));
-
-const [bundles, directory, stage] = process.argv.slice(2);
-const { Broker, parts, runCommandLine } = require(join(bundles, 'load.cjs'));
+process.prependOnceListener('exit', () => setFlagsFromString('--sparkplug'));
 
 function command(...args) {
   process.argv.splice(2, Number.POSITIVE_INFINITY, ...args);
@@ -44,13 +48,12 @@ async function warmPlainStart() {
 }
 
 async function warmFeatures() {
-  // This fails if the top-level code of two parts uses each other.
-  for (const name of parts.names) parts.load(name);
   const secured = { tls: true, users: [{ username: 'warm', password: 'warm' }], acl: true };
   for (const options of [{}, secured, { brokers: 3 }]) {
     const broker = await Broker.start({ ...common, ephemeral: true, ...options });
     await broker.produce('warm', [{ value: 'warm' }]);
     await broker.records('warm');
+    if (options !== secured && options.brokers === undefined) await roundTrip(broker);
     await broker.reset();
     if (options !== secured) {
       const [address] = broker.bootstrapServers.split(',');

@@ -1,5 +1,8 @@
-/** Matches control characters, line and paragraph separators, and Unicode's bidirectional control characters. */
-const UNPRINTABLE = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;
+/**
+ * Matches control characters, line and paragraph separators, and Unicode's bidirectional control characters. Property
+ * escapes would make every start load Unicode's tables.
+ */
+const UNPRINTABLE = /[^ -~\xa0-\uffff]|[\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 
 /**
  * Replaces every character that a terminal would act on with its `\uXXXX` escape, so that text from a client cannot

@@ -43,7 +43,7 @@ import type { DeadLetterWriter } from '../share-delivery/dead-letter/dead-letter
 import { ShareDelivery } from '../share-delivery/share-delivery.ts';
 import { KafkaError } from '../wire/errors.ts';
 import type { NodeClients } from '../wire/node-client.ts';
-import { newBrokerApis } from './broker-apis.ts';
+import { type BrokerApis, newBrokerApis } from './broker-apis.ts';
 import { BrokerCoordinators, type BrokerCoordinatorsOptions } from './broker-coordinators.ts';
 import { BrokerTestkit, type BrokerTestkitOptions } from './broker-testkit.ts';
 import { newDeadLetterWriter } from './dead-letter-parts.ts';
@@ -160,9 +160,14 @@ export class BrokerParts {
       shares,
       unlistedApi,
     };
-    const apis = newBrokerApis(options, parts);
-    this.dispatch = apis.dispatch;
-    this.#newTestkit = () => new BrokerTestkit(options, parts, apis);
+    // The first request creates the APIs, and so loads their part of the bundle.
+    let created: BrokerApis | undefined;
+    const apis = (): BrokerApis => {
+      created ??= newBrokerApis(options, parts);
+      return created;
+    };
+    this.dispatch = (frame, connection) => apis().dispatch(frame, connection);
+    this.#newTestkit = () => new BrokerTestkit(options, parts, apis());
   }
 
   /** The broker's side of the control API, which is created on first use. */
