@@ -1,8 +1,6 @@
 // Loads the parts of the bundle on first use, each with its own V8 code cache. Compiling the core from source would take
 // longer than the rest of startup. The build copies this file next to the bundle and fills in the manifest.
-// A process that finds no usable cache writes one when it exits; the build runs such processes. Each Node version and
-// platform has its own caches. They are written beside the bundle, or into OTTLA_CACHE_DIR if that is set. If the folder
-// is read-only, every start compiles the source.
+// A process that finds no usable cache writes one. docs/internals/performance.md says when and where.
 
 // This check comes first, and uses old syntax, so that every release of Node.js can run it. It matches `engines` in
 // package.json: 21 and early releases of 22 lack `process.getBuiltinModule` and TLS's `allowPartialTrustChain`. Bun and
@@ -17,64 +15,183 @@ if (!isSupported && process.versions.bun === undefined && process.versions.deno 
 }
 
 const { Buffer } = require('node:buffer');
-const { mkdirSync, openSync, readFileSync, readSync, renameSync, rmSync, writeFileSync } = require('node:fs');
-const { join } = require('node:path');
+const fs = process.getBuiltinModule('node:fs');
+const { isAbsolute, join } = require('node:path');
 const { constants, Script } = require('node:vm');
 
 // The bundle's name, and so the cache's name, contains a content hash. V8 alone would accept the cache of any source of
 // the same length.
 const { name, parts } = MANIFEST;
 const file = join(__dirname, name);
-const cacheName = (part) => `${name}.${part}.${process.version}-${process.platform}-${process.arch}.cache`;
-const userCache = process.env.OTTLA_CACHE_DIR;
-const cacheFolder = userCache ? join(userCache, 'code-cache') : __dirname;
 
-// V8 checks only the header of a cache, and aborts the process on damage after it. A file in the user's cache folder,
+// Jest evaluates this file once per test file, in a sandbox whose `process` is a copy that never emits `exit`. What must
+// exist only once is therefore kept on the real one.
+const probe = new Script('process');
+const realProcess = probe.runInThisContext();
+const stateKey = Symbol.for(file);
+if (realProcess[stateKey] === undefined) {
+  const value = {
+    // The file stays open, so that a part still loads after the installation was upgraded or deleted, or when the process
+    // has run out of file descriptors.
+    descriptor: fs.openSync(file, 'r'),
+    /** The compiled script of each part. */
+    scripts: new Map(),
+    /** The parts whose caches this process may improve, with the size of the cache that exists. */
+    savedBytes: new Map(),
+  };
+  Object.defineProperty(realProcess, stateKey, { value });
+}
+const { descriptor, scripts, savedBytes } = realProcess[stateKey];
+
+/**
+ * Returns the bytes of a cache's header that depend on V8's flags and build. Processes that differ in them would otherwise
+ * keep replacing each other's caches. `v8.cachedDataVersionTag` also depends on the CPU, and its module is slow to load.
+ */
+function engineTag() {
+  try {
+    return probe.createCachedData().toString('hex', 12, major > 20 ? 20 : 16);
+  } catch {
+    return 'unknown';
+  }
+}
+
+const tag = engineTag();
+const cacheName = (part) => `${name}.${part}.${process.version}-${process.platform}-${process.arch}-${tag}.cache`;
+const chosenFolder = process.env.OTTLA_CACHE_DIR ? join(process.env.OTTLA_CACHE_DIR, 'code-cache') : undefined;
+
+/** Returns the folder for a read-only installation. It throws if the user has none. */
+function fallbackFolder() {
+  const { HOME = '', LOCALAPPDATA = '', XDG_CACHE_HOME } = process.env;
+  const inHome = join(HOME, process.platform === 'darwin' ? 'Library/Caches' : '.cache');
+  const base = process.platform === 'win32' ? LOCALAPPDATA : XDG_CACHE_HOME || inHome;
+  if (!isAbsolute(base)) throw new Error('The user has no cache folder.');
+  return join(base, 'ottla', 'code-cache');
+}
+
+/** A cache is executable code, and the home folder of a container's user may be /tmp. */
+function checkPrivate({ uid, mode }) {
+  if (process.platform === 'win32' || (uid === process.geteuid() && (mode & 0o022) === 0)) return;
+  throw new Error('Other users can change the cache.');
+}
+
+// V8 checks only the header of a cache, and aborts the process on damage after it. A file outside the installation,
 // which survives a reinstallation, therefore ends with a CRC-32. A plain start does not pay for loading zlib.
 const CRC_BYTES = 4;
+const crc32 = (data) => process.getBuiltinModule('node:zlib').crc32(data);
 
 function withCrc(data) {
   const bytes = Buffer.concat([data], data.length + CRC_BYTES);
-  bytes.writeUInt32BE(require('node:zlib').crc32(data), data.length);
+  bytes.writeUInt32BE(crc32(data), data.length);
   return bytes;
 }
 
-function readCache(folder, part) {
+function readInstalledCache(part) {
   try {
-    const bytes = readFileSync(join(folder, cacheName(part)));
-    if (folder === __dirname) return bytes;
-    const data = bytes.subarray(0, -CRC_BYTES);
-    return require('node:zlib').crc32(data) === bytes.readUInt32BE(data.length) ? data : undefined;
+    return fs.readFileSync(join(__dirname, cacheName(part)));
   } catch {
     return undefined;
   }
 }
 
-function writeCache(part, script) {
-  const cacheFile = join(cacheFolder, cacheName(part));
-  // The cache is renamed into place, because another process may be reading it.
-  const written = `${cacheFile}.${process.pid}`;
+function readUserCache(part) {
+  let opened;
   try {
-    mkdirSync(cacheFolder, { recursive: true });
-    try {
-      const data = withDefaultFlags(() => script.createCachedData());
-      writeFileSync(written, userCache ? withCrc(data) : data);
-      renameSync(written, cacheFile);
-    } finally {
-      rmSync(written, { force: true });
-    }
+    const path = join(chosenFolder ?? fallbackFolder(), cacheName(part));
+    // A packaged runtime usually has no file here, and an exception is slower than this check.
+    if (!fs.existsSync(path)) return undefined;
+    opened = fs.openSync(path, 'r');
+    if (chosenFolder === undefined) checkPrivate(fs.fstatSync(opened));
+    const bytes = fs.readFileSync(opened);
+    const data = bytes.subarray(0, -CRC_BYTES);
+    return crc32(data) === bytes.readUInt32BE(data.length) ? data : undefined;
   } catch {
-    // The folder is read-only or is not a folder, which only makes startup slower.
+    return undefined;
+  } finally {
+    if (opened !== undefined) fs.closeSync(opened);
   }
+}
+
+/**
+ * A cache holds only the functions that had run when it was written. The core's is about half as large as its source after
+ * `--version`, and about as large after a broker's start.
+ */
+const WARM_CORE_BYTES = 0.72 * parts.core[1];
+const isThin = (part, data) => part === 'core' && data.length < WARM_CORE_BYTES;
+
+function readCache(part) {
+  if (chosenFolder !== undefined) return readUserCache(part) ?? readInstalledCache(part);
+  const installed = readInstalledCache(part);
+  return installed === undefined || isThin(part, installed) ? (readUserCache(part) ?? installed) : installed;
+}
+
+/** The cache is renamed into place, because another process or thread may be reading or writing it. */
+function replaceCache(folder, part, bytes) {
+  const path = join(folder, cacheName(part));
+  const written = `${path}.${process.pid}-${realProcess.hrtime.bigint()}`;
+  try {
+    fs.writeFileSync(written, bytes, { flag: 'wx', mode: 0o644 });
+    fs.renameSync(written, path);
+  } finally {
+    fs.rmSync(written, { force: true });
+  }
+}
+
+function writeCache(part, data) {
+  if (chosenFolder === undefined) {
+    try {
+      return replaceCache(__dirname, part, data);
+    } catch (error) {
+      if (!['EACCES', 'EPERM', 'EROFS'].includes(error.code)) throw error;
+    }
+  }
+  const folder = chosenFolder ?? fallbackFolder();
+  fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
+  if (chosenFolder === undefined) checkPrivate(fs.statSync(folder));
+  replaceCache(folder, part, withCrc(data));
+}
+
+/** A cache is written again only if it has grown by this factor. */
+const MIN_GROWTH = 1.05;
+const SAVE_DELAY_MS = 2000;
+
+function saveCache(part) {
+  try {
+    // The program may have changed V8's flags, and the next start would reject such a cache.
+    const data = withDefaultFlags(() => (engineTag() === tag ? scripts.get(part).createCachedData() : undefined));
+    if (data === undefined || data.length < savedBytes.get(part) * MIN_GROWTH) return;
+    savedBytes.set(part, data.length);
+    writeCache(part, data);
+  } catch {
+    // No folder is writable, which only makes startup slower.
+  }
+}
+
+function saveCaches() {
+  for (const part of savedBytes.keys()) saveCache(part);
+}
+
+function saveLater(part, existingBytes) {
+  if (savedBytes.size === 0) realProcess.once('exit', saveCaches);
+  savedBytes.set(part, existingBytes);
+  // A process that is killed never emits `exit`.
+  process.getBuiltinModule('node:timers').setTimeout(saveCache, SAVE_DELAY_MS, part).unref();
+}
+
+/** A test runner may kill its worker right after a short test, before any timer fires. */
+function saveAfterFirstStart({ Broker }) {
+  const { start } = Broker;
+  let isSaved = false;
+  Broker.start = async (options) => {
+    const broker = await start.call(Broker, options);
+    if (!isSaved) saveCaches();
+    isSaved = true;
+    return broker;
+  };
 }
 
 function withDefaultFlags(action) {
   return exports.withDefaultV8Flags === undefined ? action() : exports.withDefaultV8Flags(action);
 }
-
-// The file stays open, so that a part still loads after the installation was upgraded or deleted, or when the process has
-// run out of file descriptors.
-const descriptor = openSync(file, 'r');
 
 /** A part is a function expression in ASCII. */
 function readSource(part) {
@@ -82,7 +199,7 @@ function readSource(part) {
   const bytes = Buffer.allocUnsafeSlow(length);
   let cause;
   try {
-    if (readSync(descriptor, bytes, 0, length, offset) === length) return bytes.toString('latin1');
+    if (fs.readSync(descriptor, bytes, 0, length, offset) === length) return bytes.toString('latin1');
   } catch (error) {
     cause = error;
   }
@@ -92,10 +209,8 @@ function readSource(part) {
   );
 }
 
-const uncached = new Map();
-
-function run(part) {
-  const cachedData = (userCache ? readCache(cacheFolder, part) : undefined) ?? readCache(__dirname, part);
+function compile(part) {
+  const cachedData = readCache(part);
   const options = {
     // The name in stack traces. The cache keeps it, so a full path would be that of the machine where the package was built.
     filename: `ottla/dist/bundle/${name}`,
@@ -104,13 +219,15 @@ function run(part) {
     importModuleDynamically: constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
   };
   const script = withDefaultFlags(() => new Script(readSource(part), options));
-  if (cachedData === undefined || script.cachedDataRejected) {
-    if (uncached.size === 0)
-      process.once('exit', () => {
-        for (const entry of uncached) writeCache(...entry);
-      });
-    uncached.set(part, script);
-  }
+  scripts.set(part, script);
+  if (cachedData === undefined || script.cachedDataRejected) saveLater(part, 0);
+  // The run that left a thin cache of the core also left thin caches of the other parts that it loaded.
+  else if (isThin(part, cachedData) || savedBytes.has('core')) saveLater(part, cachedData.length);
+  return script;
+}
+
+function run(part) {
+  const script = scripts.get(part) ?? compile(part);
   return script.runInThisContext()(exports, requireLazily, module, file, __dirname);
 }
 
@@ -147,6 +264,7 @@ function requireLazily(id) {
 }
 
 loadPart('entry');
+if (savedBytes.get('core') < WARM_CORE_BYTES) saveAfterFirstStart(exports);
 // The build and the tests use this. It is not part of the library.
 exports.parts = { names: Object.keys(parts), loaded, load: loadPart };
 

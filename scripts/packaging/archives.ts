@@ -4,9 +4,9 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { manifest, root } from './checkout.ts';
+import { runtimeWithCaches } from './code-caches.ts';
 import { moveInto, readTree, type TreeFile, writeTree } from './file-tree.ts';
 import { isWindows } from './node-runtime.ts';
-import { UNUSED_FILE } from './runtime.ts';
 import { writeTar } from './tar.ts';
 import { writeZip } from './zip.ts';
 
@@ -35,9 +35,9 @@ function archiveOf(platform: string, ottla: readonly TreeFile[], nodeFolder: str
 
 /** Replaces `out` with the archives and their SHA256SUMS. `nodeRuntimes` maps each platform to its Node.js folder. */
 export function buildArchives(folders: { runtime: string; nodeRuntimes: Record<string, string>; out: string }): void {
-  // The folder has a code cache if Ottla was started from it.
-  const ottla = readTree(folders.runtime).filter(({ path }) => !UNUSED_FILE.test(path));
-  const archives = Object.entries(folders.nodeRuntimes).map(([platform, node]) => archiveOf(platform, ottla, node));
+  const archives = Object.entries(folders.nodeRuntimes).map(([platform, node]) =>
+    archiveOf(platform, runtimeWithCaches(folders.runtime, { [platform]: node }), node),
+  );
   const sums = archives.map(({ path, content }) => `${createHash('sha256').update(content).digest('hex')}  ${path}\n`);
   rmSync(folders.out, { recursive: true, force: true });
   writeTree(folders.out, [...archives, { path: 'SHA256SUMS', content: Buffer.from(sums.join('')) }]);

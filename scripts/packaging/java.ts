@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { manifest, root } from './checkout.ts';
+import { runtimeWithCaches } from './code-caches.ts';
 import { moveInto, readTree, type TreeFile, writeTree } from './file-tree.ts';
 import { NODE_VERSION, type Platform } from './node-runtime.ts';
 import { writeZip } from './zip.ts';
@@ -113,7 +114,7 @@ function runMaven(folder: string): void {
 }
 
 /** Returns each module's jar. */
-function buildJars(modules: readonly string[], runtime: string): Map<string, Buffer> {
+function buildJars(modules: readonly string[], runtime: readonly TreeFile[]): Map<string, Buffer> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-java-'));
   const resourcesOf = (module: string): string => join(folder, module, 'src', 'main', 'resources');
   try {
@@ -121,7 +122,7 @@ function buildJars(modules: readonly string[], runtime: string): Map<string, Buf
     const license = { path: 'META-INF/LICENSE', content: readFileSync(join(root, 'LICENSE')) };
     for (const module of modules) writeTree(resourcesOf(module), [license]);
     const nodeVersion = textFile(`${PACKED}/node-version`, NODE_VERSION);
-    writeTree(resourcesOf('ottla'), [...packedFolder('ottla', readTree(runtime)), nodeVersion]);
+    writeTree(resourcesOf('ottla'), [...packedFolder('ottla', runtime), nodeVersion]);
     runMaven(folder);
     const jarOf = (module: string): string => join(folder, module, 'target', `${module}-${manifest.version}.jar`);
     return new Map(modules.map((module) => [module, readFileSync(jarOf(module))]));
@@ -141,7 +142,7 @@ export async function buildJava(options: {
   const parent = readPom('.');
   const modules = [...parent.matchAll(/<module>(.*?)<\/module>/g)].map((match) => match[1]!);
   const poms = new Map(modules.map((module) => [module, readPom(module).replace('<profiles/>', profiles)]));
-  const jars = buildJars(modules, options.runtime);
+  const jars = buildJars(modules, runtimeWithCaches(options.runtime, options.nodeRuntimes));
 
   rmSync(options.out, { recursive: true, force: true });
   writeTree(options.out, artifact('ottla-parent', manifest.version, { '.pom': parent }));

@@ -135,7 +135,7 @@ def test_concurrent_first_uses_and_a_damaged_cache(tmp_path, monkeypatch):
     with ThreadPoolExecutor(3) as threads:
         for start in [threads.submit(round_trip) for _ in range(3)]:
             start.result()
-    [cache] = files_below(tmp_path)
+    [cache] = tmp_path.rglob("*.core.*")
 
     intact = cache.read_bytes()
     for damaged in (intact[: len(intact) // 2], intact[:1000] + b"\xff" * (len(intact) - 1000)):
@@ -164,7 +164,7 @@ def test_a_read_only_installation_in_a_path_with_spaces(tmp_path):
         subprocess.run(["chmod", "-R", "u+w", site], check=True)
     # Root could have written there despite the permissions.
     assert files_below(site) == before
-    assert len(files_below(tmp_path / "cache" / "ottla")) == 1
+    assert len(list((tmp_path / "cache" / "ottla").rglob("*.core.*"))) == 1
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,15 @@
 // Unpacks this platform's archive outside the checkout, and runs it without Node.js on the PATH.
 import { createHash } from 'node:crypto';
-import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -43,7 +52,15 @@ test('it has its checksum, the pinned Node.js and the licences', async () => {
   expect(read('LICENSE')).toContain('Apache License');
   expect(read('lib/node/LICENSE')).toContain('Copyright Node.js contributors');
   expect(read('lib/ottla/THIRD_PARTY_LICENSES')).toContain('libzstd');
-  expect(await runOrThrow('tar', ['-tzf', join(archives, `${name}.tar.gz`)])).not.toContain('.cache');
+});
+
+test('its first start accepts the code caches that it ships, so it writes none', async () => {
+  const OTTLA_CACHE_DIR = join(folder.path, 'unused cache');
+  const load = JSON.stringify(join(installation, 'lib/ottla/dist/bundle/load.cjs'));
+  const program = `const { parts } = require(${load}); parts.names.forEach(parts.load);`;
+  await runOrThrow(join(installation, 'lib/node/node'), ['--eval', program], { env: { ...env, OTTLA_CACHE_DIR } });
+  await runOrThrow(ottla, ['--version'], { env: { ...env, OTTLA_CACHE_DIR } });
+  expect(existsSync(OTTLA_CACHE_DIR)).toBe(false);
 });
 
 test('a broker serves a client with every codec, and a signal reaches it', async () => {
@@ -99,7 +116,7 @@ test('arguments, the exit code and OTTLA_NODE_OPTIONS pass through the launcher'
 
 test.skipIf(namespaces.kind === 'missing')("on a read-only file system, it uses the user's cache folder", async () => {
   const home = join(folder.path, 'home');
-  // The other tests have left a code cache in the installation.
+  // The copy has no code caches, like an archive that was built on another platform.
   const copy = dirname(dirname(partialCopy('read-only')));
   symlinkSync(join(installation, 'lib/node'), join(copy, 'lib/node'));
   const script = 'mount --bind "$0" "$0" && mount -o remount,bind,ro "$0" && exec "$0/bin/ottla" --version';
