@@ -30,6 +30,7 @@ const SAMPLE = {
   ClientQuotasRequestTest: ['testDescribeClientQuotasMatchExact'],
   DescribeUserScramCredentialsRequestTest: ['testDescribeNothing', 'testUnknownUser'],
   ClientOAuthIntegrationTest: ['testBasicClientCredentials'],
+  GssapiAuthenticationTest: ['testReLogin'],
   PlaintextAdminIntegrationTest: ['testCreateDeleteTopics'],
 };
 

@@ -17,8 +17,13 @@ export const classes: readonly string[] = [
     'PlaintextEndToEndAuthorizationTest',
     'PlaintextProducerSendTest',
     'SaslClientsWithInvalidCredentialsTest',
+    'SaslGssapiSslEndToEndAuthorizationTest',
+    'SaslMultiMechanismConsumerTest',
     'SaslOAuthBearerSslEndToEndAuthorizationTest',
+    'SaslPlaintextConsumerTest',
     'SaslScramSslEndToEndAuthorizationTest',
+    'SaslSslAdminIntegrationTest',
+    'SaslSslConsumerTest',
     'SslConsumerTest',
     'SslProducerSendTest',
     'TransactionsBounceTest',
@@ -51,6 +56,7 @@ export const classes: readonly string[] = [
     'FetchFromFollowerIntegrationTest',
     'FetchRequestMaxBytesTest',
     'FetchRequestTest',
+    'GssapiAuthenticationTest',
     'HeartbeatRequestTest',
     'JoinGroupRequestTest',
     'LeaveGroupRequestTest',
@@ -58,6 +64,8 @@ export const classes: readonly string[] = [
     'ListOffsetsRequestTest',
     'LogDirFailureTest',
     'LogRecoveryTest',
+    'MultipleListenersWithAdditionalJaasContextTest',
+    'MultipleListenersWithDefaultJaasContextTest',
     'OffsetCommitRequestTest',
     'OffsetDeleteRequestTest',
     'OffsetFetchRequestTest',
@@ -143,24 +151,6 @@ export const classes: readonly string[] = [
 /** The classes that cannot run on Ottla, or do not test the broker. */
 export const leftOut: readonly { readonly reason: string; readonly classes: readonly string[] }[] = [
   {
-    reason: 'These need Kerberos, which Ottla does not implement.',
-    classes: [
-      ...inPackage('kafka.api', [
-        'SaslGssapiSslEndToEndAuthorizationTest',
-        'SaslMultiMechanismConsumerTest',
-        'SaslPlaintextConsumerTest',
-        'SaslSslAdminIntegrationTest',
-        'SaslSslConsumerTest',
-        'UserQuotaTest',
-      ]),
-      ...inPackage('kafka.server', [
-        'GssapiAuthenticationTest',
-        'MultipleListenersWithAdditionalJaasContextTest',
-        'MultipleListenersWithDefaultJaasContextTest',
-      ]),
-    ],
-  },
-  {
     reason:
       'These load a Java class of their own into the broker, such as an authorizer, a principal builder or a metrics reporter.',
     classes: [
@@ -186,7 +176,7 @@ export const leftOut: readonly { readonly reason: string; readonly classes: read
   {
     reason: "These read metrics, quota managers or thread pools in the broker's JVM.",
     classes: [
-      ...inPackage('kafka.api', ['ClientIdQuotaTest', 'MetricsTest', 'UserClientIdQuotaTest']),
+      ...inPackage('kafka.api', ['ClientIdQuotaTest', 'MetricsTest', 'UserClientIdQuotaTest', 'UserQuotaTest']),
       ...inPackage('kafka.metrics', ['MetricsTest']),
       ...inPackage('kafka.network', ['DynamicNumNetworkThreadsTest']),
       ...inPackage('kafka.server', ['BrokerMetricNamesTest', 'ControllerMutationQuotaTest', 'RequestQuotaTest']),

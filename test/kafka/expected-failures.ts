@@ -353,8 +353,9 @@ export const expectedFailures: readonly ExpectedFailure[] = [
   {
     kind: 'inspects the JVM',
     reason: 'The test reads the JMX metrics that count logins.',
-    error: /No successful authentications/,
+    error: /No successful authentications|Too few authentications: 0 /,
     tests: {
+      GssapiAuthenticationTest: ['testRequestIsAReplay'],
       SaslScramSslEndToEndAuthorizationTest: ['testAuthentications'],
     },
   },
@@ -486,10 +487,10 @@ export const expectedFailures: readonly ExpectedFailure[] = [
   },
   {
     kind: 'deviation',
-    reason: 'Not implemented: Kerberos. The test leaves sasl.mechanism.inter.broker.protocol at its default, GSSAPI.',
-    error: /sasl\.mechanism\.inter\.broker\.protocol is not set, and its default is GSSAPI/,
+    reason: 'Size limits: int64 fields are clamped to 2^53-1. The test expects a token to expire at Long.MAX_VALUE.',
+    error: /SaslSslAdminIntegrationTest\.scala:(655 .*but was: <9007199254740991>|662 .*but was: <false>)/,
     tests: {
-      ConsumerGroupCommandAuthorizationTest: ['testDescribeGroupCliWithGroupDescribe'],
+      SaslSslAdminIntegrationTest: ['testCreateTokenWithOverflowTimestamp', 'testExpireTokenWithOverflowTimestamp'],
     },
   },
   {

@@ -36,6 +36,9 @@ const JVM_OPTIONS = [
   '-XX:-BytecodeVerificationRemote',
 ];
 
+/** The tests' KDC reloads the JVM's Kerberos configuration through an internal class. */
+const KERBEROS_ACCESS = '--add-opens=java.security.jgss/sun.security.krb5=ALL-UNNAMED';
+
 export interface JvmOptions {
   /** The path of Ottla's `main.cjs`, or null to run the tests on Apache Kafka. */
   readonly ottla: string | null;
@@ -105,7 +108,7 @@ export class TestJvm {
       'log4j2.configurationFile': join(repositoryPath, 'test', 'kafka', 'log4j2.properties'),
     });
     const java = [
-      ...['java', ...JVM_OPTIONS, ...properties.map(([name, value]) => `-D${name}=${value}`)],
+      ...['java', ...JVM_OPTIONS, KERBEROS_ACCESS, ...properties.map(([name, value]) => `-D${name}=${value}`)],
       ...['-cp', ottla === null ? classPath : `${patchedClassPath}:${classPath}`, 'RunClasses'],
     ];
     const jvm = startProcess('unshare', [...IN_NAMESPACES, ...java], {

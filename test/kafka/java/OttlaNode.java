@@ -195,6 +195,7 @@ public class OttlaNode {
     }
     String jaasFile = System.getProperty("java.security.auth.login.config");
     if (jaasFile != null) settings.put("ottla.sasl.jaas.file", jaasFile);
+    KerberosSettings.apply(settings, config);
     return settings;
   }
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -43,6 +44,9 @@ class PrincipalRelays {
         continue;
       }
       requireLogin(settings, name, principal.getName());
+      // Without this setting, the node would advertise its own port, and clients would bypass the relay.
+      settings.putIfAbsent("advertised.listeners",
+          listeners.stream().map(one -> one.listener() + "://localhost:" + boundPorts.get(one.listener())).collect(Collectors.joining(",")));
       // The relay binds its port first, so that the node cannot be given the same one.
       ServerSocket server = new ServerSocket(boundPorts.get(name), 50, InetAddress.getLoopbackAddress());
       try (ServerSocket free = new ServerSocket(0)) {
