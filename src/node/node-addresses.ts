@@ -1,7 +1,9 @@
 /** The addresses that a node listens on and advertises. */
-import { usesTls } from '../config/listener-protocols.ts';
+import { usesSasl, usesTls } from '../config/listener-protocols.ts';
+import { ListenerSettings } from '../config/listener-settings.ts';
 import { formatEndpoint, isWildcardAddress, type Listener } from '../config/listeners.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { INLINE_KEYTAB_OPTION, loginModuleSetting } from '../config/sources/login-module-text.ts';
 import type { ListenerImage } from '../metadata/metadata-image.ts';
 import type { BoundListener } from '../net/socket-server.ts';
 
@@ -53,7 +55,21 @@ export class NodeAddresses {
   }
 
   get advertisesDialledAddress(): boolean {
-    return this.#config.profile === 'developer' && !this.#config.advertisedListenersConfigured;
+    return this.#config.profile === 'developer' && !this.#config.advertisedListenersConfigured && !this.#hasOwnKeytab;
+  }
+
+  /**
+   * A Kerberos client requests a ticket for the advertised host. A user's keytab has keys for the listener's host name,
+   * whereas the test KDC has a principal for each address too.
+   */
+  get #hasOwnKeytab(): boolean {
+    const config = this.#config;
+    return config.brokerListeners.some(
+      ({ name, securityProtocol }) =>
+        usesSasl(securityProtocol) &&
+        new ListenerSettings(config, name).list('sasl.enabled.mechanisms').includes('GSSAPI') &&
+        !config.settings.get(loginModuleSetting(name, 'GSSAPI'))?.includes(` ${INLINE_KEYTAB_OPTION}=`),
+    );
   }
 
   /** The advertised broker listeners. Clients get these unless `advertisesDialledAddress` is true. */

@@ -10,9 +10,9 @@ export interface MetadataView {
   /** The id of this broker. */
   readonly brokerId: number;
   /**
-   * True if `advertised.listeners` is not configured (developer profile). This broker then advertises the address and
-   * port that the client connected to, which are known to work. Other brokers on the same host are advertised with that
-   * address too.
+   * True if `advertised.listeners` is not configured (developer profile), and no keytab fixes the host name. This broker
+   * then advertises the address and port that the client connected to, which are known to work. Other brokers on the
+   * same host are advertised with that address too.
    */
   readonly advertisesDialledAddress: boolean;
 }

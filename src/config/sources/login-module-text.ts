@@ -9,6 +9,8 @@ export interface Login {
 export const PASSWORD_MECHANISMS: readonly string[] = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'];
 
 export const KERBEROS_LOGIN_MODULE = 'com.sun.security.auth.module.Krb5LoginModule';
+/** The option of that module in which `--kerberos` passes the brokers' keys. */
+export const INLINE_KEYTAB_OPTION = 'ottlaKeyTab';
 
 export interface LoginModuleContent {
   /** The login for outgoing connections. */

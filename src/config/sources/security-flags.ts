@@ -9,6 +9,7 @@ import { listenerProtocols } from '../listener-protocols.ts';
 import type { SecurityProtocol } from '../listeners.ts';
 import type { ListenerContext } from './listener-flags.ts';
 import {
+  INLINE_KEYTAB_OPTION,
   KERBEROS_LOGIN_MODULE,
   type Login,
   loginModuleSetting,
@@ -83,7 +84,7 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
   }
   if (kerberos !== null) {
     settings.set('sasl.kerberos.service.name', kerberos.serviceName);
-    const text = `${KERBEROS_LOGIN_MODULE} required principal="*" ottlaKeyTab="${kerberos.keytabBase64}";`;
+    const text = `${KERBEROS_LOGIN_MODULE} required principal="*" ${INLINE_KEYTAB_OPTION}="${kerberos.keytabBase64}";`;
     for (const name of listenerNames) settings.set(loginModuleSetting(name, 'GSSAPI'), text);
   }
   if (acl) settings.set('authorizer.class.name', STANDARD_AUTHORIZER);

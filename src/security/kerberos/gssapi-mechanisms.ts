@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import type { ListenerSettings } from '../../config/listener-settings.ts';
+import { INLINE_KEYTAB_OPTION } from '../../config/sources/login-module-text.ts';
 import { readFailure } from '../../config/sources/read-failure.ts';
 import type { LoginModule } from '../sasl/jaas.ts';
 import type { ServerMechanism } from '../sasl/mechanism.ts';
@@ -40,7 +41,7 @@ export class GssapiMechanisms {
     const { clock, random, warn, readFile } = this.#sources;
     const { options, source } = module;
     // `--kerberos` passes the keys in base64, because it writes no file before the data directory is locked.
-    const inline = options.get('ottlaKeyTab');
+    const inline = options.get(INLINE_KEYTAB_OPTION);
     const principal = options.get('principal');
     const path = options.get('keyTab')?.replace(/^file:/i, '') ?? '';
     if (!principal || (inline === undefined && path === '')) {
@@ -51,7 +52,7 @@ export class GssapiMechanisms {
     }
     const conf = this.#conf(settings, inline === undefined ? SYSTEM_CONF_FILE : null);
     const keys = new ServiceKeys({
-      title: inline === undefined ? `The keytab ${path}` : 'The option ottlaKeyTab',
+      title: inline === undefined ? `The keytab ${path}` : `The option ${INLINE_KEYTAB_OPTION}`,
       read: () =>
         inline === undefined
           ? explained(readFile, path, `Correct keyTab in ${source}.`)

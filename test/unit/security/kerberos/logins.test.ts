@@ -79,6 +79,23 @@ test('a ticket of the test KDC logs in on each of three brokers', async () => {
   expect(await Promise.all(logins)).toMatchObject([SUCCESS, SUCCESS, SUCCESS]);
 });
 
+test("a broker with its own keytab advertises its listener's host name, which its principal has", async () => {
+  const listeners = 'CLIENTS://localhost:0,INTERNAL://127.0.0.1:0,CONTROLLER://127.0.0.1:0';
+  const started = await start({ listeners });
+  const { client } = await logIn(started);
+  const { brokers } = await client.send('Metadata', 12, { topics: [] });
+  expect(brokers).toMatchObject([{ host: 'localhost', port: started.port }]);
+});
+
+test('a broker with the test KDC advertises the address that the client connected to', async () => {
+  const users = [{ username: 'alice', password: 'secret' }];
+  await using broker = await Broker.start({ port: 0, ephemeral: true, kerberos: true, users });
+  const { kerberos, bootstrapServers } = broker;
+  const credential = await serviceTicket(overTcp(kerberos.kdcAddress), readFileSync(kerberos.users[0].keytabFile));
+  const { client } = await logIn({ port: Number(bootstrapServers.split(':')[1]) }, credential);
+  expect(await client.send('Metadata', 12, { topics: [] })).toMatchObject({ brokers: [{ host: '127.0.0.1' }] });
+});
+
 const tokenWith = (changes: object) => () => initialToken(issue(changes));
 async function usedToken() {
   const token = initialToken(issue());
