@@ -131,10 +131,12 @@ export class Kdc {
         ? this.#checkTicket(request, nowMs)
         : this.#checkPassword(request, request.client, type, nowMs);
     if (![this.#own, ...this.#services].some((known) => isSamePrincipal(known, service))) {
+      // kcat cannot log in to a host that is an IPv6 address.
+      const recommended = hosts.filter((host) => !host.includes(':'));
       throw new Refusal(
         'S_PRINCIPAL_UNKNOWN',
         `${loggedPrincipal(client)} requested a ticket for the unknown service principal ${loggedPrincipal(service)}; set ` +
-          `sasl.kerberos.service.name to ${serviceName}, and use one of the host names ${hosts.join(', ')}`,
+          `sasl.kerberos.service.name to ${serviceName}, and use one of the host names ${recommended.join(', ')}`,
       );
     }
     const sessionKey = { type, bytes: random.bytes(type.keyBytes) };
@@ -152,7 +154,8 @@ export class Kdc {
     if (keys.length === 0) {
       throw new Refusal(
         'C_PRINCIPAL_UNKNOWN',
-        `the principal ${loggedPrincipal(client)} is unknown; each user of the broker is NAME@${this.#own.realm}`,
+        `the principal ${loggedPrincipal(client)} is unknown; only the users that the broker was started with have ` +
+          `a principal, NAME@${this.#own.realm}, so correct the name or restart the broker with this user`,
       );
     }
     const timestamp = preauthentication.get(Preauthentication.TIMESTAMP);

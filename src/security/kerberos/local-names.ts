@@ -23,6 +23,9 @@ const SEPARATOR = /[/@]/;
 export function parseLocalRules(settingName: string, texts: readonly string[], defaultRealm: string): LocalNamer {
   const byDefault: Rule = ({ components, realm }) => (realm === defaultRealm ? components[0]! : null);
   const rules = texts.map((text) => (text === 'DEFAULT' ? byDefault : parseRule(settingName, text)));
+  const advice = rules.includes(byDefault)
+    ? `DEFAULT covers only the realm ${loggedName(defaultRealm)}`
+    : 'add a rule that matches it';
   return (principal) => {
     const subject = loggedPrincipal(principal);
     const { components, realm } = principal;
@@ -41,10 +44,7 @@ export function parseLocalRules(settingName: string, texts: readonly string[], d
         `${settingName} maps ${subject} to ${loggedName(name)}, but a user name must not be empty or contain / or @`,
       );
     }
-    throw new Refusal(
-      'GENERIC',
-      `no rule of ${settingName} applies to ${subject}; DEFAULT covers only the realm ${loggedName(defaultRealm)}`,
-    );
+    throw new Refusal('GENERIC', `no rule of ${settingName} applies to ${subject}; ${advice}`);
   };
 }
 

@@ -106,3 +106,10 @@ describe('a keytab', () => {
     expect(() => newAcceptor({ keytab: file })).toThrow(message);
   });
 });
+
+test('the refusal of an unmapped principal explains DEFAULT only if that is one of the rules', () => {
+  const mapWith = (rule: string) => () =>
+    parseLocalRules('rules', [rule], 'A.TEST')({ components: ['bob'], realm: 'B.TEST' });
+  expect(mapWith('DEFAULT')).toThrow('DEFAULT covers only the realm "A.TEST"');
+  expect(mapWith('RULE:[2:$1]')).toThrow(/applies to "bob@B.TEST"; add a rule that matches it$/);
+});

@@ -100,7 +100,11 @@ test('a clock offset causes a skew, and moves the tickets of a client that follo
 
 const alteringNonce = (bytes: Buffer) => kdc.handle(flipped(bytes, -8));
 test.each([
-  ['C_PRINCIPAL_UNKNOWN', '"eve@A.TEST" is unknown', () => request({ ...alice, principal: principal('eve@A.TEST') })],
+  [
+    'C_PRINCIPAL_UNKNOWN',
+    '"eve@A.TEST" is unknown; only the users that the broker was started with',
+    () => request({ ...alice, principal: principal('eve@A.TEST') }),
+  ],
   ['PREAUTH_FAILED', 'password or the keytab', () => request(keyFor('alice@A.TEST'))],
   ['ETYPE_NOSUPP', 'rc4-hmac', () => request(keyFor('alice@A.TEST', { type: RC4 }))],
   ['S_PRINCIPAL_UNKNOWN', 'host names localhost', async () => request(await request(alice), 'kafka/other')],

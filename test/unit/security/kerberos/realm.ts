@@ -86,7 +86,7 @@ export async function newKdc() {
     secret: Buffer.alloc(32, 1),
     users: [{ username: 'alice', password: 'secret' }],
     serviceName: 'kafka',
-    hosts: ['localhost'],
+    hosts: ['::1', 'localhost'],
     clock,
     random: systemRandom,
     onRefusal: (cause) => refusals.push(cause),
