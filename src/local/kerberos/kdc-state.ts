@@ -11,6 +11,8 @@ export interface KdcState {
   readonly secret: Buffer;
   readonly port: number;
   readonly usernames: readonly string[];
+  /** Whether cached tickets may have a lifetime or a clock offset other than the default, which a restart restores. */
+  readonly hasChangedSettings: boolean;
 }
 
 /** Returns null if there is no file. Throws StartError if it is damaged. */
@@ -26,18 +28,23 @@ export function readKdcState(directory: string): KdcState | null {
   );
 }
 
-export function writeKdcState(directory: string, { secret, port, usernames }: KdcState): void {
-  const text = JSON.stringify({ secret: secret.toString('hex'), port, usernames }, null, 2);
+export function writeKdcState(directory: string, { secret, ...rest }: KdcState): void {
+  const text = JSON.stringify({ secret: secret.toString('hex'), ...rest }, null, 2);
   replaceFileWithMode(join(directory, KDC_STATE_FILE), `${text}\n`, OWNER_ONLY);
 }
 
 function parsed(text: string): KdcState | null {
   try {
-    const { secret, port, usernames }: Record<string, unknown> = JSON.parse(text);
+    const { secret, port, usernames, hasChangedSettings }: Record<string, unknown> = JSON.parse(text);
     if (typeof secret !== 'string' || secret.length !== 2 * SECRET_BYTES || /[^\da-f]/i.test(secret)) return null;
     if (typeof port !== 'number' || !Number.isInteger(port) || port < 1 || port >= 65_535) return null;
     if (!Array.isArray(usernames)) return null;
-    return { secret: Buffer.from(secret, 'hex'), port, usernames: usernames.map(String) };
+    return {
+      secret: Buffer.from(secret, 'hex'),
+      port,
+      usernames: usernames.map(String),
+      hasChangedSettings: hasChangedSettings === true,
+    };
   } catch {
     // The parser's message is dropped, because it can quote the secret.
     return null;

@@ -40,10 +40,19 @@ export async function startLocalKerberos({ directory, users, hosts }: LocalKerbe
     kdc: running,
     lostPort: previousPort === running.port ? null : previousPort,
     save(target, flags) {
-      // MIT's library prefers cached tickets to the keytab, even those of a former user or a former secret.
-      if (stored?.usernames.join() !== usernames.join()) removeFile(join(target, TICKET_CACHE_FILE));
+      const saveState = (hasChangedSettings: boolean): void => {
+        if (directory !== null) writeKdcState(target, { secret, port: running.port, usernames, hasChangedSettings });
+      };
+      // MIT's library prefers cached tickets to the keytab, even those of a former user or a former secret. The cache
+      // also stores the offset of the KDC's clock.
+      const cacheFile = join(target, TICKET_CACHE_FILE);
+      if (stored?.usernames.join() !== usernames.join() || stored.hasChangedSettings) removeFile(cacheFile);
       // The state comes first, because its presence tells a later start that there are files to remove.
-      if (directory !== null) writeKdcState(target, { secret, port: running.port, usernames });
+      saveState(false);
+      running.onTicketsOutdated = (hasChangedSettings) => {
+        removeFile(cacheFile);
+        saveState(hasChangedSettings);
+      };
       return writeClientFiles(target, running, flags);
     },
     close: () => running.close(),

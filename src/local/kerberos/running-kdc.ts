@@ -7,7 +7,7 @@ import { FreePorts, KDC_PORTS } from '../../net/free-ports.ts';
 import { KDC_HOST, KdcServer } from '../../net/kdc-server.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { KdcChange, KdcStatus } from '../../public/kerberos.ts';
-import { DEFAULT_KDC_SETTINGS, KDC_REQUEST_BYTES_MAX, Kdc } from '../../security/kerberos/kdc.ts';
+import { DEFAULT_KDC_SETTINGS, KDC_REQUEST_BYTES_MAX, Kdc, type KdcSettings } from '../../security/kerberos/kdc.ts';
 
 export const REALM = 'OTTLA.TEST';
 export const SERVICE_NAME = 'kafka';
@@ -25,6 +25,8 @@ export interface RunningKdcOptions {
 
 export class RunningKdc implements KdcControl {
   onRefusal: (cause: string) => void = () => undefined;
+  /** Called when the settings change and at every reset, but not for an outage, which tickets must outlive. */
+  onTicketsOutdated: (hasChangedSettings: boolean) => void = () => undefined;
   readonly kdc: Kdc;
   readonly #freePorts = new FreePorts(systemRandom, KDC_PORTS);
   #port = 0;
@@ -75,6 +77,7 @@ export class RunningKdc implements KdcControl {
 
   async reset(): Promise<void> {
     await this.change({ ...DEFAULT_KDC_SETTINGS, running: true });
+    this.#reportOutdatedTickets(this.kdc.settings);
   }
 
   async close(): Promise<void> {
@@ -87,14 +90,20 @@ export class RunningKdc implements KdcControl {
   async #apply(change: KdcChange): Promise<KdcStatus> {
     if (this.#isClosed) throw new TestkitError('OTTLA_NOT_RUNNING', 'The KDC was stopped together with its brokers.');
     if (change.running === true) await this.#listen();
-    if (change.running === false) await this.#stopListening();
     const { settings } = this.kdc;
-    this.kdc.settings = {
+    const next = {
       ticketLifetimeMs: change.ticketLifetimeMs ?? settings.ticketLifetimeMs,
       renewLifetimeMs: change.renewLifetimeMs ?? settings.renewLifetimeMs,
       clockOffsetMs: change.clockOffsetMs ?? settings.clockOffsetMs,
     };
+    if (!areSame(settings, next)) this.#reportOutdatedTickets(next);
+    this.kdc.settings = next;
+    if (change.running === false) await this.#stopListening();
     return { realm: REALM, kdcAddress: this.address, running: this.#server !== null, ...this.kdc.settings };
+  }
+
+  #reportOutdatedTickets(settings: KdcSettings): void {
+    this.onTicketsOutdated(!areSame(settings, DEFAULT_KDC_SETTINGS));
   }
 
   async #listen(): Promise<void> {
@@ -116,4 +125,12 @@ export class RunningKdc implements KdcControl {
     await this.#server?.close();
     this.#server = null;
   }
+}
+
+function areSame(a: KdcSettings, b: KdcSettings): boolean {
+  return (
+    a.ticketLifetimeMs === b.ticketLifetimeMs &&
+    a.renewLifetimeMs === b.renewLifetimeMs &&
+    a.clockOffsetMs === b.clockOffsetMs
+  );
 }

@@ -81,6 +81,35 @@ describe('the KDC', () => {
   });
 });
 
+describe('the ticket cache', () => {
+  async function survives(directory: string, action: () => Promise<unknown>): Promise<boolean> {
+    const cache = join(directory, 'ottla-krb5.ccache');
+    writeFileSync(cache, 'tickets');
+    await action();
+    return existsSync(cache);
+  }
+
+  test.each([1, 2])('is deleted by new settings and by a reset, but not by an outage (%i brokers)', async (brokers) => {
+    await using kafka = await Broker.start({ ...KERBEROS, ephemeral: true, brokers });
+    const directory = dirname(kafka.kerberos!.krb5ConfFile);
+    expect(await survives(directory, () => kafka.reset())).toBe(false);
+    for (const change of [{ clockOffsetMs: 600_000 }, { ticketLifetimeMs: 10_000 }, { renewLifetimeMs: 0 }]) {
+      expect(await survives(directory, () => kafka.changeKdc(change))).toBe(false);
+      expect(await survives(directory, () => kafka.changeKdc({ ...change, running: false }))).toBe(true);
+    }
+    expect(await survives(directory, () => kafka.kdc())).toBe(true);
+  });
+
+  test('is deleted by a restart only if that restores the default settings', async () => {
+    const dataDir = newFolder();
+    await using kafka = await Broker.start({ ...KERBEROS, dataDir });
+    await kafka.changeKdc({ clockOffsetMs: 600_000 });
+    await kafka.stop();
+    expect(await survives(dataDir, () => startAndStop({ dataDir }))).toBe(false);
+    expect(await survives(dataDir, () => startAndStop({ dataDir }))).toBe(true);
+  });
+});
+
 describe('the files', () => {
   test('give Java a GSSAPI login, and the CLI a login of its own', async () => {
     const dataDir = newFolder();
