@@ -35,6 +35,9 @@ export function javaProperties({ serviceName, users }: KerberosFiles, flags: Sec
     'sasl.mechanism': 'GSSAPI',
     'sasl.jaas.config': `${KERBEROS_LOGIN_MODULE} required ${options};`,
     'sasl.kerberos.service.name': serviceName,
+    // Java stops refreshing a ticket that lasts less than this time, which is a minute by default. With 0, it would retry
+    // without a pause while the KDC is down.
+    'sasl.kerberos.min.time.before.relogin': '100',
   });
 }
 
@@ -45,6 +48,8 @@ export function librdkafkaProperties(files: KerberosFiles, flags: SecurityFlags,
     ...(flags.tls === null ? [] : [`ssl.ca.location=${caFile}`]),
     'sasl.mechanism=GSSAPI',
     `sasl.kerberos.service.name=${files.serviceName}`,
+    '# This setting does not select the user. The ticket cache does, so after "kinit NAME" the client is that user.',
+    "# Set KRB5CCNAME=MEMORY: to ignore the cache. For another user, also set KRB5_CLIENT_KTNAME to that user's keytab.",
     `sasl.kerberos.principal=${files.users[0]!.principal}`,
     '# This stops librdkafka from running kinit.',
     'sasl.kerberos.min.time.before.relogin=0',

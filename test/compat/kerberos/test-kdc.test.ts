@@ -96,6 +96,36 @@ describe.skipIf(needed.kind === 'missing')(suiteTitle('the test KDC', needed), (
     await expect(expectRoundTrip('franz-go', target)).rejects.toThrow(/Clock skew too great/);
   });
 
+  test('the default ticket cache neither hides a clock skew nor keeps it', async () => {
+    const { ottla, target, env } = await start();
+    const cached = { ...target, env: { ...env, KRB5CCNAME: undefined } };
+    await expectRoundTrip('kcat', cached);
+    await ottla.call('/kdc', { clockOffsetMs: 600_000 });
+    await expect(expectRoundTrip('kcat', cached)).rejects.toThrow(/invalid credentials/);
+    await ottla.call('/kdc', { clockOffsetMs: 0 });
+    await expectRoundTrip('kcat', cached);
+  });
+
+  test("kcat is the user of the last kinit, or with a memory cache the keytab's user", async () => {
+    const { ottla, target, env: isolated } = await start(['--acl']);
+    const env = { ...isolated, KRB5CCNAME: undefined };
+    const produce = (more: NodeJS.ProcessEnv) =>
+      runKcat({ ...target, env: { ...env, ...more } }, ['-P', '-t', 'orders'], 'value\n');
+    await runOrThrow('kinit', ['bob'], { env, input: BOB_PASSWORD });
+    await runOrThrow('kvno', ['kafka/localhost'], { env });
+    await expect(produce({})).rejects.toThrow(/Topic authorization failed/);
+    await produce({ KRB5CCNAME: 'MEMORY:' });
+    const asBob = { KRB5CCNAME: 'MEMORY:', KRB5_CLIENT_KTNAME: ottla.line.kerberos.users[1].keytabFile };
+    await expect(produce(asBob)).rejects.toThrow(/Topic authorization failed/);
+  });
+
+  test('a Java producer outlives a ticket that lasts less than a minute', async () => {
+    const { ottla, target } = await start(['--override', 'connections.max.reauth.ms=5000']);
+    await ottla.call('/kdc', { ticketLifetimeMs: 10_000 });
+    const load = ['--topic', 'logins', '--num-records', '40', '--throughput', '2', '--record-size', '1'];
+    expect(await runTool(target, 'kafka-producer-perf-test', load)).toContain('40 records sent');
+  });
+
   test('kinit -R renews a renewable ticket, which kcat and Java then take from the cache', async () => {
     const { ottla, target, env } = await start();
     await ottla.call('/kdc', { renewLifetimeMs: 0 });

@@ -33,7 +33,10 @@ final class KerberosLogins {
     String entry = "com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true doNotPrompt=true"
         + " refreshKrb5Config=true keyTab=" + quote(user.keytabFile().toString()) + " principal=" + quote(user.principal())
         + " ottlaLogin=\"" + loginCount + "\";";
-    return Map.of("sasl.mechanism", "GSSAPI", "sasl.kerberos.service.name", files.serviceName(), "sasl.jaas.config", entry);
+    // Kafka stops refreshing a ticket that lasts less than the time between logins, which is a minute by default. With 0,
+    // it would retry without a pause while the KDC is down.
+    return Map.of("sasl.mechanism", "GSSAPI", "sasl.kerberos.service.name", files.serviceName(), "sasl.jaas.config", entry,
+        "sasl.kerberos.min.time.before.relogin", "100");
   }
 
   /** Restores the previous configuration, unless the application has set its own in the meantime. */

@@ -39,6 +39,7 @@ class KerberosTest {
   void logsEachUserInWithGssapi(Ottla kafka) throws Exception {
     Map<String, Object> properties = kafka.producerProperties();
     assertEquals("GSSAPI", properties.get("sasl.mechanism"));
+    assertEquals("100", properties.get("sasl.kerberos.min.time.before.relogin"));
     send(properties);
 
     properties.putAll(kafka.clientProperties("bob"));
