@@ -65,6 +65,10 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   open(path: string, mode: OpenMode): FileHandle {
+    return new MemoryFileHandle(path, this.#file(path, mode), mode === 'write', this.#nowMs);
+  }
+
+  #file(path: string, mode: OpenMode): MemoryFile {
     const { parent, name } = this.#parent('open', path);
     let node = parent.entries.get(name);
     if (node === undefined) {
@@ -74,7 +78,7 @@ export class MemoryFileSystem implements FileSystem {
       parent.entries.set(name, node);
     }
     if (node.kind === 'directory') throw failure('EISDIR', 'open', path);
-    return new MemoryFileHandle(path, node, mode === 'write', this.#nowMs);
+    return node;
   }
 
   exists(path: string): boolean {
@@ -100,10 +104,10 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   writeFile(path: string, data: Uint8Array | string): void {
-    const handle = this.open(path, 'write');
-    handle.truncate(0);
-    handle.writevSync([typeof data === 'string' ? Buffer.from(data) : data], 0);
-    handle.close();
+    const file = this.#file(path, 'write');
+    file.truncate(0);
+    file.write(typeof data === 'string' ? Buffer.from(data) : data, 0);
+    file.modifiedMs = this.#nowMs();
   }
 
   makeDirectory(path: string): void {
@@ -173,8 +177,12 @@ export class MemoryFileSystem implements FileSystem {
   }
 
   #find(path: string): MemoryFile | MemoryDirectory | undefined {
+    return this.#resolve(parts(path));
+  }
+
+  #resolve(names: readonly string[]): MemoryFile | MemoryDirectory | undefined {
     let node: MemoryFile | MemoryDirectory | undefined = this.#root;
-    for (const name of parts(path)) {
+    for (const name of names) {
       if (node?.kind !== 'directory') return undefined;
       node = node.entries.get(name);
     }
@@ -192,7 +200,7 @@ export class MemoryFileSystem implements FileSystem {
     const names = parts(path);
     const name = names.pop();
     if (name === undefined) throw failure('EISDIR', call, path);
-    const parent = this.#find(names.join('/'));
+    const parent = this.#resolve(names);
     if (parent === undefined) throw failure('ENOENT', call, path);
     if (parent.kind === 'file') throw failure('ENOTDIR', call, path);
     return { parent, name };

@@ -6,7 +6,7 @@ import type { LogConfig } from '../log-config.ts';
 import type { LogEnvironment } from '../log-environment.ts';
 import { parseDirectoryName, partitionDirectoryName } from '../log-files.ts';
 import { PartitionLog } from '../partition-log.ts';
-import { type LoadedLog, type LogLoaderOptions, loadLog } from '../recovery/log-loader.ts';
+import { emptyLog, type LoadedLog, type LogLoaderOptions, loadLog } from '../recovery/log-loader.ts';
 import type { FoundFolder } from '../recovery/log-opener.ts';
 import { type RemoteRecords, remoteRecordsOf } from '../recovery/remote-records.ts';
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts';
@@ -85,6 +85,12 @@ export class DirectoryLoader {
 
   load(directory: string, log: CreateLogOptions, cleanShutdown: boolean): PartitionLog {
     return this.#newLog(directory, log, loadLog(this.#loaderOptions(directory, log, cleanShutdown)));
+  }
+
+  /** Opens a folder that was just created. Only a checkpoint can make its log start above offset 0. */
+  loadNew(directory: string, log: CreateLogOptions): PartitionLog {
+    const options = this.#loaderOptions(directory, log, true);
+    return this.#newLog(directory, log, options.logStartOffsetCheckpoint === 0 ? emptyLog(options) : loadLog(options));
   }
 
   #loaderOptions(directory: string, log: CreateLogOptions, cleanShutdown: boolean): LogLoaderOptions {

@@ -32,8 +32,12 @@ export class FolderChanges {
     this.#retries = new FolderRetries(options.timer);
   }
 
-  /** Creates the folder of a new log, and calls `open` with its path. Throws StorageError. */
-  create(options: CreateLogOptions, isFuture: boolean, open: (directory: string) => PartitionLog): PartitionLog {
+  /** Creates the folder of a new log unless it exists, and calls `open` with its path. Throws StorageError. */
+  create(
+    options: CreateLogOptions,
+    isFuture: boolean,
+    open: (directory: string, isNew: boolean) => PartitionLog,
+  ): PartitionLog {
     const { fileSystem, checkpoints } = this.#options;
     const name = partitionDirectoryName(options.topic, options.partition);
     if (this.#retries.has(`${this.#path}/${name}`)) {
@@ -54,7 +58,7 @@ export class FolderChanges {
       makeFolder(fileSystem, this.#path, folder);
       this.#foldersCreated++;
       writePartitionMetadata(fileSystem, directory, options.topicId);
-      const log = open(directory);
+      const log = open(directory, created !== null);
       if (!isFuture && folder !== name) this.#warnOfTakenName(log);
       return log;
     } catch (error) {

@@ -341,8 +341,8 @@ export class LogDirectory {
     const name = partitionDirectoryName(options.topic, options.partition);
     if (this.#failure !== null) throw this.#failure;
     if (logs.has(name)) throw new Error(`log ${name} already exists in ${this.path}`);
-    return this.#folders.create(options, logs === this.#futureLogs, (directory) => {
-      const log = this.#loader.load(directory, options, true);
+    return this.#folders.create(options, logs === this.#futureLogs, (directory, isNew) => {
+      const log = isNew ? this.#loader.loadNew(directory, options) : this.#loader.load(directory, options, true);
       log.created();
       logs.set(name, log);
       return log;

@@ -119,6 +119,32 @@ export function loadLogInSteps(options: LogLoaderOptions): Generator<RecoveryPro
   return new LogLoader(options).load();
 }
 
+/** Returns what `loadLog` finds in a folder that was just created, without reading the folder. */
+export function emptyLog(options: LogLoaderOptions): LoadedLog {
+  const { topicPartition, directory, config, nowMs } = options;
+  const { fileSystem, files, random, producerIdExpirationMs } = options.environment;
+  const segment = new LogSegment({
+    fileSystem,
+    files,
+    directory,
+    baseOffset: 0,
+    existingSize: null,
+    isDeferred: true,
+    nowMs,
+    rollJitterMs: rollJitterMs(config, random),
+  });
+  return {
+    segments: [segment],
+    logStartOffset: 0,
+    logEndOffset: 0,
+    recoveryPoint: 0,
+    leaderEpochs: new LeaderEpochCache(fileSystem, `${directory}/${LEADER_EPOCH_CHECKPOINT}`, false),
+    producerState: new ProducerState(topicPartition, producerIdExpirationMs),
+    unsyncedSegments: [],
+    unsyncedPaths: [],
+  };
+}
+
 /** `segment.jitter.ms` spreads out the rolls of segments that were created at the same time. */
 export function rollJitterMs(config: LogConfig, random: Random): number {
   const bound = Math.min(config.segmentJitterMs, config.segmentMs, 0x7fff_ffff);
