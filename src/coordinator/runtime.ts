@@ -152,9 +152,10 @@ export class CoordinatorRuntime<
     return new Promise((resolve) => host.endTransaction(end, resolve));
   }
 
-  /** Submits the same command to every active shard. */
-  submitAll(command: Command): Promise<Outcome<Response>[]> {
-    return Promise.all([...this.activePartitions()].map((partition) => this.submit(partition, command)));
+  /** Submits the same command to every active shard that it concerns. */
+  submitAll(command: Command, concerns: (shard: Shard) => boolean = () => true): Promise<Outcome<Response>[]> {
+    const partitions = [...this.activePartitions()].filter((partition) => concerns(this.#slots.get(partition)!.shard!));
+    return Promise.all(partitions.map((partition) => this.submit(partition, command)));
   }
 
   /** Runs a query synchronously against the shard's committed state. */

@@ -158,7 +158,8 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
   }
 
   topicsChanged(names: readonly string[], createdAtVersion: number | null): void {
-    if (names.length > 0) void this.#runtime.submitAll({ kind: 'topicsChanged', names, createdAtVersion });
+    if (names.length === 0) return;
+    void this.#runtime.submitAll({ kind: 'topicsChanged', names, createdAtVersion }, (shard) => shard.tracksTopics);
   }
 
   topicsDeleted(topics: DeletedTopics): void {
@@ -447,6 +448,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     for (const partition of partitions) {
       const known = this.#runtime.read(partition, (shard, committed) => shard.groupIds(committed));
       if (known.kind === 'failed') return known.error;
+      if (known.value.length === 0 && restored.get(partition)!.length === 0) continue;
       const all = [...new Set([...known.value, ...restored.get(partition)!])];
       const submit = (groupIds: readonly string[]) =>
         this.#submitTo(partition, { kind: 'resetGroups', groupIds, reset });

@@ -100,6 +100,11 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     return this.#created.streams;
   }
 
+  /** Whether the command `topicsChanged` has any effect. It has none on classic groups and streams groups. */
+  get tracksTopics(): boolean {
+    return this.#created.consumer !== undefined || this.#created.share !== undefined;
+  }
+
   handle(command: GroupCommand, nowMs: number): GroupDecision {
     const decision = new DecisionBuilder(nowMs);
     if (isShareCommand(command)) return decision.build(this.share.handle(command, decision));
