@@ -7,6 +7,7 @@ import { clearHistory, startHistory, stopHistory } from '../delivery/history.ts'
 import { ClientGate, type ClientRequest, type FaultPlan, type FaultSource } from '../faults/client-gate.ts';
 import { subjectsOf } from '../faults/request-subjects.ts';
 import { callAll, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
+import { ChaosUse } from '../reset/chaos-use.ts';
 import { type Agent, ChaosPlan } from './chaos-plan.ts';
 import type { RunSettings } from './chaos-run.ts';
 import { GroupMembers, type KnownMember } from './group-members.ts';
@@ -124,6 +125,7 @@ export const assignRun: NodeOperation<Assignment, null> = {
   run(node, assignment) {
     if (agentOf(node)?.runId === assignment.id) return null;
     agentOf(node)?.end();
+    node.service(ChaosUse).isUsed = true;
     node.service(ClientGate).chaos = new BrokerAgent(node, assignment);
     startHistory(node, assignment.id);
     return null;

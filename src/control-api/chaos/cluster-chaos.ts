@@ -10,6 +10,7 @@ import type { ChaosKind, ChaosReport, ChaosStatus, CrashWait } from '../../publi
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import { ChaosUse } from '../reset/chaos-use.ts';
 import { inSession, type Session } from '../session.ts';
 import { assignRun, expireDeadMembers, leaveRun } from './agent.ts';
 import { ChaosRun } from './chaos-run.ts';
@@ -99,6 +100,7 @@ export async function startChaos(
   refuseIfRunning(directed.runs.at(-1)?.report());
   // The run is added before the other brokers are checked, so that two concurrent starts cannot both succeed.
   directed.add(run);
+  home.service(ChaosUse).isUsed = true;
   try {
     for (const other of await callReachable(cluster, lastDirectedRun, null)) refuseIfRunning(other);
     const findMembers = ({ client }: Session) => client.retrying(() => existingMembers(client, run.settings));

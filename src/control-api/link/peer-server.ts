@@ -25,19 +25,19 @@ import { jsonBytes, KAFKA_REQUEST, linkRequest, linkResponse, NO_FRAME } from '.
 
 type Response = InputOf<typeof linkResponse>;
 
-/** This is a function, so that a single broker does not load every feature that has a step. */
-const nodeOperations = (): NodeOperations => [
-  ...clusterNodeOperations,
-  ...faultNodeOperations,
-  ...chaosNodeOperations(),
-  ...timeNodeOperations,
-  ...resetNodeOperations,
-  ...eventNodeOperations,
-  ...clientNodeOperations,
-  ...adviceNodeOperations(),
-  ...insightNodeOperations(),
-  ...registryNodeOperations,
-];
+/** The features that load on first use come last, so that finding any other step does not load them. */
+function* nodeOperations(): Generator<NodeOperations[number]> {
+  yield* clusterNodeOperations;
+  yield* faultNodeOperations;
+  yield* timeNodeOperations;
+  yield* resetNodeOperations;
+  yield* eventNodeOperations;
+  yield* clientNodeOperations;
+  yield* registryNodeOperations;
+  yield* insightNodeOperations();
+  yield* chaosNodeOperations();
+  yield* adviceNodeOperations();
+}
 
 export function linkApi(node: TestkitNode): Api {
   const { config, nodeId } = node;
@@ -47,10 +47,10 @@ export function linkApi(node: TestkitNode): Api {
     access: [onCluster('CLUSTER_ACTION'), onCluster('ALTER')],
     exemptFromQuota: true,
     async handle(request, { connection: { listenerName } }) {
-      const isOfRegistry = registryNodeOperations.some(({ name }) => name === request.operation);
-      const isServed = config.httpListenerNames.has(listenerName) || (isOfRegistry && config.registry.isExplicit);
+      const isOfRegistry = () => registryNodeOperations.some(({ name }) => name === request.operation);
+      const isServed = config.httpListenerNames.has(listenerName) || (config.registry.isExplicit && isOfRegistry());
       if (listenerName !== config.interBrokerListenerName || !isServed) {
-        const [service, flag] = isOfRegistry ? ['schema registry', '--registry'] : ['control API', '--http'];
+        const [service, flag] = isOfRegistry() ? ['schema registry', '--registry'] : ['control API', '--http'];
         const message = `Broker ${nodeId} does not serve the ${service} to other brokers. Start it with ${flag}.`;
         return failure(new TestkitError('OTTLA_NOT_ENABLED', message));
       }
@@ -76,14 +76,14 @@ async function serve(
   const args = parsed(json);
   const link = localLink(node);
   if (name === KAFKA_REQUEST) return { code: '', json: jsonBytes(null), frame: await link.request(frame, args) };
-  const operation = nodeOperations().find((candidate) => candidate.name === name);
-  if (operation === undefined) {
-    throw new TestkitError(
-      'OTTLA_REQUEST_FAILED',
-      `Broker ${node.nodeId} runs another version of Ottla. Upgrade all brokers.`,
-    );
+  for (const operation of nodeOperations()) {
+    if (operation.name === name)
+      return { code: '', json: jsonBytes(await link.call(operation, args)), frame: NO_FRAME };
   }
-  return { code: '', json: jsonBytes(await link.call(operation, args)), frame: NO_FRAME };
+  throw new TestkitError(
+    'OTTLA_REQUEST_FAILED',
+    `Broker ${node.nodeId} runs another version of Ottla. Upgrade all brokers.`,
+  );
 }
 
 /** The sender is a broker, so the arguments have the type that the operation expects. */

@@ -37,7 +37,7 @@ export class HeldCluster {
     this.brokerIds = links.brokerIds().filter((nodeId) => brokers.get(nodeId)?.fenced === false);
   }
 
-  async hold(removesFaults: boolean, keepTopics: readonly string[] = []): Promise<void> {
+  async hold({ removesFaults, endsChaos = false, keepTopics = [] }: HoldOptions): Promise<void> {
     this.#assertLeaders();
     // A consumer can skip hidden records for good, so every broker must allow the reset before any broker hides one.
     if (removesFaults) await this.callAll(checkResetEnabled, null);
@@ -49,7 +49,7 @@ export class HeldCluster {
     await allFinished(this.brokerIds.slice(1).map(lock));
     // The requests that faults were delaying belong to the previous test, so they run before the hold begins. The records
     // are hidden by then, because a delayed Fetch would otherwise deliver them to the next test.
-    if (removesFaults) await Promise.all([removeAllFaults(this.#links), leaveAllRuns(this.#links)]);
+    if (removesFaults) await Promise.all([removeAllFaults(this.#links), endsChaos && leaveAllRuns(this.#links)]);
     await untilCurrent(this.home, Math.max(...(await this.callAll(holdClients, this.key))));
   }
 
@@ -94,6 +94,8 @@ interface HoldOptions {
   /** Completes the sentence "Could not …". */
   readonly action: string;
   readonly removesFaults: boolean;
+  /** Whether removing the faults also releases the requests that chaos delays. */
+  readonly endsChaos?: boolean;
   /** The topics whose records stay visible to consumers. */
   readonly keepTopics?: readonly string[];
 }
@@ -101,14 +103,14 @@ interface HoldOptions {
 /** `attempt` must be safe to repeat after it has failed midway. */
 export async function whileHeld<T>(
   session: Session,
-  { action, removesFaults, keepTopics }: HoldOptions,
+  options: HoldOptions,
   attempt: (cluster: HeldCluster) => Promise<T>,
 ): Promise<T> {
   const deadlineMs = session.clock.monotonicMs() + ATTEMPTS_TIMEOUT_MS;
   for (let backoffMs = 1; ; backoffMs = Math.min(2 * backoffMs, BACKOFF_MAX_MS)) {
     const cluster = new HeldCluster(session.cluster);
     try {
-      await cluster.hold(removesFaults, keepTopics);
+      await cluster.hold(options);
       return await attempt(cluster);
     } catch (cause) {
       session.signal.throwIfAborted();
@@ -116,7 +118,7 @@ export async function whileHeld<T>(
       // In an embedded cluster, another broker takes over if the home broker was killed.
       if (cause.code !== 'OTTLA_TIMEOUT' && !isRetriable(cause) && !cluster.home.stopped.aborted) throw cause;
       if (session.clock.monotonicMs() >= deadlineMs) {
-        throw new TestkitError('OTTLA_TIMEOUT', `Could not ${action}. ${cause.message}`, { cause });
+        throw new TestkitError('OTTLA_TIMEOUT', `Could not ${options.action}. ${cause.message}`, { cause });
       }
     } finally {
       await cluster.release();

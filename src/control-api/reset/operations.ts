@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { unlessUnreachable } from '../../client/request-errors.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
+import { readChaosUse } from './chaos-use.ts';
 import { checkResetEnabled, holdClients, lockBroker, releaseClients, renewHold } from './client-hold.ts';
 import { finishReset } from './finish-reset.ts';
 import { KEEP_TOPICS_MAX } from './kept-topics.ts';
@@ -55,6 +56,7 @@ export const resetOperations: OperationTable<'snapshot' | 'listSnapshots' | 'del
 };
 
 export const resetNodeOperations: NodeOperations = [
+  readChaosUse,
   checkResetEnabled,
   lockBroker,
   holdClients,

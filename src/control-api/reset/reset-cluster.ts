@@ -15,6 +15,7 @@ import { resetKdc } from '../kdc/cluster-kdc.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { assertRegistryOn } from '../registry/call-registry.ts';
 import { inSession, type Session } from '../session.ts';
+import { hasUsedChaos } from './chaos-use.ts';
 import { assertResetEnabled } from './client-hold.ts';
 import { finishReset } from './finish-reset.ts';
 import { assertAllCoordinated, type HeldCluster, resultsOf, whileHeld } from './held-cluster.ts';
@@ -46,11 +47,12 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
   const found = await findSnapshot(links, id);
   if (found === undefined && id !== STARTUP_ID) throw unknownSnapshot(id);
   // This comes first, because chaos may be restarting a broker.
-  await resetChaos(session);
+  const endsChaos = await hasUsedChaos(links);
+  if (endsChaos) await resetChaos(session);
   await resetKdc(links);
   // The reset has a session of its own. It is completed even if its caller goes away, and it needs no further ACLs.
   await inSession({ cluster: links, caller: 'owner' }, (own) =>
-    whileHeld(own, { action: 'reset the cluster', removesFaults: true, keepTopics }, async (cluster) => {
+    whileHeld(own, { action: 'reset the cluster', removesFaults: true, endsChaos, keepTopics }, async (cluster) => {
       const snapshot = found ?? (await startupSnapshot(cluster));
       // A topic that is missing is restored like any other, even if an attempt that failed has recreated it.
       // If there is nothing to restore, the registry's is kept, because a registration may create it at any moment.

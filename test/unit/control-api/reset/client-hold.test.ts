@@ -50,6 +50,8 @@ it('hides no record on any broker if one of them does not allow a reset', async 
   const call = async (nodeId: number, { run }: NodeOperation<unknown, unknown>, args: unknown) =>
     run(nodeOf(nodeId), args);
   const links = { home: nodeOf(1), brokerIds: () => [1, 2], call } as unknown as ClusterLinks;
-  await expect(new HeldCluster(links).hold(true)).rejects.toThrow('broker 2 keeps its data on disk');
+  await expect(new HeldCluster(links).hold({ action: 'reset', removesFaults: true })).rejects.toThrow(
+    'broker 2 keeps its data on disk',
+  );
   expect(locked).toEqual([]);
 });
