@@ -51,8 +51,17 @@ export function defaultValue(name: string, configKey: ConfigKey): ParsedValue {
   if (configKey.required) {
     throw new ConfigError(`${name} is required. Add it to the configuration.`);
   }
-  return configKey.defaultText === null ? nullValue : parseType(name, configKey.type, configKey.defaultText);
+  if (configKey.defaultText === null) return nullValue;
+  let parsed = parsedDefaults.get(configKey);
+  if (parsed === undefined) {
+    parsed = parseType(name, configKey.type, configKey.defaultText);
+    parsedDefaults.set(configKey, parsed);
+  }
+  return parsed;
 }
+
+/** Every start and every dynamic change reads hundreds of defaults. */
+const parsedDefaults = new WeakMap<ConfigKey, ParsedValue>();
 
 /** Returns the value that `settings` has for `name`, or else the default. */
 export function resolve(table: ConfigTable, name: string, settings: ReadonlyMap<string, string>): ParsedValue {

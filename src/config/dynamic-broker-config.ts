@@ -78,9 +78,6 @@ export class DynamicBrokerConfig {
   /** Applies the dynamic configs from the current metadata. */
   update(configs: DynamicConfigs): ChangedConfigs {
     const ignored: { name: string; reason: string }[] = [];
-    // Most brokers never have a dynamic config, and their static settings have already been checked.
-    if (this.#current === this.node && configs.broker.size + configs.clusterDefault.size === 0)
-      return { changed: [], ignored };
     const resolve = this.#resolverOfStored(configs);
     const accept = (scope: Scope): ResolvedConfigs => {
       const stored = this.#references[scope].resolveStored(configs[scope], resolve, ignored);

@@ -58,5 +58,5 @@ export const systemPlatform: Platform = {
   isServed,
   openSocket: openNodeSocket,
   readBuffers: new BufferPool(READ_BUFFERS_BYTES_MAX),
-  hostname,
+  hostname: () => hostname(),
 };
