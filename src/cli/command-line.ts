@@ -257,29 +257,57 @@ export function parseCommandLine(
       adviceForStraySecret(word, args) ?? (args[0] === 'start' ? null : adviceForArgument(word, flagsOf(startCommand)));
     if (advice !== null) program.error(`error: ${advice}`);
   };
+  // A start that has only flags does not pay for defining the other commands.
+  if (!isPlainStart(args)) {
+    addOtherCommands(program, args, (parsed) => {
+      command = parsed;
+    });
+    configureHelp(program, startCommand);
+  }
+  try {
+    const [first = '-'] = args;
+    const target = program.commands.find((each) => each.name() === first) ?? startCommand;
+    const swallowed = flagsSwallowedByNpm(args, flagsOf(target), environment);
+    if (swallowed?.isCertain === true) program.error(`error: ${swallowed.message}`);
+    else if (swallowed !== null) process.stderr.write(`warning: ${swallowed.message}\n`);
+    // A mistyped command is detected before parsing, because the parser would report its options as unknown instead.
+    if (!first.startsWith('-') && ![...COMMAND_NAMES, MEMBER_COMMAND].includes(first)) refuseMistypedArgument(first);
+    program.parse(args, { from: 'user' });
+  } catch (error) {
+    if (!(error instanceof CommanderError)) throw error;
+    if (error.exitCode === 0) return { kind: 'exit', code: 0 };
+    if (args.includes('--managed')) return { kind: 'exit', code: USAGE_EXIT_CODE, managedError: usageError };
+    return { kind: 'exit', code: args[0] === 'format' ? FORMAT_EXIT_CODE : USAGE_EXIT_CODE };
+  }
+  return command;
+}
+
+function isPlainStart(args: readonly string[]): boolean {
+  return (args[0]?.startsWith('--') ?? true) && !args.some((word) => ['--', '--help', '-h'].includes(word));
+}
+
+function addOtherCommands(program: Command, args: readonly string[], select: (command: CommandLine) => void): void {
   withSelection(program.command('status').description('report whether a broker or cluster is running')).action(
     (flags: SelectionFlags) => {
-      command = { kind: 'status', selector: selectorOf(flags), json: flags.json ?? false };
+      select({ kind: 'status', selector: selectorOf(flags), json: flags.json ?? false });
     },
   );
   withSelection(program.command('stop').description('stop a broker or cluster, and wait for it to exit'))
     .option('--timeout <seconds>', 'stop waiting after this many seconds', parseSeconds, 60)
     .action((flags: SelectionFlags & { timeout: number }) => {
-      command = {
+      select({
         kind: 'stop',
         selector: selectorOf(flags),
         json: flags.json ?? false,
         timeoutMs: flags.timeout * 1000,
-      };
+      });
     });
   const named = (args[0] === 'help' ? args[1] : args[0]) ?? '';
   if (isClientCommand(named)) {
-    addClientCommand(program, named, (parsed) => {
-      command = parsed;
-    });
+    addClientCommand(program, named, select);
   }
   program.command(MEMBER_COMMAND, { hidden: true }).action(() => {
-    command = { kind: 'member' };
+    select({ kind: 'member' });
   });
   const formatCommand = program
     .command('format')
@@ -309,7 +337,7 @@ export function parseCommandLine(
     )
     .option('-g, --ignore-formatted', 'skip directories that are already formatted')
     .action((flags: FormatFlags) => {
-      command = {
+      select({
         kind: 'format',
         propertiesFile: flags.config,
         clusterId: flags.clusterId,
@@ -320,26 +348,9 @@ export function parseCommandLine(
         features: flags.feature,
         ignoreFormatted: flags.ignoreFormatted ?? false,
         scram: flags.addScram,
-      };
+      });
     });
   refuseBothControllerOptions(formatCommand);
-  configureHelp(program, startCommand);
-  try {
-    const [first = '-'] = args;
-    const target = program.commands.find((each) => each.name() === first) ?? startCommand;
-    const swallowed = flagsSwallowedByNpm(args, flagsOf(target), environment);
-    if (swallowed?.isCertain === true) program.error(`error: ${swallowed.message}`);
-    else if (swallowed !== null) process.stderr.write(`warning: ${swallowed.message}\n`);
-    // A mistyped command is detected before parsing, because the parser would report its options as unknown instead.
-    if (!first.startsWith('-') && ![...COMMAND_NAMES, MEMBER_COMMAND].includes(first)) refuseMistypedArgument(first);
-    program.parse(args, { from: 'user' });
-  } catch (error) {
-    if (!(error instanceof CommanderError)) throw error;
-    if (error.exitCode === 0) return { kind: 'exit', code: 0 };
-    if (args.includes('--managed')) return { kind: 'exit', code: USAGE_EXIT_CODE, managedError: usageError };
-    return { kind: 'exit', code: args[0] === formatCommand.name() ? FORMAT_EXIT_CODE : USAGE_EXIT_CODE };
-  }
-  return command;
 }
 
 function flagsOf(command: Command): Flag[] {

@@ -23,7 +23,7 @@ export interface LoggerOptions {
 export function createLogger(options: LoggerOptions): Logger {
   const { descriptor = STDOUT } = options;
   const output = openOutput(descriptor);
-  const colour = usesColour(options.isTerminal ?? isatty(descriptor), process.env);
+  const colour = options.pretty && usesColour(options.isTerminal ?? isatty(descriptor), process.env);
   const format = options.pretty
     ? (line: string): string => formatForTerminal(JSON.parse(line) as LogEntry, { colour })
     : // JSON leaves some control characters unescaped. They are escaped here, as piped logs often reach a terminal.

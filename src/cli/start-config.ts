@@ -50,7 +50,8 @@ function sourcesOf(command: StartCommand): NodeConfigSources {
   return {
     file: command.propertiesFile === null ? null : readPropertiesFile(command.propertiesFile),
     // The variables of a managed process belong to the application under test.
-    environment: command.managed === null ? process.env : {},
+    // A copy is several times faster to enumerate.
+    environment: command.managed === null ? { ...process.env } : {},
     flags,
     listenerFlags: { host, port, advertise },
     overrides: command.overrides,

@@ -77,7 +77,8 @@ export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
       });
     });
     // `listen` also rejects an invalid port.
-    if (isLoopback && port >= 0 && port <= 65_535 && bindsDirectly(server)) server._listen2(host, port, host === '::1' ? 6 : 4, backlog);
+    if (isLoopback && port >= 0 && port <= 65_535 && bindsDirectly(server))
+      server._listen2(host, port, host === '::1' ? 6 : 4, backlog);
     else server.listen({ ...(host === '' ? {} : { host }), port, backlog });
   });
 };
@@ -87,7 +88,9 @@ export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
  * and a loopback address needs none of that. The method is undocumented, so it is used only in the releases of Node.js
  * that are known to have it. See docs/internals/performance.md.
  */
-function bindsDirectly(server: Server): server is Server & { _listen2(host: string, port: number, family: 4 | 6, backlog: number): void } {
+function bindsDirectly(
+  server: Server,
+): server is Server & { _listen2(host: string, port: number, family: 4 | 6, backlog: number): void } {
   const { node, bun, deno } = process.versions;
   const isKnown = Number.parseInt(node, 10) <= 24 && (bun ?? deno) === undefined;
   return isKnown && '_listen2' in server && process.env['OTTLA_DIRECT_BIND'] !== 'false';

@@ -11,6 +11,7 @@ import type { SchemaChecks } from '../apis/produce/schema-checks.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { EventLog } from '../base/event-log.ts';
 import type { Offset } from '../base/flavor.ts';
+import { isInternalTopic } from '../base/topic-name.ts';
 import { clientMetricsSubscription } from '../config/client-metrics-config.ts';
 import { ConfigError } from '../config/config-key.ts';
 import { configResourceType } from '../config/config-resource.ts';
@@ -43,7 +44,7 @@ import type { DeadLetterWriter } from '../share-delivery/dead-letter/dead-letter
 import { ShareDelivery } from '../share-delivery/share-delivery.ts';
 import { KafkaError } from '../wire/errors.ts';
 import type { NodeClients } from '../wire/node-client.ts';
-import { type BrokerApis, newBrokerApis } from './broker-apis.ts';
+import { type BrokerApis, newBrokerApis, type ServingParts } from './broker-apis.ts';
 import { BrokerCoordinators, type BrokerCoordinatorsOptions } from './broker-coordinators.ts';
 import { BrokerTestkit, type BrokerTestkitOptions } from './broker-testkit.ts';
 import { newDeadLetterWriter } from './dead-letter-parts.ts';
@@ -71,6 +72,12 @@ export interface BrokerOptions extends BrokerCoordinatorsOptions, BrokerTestkitO
   readonly compactionRunner: CompactionRunner;
 }
 
+interface GroupServices {
+  readonly coordinators: BrokerCoordinators;
+  readonly deadLetters: DeadLetterWriter;
+  readonly shares: ShareDelivery;
+}
+
 const WAITING_FETCHES_MAX = 100_000;
 /** A full cache may evict a fetch session that has been idle this long. Apache Kafka hard-codes the same value. */
 const FETCH_SESSION_EVICTION_MS = 120_000;
@@ -88,10 +95,8 @@ export class BrokerParts {
   readonly #partitions: HostedPartitions;
   readonly #moves: ReplicaMoves;
   readonly #fetchSessions: FetchSessionCache;
-  readonly #coordinators: BrokerCoordinators;
-  readonly #deadLetters: DeadLetterWriter;
-  readonly #shares: ShareDelivery;
   readonly #newTestkit: () => BrokerTestkit;
+  #groupServices: GroupServices | null = null;
   #testkit: BrokerTestkit | null = null;
   #image: MetadataImage = emptyImage;
   /**
@@ -134,18 +139,13 @@ export class BrokerParts {
       brokerDefaults: () => newTopicDefaults(options.brokerConfig.current),
     });
     this.changes = changes;
-    this.#coordinators = new BrokerCoordinators(options, { partitions, peers, image, changes });
-    const coordinators = this.#coordinators;
     const topicSettings = this.#topicSettings;
-    this.#deadLetters = newDeadLetterWriter(options, { image, partitions, peers, changes, topicSettings });
-    const shares = this.#newShares();
-    this.#shares = shares;
     const unlistedApi = (apiKey: number) => (apiKey === LINK_API_KEY ? this.testkit.linkApi : undefined);
     const schemaChecks: SchemaChecks = {
       appliesTo: (topic) => topicSettings.of(topic).schemaValidation !== undefined,
       check: (entry) => schemaRejection(this.testkit, entry, topicSettings.of(entry.topic).schemaValidation!),
     };
-    const parts = {
+    const parts = (): ServingParts => ({
       schemaChecks,
       topicSettings,
       image,
@@ -156,18 +156,17 @@ export class BrokerParts {
       partitions,
       fetchSessions,
       moves,
-      coordinators,
-      shares,
       unlistedApi,
-    };
+      ...this.#services,
+    });
     // The first request creates the APIs, and so loads their part of the bundle.
     let created: BrokerApis | undefined;
     const apis = (): BrokerApis => {
-      created ??= newBrokerApis(options, parts);
+      created ??= newBrokerApis(options, parts());
       return created;
     };
     this.dispatch = (frame, connection) => apis().dispatch(frame, connection);
-    this.#newTestkit = () => new BrokerTestkit(options, parts, apis());
+    this.#newTestkit = () => new BrokerTestkit(options, parts(), apis());
   }
 
   /** The broker's side of the control API, which is created on first use. */
@@ -179,6 +178,29 @@ export class BrokerParts {
     return this.#testkit;
   }
 
+  /** These are created by the first request or the first internal topic. Until then they would have nothing to do. */
+  get #services(): GroupServices {
+    if (this.#groupServices === null) {
+      const broker = {
+        partitions: this.#partitions,
+        peers: this.#peers,
+        image: () => this.#image,
+        changes: this.changes,
+      };
+      const coordinators = new BrokerCoordinators(this.#options, broker);
+      const deadLetters = newDeadLetterWriter(this.#options, { ...broker, topicSettings: this.#topicSettings });
+      this.#groupServices = { coordinators, deadLetters, shares: this.#newShares({ coordinators, deadLetters }) };
+      if (this.#stopped) this.#closeServices();
+    }
+    return this.#groupServices;
+  }
+
+  #closeServices(): void {
+    this.#groupServices?.shares.close();
+    this.#groupServices?.deadLetters.close();
+    this.#groupServices?.coordinators.close();
+  }
+
   /** Returns the config and assigned directory of a log found on disk, or null if the log is stray. */
   wantedLog(found: LogIdentity): WantedLog | null {
     const directoryId = assignedDirectoryId(this.#image, this.#options.config.nodeId, found);
@@ -188,9 +210,9 @@ export class BrokerParts {
   get metricSources(): readonly MetricSource[] {
     return [
       partitionMetrics(this.#partitions, this.#fetchSessions),
-      ...this.#coordinators.metricSources,
-      (samples) => this.#shares.collectMetrics(samples),
-      (samples) => this.#deadLetters.collectMetrics(samples),
+      ...this.#services.coordinators.metricSources,
+      (samples) => this.#services.shares.collectMetrics(samples),
+      (samples) => this.#services.deadLetters.collectMetrics(samples),
     ];
   }
 
@@ -203,7 +225,7 @@ export class BrokerParts {
   }
 
   get shares(): Pick<ShareDelivery, 'view'> {
-    return this.#shares;
+    return this.#services.shares;
   }
 
   /** Sets the image before the logs are loaded, because they need its configs. `start` then opens the partitions. */
@@ -264,7 +286,9 @@ export class BrokerParts {
       this.#peers.brokersChanged();
     }
     for (const { name } of changes.deletedTopics) this.#topicSettings.forget(name);
-    this.#coordinators.topicsChanged(changes, image);
+    if (this.#groupServices !== null || changes.createdTopics.some(({ name }) => isInternalTopic(name))) {
+      this.#services.coordinators.topicsChanged(changes, image);
+    }
     const { events, config, brokerEpoch } = this.#options;
     const allowsUncleanElection = (topic: string) => this.#topicSettings.of(topic).uncleanLeaderElectionEnable;
     const reporter = { brokerId: config.nodeId, brokerEpoch: brokerEpoch(), allowsUncleanElection };
@@ -274,7 +298,7 @@ export class BrokerParts {
   /** Ends the waits of fetches and of intercepted requests, so that the connections can close without delay. */
   endRequestWaits(): void {
     this.#partitions.endFetchWaits();
-    this.#shares.endWaits();
+    this.#groupServices?.shares.endWaits();
     this.#testkit?.interception.interceptor?.close();
   }
 
@@ -283,9 +307,7 @@ export class BrokerParts {
     this.#stopped = true;
     this.#testkit?.close();
     const movesEnded = this.#moves.close();
-    this.#shares.close();
-    this.#deadLetters.close();
-    this.#coordinators.close();
+    this.#closeServices();
     this.#fetchers.close();
     this.#isrChanges.close();
     this.#peers.close();
@@ -379,7 +401,9 @@ export class BrokerParts {
       followers: this.#fetchers,
       throttle: this.#throttles.forReplication('leader'),
       readBuffers: this.#options.readBuffers,
-      onLeadershipChange: (partition, leads) => this.#coordinators.leadershipChanged(partition, leads),
+      onLeadershipChange: (partition, leads) => {
+        if (isInternalTopic(partition.topic)) this.#services.coordinators.leadershipChanged(partition, leads);
+      },
       onMisplaced: (replica) => {
         // If this report fails, it is repeated at the partition's next change.
         void directoryReports.assign(replica);
@@ -387,12 +411,12 @@ export class BrokerParts {
     });
   }
 
-  #newShares(): ShareDelivery {
+  #newShares({ coordinators, deadLetters }: Omit<GroupServices, 'shares'>): ShareDelivery {
     const { config, brokerConfig, clock, timer, requestBudget, readBuffers, events } = this.#options;
     return new ShareDelivery({
       partitions: this.#partitions,
-      store: this.#coordinators.shareState,
-      deadLetters: this.#deadLetters,
+      store: coordinators.shareState,
+      deadLetters,
       settingsOf: shareDeliverySettings(brokerConfig, () => this.#image),
       sessionsMax: config.number('group.share.max.share.sessions'),
       clock,

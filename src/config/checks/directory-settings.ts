@@ -16,7 +16,7 @@ const MISTAKES: readonly (readonly [RegExp, string])[] = [
   [/\$\{|(^|\/)\$\w|%\w+%/, 'variables are not expanded, so write the full path'],
   [/^["'“‘]|["'”’]$/, 'quotes would be part of the name, so remove them'],
   [/\s#/, 'a comment cannot follow a value, so put it on a line of its own'],
-  [/\p{Cc}|^[A-Za-z]:(?![/\\])/u, BACKSLASHES],
+  [/[^ -~\xa0-\uffff]|^[A-Za-z]:(?![/\\])/, BACKSLASHES],
   ...(process.platform === 'win32' ? [] : [[/^[A-Za-z]:[/\\]/, 'this is a Windows path'] as const]),
 ];
 

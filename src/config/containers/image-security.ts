@@ -40,8 +40,9 @@ export function isSecurityVariable(variable: string): boolean {
 export function applyImageSecurity(context: ImageContext): void {
   const { environment, settings, findings } = context;
   const protocols = [...listenerProtocols(settings).values()];
+  const names = Object.keys(environment).filter((variable) => variable.startsWith('KAFKA_'));
   for (const { name, patterns, isUsedBy, protocols: needed } of FEATURES) {
-    const variables = Object.keys(environment).filter(
+    const variables = names.filter(
       (variable) =>
         patterns.some((pattern) => pattern.test(variable)) && !/^(none)?$/.test(environment[variable] ?? ''),
     );

@@ -15,7 +15,9 @@ import { shareConfigs } from './broker/share-configs.ts';
 import { streamsConfigs } from './broker/streams-configs.ts';
 import { transactionConfigs } from './broker/transaction-configs.ts';
 
-export const brokerConfigs = {
+const allConfigs = {
+  // V8 creates an object without a prototype as a dictionary, instead of deriving a new shape for each of 400 properties.
+  __proto__: null,
   ...logConfigs,
   ...replicationConfigs,
   ...quorumConfigs,
@@ -26,7 +28,8 @@ export const brokerConfigs = {
   ...securityConfigs,
   ...remoteLogConfigs,
   ...nodeConfigs,
-} satisfies ConfigTable;
+};
+export const brokerConfigs: Omit<typeof allConfigs, '__proto__'> = allConfigs;
 
 export type BrokerConfigName = keyof typeof brokerConfigs;
 export type BrokerConfigNameOf<Type extends ConfigType> = NamesOfType<typeof brokerConfigs, Type>;

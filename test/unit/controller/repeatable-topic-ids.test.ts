@@ -1,0 +1,9 @@
+import { createHash } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { randomUuid } from '../../../src/base/uuid.ts';
+import { RepeatableTopicIds } from '../../../src/controller/repeatable-topic-ids.ts';
+
+test('a topic keeps the id that earlier releases gave it', () => {
+  const bytes = (count) => createHash('sha256').update('0 orders').digest().subarray(0, count);
+  expect(new RepeatableTopicIds().of('orders')).toBe(randomUuid({ bytes }));
+});
