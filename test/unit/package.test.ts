@@ -60,9 +60,11 @@ test('every relative link in its pages leads to a file of the package', () => {
   const root = join(folder, 'node_modules', 'ottla');
   const pages = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.md'));
   const links = pages.flatMap((page) =>
-    [...readFileSync(join(root, page), 'utf8').matchAll(/\]\((?!\w+:)([^)#\s]+)[^)]*\)/g)].map(([, target]) =>
-      join(dirname(page), target!),
-    ),
+    [
+      ...readFileSync(join(root, page), 'utf8')
+        .replace(/^```.*?^```/gms, '')
+        .matchAll(/\]\((?!\w+:)([^)#\s]+)[^)]*\)/g),
+    ].map(([, target]) => join(dirname(page), target!)),
   );
   expect(links.length).toBeGreaterThan(30);
   expect([...new Set(links)].filter((path) => !existsSync(join(root, path)))).toEqual([]);

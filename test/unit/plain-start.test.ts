@@ -49,9 +49,13 @@ async function roundTrip(address: string) {
 test('an embedded start and a round trip load only what they use', async () => {
   const broker = started(EMBEDDED);
   const { address, ...loaded } = await broker.first;
-  expect(loaded).toEqual({ parts: [...CORE, 'sha256'], builtIns: ['os'] });
+  expect(loaded).toEqual({ parts: [...CORE, 'embedded'], builtIns: ['os'] });
   await roundTrip(address);
-  expect(await broker.again()).toEqual({ address, parts: [...CORE, 'sha256', 'requests', 'groups'], builtIns: ['os'] });
+  expect(await broker.again()).toEqual({
+    address,
+    parts: [...CORE, 'embedded', 'requests', 'groups'],
+    builtIns: ['os'],
+  });
 });
 
 test('the command loads only what it uses before its banner', async () => {
