@@ -16,6 +16,8 @@ if (!isSupported && process.versions.bun === undefined && process.versions.deno 
 
 const { Buffer } = require('node:buffer');
 const fs = process.getBuiltinModule('node:fs');
+// A test may replace this function later, and count its calls.
+const { readFileSync } = fs;
 const { isAbsolute, join } = require('node:path');
 const { constants, Script } = require('node:vm');
 
@@ -31,9 +33,9 @@ const realProcess = probe.runInThisContext();
 const stateKey = Symbol.for(file);
 if (realProcess[stateKey] === undefined) {
   const value = {
-    // The file stays open, so that a part still loads after the installation was upgraded or deleted, or when the process
-    // has run out of file descriptors.
-    descriptor: fs.openSync(file, 'r'),
+    // A part must still load after the installation was upgraded or deleted, or when the process has run out of file
+    // descriptors. The CLI keeps the file open. The library reads it whole, because a test may mock the file system.
+    source: require.main === module ? fs.openSync(file, 'r') : readFileSync(file),
     /** The compiled script of each part. */
     scripts: new Map(),
     /** The parts whose caches this process may improve, with the size of the cache that exists. */
@@ -41,7 +43,7 @@ if (realProcess[stateKey] === undefined) {
   };
   Object.defineProperty(realProcess, stateKey, { value });
 }
-const { descriptor, scripts, savedBytes } = realProcess[stateKey];
+const { source, scripts, savedBytes } = realProcess[stateKey];
 
 /**
  * Returns the bytes of a cache's header that depend on V8's flags and build. Processes that differ in them would otherwise
@@ -87,7 +89,7 @@ function withCrc(data) {
 
 function readInstalledCache(part) {
   try {
-    return fs.readFileSync(join(__dirname, cacheName(part)));
+    return readFileSync(join(__dirname, cacheName(part)));
   } catch {
     return undefined;
   }
@@ -101,7 +103,7 @@ function readUserCache(part) {
     if (!fs.existsSync(path)) return undefined;
     opened = fs.openSync(path, 'r');
     if (chosenFolder === undefined) checkPrivate(fs.fstatSync(opened));
-    const bytes = fs.readFileSync(opened);
+    const bytes = readFileSync(opened);
     const data = bytes.subarray(0, -CRC_BYTES);
     return crc32(data) === bytes.readUInt32BE(data.length) ? data : undefined;
   } catch {
@@ -196,10 +198,11 @@ function withDefaultFlags(action) {
 /** A part is a function expression in ASCII. */
 function readSource(part) {
   const [offset, length] = parts[part];
+  if (typeof source !== 'number') return source.toString('latin1', offset, offset + length);
   const bytes = Buffer.allocUnsafeSlow(length);
   let cause;
   try {
-    if (fs.readSync(descriptor, bytes, 0, length, offset) === length) return bytes.toString('latin1');
+    if (fs.readSync(source, bytes, 0, length, offset) === length) return bytes.toString('latin1');
   } catch (error) {
     cause = error;
   }

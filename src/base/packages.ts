@@ -53,7 +53,8 @@ export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemand
       return load();
     } catch (cause) {
       failure = new PackageLoadError(
-        `The package "${name}" cannot be loaded, so ${consequence}. Remove node_modules, run "npm install --include=optional" ` +
+        `The package "${name}" cannot be loaded, so ${consequence}. If the installation has changed since the start, ` +
+          'restart the broker. Otherwise remove node_modules, run "npm install --include=optional" ' +
           'on the machine or in the image that runs the broker, and restart it.',
         { cause },
       );

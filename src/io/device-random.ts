@@ -32,7 +32,9 @@ function readPool(device: string): Buffer {
   try {
     descriptor = openSync(device, 'r');
     const pool = Buffer.alloc(POOL_BYTES);
-    return pool.subarray(0, readSync(descriptor, pool));
+    const count = readSync(descriptor, pool);
+    // A mocked file system may report a read that filled nothing.
+    return pool.subarray(0, pool.some((byte) => byte !== 0) ? count : 0);
   } catch {
     return Buffer.alloc(0);
   } finally {

@@ -45,7 +45,9 @@ export class CompactionThread implements CompactionRunner {
       worker.on('error', (error: unknown) => {
         // This is a failure of the thread, not of the disk, so it must not take the directory offline.
         const { code, ...thrown } = thrownInThread(error);
-        failure = errorOf({ ...thrown, syscall: null, code: code === NOT_STARTED ? 'EMFILE' : code });
+        failure = code?.endsWith('MODULE_NOT_FOUND')
+          ? new Error(`The installation has changed since the start, so restart the broker. ${thrown.message}`)
+          : errorOf({ ...thrown, syscall: null, code: code === NOT_STARTED ? 'EMFILE' : code });
       });
       // Settle the promise only when the thread has exited, because until then the thread may still write files.
       worker.on('exit', () => {

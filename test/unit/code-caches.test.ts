@@ -57,7 +57,7 @@ test("replacing a cache leaves its hard link in pnpm's store unchanged", () => {
   expect(readFileSync(join(bundle, 'stored'), 'utf8')).toBe('rejected');
 });
 
-test("sandboxes like Jest's share one descriptor, and write caches although their process never exits", () => {
+test("sandboxes like Jest's leak no descriptor, and write caches although their process never exits", () => {
   const { bundle, node } = install();
   const program = `const loader = '(exports, require, module, __dirname) => {' + fs.readFileSync('load.cjs') + '}';
     const counts = [1, 2, 3].map(() => {

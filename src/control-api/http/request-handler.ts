@@ -5,6 +5,7 @@
  */
 
 import { unlessAborted } from '../../base/abortable-waits.ts';
+import { PackageLoadError } from '../../base/packages.ts';
 import { runTimeSliced } from '../../base/steps.ts';
 import { type Slices, timeSlices } from '../../base/time-slices.ts';
 import { randomUuid } from '../../base/uuid.ts';
@@ -267,6 +268,7 @@ export class RequestHandler implements ExchangeHandler {
     if (error instanceof TestkitError) return error;
     // The authorizer throws this until it has loaded the ACLs.
     if (error instanceof KafkaError) return new HttpError(503, 'OTTLA_NOT_RUNNING', error.message);
+    if (error instanceof PackageLoadError) return new HttpError(500, 'OTTLA_REQUEST_FAILED', error.message);
     this.#node.logger.error('an HTTP request failed', { error: error instanceof Error ? error.stack : String(error) });
     return new HttpError(500, 'OTTLA_REQUEST_FAILED', "The request failed unexpectedly. See the broker's log.");
   }

@@ -3,9 +3,11 @@
  *
  *     guards → login → path → permission → media type → limits → body → call → response
  */
+
 import type { IncomingMessage } from 'node:http';
 import type { Timer } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import { PackageLoadError } from '../../base/packages.ts';
 import { quoted } from '../../base/phrases.ts';
 import { runToCompletion } from '../../base/steps.ts';
 import { REGISTRY_ERRORS } from '../../client/schemas/error-codes.ts';
@@ -120,6 +122,7 @@ export class RegistryHandler implements ExchangeHandler {
     if (error instanceof TestkitError) return failure(errorCodeOf(error), error.message);
     // The authorizer throws this until it has loaded the ACLs.
     if (error instanceof KafkaError) return failure(503, error.message);
+    if (error instanceof PackageLoadError) return failure(500, error.message);
     const stack = error instanceof Error ? error.stack : String(error);
     this.#options.logger.error('a request to the schema registry failed', { error: stack });
     return failure(500, "The request failed unexpectedly. See the broker's log.");

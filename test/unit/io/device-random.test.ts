@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { deviceRandom } from '../../../src/io/device-random.ts';
 import { temporaryFolder } from '../../support/processes.ts';
@@ -17,6 +17,6 @@ test.skipIf(process.platform === 'win32')('each byte of the device is used once,
   ]);
 });
 
-test.each(['missing', '.'])('the fallback replaces the unreadable device %s', (name) => {
-  expect([...deviceRandom(fallback, join(folder.path, name)).bytes(2)]).toEqual([255, 255]);
+test.each(['missing', '.', '/dev/zero'])('the fallback replaces the unusable device %s', (name) => {
+  expect([...deviceRandom(fallback, resolve(folder.path, name)).bytes(2)]).toEqual([255, 255]);
 });
