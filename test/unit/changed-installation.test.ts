@@ -64,9 +64,10 @@ test('a caller over HTTP learns that a package has been removed', () => {
     const remote = await require(bundle + '/load.cjs').connect(broker.bootstrapServers);
     await remote.createTopic('orders');
     await remote.produce('orders', [{ value: 'a' }], { compression: 'snappy' }).catch((error) => console.log(error.message));
-    const body = JSON.stringify({ schemaType: 'PROTOBUF', schema: 'import "google/protobuf/any.proto"; message A {}' });
+    const body = JSON.stringify({ schemaType: 'PROTOBUF', schema: 'message A {}' });
     const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body };
-    console.log(await (await fetch(broker.schemaRegistryUrl + '/subjects/a/versions', request)).text());`);
+    await fetch(broker.schemaRegistryUrl + '/subjects/a/versions', request);
+    console.log(await (await fetch(broker.schemaRegistryUrl + '/schemas/ids/1?format=serialized')).text());`);
   const message = expect.stringContaining('If the installation has changed');
   expect(install().node('-e', program).split('\n')).toEqual([message, message]);
 });
