@@ -9,7 +9,7 @@ export interface LogSink {
   error?(message: string, fields?: object): void;
 }
 
-/** The logger that domain code uses. The CLI writes the lines; tests collect or drop the lines. */
+/** The logger that domain code uses. The CLI writes the lines; tests collect or drop them. */
 export interface Logger extends Required<LogSink> {
   trace(message: string, fields?: object): void;
   /** Returns a logger called `name` (a source folder: `log`, `raft`, …) that adds `fields` to each line. */

@@ -2,6 +2,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Timer } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
+import { frameBytes } from '../wire/message-framing.ts';
 import { FrameDecoder, FrameError } from './frame-decoder.ts';
 
 export const KDC_HOST = '127.0.0.1';
@@ -61,11 +62,9 @@ export class KdcServer {
         decoder.push(chunk);
         const request = decoder.next();
         if (request === null) return;
-        const response = handle(request);
-        const length = Buffer.alloc(4);
-        length.writeUInt32BE(response.length);
+        const response = Buffer.concat(frameBytes(handle(request)));
         // Like MIT's KDC, this serves one request per connection, which bounds the work that a connection can cause.
-        socket.pause().end(Buffer.concat([length, response]), () => socket.destroy());
+        socket.pause().end(response, () => socket.destroy());
       } catch (error) {
         socket.destroy();
         onRefusal(

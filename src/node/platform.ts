@@ -59,5 +59,6 @@ export const systemPlatform: Platform = {
   isServed,
   openSocket: openNodeSocket,
   readBuffers: new BufferPool(READ_BUFFERS_BYTES_MAX),
+  // The bundle loads `node:os` when an export is first read, which the wrapper defers until the call.
   hostname: () => hostname(),
 };

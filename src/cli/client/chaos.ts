@@ -9,6 +9,7 @@ import { allKinds } from '../../control-api/chaos/lanes.ts';
 import type { ChaosKind, ChaosReport, ChaosSettings, CrashMoment } from '../../public/chaos.ts';
 import { startChaos } from '../../public/chaos-handle.ts';
 import { TestkitError } from '../../public/errors.ts';
+import { STDERR } from '../descriptor-output.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { waitLimitMs } from './fault.ts';
@@ -21,7 +22,6 @@ interface StopFlags {
 }
 
 const POLL_MS = 250;
-const STDERR = 2;
 
 export function defineChaos(chaos: Command, select: Select): void {
   defaultSubcommand(chaos, 'status')

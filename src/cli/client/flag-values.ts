@@ -32,14 +32,19 @@ export function addresses(text: string): Endpoint[] {
   });
 }
 
-/** A plain number is a count of milliseconds. */
-export function durationMs(text: string): number {
-  try {
-    return parseDuration(text, { subject: 'It' });
-  } catch (error) {
-    throw new InvalidArgumentError(errorMessage(error));
-  }
+/** Adapts a parser whose error messages begin with `subject`. */
+export function flagValue(parse: (text: string, subject: string) => number): (text: string) => number {
+  return (text) => {
+    try {
+      return parse(text, 'It');
+    } catch (error) {
+      throw new InvalidArgumentError(errorMessage(error));
+    }
+  };
 }
+
+/** A plain number is a count of milliseconds. */
+export const durationMs = flagValue((text, subject) => parseDuration(text, { subject }));
 
 /** A plain number is a count of seconds, as for `ottla stop --timeout`. */
 export function timeoutMs(text: string): number {

@@ -1,6 +1,5 @@
 /** `ottla kdc` */
-import { type Command, InvalidArgumentError } from 'commander';
-import { errorMessage } from '../../base/error-text.ts';
+import type { Command } from 'commander';
 import {
   formatKdcDuration,
   parseClockOffset,
@@ -10,7 +9,7 @@ import {
 import type { KdcChange } from '../../public/kerberos.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { given } from './flag-values.ts';
+import { flagValue, given } from './flag-values.ts';
 
 interface SetFlags {
   readonly ticketLifetime?: number;
@@ -61,16 +60,6 @@ export function defineKdc(kdc: Command, select: Select): void {
     ],
     'The broker must have been started with --kerberos. "ottla reset" undoes all changes.',
   );
-}
-
-function flagValue(parse: (text: string, subject: string) => number): (text: string) => number {
-  return (text) => {
-    try {
-      return parse(text, 'It');
-    } catch (error) {
-      throw new InvalidArgumentError(errorMessage(error));
-    }
-  };
 }
 
 async function status({ http, output }: Context): Promise<void> {

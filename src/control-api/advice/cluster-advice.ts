@@ -5,9 +5,8 @@ import { groupedBy } from '../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../base/steps.ts';
 import { timeSlices } from '../../base/time-slices.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
-import { unlessUnreachable } from '../../client/request-errors.ts';
 import type { Advice } from '../../public/delivery.ts';
-import type { NodeOperation } from '../link/cluster-links.ts';
+import { callReachable, type NodeOperation } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';
 import { findAbortedTopics, readKeys } from './log-evidence.ts';
 import { partitionerAdvice } from './partitioners.ts';
@@ -58,6 +57,5 @@ async function fromBrokers<Args, Item>(
   step: NodeOperation<Args, Item[]>,
   args: Args,
 ): Promise<Item[]> {
-  const calls = cluster.brokerIds().map((id) => cluster.call(id, step, args, CALL_TIMEOUT_MS).catch(unlessUnreachable));
-  return (await unlessAborted(Promise.all(calls), signal)).flatMap((items) => items ?? []);
+  return (await unlessAborted(callReachable(cluster, step, args, CALL_TIMEOUT_MS), signal)).flat();
 }

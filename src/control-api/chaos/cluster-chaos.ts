@@ -4,12 +4,11 @@
  */
 import { pause } from '../../base/abortable-waits.ts';
 import { counted, quoted } from '../../base/phrases.ts';
-import { unlessUnreachable } from '../../client/request-errors.ts';
 import { WAIT_DEFAULT_MS } from '../../client/wait-timeouts.ts';
 import type { ChaosKind, ChaosReport, ChaosStatus, CrashWait } from '../../public/chaos.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
-import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import { type ClusterLinks, callReachable, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
 import { ChaosUse } from '../reset/chaos-use.ts';
 import { inSession, type Session } from '../session.ts';
 import { assignRun, expireDeadMembers, leaveRun } from './agent.ts';
@@ -26,17 +25,6 @@ const STOP_TIMEOUT_MS = 60_000;
 const POLL_MS = 10;
 const ASSIGN_INTERVAL_MS = 250;
 const CALL_TIMEOUT_MS = 5000;
-
-async function callReachable<Args, Result>(
-  cluster: ClusterLinks,
-  step: NodeOperation<Args, Result>,
-  args: Args,
-): Promise<NonNullable<Result>[]> {
-  const calls = cluster
-    .brokerIds()
-    .map((nodeId) => cluster.call(nodeId, step, args, CALL_TIMEOUT_MS).catch(unlessUnreachable));
-  return (await Promise.all(calls)).filter((result) => result !== undefined && result !== null);
-}
 
 function callDirector<Args extends { readonly id: string }, Result>(
   cluster: ClusterLinks,
@@ -102,7 +90,7 @@ export async function startChaos(
   directed.add(run);
   home.service(ChaosUse).isUsed = true;
   try {
-    for (const other of await callReachable(cluster, lastDirectedRun, null)) refuseIfRunning(other);
+    for (const other of await callReachable(cluster, lastDirectedRun, null, CALL_TIMEOUT_MS)) refuseIfRunning(other);
     const findMembers = ({ client }: Session) => client.retrying(() => existingMembers(client, run.settings));
     await assign(home, run, input.crash === true ? await inSession({ cluster, caller: 'owner' }, findMembers) : []);
   } catch (error) {
@@ -119,7 +107,12 @@ function assign(
   { settings: { id, clientId, group, topic, intensity } }: ChaosRun,
   members: readonly KnownMember[] = [],
 ): Promise<unknown> {
-  return callReachable(cluster, assignRun, { id, clientId, group, topic, intensity, directorId: nodeId, members });
+  return callReachable(
+    cluster,
+    assignRun,
+    { id, clientId, group, topic, intensity, directorId: nodeId, members },
+    CALL_TIMEOUT_MS,
+  );
 }
 
 /** A restarted broker has forgotten the run. */
@@ -129,12 +122,14 @@ async function keepAssigned(node: TestkitNode, run: ChaosRun): Promise<void> {
     if (run.progress.state === 'stopped') break;
     await assign(node, run).catch(() => undefined);
   }
-  await callReachable(node.cluster, leaveRun, run.settings.id);
+  await callReachable(node.cluster, leaveRun, run.settings.id, CALL_TIMEOUT_MS);
 }
 
 /** Returns the current run, or else the last one since the last reset. */
 export async function latestRun(cluster: ClusterLinks): Promise<ChaosReport | null> {
-  const runs = (await callReachable(cluster, lastDirectedRun, null)).sort((a, b) => b.startTime - a.startTime);
+  const runs = (await callReachable(cluster, lastDirectedRun, null, CALL_TIMEOUT_MS)).sort(
+    (a, b) => b.startTime - a.startTime,
+  );
   return runs.find(({ state }) => state === 'running') ?? runs[0] ?? null;
 }
 
@@ -158,7 +153,7 @@ export async function stopChaos(
   }
   const wasEnded = (await callDirector(cluster, director.progress, { id })).state === 'stopped';
   await endRun(session, id, false);
-  await callReachable(cluster, leaveRun, id);
+  await callReachable(cluster, leaveRun, id, CALL_TIMEOUT_MS);
   const report = await describeChaos(session, { id });
   if (report.faultCount >= afterFaults) return report;
   const outcome = `Chaos with seed ${report.seed} stopped after ${counted(report.faultCount, 'fault')} instead of ${afterFaults}`;
@@ -181,12 +176,13 @@ async function endRun(session: Session, id: string, isReset: boolean): Promise<v
 }
 
 export async function resetChaos(session: Session): Promise<void> {
-  for (const { id } of await callReachable(session.cluster, lastDirectedRun, null)) await endRun(session, id, true);
+  for (const { id } of await callReachable(session.cluster, lastDirectedRun, null, CALL_TIMEOUT_MS))
+    await endRun(session, id, true);
 }
 
 /** Releases the requests that chaos delays. A reset calls this when it removes the faults, and for the same reason. */
 export async function leaveAllRuns(cluster: ClusterLinks): Promise<void> {
-  await callReachable(cluster, leaveRun, null);
+  await callReachable(cluster, leaveRun, null, CALL_TIMEOUT_MS);
 }
 
 export async function waitForCrash(
@@ -204,7 +200,7 @@ export async function waitForCrash(
 }
 
 export async function finishCrash({ cluster }: Session, { id, number }: Input<'finishCrash'>): Promise<null> {
-  await callReachable(cluster, expireDeadMembers, null);
+  await callReachable(cluster, expireDeadMembers, null, CALL_TIMEOUT_MS);
   if (await callDirector(cluster, director.finishCrash, { id, number })) return null;
   throw new TestkitError(
     'OTTLA_NOT_FOUND',

@@ -11,6 +11,7 @@ import type { Logger } from '../../base/logger.ts';
 import type { Random } from '../../base/random.ts';
 import type { TimeBudget } from '../../base/time-budget.ts';
 import type { Brokers } from '../../client/cluster-client.ts';
+import { unlessUnreachable } from '../../client/request-errors.ts';
 import type { DynamicBrokerConfig } from '../../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { Controller } from '../../controller/controller.ts';
@@ -73,6 +74,19 @@ export function callAll<Args, Result>(
   timeoutMs?: number,
 ): Promise<Result[]> {
   return Promise.all(cluster.brokerIds().map((nodeId) => cluster.call(nodeId, operation, args, timeoutMs)));
+}
+
+/** Like `callAll`, but leaves out the brokers that cannot be reached, and results that are null. */
+export async function callReachable<Args, Result>(
+  cluster: ClusterLinks,
+  operation: NodeOperation<Args, Result>,
+  args: Args,
+  timeoutMs?: number,
+): Promise<NonNullable<Result>[]> {
+  const calls = cluster
+    .brokerIds()
+    .map((nodeId) => cluster.call(nodeId, operation, args, timeoutMs).catch(unlessUnreachable));
+  return (await Promise.all(calls)).filter((result) => result !== undefined && result !== null);
 }
 
 /**

@@ -1,6 +1,5 @@
 /** Lets a reset skip its steps for chaos, and the loading of their code, in a cluster that has never run chaos. */
-import { unlessUnreachable } from '../../client/request-errors.ts';
-import type { ClusterLinks, NodeOperation } from '../link/cluster-links.ts';
+import { type ClusterLinks, callReachable, type NodeOperation } from '../link/cluster-links.ts';
 import { STEP_TIMEOUT_MS } from './step-waits.ts';
 
 export class ChaosUse {
@@ -17,8 +16,5 @@ export const readChaosUse: NodeOperation<null, boolean> = {
 };
 
 export async function hasUsedChaos(cluster: ClusterLinks): Promise<boolean> {
-  const calls = cluster
-    .brokerIds()
-    .map((nodeId) => cluster.call(nodeId, readChaosUse, null, STEP_TIMEOUT_MS).catch(unlessUnreachable));
-  return (await Promise.all(calls)).includes(true);
+  return (await callReachable(cluster, readChaosUse, null, STEP_TIMEOUT_MS)).includes(true);
 }

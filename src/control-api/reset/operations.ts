@@ -1,6 +1,5 @@
 import * as v from 'valibot';
-import { unlessUnreachable } from '../../client/request-errors.ts';
-import type { NodeOperations } from '../link/cluster-links.ts';
+import { callReachable, type NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
 import { readChaosUse } from './chaos-use.ts';
 import { checkResetEnabled, holdClients, lockBroker, releaseClients, renewHold } from './client-hold.ts';
@@ -26,10 +25,7 @@ export const resetOperations: OperationTable<'snapshot' | 'listSnapshots' | 'del
     input: () => v.strictObject({ id: described(v.string(), 'The ID of the snapshot.') }),
     clusterAccess: 'ALTER',
     async run({ cluster }, { id }) {
-      const drops = cluster
-        .brokerIds()
-        .map((nodeId) => cluster.call(nodeId, dropSnapshot, id).catch(unlessUnreachable));
-      if (!(await Promise.all(drops)).includes(true)) throw unknownSnapshot(id);
+      if (!(await callReachable(cluster, dropSnapshot, id)).includes(true)) throw unknownSnapshot(id);
       return null;
     },
   },

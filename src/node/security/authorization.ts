@@ -81,6 +81,7 @@ export class NodeAuthorization {
    */
   follow(quorum: MetadataQuorum): void {
     const { authorizer } = this;
+    // The first condition keeps a plain start from loading the part of the bundle that holds the class.
     if (authorizer === NO_AUTHORIZER || !(authorizer instanceof StandardAuthorizer)) return;
     authorizer.update(quorum.image.acls, quorum.image.acls.keys());
     quorum.onImage(({ changedAcls }, { acls }) => {

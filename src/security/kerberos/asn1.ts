@@ -155,12 +155,7 @@ export function encodeBytes(bytes: Buffer): Buffer {
   return encode(Tag.OCTET_STRING, bytes);
 }
 
-export function encodeKerberosTime(timeMs: number): Buffer {
-  return encode(
-    Tag.GENERALIZED_TIME,
-    Buffer.from(`${new Date(timeMs).toISOString().slice(0, 19).replace(/\D/g, '')}Z`),
-  );
-}
+export { encodeGeneralizedTime as encodeKerberosTime } from '../tls/der.ts';
 
 export function encodeFlags(flags: number): Buffer {
   const bytes = Buffer.alloc(5);

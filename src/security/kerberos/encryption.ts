@@ -1,6 +1,7 @@
 /** The four AES encryption types of Kerberos: two with SHA-1 (RFC 3961 and 3962), and two with SHA-2 (RFC 8009). */
-import { createHmac, pbkdf2, timingSafeEqual } from 'node:crypto';
+import { createHmac, pbkdf2 } from 'node:crypto';
 import type { Random } from '../../base/random.ts';
+import { isSameSecret } from '../sasl/scram-keys.ts';
 import { BLOCK_BYTES, decryptCts, encryptCts } from './aes-cts.ts';
 import { Refusal } from './refusal.ts';
 
@@ -122,11 +123,6 @@ function integrityTag(key: Key, usage: number, { plain, sealed }: { plain: Buffe
 
 export function checksum(key: Key, usage: number, data: Buffer): Buffer {
   return mac(key, usage, 'checksum', data);
-}
-
-/** Compares in constant time. */
-export function isSameSecret(expected: Buffer, given: Buffer): boolean {
-  return expected.length === given.length && timingSafeEqual(expected, given);
 }
 
 export function encrypt(key: Key, usage: number, message: Buffer, random: Pick<Random, 'bytes'>): Buffer {

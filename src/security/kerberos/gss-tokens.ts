@@ -1,7 +1,9 @@
 /** The tokens of the Kerberos GSS-API mechanism (RFC 4121). The readers throw Refusal or DerError. */
+
+import { isSameSecret } from '../sasl/scram-keys.ts';
 import { DerError, encode, encodeOid, expectTag, oidOf } from '../tls/der.ts';
 import { APPLICATION, firstElement, wholeElement } from './asn1.ts';
-import { checksum, isSameSecret, type Key, Usage } from './encryption.ts';
+import { checksum, type Key, Usage } from './encryption.ts';
 import { Refusal } from './refusal.ts';
 
 type Sender = 'initiator' | 'acceptor';

@@ -3,6 +3,7 @@ import { createHash, createHmac } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import type { Login } from '../../config/sources/login-module-text.ts';
+import { isSameSecret } from '../sasl/scram-keys.ts';
 import { checkSkew, DEFAULT_SKEW_MS, expiredTicket, verifyApRequest } from './ap-request.ts';
 import { encryptedOf, fieldsOf, firstElement, timeOf, wholeElement } from './asn1.ts';
 import {
@@ -11,7 +12,6 @@ import {
   ENCRYPTION_TYPES,
   type EncryptionType,
   findType,
-  isSameSecret,
   keyFromPassword,
   supportedType,
   Usage,

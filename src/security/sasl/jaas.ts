@@ -8,6 +8,7 @@
 import { decodeUtf16 } from '../../base/text-file.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import type { ListenerSettings } from '../../config/listener-settings.ts';
+import { KERBEROS_LOGIN_MODULE } from '../../config/sources/login-module-text.ts';
 import { type JaasToken, JaasTokens } from './jaas-tokens.ts';
 
 /** The mechanisms with which Ottla can log in. */
@@ -18,7 +19,7 @@ export const SERVER_MECHANISMS = ['GSSAPI', ...SASL_MECHANISMS] as const;
 export type ServerMechanismName = (typeof SERVER_MECHANISMS)[number];
 
 export const LOGIN_MODULE_CLASSES: Readonly<Record<ServerMechanismName, string>> = {
-  GSSAPI: 'com.sun.security.auth.module.Krb5LoginModule',
+  GSSAPI: KERBEROS_LOGIN_MODULE,
   PLAIN: 'org.apache.kafka.common.security.plain.PlainLoginModule',
   'SCRAM-SHA-256': 'org.apache.kafka.common.security.scram.ScramLoginModule',
   'SCRAM-SHA-512': 'org.apache.kafka.common.security.scram.ScramLoginModule',

@@ -87,15 +87,11 @@ export function expectTag(element: DerElement | undefined, tag: number): DerElem
 }
 
 /** Returns the elements of a sequence. Pass `tag` to read a set or an explicitly tagged field instead. */
-export function childrenOf(
-  element: DerElement | undefined,
-  tag: number = Tag.SEQUENCE,
-  countMax = MAX_CHILDREN,
-): DerElement[] {
+export function childrenOf(element: DerElement | undefined, tag: number = Tag.SEQUENCE): DerElement[] {
   const { content } = expectTag(element, tag);
   const children: DerElement[] = [];
   for (let offset = 0; offset < content.length; ) {
-    if (children.length === countMax) throw new DerError('an element has too many members');
+    if (children.length === MAX_CHILDREN) throw new DerError('an element has too many members');
     const child = elementAt(content, offset, 0);
     children.push(child);
     offset += child.bytes.length;
@@ -165,12 +161,19 @@ export function encodeOid(oid: string): Buffer {
 
 /** Encodes a certificate's time, for which RFC 5280 requires a two-digit year up to 2049. */
 export function encodeTime(timeMs: number): Buffer {
-  const date = new Date(timeMs);
-  const text = `${date.toISOString().slice(0, 19).replace(/\D/g, '')}Z`;
-  const year = date.getUTCFullYear();
+  const year = new Date(timeMs).getUTCFullYear();
   return year >= 1950 && year < 2050
-    ? encode(Tag.UTC_TIME, Buffer.from(text.slice(2)))
-    : encode(Tag.GENERALIZED_TIME, Buffer.from(text));
+    ? encode(Tag.UTC_TIME, Buffer.from(timeText(timeMs).slice(2)))
+    : encodeGeneralizedTime(timeMs);
+}
+
+/** Encodes a time in whole seconds, with a four-digit year. */
+export function encodeGeneralizedTime(timeMs: number): Buffer {
+  return encode(Tag.GENERALIZED_TIME, Buffer.from(timeText(timeMs)));
+}
+
+function timeText(timeMs: number): string {
+  return `${new Date(timeMs).toISOString().slice(0, 19).replace(/\D/g, '')}Z`;
 }
 
 /** Splits a non-negative value into digits of `bits` bits, the most significant first. */
