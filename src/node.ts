@@ -214,6 +214,7 @@ export class Node {
       if (acls.length > 0) await addStartupAcls(broker.testkit, acls, logger.child('node'));
       if (from !== undefined) await copyMarker.removeAfter(() => copySnapshot(broker.testkit.cluster, from));
       await this.#loadSeeds(broker);
+      context.lasting.resume(() => broker.testkit);
     }
 
     // Wait for the dynamic TLS configs to be applied, so that no client is served with an outdated key store or trust

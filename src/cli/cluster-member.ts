@@ -17,6 +17,7 @@ import type { StartupState } from '../control-api/reset/startup-state.ts';
 import type { StartupContent } from '../control-api/seeds/startup-schemas.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { LocalBroker } from '../local/local-broker.ts';
+import { LastingStates } from '../node/lasting-states.ts';
 import { newMemoryFileSystem } from '../node/node-storage.ts';
 import { systemPlatform } from '../node/platform.ts';
 import { loadConfig } from '../node/settings/load-config.ts';
@@ -217,6 +218,7 @@ function newBroker(
   const logger = createLogger({ pretty, isTerminal: pretty, fields: { node: nodeId } });
   const keptAcrossRestarts = {
     ages: new Ages(),
+    lasting: new LastingStates(),
     ...(ephemeral ? { fileSystem: newMemoryFileSystem(systemPlatform) } : {}),
   };
   let hasStarted = false;

@@ -22,6 +22,7 @@ import { NodeFileSystem } from '../io/node-file-system.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { NO_LEADER } from '../metadata/metadata-image.ts';
 import { FreePorts } from '../net/free-ports.ts';
+import { LastingStates } from '../node/lasting-states.ts';
 import { newMemoryFileSystem } from '../node/node-storage.ts';
 import { type Platform, systemPlatform } from '../node/platform.ts';
 import { loadConfig } from '../node/settings/load-config.ts';
@@ -73,6 +74,7 @@ interface Member {
   readonly nodeId: number;
   readonly port: number;
   readonly fileSystem: FileSystem;
+  readonly lasting: LastingStates;
   readonly broker: LocalBroker;
   /** The metadata quorum of the running node. */
   quorum: MetadataQuorum | null;
@@ -246,6 +248,7 @@ export class LocalCluster implements BrokerControl {
       port,
       // In ephemeral mode, each broker has its own in-memory file system, which survives its restarts.
       fileSystem: this.#options.dataDir === null ? newMemoryFileSystem(systemPlatform) : new NodeFileSystem(),
+      lasting: new LastingStates(),
       broker: new LocalBroker({
         nodeId,
         platform: { ...systemPlatform, openSocket: this.#openSocket },
@@ -309,6 +312,7 @@ export class LocalCluster implements BrokerControl {
       startup: this.#startup,
       embeddedCluster: () => this.links,
       ages: this.#ages,
+      lasting: member.lasting,
       policies: policies ?? {},
       authorizer: authorizer && { authorize: authorizer, isFromNode: this.#ownConnections.has },
       ...(othersFailed === undefined ? {} : { othersFailed }),

@@ -255,6 +255,7 @@ export class BrokerRole {
       loggerLevels: node.loggerLevels,
       events: node.events,
       ages: node.ages,
+      lasting: (type) => node.lasting.get(type),
       requestMonitor: node.requestMonitor,
       authorizer: node.authorizer,
       isStartupUser: (userName) => node.sasl.isStartupUser(userName),

@@ -16,6 +16,7 @@ import type { BrokerApis, BrokerApisOptions, ServingParts } from './broker-apis.
 
 export interface BrokerTestkitOptions extends BrokerApisOptions {
   readonly ages: TestkitNode['ages'];
+  readonly lasting: TestkitNode['lasting'];
   readonly timeBudget: TestkitNode['timeBudget'];
   readonly ephemeral: boolean;
   readonly random: Random;
@@ -42,6 +43,7 @@ export class BrokerTestkit implements TestkitNode {
   readonly events: TestkitNode['events'];
   readonly ages: TestkitNode['ages'];
   readonly timeBudget: TestkitNode['timeBudget'];
+  readonly lasting: TestkitNode['lasting'];
   readonly controller: TestkitNode['controller'];
   readonly quorum: TestkitNode['quorum'];
   readonly logDirectories: TestkitNode['logDirectories'];
@@ -85,6 +87,7 @@ export class BrokerTestkit implements TestkitNode {
     this.events = options.events;
     this.ages = options.ages;
     this.timeBudget = options.timeBudget;
+    this.lasting = options.lasting;
     this.controller = options.controller;
     this.quorum = options.quorum;
     this.logDirectories = options.logDirectories;

@@ -12,6 +12,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { type NodeClientSettings, nodeClients } from '../net/node-clients.ts';
 import type { Authorizer } from '../security/authorization/permissions.ts';
 import type { NodeClients } from '../wire/node-client.ts';
+import { LastingStates } from './lasting-states.ts';
 import { Monitoring } from './monitoring.ts';
 import { NodeAddresses } from './node-addresses.ts';
 import { NodeSockets } from './node-sockets.ts';
@@ -36,6 +37,7 @@ export interface NodeContextOptions {
   readonly logger: Logger;
   readonly platform?: Platform;
   readonly ages?: Ages;
+  readonly lasting?: LastingStates;
   readonly authorizer?: EmbeddedAuthorizer | undefined;
 }
 
@@ -47,6 +49,7 @@ export class NodeContext {
   readonly loggerLevels = new LoggerLevelTable();
   readonly events: EventLog;
   readonly ages: Ages;
+  readonly lasting: LastingStates;
   /** Each component adds itself here when it starts, which determines the shutdown order. */
   readonly started: StartedParts;
   readonly addresses: NodeAddresses;
@@ -66,7 +69,7 @@ export class NodeContext {
   clusterId = '';
 
   constructor(
-    { config, logger, platform = systemPlatform, ages = new Ages(), authorizer }: NodeContextOptions,
+    { config, logger, platform = systemPlatform, ages = new Ages(), lasting, authorizer }: NodeContextOptions,
     fatal: (error: Error) => void,
   ) {
     const { clock, timer, random, nextIteration } = platform;
@@ -74,6 +77,7 @@ export class NodeContext {
     this.platform = platform;
     this.fatal = fatal;
     this.ages = ages;
+    this.lasting = lasting ?? new LastingStates();
     this.loggerLevels.setLevel('root', config.logLevel);
     this.logger = leveledLogger(logger, this.loggerLevels);
     this.started = new StartedParts(this.logger);

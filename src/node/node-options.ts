@@ -28,6 +28,7 @@ import { FormatError, type FormatOptions } from '../quorum/format.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { QuorumStorageError } from '../quorum/quorum-storage.ts';
 import type { BrokerParts } from './broker.ts';
+import type { LastingStates } from './lasting-states.ts';
 import { MonitoringPortError } from './monitoring.ts';
 import type { Platform } from './platform.ts';
 import { StartError, WantedTopicError } from './public-errors.ts';
@@ -77,6 +78,8 @@ export interface NodeOptions {
   readonly kdc?: KdcControl | null;
   /** The brokers of an embedded cluster share their ages, so that a restart does not lose them. */
   readonly ages?: Ages;
+  /** A local cluster passes the same object to every incarnation of a broker. */
+  readonly lasting?: LastingStates;
   readonly logger: Logger;
   /** Lets a test inject disk faults. Defaults to the platform's file system, or to memory for an ephemeral node. */
   readonly fileSystem?: FileSystem;

@@ -105,6 +105,12 @@ export type NodeOperations = readonly NodeOperation<never, unknown>[];
 /** A feature's state in one broker. It is created on first use, and closed when the broker stops. */
 export type NodeService<Service extends { close(): void }> = new (node: TestkitNode) => Service;
 
+/**
+ * A feature's state in one broker that outlives the broker's restarts in a local cluster. It is created on first use, and
+ * must hold no timer or component of a node. `resume` runs in each later incarnation, before clients are served.
+ */
+export type LastingState = object & { resume?(node: TestkitNode): void };
+
 /** The components of one broker that the control API uses. `node/broker-testkit.ts` supplies them. */
 export interface TestkitNode {
   readonly nodeId: number;
@@ -149,4 +155,5 @@ export interface TestkitNode {
   /** Serves a request frame, without its length prefix, as if the caller had sent it. */
   dispatch(frame: Buffer, caller: Caller): Reply | Promise<Reply>;
   service<Service extends { close(): void }>(type: NodeService<Service>): Service;
+  lasting<State extends LastingState>(type: new () => State): State;
 }
