@@ -54,7 +54,7 @@ const PARTS = {
     'replication/delete-records',
     'controller/acl-candidates',
   ],
-  embedded: ['local/(embedded-start|start-options|checked-options|(acls|schemas)-option)', 'npm/@noble'],
+  embedded: ['local/(embedded-start|start-options|checked-options|(acls|schemas)-option)'],
   terminal: ['cli/terminal-format'],
   disk: [
     'io/(file-lock|lock-holder|lock-socket|volume-size|deferred-free)',

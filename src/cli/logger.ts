@@ -1,10 +1,9 @@
-// The CLI's Logger. It writes readable lines on a terminal, and JSON lines otherwise.
+// Implements Logger with pino. It writes readable lines on a terminal, and JSON lines otherwise.
 
 import { isatty } from 'node:tty';
-import { inspect } from 'node:util';
+import { type Level, type Logger as PinoLogger, pino } from 'pino';
 import type { Logger } from '../base/logger.ts';
 import { printable } from '../base/printable.ts';
-import { systemClock } from '../base/system.ts';
 import { openOutput, STDOUT } from './descriptor-output.ts';
 import { formatForTerminal, type LogEntry, usesColour } from './terminal-format.ts';
 
@@ -27,42 +26,36 @@ export function createLogger(options: LoggerOptions): Logger {
   const format = options.pretty
     ? (line: string): string => formatForTerminal(JSON.parse(line) as LogEntry, { colour })
     : // JSON leaves some control characters unescaped. They are escaped here, as piped logs often reach a terminal.
-      (line: string): string => `${printable(line)}\n`;
-  return loggerWith(options.pretty ? {} : { ...options.fields }, (entry) => output.write(format(jsonOf(entry))));
+      (line: string): string => `${printable(line.trimEnd())}\n`;
+  const settings = {
+    level: 'trace',
+    base: null,
+    timestamp: pino.stdTimeFunctions.isoTime,
+    formatters: { level: (level: string) => ({ level }), log: withStacks },
+  };
+  const sink = pino(settings, { write: (line) => output.write(format(line)) });
+  return loggerWith(sink, options.pretty ? {} : { ...options.fields });
 }
 
-function loggerWith(bindings: object, write: (entry: Record<string, unknown>) => void): Logger {
+/** The fields are merged here, because pino's own child loggers repeat a key that their parent also has. */
+function loggerWith(sink: PinoLogger, bindings: object): Logger {
   const at =
-    (level: string) =>
+    (level: Level) =>
     (msg: string, fields?: object): void =>
-      write({ level, time: new Date(systemClock.nowMs()).toISOString(), ...bindings, ...fields, msg });
+      sink[level]({ ...bindings, ...fields, msg });
   return {
     trace: at('trace'),
     debug: at('debug'),
     info: at('info'),
     warn: at('warn'),
     error: at('error'),
-    child: (name, fields) => loggerWith({ ...bindings, name, ...fields }, write),
+    child: (name, fields) => loggerWith(sink, { ...bindings, name, ...fields }),
   };
 }
 
-function jsonOf(entry: Record<string, unknown>): string {
-  const members = Object.entries(entry).flatMap(([name, value]) => {
-    const json = jsonOfValue(value);
-    return json === undefined ? [] : `${JSON.stringify(name)}:${json}`;
-  });
-  return `{${members.join(',')}}`;
-}
-
-/** No value may make logging throw. */
-function jsonOfValue(value: unknown): string | undefined {
-  if (typeof value === 'bigint') return String(value);
-  try {
-    // `JSON.stringify` would turn an Error into an empty object.
-    return JSON.stringify(value instanceof Error ? value.stack : value, (_key, each: unknown) =>
-      typeof each === 'bigint' ? Number(each) : each,
-    );
-  } catch {
-    return JSON.stringify(inspect(value));
-  }
+/** `JSON.stringify` would turn an Error into an empty object. */
+function withStacks(fields: object): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => [name, value instanceof Error ? value.stack : value]),
+  );
 }

@@ -5,7 +5,6 @@
  * A topic that is deleted and created again gets a random id, because brokers and clients tell the two apart by their
  * ids. The deleted ids are kept only in memory, so this suits only a node whose data cannot outlive it.
  */
-import { sha256 } from '@noble/hashes/sha2.js';
 import { randomUuid, type Uuid } from '../base/uuid.ts';
 
 /** After this many deletions, every topic gets a random id. */
@@ -17,8 +16,10 @@ export class RepeatableTopicIds {
   /** Returns null if the topic needs a random id. */
   of(name: string): Uuid | null {
     if (this.#deleted.size >= DELETED_IDS_MAX) return null;
+    const { createHash } = process.getBuiltinModule('node:crypto');
     let draws = 0;
-    const bytes = (count: number): Buffer => Buffer.from(sha256(Buffer.from(`${draws++} ${name}`))).subarray(0, count);
+    const bytes = (count: number): Buffer =>
+      createHash('sha256').update(`${draws++} ${name}`).digest().subarray(0, count);
     const topicId = randomUuid({ bytes });
     return this.#deleted.has(topicId) ? null : topicId;
   }

@@ -1,5 +1,5 @@
 /** An abstraction of a listening port, so that a simulation can substitute its own network. */
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 
 /** The parts of a TCP socket that the server uses. */
@@ -67,7 +67,7 @@ export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
   );
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    server.once('listening', () => {
+    server.listen({ ...(host === '' ? {} : { host }), port, backlog }, () => {
       server.off('error', reject);
       server.on('error', (error) => events.failed(error));
       const address = server.address();
@@ -76,22 +76,5 @@ export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
         close: () => new Promise((closed) => server.close(() => closed())),
       });
     });
-    // `listen` also rejects an invalid port.
-    if (isLoopback && port >= 0 && port <= 65_535 && bindsDirectly(server))
-      server._listen2(host, port, host === '::1' ? 6 : 4, backlog);
-    else server.listen({ ...(host === '' ? {} : { host }), port, backlog });
   });
 };
-
-/**
- * `listen` loads the DNS and cluster modules and compiles a large pattern for IPv6 addresses before it calls this method,
- * and a loopback address needs none of that. The method is undocumented, so it is used only in the releases of Node.js
- * that are known to have it. See docs/internals/performance.md.
- */
-function bindsDirectly(
-  server: Server,
-): server is Server & { _listen2(host: string, port: number, family: 4 | 6, backlog: number): void } {
-  const { node, bun, deno } = process.versions;
-  const isKnown = Number.parseInt(node, 10) <= 24 && (bun ?? deno) === undefined;
-  return isKnown && '_listen2' in server && process.env['OTTLA_DIRECT_BIND'] !== 'false';
-}

@@ -4,7 +4,6 @@ import { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import { nextIteration, systemClock, systemRandom, systemTimer } from '../base/system.ts';
-import { deviceRandom } from '../io/device-random.ts';
 import { watchDiskBacklog } from '../io/disk-backlog.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
@@ -51,7 +50,7 @@ export function hasThreads(fileSystem: FileSystem): boolean {
 export const systemPlatform: Platform = {
   clock: systemClock,
   timer: systemTimer,
-  random: deviceRandom(systemRandom),
+  random: systemRandom,
   nextIteration,
   fileSystem: new NodeFileSystem(),
   hasDiskBacklog: watchDiskBacklog(systemClock),

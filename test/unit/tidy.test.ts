@@ -66,6 +66,7 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:child_process': ['cli/', 'io/'],
   'node:timers': [],
   'node:timers/promises': ['base/real-timers.ts'],
+  pino: ['cli/'],
 };
 
 /** Code gets time, randomness and timers through interfaces. Only base/system.ts has the real implementations. */

@@ -39,11 +39,18 @@ test('a field that JSON cannot hold does not break its line', () => {
   const more =
     "const loop = {}; loop.loop = loop; logger.info('odd', { loop, big: 2n ** 62n, list: [1n], none: undefined });";
   const [, , line = ''] = printed({ pretty: false }, more).split('\n');
-  expect(JSON.parse(line).loop).toContain('Circular');
+  expect(JSON.parse(line).loop).toEqual({ loop: '[Circular]' });
   expect(line).toContain('"big":4611686018427387904,"list":[1],"msg":"odd"}');
 });
 
 test('a line that is larger than a non-blocking pipe arrives whole', () => {
   const more = "process.stdout._handle.setBlocking(false); logger.info('é'.repeat(400_000));";
   expect(JSON.parse(printed({ pretty: false }, more).split('\n')[2]!).msg).toBe('é'.repeat(400_000));
+});
+
+test('a JSON line has each key once, and its message is not a format string', () => {
+  const more = "logger.child('raft', { port: 1 }).warn('100%% %s', { port: 2 });";
+  expect(printed({ pretty: false }, more).split('\n')[2]).toMatch(
+    /^{"level":"warn","time":"[\d:.TZ-]{24}","name":"raft","port":2,"msg":"100%% %s"}$/,
+  );
 });
