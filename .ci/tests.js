@@ -9,8 +9,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { changedFiles } from './changed-files.js';
 import { pathWithNode } from './node-release.js';
-import { partsOf } from './parts.js';
+import { partsOf, partsOfChange } from './parts.js';
 
 /** More failed files than this point to a real fault, and rerunning them would exceed the gate's time limit. */
 const RERUNS_MAX = 3;
@@ -54,11 +55,24 @@ const options = { shard: { type: 'string', default: 'all' }, passed: { type: 'st
 const { values } = parseArgs({ options });
 let passed = Number(values.passed ?? 0);
 let failed = Number(values.failed ?? 0);
-const parts = partsOf(values.shard, JSON.parse(readFileSync('test/support/gate/shards.json', 'utf8')));
-if (typeof parts === 'string') {
-  console.log(`${parts}\n${passed} passed, ${failed + 1} failed`);
-  process.exit(1);
+
+/** @returns {ReturnType<typeof partsOfChange>} */
+function chooseParts() {
+  const shards = JSON.parse(readFileSync('test/support/gate/shards.json', 'utf8'));
+  try {
+    if (values.shard === 'changed') return partsOfChange(changedFiles('.', process.env.OTTLA_BASE), shards);
+    return { parts: partsOf(values.shard, shards), leftOut: [] };
+  } catch (error) {
+    console.log(`${error.message}\n${passed} passed, ${failed + 1} failed`);
+    process.exit(1);
+  }
 }
+
+const { parts, leftOut } = chooseParts();
+list(
+  'Parts of this run:',
+  parts.map(({ title }) => title),
+);
 
 const failedFiles = [];
 const partTimes = [];
@@ -92,6 +106,10 @@ if (candidates.length > RERUNS_MAX) {
 }
 
 list('Time of each part:', partTimes);
+list(
+  'Left out for lack of time:',
+  leftOut.map(({ title, shard }) => `${title}: OTTLA_SHARD=${shard} bash .ci/run`),
+);
 // CI may keep only the end of the output, so the errors are repeated there.
 list(
   'First error of each file:',

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { partsOf } from '../../.ci/parts.js';
+import { isCovered, partsOf } from '../../.ci/parts.js';
 import { ALONE, benchMain, COMPARED, WITH_PACKAGES } from '../compat/bench/smoke-runs.ts';
 import { owns, SHARDS, selectShard } from '../support/gate/shards.ts';
 import { listedFiles } from '../support/gate/suites.ts';
@@ -84,15 +84,20 @@ test('property tests use the fixed seed', () => {
   expect(importers).toEqual(['test/support/seeded-check.ts']);
 });
 
-test('consecutive hashes choose each shard once, after the core', () => {
-  const chosen = SHARDS.map((_, index) => partsOf(index.toString(16).padStart(8, '0').padEnd(40, 'f'), SHARDS));
-  expect(chosen.map((parts) => parts.map(({ shard }) => shard))).toEqual(
-    SHARDS.map((_, index) => ['core', 'core', `${index + 1}`]),
+test('a shard covers each source folder and package, and each covered path exists', () => {
+  const files = ['.ci', 'bench', 'docs', 'examples', 'packages', 'scripts', 'src', 'test'].flatMap((folder) =>
+    filesIn(folder, /./),
   );
+  const paths = [...files, ...readdirSync(repositoryPath)];
+  expect(
+    SHARDS.flatMap(({ covers }) => covers).filter((prefix) => !paths.some((path) => path.startsWith(prefix))),
+  ).toEqual([]);
+  const foldersOf = (list: string[]) => new Set(list.flatMap((file) => /^(?:src|packages)\/[^/]+\//.exec(file) ?? []));
+  expect(foldersOf(files.filter((file) => SHARDS.some((shard) => isCovered(shard, file))))).toEqual(foldersOf(files));
 });
 
 test.each(['0', '99', 'first', ''])('the shard "%s" is refused', (choice) => {
-  expect(partsOf(choice, SHARDS)).toContain(`Use a number from 1 to ${SHARDS.length}`);
+  expect(() => partsOf(choice, SHARDS)).toThrow(`Use a number from 1 to ${SHARDS.length}`);
   expect(() => selectShard([], choice)).toThrow(`Use a number from 1 to ${SHARDS.length}`);
 });
 

@@ -1,8 +1,12 @@
-// The gate runs a fixed core and one shard of shards.json. The table is JSON because .ci/tests.js reads it too.
+// The gate runs a fixed core and some shards of shards.json. The table is JSON because .ci/tests.js reads it too.
 import { readFileSync } from 'node:fs';
 
 export interface Shard {
   readonly title: string;
+  /** The shard's duration on two 2 GHz cores. */
+  readonly seconds: number;
+  /** A change to a path that begins with one of these, or to one of the shard's tests, makes the gate run the shard. */
+  readonly covers: readonly string[];
   /** The test files, or folders with a trailing slash, that the core leaves to this shard. */
   readonly files: readonly string[];
   /** Files, or folders with a trailing slash, that run again with this shard's `env` or `node`. */
@@ -21,7 +25,7 @@ export function owns(shard: Shard, path: string): boolean {
 }
 
 /** Returns what `npm run test:compat` runs for a value of OTTLA_SHARD. `compat` lists all of that command's files. */
-export function selectShard(compat: readonly string[], choice = 'all'): Shard {
+export function selectShard(compat: readonly string[], choice = 'all'): Omit<Shard, 'seconds' | 'covers'> {
   if (choice === 'all') return { title: 'All files', files: compat };
   if (choice === 'core') {
     return { title: 'Core', files: compat.filter((path) => !SHARDS.some((shard) => owns(shard, path))) };

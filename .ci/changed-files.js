@@ -1,0 +1,29 @@
+// Lists the files by which the gate chooses its shards.
+import { execFileSync } from 'node:child_process';
+
+const RECENT_SECONDS = 6 * 60 * 60;
+
+/**
+ * Returns HEAD's hash, and the files that differ from `base`, including uncommitted ones. The default base is the last commit
+ * that is six hours older than HEAD. If there is none, as in a shallow clone, every file counts as changed.
+ * @param {string} cwd
+ * @param {string | undefined} base
+ * @returns {{ head: string, files: string[] }}
+ */
+export function changedFiles(cwd, base) {
+  /** @type {(...args: string[]) => string} */
+  const git = (...args) => execFileSync('git', args, { cwd, encoding: 'utf8', stdio: 'pipe' }).trim();
+  try {
+    const [head, time] = git('log', '-1', '--format=%H %ct').split(' ');
+    const since = base || git('rev-list', '-1', '--first-parent', `--min-age=${Number(time) - RECENT_SECONDS}`, 'HEAD');
+    const tracked =
+      since === '' ? git('ls-files', '-z') : git('diff', '-z', '--name-only', '--no-renames', since, '--');
+    const untracked = git('ls-files', '-z', '--others', '--exclude-standard');
+    return { head, files: `${tracked}${untracked}`.split('\0').filter(Boolean) };
+  } catch (error) {
+    throw new Error(
+      `The changed files cannot be listed: ${error.stderr?.trim() || error.message}\n` +
+        'Set OTTLA_BASE to a commit of this clone, or OTTLA_SHARD to a number, "core" or "all".',
+    );
+  }
+}

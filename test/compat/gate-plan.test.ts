@@ -1,0 +1,64 @@
+// Which shards the gate runs for a change.
+import { execFileSync } from 'node:child_process';
+import { renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { changedFiles } from '../../.ci/changed-files.js';
+import { partsOfChange, SHARD_SECONDS_MAX } from '../../.ci/parts.js';
+import { SHARDS } from '../support/gate/shards.ts';
+import { temporaryFolder } from '../support/processes.ts';
+
+function plan(files: string[], rotating: number, shards = SHARDS) {
+  const { parts, leftOut } = partsOfChange({ head: (rotating - 1).toString(16).padStart(8, '0'), files }, shards);
+  return [parts, leftOut].map((list) => list.map(({ shard }) => shard).join(' '));
+}
+
+const shard = (share: number, ...covers: string[]) => ({ files: [], covers, seconds: share * SHARD_SECONDS_MAX });
+
+test('without a change, consecutive hashes choose each shard once, and each fits beside the core', () => {
+  expect(SHARDS.map((_, index) => plan([], index + 1))).toEqual(
+    SHARDS.map((_, index) => [`core core ${index + 1}`, '']),
+  );
+});
+
+test('the most affected shard runs first and the rotating one last, each once', () => {
+  const shards = [shard(0.2, 'a/'), shard(0.2, 'a/'), shard(0.2, 'b/'), shard(0.2), shard(0.2)];
+  expect(plan(['a/1', 'b/1'], 5, shards)).toEqual(['core core 3 1 2 5', '']);
+  expect(plan(['a/1', 'a/2', 'a/3', 'b/1'], 2, shards)).toEqual(['core core 1 2 3', '']);
+});
+
+test('a shard that does not fit is reported, and a shorter one takes its place', () => {
+  const shards = [shard(0.6, 'a'), shard(0.6, 'b'), shard(0.3, 'c'), shard(0.2)];
+  expect(plan(['a', 'b', 'c'], 4, shards)).toEqual(['core core 1 3', '2 4']);
+});
+
+test.each([
+  ['packages/java/pom.xml', 11],
+  ['src/security/kerberos/kdc.ts', 17],
+  ['test/compat/java/connect.test.ts', 9],
+])('a change to %s runs shard %i', (file, number) => {
+  expect(plan([file], 1)[0].split(' ')).toContain(`${number}`);
+});
+
+test('the change is the six hours before HEAD and the working tree, unless a base is given', () => {
+  const { path: cwd, remove } = temporaryFolder('changes');
+  onTestFinished(remove);
+  execFileSync('git', ['init', '-q'], { cwd });
+  const commit = (file: string, time: string) => {
+    writeFileSync(join(cwd, file), file);
+    execFileSync('git', ['add', '.'], { cwd });
+    const identity = ['-c', 'user.name=test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
+    const env = { ...process.env, GIT_COMMITTER_DATE: `2020-01-01T${time}:00Z` };
+    execFileSync('git', [...identity, 'commit', '-m', file], { cwd, env });
+  };
+  commit('moved', '00:00');
+  commit('old', '03:59');
+  expect(changedFiles(cwd, undefined).files).toEqual(['moved', 'old']);
+  renameSync(join(cwd, 'moved'), join(cwd, 'renamed'));
+  commit('größe', '04:01');
+  commit('last', '10:00');
+  writeFileSync(join(cwd, 'untracked'), '');
+  expect(changedFiles(cwd, undefined).files).toEqual(['größe', 'last', 'moved', 'renamed', 'untracked']);
+  expect(changedFiles(cwd, 'HEAD~1').files).toEqual(['last', 'untracked']);
+  expect(() => changedFiles(cwd, 'nowhere')).toThrow(/nowhere.*Set OTTLA_BASE/s);
+});
