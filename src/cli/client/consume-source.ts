@@ -8,10 +8,11 @@ import { GroupConsumer, type GroupOptions } from '../../client/consumer/group-co
 import type { RecordSource } from '../../client/consumer/record-source.ts';
 import { type ReadLimits, type TopicStart, TopicsReader } from '../../client/consumer/topics-reader.ts';
 import type { Isolation } from '../../client/records/partition-requests.ts';
-import { Reader, type ReadOptions } from '../../client/records/reader.ts';
+import type { ReadOptions } from '../../client/records/reader.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Context } from './context.ts';
+import { offsetsOfLast } from './last-records.ts';
 import type { Output } from './output.ts';
 import { SocketBrokers } from './socket-brokers.ts';
 
@@ -59,8 +60,7 @@ async function startOf(session: ClientSession, topic: string, flags: SourceFlags
   if (since !== undefined) return { timestamp: since };
   if (last === undefined)
     return fromBeginning === true || untilEnd === true || until !== undefined ? 'earliest' : 'latest';
-  const { progress } = await Reader.open(session, { topic, partitions, isolation, from: 'latest' });
-  return { offsets: new Map(progress.map(({ partition, endOffset }) => [partition, Math.max(0, endOffset - last)])) };
+  return { offsets: await offsetsOfLast(session, { topic, partitions, isolation }, last) };
 }
 
 type Membership = Omit<GroupOptions, 'coordination' | 'onAssigned'>;

@@ -5,9 +5,10 @@ import { blockedRecordsNote } from './blocked-records.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import { type ConsumeFlags, consumeRecords } from './consume-records.ts';
 import type { Context } from './context.ts';
-import { INT32_MAX, keySeparator, oneOf, separator, timeMs, timeoutMs, wholeNumber } from './flag-values.ts';
+import { INT32_MAX, oneOf, timeMs, timeoutMs, wholeNumber } from './flag-values.ts';
 import { collectHeaderFormat } from './record-formats.ts';
 import { FIELDS, parseTemplate, TOKENS_HELP } from './record-template.ts';
+import { keySeparator, separator } from './separators.ts';
 
 const GROUP_BYTES_MAX = 0x7fff;
 
@@ -22,7 +23,7 @@ export function defineConsume(consume: Command, select: Select): void {
     .addOption(start(new Option('--offset <offset>', 'at this offset').argParser(wholeNumber(0))))
     .addOption(
       start(
-        new Option('--last <count>', 'this many offsets before the end of each partition').argParser(wholeNumber(0)),
+        new Option('--last <count>', 'this many records before the end of each partition').argParser(wholeNumber(0)),
       ),
     )
     .addOption(

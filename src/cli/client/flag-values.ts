@@ -70,17 +70,6 @@ export function collectPair(text: string, pairs: readonly [string, string][] = [
   return [...pairs, [text.slice(0, equals), text.slice(equals + 1)]];
 }
 
-/** Replaces `\n`, `\r`, `\t`, `\0` and `\\`, which are awkward or impossible to type in a shell. */
-export function separator(text: string): string {
-  const meanings: Record<string, string> = { n: '\n', r: '\r', t: '\t', 0: '\0', '\\': '\\' };
-  return text.replace(/\\([nrt0\\])/g, (_, letter: string) => meanings[letter]!);
-}
-
-export function keySeparator(text: string): string {
-  if (text === '') throw new InvalidArgumentError('It must not be empty.');
-  return separator(text);
-}
-
 /** Returns the fields that have a value, because an operation's input has no place for `undefined`. */
 export function given<Fields extends object>(
   fields: Fields,

@@ -1,6 +1,7 @@
 /** `ottla produce` */
 import { PassThrough, pipeline } from 'node:stream';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { BINARY_FORMATS } from '../../base/binary-formats.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import { counted, quoted } from '../../base/phrases.ts';
 import type { EncodedRecord } from '../../client/records/encoded-record.ts';
@@ -11,15 +12,17 @@ import { TestkitError } from '../../public/errors.ts';
 import { compressionTypes } from '../../wire/records/record-batch.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
-import { collectPair, INT32_MAX, keySeparator, oneOf, separator, timeMs, wholeNumber } from './flag-values.ts';
+import { collectPair, INT32_MAX, oneOf, timeMs, wholeNumber } from './flag-values.ts';
 import { asUtf8 } from './input-encoding.ts';
 import { splitJson } from './json-input.ts';
 import { ignoreClosedOutput } from './output.ts';
+import { collectHeaderFormat } from './record-formats.ts';
 import { type InputFlags, type RecordParser, recordParser } from './record-input.ts';
+import { keySeparator, type Separator, separator } from './separators.ts';
 import { splitInput, textLines } from './split-input.ts';
 
 interface ProduceFlags extends InputFlags {
-  delimiter?: string;
+  delimiter?: Separator;
 }
 
 interface Input {
@@ -70,6 +73,7 @@ export function defineProduce(produce: Command, select: Select): void {
     )
     .option('--json', 'read records as JSON Lines or a JSON array, and print their positions as JSON Lines')
     .option('--keep-partitions', 'with --json, write each record of "ottla consume --json" to its original partition');
+  defineFormats(produce);
   produce
     .option(
       '--key-schema <subject|id>',
@@ -107,6 +111,15 @@ export function defineProduce(produce: Command, select: Select): void {
     ],
     'With --json, each line is a record such as {"key":"a","value":{"total":12},"headers":{"source":"test"}}.',
   );
+}
+
+function defineFormats(produce: Command): void {
+  const format = (field: string, help: string) =>
+    new Option(`--${field}-format <format>`, help).argParser(oneOf(BINARY_FORMATS)).conflicts(`${field}Schema`);
+  produce
+    .addOption(format('key', `write each key as ${BINARY_FORMATS.join(', ')}`))
+    .addOption(format('value', 'the same for each value'))
+    .option('--header-format <name=format>', 'the same for a header; repeatable', collectHeaderFormat);
 }
 
 function subjectOrId(text: string): string | number {
@@ -153,8 +166,9 @@ async function writeAll(
 
 const numbered = (unit: string) => (index: number) => `${unit} ${index + 1}`;
 
-async function splitStandardInput(context: Context, { delimiter, json, valueSchema }: ProduceFlags): Promise<Input> {
-  const isText = delimiter !== '' || valueSchema !== undefined;
+async function splitStandardInput(context: Context, flags: ProduceFlags): Promise<Input> {
+  const { delimiter, json, valueSchema, valueFormat } = flags;
+  const isText = (delimiter !== '' && !Buffer.isBuffer(delimiter)) || (valueSchema ?? valueFormat) !== undefined;
   const bytes = isText ? asUtf8(readInput(context), { isJson: json === true }) : readInput(context);
   if (delimiter !== undefined) return { pieces: splitInput(bytes, Buffer.from(delimiter)), nameOf: numbered('record') };
   if (json !== true) return { pieces: textLines(bytes), nameOf: numbered('line') };

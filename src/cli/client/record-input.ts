@@ -5,11 +5,14 @@ import type { EncodedRecord } from '../../client/records/encoded-record.ts';
 import { newRecordFromJson } from '../../client/records/record-json.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { ProduceOptions } from '../../public/schemas.ts';
+import { fromFormat } from './binary-input.ts';
 import { given } from './flag-values.ts';
+import type { FormatFlags } from './record-formats.ts';
+import type { Separator } from './separators.ts';
 
-export interface InputFlags extends ProduceOptions {
+export interface InputFlags extends ProduceOptions, FormatFlags {
   key?: string;
-  keySeparator?: string;
+  keySeparator?: Separator;
   header?: [string, string][];
   partition?: number;
   timestamp?: number;
@@ -23,7 +26,24 @@ export interface InputFlags extends ProduceOptions {
 export type RecordParser = (piece: Buffer, name: string) => EncodedRecord | null;
 
 export function recordParser(flags: InputFlags): RecordParser {
-  const headers = (flags.header ?? []).map(([name, value]) => [name, Buffer.from(value)] as const);
+  const { keyFormat, valueFormat } = flags;
+  const parse = unformattedParser(flags);
+  if ((keyFormat ?? valueFormat) === undefined) return parse;
+  const skipsBlank = valueFormat !== undefined && valueFormat !== 'hex' && valueFormat !== 'base64';
+  return (piece, name) => {
+    const record = parse(piece, name);
+    if (record === null || (skipsBlank && record.value !== null && piece.toString().trim() === '')) return null;
+    const key = fromFormat(record.key, keyFormat, `${name}: the key`);
+    return { ...record, key, value: fromFormat(record.value, valueFormat, `${name}: the value`) };
+  };
+}
+
+/** A key or value that has a format is still its text. */
+function unformattedParser(flags: InputFlags): RecordParser {
+  const headers = (flags.header ?? []).map(
+    ([name, value]) =>
+      [name, fromFormat(Buffer.from(value), flags.headerFormat?.get(name), '--header: the value')] as const,
+  );
   const overrides = given({ key: bytesOf(flags.key), partition: flags.partition, timestamp: flags.timestamp });
   if (flags.json !== true) {
     const parse = flags.valueSchema === undefined ? textParser(flags) : jsonValueParser(flags);
@@ -71,16 +91,40 @@ function jsonValueParser(flags: InputFlags): TextParser {
 }
 
 function jsonRecord(piece: Buffer, name: string, flags: InputFlags): EncodedRecord | null {
-  if (!isUtf8(piece)) throw invalid(name, 'this is not UTF-8 text. Put binary data in "valueBase64".');
   // This also removes a byte order mark, which is at the start of a later line if files were concatenated.
   const text = piece.toString().trim();
+  if (text === '') return null;
   if (text === '{') throw invalid(name, 'a record must be on one line. "jq -c ." converts such input.');
-  return text === ''
-    ? null
-    : newRecordFromJson(text, name, { keepsPartition: flags.keepPartitions === true, schemas: flags });
+  const isText = isUtf8(piece);
+  // kcat prints binary data as it is, although that is not valid JSON.
+  if (!isText && !/^\{"topic":"[^"]*","partition":\d+,"offset":\d+,"(tstype|broker)":/.test(text))
+    throw invalid(name, 'this is not UTF-8 text. Put binary data in "valueBase64".');
+  const { keyFormat, valueFormat, headerFormat, keySchema = keyFormat, valueSchema = valueFormat } = flags;
+  // Like a schema, a format needs the JSON text of its field, and prefers the decoded form that `consume` added.
+  const options = { keepsPartition: flags.keepPartitions === true, schemas: given({ keySchema, valueSchema }) };
+  const record = isText
+    ? newRecordFromJson(text, name, options)
+    : fromLatin1(newRecordFromJson(piece.toString('latin1'), name, options));
+  if (headerFormat === undefined) return record;
+  // A header that `consume` has decoded already holds its bytes.
+  const decoded: object = JSON.parse(text).decodedHeaders ?? {};
+  const headers = record.headers.map(([header, value]) => {
+    const format = Object.hasOwn(decoded, header) ? undefined : headerFormat.get(header);
+    return [header, fromFormat(value, format, `${name}: in header ${quoted(header)}, the value`)] as const;
+  });
+  return { ...record, headers };
 }
 
-function bytesOf(text: string | undefined): Buffer | undefined {
+/** Restores the bytes of a record whose line was parsed with one character per byte. */
+function fromLatin1(record: EncodedRecord): EncodedRecord {
+  const restored = (bytes: Buffer | null) => bytes && Buffer.from(bytes.toString(), 'latin1');
+  const headers = record.headers.map(
+    ([name, value]) => [Buffer.from(name, 'latin1').toString(), restored(value)] as const,
+  );
+  return { ...record, key: restored(record.key), value: restored(record.value), headers };
+}
+
+function bytesOf(text: Separator | undefined): Buffer | undefined {
   return text === undefined ? undefined : Buffer.from(text);
 }
 

@@ -5,13 +5,14 @@ import { withoutWhitespace } from '../../json/json-literals.ts';
 import type { RecordEncoding } from '../../public/records.ts';
 import { type Output, terminalText } from './output.ts';
 import { type FormatFlags, inFormat, type ShownRecord, shownRecordToJson } from './record-formats.ts';
-import type { Field, Template, Token } from './record-template.ts';
+import { type Field, isToken, type Template, type Token } from './record-template.ts';
+import type { Separator } from './separators.ts';
 
 export interface OutputFlags extends FormatFlags {
   format?: Template;
   print?: Field[];
-  keySeparator?: string;
-  delimiter?: string;
+  keySeparator?: Separator;
+  delimiter?: Separator;
   null?: string;
   encoding?: RecordEncoding;
 }
@@ -34,7 +35,7 @@ export function recordFormatter(
     const parts: Part[] = [];
     for (const record of records) {
       for (const token of template) {
-        if (typeof token === 'string') {
+        if (!isToken(token)) {
           parts.push(token);
           continue;
         }

@@ -2,7 +2,7 @@
 import { InvalidArgumentError } from 'commander';
 import { BINARY_FORMATS, type BinaryFormat } from '../../base/binary-formats.ts';
 import { quoted } from '../../base/phrases.ts';
-import { separator } from './flag-values.ts';
+import { type Separator, separator } from './separators.ts';
 
 export const FIELDS = ['topic', 'partition', 'offset', 'timestamp', 'headers', 'key', 'value'] as const;
 export type Field = (typeof FIELDS)[number];
@@ -14,7 +14,11 @@ export interface Token {
   readonly format?: BinaryFormat | undefined;
 }
 
-export type Template = readonly (string | Token)[];
+export type Template = readonly (Separator | Token)[];
+
+export function isToken(part: Separator | Token): part is Token {
+  return typeof part !== 'string' && !Buffer.isBuffer(part);
+}
 
 /** Where kcat and rpk have different letters for a field, both work. `%T` and `%h` have kcat's meaning. */
 const TOKENS: Readonly<Record<string, Token['field']>> = {
@@ -41,9 +45,9 @@ export function parseTemplate(text: string): Template {
   const template = [...pieces].map(({ 0: piece, groups = {} }) =>
     piece.startsWith('%')
       ? (groups['literal'] ?? tokenOf(piece, groups['header'], groups['modifier']))
-      : unescaped(piece),
+      : separator(piece),
   );
-  if (template.some((part) => typeof part !== 'string')) return template;
+  if (template.some(isToken)) return template;
   throw new InvalidArgumentError("It must have a token, as in '%k %s\\n'. For JSON, use --json.");
 }
 
@@ -56,11 +60,5 @@ function tokenOf(piece: string, header: string | undefined, modifier: string | u
   if (format === modifier) return { field, header, format };
   throw new InvalidArgumentError(
     `${quoted(piece)} is not supported. %k, %s and %h[name] take one of ${BINARY_FORMATS.join(', ')} in braces. Write %{ for a brace after a token.`,
-  );
-}
-
-function unescaped(text: string): string {
-  return text.replace(/\\x([0-7][\da-fA-F])|\\./g, (sequence, code?: string) =>
-    code === undefined ? separator(sequence) : String.fromCharCode(Number.parseInt(code, 16)),
   );
 }

@@ -11,6 +11,7 @@
  *   of headers with `valueBase64`, and `transaction`, each of which is null or empty if the record has none.
  * - On input, only `value` is required. A record with an `offset` was read from a topic, so its `topic`, `partition` and
  *   `offset` describe its origin and do not decide where it is written.
+ * - Input may also be the JSON that kcat or rpk prints.
  * - A decoded record also has `valueSchema`, and either `decodedValue` or `valueError`, and the same for its key. With the
  *   encoding `base64`, it has the text of the decoded value in `decodedValueJson`.
  * - If the records are produced with a schema, `value` is any JSON value to encode. A decoded value takes its place, so
@@ -158,6 +159,7 @@ class RecordParser {
 
   *newRecord(keepsPartition = false): Steps<EncodedRecord> {
     const { fields, headers } = yield* this.#record();
+    if (fields.has('payload') && fields.has('offset') && !hasValue(fields)) renameKcatFields(fields, this.#schemas);
     this.#assertKnown(fields);
     const { keySchema, valueSchema } = this.#schemas;
     if (!hasValue(fields)) throw this.#invalid('"value" is required. Use null for a tombstone.');
@@ -206,13 +208,14 @@ class RecordParser {
       }
       const name = yield* textOfLiteral(yield* reader.name());
       if (name !== 'headers') fields.set(name, yield* reader.value());
-      else if (headers.length === 0) headers = yield* this.#headers();
+      else if (headers.length === 0) headers = yield* this.#headers(fields.has('offset'));
       else throw this.#invalid('"headers" is given more than once.');
     }
     return { fields, headers };
   }
 
-  *#headers(): Steps<readonly Header[]> {
+  /** kcat prints a flat list of names and values. Elsewhere, such a list is more likely a mistake. */
+  *#headers(mayBeFlat: boolean): Steps<readonly Header[]> {
     const reader = this.#reader;
     const opening = reader.peek();
     if (opening !== OPEN_OBJECT && opening !== OPEN_ARRAY) {
@@ -221,6 +224,7 @@ class RecordParser {
     }
     if (!reader.enter(opening)) return NO_HEADERS;
     const headers: Header[] = [];
+    const isFlat = mayBeFlat && reader.peek() === QUOTE;
     do {
       if (headers.length === this.#headersMax) {
         throw this.#excess(`a record has more than ${this.#headersMax} headers, which is the limit. Send fewer.`);
@@ -228,7 +232,7 @@ class RecordParser {
       const header: Header | null =
         opening === OPEN_OBJECT
           ? [yield* textOfLiteral(yield* reader.name()), yield* bytesOf(yield* reader.value())]
-          : yield* reader.peek() === OPEN_ARRAY ? this.#headerPair() : this.#headerObject();
+          : yield* isFlat ? this.#nameAndValue() : this.#listedHeader();
       if (header === null) {
         const forms = '{"name":"source","value":"test"} or ["source","test"]';
         throw this.#invalid(`headers[${headers.length}] must look like ${forms}.`);
@@ -238,13 +242,19 @@ class RecordParser {
     return headers;
   }
 
-  *#headerPair(): Steps<Header | null> {
+  *#listedHeader(): Steps<Header | null> {
     const reader = this.#reader;
-    if (!reader.enter(OPEN_ARRAY)) return null;
+    if (reader.peek() !== OPEN_ARRAY) return yield* this.#headerObject();
+    const header = reader.enter(OPEN_ARRAY) ? yield* this.#nameAndValue() : null;
+    return header === null || reader.hasNext(OPEN_ARRAY) ? null : header;
+  }
+
+  *#nameAndValue(): Steps<Header | null> {
+    const reader = this.#reader;
     const name = yield* reader.value();
     if (name[0] !== QUOTE || !reader.hasNext(OPEN_ARRAY)) return null;
     const value = yield* reader.value();
-    return reader.hasNext(OPEN_ARRAY) ? null : [yield* textOfLiteral(name), yield* bytesOf(value)];
+    return [yield* textOfLiteral(name), yield* bytesOf(value)];
   }
 
   *#headerObject(): Steps<Header | null> {
@@ -253,7 +263,7 @@ class RecordParser {
     const fields: Fields = new Map([[yield* textOfLiteral(yield* reader.name()), yield* reader.value()]]);
     if (!reader.hasNext(OPEN_OBJECT)) return null;
     fields.set(yield* textOfLiteral(yield* reader.name()), yield* reader.value());
-    const name = fields.get('name');
+    const name = fields.get('name') ?? fields.get('key');
     if (reader.hasNext(OPEN_OBJECT) || name?.[0] !== QUOTE || !hasValue(fields)) return null;
     return [yield* textOfLiteral(name), yield* this.#content(fields, 'value')];
   }
@@ -274,7 +284,9 @@ class RecordParser {
     const decoded = fields.get(DECODED_NAMES[name]);
     if (decoded !== undefined) return decoded;
     if (!isNull(fields.get(`${name}Base64`) ?? NULL)) {
-      throw this.#invalid(`"${name}Base64" cannot be encoded with a schema. Put the JSON value in "${name}".`);
+      throw this.#invalid(
+        `"${name}Base64" cannot be encoded with a schema or a format. Put the JSON value in "${name}".`,
+      );
     }
     const source = fields.get(name) ?? NULL;
     return isNull(source) ? null : source;
@@ -314,6 +326,15 @@ class RecordParser {
   #place(): string {
     return this.#index === null ? this.#subject : `${this.#subject}: records[${this.#index}]`;
   }
+}
+
+/** The fields that report an error or an unused schema stay, so that a record without its stored bytes is refused. */
+function renameKcatFields(fields: Fields, { keySchema, valueSchema }: ProduceOptions): void {
+  fields.set('value', fields.get('payload')!);
+  if (!fields.has('timestamp')) fields.set('timestamp', fields.get('ts') ?? NULL);
+  for (const name of ['payload', 'ts', 'tstype', 'broker']) fields.delete(name);
+  if (keySchema !== undefined) fields.delete('key_schema_id');
+  if (valueSchema !== undefined) fields.delete('value_schema_id');
 }
 
 function decodedFieldsOf(fields: Fields): DecodedFields {
