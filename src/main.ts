@@ -14,6 +14,7 @@ import { type FormatCommand, parseCommandLine, type StartCommand } from './cli/c
 import { runControlCommand } from './cli/control-commands.ts';
 import { openOutput, STDERR, STDOUT } from './cli/descriptor-output.ts';
 import { formatNode } from './cli/format-command.ts';
+import { withRunnableCommands } from './cli/invocation.ts';
 import { createLogger } from './cli/logger.ts';
 import { reportUsageError, runManaged } from './cli/managed/managed-command.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
@@ -53,7 +54,7 @@ async function start(command: StartCommand): Promise<void> {
     await (command.brokers > 1 ? startCluster(command) : startBroker(command));
   } catch (error) {
     if (!isForUser(error)) throw error;
-    console.error(`ottla: ${error.message}`);
+    console.error(`ottla: ${withRunnableCommands(error.message)}`);
     process.exitCode = 1;
   }
 }
@@ -168,7 +169,7 @@ function format(command: FormatCommand): void {
     for (const line of lines) console.log(line);
   } catch (error) {
     if (!(error instanceof ConfigError || error instanceof FormatError)) throw error;
-    console.error(error.message);
+    console.error(withRunnableCommands(error.message));
     process.exitCode = 1;
   }
 }

@@ -6,6 +6,9 @@ rem These settings are meant for the user's own Node.js programs.
 for %%v in (NODE_OPTIONS NODE_PATH NODE_DEBUG NODE_V8_COVERAGE NODE_COMPILE_CACHE NODE_ICU_DATA) do set "%%v="
 if defined OTTLA_NODE_OPTIONS set "NODE_OPTIONS=%OTTLA_NODE_OPTIONS%"
 
+rem The commands that Ottla suggests begin with this.
+set "OTTLA_LAUNCHER=%~f0"
+
 if not defined OTTLA_NODE set "OTTLA_NODE=%~dp0..\lib\node\node.exe"
 "%OTTLA_NODE%" "%~dp0..\lib\ottla\dist\bundle\main.cjs" %*
 exit /b %errorlevel%

@@ -5,7 +5,7 @@ import { usesTls } from '../config/listener-protocols.ts';
 import { type Endpoint, formatEndpoint, isLoopback } from '../config/listeners.ts';
 import type { ClientSettings } from '../local/local-security.ts';
 import type { KerberosFiles } from '../public/kerberos.ts';
-import { invocation, shellWord } from './invocation.ts';
+import { invocation, killCommand, setVariableCommands, shellWord } from './invocation.ts';
 import { firstAddress, type InstanceRecord } from './running-brokers.ts';
 
 export interface BannerOptions {
@@ -55,7 +55,7 @@ export function banner(
     ...[...(status === null ? [] : [status]), ...firstSteps].map(
       (line, index) => [index === 0 ? 'try' : '', line] as const,
     ),
-    ['stop', `Ctrl-C   or   ${isPublished ? `${command} stop --port ${first.port}` : `kill ${pid}`}`],
+    ['stop', `Ctrl-C   or   ${isPublished ? `${command} stop --port ${first.port}` : killCommand(pid)}`],
   ]);
   const protocol = emulated === null ? `speaking Apache Kafka ${KAFKA_RELEASE}` : `emulating Apache Kafka ${emulated}`;
   return ['', `  Ottla ${version}, ${protocol}`, '', ...lines, ''].join('\n');
@@ -87,7 +87,9 @@ function kerberosRows(files: KerberosFiles, address: Endpoint): (readonly [strin
     ['Kerberos', `realm ${realm}, KDC on ${kdcAddress}; this KDC is for tests only`],
     ['Java tools', propertiesFile],
     ['', `with KAFKA_OPTS=${shellWord(`-Djava.security.krb5.conf=${krb5ConfFile}`)}`],
-    ['MIT clients', `export KRB5_CONFIG=${shellWord(krb5ConfFile)}`],
+    ...setVariableCommands('KRB5_CONFIG', krb5ConfFile).map(
+      (line, index) => [index === 0 ? 'MIT clients' : '', line] as const,
+    ),
     ['', `kcat -F ${shellWord(librdkafkaFile)} -b ${shellWord(formatEndpoint(address))} -L`],
   ];
 }

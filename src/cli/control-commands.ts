@@ -12,7 +12,7 @@ import { isRunning } from '../io/process-identity.ts';
 import { LOCK_FILE } from '../log/log-files.ts';
 import { waitUntilServing } from '../net/wait-until-serving.ts';
 import { advertisedText, dataText, table } from './banner.ts';
-import { invocation, shellWord } from './invocation.ts';
+import { invocation, killCommand, shellWord } from './invocation.ts';
 import {
   type Address,
   DEFAULT_DATA_DIR,
@@ -70,9 +70,9 @@ export async function runControlCommand(command: StatusCommand | StopCommand): P
   }
   const lines = [message];
   if (command.kind === 'status') lines.push(...instances.flatMap((instance) => ['', ...table(rowsOf(instance))]));
-  if (state === 'ambiguous') lines.push(...selected.map((instance) => choice(command, instance)));
+  if (state === 'ambiguous') lines.push(...selected.flatMap((instance) => choice(command, instance)));
   if (state === 'not-running' && others.length > 0) {
-    lines.push('These are running:', ...others.map((instance) => choice(command, instance)));
+    lines.push('These are running:', ...others.flatMap((instance) => choice(command, instance)));
   }
   const isError = command.kind === 'stop' && exitCode !== exitCodes.ok;
   (isError ? console.error : console.log)(`${isError ? 'ottla: ' : ''}${lines.map(printable).join('\n')}`);
@@ -185,7 +185,7 @@ async function stop(instance: Instance, timeoutMs: number): Promise<Outcome> {
   const deadlineMs = systemClock.monotonicMs() + timeoutMs;
   while (isRunning(recorded)) {
     if (systemClock.monotonicMs() >= deadlineMs) {
-      const advice = `Run this command again to keep waiting, or kill it with: kill -9 ${pid}`;
+      const advice = `Run this command again to keep waiting, or kill it with: ${killCommand(pid, { force: true })}`;
       return outcome(
         exitCodes.failed,
         'stopping',
@@ -250,12 +250,12 @@ function rowsOf(instance: Described): (readonly [string, string | null])[] {
   ];
 }
 
-/** The command that selects `instance`. */
-function choice({ kind }: StatusCommand | StopCommand, instance: Instance): string {
+/** Describes `instance`, and gives the command that selects it. Neither cmd nor an interactive zsh has `#` comments. */
+function choice({ kind }: StatusCommand | StopCommand, instance: Instance): string[] {
   const address = sharesNetwork(instance) ? bootstrapServersOf(instance)?.split(',')[0] : undefined;
   const [directory] = instance.dataDirectories;
-  const comment = `# process ${instance.pid}, started in ${instance.workingDirectory}`;
-  if (address !== undefined) return `  ${invocation()} ${kind} --bootstrap ${shellWord(address)}   ${comment}`;
-  if (directory !== undefined) return `  ${invocation()} ${kind} --data-dir ${shellWord(directory)}   ${comment}`;
-  return kind === 'stop' ? `  kill ${instance.pid}   ${comment}` : `  ${comment}`;
+  const title = `  process ${instance.pid}, started in ${instance.workingDirectory}`;
+  if (address !== undefined) return [title, `    ${invocation()} ${kind} --bootstrap ${shellWord(address)}`];
+  if (directory !== undefined) return [title, `    ${invocation()} ${kind} --data-dir ${shellWord(directory)}`];
+  return kind === 'stop' ? [title, `    ${killCommand(instance.pid)}`] : [title];
 }

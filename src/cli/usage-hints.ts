@@ -4,11 +4,14 @@ import { closestName } from '../base/closest-name.ts';
 import { printable } from '../base/printable.ts';
 import { CLIENT_COMMANDS, isClientCommand } from './client/command-names.ts';
 import { clientFlagAdvice } from './client/flag-hints.ts';
-import { shellWord } from './invocation.ts';
+import { shellWord, withRunnableCommands } from './invocation.ts';
 import { hasSecrets, maskedArguments, maskedValue } from './secret-arguments.ts';
 
 const BROKER_COMMANDS = ['start', 'status', 'stop', 'format'];
 export const COMMAND_NAMES = [...BROKER_COMMANDS, ...Object.keys(CLIENT_COMMANDS), 'help'];
+
+/** Windows PowerShell has neither `&&` nor a trailing `&`. */
+const IS_WINDOWS = process.platform === 'win32';
 
 /** What other tools call these commands. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
@@ -21,7 +24,7 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map([
   ['tail', 'ottla consume'],
   ['lag', 'ottla groups'],
   ['consumer-groups', 'ottla groups'],
-  ['restart', 'ottla stop && ottla start'],
+  ['restart', IS_WINDOWS ? '"ottla stop" and then "ottla start"' : 'ottla stop && ottla start'],
   ...['pause', 'isolate', 'heal'].map((word) => [word, `ottla broker ${word} <id>`] as const),
   ...['replay', 'mirror', 'cp'].map((word) => [word, 'ottla copy'] as const),
   ['security', 'ottla acls   or   ottla users'],
@@ -107,6 +110,8 @@ function intentionOf(word: string, flags: readonly Flag[]): string | null {
   return meanings.get(closestName(word, meanings.keys()) ?? '') ?? null;
 }
 
+const IN_BACKGROUND = IS_WINDOWS ? '"ottla start" in another terminal' : 'ottla > ottla.log 2>&1 &';
+
 /** Flags of other tools, and what to type instead. */
 const FOREIGN_FLAGS: ReadonlyMap<string, string> = new Map([
   ['-p', '--port'],
@@ -120,7 +125,7 @@ const FOREIGN_FLAGS: ReadonlyMap<string, string> = new Map([
   ...['--data', '--dir', '--log-dir', '--log-dirs'].map((flag) => [flag, '--data-dir'] as const),
   ...['--memory', '--in-memory'].map((flag) => [flag, '--ephemeral'] as const),
   ...['--verbose', '--debug'].map((flag) => [flag, '--log-level debug'] as const),
-  ...['-d', '--detach', '-daemon', '--daemon'].map((flag) => [flag, 'ottla > ottla.log 2>&1 &'] as const),
+  ...['-d', '--detach', '-daemon', '--daemon'].map((flag) => [flag, IN_BACKGROUND] as const),
   ...[...BROKER_COMMANDS, 'wait', 'help'].map((name) => [`--${name}`, `ottla ${name}`] as const),
 ]);
 
@@ -145,7 +150,7 @@ export function withAdvice(message: string, args: readonly string[]): string {
   }
   const misplaced = unknownFlag !== undefined || isExcess ? commandAfterOptions(args) : undefined;
   if (misplaced !== undefined) meant = `ottla ${misplaced} [options]`;
-  return `${[first, ...(meant === undefined ? rest : [`Did you mean: ${meant}`])].map(printable).join('\n')}\n`;
+  return `${[first, ...(meant === undefined ? rest : [`Did you mean: ${meant}`])].map((line) => printable(withRunnableCommands(line))).join('\n')}\n`;
 }
 
 /** Other tools accept the connection flags before the command. A topic or a folder may have a command's name. */

@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { eventKinds } from '../../base/event-log.ts';
 import type { EventKind, EventOptions, KafkaEvent } from '../../public/events.ts';
+import { withRunnableCommands } from '../invocation.ts';
 import { localTime } from '../terminal-format.ts';
 import { addExamples, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
@@ -61,7 +62,7 @@ function eventLines(events: readonly KafkaEvent[], { isTerminal }: Output): stri
   const width = Math.max(...eventKinds().map((kind) => kind.length));
   return events.map(({ time, kind, nodeId, count, message }) =>
     isTerminal
-      ? `${localTime(new Date(time))}  ${kind.padEnd(width)}  ${message}${count > 1 ? ` (${count} times)` : ''}`
+      ? `${localTime(new Date(time))}  ${kind.padEnd(width)}  ${withRunnableCommands(message)}${count > 1 ? ` (${count} times)` : ''}`
       : [new Date(time).toISOString(), nodeId, kind, count, message].join('\t'),
   );
 }

@@ -7,6 +7,7 @@ import type { Writable } from 'node:stream';
 import { printable } from '../../base/printable.ts';
 import { systemClock } from '../../base/system.ts';
 import { TestkitError } from '../../public/errors.ts';
+import { withRunnableCommands } from '../invocation.ts';
 import { alignedLines, type Table, tabSeparatedLines } from './table.ts';
 
 export type OutputStream = Writable & { readonly isTTY?: boolean; readonly columns?: number };
@@ -73,7 +74,7 @@ export class Output {
 
   /** Reports a change. A pipe gets nothing without `--json`, because the exit code says the same. */
   done(value: unknown, sentence: string): Promise<void> {
-    return this.result(value, this.isTerminal ? [sentence] : []);
+    return this.result(value, this.isTerminal ? [withRunnableCommands(sentence)] : []);
   }
 
   /** Formats a table for this output. If it has no rows, a terminal gets the sentence `whenEmpty` instead. */
@@ -84,7 +85,7 @@ export class Output {
 
   /** Prints advice for a person, if standard error is a terminal. */
   hint(sentence: string): void {
-    if (this.#stderr.isTTY === true) this.#report(sentence);
+    if (this.#stderr.isTTY === true) this.#report(withRunnableCommands(sentence));
   }
 
   /** Shows a line that the next output replaces, if standard error is a terminal. */
@@ -108,11 +109,13 @@ export class Output {
   }
 
   warn(message: string): void {
-    this.#report(`ottla: warning: ${message}`);
+    this.#report(`ottla: warning: ${withRunnableCommands(message)}`);
   }
 
   error({ code, message, kafkaError }: TestkitError): void {
-    const line = this.isJson ? JSON.stringify({ error: { code, message, kafkaError } }) : `ottla: ${message}`;
+    const line = this.isJson
+      ? JSON.stringify({ error: { code, message, kafkaError } })
+      : `ottla: ${withRunnableCommands(message)}`;
     this.#report(line);
   }
 

@@ -17,8 +17,14 @@ def main() -> int:
         return 1
 
 
+def _launcher() -> list[str]:
+    """Returns the words with which the commands that Ottla suggests begin."""
+    script = os.path.abspath(sys.argv[0])
+    return [script] if os.path.basename(script) in ("ottla", "ottla.exe") else [sys.executable, "-m", "ottla"]
+
+
 def _run(command: list[str]) -> int:
-    environment = broker_environment()
+    environment = {**broker_environment(), "OTTLA_LAUNCHER": "\n".join(_launcher())}
     try:
         if sys.platform == "win32":
             # Windows cannot replace a process. Its console sends Ctrl-C to the child too, which then stops cleanly.
