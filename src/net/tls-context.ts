@@ -74,7 +74,8 @@ function newSecureContext({ keyPem, chainPem, trustedPem }: KeyMaterial, policy:
     minVersion: policy.minVersion,
     maxVersion: policy.maxVersion,
     honorCipherOrder: true,
-    dhparam: 'auto',
+    // Bun's BoringSSL has no DHE cipher suites, and rejects this option.
+    ...(process.versions['bun'] === undefined ? { dhparam: 'auto' } : {}),
     // Renegotiation is disabled, as in Kafka, because it would let a client change its certificate after verification.
     // A resumed session skips the verification and gets a new ticket, so an expired client certificate would work for ever.
     secureOptions: SSL_OP_NO_RENEGOTIATION | (policy.verifiesClients === true ? SSL_OP_NO_TICKET : 0),
