@@ -25,18 +25,20 @@ const BUNDLED_DEPENDENCIES =
 
 /** A virtual module that exports the library, and what the loader needs. */
 const ENTRY = 'ottla-bundle';
-const LOADER_EXPORTS = ['runCommandLine', 'withDefaultV8Flags'];
+const LOADER_EXPORTS = ['runCommandLine', 'serveRealm', 'withDefaultV8Flags'];
 
 /**
- * A plain re-export would load the part of the CLI, so its function is wrapped.
+ * A plain re-export would load a function's part, so those outside the core are wrapped.
  * @param {string} root
  * @returns {import('rolldown').Plugin}
  */
 function entryPlugin(root) {
   const path = (name) => JSON.stringify(join(root, 'dist/src', name));
   const source = `import * as main from ${path('main.js')};
+    import * as realms from ${path('local/caller-realm.js')};
     export * from ${path('index.js')};
     export { withDefaultV8Flags } from ${path('cli/v8-flags.js')};
+    export const serveRealm = (library, realm) => realms.serveRealm(library, realm);
     export const runCommandLine = () => main.runCommandLine();`;
   return { name: ENTRY, resolveId: (id) => (id === ENTRY ? id : null), load: (id) => (id === ENTRY ? source : null) };
 }

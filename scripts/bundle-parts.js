@@ -55,6 +55,7 @@ const PARTS = {
     'controller/acl-candidates',
   ],
   embedded: ['local/(embedded-start|start-options|checked-options|(acls|schemas)-option)'],
+  sandbox: ['local/caller-realm'],
   terminal: ['cli/terminal-format'],
   disk: [
     'io/(file-lock|lock-holder|lock-socket|volume-size|deferred-free)',

@@ -18,7 +18,7 @@ const { Buffer } = require('node:buffer');
 const fs = process.getBuiltinModule('node:fs');
 // A test may replace this function later, and count its calls.
 const { readFileSync } = fs;
-const { isAbsolute, join } = require('node:path');
+const { dirname, isAbsolute, join } = require('node:path');
 const { constants, Script } = require('node:vm');
 
 // The bundle's name, and so the cache's name, contains a content hash. V8 alone would accept the cache of any source of
@@ -71,9 +71,21 @@ function fallbackFolder() {
 }
 
 /** A cache is executable code, and the home folder of a container's user may be /tmp. */
-function checkPrivate({ uid, mode }) {
-  if (process.platform === 'win32' || (uid === process.geteuid() && (mode & 0o022) === 0)) return;
+function checkPrivate({ uid, gid, mode }, isAncestor = false) {
+  if (process.platform === 'win32') return;
+  const user = realProcess.geteuid();
+  // Many systems give each user a group with the same ID, and a umask that lets it write.
+  const isWritable = (mode & (user !== 0 && gid === user ? 0o002 : 0o022)) !== 0;
+  // In a sticky folder, such as /tmp, nobody can replace another user's entries.
+  if ((uid === user || uid === 0) && (!isWritable || (isAncestor && (mode & 0o1000) !== 0))) return;
   throw new Error('Other users can change the cache.');
+}
+
+/** Returns the real path of a folder. It throws if others can change that folder, or replace it through an ancestor. */
+function privateFolder(folder) {
+  const real = fs.realpathSync.native(folder);
+  for (let path = real; path !== dirname(path); path = dirname(path)) checkPrivate(fs.statSync(path), path !== real);
+  return real;
 }
 
 // V8 checks only the header of a cache, and aborts the process on damage after it. A file outside the installation,
@@ -98,11 +110,11 @@ function readInstalledCache(part) {
 function readUserCache(part) {
   let opened;
   try {
-    const path = join(chosenFolder ?? fallbackFolder(), cacheName(part));
+    const folder = chosenFolder ?? fallbackFolder();
     // A packaged runtime usually has no file here, and an exception is slower than this check.
-    if (!fs.existsSync(path)) return undefined;
-    opened = fs.openSync(path, 'r');
-    if (chosenFolder === undefined) checkPrivate(fs.fstatSync(opened));
+    if (!fs.existsSync(join(folder, cacheName(part)))) return undefined;
+    opened = fs.openSync(join(privateFolder(folder), cacheName(part)), 'r');
+    checkPrivate(fs.fstatSync(opened));
     const bytes = readFileSync(opened);
     const data = bytes.subarray(0, -CRC_BYTES);
     return crc32(data) === bytes.readUInt32BE(data.length) ? data : undefined;
@@ -148,8 +160,7 @@ function writeCache(part, data) {
   }
   const folder = chosenFolder ?? fallbackFolder();
   fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
-  if (chosenFolder === undefined) checkPrivate(fs.statSync(folder));
-  replaceCache(folder, part, withCrc(data));
+  replaceCache(privateFolder(folder), part, withCrc(data));
 }
 
 /** A cache is written again only if it has grown by this factor. */
@@ -183,12 +194,12 @@ function saveLater(part, existingBytes) {
 function saveAfterFirstStart({ Broker }) {
   const { start } = Broker;
   let isSaved = false;
-  Broker.start = async (options) => {
-    const broker = await start.call(Broker, options);
-    if (!isSaved) saveCaches();
-    isSaved = true;
-    return broker;
-  };
+  Broker.start = (options) =>
+    start.call(Broker, options).then((broker) => {
+      if (!isSaved) saveCaches();
+      isSaved = true;
+      return broker;
+    });
 }
 
 function withDefaultFlags(action) {
@@ -271,6 +282,5 @@ if (savedBytes.get('core') < WARM_CORE_BYTES) saveAfterFirstStart(exports);
 // The build and the tests use this. It is not part of the library.
 exports.parts = { names: Object.keys(parts), loaded, load: loadPart };
 
-// The bundle runs in the main context, but Jest runs this file and the test in a sandbox that has its own Error class.
-// Elsewhere this changes nothing.
-Object.setPrototypeOf(exports.OttlaError.prototype, Error.prototype);
+// The bundle runs in the main realm, but a test runner may run this file and the test in a sandbox.
+if (!(probe instanceof Object)) exports.serveRealm(exports, globalThis);

@@ -1,9 +1,8 @@
 /** Converts a caught value, which may be anything, to text or to an Error. */
-import { OttlaError } from './ottla-error.ts';
 
-/** Under Jest, an OttlaError inherits from the test's own Error class (see scripts/load.cjs). */
+/** Under Jest, an OttlaError and what a callback throws inherit from the test's own Error class. */
 function isError(error: unknown): error is Error {
-  return error instanceof Error || error instanceof OttlaError;
+  return error instanceof Error || Object.prototype.toString.call(error) === '[object Error]';
 }
 
 export function errorMessage(error: unknown): string {

@@ -1,5 +1,6 @@
 /** Validates an operation's input, and turns the first problem into a sentence that names the nearest valid choice. */
 
+import { types } from 'node:util';
 import * as v from 'valibot';
 import { closestName } from '../base/closest-name.ts';
 import { QUOTED_LENGTH_MAX, quoted } from '../base/phrases.ts';
@@ -103,8 +104,7 @@ function pathOf(keys: readonly unknown[]): string {
 
 function shown(value: unknown): string {
   if (typeof value === 'string') return quoted(value);
-  if (value instanceof Date)
-    return Number.isNaN(value.getTime()) ? 'an invalid Date' : `the Date ${value.toISOString()}`;
+  if (types.isDate(value)) return Number.isNaN(value.getTime()) ? 'an invalid Date' : `the Date ${value.toISOString()}`;
   if (typeof value === 'object' && value !== null) return Array.isArray(value) ? 'an array' : 'an object';
   return typeof value === 'function' ? 'a function' : String(value);
 }

@@ -102,6 +102,26 @@ describe('a read-only installation', () => {
   });
 });
 
+test.each(['.', '..', '../..'])('OTTLA_CACHE_DIR is not used if others can write to code-cache/%s', (shared) => {
+  const { userCache, node } = install();
+  const program = `process.env.OTTLA_CACHE_DIR = ${JSON.stringify(join(userCache, '..'))};
+    let isCached = false;
+    vm.Script = new Proxy(vm.Script, {
+      construct(Script, [source, options]) {
+        isCached ||= options?.cachedData !== undefined;
+        return new Script(source, options);
+      },
+    });
+    require('./load.cjs');
+    isCached`;
+  node('-p', program);
+  expect(node('-p', program)).toBe('true');
+  const written = cachesOf('core', userCache);
+  chmodSync(join(userCache, shared), 0o777);
+  expect(node('-p', program)).toBe('false');
+  expect(cachesOf('core', userCache)).toEqual(written);
+});
+
 test('the start that writes the caches and two starts that read them share no id', () => {
   const { bundle, node } = install();
   const ids = ['a', 'b', 'c'].flatMap((dataDir) => {

@@ -1,4 +1,5 @@
 /** Gives each record its ID. IDs are compared as text, so that the key "7" matches the JSON number 7. */
+import { types } from 'node:util';
 import { quoted } from '../../base/phrases.ts';
 import type { Steps } from '../../base/steps.ts';
 import type { RecordIdentity } from '../../public/delivery.ts';
@@ -41,7 +42,7 @@ export class RecordIds {
 export function idOfValue(value: unknown): string | Failure {
   if (typeof value === 'string') return bounded(value);
   if (typeof value === 'bigint') return String(value);
-  if (value instanceof Uint8Array) return idOfBytes(Buffer.from(value));
+  if (types.isUint8Array(value)) return idOfBytes(Buffer.from(value));
   if (typeof value !== 'number') return new Failure(value === null ? 'it is null' : 'it is not a text or a number');
   return Math.abs(value) <= Number.MAX_SAFE_INTEGER ? String(value) : new Failure(`the number ${value} is not exact`);
 }

@@ -57,7 +57,7 @@ def _node() -> str:
 
 
 def _user_cache() -> Path | None:
-    if configured := os.environ.get("LOCALAPPDATA" if sys.platform == "win32" else "XDG_CACHE_HOME"):
+    if os.path.isabs(configured := os.environ.get("LOCALAPPDATA" if sys.platform == "win32" else "XDG_CACHE_HOME", "")):
         return Path(configured)
     try:
         return Path.home() / ("Library/Caches" if sys.platform == "darwin" else ".cache")
