@@ -1,9 +1,11 @@
 package dev.ottla;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -16,14 +18,44 @@ record Installation(Path node, Path main, Path cache, String advice) {
     return find(Platform.current(), System.getenv(), Installation.class.getClassLoader());
   }
 
-  /** Takes Node.js from OTTLA_NODE, the class path or PATH, in that order. */
+  /** Unpacks into the cache folder, or into a temporary one if that is not writable or not private. */
   static Installation find(Platform platform, Map<String, String> environment, ClassLoader loader) {
     PackedFolder broker = PackedFolder.find(loader, "ottla");
     if (broker == null) {
       throw new OttlaException(OttlaException.START_FAILED,
           "The dev.ottla:ottla jar on the class path holds no broker. Build it with \"npm run package\".");
     }
-    Path cache = platform.cacheFolder(environment);
+    Path preferred = platform.cacheFolder(environment);
+    boolean isChosen = !environment.getOrDefault("OTTLA_CACHE_DIR", "").isEmpty();
+    for (Path cache : List.of(preferred, PrivateFolders.temporaryOfUser())) {
+      IOException problem;
+      try {
+        return unpack(broker, PrivateFolders.open(cache), platform, environment, loader);
+      } catch (IOException e) {
+        problem = e;
+      } catch (OttlaException e) {
+        if (!(e.getCause() instanceof IOException cause)) {
+          throw e;
+        }
+        problem = cause;
+      }
+      if (problem instanceof PrivateFolders.SharedException) {
+        System.getLogger("dev.ottla").log(System.Logger.Level.WARNING, "Ottla runs no code from " + cache + ", because "
+            + problem.getMessage() + ". It uses a temporary folder. Set OTTLA_CACHE_DIR to a private folder.");
+      } else if (isChosen && cache.equals(preferred)) {
+        throw broker.cannotUnpack(cache, problem);
+      }
+    }
+    try {
+      return unpack(broker, PrivateFolders.temporaryOfJvm(), platform, environment, loader);
+    } catch (IOException e) {
+      throw broker.cannotUnpack(preferred, e);
+    }
+  }
+
+  /** Takes Node.js from OTTLA_NODE, the class path or PATH, in that order. */
+  private static Installation unpack(
+      PackedFolder broker, Path cache, Platform platform, Map<String, String> environment, ClassLoader loader) {
     Path main = broker.unpack(cache).resolve("dist/bundle/main.cjs");
 
     String chosen = environment.getOrDefault("OTTLA_NODE", "");

@@ -82,6 +82,7 @@ final class PackedFolder {
         if (!Files.isDirectory(target)) {
           unpackAll(cache, target);
         }
+        PrivateFolders.checkTree(target);
         for (Entry entry : entries) {
           if (!isIntact(entry, target.resolve(entry.path()))) {
             repair(entry, cache, target.resolve(entry.path()));
@@ -89,15 +90,18 @@ final class PackedFolder {
         }
         return target;
       } catch (IOException e) {
-        throw new OttlaException(OttlaException.START_FAILED, "Cannot unpack " + name + " into " + cache + " (" + e
-            + "). Delete that folder if it is damaged, or set OTTLA_CACHE_DIR to a writable folder with 200 MB free.",
-            e);
+        throw cannotUnpack(cache, e);
       }
     }
   }
 
+  OttlaException cannotUnpack(Path cache, IOException e) {
+    return new OttlaException(OttlaException.START_FAILED, "Cannot unpack " + name + " into " + cache + " (" + e
+        + "). Delete that folder if it is damaged, or set OTTLA_CACHE_DIR to a writable folder with 200 MB free.", e);
+  }
+
   private void unpackAll(Path cache, Path target) throws IOException {
-    Files.createDirectories(cache);
+    PrivateFolders.create(cache);
     deleteAbandoned(cache);
     Path temporary = cache.resolve(TEMPORARY_PREFIX + UUID.randomUUID());
     try {
@@ -120,7 +124,7 @@ final class PackedFolder {
     Path temporary = cache.resolve(TEMPORARY_PREFIX + UUID.randomUUID());
     try {
       write(entry, temporary);
-      Files.createDirectories(file.getParent());
+      PrivateFolders.create(file.getParent());
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       // Windows does not replace a file that another process has just repaired and started.
@@ -133,7 +137,7 @@ final class PackedFolder {
   }
 
   private void write(Entry entry, Path file) throws IOException {
-    Files.createDirectories(file.getParent());
+    PrivateFolders.createFile(file);
     try (InputStream in = open(loader, name + "/" + entry.path()); OutputStream out = Files.newOutputStream(file)) {
       if (in == null || copy(in, out) != entry.crc()) {
         throw new OttlaException(OttlaException.START_FAILED, "The class path has no intact copy of " + name + "/"
@@ -184,7 +188,7 @@ final class PackedFolder {
     }
   }
 
-  private static void deleteTree(Path root) throws IOException {
+  static void deleteTree(Path root) throws IOException {
     if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       try (Stream<Path> paths = Files.walk(root)) {
         for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {

@@ -50,7 +50,7 @@ record Platform(String os, String arch, boolean isMusl) {
     return "win".equals(os) ? "node.exe" : "node";
   }
 
-  /** Returns OTTLA_CACHE_DIR, or Ottla's folder in the user's cache folder. */
+  /** Returns OTTLA_CACHE_DIR, or Ottla's folder in the user's cache folder. A user without a home gets a temporary one. */
   Path cacheFolder(Map<String, String> environment) {
     String chosen = environment.getOrDefault("OTTLA_CACHE_DIR", "");
     if (!chosen.isEmpty()) {
@@ -63,7 +63,10 @@ record Platform(String os, String arch, boolean isMusl) {
     // The JVM reports "?" as the home of a user ID without an account, which is common in containers.
     Path home = Path.of(System.getProperty("user.home"));
     if (!home.isAbsolute()) {
-      home = Path.of(environment.getOrDefault("HOME", "")).toAbsolutePath();
+      home = Path.of(environment.getOrDefault("HOME", ""));
+    }
+    if (!home.isAbsolute()) {
+      return PrivateFolders.temporaryOfUser();
     }
     return home.resolve("darwin".equals(os) ? "Library/Caches/ottla" : ".cache/ottla");
   }

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -96,6 +97,35 @@ class InstallationTest {
     Path cache = Files.createFile(folder.resolve("file")).resolve("cache");
     assertFails(FAILED, "set OTTLA_CACHE_DIR to a writable folder",
         () -> find(Platform.current(), WITH_NODE, Map.of("OTTLA_CACHE_DIR", cache.toString())));
+  }
+
+  /** Returns the folder that the broker runs from if the user's cache folder is {@code base}. */
+  private Path cacheFor(Path base) throws IOException {
+    String temporary = System.setProperty("java.io.tmpdir", folder.toString());
+    try {
+      return Installation.find(Platform.current(),
+          Map.of("XDG_CACHE_HOME", base.toString(), "OTTLA_NODE", script("own", "").toString()), WITH_NODE).cache();
+    } finally {
+      System.setProperty("java.io.tmpdir", temporary);
+    }
+  }
+
+  @Test
+  void usesATemporaryFolderWithoutAWritableHome() throws IOException {
+    assertEquals(folder.toRealPath(), cacheFor(Files.createFile(folder.resolve("home"))).getParent());
+  }
+
+  @Test
+  void runsNoCodeThatOthersCanChange() throws IOException {
+    Path base = folder.toRealPath().resolve("home");
+    Path cache = base.resolve("ottla");
+    Path main = PackedFolder.find(WITH_NODE, "ottla").unpack(cache).resolve("dist/bundle/main.cjs");
+    for (Path shared : new Path[] {base, cache, main.getParent(), main}) {
+      assertEquals(cache, cacheFor(base));
+      Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));
+      assertEquals(folder.toRealPath(), cacheFor(base).getParent());
+      Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
   }
 
   @Test
