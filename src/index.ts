@@ -67,6 +67,7 @@ export type {
   CompatibilityLevel,
   DeleteSubjectOptions,
   NewSchema,
+  Partitioner,
   ProduceOptions,
   RecordSchema,
   RegisteredSchema,

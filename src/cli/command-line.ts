@@ -11,6 +11,7 @@ import { EMULATE_RELEASE, expectedRelease, parseRelease } from '../emulation/emu
 import { BROKERS_MAX } from '../local/cluster-layout.ts';
 import type { SecurityOptions } from '../local/local-security.ts';
 import { DEFAULT_METADATA_VERSION, metadataVersionLevel, releaseChoices, releaseOf } from '../metadata/features.ts';
+import type { Partitioner } from '../public/schemas.ts';
 import type { ClientCommand } from './client/client-command.ts';
 import { isClientCommand } from './client/command-names.ts';
 import { addClientCommand } from './client/commands.ts';
@@ -22,7 +23,7 @@ import { addManagedOptions, type ManagedArguments, managedArguments } from './ma
 import type { Selector } from './running-brokers.ts';
 import { collectSchema, type SchemaArgument } from './schema-arguments.ts';
 import { parseSecurityArguments, type SecurityArguments } from './security-arguments.ts';
-import { collectSeed, type SeedArgument } from './seed-arguments.ts';
+import { collectSeed, parsePartitioner, type SeedArgument } from './seed-arguments.ts';
 import type { StartupChaos } from './startup-chaos.ts';
 import {
   adviceForArgument,
@@ -55,6 +56,7 @@ export interface StartCommand {
   readonly topics: readonly TopicSpec[];
   readonly schemas: readonly SchemaArgument[];
   readonly seeds: readonly SeedArgument[];
+  readonly partitioner?: Partitioner | undefined;
   /** The path of an exported snapshot to start from, or null if none was given. */
   readonly from: string | null;
   /** With 1, a single broker runs in this process, without a supervisor. */
@@ -111,6 +113,7 @@ interface StartFlags extends SecurityArguments {
   topic?: TopicSpec[];
   schema?: SchemaArgument[];
   seed?: SeedArgument[];
+  partitioner?: Partitioner;
   from?: string;
   aclFile?: string[];
   chaos?: StartupChaos | true;
@@ -203,6 +206,11 @@ export function parseCommandLine(
     .option('--registry-port <port>', 'also serve the schema registry on this port; 0 picks a free port', parsePort)
     .option('--schema <subject=file>', 'register an .avsc, .proto or .json file; repeatable', collectSchema)
     .option('--seed <topic=file>', 'load a JSON Lines file into this topic if it is new; repeatable', collectSeed)
+    .option(
+      '--partitioner <name>',
+      'hash the keys of --seed like java (the default), librdkafka or sarama',
+      parsePartitioner,
+    )
     .option('--from <file>', 'start as a copy of a snapshot that "ottla snapshot export" wrote')
     .option('--tls', 'encrypt all connections, with certificates from a generated CA')
     .option(
@@ -218,6 +226,9 @@ export function parseCommandLine(
       if (typeof security === 'string') return program.error(`error: ${security}`);
       if (flags.registry === false && flags.registryPort !== undefined) {
         return program.error('error: --registry-port cannot be used with --no-registry');
+      }
+      if (flags.partitioner !== undefined && flags.seed === undefined) {
+        return program.error('error: --partitioner needs --seed, because clients choose their own partitions');
       }
       if (propertiesFile !== undefined) refuseMistypedArgument(propertiesFile);
       command = {
@@ -243,6 +254,7 @@ export function parseCommandLine(
         topics: flags.topic ?? [],
         schemas: flags.schema ?? [],
         seeds: flags.seed ?? [],
+        partitioner: flags.partitioner,
         from: flags.from ?? null,
         brokers: flags.brokers,
         security,

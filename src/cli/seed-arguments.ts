@@ -1,7 +1,9 @@
 /** Parses `--seed topic=file`, and reads the files. */
 import { InvalidArgumentError } from 'commander';
 import { topicNameProblem } from '../base/topic-name.ts';
+import { suggestion } from '../client/checked-input.ts';
 import { type EncodedRecord, RECORDS_MAX } from '../client/records/encoded-record.ts';
+import { PARTITIONERS } from '../client/records/partitioner.ts';
 import { HEADERS_MAX } from '../client/records/record-json.ts';
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import { hasSchema, type Seed } from '../control-api/seeds/seed.ts';
@@ -9,6 +11,7 @@ import { parseSeedFile } from '../control-api/seeds/seed-file.ts';
 import { isTooLarge, readLimited } from '../io/limited-read.ts';
 import { StartError } from '../node/public-errors.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
+import type { Partitioner } from '../public/schemas.ts';
 
 export interface SeedArgument {
   readonly topic: string;
@@ -67,6 +70,12 @@ export function readSeeds(seedArguments: readonly SeedArgument[], subjects: read
     }
   }
   return [...seeds.values()];
+}
+
+export function parsePartitioner(text: string): Partitioner {
+  const partitioner = PARTITIONERS.find((name) => name === text);
+  if (partitioner === undefined) throw new InvalidArgumentError(suggestion(text, PARTITIONERS).trim());
+  return partitioner;
 }
 
 /** Adds the seeds' topics that are not listed yet, with the broker's defaults. */

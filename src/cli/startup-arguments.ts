@@ -28,7 +28,7 @@ export function readStartup(
   const seeds = readSeeds(
     command.seeds,
     schemas.map(({ subject }) => subject),
-  );
+  ).map((seed) => ({ ...seed, partitioner: command.partitioner }));
   const topics = withSeedTopics(startTopics(command, config), seeds);
   if (command.from === null) return { topics, schemas, seeds };
   refuseCopy(command, config, directories);

@@ -35,10 +35,15 @@ export function schemasOption(schemas: BrokerOptions['schemas'] = {}): StartupSc
 
 /** Throws a TestkitError or a StartError. */
 export function checkEncoding(topic: string, options: ProduceOptions, hasRecords: boolean): void {
-  const [given] = Object.entries(options).find(([, value]) => value !== undefined) ?? [];
-  if (given === undefined) return;
+  const names = Object.entries(options).flatMap(([option, value]) => (value === undefined ? [] : option));
+  if (names.length === 0) return;
   const name = `topic ${quoted(topic)}`;
   checked(name, v.strictObject(produceOptionFields()), options);
+  if (options.partitioner !== undefined && !hasRecords) {
+    throw invalidOption(`${name} has 'partitioner', which applies only to its 'records'. Pass it to produce() instead`);
+  }
+  const given = names.find((option) => option !== 'partitioner');
+  if (given === undefined) return;
   if (!hasSchema(options)) throw invalidOption(`${name} has '${given}', which needs 'keySchema' or 'valueSchema'`);
   if (hasRecords) return;
   throw invalidOption(`${name} names a schema, but has no 'records' to encode. To register a schema, use 'schemas'`);

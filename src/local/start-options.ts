@@ -52,6 +52,7 @@ const TOPIC_OPTION_TYPES = {
   keyMessage: 'string',
   valueMessage: 'string',
   schemaIdIn: 'string',
+  partitioner: 'string',
 } satisfies Record<keyof BrokerTopic, OptionType>;
 
 export function isCluster(options: BrokerOptions | ClusterOptions): options is ClusterOptions {

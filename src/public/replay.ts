@@ -1,4 +1,5 @@
 import type { FilterFailures } from './filters.ts';
+import type { Partitioner } from './schemas.ts';
 
 /** Selects the records to copy. Only committed records that exist when the copy begins are read. */
 export interface CopyOptions {
@@ -22,6 +23,8 @@ export interface CopyOptions {
   readonly max?: number;
   /** Writes each record to the partition of the same number. By default, the key chooses the partition. */
   readonly keepPartitions?: boolean;
+  /** Defaults to `java`. It should match the target's other producers. `keepPartitions` takes precedence. */
+  readonly partitioner?: Partitioner;
   /** By default, a copy gets the current time, so that retention does not delete it at once. */
   readonly keepTimestamps?: boolean;
   /** Counts the records, and writes nothing. */
@@ -33,6 +36,11 @@ export interface CopyResult {
   /** The number of offsets that were passed. */
   readonly scanned: number;
   readonly failures: FilterFailures;
+  /**
+   * Present only if records were left out, because they were deleted or an open transaction hid them, or if the default
+   * partitioner looks wrong.
+   */
+  readonly notes?: readonly string[];
 }
 
 /** Divides a copy into calls, between which the caller can show progress or stop. Every call repeats the options. */
@@ -44,6 +52,7 @@ export interface CopyStepOptions {
 
 /** The counts include those of the earlier steps. */
 export interface CopyStep extends CopyResult {
+  readonly notes: readonly string[];
   /** The number of offsets that are left. */
   readonly remaining: number;
   /** Continues the copy, or is null if the copy is complete. */

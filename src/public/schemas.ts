@@ -73,12 +73,30 @@ export interface DeleteSubjectOptions {
   readonly permanent?: boolean;
 }
 
+/**
+ * How a key chooses its partition: as by default in the Java client (murmur2), librdkafka (CRC-32) or sarama (FNV-1a), or
+ * as with a value of librdkafka's `partitioner` setting.
+ */
+export type Partitioner =
+  | 'java'
+  | 'librdkafka'
+  | 'sarama'
+  | 'consistent'
+  | 'consistent_random'
+  | 'murmur2'
+  | 'murmur2_random'
+  | 'fnv1a'
+  | 'fnv1a_random'
+  | 'random';
+
 /** A registered schema can encode the keys or the values. A `null` key or value then stays `null`. */
 export interface ProduceOptions {
   /** Defaults to `none`. */
   readonly compression?: 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
   /** Distributes the records that have neither a key nor a partition round-robin. By default they go to partition 0. */
   readonly spread?: boolean;
+  /** Defaults to `java`. It must match the topic's other producers, or a tombstone misses its key. */
+  readonly partitioner?: Partitioner;
   /** A subject, whose latest version is used, or the id of a schema. */
   readonly keySchema?: string | number;
   readonly valueSchema?: string | number;

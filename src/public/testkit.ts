@@ -89,7 +89,9 @@ export abstract class Testkit {
     const input = { ...range, topic, stepMs: COPY_STEP_MS };
     let step = await this.#call('copyRecords', input, checkedSignal(signal));
     while (step.cursor !== null) step = await this.#call('copyRecords', { ...input, cursor: step.cursor }, signal);
-    return { copied: step.copied, scanned: step.scanned, failures: step.failures };
+    // An older broker sends no notes.
+    const { copied, scanned, failures, notes = [] } = step;
+    return { copied, scanned, failures, ...(notes.length > 0 && { notes }) };
   }
 
   /** Waits until a group or a topic meets a condition. After a timeout, the error says what was seen instead. */

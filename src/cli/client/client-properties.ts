@@ -29,6 +29,9 @@ export interface ClientProperties {
   readonly tls: ClientTls | null;
   readonly sasl: ClientSasl | null;
   readonly registry: RegistryProperties;
+  /** librdkafka's `partitioner` and Java's `partitioner.class`, not yet validated. */
+  readonly partitioner: string | undefined;
+  readonly partitionerClass: string | undefined;
 }
 
 /** The settings of Confluent's serializers. */
@@ -70,6 +73,8 @@ export async function loadClientProperties(
       tls: hasTls ? await loadTls(values, { authorities, findAuthorities }) : null,
       sasl: hasSasl ? await loadSasl(values, { login, mechanism, environment }) : null,
       registry: registryProperties(values, path),
+      partitioner: values.get('partitioner') || values.get('topic.partitioner') || undefined,
+      partitionerClass: values.get('partitioner.class') || undefined,
     };
   });
 }

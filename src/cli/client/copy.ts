@@ -5,12 +5,12 @@ import { failuresSentence } from '../../client/filter/failures.ts';
 import { decodeCursor } from '../../client/replay/copy-cursor.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { CopyOptions, CopyStep } from '../../public/replay.ts';
-import { blockedRecordsNote } from './blocked-records.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { given, INT32_MAX, timeMs, wholeNumber } from './flag-values.ts';
 import { interruptibly } from './interruption.ts';
 import { type Output, scanProgress } from './output.ts';
+import { configuredPartitioner, PARTITIONER_HELP, partitionerOption } from './partitioner-choice.ts';
 
 type Copy = CopyOptions & { readonly topic: string };
 
@@ -32,6 +32,7 @@ export function defineCopy(copy: Command, select: Select): void {
     .option('-n, --max <count>', 'at most this many', wholeNumber(1))
     .optionsGroup('Options:')
     .option('--keep-partitions', 'write to the partition of the same number (default: the key chooses)')
+    .addOption(partitionerOption().conflicts('keepPartitions'))
     .option('--keep-timestamps', 'keep the timestamps (default: the current time)')
     .option('--dry-run', 'count the records, and write nothing')
     .action((topic: string, to: string, flags: Omit<CopyOptions, 'to'>) => {
@@ -50,7 +51,12 @@ export function defineCopy(copy: Command, select: Select): void {
       } = flags;
       const selection = given({ filter, search, partition, startOffset, endOffset, since, until, max });
       const input = { topic, to, ...selection, ...given({ keepPartitions, keepTimestamps, dryRun }) };
-      select((context) => interruptibly(context.output, (interrupted) => copyAll(context, input, interrupted)));
+      select((context) => {
+        const partitioner = keepPartitions === true ? undefined : (flags.partitioner ?? configuredPartitioner(context));
+        return interruptibly(context.output, (interrupted) =>
+          copyAll(context, { ...input, ...given({ partitioner }) }, interrupted),
+        );
+      });
     });
   addRegistryFlag(copy);
   addExamples(
@@ -60,7 +66,7 @@ export function defineCopy(copy: Command, select: Select): void {
       ["ottla copy orders large --filter 'value.total > 10' --dry-run", ''],
       ['ottla copy orders backup --keep-partitions --keep-timestamps', ''],
     ],
-    'Keys, values and headers are copied byte for byte. The originals stay where they are.',
+    `Keys, values and headers are copied byte for byte. The originals stay where they are.\n\n${PARTITIONER_HELP}`,
   );
 }
 
@@ -70,16 +76,11 @@ async function copyAll({ kafka, output, session }: Context, copy: Copy, interrup
     (error: unknown) => error,
   );
   let step = await kafka('copyRecords', { ...copy, stepMs: STEP_MS });
-  const blocked = await blockedRecordsNote(
-    session,
-    copy.topic,
-    copy.partition === undefined ? undefined : [copy.partition],
-  );
   while (step.cursor !== null && !interrupted.aborted) {
     output.progress(`Read ${scanProgress(step)}: ${step.copied} ${copy.dryRun === true ? 'found' : 'copied'}`);
     step = await kafka('copyRecords', { ...copy, stepMs: STEP_MS, cursor: step.cursor });
   }
-  if (blocked !== null) output.warn(blocked);
+  for (const note of step.notes) output.warn(note);
   if (step.copied > 0 && missing instanceof TestkitError && missing.code === 'OTTLA_NOT_FOUND') {
     output.warn(
       copy.dryRun === true ? missing.message : `Topic ${quoted(copy.to)} did not exist, so the copy created it.`,
@@ -89,11 +90,11 @@ async function copyAll({ kafka, output, session }: Context, copy: Copy, interrup
 }
 
 async function report(output: Output, { topic, to, dryRun = false }: Copy, step: CopyStep): Promise<void> {
-  const { copied, scanned, failures, remaining, cursor } = step;
+  const { copied, scanned, failures, notes, remaining, cursor } = step;
   const sentence = `${dryRun ? 'Would copy' : 'Copied'} ${counted(copied, 'record')} from ${quoted(topic)} to ${quoted(to)}.`;
   const failed = failuresSentence(failures);
   if (failed !== null && !output.isJson) output.warn(failed);
-  const result = { copied, scanned, failures };
+  const result = { copied, scanned, failures, ...(notes.length > 0 && { notes }) };
   if (cursor !== null) {
     const places = decodeCursor(cursor).ranges.map(
       ({ partition, offset }) => `partition ${partition} from offset ${offset}`,

@@ -16,6 +16,12 @@ import { collectPair, INT32_MAX, oneOf, timeMs, wholeNumber } from './flag-value
 import { asUtf8 } from './input-encoding.ts';
 import { splitJson } from './json-input.ts';
 import { ignoreClosedOutput } from './output.ts';
+import {
+  configuredPartitioner,
+  PARTITIONER_HELP,
+  partitionerOption,
+  warnOfStrayTombstones,
+} from './partitioner-choice.ts';
 import { collectHeaderFormat } from './record-formats.ts';
 import { type InputFlags, type RecordParser, recordParser } from './record-input.ts';
 import { keySeparator, type Separator, separator } from './separators.ts';
@@ -49,9 +55,10 @@ export function defineProduce(produce: Command, select: Select): void {
     .option('-H, --header <name=value>', 'add a header to every record; repeatable', collectPair)
     .option(
       '-p, --partition <number>',
-      "the partition (default: the Java client's choice for the key, or 0)",
+      "the partition (default: the partitioner's choice for the key, or 0)",
       wholeNumber(0, INT32_MAX),
     )
+    .addOption(partitionerOption().conflicts('partition'))
     .addOption(
       new Option('--spread', 'distribute records without a key over all partitions, round-robin').conflicts([
         'partition',
@@ -61,9 +68,12 @@ export function defineProduce(produce: Command, select: Select): void {
     .option('-z, --compression <codec>', 'none (the default), gzip, snappy, lz4 or zstd', oneOf(compressionTypes))
     .option('--timestamp <time>', 'the time of every record, such as 2026-01-31T12:00Z, or an age such as 10m', timeMs)
     .addOption(
-      textOnly(new Option('--tombstone', 'write a null value for --key, or for each key in the input')).conflicts(
-        'keySeparator',
-      ),
+      textOnly(
+        new Option(
+          '--tombstone',
+          'write a null value for --key, or for each key in the input; it deletes a key only with the right --partitioner',
+        ),
+      ).conflicts('keySeparator'),
     )
     .addOption(textOnly(new Option('--null <text>', 'write null for a key or value that equals this text')))
     .addOption(
@@ -109,7 +119,7 @@ export function defineProduce(produce: Command, select: Select): void {
       ['ottla produce orders --json < orders.jsonl', ''],
       [`ottla produce orders '{"total":12}' --value-schema orders-value`, ''],
     ],
-    'With --json, each line is a record such as {"key":"a","value":{"total":12},"headers":{"source":"test"}}.',
+    `With --json, each line is a record such as {"key":"a","value":{"total":12},"headers":{"source":"test"}}.\n\n${PARTITIONER_HELP}`,
   );
 }
 
@@ -132,10 +142,13 @@ async function writeAll(
   { topic, values, flags }: { topic: string; values: readonly string[]; flags: ProduceFlags },
 ): Promise<void> {
   const { session, output } = context;
-  const producer = new Producer(session, flags);
+  const partitioner = flags.partition === undefined ? (flags.partitioner ?? configuredPartitioner(context)) : undefined;
+  const producer = new Producer(session, { ...flags, partitioner });
   // A wrong schema, address or topic is reported before the command waits for input.
   const encoder = await RecordEncoder.create(session, topic, flags);
   await producer.check([{ topic, records: [] }]);
+  if (flags.tombstone === true && flags.partition === undefined)
+    await warnOfStrayTombstones(context, { topic, partitioner });
   const parseText = recordParser(flags);
   const parse: RecordParser = (piece, name) => {
     const record = parseText(piece, name);

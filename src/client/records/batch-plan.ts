@@ -3,6 +3,7 @@
 import { quoted } from '../../base/phrases.ts';
 import { CHEAP_ITEMS_PER_STEP, type Steps } from '../../base/steps.ts';
 import { TestkitError } from '../../public/errors.ts';
+import type { Partitioner } from '../../public/schemas.ts';
 import { type CompressionType, RECORD_BATCH_OVERHEAD } from '../../wire/records/record-batch.ts';
 import { buildBatch, type RecordInput } from '../../wire/records/records.ts';
 import { compressedBatch } from './compressed-batch.ts';
@@ -22,7 +23,11 @@ export interface PlanOptions {
   /** Names the record at an index, for error messages. */
   readonly nameOf: (index: number) => string;
   readonly compression: CompressionType;
-  /** Chooses the partition of each record that has neither a key nor a partition, if those are spread. */
+  readonly partitioner: Partitioner | undefined;
+  /**
+   * Spreads the records for which the partitioner has no partition. Otherwise they go to partition 0, so that they are
+   * read in the order in which they were written, and a test behaves the same in every run.
+   */
   readonly nextPartition: (() => number) | null;
 }
 
@@ -40,7 +45,7 @@ export function* planBatches(
   records: readonly EncodedRecord[],
   options: PlanOptions,
 ): Steps<Map<number, PlannedBatch[]>> {
-  const { nameOf, nextPartition } = options;
+  const { nameOf, partitioner, nextPartition } = options;
   const partitionCount = topic.metadata.partitions.length;
   const batchBytes = Math.min(topic.batchBytesMax ?? CAUTIOUS_BATCH_BYTES, BATCH_BYTES);
   const plan = new Map<number, PlannedBatch[]>();
@@ -48,7 +53,11 @@ export function* planBatches(
     const record = records[index]!;
     const partition =
       record.partition ??
-      (record.key === null && nextPartition !== null ? nextPartition() : partitionOf(record.key, partitionCount));
+      (record.key === null && nextPartition !== null
+        ? nextPartition()
+        : partitionOf(record.key, partitionCount, partitioner)) ??
+      nextPartition?.() ??
+      0;
     const contentBytes = contentSize(record);
     assertAccepted(topic, { record, partition }, nameOf, index);
     const plainBytes = RECORD_BATCH_OVERHEAD + withLength(PREFIX_BYTES.first + contentBytes);

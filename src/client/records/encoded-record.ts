@@ -43,7 +43,7 @@ export function newRecordSchema(): v.GenericSchema {
         ),
       ),
       partition: v.optional(
-        described(integer(0, PARTITION_MAX), "Defaults to the Java client's choice for the key, or 0 without a key."),
+        described(integer(0, PARTITION_MAX), "Defaults to the partitioner's choice for the key, or 0 without a key."),
       ),
       timestamp: v.optional(
         described(

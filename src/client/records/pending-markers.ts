@@ -1,6 +1,8 @@
 import { pause } from '../../base/abortable-waits.ts';
+import { quoted } from '../../base/phrases.ts';
 import { listTransactionsRequest, listTransactionsResponse } from '../../wire/schema/list-transactions.ts';
 import { LATEST } from '../admin/log-offsets.ts';
+import { listed } from '../admin/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
 import { nullIfUnsupported } from '../request-errors.ts';
@@ -33,6 +35,11 @@ async function pollMarkers(session: ClientSession, name: string): Promise<void> 
     if (responses?.every((response) => response.body.transactionStates.length === 0)) return;
     await pause(session, MARKER_POLL_MS);
   }
+}
+
+export function blockedSentence(topic: string, blocked: readonly (readonly [number, number])[]): string {
+  const places = listed(blocked, ([partition, offset]) => `partition ${partition} from offset ${offset}`);
+  return `An open transaction in topic ${quoted(topic)} hides the records of ${places}.`;
 }
 
 /** Returns each partition that has an open transaction, with its last stable offset. */

@@ -9,6 +9,7 @@ import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts
 import { timeSlices } from '../../base/time-slices.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { RecordPosition } from '../../public/records.ts';
+import type { Partitioner } from '../../public/schemas.ts';
 import { errorName } from '../../wire/errors.ts';
 import { type CompressionType, incrementSequence } from '../../wire/records/record-batch.ts';
 import { buildBatch } from '../../wire/records/records.ts';
@@ -33,6 +34,7 @@ export interface WriteOptions {
   readonly compression?: CompressionType | undefined;
   /** Distributes the records that have neither a key nor a partition round-robin. */
   readonly spread?: boolean | undefined;
+  readonly partitioner?: Partitioner | undefined;
 }
 
 /** The batches that one partition has yet to acknowledge. */
@@ -80,11 +82,13 @@ export class Producer {
   readonly #idle: IdleProducers;
   readonly #compression: CompressionType;
   readonly #spreads: boolean;
+  readonly #partitioner: Partitioner | undefined;
 
-  constructor(session: ClientSession, { compression = 'none', spread = false }: WriteOptions = {}) {
+  constructor(session: ClientSession, { compression = 'none', spread = false, partitioner }: WriteOptions = {}) {
     this.#session = session;
     this.#compression = compression;
-    this.#spreads = spread;
+    this.#spreads = spread || partitioner === 'random';
+    this.#partitioner = partitioner;
     this.#idle = session.idleProducers?.() ?? new IdleProducers();
   }
 
@@ -132,7 +136,12 @@ export class Producer {
       const { topicId, partitions } = topic.metadata;
       const { batchBytesMax } = topic;
       const nextPartition = this.#spreads ? await this.#idle.roundRobin.of(this.#session.client, topic) : null;
-      const options = { nameOf: input.nameOf ?? nameByIndex, compression: this.#compression, nextPartition };
+      const options = {
+        nameOf: input.nameOf ?? nameByIndex,
+        compression: this.#compression,
+        partitioner: this.#partitioner,
+        nextPartition,
+      };
       const plan = await runTimeSliced(planBatches(topic, input.records, options), budget);
       for (const { partitionIndex: partition, leaderId } of partitions) {
         const batches = plan.get(partition);

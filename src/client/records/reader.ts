@@ -49,6 +49,15 @@ export interface ReadOptions {
   readonly isolation?: Isolation | undefined;
   /** Keeps reading new records. By default, the reader ends at the offsets that were the last when it opened. */
   readonly follow?: boolean | undefined;
+  /** Reports offsets that are skipped because the log now starts after them. */
+  readonly onDeleted?: (range: { partition: number; offset: number; endOffset: number }) => void;
+}
+
+export interface PollOptions {
+  readonly waitMs?: number;
+  readonly retryMs?: number;
+  /** Fetches only these partitions, and decodes about `bytes` of each. */
+  readonly share?: { readonly partitions: ReadonlySet<number>; readonly bytes: number };
 }
 
 export interface PartitionProgress {
@@ -77,6 +86,8 @@ interface Fetched {
 
 const FETCH_WAIT_MS = 250;
 const METADATA_AGE_MAX_MS = 500;
+/** Polls with a share leave a batch unfinished in every partition, and each decoder holds a whole response. */
+const SHARED_DECODERS_MAX = 8;
 /** A poll stops decoding at this size, so that highly compressed batches do not exhaust the memory. */
 const POLL_BYTES_MAX = 16 * 1024 * 1024;
 /**
@@ -148,14 +159,14 @@ export class Reader {
    * Returns the next records. The list is empty if none arrive within `waitMs` or 250 ms, whichever is less. Rejects with
    * OTTLA_NOT_FOUND if the topic is deleted, and with the last error if a partition is unreadable for `retryMs`.
    */
-  async poll({ waitMs = FETCH_WAIT_MS, retryMs }: { waitMs?: number; retryMs?: number } = {}): Promise<RecordData[]> {
+  async poll({ waitMs = FETCH_WAIT_MS, retryMs, share }: PollOptions = {}): Promise<RecordData[]> {
     const { client, clock } = this.#session;
     const records: RecordData[] = [];
     if (this.#budget.isSpent()) await this.#budget.nextIteration();
     await client.retrying(async () => {
       if (clock.monotonicMs() >= this.#refreshAtMs) await this.#refresh();
       try {
-        await this.#receive(Math.max(0, Math.floor(Math.min(waitMs, FETCH_WAIT_MS))), records);
+        await this.#receive(Math.max(0, Math.floor(Math.min(waitMs, FETCH_WAIT_MS))), records, share);
       } catch (error) {
         this.#refreshAtMs = 0;
         // The cursors have passed these records, so they must be returned. A lasting error recurs in the next poll.
@@ -189,6 +200,9 @@ export class Reader {
       let wanted = 0;
       if (typeof from === 'object' && 'offset' in from) wanted = from.offset;
       if (typeof from === 'object' && 'offsets' in from) wanted = from.offsets.get(partition) ?? 0;
+      if (start > wanted && timestamp === EARLIEST && from !== 'latest') {
+        this.#options.onDeleted?.({ partition, offset: wanted, endOffset: start });
+      }
       this.#add(
         partition,
         start < 0 ? endOffset : Math.max(start, Math.min(wanted, limits.get(partition) ?? endOffset)),
@@ -226,10 +240,14 @@ export class Reader {
   }
 
   /** Starts the missing fetches, and decodes the first response into `records`. */
-  async #receive(waitMs: number, records: RecordData[]): Promise<void> {
+  async #receive(waitMs: number, records: RecordData[], share: PollOptions['share']): Promise<void> {
     const { follow = false } = this.#options;
     const wanted = [...this.#cursors.values()].filter(
-      (cursor) => !cursor.isStopped && !cursor.isFetching && (follow || cursor.offset < cursor.endOffset),
+      (cursor) =>
+        !cursor.isStopped &&
+        !cursor.isFetching &&
+        (share?.partitions.has(cursor.partition) ?? true) &&
+        (follow || cursor.offset < cursor.endOffset),
     );
     const groups = groupedBy(wanted, ({ partition }) => this.#topic.partitions[partition]?.leaderId ?? -1);
     for (const [leaderId, led] of groups) {
@@ -246,10 +264,12 @@ export class Reader {
       for (const fetched of result.value) {
         const cursor = this.#cursors.get(fetched.partitionIndex)!;
         if (cursor.isStopped || bytes >= this.#pollBytes) continue;
-        bytes += await this.#read(cursor, fetched, records).catch((error: unknown) => {
+        const bytesMax = Math.min(this.#pollBytes, share?.bytes ?? POLL_BYTES_MAX);
+        bytes += await this.#read(cursor, fetched, records, bytesMax).catch((error: unknown) => {
           failures.push(error instanceof RecordError ? this.#unreadable(cursor, error) : error);
           return 0;
         });
+        if (share !== undefined && this.#cursors.size > SHARED_DECODERS_MAX) cursor.unfinished = null;
       }
       this.#decodedBytes += bytes;
     }
@@ -268,7 +288,7 @@ export class Reader {
   }
 
   /** Decodes one partition's response into `records`, advances its cursor, and returns the decoded size. */
-  async #read(cursor: Cursor, fetched: FetchedPartition, records: RecordData[]): Promise<number> {
+  async #read(cursor: Cursor, fetched: FetchedPartition, records: RecordData[], bytesMax: number): Promise<number> {
     const { partition } = cursor;
     if (errorName(fetched.errorCode) === 'OFFSET_OUT_OF_RANGE') return this.#returnToLog(cursor).then(() => 0);
     if (fetched.errorCode !== 0) throw readError(this.#topic, partition, fetched.errorCode);
@@ -290,17 +310,17 @@ export class Reader {
       } else {
         const source = { topic: this.#options.topic, partition, transaction };
         const decoder = this.#decoderOf(cursor, batch, endOffset);
-        const steps = this.#decode(cursor, decoder, { source, bytesMax: this.#pollBytes - bytes }, records);
+        const steps = this.#decode(cursor, decoder, { source, bytesMax: bytesMax - bytes }, records);
         const decoded = decoder.isLarge
           ? readLargeBatch(this.#session, steps, this.#budget)
           : runTimeSliced(steps, this.#budget);
         bytes += decoded instanceof Promise ? await decoded : decoded;
       }
-      if (bytes >= this.#pollBytes || cursor.offset >= endOffset) break;
+      if (bytes >= bytesMax || cursor.offset >= endOffset) break;
       if (this.#budget.isSpent()) await this.#budget.nextIteration();
     }
     // An unclean leader election can shorten the log. A reader that waited for the old end would never finish.
-    if (cursor.offset === fetchOffset) await this.#checkEnd(cursor);
+    if (cursor.offset === fetchOffset) await this.#checkEnd(cursor, fetched);
     // A partition keeps its place until its batch is finished, so that only few decoders are held at a time.
     else if (cursor.unfinished === null && this.#cursors.delete(partition)) this.#cursors.set(partition, cursor);
     return bytes;
@@ -329,8 +349,8 @@ export class Reader {
     }
   }
 
-  async #checkEnd(cursor: Cursor): Promise<void> {
-    if (cursor.offset >= cursor.endOffset) return;
+  async #checkEnd(cursor: Cursor, { lastStableOffset }: FetchedPartition): Promise<void> {
+    if (Math.max(cursor.offset, lastStableOffset) >= cursor.endOffset) return;
     const ends = await this.#offsetsAt([cursor.partition], LATEST);
     cursor.endOffset = Math.min(cursor.endOffset, ends.get(cursor.partition)!);
   }
@@ -340,6 +360,7 @@ export class Reader {
     const { partition } = cursor;
     const start = (await this.#offsetsAt([partition], EARLIEST)).get(partition)!;
     const end = (await this.#offsetsAt([partition], LATEST)).get(partition)!;
+    if (start > cursor.offset) this.#options.onDeleted?.({ partition, offset: cursor.offset, endOffset: start });
     cursor.offset = Math.max(start, Math.min(cursor.offset, end));
     cursor.endOffset = Math.min(cursor.endOffset, end);
     cursor.outcomes = new TransactionOutcomes();

@@ -6,6 +6,7 @@ import { isInternalTopic } from '../../base/topic-name.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { errorName } from '../../wire/errors.ts';
 import { describeConfigsRequest, describeConfigsResponse } from '../../wire/schema/describe-configs.ts';
+import { createTopic } from '../admin/topics.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { TopicMetadata } from '../cluster-client.ts';
 import { assertSuccess } from '../request-errors.ts';
@@ -47,6 +48,17 @@ export async function targetTopics(session: ClientSession, names: readonly strin
       batchBytesMax: typeof limit === 'string' ? Number(limit) : null,
       isCompacted: settings.get(name)?.get('cleanup.policy')?.includes('compact') === true,
     };
+  });
+}
+
+/** Creates a missing topic with a given partition count, but only if the broker would create it for a write. */
+export async function createTarget(session: ClientSession, name: string, partitions: number): Promise<void> {
+  const { client } = session;
+  const { topics, brokers } = await client.retrying(() => client.metadata([name]));
+  const isMissing = topics.some(({ errorCode }) => errorName(errorCode) === 'UNKNOWN_TOPIC_OR_PARTITION');
+  if (!isMissing || isInternalTopic(name) || (await isAutoCreationOff(session, brokers[0]?.nodeId))) return;
+  await createTopic(session, { name, partitions }).catch((error: unknown) => {
+    if (!(error instanceof TestkitError && error.kafkaError === 'TOPIC_ALREADY_EXISTS')) throw error;
   });
 }
 

@@ -2,13 +2,22 @@
 import * as v from 'valibot';
 import { TestkitError } from '../../public/errors.ts';
 import type { FilterFailures } from '../../public/filters.ts';
+import type { Partitioner } from '../../public/schemas.ts';
 import { integer } from '../checked-input.ts';
 import { REASONS_MAX } from '../filter/failures.ts';
+import { CLIENT_PARTITIONERS } from '../records/partitioner.ts';
 
 export interface UnreadRange {
   readonly partition: number;
   offset: number;
   readonly endOffset: number;
+}
+
+/** `count` offsets, of which the first is `offset`, were deleted before they were read. */
+export interface Deletion {
+  readonly partition: number;
+  readonly offset: number;
+  count: number;
 }
 
 export interface CopyProgress {
@@ -17,6 +26,12 @@ export interface CopyProgress {
   copied: number;
   scanned: number;
   readonly failures?: FilterFailures;
+  /** Each partition whose range ends early at an open transaction, with the transaction's first offset. */
+  readonly blocked: readonly (readonly [number, number])[];
+  /** A partition has at most one entry. */
+  readonly deletions: Deletion[];
+  /** The partitioners that explain the source's keys so far. The list is empty if the caller has made a choice. */
+  partitioners: readonly Partitioner[];
 }
 
 export function encodeCursor(progress: CopyProgress): string {
@@ -33,6 +48,12 @@ export function decodeCursor(cursor: string): CopyProgress {
     copied: count,
     scanned: count,
     failures: v.object({ count, reasons }),
+    blocked: v.optional(v.array(v.tuple([count, count])), []),
+    deletions: v.optional(v.array(v.object({ partition: count, offset: count, count })), []),
+    partitioners: v.optional(
+      v.pipe(v.array(v.picklist(CLIENT_PARTITIONERS)), v.maxLength(CLIENT_PARTITIONERS.length)),
+      [],
+    ),
   });
   try {
     const stored = v.parse(schema, JSON.parse(Buffer.from(cursor, 'base64url').toString()), { abortEarly: true });

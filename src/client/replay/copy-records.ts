@@ -10,16 +10,16 @@ import type { CopyStep } from '../../public/replay.ts';
 import { listed } from '../admin/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
 import { RecordMatcher } from '../filter/record-matcher.ts';
+import { CLIENT_PARTITIONERS, partitionersThatFit } from '../records/partitioner.ts';
 import { awaitMarkers } from '../records/pending-markers.ts';
-import { memoryOf } from '../records/read-topic.ts';
 import { Reader } from '../records/reader.ts';
 import { assertTopicName } from '../topic-names.ts';
 import { type CopyProgress, decodeCursor, encodeCursor, type UnreadRange } from './copy-cursor.ts';
+import { copyNotes } from './copy-notes.ts';
 import { CopyWriter } from './copy-writer.ts';
+import { RangeReader } from './range-reader.ts';
 
 type Query = Input<'copyRecords'>;
-
-const RECORDS_PER_WRITE = 5000;
 
 export async function copyRecords(session: ClientSession, query: Query): Promise<CopyStep> {
   const { topic, filter, search, cursor, max = Number.POSITIVE_INFINITY } = query;
@@ -28,17 +28,17 @@ export async function copyRecords(session: ClientSession, query: Query): Promise
   const matcher = new RecordMatcher(session, { filter, search, decode: true, failures: earlier?.failures });
   let progress = earlier;
   try {
-    const { topicId } = await session.client.retrying(() => session.client.topic(topic));
+    const { topicId, partitions } = await session.client.retrying(() => session.client.topic(topic));
     if (earlier !== null && earlier.topicId !== topicId) {
       throw new TestkitError(
         'OTTLA_NOT_FOUND',
         `Topic ${quoted(topic)} was deleted and created again during the copy.`,
       );
     }
-    progress ??= { topicId, ranges: await rangesOf(session, query), copied: 0, scanned: 0 };
-    await copyStep(session, query, progress, matcher);
+    progress ??= await beginCopy(session, query, topicId);
+    await copyStep(session, query, { progress, matcher, partitionCount: partitions.length });
   } catch (error) {
-    throw query.dryRun === true || progress === null ? error : withProgress(error, progress);
+    throw query.dryRun === true || progress === null ? error : withProgress(error, topic, progress);
   }
   const { copied, scanned } = progress;
   const { failures } = matcher;
@@ -48,6 +48,7 @@ export async function copyRecords(session: ClientSession, query: Query): Promise
     copied,
     scanned,
     failures,
+    notes: copyNotes(topic, progress),
     remaining,
     cursor: remaining === 0 ? null : encodeCursor({ ...progress, ranges, failures }),
   };
@@ -64,63 +65,74 @@ function assertValid({ topic, to, startOffset = 0, endOffset, since = 0, until }
   if (until !== undefined && until < since) throw invalid('The time range ends before it starts. Swap the two times.');
 }
 
-async function rangesOf(session: ClientSession, query: Query): Promise<UnreadRange[]> {
-  const { topic, partition, since, startOffset = 0, endOffset = Number.POSITIVE_INFINITY } = query;
+async function beginCopy(session: ClientSession, query: Query, topicId: string): Promise<CopyProgress> {
+  const { topic, since, startOffset = 0, endOffset = Number.POSITIVE_INFINITY } = query;
+  const source = { topic, partitions: query.partition === undefined ? undefined : [query.partition] };
+  // These ends are read first, so a committed end can be lower only because of an open transaction.
+  const { progress: written } = await Reader.open(session, {
+    ...source,
+    from: 'latest',
+    isolation: 'read_uncommitted',
+  });
   await awaitMarkers(session, topic);
   const from = since === undefined ? 'earliest' : { timestamp: Number(since) };
-  const reader = await Reader.open(session, {
-    topic,
-    from,
-    partitions: partition === undefined ? undefined : [partition],
-  });
-  return reader.progress.map((each) => ({
+  const { progress: committed } = await Reader.open(session, { ...source, from });
+  const ranges = committed.map((each) => ({
     partition: each.partition,
     offset: Math.max(each.offset, startOffset),
     endOffset: Math.min(each.endOffset, endOffset),
   }));
+  const blocked = committed
+    .filter(
+      (each, index) => Math.max(each.endOffset, startOffset) < Math.min(written[index]?.endOffset ?? 0, endOffset),
+    )
+    .map((each) => [each.partition, each.endOffset] as const);
+  // A caller that names the first offset expects its record.
+  const deletions = (query.startOffset === undefined || since !== undefined ? [] : ranges)
+    .map(({ partition, offset }) => ({
+      partition,
+      offset: startOffset,
+      count: Math.min(offset, endOffset) - startOffset,
+    }))
+    .filter(({ count }) => count > 0);
+  const partitioners = query.partitioner === undefined && query.keepPartitions !== true ? CLIENT_PARTITIONERS : [];
+  return { topicId, ranges, copied: 0, scanned: 0, blocked, deletions, partitioners };
 }
 
 /** Copies until the step's time is over. `progress` passes a record only when its copy has been acknowledged. */
 async function copyStep(
   session: ClientSession,
   query: Query,
-  progress: CopyProgress,
-  matcher: RecordMatcher,
+  { progress, matcher, partitionCount }: { progress: CopyProgress; matcher: RecordMatcher; partitionCount: number },
 ): Promise<void> {
   const { topic, max = Number.POSITIVE_INFINITY, stepMs = Number.POSITIVE_INFINITY } = query;
   const { since = Number.NEGATIVE_INFINITY, until = Number.POSITIVE_INFINITY } = query;
-  const ranges = new Map(progress.ranges.filter(isUnread).map((range) => [range.partition, range]));
-  if (ranges.size === 0 || progress.copied >= max) return;
-  const deadlineMs = session.clock.monotonicMs() + stepMs;
-  const isOver = (): boolean => progress.copied >= max || session.clock.monotonicMs() >= deadlineMs;
-  const offsets = new Map([...ranges].map(([partition, { offset }]) => [partition, offset]));
-  const reader = await Reader.open(session, { topic, partitions: [...ranges.keys()], from: { offsets } });
-  const writer = new CopyWriter(session, query, reader.progress.at(-1)!.partition);
-  const isInRange = ({ partition, offset, timestamp }: RecordData): boolean =>
-    offset < ranges.get(partition)!.endOffset && timestamp >= Number(since) && timestamp < Number(until);
-  const moveTo = (partition: number, offset: number): void => {
-    const range = ranges.get(partition)!;
-    const distance = Math.max(0, Math.min(offset, range.endOffset) - range.offset);
-    progress.scanned += distance;
-    range.offset += distance;
-    if (!isUnread(range)) reader.stopReading(partition);
-  };
+  const ranges = progress.ranges.filter(isUnread);
+  if (ranges.length === 0 || progress.copied >= max) return;
+  const merges = query.max !== undefined || (query.keepPartitions !== true && query.dryRun !== true);
+  const reader = await RangeReader.open(session, { topic, ranges, merges });
+  const writer = new CopyWriter(session, query, { partitionCount, lastPartition: ranges.at(-1)!.partition });
+  const isInRange = ({ timestamp }: RecordData): boolean => timestamp >= Number(since) && timestamp < Number(until);
+  let deadlineMs = Number.POSITIVE_INFINITY;
   do {
-    const records = await reader.poll();
-    session.onResultBytes?.(memoryOf(records));
-    for (let start = 0; start < records.length; start += RECORDS_PER_WRITE) {
-      if (start > 0 && isOver()) return;
-      const part = records.slice(start, start + RECORDS_PER_WRITE);
-      const matches = (await matcher.select(part.filter(isInRange))).slice(0, max - progress.copied);
-      await writer.write(matches);
-      progress.copied += matches.length;
-      for (const { partition, offset } of part) moveTo(partition, offset + 1);
+    const records = await reader.read();
+    const readAtMs = session.clock.monotonicMs();
+    const matches = (await matcher.select(records.filter(isInRange))).slice(0, max - progress.copied);
+    await writer.write(matches);
+    const { scanned, deletions } = reader.advance();
+    progress.copied += matches.length;
+    progress.scanned += scanned;
+    for (const deletion of deletions) {
+      const earlier = progress.deletions.find(({ partition }) => partition === deletion.partition);
+      if (earlier === undefined) progress.deletions.push(deletion);
+      else earlier.count += deletion.count;
     }
-    // Markers, aborted records and deleted records also move the reader, and a truncated log ends early.
-    for (const { partition, offset, endOffset } of reader.progress) {
-      moveTo(partition, offset < endOffset ? offset : Number.POSITIVE_INFINITY);
+    if ((writer.partitionCount ?? 1) > 1) {
+      progress.partitioners = partitionersThatFit(progress.partitioners, records, partitionCount);
     }
-  } while (!reader.isCaughtUp && !isOver());
+    // Every step of a merge must first fetch all partitions, so its time begins when it makes progress.
+    if (scanned > 0) deadlineMs = Math.min(deadlineMs, readAtMs + stepMs);
+  } while (ranges.some(isUnread) && progress.copied < max && session.clock.monotonicMs() < deadlineMs);
 }
 
 function isUnread({ offset, endOffset }: UnreadRange): boolean {
@@ -128,14 +140,15 @@ function isUnread({ offset, endOffset }: UnreadRange): boolean {
 }
 
 /** A copy is not atomic, so its error says where to continue. */
-function withProgress(error: unknown, { copied, ranges }: CopyProgress): unknown {
+function withProgress(error: unknown, topic: string, progress: CopyProgress): unknown {
+  const { copied, ranges } = progress;
   if (!(error instanceof TestkitError) || copied === 0) return error;
   const places = listed(
     ranges.filter(isUnread),
     ({ partition, offset }) => `partition ${partition} from offset ${offset}`,
   );
   const message = `${error.message} Earlier writes had copied ${counted(copied, 'record')}. Still to copy: ${places}.`;
-  return new TestkitError(error.code, message, {
+  return new TestkitError(error.code, [message, ...copyNotes(topic, progress)].join(' '), {
     cause: error,
     ...(error.kafkaError === null ? {} : { kafkaError: error.kafkaError }),
   });

@@ -7,42 +7,55 @@ import type { ClientSession } from '../client-session.ts';
 import type { EncodedRecord } from '../records/encoded-record.ts';
 import { recordSize } from '../records/fetched-batches.ts';
 import { IdleProducers } from '../records/idle-producers.ts';
+import { partitionOf } from '../records/partitioner.ts';
 import { Producer } from '../records/producer.ts';
-import { type TargetTopic, targetTopics } from '../records/target-topics.ts';
+import { createTarget, type TargetTopic, targetTopics } from '../records/target-topics.ts';
+
+interface Source {
+  readonly partitionCount: number;
+  /** The highest partition that is read. */
+  readonly lastPartition: number;
+}
 
 export class CopyWriter {
+  /** The target's partition count, once a write has found the topic. */
+  partitionCount: number | undefined;
   readonly #session: ClientSession;
   readonly #options: CopyOptions;
-  readonly #lastPartition: number;
+  readonly #source: Source;
   readonly #idle = new IdleProducers();
   #target: TargetTopic | undefined;
 
-  /** `lastPartition` is the highest partition that is read. */
-  constructor(session: ClientSession, options: CopyOptions, lastPartition: number) {
+  constructor(session: ClientSession, options: CopyOptions, source: Source) {
     this.#session = { idleProducers: () => this.#idle, ...session };
     this.#options = options;
-    this.#lastPartition = lastPartition;
+    this.#source = source;
   }
 
   async write(records: readonly RecordData[]): Promise<void> {
-    const { to, keepPartitions, keepTimestamps, dryRun } = this.#options;
+    const { to, keepPartitions, keepTimestamps, partitioner, dryRun } = this.#options;
     if (records.length === 0) return;
     if (dryRun === true) {
       // A dry run creates no topic, so it can check only one that exists.
-      const existing = keepPartitions === true ? await this.#session.client.topic(to).catch(() => null) : null;
-      if (existing !== null) this.#assertPartitions(existing.partitions.length);
+      this.partitionCount ??= (await this.#session.client.topic(to).catch(() => null))?.partitions.length;
+      if (this.partitionCount !== undefined) this.#assertPartitions(this.partitionCount);
       return;
     }
+    if (this.#target === undefined && keepPartitions === true)
+      await createTarget(this.#session, to, this.#source.partitionCount);
     this.#target ??= (await targetTopics(this.#session, [to]))[0]!;
     const { metadata, batchBytesMax } = this.#target;
-    this.#assertPartitions(metadata.partitions.length);
+    const count = metadata.partitions.length;
+    this.partitionCount = count;
+    this.#assertPartitions(count);
+    // Records without a key stay together, which keeps their order.
+    const keepsKeyless = partitioner !== 'random' && partitionOf(null, count, partitioner) === null;
     const copies = records.map(
       ({ key, value, rawHeaders, partition, timestamp, exactTimestamp }): EncodedRecord => ({
         key,
         value,
         headers: rawHeaders,
-        // Records without a key stay together, which keeps their order.
-        ...(keepPartitions === true || key === null ? { partition: partition % metadata.partitions.length } : {}),
+        ...(keepPartitions === true || (key === null && keepsKeyless) ? { partition: partition % count } : {}),
         ...(keepTimestamps === true && timestamp >= 0 ? { timestamp: exactTimestamp ?? timestamp } : {}),
       }),
     );
@@ -50,15 +63,15 @@ export class CopyWriter {
     const hasLarge = records.some((record) => recordSize(record) > (batchBytesMax ?? 1024 * 1024) / 2);
     const nameOf = (index: number): string =>
       `offset ${records[index]!.offset} of partition ${records[index]!.partition}`;
-    await new Producer(this.#session, { compression: hasLarge ? 'gzip' : 'none' }).sendAll([
+    await new Producer(this.#session, { compression: hasLarge ? 'gzip' : 'none', partitioner }).sendAll([
       { topic: to, records: copies, nameOf },
     ]);
   }
 
   #assertPartitions(count: number): void {
     const { to, keepPartitions } = this.#options;
-    if (keepPartitions !== true || this.#lastPartition < count) return;
-    const problem = `Topic ${quoted(to)} has ${counted(count, 'partition')}, but keeping the partitions needs ${this.#lastPartition + 1}.`;
+    if (keepPartitions !== true || this.#source.lastPartition < count) return;
+    const problem = `Topic ${quoted(to)} has ${counted(count, 'partition')}, but keeping the partitions needs ${this.#source.lastPartition + 1}.`;
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', `${problem} Add partitions, or let the keys choose them.`);
   }
 }

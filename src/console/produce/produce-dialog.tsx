@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { RecordPosition } from '../../public/records.ts';
+import type { Partitioner } from '../../public/schemas.ts';
 import { useSubjects } from '../schemas/subject-input.tsx';
 import { request } from '../shell/api.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
@@ -10,6 +11,7 @@ import { BytesInput, TextInput } from './bytes-input.tsx';
 import { draftOf, EMPTY, type HeaderDraft, holds, NULL } from './draft.ts';
 import { type Decoded, outgoing, type PartDraft, partDraftOf, produceCallOf, schemaHeaderOf } from './encoding.ts';
 import { PartInput } from './part-input.tsx';
+import { PartitionerField } from './partitioner-field.tsx';
 import { TopicField, useTopics } from './topic-field.tsx';
 
 /** A stored record. Its bytes must be complete. */
@@ -51,6 +53,7 @@ export function ProduceDialog({
       ? Math.max(ownPartitionCount, (initial?.partition ?? 0) + 1)
       : (topics?.find(({ name }) => name === topic)?.partitionCount ?? 0);
   const [compression, setCompression] = useState('none');
+  const [partitioner, setPartitioner] = useState<Partitioner | undefined>(undefined);
   const [isSpread, setSpread] = useState(false);
   const [key, setKey] = useState(() => partDraftOf(initial?.key ?? null, initial?.decodedKey));
   const [value, setValue] = useState<PartDraft>(() =>
@@ -75,6 +78,7 @@ export function ProduceDialog({
     const sentValue = isTombstone ? { ...value, bytes: NULL, encoding: null } : value;
     const { query, body } = produceCallOf({ key, value: sentValue, headers: filled, partition });
     if (compression !== 'none') query.set('compression', compression);
+    if (partitioner !== undefined) query.set('partitioner', partitioner);
     if (isSpread && canSpread) query.set('spread', 'true');
     const path = `/topics/${encodeURIComponent(topic)}/records${query.size === 0 ? '' : `?${query}`}`;
     const response = await request(path, { method: 'POST', body }).catch((error: Error) => {
@@ -151,6 +155,9 @@ export function ProduceDialog({
           </select>
         </Field>
       </div>
+      {hasKey && partition === null && partitionCount !== 1 && (
+        <PartitionerField value={partitioner} onChange={setPartitioner} />
+      )}
     </Dialog>
   );
 }

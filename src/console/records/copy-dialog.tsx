@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { CopyStep } from '../../public/replay.ts';
+import { PartitionerField } from '../produce/partitioner-field.tsx';
 import { TopicField, useTopics } from '../produce/topic-field.tsx';
 import { call } from '../shell/api.ts';
 import { href } from '../shell/route.ts';
@@ -20,6 +21,7 @@ const STEP_MS = 500;
 export interface CopyOutcome {
   readonly to: string;
   readonly copied: number;
+  readonly notes: readonly string[];
   readonly end: 'complete' | 'stopped' | 'failed';
 }
 
@@ -69,7 +71,7 @@ export function CopyDialog({ selection, jump, onOutcome, onClose }: CopyDialogPr
       setError(failure as Error);
     }
     setRunning(null);
-    if (isCounted) onOutcome({ to: form.to, copied: step?.copied ?? 0, end });
+    if (isCounted) onOutcome({ to: form.to, copied: step?.copied ?? 0, notes: step?.notes ?? [], end });
     return isCounted && end === 'complete' ? undefined : STAY_OPEN;
   };
   const step = isCounted ? copy : count;
@@ -110,6 +112,7 @@ export function CopyDialog({ selection, jump, onOutcome, onClose }: CopyDialogPr
               error &&
               ' The step that failed may have written records, which another attempt would repeat.'}
             {count && <FailuresNote failures={count.failures} />}
+            <Notes notes={(copy ?? count)?.notes ?? []} />
           </Notice>
         )}
         <ErrorNotice error={error} />
@@ -119,9 +122,9 @@ export function CopyDialog({ selection, jump, onOutcome, onClose }: CopyDialogPr
 }
 
 export function CopyNotice({ outcome, onDismiss }: { outcome: CopyOutcome; onDismiss: () => void }): JSX.Element {
-  const { to, copied, end } = outcome;
+  const { to, copied, notes, end } = outcome;
   return (
-    <Notice tone={end === 'complete' ? 'good' : 'warn'}>
+    <Notice tone={end === 'complete' && notes.length === 0 ? 'good' : 'warn'}>
       <span class="row">
         <span>
           Copied {plural(copied, 'record')} to{' '}
@@ -135,7 +138,18 @@ export function CopyNotice({ outcome, onDismiss }: { outcome: CopyOutcome; onDis
           Dismiss
         </button>
       </span>
+      <Notes notes={notes} />
     </Notice>
+  );
+}
+
+function Notes({ notes }: { notes: readonly string[] }): JSX.Element {
+  return (
+    <>
+      {notes.map((note) => (
+        <p key={note}>{note}</p>
+      ))}
+    </>
   );
 }
 
@@ -222,6 +236,9 @@ function CopyFields({
         {option('keepPartitions', 'Keep partitions', 'Otherwise the key chooses the partition.')}
         {option('keepTimestamps', 'Keep timestamps', 'Otherwise copies get the current time.')}
       </div>
+      {!form.keepPartitions && (
+        <PartitionerField value={form.partitioner} onChange={(partitioner) => onChange({ partitioner })} />
+      )}
     </>
   );
 }

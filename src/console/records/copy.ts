@@ -1,5 +1,6 @@
 /** Turns the copy dialog's fields into the options of a copy. */
 import type { Input } from '../../public/operations.ts';
+import type { Partitioner } from '../../public/schemas.ts';
 import type { Selection } from './feed.ts';
 import { JUMP_HELP, type Jump, parseJump } from './jump.ts';
 
@@ -10,6 +11,7 @@ export interface CopyForm {
   readonly last: string;
   readonly keepPartitions: boolean;
   readonly keepTimestamps: boolean;
+  readonly partitioner?: Partitioner | undefined;
 }
 
 /** Throws if a bound is neither an offset nor a time. */
@@ -23,6 +25,7 @@ export function copyInputOf({ topic, partition, search, filter }: Selection, for
     to: form.to,
     keepPartitions: form.keepPartitions,
     keepTimestamps: form.keepTimestamps,
+    ...(form.partitioner !== undefined && { partitioner: form.partitioner }),
     ...(partition !== undefined && { partition }),
     ...(search !== undefined && { search }),
     ...(filter !== undefined && { filter }),

@@ -68,6 +68,10 @@ export function browseResponseSchemas(recordSchema: v.GenericSchema) {
       scanned: about(whole, 'The number of offsets that all steps have passed.'),
       remaining: progress.remaining,
       cursor: about(v.nullable(text), 'Continues the copy, or is null if the copy is complete.'),
+      notes: about(
+        v.array(text),
+        'Says which records were left out so far, and whether the default partitioner looks wrong.',
+      ),
       failures,
     }),
     readRecord: record,

@@ -5,6 +5,7 @@ import { PARTITION_MAX } from '../../client/records/encoded-record.ts';
 import { copyRecords } from '../../client/replay/copy-records.ts';
 import { filterField, flag, name, optional, searchField, topicField } from '../input-fields.ts';
 import type { OperationTable } from '../operation.ts';
+import { partitionerField } from '../schemas/operations.ts';
 
 export const replayOperations: OperationTable<'copyRecords', ClientSession> = {
   copyRecords: {
@@ -21,6 +22,7 @@ export const replayOperations: OperationTable<'copyRecords', ClientSession> = {
         until: optional(integer(0), 'Copies only records with an earlier timestamp.'),
         max: optional(integer(1), 'Stops after this many records.'),
         keepPartitions: optional(flag(), 'Whether each record keeps its partition. By default, its key chooses one.'),
+        partitioner: partitionerField(),
         keepTimestamps: optional(
           flag(),
           'Whether each record keeps its timestamp. By default, it gets the current time.',

@@ -1,10 +1,9 @@
 /** Builds the snapshot of the state at startup, when the first reset needs it. */
 import { runTimeSliced, type Steps } from '../../base/steps.ts';
-import type { EncodedRecord } from '../../client/records/encoded-record.ts';
-import { partitionOf } from '../../client/records/partitioner.ts';
 import type { TopicSpec } from '../../config/sources/topic-spec.ts';
 import { buildBatch, type RecordInput } from '../../wire/records/records.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import { type Seed, seedPartition } from '../seeds/seed.ts';
 import type { HeldCluster } from './held-cluster.ts';
 import { storedConfigs, topicSettings } from './restorable-configs.ts';
 import type { Configs, StoredConfigs, StoredSnapshot, StoredTopic } from './stored-snapshot.ts';
@@ -49,11 +48,12 @@ export async function startupSnapshot(cluster: HeldCluster): Promise<StoredSnaps
   for (const topic of [...(from?.topics ?? []), ...shapes.map((shape) => topicOf(home, shape))]) {
     if (!byName.has(topic.name)) byName.set(topic.name, topic);
   }
-  for (const { topic: name, records } of seeds) {
+  for (const seed of seeds) {
+    const name = seed.topic;
     const topic = byName.get(name) ?? topicOf(home, { name, partitions: -1, replicationFactor: -1, configs: {} });
     // As at startup, a seed is not loaded into a topic that has records from `from`.
     if (topic.partitions.some(({ endOffset }) => endOffset > 0)) continue;
-    byName.set(name, await runTimeSliced(seeded(topic, records, home.clock.nowMs()), home.timeBudget));
+    byName.set(name, await runTimeSliced(seeded(topic, seed, home.clock.nowMs()), home.timeBudget));
   }
   return {
     topics: [...byName.values()],
@@ -82,7 +82,7 @@ function topicOf(home: TestkitNode, { name, partitions, replicationFactor, confi
 }
 
 /** Returns the topic with the records in the partitions that `produce` chooses. */
-function* seeded(topic: StoredTopic, records: readonly EncodedRecord[], nowMs: number): Steps<StoredTopic> {
+function* seeded(topic: StoredTopic, seed: Seed, nowMs: number): Steps<StoredTopic> {
   const timestampType = topic.configs['message.timestamp.type'] === 'LogAppendTime' ? 'LogAppendTime' : 'CreateTime';
   const newLog = () => ({ batches: [] as Buffer[], endOffset: 0, open: [] as RecordInput[], openBytes: 0 });
   const logs = topic.partitions.map(newLog);
@@ -91,8 +91,8 @@ function* seeded(topic: StoredTopic, records: readonly EncodedRecord[], nowMs: n
     log.batches.push(buildBatch({ baseOffset: log.endOffset, timestampType, nowMs, records: log.open }));
     Object.assign(log, { endOffset: log.endOffset + log.open.length, open: [], openBytes: 0 });
   };
-  for (const { key, value, headers, timestamp, partition } of records) {
-    const index = partition ?? partitionOf(key, topic.partitions.length);
+  for (const [position, { key, value, headers, timestamp }] of seed.records.entries()) {
+    const index = seedPartition(seed, position, topic.partitions.length);
     // A topic that was already on disk may have more partitions than its specification.
     while (logs.length <= index) logs.push(newLog());
     const log = logs[index]!;

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { COMPATIBILITY_LEVELS } from '../../base/compatibility-levels.ts';
 import { integer } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
+import { PARTITIONERS } from '../../client/records/partitioner.ts';
 import { INT32_MAX, SCHEMA_TYPES } from '../../client/schemas/registry-entries.ts';
 import { checkSchema, deleteSubject, registerSchema, setCompatibility } from '../../client/schemas/subject-changes.ts';
 import { describeSchema, listSchemas } from '../../client/schemas/subjects.ts';
@@ -37,6 +38,12 @@ export function newSchemaFields() {
   };
 }
 
+export const partitionerField = () =>
+  optional(
+    v.picklist(PARTITIONERS),
+    "Hashes keys like this client, or like this value of librdkafka's setting. Defaults to java.",
+  );
+
 /** The fields of ProduceOptions. */
 export function produceOptionFields() {
   const rule = 'must be the name of a subject or the id of a schema';
@@ -56,6 +63,7 @@ export function produceOptionFields() {
       v.boolean('must be true or false'),
       'Distributes the records that have neither a key nor a partition round-robin. By default they go to partition 0.',
     ),
+    partitioner: partitionerField(),
     keySchema: schema('key'),
     valueSchema: schema('value'),
     keyMessage: message('key'),

@@ -16,7 +16,7 @@ import { Producer, type TopicRecords } from '../../client/records/producer.ts';
 import { settingsOf } from '../../client/records/target-topics.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { TopicDetails } from '../../public/topics.ts';
-import { recordName, type Seed } from './seed.ts';
+import { recordName, type Seed, seedPartition } from './seed.ts';
 import type { JournalEntry, SeedJournal } from './seed-journal.ts';
 
 export interface Seeding {
@@ -49,7 +49,11 @@ export async function loadSeeds(session: ClientSession, { seeds, journal, logger
       logger.warn('the seed has no records', { topic: name });
     } else {
       await warnOfExpiredRecords(session, seed, logger);
-      inputs.push({ topic: name, records: seed.records, nameOf: (index) => recordName(seed, index) });
+      const records = seed.records.map((record, index) => ({
+        ...record,
+        partition: seedPartition(seed, index, partitions.length),
+      }));
+      inputs.push({ topic: name, records, nameOf: (index) => recordName(seed, index) });
       entries.push({ name, id, partitions: partitions.length, replicas, configs });
     }
   }

@@ -3,9 +3,10 @@ import * as v from 'valibot';
 import { quoted } from '../../base/phrases.ts';
 import { checked } from '../../client/checked-input.ts';
 import { type EncodedRecord, newRecordsSchema, recordForSchemas } from '../../client/records/encoded-record.ts';
+import { partitionOf } from '../../client/records/partitioner.ts';
 import { withCopiedRecords } from '../../public/copied-record.ts';
 import type { NewRecord } from '../../public/records.ts';
-import type { ProduceOptions } from '../../public/schemas.ts';
+import type { Partitioner, ProduceOptions } from '../../public/schemas.ts';
 
 /** A seed is plain data, because the supervisor of a cluster sends it to the brokers' processes. */
 export interface Seed {
@@ -15,6 +16,7 @@ export interface Seed {
   readonly files: readonly SeedFile[];
   /** Present until the records are encoded. Each key or value that has a schema is JSON text until then. */
   readonly encoding?: ProduceOptions;
+  readonly partitioner?: Partitioner | undefined;
 }
 
 export interface SeedFile {
@@ -40,11 +42,21 @@ export function hasSchema({ keySchema, valueSchema }: ProduceOptions): boolean {
 /** Validates the `records` of a topic in the `topics` option. Throws a TestkitError. */
 export function seedOf(topic: string, given: unknown, options: ProduceOptions = {}): Seed {
   const subject = `topic ${quoted(topic)}`;
-  const seed = { topic, files: [], ...(hasSchema(options) && { encoding: options }) };
+  const seed = { topic, files: [], partitioner: options.partitioner, ...(hasSchema(options) && { encoding: options }) };
   if (given instanceof ParsedRecords) return { ...seed, records: given.records };
   const records = withCopiedRecords(given as readonly NewRecord[], options);
   checked(subject, v.object({ records: newRecordsSchema() }), { records });
   return { ...seed, records: records.map((record, index) => recordForSchemas(record, index, options, subject)) };
+}
+
+/** The startup and every reset put a record in the same partition. */
+export function seedPartition({ records, partitioner }: Seed, index: number, partitionCount: number): number {
+  const { key, partition } = records[index]!;
+  return (
+    partition ??
+    partitionOf(key, partitionCount, partitioner) ??
+    (partitioner === 'random' ? index % partitionCount : 0)
+  );
 }
 
 /** Names a record as the user knows it, for error messages. */
