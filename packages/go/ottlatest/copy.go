@@ -31,6 +31,8 @@ type CopyOptions struct {
 	KeepTimestamps bool `json:"keepTimestamps,omitempty"`
 	// DryRun counts the records, and writes nothing.
 	DryRun bool `json:"dryRun,omitempty"`
+	// Partitioner is as in [ProduceOptions].
+	Partitioner string `json:"partitioner,omitempty"`
 }
 
 // CopyResult holds the counts of a copy.
@@ -39,6 +41,8 @@ type CopyResult struct {
 	// Scanned is the number of offsets that were passed.
 	Scanned  int64          `json:"scanned"`
 	Failures FilterFailures `json:"failures"`
+	// Notes say which records were left out, and whether the default partitioner looks wrong.
+	Notes []string `json:"notes"`
 }
 
 // copyStep holds counts that include those of the earlier steps.

@@ -59,6 +59,15 @@ func TestMatchesAreCopiedWithTheirKeysAndHeaders(t *testing.T) {
 	equal(t, []any{len(copies), string(copies[1].Key), copies[1].Header("source")}, []any{2, "3", "tést"})
 }
 
+func TestThePartitionerIsChosen(t *testing.T) {
+	kafka := useShared(t)
+	kafka.CreateTopic("hashed", 6, SeedWith(ProduceOptions{Partitioner: "librdkafka"}, NewRecord{Key: "a", Value: 1}))
+	kafka.CreateTopic("copies", 6)
+	equal(t, len(kafka.CopyRecords("hashed", CopyOptions{To: "copies", DryRun: true}).Notes), 1)
+	equal(t, len(kafka.CopyRecords("hashed", CopyOptions{To: "copies", Partitioner: "librdkafka"}).Notes), 0)
+	equal(t, kafka.Records("copies")[0].Partition, 3)
+}
+
 func TestRecordsAreCompressedAndSpread(t *testing.T) {
 	kafka := useShared(t)
 	record := NewRecord{Value: strings.Repeat("a", 10_000)}

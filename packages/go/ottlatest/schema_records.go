@@ -21,6 +21,9 @@ type ProduceOptions struct {
 	Compression string
 	// Spread distributes the records that have neither a key nor a partition round-robin. By default they go to partition 0.
 	Spread bool
+	// Partitioner hashes keys like java (the default, as in franz-go), librdkafka or sarama, or like a value of
+	// librdkafka's partitioner setting. It must match the topic's other producers, or a tombstone misses its key.
+	Partitioner string
 }
 
 // fields returns the options that are set, by their names in the HTTP API.
@@ -39,6 +42,7 @@ func (o ProduceOptions) fields() map[string]any {
 	set("valueMessage", o.ValueMessage)
 	set("compression", o.Compression)
 	set("spread", o.Spread)
+	set("partitioner", o.Partitioner)
 	if o.SchemaIDInHeader {
 		fields["schemaIdIn"] = "header"
 	}

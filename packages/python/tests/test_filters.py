@@ -60,6 +60,15 @@ def test_a_copy_in_several_steps_writes_each_record_once(ottla, monkeypatch):
     assert sorted(int(record.key) for record in ottla.records("orders")) == list(range(40))
 
 
+def test_the_partitioner_is_chosen(ottla):
+    for name in ("hashed", "copies"):
+        ottla.create_topic(name, partitions=6)
+    ottla.produce("hashed", [{"key": "a", "value": 1}], partitioner="librdkafka")
+    assert "librdkafka" in ottla.copy_records("hashed", to="copies", dry_run=True).notes[0]
+    assert ottla.copy_records("hashed", to="copies", partitioner="librdkafka").notes == []
+    assert ottla.records("copies")[0].partition == 3
+
+
 def test_records_are_compressed_and_spread(ottla):
     written = ottla.produce("retries", [{"value": "a" * 10_000}] * 3, compression="zstd", spread=True)
     assert {position.partition for position in written} == {0, 1, 2}

@@ -7,7 +7,7 @@ from typing import Any, Literal, TypedDict
 from ._conversions import Settings, camel_case, check_fields, exact_settings
 from ._errors import invalid_argument
 from ._records import NewRecord, Record, encode_records
-from .models import ExportedSnapshot, Snapshot
+from .models import ExportedSnapshot, Partitioner, Snapshot
 
 FilePath = str | os.PathLike[str]
 
@@ -22,10 +22,11 @@ class ProduceOptions(TypedDict, total=False):
     key_message: str
     value_message: str
     schema_id_in: Literal["prefix", "header"]
+    partitioner: Partitioner
 
 
 class NewTopic(_TopicName, ProduceOptions, total=False):
-    """A topic to create at startup. `reset` restores its records, to which the schema options of `produce` apply."""
+    """A topic to create at startup. `reset` restores its records, to which these options of `produce` apply."""
 
     partitions: int
     replicas: int

@@ -20,8 +20,8 @@ _COPY_STEP_MS = 10_000
 class _CopyStep(models.CopyResult):
     """The counts include those of the earlier steps."""
 
-    remaining: int
-    cursor: str | None
+    remaining: int = 0
+    cursor: str | None = None
 
 
 class RecordsApi(BaseApi):
@@ -37,6 +37,7 @@ class RecordsApi(BaseApi):
         schema_id_in: Literal["prefix", "header"] | None = None,
         compression: models.Compression | None = None,
         spread: bool | None = None,
+        partitioner: models.Partitioner | None = None,
     ) -> list[models.RecordPosition]:
         """Writes records, and returns when all in-sync replicas have them. A call is not atomic.
 
@@ -44,6 +45,7 @@ class RecordsApi(BaseApi):
         Protobuf message defaults to the schema's first. `schema_id_in="header"` names the schema in a header.
 
         Records with neither a key nor a partition go to partition 0, or with `spread` to all partitions round-robin.
+        Keys are hashed as by the Java client. `partitioner="librdkafka"` matches confluent-kafka instead.
         """
         return self._port.call(
             "produce",
@@ -57,6 +59,7 @@ class RecordsApi(BaseApi):
             schema_id_in=schema_id_in,
             compression=compression,
             spread=spread,
+            partitioner=partitioner,
         )
 
     def records(
@@ -107,6 +110,7 @@ class RecordsApi(BaseApi):
         until: Time | None = None,
         max: int | None = None,
         keep_partitions: bool | None = None,
+        partitioner: models.Partitioner | None = None,
         keep_timestamps: bool | None = None,
         dry_run: bool | None = None,
     ) -> models.CopyResult:
@@ -131,13 +135,14 @@ class RecordsApi(BaseApi):
                 until=epoch_ms(until),
                 max=max,
                 keep_partitions=keep_partitions,
+                partitioner=partitioner,
                 keep_timestamps=keep_timestamps,
                 dry_run=dry_run,
                 step_ms=_COPY_STEP_MS,
                 cursor=cursor,
             )
             if step.cursor is None:
-                return models.CopyResult(step.copied, step.scanned, step.failures)
+                return models.CopyResult(step.copied, step.scanned, step.failures, step.notes)
             cursor = step.cursor
 
     def wait_for(

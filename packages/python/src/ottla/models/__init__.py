@@ -23,7 +23,7 @@ from ._diagnosis import ClientList, ConnectedClient, Event, EventPage
 from ._faults import FaultApi, FaultChoices, FaultRule, FaultStatus
 from ._groups import Assignment, GroupDetails, GroupMember, GroupOverview, GroupPartition, GroupSummary, StreamsTasks
 from ._kerberos import KdcStatus, KerberosFiles, KerberosUser
-from ._records import Compression, CopyResult, FailureReason, FilterFailures, RecordPosition
+from ._records import Compression, CopyResult, FailureReason, FilterFailures, Partitioner, RecordPosition
 from ._schemas import (
     CompatibilityLevel,
     RecordSchema,
@@ -102,6 +102,7 @@ __all__ = [
     "PageProgress",
     "PartitionDetails",
     "PartitionState",
+    "Partitioner",
     "PatternType",
     "RecordAddress",
     "RecordPage",

@@ -1,9 +1,21 @@
 """The results of writing and filtering records."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal
 
 Compression = Literal["none", "gzip", "snappy", "lz4", "zstd"]
+Partitioner = Literal[
+    "java",
+    "librdkafka",
+    "sarama",
+    "consistent",
+    "consistent_random",
+    "murmur2",
+    "murmur2_random",
+    "fnv1a",
+    "fnv1a_random",
+    "random",
+]
 
 
 @dataclass(frozen=True)
@@ -35,3 +47,5 @@ class CopyResult:
     scanned: int
     """The number of offsets that were passed."""
     failures: FilterFailures
+    notes: list[str] = field(default_factory=list)
+    """Says which records were left out, and whether the default partitioner looks wrong."""

@@ -72,6 +72,12 @@ public final class CopyOptions extends Fields {
     return this;
   }
 
+  /** Hashes keys as {@link ProduceOptions#partitioner} describes. */
+  public CopyOptions partitioner(String name) {
+    set("partitioner", name);
+    return this;
+  }
+
   /** Keeps the original timestamps. By default, a copy gets the current time. */
   public CopyOptions keepTimestamps() {
     set("keepTimestamps", true);

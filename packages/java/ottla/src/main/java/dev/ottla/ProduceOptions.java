@@ -56,6 +56,15 @@ public final class ProduceOptions extends Fields {
     return this;
   }
 
+  /**
+   * Hashes keys like {@code java} (the default), {@code librdkafka} or {@code sarama}, or like a value of librdkafka's
+   * {@code partitioner} setting. It must match the topic's other producers, or a tombstone misses its key.
+   */
+  public ProduceOptions partitioner(String name) {
+    set("partitioner", name);
+    return this;
+  }
+
   /** Distributes the records that have neither a key nor a partition round-robin. By default they go to partition 0. */
   public ProduceOptions spread() {
     set("spread", true);

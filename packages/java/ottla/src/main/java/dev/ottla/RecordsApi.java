@@ -63,13 +63,20 @@ public sealed interface RecordsApi permits ControlApi {
     return records(topic, new RecordQuery().atLeast(atLeast).timeout(timeout));
   }
 
-  /** Copies records to another topic with their keys and headers. A call is not atomic. */
+  /** Is like {@link #copyRecordsWithNotes}, but logs the notes as warnings. */
   default CopyResult copyRecords(String topic, CopyOptions options) {
+    CopyReport report = copyRecordsWithNotes(topic, options);
+    report.notes().forEach(note -> System.getLogger("dev.ottla").log(System.Logger.Level.WARNING, note));
+    return new CopyResult(report.copied(), report.scanned(), report.failures());
+  }
+
+  /** Copies records to another topic with their keys and headers. A call is not atomic. */
+  default CopyReport copyRecordsWithNotes(String topic, CopyOptions options) {
     Map<String, Object> json = options.toJson();
     while (true) {
       Map<?, ?> step = (Map<?, ?>) http(this).post(topicPath(topic) + "/copy", json);
       if (step.get("cursor") == null) {
-        return bind(step, CopyResult.class);
+        return bind(step, CopyReport.class);
       }
       json.put("cursor", step.get("cursor"));
     }

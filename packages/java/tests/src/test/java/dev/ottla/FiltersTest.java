@@ -78,6 +78,16 @@ class FiltersTest {
   }
 
   @Test
+  void choosesThePartitioner(Ottla kafka) {
+    ProduceOptions options = new ProduceOptions().partitioner("librdkafka");
+    kafka.createTopic(new NewTopic("hashed").partitions(6).records(options, NewRecord.of("a", "1")));
+    kafka.createTopic("copies", 6);
+    assertEquals(1, kafka.copyRecordsWithNotes("hashed", CopyOptions.to("copies").dryRun()).notes().size());
+    kafka.copyRecords("hashed", CopyOptions.to("copies").partitioner("librdkafka"));
+    assertEquals(3, kafka.records("copies").get(0).partition());
+  }
+
+  @Test
   void compressesAndSpreadsRecords(Ottla kafka) {
     NewRecord large = NewRecord.of(null, "a".repeat(10_000));
     ProduceOptions options = new ProduceOptions().compression("zstd").spread();

@@ -109,7 +109,8 @@ class OpenApiTest {
       Map<?, ?> schema = at(responses, responses.containsKey("201") ? "201" : "200", "content", "application/json", "schema");
       Type item = itemOf(call.result());
       // These are not plain copies of a response: they decode it, keep its text, or are a part of it.
-      if (!Set.of(KafkaRecord.class, ExportedSnapshot.class, ConnectedClient.class, KafkaEvent.class).contains(item)) {
+      if (!Set.of(KafkaRecord.class, ExportedSnapshot.class, ConnectedClient.class, KafkaEvent.class, CopyResult.class)
+          .contains(item)) {
         compare(route, item, schema, differences);
       }
     }
@@ -130,7 +131,7 @@ class OpenApiTest {
         }
       }
       // A copy returns only after its last step, which has no progress to report.
-      if (result == CopyResult.class) {
+      if (result == CopyReport.class) {
         fields.keySet().removeAll(Set.of("cursor", "remaining"));
       }
       fields.keySet().forEach(name -> differences.add(result.getSimpleName() + " lacks " + name));
