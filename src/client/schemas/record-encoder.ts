@@ -18,7 +18,7 @@ import {
 } from '../../schema-formats/parsed-schema.ts';
 import type { EncodedRecord } from '../records/encoded-record.ts';
 import type { TopicRecords } from '../records/producer.ts';
-import { BYTES_TAG, NUMBER_TAG, untagged } from './javascript-values.ts';
+import { TAG_PREFIX, untagged } from './javascript-values.ts';
 import { problemOf } from './record-decoder.ts';
 import { RegistryApi, type RegistrySession } from './registry-api.ts';
 import { type StoredSchema, schemaById, subjectVersion } from './registry-entries.ts';
@@ -146,7 +146,7 @@ async function storedSchema({ api, topic, field }: Lookup, wanted: string | numb
 function encoded({ field, parsed, message, name }: FieldSchema, text: Buffer, place: string): EncodedValue {
   try {
     const value = parsedJson(text);
-    const hasTags = text.includes(BYTES_TAG) || text.includes(NUMBER_TAG);
+    const hasTags = text.includes(TAG_PREFIX);
     return parsed.encode(hasTags ? untagged(parsed.type, value) : value, message);
   } catch (cause) {
     if (cause instanceof JsonLimitError) {

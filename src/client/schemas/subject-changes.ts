@@ -104,7 +104,7 @@ export function schemaTextOf({ type, schema }: NewSchema): string {
     ? Buffer.from(schema.buffer, schema.byteOffset, schema.byteLength).toString()
     : schema;
   if (typeof text === 'string') return text.replace(/^\ufeff/, '');
-  if (type !== 'PROTOBUF') return jsonTextOf(schema, 'schema', String);
+  if (type !== 'PROTOBUF') return jsonTextOf(schema, 'schema', { isTagged: false });
   throw new TestkitError(
     'OTTLA_INVALID_ARGUMENT',
     'A Protobuf schema must be the text of a .proto file, not an object.',

@@ -2,11 +2,19 @@
 import { closestName } from '../../base/closest-name.ts';
 import { abbreviatedList, counted, quoted, shortened } from '../../base/phrases.ts';
 import { type Json, JsonNumber } from '../../json/exact-json.ts';
-import { RoundedNumber } from '../rounded-number.ts';
+import {
+  isNonFinite,
+  LOST_DIGITS,
+  losesDigitsAsDouble,
+  NativeBytes,
+  NativeTime,
+  NOT_UTF8,
+  RoundedNumber,
+} from '../native-values.ts';
 import { twosComplement } from '../twos-complement.ts';
 import type { Decimal, EnumType, FixedType, PrimitiveType } from './avro-types.ts';
 import type { BinaryWriter } from './binary-writer.ts';
-import { unscaledOf } from './decimals.ts';
+import { DECIMAL_BYTES_MAX, decimalText, unscaledOf } from './decimals.ts';
 import { expectation, Mismatch, shown, wrongShape } from './mismatch.ts';
 import { timeTypeOf, timeValueOf } from './time-types.ts';
 
@@ -16,6 +24,11 @@ const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
 /** `isDefault` says that the value comes from the schema, where logical types have the form of their underlying type. */
 export function encodeScalar(out: BinaryWriter, type: ScalarType, value: Json, isDefault: boolean): Mismatch | null {
+  if (value instanceof NativeTime) return encodeScalar(out, type, timeFormOf(type, value), isDefault);
+  if (value instanceof NativeBytes && type.kind === 'string') {
+    const { utf8 } = value;
+    return utf8 === null ? new Mismatch(() => NOT_UTF8) : encodeScalar(out, type, utf8, isDefault);
+  }
   switch (type.kind) {
     case 'null':
       return value === null ? null : wrongShape(type, value);
@@ -28,6 +41,8 @@ export function encodeScalar(out: BinaryWriter, type: ScalarType, value: Json, i
       return encodeInteger(out, type, value);
     case 'float':
     case 'double':
+      if (!isDefault && value instanceof JsonNumber && losesDigitsAsDouble(value.text))
+        return new Mismatch(() => LOST_DIGITS);
       return encodeFloating(out, type, value);
     case 'string':
       if (typeof value !== 'string') return wrongShape(type, value);
@@ -46,6 +61,12 @@ export function encodeScalar(out: BinaryWriter, type: ScalarType, value: Json, i
       return null;
     }
   }
+}
+
+/** A number of milliseconds suits a time type only if that is its unit. */
+function timeFormOf(type: ScalarType, { iso, plain }: NativeTime): Json {
+  const time = type.kind === 'int' || type.kind === 'long' ? timeTypeOf(type) : null;
+  return time === null || time.places === 3 ? plain : iso;
 }
 
 export function encodeString(out: BinaryWriter, text: string): Mismatch | null {
@@ -81,7 +102,8 @@ function encodeInteger(out: BinaryWriter, type: PrimitiveType, value: Json): Mis
 
 function encodeFloating(out: BinaryWriter, type: PrimitiveType, value: Json): Mismatch | null {
   let number: number;
-  if (value === 'NaN' || value === 'Infinity' || value === '-Infinity') number = Number(value);
+  const text = value instanceof JsonNumber ? value.text : value;
+  if (typeof text === 'string' && isNonFinite(text)) number = Number(text);
   else if (value instanceof JsonNumber) {
     number = Number(value.text);
     if (!Number.isFinite(type.kind === 'float' ? Math.fround(number) : number)) {
@@ -115,6 +137,7 @@ export function suggestion(typed: string, names: readonly string[]): string {
 /** Returns the contents of bytes or a fixed. In Avro's JSON form, each character of a string stands for one byte. */
 export function bytesOf(type: PrimitiveType | FixedType, value: Json, isDefault: boolean): Buffer | Mismatch {
   const size = type.kind === 'fixed' ? type.size : null;
+  if (value instanceof NativeBytes) return checkedBytes(type.decimal, value.bytes, size);
   if (type.decimal !== null && !isDefault) {
     if (typeof value !== 'string' && !(value instanceof JsonNumber)) return wrongShape(type, value);
     return decimalBytes(type.decimal, value, size);
@@ -134,7 +157,20 @@ export function bytesOf(type: PrimitiveType | FixedType, value: Json, isDefault:
   return Buffer.from(value, 'latin1');
 }
 
+/** The bytes of a decimal are its unscaled value, which must fit the precision. */
+function checkedBytes(decimal: Decimal | null, bytes: Buffer, size: number | null): Buffer | Mismatch {
+  const { length } = bytes;
+  if (size !== null && length !== size) return new Mismatch(() => `must have ${counted(size, 'byte')}, not ${length}`);
+  if (decimal === null) return bytes;
+  if (length === 0 || length > DECIMAL_BYTES_MAX) {
+    return new Mismatch(() => `must be a decimal of 1 to ${DECIMAL_BYTES_MAX} bytes, not ${length}`);
+  }
+  const checked = decimalBytes(decimal, decimalText(bytes, 0, length, decimal.scale), size);
+  return checked instanceof Mismatch ? checked : bytes;
+}
+
 function decimalBytes(decimal: Decimal, value: string | JsonNumber, size: number | null): Buffer | Mismatch {
+  if (value instanceof RoundedNumber && !value.isRound) return new Mismatch(() => value.problem);
   const unscaled = unscaledOf(typeof value === 'string' ? value : value.text, decimal);
   if (typeof unscaled === 'bigint') return twosComplement(unscaled, size);
   return new Mismatch(() => {

@@ -1,6 +1,7 @@
 /** Encodes a JSON value in Avro's binary encoding. */
 import { quoted } from '../../base/phrases.ts';
 import { type Json, JsonNumber, type JsonObject } from '../../json/exact-json.ts';
+import { NativeBytes } from '../native-values.ts';
 import { DEPTH_MAX, ValueError } from '../parsed-schema.ts';
 import { type AvroType, branchName, type Field, type RecordType, type UnionType } from './avro-types.ts';
 import { BinaryWriter } from './binary-writer.ts';
@@ -26,12 +27,21 @@ export function encodeValue(type: AvroType, value: Json): Buffer {
 }
 
 function sizeOf(value: Json, depth: number): number {
-  if (typeof value === 'string') return 1 + value.length / BYTES_PER_STEP;
-  if (!Array.isArray(value) && !(value instanceof Map)) return 1;
+  if (!Array.isArray(value) && !isObject(value)) return 1 + lengthOf(value) / BYTES_PER_STEP;
   if (depth >= DEPTH_MAX) throw tooDeep();
   let size = 1;
   for (const item of value.values()) size += sizeOf(item, depth + 1);
   return size;
+}
+
+function lengthOf(value: Json): number {
+  if (value instanceof NativeBytes) return value.bytes.length;
+  const text = value instanceof JsonNumber ? value.text : value;
+  return typeof text === 'string' ? text.length : 0;
+}
+
+function isObject(value: Json): value is JsonObject {
+  return value instanceof Map && shapeOf(value) === 'object';
 }
 
 function tooDeep(): ValueError {
@@ -87,15 +97,14 @@ export class Encoder {
         return outcome instanceof Mismatch ? outcome : null;
       }
       case 'record':
-        return value instanceof Map ? this.#record(type, value, deeper(depth)) : wrongShape(type, value);
+        return isObject(value) ? this.#record(type, value, deeper(depth)) : wrongShape(type, value);
       case 'array':
         return Array.isArray(value) ? this.#items(type.element, value, deeper(depth)) : wrongShape(type, value);
       case 'map':
-        return value instanceof Map ? this.#items(type.element, value, deeper(depth)) : wrongShape(type, value);
+        return isObject(value) ? this.#items(type.element, value, deeper(depth)) : wrongShape(type, value);
       default: {
-        const text = value instanceof JsonNumber ? value.text : value;
         const padded = type.kind === 'fixed' && this.#isInDefault ? type.size : 0;
-        this.#spend(((typeof text === 'string' ? text.length : 0) + padded) / BYTES_PER_STEP);
+        this.#spend((lengthOf(value) + padded) / BYTES_PER_STEP);
         return encodeScalar(this.#out, type, value, this.#isInDefault);
       }
     }

@@ -1,6 +1,7 @@
 import { quoted, shortened } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
 import { type Json, JsonNumber } from '../../json/exact-json.ts';
+import { NativeBytes, NativeTime } from '../native-values.ts';
 import { ValueError } from '../parsed-schema.ts';
 import type { AvroType } from './avro-types.ts';
 import { TIME_EXAMPLES, timeTypeOf } from './time-types.ts';
@@ -88,6 +89,8 @@ export function expectation(type: AvroType): string {
 
 function shapePhrase(value: Json): string {
   if (value === null) return 'null';
+  if (value instanceof NativeBytes) return 'bytes';
+  if (value instanceof NativeTime) return 'a time';
   if (value instanceof JsonNumber) return 'a number';
   if (typeof value === 'object') return Array.isArray(value) ? 'an array' : 'an object';
   return `a ${typeof value}`;

@@ -4,17 +4,20 @@
  * value exact come first.
  */
 import { type Json, JsonNumber } from '../../json/exact-json.ts';
+import { NativeBytes, NativeTime } from '../native-values.ts';
 import { type AvroType, branchName, isNamed, type RecordType, type UnionType } from './avro-types.ts';
 import { isIntegerLiteral } from './java-json.ts';
 import { timeTypeOf } from './time-types.ts';
 
-export type Shape = 'null' | 'boolean' | 'integer' | 'fraction' | 'string' | 'array' | 'object';
+export type Shape = 'null' | 'boolean' | 'integer' | 'fraction' | 'string' | 'array' | 'object' | 'bytes' | 'time';
 
 /** Bounds the fields that are compared to prove that a record needs no wrapper. */
 const COMPARED_FIELDS_MAX = 2000;
 
 export function shapeOf(value: Json): Shape {
   if (value === null) return 'null';
+  if (value instanceof NativeBytes) return 'bytes';
+  if (value instanceof NativeTime) return 'time';
   if (value instanceof JsonNumber) return isIntegerLiteral(value) ? 'integer' : 'fraction';
   if (typeof value === 'object') return Array.isArray(value) ? 'array' : 'object';
   return typeof value === 'string' ? 'string' : 'boolean';
@@ -29,15 +32,16 @@ function ranksOf(type: AvroType): Partial<Record<Shape, number>> {
       return { [type.kind]: 0 };
     case 'int':
     case 'long':
-      return { integer: 0, fraction: 4, ...(timeTypeOf(type) !== null && { string: 2 }) };
+      return { integer: 0, fraction: 4, time: 1, ...(timeTypeOf(type) !== null && { string: 2, time: 0 }) };
     case 'double':
-      return { integer: 1, fraction: 1, string: 2 };
+      return { integer: 1, fraction: 1, string: 2, time: 2 };
     case 'float':
       return { integer: 3, fraction: 3, string: 2 };
     case 'bytes':
     case 'fixed':
-      return type.decimal === null ? { string: 3 } : { integer: 2, fraction: 2, string: 1 };
+      return type.decimal === null ? { string: 3, bytes: 0 } : { integer: 2, fraction: 2, string: 1, bytes: 1 };
     case 'string':
+      return { string: 0, bytes: 2, time: 1 };
     case 'enum':
       return { string: 0 };
     case 'record':
@@ -81,6 +85,8 @@ export class UnionPlan {
       string: sorted('string'),
       array: sorted('array'),
       object: sorted('object'),
+      bytes: sorted('bytes'),
+      time: sorted('time'),
     };
     const simpleNames = new Map<string, number | null>();
     for (const [index, branch] of branches.entries()) {

@@ -3,6 +3,7 @@ import type { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { closestName } from '../../base/closest-name.ts';
 import { quoted, shortened } from '../../base/phrases.ts';
 import type { Json, JsonObject } from '../../json/exact-json.ts';
+import { NativeBytes } from '../native-values.ts';
 import { ValueError } from '../parsed-schema.ts';
 import type { Catalog } from './catalog.ts';
 import { mismatch, NULL_VALUE, scalarOfJson } from './json-scalars.ts';
@@ -42,7 +43,8 @@ class Encoder {
     checkDepth(depth);
     const form = jsonFormOf(type);
     const object = form === null || form === 'any' ? value : objectOfForm(form, type, value);
-    if (!(object instanceof Map)) throw mismatch(`an object (${type.fullName})`, value);
+    if (!(object instanceof Map) || object instanceof NativeBytes)
+      throw mismatch(`an object (${type.fullName})`, value);
     if (form === 'any') {
       this.#any(type, object, depth);
       return;
@@ -114,7 +116,7 @@ class Encoder {
   #field(field: Field, value: Json, depth: number): void {
     const map = mapOf(field);
     if (map !== null) {
-      if (!(value instanceof Map)) throw mismatch('an object (a map)', value);
+      if (!(value instanceof Map) || value instanceof NativeBytes) throw mismatch('an object (a map)', value);
       for (const [name, item] of value) {
         try {
           writeMessage(this.#writer, field, () => {

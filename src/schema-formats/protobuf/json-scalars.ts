@@ -1,8 +1,15 @@
 /** The ProtoJSON form of scalars and enums. */
 import { abbreviatedList, quoted, shortened } from '../../base/phrases.ts';
 import { type Json, JsonNumber } from '../../json/exact-json.ts';
+import {
+  isNonFinite,
+  LOST_DIGITS,
+  losesDigitsAsDouble,
+  NativeBytes,
+  NOT_UTF8,
+  RoundedNumber,
+} from '../native-values.ts';
 import { ValueError } from '../parsed-schema.ts';
-import { RoundedNumber } from '../rounded-number.ts';
 import type { EnumType } from './linked-file.ts';
 import { fittedInteger, floatText, type IntegerType, parseInteger, rangeOf } from './numbers.ts';
 import type { Scalar } from './proto-file.ts';
@@ -15,6 +22,7 @@ export function mismatch(expected: string, value: Json): ValueError {
   let actual: string;
   if (typeof value === 'string') actual = quoted(value);
   else if (value instanceof JsonNumber) actual = shortened(value.text, 40);
+  else if (value instanceof NativeBytes) actual = 'bytes';
   else if (value instanceof Map) actual = 'an object';
   else actual = Array.isArray(value) ? 'an array' : `${value}`;
   return new ValueError('', `must be ${expected}, not ${actual}`);
@@ -42,11 +50,17 @@ export function scalarOfJson(type: Scalar | EnumType, value: Json): WireValue {
       if (typeof value !== 'boolean') throw mismatch('true or false', value);
       return value;
     case 'string':
+      if (value instanceof NativeBytes) {
+        const { utf8 } = value;
+        if (utf8 === null) throw new ValueError('', NOT_UTF8);
+        return utf8;
+      }
       if (typeof value !== 'string') throw mismatch('a string', value);
       if (/\p{Surrogate}/u.test(value))
         throw new ValueError('', 'has an unpaired surrogate, which UTF-8 cannot encode');
       return value;
     case 'bytes':
+      if (value instanceof NativeBytes) return value.bytes;
       if (typeof value !== 'string' || !isBase64(value)) throw mismatch('bytes in base64', value);
       return Buffer.from(value, 'base64');
     case 'float':
@@ -80,7 +94,8 @@ function integer(type: IntegerType, value: Json): WireValue {
 
 function float(type: 'float' | 'double', value: Json): number {
   const text = numberText(value);
-  if (/^(NaN|-?Infinity)$/.test(text)) return Number(text);
+  if (isNonFinite(text)) return Number(text);
+  if (losesDigitsAsDouble(text)) throw new ValueError('', LOST_DIGITS);
   if (!/^-?\d+(\.\d+)?([eE][+-]?\d+)?$/.test(text)) throw mismatch(`a number (${type})`, value);
   const number = type === 'float' ? Math.fround(Number(text)) : Number(text);
   if (!Number.isFinite(number)) throw mismatch(`in the range of a ${type}`, value);

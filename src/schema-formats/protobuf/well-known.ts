@@ -1,5 +1,7 @@
 /** The messages that have a JSON form of their own: Protobuf's well-known types, and Confluent's decimal. */
 import { type Json, JsonNumber, type JsonObject } from '../../json/exact-json.ts';
+import { NativeBytes, RoundedNumber } from '../native-values.ts';
+import { ValueError } from '../parsed-schema.ts';
 import { twosComplement } from '../twos-complement.ts';
 import { mismatch, numberText } from './json-scalars.ts';
 import { type MessageType, mapOf, typeNameOf } from './linked-file.ts';
@@ -102,7 +104,7 @@ export function objectOfForm(form: Exclude<JsonForm, 'any'>, type: MessageType, 
 function kindNumber(value: Json): number {
   if (value === null) return 1;
   if (value instanceof JsonNumber) return 2;
-  if (typeof value === 'string') return 3;
+  if (typeof value === 'string' || value instanceof NativeBytes) return 3;
   if (typeof value === 'boolean') return 4;
   return value instanceof Map ? 5 : 6;
 }
@@ -134,6 +136,7 @@ function mask(value: Json): Json[] {
 
 /** The unscaled value is in two's complement with the fewest bytes, as Java's BigInteger writes it. */
 function decimal(value: Json): Json[] {
+  if (value instanceof RoundedNumber && !value.isRound) throw new ValueError('', value.problem);
   const parsed = parseDecimal(numberText(value));
   if (parsed === null) throw mismatch(`a decimal such as "12.50", with at most ${DIGITS_MAX} digits`, value);
   const { unscaled, scale } = parsed;
