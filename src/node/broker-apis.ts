@@ -4,7 +4,7 @@ import type { ClusterChanges } from '../apis/admin/cluster-changes.ts';
 import { LocalClusterController } from '../apis/admin/cluster-service.ts';
 import type { LoggerLevels } from '../apis/admin/logger-levels.ts';
 import { StreamsTopicCreation } from '../apis/admin/streams-topic-creation.ts';
-import { AutoTopics, LocalTopicController } from '../apis/admin/topic-service.ts';
+import { AutoTopics, LocalTopicController, newRegistryTopic } from '../apis/admin/topic-service.ts';
 import { AdvertisedAddressWatch } from '../apis/events/advertised-address-watch.ts';
 import { reportOffsetOutOfRange } from '../apis/events/fetch-events.ts';
 import { reportRejectedBatch } from '../apis/events/produce-events.ts';
@@ -182,6 +182,10 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
       isInternal: isInternalTopic,
       wasJustDeleted: (topic) => parts.partitions.recentDeletions.has(topic),
       quotas: options.quotas,
+      presetOf: (topic) =>
+        topic === config.registry.topic && !config.registry.isOff
+          ? newRegistryTopic(topic, image().brokers.size)
+          : null,
       createInternal: (topic) => internalTopics.create(topic),
       timer,
       logger: events.limitedLogger('apis'),

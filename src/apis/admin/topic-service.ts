@@ -13,6 +13,7 @@ import type { CreatableTopic, TopicController } from './topic-controller.ts';
 import { withinTimeout } from './within-timeout.ts';
 
 const BROKER_DEFAULT = -1;
+const REGISTRY_REPLICAS_MAX = 3;
 
 /** The controller in this process. A command resolves once this broker's image and partitions reflect it. */
 export class LocalTopicController implements TopicController {
@@ -47,6 +48,8 @@ export interface AutoTopicsOptions {
   readonly wasJustDeleted: (topic: string) => boolean;
   /** Creates an internal topic, which has its own settings instead of the broker's defaults. */
   readonly createInternal: (topic: string, context: RequestContext) => Promise<void>;
+  /** Returns the settings of a topic that is not internal but must not get the broker's defaults, or else null. */
+  readonly presetOf?: (topic: string) => CreatableTopic | null;
   readonly quotas: Pick<ClientQuotas, 'mutations'>;
   readonly timer: Timer;
   readonly logger: Logger;
@@ -94,9 +97,9 @@ export class AutoTopics implements AutoTopicCreation {
   }
 
   async #create(topics: readonly string[], context: RequestContext): Promise<void> {
-    const { isInternal, createInternal, changes, quotas } = this.#options;
+    const { isInternal, createInternal, presetOf, changes, quotas } = this.#options;
     const internal = topics.filter((topic) => isInternal(topic));
-    const plain = topics.filter((topic) => !isInternal(topic)).map((name) => newTopic(name));
+    const plain = topics.filter((topic) => !isInternal(topic)).map((name) => presetOf?.(name) ?? newTopic(name));
     for (const topic of internal) await createInternal(topic, context);
     if (plain.length === 0) return;
     const mutationQuota = quotas.mutations(context, true);
@@ -148,4 +151,11 @@ export async function createMissingTopics(
 
 function newTopic(name: string): CreatableTopic {
   return { name, numPartitions: BROKER_DEFAULT, replicationFactor: BROKER_DEFAULT, assignments: [], configs: [] };
+}
+
+/** `brokerCount` includes the brokers that are down, so that an outage does not leave the topic with one replica. */
+export function newRegistryTopic(name: string, brokerCount: number): CreatableTopic {
+  const replicationFactor = Math.min(REGISTRY_REPLICAS_MAX, brokerCount);
+  const configs = [{ name: 'cleanup.policy', value: 'compact' }];
+  return { name, numPartitions: 1, replicationFactor, assignments: [], configs };
 }

@@ -17,6 +17,7 @@ import type { Caller, ClusterLinks, TestkitNode } from '../link/cluster-links.ts
 import { TESTKIT_CLIENT_ID } from '../link/linked-cluster.ts';
 import { callLeader, type LeaderCall, type LeaderOutcome } from './leader-service.ts';
 import { serveWithoutTopic } from './missing-topic.ts';
+import { freshnessOf } from './stale-metadata.ts';
 
 /** It exceeds the time to fence a broker. With one more call, it is below the 30 s after which most clients give up. */
 const RETRY_TIMEOUT_MS = 15_000;
@@ -24,6 +25,7 @@ const BACKOFF_MIN_MS = 2;
 const BACKOFF_MAX_MS = 200;
 const CALL_TIMEOUT_MS = 2 * LEADER_WAIT_MS + 1000;
 const LEADER_CHECK_MS = 250;
+const ID_LOOKUP = /^GET \S*\/schemas\/(gu)?ids\/[^/?]+(\/schema)?(\?|$)|^POST (\/contexts\/[^/]+)?\/subjects\//;
 const PROBE: RegistryRequest = { method: 'GET', url: '/config' };
 
 /** Returns a transport that checks the caller's permissions. Code inside a broker passes `'owner'`. */
@@ -49,9 +51,10 @@ export async function callRegistry(
     ...(clientId !== undefined && { clientId }),
   };
   const deadlineMs = clock.monotonicMs() + RETRY_TIMEOUT_MS;
+  const startMs = clock.nowMs();
   let mayBeApplied = false;
   for (let backoffMs = BACKOFF_MIN_MS; ; backoffMs = Math.min(2 * backoffMs, BACKOFF_MAX_MS)) {
-    const outcome = await attempt(cluster, request, client);
+    const outcome = await confirmedAttempt(cluster, { request, client }, startMs);
     if (outcome.kind === 'done') return outcome.response;
     // The first attempt is never the last, because a large first schema takes one attempt just to create the topic.
     const isLast = backoffMs > BACKOFF_MIN_MS && clock.monotonicMs() >= deadlineMs;
@@ -74,6 +77,23 @@ export function assertRegistryOn({ config }: TestkitNode): void {
   throw new TestkitError('OTTLA_NOT_ENABLED', `The schema registry is off. ${advice}`);
 }
 
+async function confirmedAttempt(
+  cluster: ClusterLinks,
+  { request, client }: Omit<LeaderCall, 'topic'>,
+  startMs: number,
+): Promise<LeaderOutcome> {
+  const image = cluster.home.image();
+  const { topic } = cluster.home.config.registry;
+  const outcome = await attempt(cluster, request, client);
+  if (outcome.kind !== 'done' || outcome.hasCommitted === true || outcome.response.status >= 500) return outcome;
+  const freshness = await freshnessOf(cluster, { image, topic, startMs });
+  // An id never goes to another schema, so serializers can go on with known schemas while the quorum is lost.
+  const pairsIdAndSchema = outcome.response.status === 200 && ID_LOOKUP.test(`${request.method} ${request.url}`);
+  if (freshness === 'current' || (freshness === 'unconfirmed' && pairsIdAndSchema)) return outcome;
+  const reason = `The other brokers have not confirmed the leader of topic ${quoted(topic)}. Check that they are up.`;
+  return { kind: 'notReady', reason };
+}
+
 async function attempt(
   cluster: ClusterLinks,
   request: RegistryRequest,
@@ -90,14 +110,6 @@ async function attempt(
       if (error instanceof NotReadyError) return { kind: 'notReady', reason: error.message };
       throw error;
     }
-  }
-  if (partitions.size !== 1) {
-    const problem = `Topic ${quoted(topic)} has ${partitions.size} partitions, but the schema registry needs exactly one.`;
-    const error = new RegistryError(
-      REGISTRY_ERRORS.storeFailure,
-      `${problem} Delete the topic, or set ottla.schema.registry.topic.`,
-    );
-    return { kind: 'done', response: responseOfError(error) };
   }
   const { leader } = partitions.get(0)!;
   if (leader === NO_LEADER) {

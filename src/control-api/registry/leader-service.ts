@@ -7,9 +7,12 @@ import { NotReadyError } from '../../schema-registry/host/leader-log.ts';
 import { type RefusedClient, schemaRejected } from '../../schema-registry/host/refusal-event.ts';
 import { RegistryLeader, UnknownOutcomeError } from '../../schema-registry/host/registry-leader.ts';
 import { RegistryError, responseOfError } from '../../schema-registry/registry-error.ts';
+import { accessOf } from '../../schema-registry/request-access.ts';
 import type { NodeOperation, NodeOperations, TestkitNode } from '../link/cluster-links.ts';
+import { assertOnePartitionUsed, findUsedPartition, turnOnCompaction } from './adopted-topic.ts';
 import { assertKnownEverywhere, findRegistryGroup, knowsTopic, writeRefusal } from './broker-survey.ts';
 import { PartitionLog } from './partition-log.ts';
+import { knowsNewerLeader } from './stale-metadata.ts';
 
 export interface LeaderCall {
   readonly topic: string;
@@ -19,7 +22,7 @@ export interface LeaderCall {
 }
 
 export type LeaderOutcome =
-  | { readonly kind: 'done'; readonly response: RegistryResponse }
+  | { readonly kind: 'done'; readonly response: RegistryResponse; readonly hasCommitted?: boolean }
   /** After `notReady` nothing has changed. After `unknown`, the change may still take effect. */
   | { readonly kind: 'notReady' | 'unknown'; readonly reason: string };
 
@@ -28,7 +31,13 @@ export const callLeader: NodeOperation<LeaderCall, LeaderOutcome> = {
   run: (node, call) => node.service(LeaderService).serve(call),
 };
 
-export const registryNodeOperations: NodeOperations = [callLeader, findRegistryGroup, knowsTopic];
+export const registryNodeOperations: NodeOperations = [
+  callLeader,
+  findRegistryGroup,
+  knowsTopic,
+  knowsNewerLeader,
+  findUsedPartition,
+];
 
 class LeaderService {
   readonly #node: TestkitNode;
@@ -41,11 +50,13 @@ class LeaderService {
   async serve({ topic, request, client }: LeaderCall): Promise<LeaderOutcome> {
     const { events, image } = this.#node;
     try {
-      const { response, refusal } = await this.#leaderOf(topic).serve(request);
+      await assertOnePartitionUsed(this.#node, topic);
+      if (accessOf(request) !== 'read') await turnOnCompaction(this.#node, this.#ledPartition(topic));
+      const { response, refusal, records } = await this.#leaderOf(this.#ledPartition(topic)).serve(request);
       if (refusal !== undefined) {
         events.report(schemaRejected(refusal, { client, isTopic: (name) => image().topicsByName.has(name) }));
       }
-      return { kind: 'done', response };
+      return { kind: 'done', response, hasCommitted: records.length > 0 };
     } catch (error) {
       if (error instanceof RegistryError) return { kind: 'done', response: responseOfError(error) };
       if (error instanceof NotReadyError) return { kind: 'notReady', reason: error.message };
@@ -59,7 +70,7 @@ class LeaderService {
     this.#current = null;
   }
 
-  #leaderOf(topic: string): RegistryLeader {
+  #ledPartition(topic: string): Partition {
     const node = this.#node;
     if (topic !== node.config.registry.topic) {
       const own = quoted(node.config.registry.topic);
@@ -73,10 +84,11 @@ class LeaderService {
     if (typeof partition === 'string' || !partition.isLeader) {
       throw new NotReadyError(`Broker ${node.nodeId} does not lead topic ${quoted(topic)} yet.`);
     }
-    return this.#current?.partition === partition ? this.#current.leader : this.#follow(partition);
+    return partition;
   }
 
-  #follow(partition: Partition): RegistryLeader {
+  #leaderOf(partition: Partition): RegistryLeader {
+    if (this.#current?.partition === partition) return this.#current.leader;
     const node = this.#node;
     const leader = new RegistryLeader({
       log: new PartitionLog(node, partition),

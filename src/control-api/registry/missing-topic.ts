@@ -1,4 +1,5 @@
 /** The registry before its first write, when its topic does not exist. */
+import { newRegistryTopic } from '../../apis/admin/topic-service.ts';
 import { quoted } from '../../base/phrases.ts';
 import { assertSuccess, isRetriable } from '../../client/request-errors.ts';
 import { REGISTRY_ERRORS } from '../../client/schemas/error-codes.ts';
@@ -13,7 +14,6 @@ import { createTopicsRequest, createTopicsResponse } from '../../wire/schema/cre
 import type { TestkitNode } from '../link/cluster-links.ts';
 import { writeRefusal } from './broker-survey.ts';
 
-const REPLICAS_MAX = 3;
 const CONTROLLER_TIMEOUT_MS = 5000;
 
 /** Returns the response of an empty registry. For a change, it creates the topic and throws a NotReadyError. */
@@ -60,14 +60,7 @@ class TopicCreation {
     const { cluster, config, image } = this.#node;
     const name = config.registry.topic;
     if (image().topicsByName.has(name)) return;
-    // A broker that is down counts too, so that an outage at the first write does not leave the topic with one replica.
-    const replicationFactor = Math.min(REPLICAS_MAX, image().brokers.size);
-    const topic = {
-      name,
-      numPartitions: 1,
-      replicationFactor,
-      configs: [{ name: 'cleanup.policy', value: 'compact' }],
-    };
+    const topic = newRegistryTopic(name, image().brokers.size);
     const [sender] = cluster.brokersFor('owner').bootstrap();
     const { body } = await sender!.send(
       { request: createTopicsRequest, response: createTopicsResponse },

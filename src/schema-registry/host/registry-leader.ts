@@ -7,7 +7,7 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { SliceBudget } from '../../base/steps.ts';
-import type { RegistryRequest, RegistryResponse } from '../../client/schemas/registry-transport.ts';
+import type { RegistryRequest } from '../../client/schemas/registry-transport.ts';
 import { CallQueue } from '../../http/call-queue.ts';
 import type { CompatibilityLevel } from '../../public/schemas.ts';
 import { handleRequest } from '../handle-request.ts';
@@ -16,11 +16,6 @@ import { RegistryState } from '../registry-state.ts';
 import { type LeaderLog, NotReadyError } from './leader-log.ts';
 
 export type Decision = ReturnType<typeof handleRequest>;
-
-export interface LeaderReply {
-  readonly response: RegistryResponse;
-  readonly refusal?: Decision['refusal'];
-}
 
 /** The change is in the log but is not known to be committed. It may still take effect. */
 export class UnknownOutcomeError extends Error {
@@ -57,7 +52,7 @@ export class RegistryLeader {
   }
 
   /** Rejects with a NotReadyError, an UnknownOutcomeError or a RegistryError. */
-  async serve(request: RegistryRequest): Promise<LeaderReply> {
+  async serve(request: RegistryRequest): Promise<Decision> {
     const { log, timeBudget } = this.#options;
     if (log.highWatermark < log.epochStartOffset) await this.#untilCommitted(log.epochStartOffset, this.#deadlineMs());
     if (this.#nextOffset < log.highWatermark) await this.catchUp();
@@ -99,7 +94,7 @@ export class RegistryLeader {
     request: RegistryRequest,
     first: { readonly decision: Decision; readonly offset: number },
     deadlineMs: number,
-  ): Promise<LeaderReply> {
+  ): Promise<Decision> {
     const { log, clock, timeBudget } = this.#options;
     if (clock.monotonicMs() >= deadlineMs) throw new NotReadyError('Earlier changes have not finished.');
     const writeRefusal = await this.#options.writeRefusal();

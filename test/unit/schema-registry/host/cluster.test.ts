@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
@@ -19,6 +20,38 @@ describe('the registry of a cluster', () => {
       await (action === 'kill' ? cluster.restart(leader) : cluster.heal(leader));
     });
     await assertOneIdEach(urls, acknowledged);
+  });
+
+  it.each(['led', 'had not heard of'])('serves nothing stale from a cut-off broker that %s the topic', async (role) => {
+    const cluster = await startTestkit('cluster', { config: { 'broker.session.timeout.ms': 1500 } });
+    const urls = cluster.bootstrapServers.split(',').map((address) => `http://${address}`);
+    if (role === 'led') {
+      await register(urls[0]!, 'a', avro('A', 'x'));
+      await until(async () => (await cluster.topic('_schemas')).partitions[0]!.isr.length === 3);
+    }
+    const stale = role === 'led' ? cluster.leaderOf('_schemas')! : 3;
+    const others = [1, 2, 3].filter((nodeId) => nodeId !== stale);
+    await cluster.isolate(stale);
+    if (role === 'led') await until(() => others.includes(cluster.leaderOf('_schemas')!));
+    const { json } = await until(
+      () => register(urls[stale % 3]!, 'a', avro('A')),
+      ({ status }) => status === 200,
+    );
+    // Only the isolated broker is left to serve the call, and it cannot catch up first.
+    for (const nodeId of others) await cluster.pause(nodeId);
+    const latest = cluster.schema('a').catch((error) => error);
+    await Promise.race([latest, setTimeout(300)]);
+    for (const nodeId of [...others, stale]) await cluster.heal(nodeId);
+    expect(await latest).toMatchObject({ id: json.id, schema: avro('A') });
+  });
+
+  it('serves known ids from a leader whose followers are down', async () => {
+    const cluster = await startTestkit('cluster');
+    await register(cluster.schemaRegistryUrl, 'a', avro('A'));
+    const leader = cluster.leaderOf('_schemas');
+    await Promise.all([1, 2, 3].filter((nodeId) => nodeId !== leader).map((nodeId) => cluster.kill(nodeId)));
+    expect((await call(cluster.schemaRegistryUrl, 'GET /schemas/ids/1')).json.schema).toBe(avro('A'));
+    expect((await register(cluster.schemaRegistryUrl, 'a', avro('A'))).json.id).toBe(1);
   });
 
   it('reports a change that it could not confirm, and never repeats a DELETE', async () => {

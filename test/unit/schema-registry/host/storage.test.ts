@@ -60,14 +60,35 @@ describe("the registry's topic", () => {
     expect((await call(url, 'GET /subjects')).json).toEqual(['d']);
   });
 
-  it('is refused if it has the wrong shape', async () => {
-    const broker = await startTestkit('broker', { topics: [{ name: '_schemas', partitions: 2, configs: COMPACT }] });
+  it("gets the registry's settings if a client creates it automatically", async () => {
+    const broker = await startTestkit('broker', { config: { 'num.partitions': 4 } });
+    await broker.produce('_schemas', [foreignRecord('old', 7, avro('Old'))]);
+    expect(await broker.topic('_schemas')).toMatchObject({ partitionCount: 1, configs: COMPACT });
+    expect((await register(broker.schemaRegistryUrl, 'a', avro('A'))).json.id).toBe(8);
+  });
+
+  it.each([
+    {},
+    { partitions: 3 },
+    { configs: { 'cleanup.policy': 'compact,delete' } },
+    { records: [foreignRecord('a', 1, avro('A'))] },
+  ])('is adopted if it was created with %j', async (settings) => {
+    const broker = await startTestkit('broker', { topics: [{ name: '_schemas', ...settings }] });
+    expect((await register(broker.schemaRegistryUrl, 'a', avro('A'))).json.id).toBe(1);
+    await broker.reset();
+    expect(await broker.topic('_schemas')).toMatchObject({ configs: COMPACT });
+    expect((await register(broker.schemaRegistryUrl, 'b', avro('B'))).json.id).toBe(2);
+  });
+
+  it('is refused if the registry would miss or destroy its records', async () => {
+    const broker = await startTestkit('broker', { topics: [{ name: '_schemas', partitions: 2 }] });
     const url = broker.schemaRegistryUrl;
-    expect(await call(url, 'GET /subjects')).toMatchObject(failure(50001, 'has 2 partitions'));
-    await broker.deleteTopic('_schemas');
-    await broker.createTopic('_schemas');
+    await broker.produce('_schemas', [{ key: 'order', value: '1', partition: 0 }]);
     expect(await register(url, 'a', avro('A'))).toMatchObject(failure(50001, 'cleanup.policy=compact'));
     expect((await call(url, 'GET /subjects')).json).toEqual([]);
+    expect((await broker.topic('_schemas')).configs).not.toMatchObject(COMPACT);
+    await broker.produce('_schemas', [{ ...foreignRecord('old', 7, avro('Old')), partition: 1 }]);
+    expect(await call(url, 'GET /subjects')).toMatchObject(failure(50001, 'records in partition 1'));
   });
 
   it('limits the size of a schema, but not that of a change with many records', async () => {
