@@ -30,7 +30,7 @@ import { type Lifetimes, RENEW, termsOf } from './kdc-terms.ts';
 import { encodeKeytab, type KeytabEntry } from './keytab.ts';
 import { isSamePrincipal, loggedPrincipal, type Principal } from './principal.ts';
 import { asRefusal, Refusal } from './refusal.ts';
-import type { Ticket } from './ticket.ts';
+import type { KeyLookup, Ticket } from './ticket.ts';
 
 export interface KdcSettings extends Lifetimes {
   /** How far the KDC's clock is ahead. */
@@ -176,11 +176,11 @@ export class Kdc {
     const message = preauthentication.get(Preauthentication.TGS_REQUEST);
     const noTicket = 'the request has no ticket-granting ticket of this realm';
     if (message === undefined) throw new Refusal('PADATA_TYPE_NOSUPP', noTicket);
-    const keysOf = (service: Principal): KeytabEntry[] => {
+    const keysOf: KeyLookup = (service, open) => {
       // A renewal presents the ticket that it renews, which may be a service ticket.
       if (!isSamePrincipal(service, request.options & RENEW ? request.service : this.#own))
         throw new Refusal('NOT_US', noTicket);
-      return ENCRYPTION_TYPES.map((type) => this.#serviceKey(service, type));
+      return open(ENCRYPTION_TYPES.map((type) => this.#serviceKey(service, type)));
     };
     const {
       ticket,

@@ -7,6 +7,7 @@ import { type KeytabEntry, KeytabError, parseKeytab } from './keytab.ts';
 import type { Krb5Conf } from './krb5-conf.ts';
 import { loggedPrincipal, type Principal, principalText } from './principal.ts';
 import { Refusal } from './refusal.ts';
+import type { KeyLookup } from './ticket.ts';
 
 export interface ServiceKeysOptions {
   /** Names the keytab at the start of a sentence. */
@@ -21,6 +22,8 @@ export interface ServiceKeysOptions {
 }
 
 const LISTED_MAX = 5;
+/** Each attempt costs a decryption before the client has logged in. */
+const TRIED_PRINCIPALS_MAX = 32;
 
 export class ServiceKeys {
   readonly #options: ServiceKeysOptions;
@@ -39,10 +42,18 @@ export class ServiceKeys {
     return [...this.#byPrincipal.values()][0]![0]!.principal;
   }
 
-  readonly lookup = (service: Principal): readonly KeytabEntry[] => {
+  readonly lookup: KeyLookup = (service, open) => {
     this.#refresh();
     const keys = this.#byPrincipal.get(principalText(service));
-    if (keys !== undefined) return keys;
+    if (keys !== undefined) return open(keys);
+    // Only the key proves whom a ticket is for. Active Directory ignores case, and all names of an account share a key.
+    for (const others of [...this.#byPrincipal.values()].slice(0, TRIED_PRINCIPALS_MAX)) {
+      try {
+        return open(others);
+      } catch (error) {
+        if (!(error instanceof Refusal)) throw error;
+      }
+    }
     const own = this.firstPrincipal;
     let remedy =
       'the client takes the host name from bootstrap.servers and advertised.listeners, so use the same name there';

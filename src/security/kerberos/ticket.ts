@@ -38,8 +38,8 @@ export interface Ticket {
   readonly renewUntilMs: number | null;
 }
 
-/** Returns at least one key of the service, or throws Refusal. */
-export type KeyLookup = (service: Principal) => readonly KeytabEntry[];
+/** Returns what `open` returns for the keys that may fit a ticket for this service. Both throw Refusal. */
+export type KeyLookup = (service: Principal, open: (keys: readonly KeytabEntry[]) => Buffer) => Buffer;
 
 /** A KDC option with one of these names has the same bit. */
 export const TicketFlag = {
@@ -89,7 +89,8 @@ export function openTicket(element: Field, keysOf: KeyLookup): Ticket {
   const [version, serviceRealm, serviceName, encrypted] = messageOf(element, TICKET);
   expectNumber(version, PROTOCOL_VERSION);
   const service = principalOf({ realm: serviceRealm, name: serviceName });
-  const plain = decryptTicket(encryptedOf(encrypted), keysOf(service), `the ticket for ${loggedPrincipal(service)}`);
+  const subject = `the ticket for ${loggedPrincipal(service)}`;
+  const plain = keysOf(service, (keys) => decryptTicket(encryptedOf(encrypted), keys, subject));
   const [flags, key, realm, name, , authTime, start, end, renewUntil] = messageOf(
     firstElement(plain),
     ENCRYPTED_TICKET_PART,
@@ -120,11 +121,14 @@ function decryptTicket(
       `${subject} has the encryption type ${type.name}, for which the keytab has no usable key; export the keytab again, or correct permitted_enctypes in krb5.conf`,
     );
   }
-  // As in Java, version 0 in a keytab stands for any version. Keytabs for Active Directory often rely on that.
+  // As in Java, version 0 in a keytab stands for any version, and the newest key is the last resort. The versions in a
+  // keytab for Active Directory often differ from the KDC's.
   const key =
     keyVersion === null
       ? newest
       : (ofType.findLast(({ version }) => version === keyVersion) ?? ofType.findLast(({ version }) => version === 0));
+  const plain = decrypt(key ?? newest, Usage.TICKET, cipher);
+  if (plain !== null) return plain;
   if (key === undefined) {
     const remedy =
       (keyVersion ?? 0) > newest.version
@@ -135,8 +139,6 @@ function decryptTicket(
       `${subject} needs key version ${keyVersion}, but the keytab has version ${newest.version}; ${remedy}`,
     );
   }
-  const plain = decrypt(key, Usage.TICKET, cipher);
-  if (plain !== null) return plain;
   throw new Refusal(
     'BAD_INTEGRITY',
     `${subject} cannot be decrypted with key version ${key.version}; it was altered, or it comes from a KDC that has another key`,

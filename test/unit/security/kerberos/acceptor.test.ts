@@ -30,16 +30,16 @@ function logIn(token: Buffer, { begin } = newAcceptor(), reply = (offer: Buffer)
 }
 
 describe('a ticket', () => {
-  test.each(ENCRYPTION_TYPES)('with $name is refused if any byte but the name type is altered', (type) => {
+  test.each(ENCRYPTION_TYPES)('with $name is refused if any encrypted byte is altered', (type) => {
     const key = keyFor(SERVICE, { type });
     const acceptor = newAcceptor({ keytab: encodeKeytab([key]) });
     const credential = issue({ key });
     const token = tokenOf(credential);
-    // The name type is a hint that nothing protects, and RFC 4120 (section 6.2) says to ignore it.
+    // Nothing protects the service's name and the key version, so they are only hints for finding the key.
     const nameType = token.indexOf('a003020101', 0, 'hex') + 4;
+    const { cipher } = encryptedOf(messageOf(wholeElement(credential.ticket), 1)[3]);
     // The authenticator follows the ticket, so this covers both.
-    for (let position = token.indexOf(credential.ticket); position < token.length; position++) {
-      if (position === nameType) continue;
+    for (let position = token.indexOf(cipher); position < token.length; position++) {
       expect(() => acceptor.begin()(flipped(token, position, 1 << (position % 8))), `byte ${position}`).toThrow(
         SaslError,
       );
@@ -65,6 +65,21 @@ describe('a ticket', () => {
 
   test('has any key version if the keytab has version 0', () => {
     expect(logIn(tokenOf(), newAcceptor({ keytab: encodeKeytab([{ ...keyFor(), version: 0 }]) }))).toEqual(ALICE);
+  });
+
+  test.each([
+    ['kafka/LOCALHOST@A.TEST', 2],
+    ['HTTP/alias@A.TEST', 2],
+    ['BROKER$@a.test', 7],
+    [SERVICE, 3],
+    [SERVICE, 0x7001_0002],
+  ])("for %s with key version %i is accepted only under the broker's key", (name, version) => {
+    const foreign = keyFor('HTTP/localhost@A.TEST');
+    const keys = [keyFor('kafka/first@A.TEST'), keyFor(SERVICE, { version: 1 }), keyFor(), foreign];
+    const acceptor = newAcceptor({ keytab: encodeKeytab(keys) });
+    const under = (key) => tokenOf(issue({ key: { ...key, principal: principal(name), version } }));
+    expect(logIn(under(keyFor()), acceptor)).toEqual(ALICE);
+    expect(() => logIn(under(foreign), acceptor)).toThrow(SaslError);
   });
 
   test('can be as large as those of Active Directory', () => {
