@@ -5,6 +5,7 @@ import { type BrokerSettings, logRetentionMs, logRollJitterMs, logRollMs } from 
 import { ConfigError } from '../config-key.ts';
 import { elementsOf } from '../config-value.ts';
 import { repeatedTagProblem } from '../group-config.ts';
+import { usesSasl, usesTls } from '../listener-protocols.ts';
 import type { Endpoint, Listener, QuorumVoter } from '../listeners.ts';
 import type { ConfigFindings } from '../sources/given-settings.ts';
 import { assertTieredBroker } from '../tiered-storage.ts';
@@ -69,10 +70,16 @@ export function assertSettingsConsistent(config: BrokerSettings): void {
 
 function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => void): void {
   const check = (condition: boolean, message: string): void => apply(() => ensure(condition, message));
-  check(logRollMs(config) >= 1, 'log.roll.ms is too low. The minimum is 1.');
-  check(logRollJitterMs(config) >= 0, 'log.roll.jitter.ms is too low. The minimum is 0.');
+  const givenAs = (stem: string): string =>
+    ['ms', 'minutes', 'hours'].map((unit) => `${stem}.${unit}`).find((name) => config.settings.has(name)) ??
+    `${stem}.ms`;
+  check(logRollMs(config) >= 1, `${givenAs('log.roll')} is too low. The minimum is 1.`);
+  check(logRollJitterMs(config) >= 0, `${givenAs('log.roll.jitter')} is too low. The minimum is 0.`);
   const retentionMs = logRetentionMs(config);
-  check(retentionMs >= 1 || retentionMs === -1, 'log.retention.ms is too low. Use 1 or more, or -1 for no limit.');
+  check(
+    retentionMs >= 1 || retentionMs === -1,
+    `${givenAs('log.retention')} is too low. Use 1 or more, or -1 for no limit.`,
+  );
   check(
     config.list('log.dirs').length + config.list('log.dir').length > 0,
     'No log directory is configured. Set log.dirs or log.dir.',
@@ -81,7 +88,7 @@ function applySettingRules(config: BrokerSettings, apply: (rule: () => void) => 
   apply(() => assertTieredBroker(config));
   check(
     config.number('log.cleaner.dedupe.buffer.size') / Math.max(config.number('log.cleaner.threads'), 1) > 1024 * 1024,
-    'log.cleaner.dedupe.buffer.size is too small. Allow more than 1MB for each cleaner thread.',
+    `log.cleaner.dedupe.buffer.size is too small for log.cleaner.threads=${config.number('log.cleaner.threads')}. Allow more than 1MB for each thread.`,
   );
   const fetchWaitMs = config.number('replica.fetch.wait.max.ms');
   check(
@@ -244,11 +251,7 @@ function assertListeners(config: NodeView): void {
       advertised.length > 0,
       'This broker advertises no listener for clients. Add one whose name is not in controller.listener.names.',
     );
-    ensure(
-      advertised.includes(config.interBrokerListenerName),
-      'inter.broker.listener.name does not match any name in advertised.listeners. ' +
-        `Set it to one of: ${advertised.join(',')}.`,
-    );
+    if (!advertised.includes(config.interBrokerListenerName)) throw new ConfigError(interBrokerProblem(config));
     ensure(
       advertised.every((name) => names.includes(name)),
       `advertised.listeners has the names ${advertised.join(',')}, but listeners has ${names.join(',')}. ` +
@@ -260,9 +263,36 @@ function assertListeners(config: NodeView): void {
   for (const { host } of [...config.advertisedBrokerListeners, ...config.advertisedControllerListeners]) {
     ensure(
       host !== '0.0.0.0',
-      'Clients cannot connect to 0.0.0.0. Set advertised.listeners to a host name or address that they can reach.',
+      'Clients cannot connect to 0.0.0.0. ' +
+        (config.settings.get('advertised.listeners')?.includes(host)
+          ? ''
+          : 'It is in listeners, which are advertised by default. ') +
+        'Set advertised.listeners to a host name or address that they can reach.',
     );
   }
+}
+
+/** The name of the inter-broker listener comes from one of two settings, or from a default. */
+function interBrokerProblem(config: NodeView): string {
+  const { interBrokerListenerName: wanted, brokerListeners, advertisedBrokerListeners: advertised } = config;
+  const choices = advertised.map(({ name }) => name).join(', ');
+  const list = brokerListeners.some(({ name }) => name === wanted) ? 'advertised.listeners' : 'listeners';
+  if (config.isSet('inter.broker.listener.name')) {
+    return `inter.broker.listener.name is ${wanted}, but ${list} has no broker listener of that name. Set it to one of: ${choices}.`;
+  }
+  if (!config.isSet('security.inter.broker.protocol')) {
+    return `${list} has no listener named ${wanted}, which brokers use between them by default. Set inter.broker.listener.name to one of: ${choices}.`;
+  }
+  const subject = `security.inter.broker.protocol is ${wanted}`;
+  const other = advertised.find(({ securityProtocol }) => securityProtocol === wanted);
+  if (other !== undefined) {
+    return `${subject}, but ${list} has no listener of that name. Replace it with inter.broker.listener.name=${other.name}.`;
+  }
+  const protocols = config.listeners.map(({ securityProtocol }) => securityProtocol);
+  let lack = `${list} has no listener of that name`;
+  if (wanted.endsWith('SSL') && !protocols.some(usesTls)) lack = 'no listener has TLS';
+  else if (wanted.startsWith('SASL') && !protocols.some(usesSasl)) lack = 'no listener has SASL';
+  return `${subject}, but ${lack}. Add ${wanted}://HOST:PORT to ${list}, or remove the setting.`;
 }
 
 function ensure(condition: boolean, message: string): void {

@@ -182,6 +182,21 @@ describe('listeners', () => {
     ],
     ['listeners=PLAINTEXT://:9092', 'A controller needs a controller listener.'],
     ['inter.broker.listener.name=NONE', 'inter.broker.listener.name is NONE, which has no security protocol.'],
+    ['security.inter.broker.protocol=SSL', 'security.inter.broker.protocol is SSL, but no listener has TLS.'],
+    ['security.inter.broker.protocol=SASL_PLAINTEXT', 'is SASL_PLAINTEXT, but no listener has SASL.'],
+    ['inter.broker.listener.name=SSL', 'inter.broker.listener.name is SSL, but listeners has no'],
+    [
+      'listeners=A://:9092,CONTROLLER://:9093\nlistener.security.protocol.map=A:PLAINTEXT,CONTROLLER:PLAINTEXT',
+      'listeners has no listener named PLAINTEXT, which brokers use between them by default.',
+    ],
+    [
+      'listeners=A://:9092,CONTROLLER://:9093\nlistener.security.protocol.map=A:SSL,CONTROLLER:PLAINTEXT\nsecurity.inter.broker.protocol=SSL',
+      'Replace it with inter.broker.listener.name=A.',
+    ],
+    ['listeners=PLAINTEXT://0.0.0.0:9092,CONTROLLER://:9093', 'It is in listeners'],
+    ['log.retention.hours=0', 'log.retention.hours is too low.'],
+    ['log.retention.hours=1\nlog.retention.minutes=0', 'log.retention.minutes is too low.'],
+    ['log.cleaner.threads=200', 'log.cleaner.threads=200'],
     ['broker.id=2', 'node.id and broker.id differ.'],
     [
       'controller.quorum.voters=2@a:1',
