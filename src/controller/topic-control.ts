@@ -563,5 +563,8 @@ const COORDINATOR_STATE = new Map([
   ],
 ]);
 
-const quotaExceeded: ControlFailure = { error: 'THROTTLING_QUOTA_EXCEEDED', message: null };
+const quotaExceeded = failure(
+  'THROTTLING_QUOTA_EXCEEDED',
+  'The client has exceeded its controller_mutation_rate quota. Retry after the throttle time, or raise the quota.',
+);
 const tooManyRecords = failure('POLICY_VIOLATION', OPERATION_TOO_LARGE);

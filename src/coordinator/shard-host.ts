@@ -568,7 +568,16 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     // Report the command's events despite a timeout, because its records are in the log and are not rolled back.
     if (error === 'REQUEST_TIMED_OUT') this.#report(waiting);
     if (waiting.settled !== undefined) this.#run(waiting.settled(error), null);
-    waiting.respond?.({ kind: 'failed', error });
+    const isTooLarge = error === 'RECORD_LIST_TOO_LARGE' || error === 'MESSAGE_TOO_LARGE';
+    waiting.respond?.({ kind: 'failed', error, ...(isTooLarge && { message: this.#sizeLimitMessage() }) });
+  }
+
+  #sizeLimitMessage(): string {
+    const { writer, partition } = this.#options;
+    return (
+      `The state that this request would store exceeds max.message.bytes of topic ${partition.topic}, which is ` +
+      `${writer.batchSizeMax(partition)} bytes. Raise that topic config, or use fewer topics, partitions or tasks.`
+    );
   }
 
   #failTimedOut(): void {

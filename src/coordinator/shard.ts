@@ -105,4 +105,4 @@ export interface RecordCodec<LogRecord> {
 
 export type Outcome<T> =
   | { readonly kind: 'done'; readonly value: T }
-  | { readonly kind: 'failed'; readonly error: ErrorName };
+  | { readonly kind: 'failed'; readonly error: ErrorName; readonly message?: string };

@@ -1,6 +1,6 @@
 /** Parses the release to emulate. Every start uses this module, so it must not import the releases' tables. */
 import { ConfigError } from '../config/config-key.ts';
-import { allReleases, isRelease, type Release } from './tables/releases.ts';
+import { allReleases, isBefore, isRelease, type Release } from './tables/releases.ts';
 
 export const EMULATE_RELEASE = 'ottla.emulate.release';
 
@@ -29,4 +29,9 @@ export function emulatedRelease(config: { readonly settings: ReadonlyMap<string,
   const release = parseRelease(text);
   if (release !== null) return release;
   throw new ConfigError(`${EMULATE_RELEASE} is ${JSON.stringify(text)}, but must be ${expectedRelease(text)}.`);
+}
+
+export function emulatesBefore(config: Parameters<typeof emulatedRelease>[0], other: Release): boolean {
+  const release = emulatedRelease(config);
+  return release !== null && isBefore(release, other);
 }

@@ -28,6 +28,7 @@ import type { ShareCoordinatorService } from '../coordinator/share-state/share-c
 import { SHARE_STATE_TOPIC, type ShareStateStore } from '../coordinator/share-state/share-state.ts';
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-coordinator.ts';
 import { TransactionCoordinatorService } from '../coordinator/transaction/transaction-coordinator-service.ts';
+import { emulatesBefore } from '../emulation/emulated-release.ts';
 import type { MetadataChanges } from '../metadata/metadata-delta.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
@@ -226,12 +227,13 @@ export class BrokerCoordinators {
 
   #newTransactions(): TransactionCoordinatorService {
     const { config, channel, clock, timer, timeBudget, events } = this.#options;
+    const lacksFeature = emulatesBefore(config, '4.0');
     return new TransactionCoordinatorService({
       config: {
         abortTimedOutIntervalMs: config.number('transaction.abort.timed.out.transaction.cleanup.interval.ms'),
         transactionalIdExpirationMs: config.number('transactional.id.expiration.ms'),
         removeExpiredIntervalMs: config.number('transaction.remove.expired.transaction.cleanup.interval.ms'),
-        transactionVersion: () => this.#image().features.get('transaction.version') ?? 0,
+        transactionVersion: () => (lacksFeature ? 0 : (this.#image().features.get('transaction.version') ?? 0)),
         ages: this.#options.ages,
       },
       maxTimeoutMs: config.number('transaction.max.timeout.ms'),
@@ -285,6 +287,7 @@ export class BrokerCoordinators {
       logger: events.limitedLogger('coordinator'),
       events,
       compression: COMPRESSION_TYPES[config.number('offsets.topic.compression.codec')] ?? 'none',
+      writesOldCommits: emulatesBefore(config, '4.1'),
       loadBufferSize: config.number('offsets.load.buffer.size'),
       timeBudget,
       writeTimeoutMs: config.number('offsets.commit.timeout.ms'),

@@ -58,7 +58,7 @@ import {
   type TransactionalOffsetCommitInput,
 } from './group-coordinator.ts';
 import type { ExpiryCause } from './group-events.ts';
-import { type GroupRecord, groupRecordCodec } from './group-records.ts';
+import { type GroupRecord, groupRecordCodec, oldGroupRecordCodec } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
 import type { GroupShards } from './group-shards.ts';
 import { heartbeatFailure } from './modern/heartbeat-errors.ts';
@@ -75,6 +75,8 @@ export interface GroupCoordinatorOptions {
   readonly events?: EventSink;
   /** `offsets.topic.compression.codec`. */
   readonly compression: CompressionType;
+  /** Whether commits have the record version of Kafka 4.0 and earlier. */
+  readonly writesOldCommits?: boolean;
   /** `offsets.load.buffer.size`. */
   readonly loadBufferSize: number;
   readonly timeBudget: TimeBudget;
@@ -121,7 +123,7 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     this.#runtime = new CoordinatorRuntime({
       topic: GROUP_METADATA_TOPIC,
       newShard: (_partition, registry) => new GroupShard(options.config, registry),
-      codec: () => groupRecordCodec,
+      codec: () => (options.writesOldCommits === true ? oldGroupRecordCodec : groupRecordCodec),
       writer: options.writer,
       clock: options.clock,
       timer: options.timer,
@@ -284,7 +286,9 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     if (invalid !== null) return heartbeatFailure(invalid.error, invalid.message);
     const newMemberId = input.memberId === '' ? randomUuid(this.#options.random) : '';
     const outcome = await this.#submit({ kind: 'consumerHeartbeat', input, client, newMemberId });
-    return outcome.kind === 'done' ? outcome.value : heartbeatFailure(toGroupError(outcome.error), null);
+    return outcome.kind === 'done'
+      ? outcome.value
+      : heartbeatFailure(toGroupError(outcome.error), outcome.message ?? null);
   }
 
   isConsumerProtocolEnabled(): boolean {
@@ -404,7 +408,8 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
       const submit = async (chunkIds: readonly string[]): Promise<readonly DeletedGroup[]> => {
         const outcome = await this.#submitTo(partition, { kind: 'deleteGroups', groupIds: chunkIds });
         if (outcome.kind === 'done') return outcome.value;
-        return chunkIds.map((groupId) => ({ groupId, error: toGroupError(outcome.error) }));
+        const { error, message } = outcome;
+        return chunkIds.map((groupId) => ({ groupId, error: toGroupError(error), ...(message && { message }) }));
       };
       pending = pending.concat(await this.#submitInChunks(partition, ids, submit));
     }

@@ -58,6 +58,7 @@ export type GroupRecord = OffsetCommitRecord | GroupMetadataRecord | ModernRecor
 
 const GROUP_METADATA_VALUE_VERSION = 3;
 const OFFSET_COMMIT_VALUE_VERSION = 4;
+const OFFSET_COMMIT_VALUE_VERSION_WITHOUT_TOPIC_ID = 3;
 const OFFSET_COMMIT_VALUE_VERSION_WITH_EXPIRY = 1;
 
 export function newOffsetCommitRecord(key: {
@@ -131,6 +132,17 @@ export const groupRecordCodec: RecordCodec<GroupRecord> = {
       return otherRecord(key, value);
     }
   },
+};
+
+/** Writes commits as Kafka did before 4.1, without a topic id. Monitors of that time skip the later version. */
+export const oldGroupRecordCodec: RecordCodec<GroupRecord> = {
+  ...groupRecordCodec,
+  encode: (record) =>
+    groupRecordCodec.encode(
+      record.kind === 'offsetCommit' && record.valueVersion === OFFSET_COMMIT_VALUE_VERSION
+        ? { ...record, valueVersion: OFFSET_COMMIT_VALUE_VERSION_WITHOUT_TOPIC_ID }
+        : record,
+    ),
 };
 
 function decodeKnown(key: Buffer, value: Buffer | null): GroupRecord | null {

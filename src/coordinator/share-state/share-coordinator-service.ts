@@ -99,7 +99,7 @@ export class ShareCoordinatorService implements ShareCoordinator {
     // The cast is safe because the shard responds to each kind of operation with that kind's value.
     if (outcome.kind === 'done') return outcome.value as OperationResult<Operation['kind']>;
     const message = `The share coordinator cannot serve ${SHARE_STATE_TOPIC}-${partition}: ${outcome.error}.`;
-    return failure(toGroupError(outcome.error), message);
+    return failure(toGroupError(outcome.error), outcome.message ?? message);
   }
 
   /** A shard that is not loaded, or whose write fails, deletes the state in its next sweep instead. */

@@ -56,6 +56,27 @@ test('a configured heartbeat interval is used as it is', async () => {
   await until(join, ({ heartbeatIntervalMs }) => heartbeatIntervalMs === 6000);
 });
 
+test('a heartbeat whose records are too large to store names the limit', async () => {
+  const { client, heartbeat } = await start();
+  const topics = [{ name: 'wide', numPartitions: 20, replicationFactor: 1 }];
+  await client.send('CreateTopics', 4, { topics, timeoutMs: 30_000 });
+  const ids = Array.from({ length: 5000 }, (_, index) => String(index));
+  const topology = { subtopologies: ids.map((subtopologyId) => ({ subtopologyId, sourceTopics: ['wide'] })) };
+  const tasks = { activeTasks: [], standbyTasks: [], warmupTasks: [] };
+  const join = () => heartbeat({ rebalanceTimeoutMs: 30_000, topology, ...tasks });
+  const refusal = {
+    errorCode: 42,
+    errorMessage: expect.stringMatching(/max.message.bytes.*__consumer_offsets.*1048588/),
+  };
+  expect(await join()).toMatchObject(refusal);
+  const member = { groupId: 'other', memberId: 'm', subscribedTopicNames: ids.map((id) => id.padEnd(240, 'x')) };
+  const consumer = { ...member, rebalanceTimeoutMs: 30_000, topicPartitions: [] };
+  expect(await client.send('ConsumerGroupHeartbeat', 1, consumer)).toMatchObject(refusal);
+  expect(await client.send('ShareGroupHeartbeat', 1, member)).toMatchObject(refusal);
+  await client.setConfigs('topic', '__consumer_offsets', { 'max.message.bytes': '10000000' });
+  await until(join, (response) => errorOf(response) === 'NONE');
+});
+
 test('the member of a lost group rejoins', async () => {
   const { heartbeat, join } = await start();
   expect(errorOf(await heartbeat({ memberEpoch: 2 }))).toBe('UNKNOWN_MEMBER_ID');

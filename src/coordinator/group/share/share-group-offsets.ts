@@ -67,7 +67,7 @@ export class ShareGroupOffsets {
     const outcome = this.#options.shards.read(groupId, (shard, committed) =>
       shard.share.initializedTopics(groupId, committed),
     );
-    return outcome.kind === 'done' ? outcome : shareFailure(toGroupError(outcome.error));
+    return outcome.kind === 'done' ? outcome : shareFailure(toGroupError(outcome.error), outcome.message);
   }
 
   /** Any broker can serve this. As in Kafka, an unknown group, topic or partition has no position, and no error. */

@@ -46,7 +46,7 @@ export class ShareGroupService {
     const invalid = validateHeartbeat(input);
     if (invalid !== null) return heartbeatFailure(invalid.error, invalid.message);
     const outcome = await this.#options.shards.submit(input.groupId, { kind: 'shareHeartbeat', input, client });
-    if (outcome.kind === 'failed') return heartbeatFailure(toGroupError(outcome.error), null);
+    if (outcome.kind === 'failed') return heartbeatFailure(toGroupError(outcome.error), outcome.message ?? null);
     if (outcome.value.rebalanced === true) this.rebalanceCount++;
     // The response does not wait. A later heartbeat assigns the partitions, or starts another attempt.
     if (outcome.value.needsInitialization === true) void this.#driver.initialize(input.groupId);
@@ -56,7 +56,7 @@ export class ShareGroupService {
   describe(groupId: string): ShareResult<DescribedShareGroup> {
     if (groupId === '') return shareFailure('INVALID_GROUP_ID');
     const outcome = this.#options.shards.read(groupId, (shard, committed) => shard.share.describe(groupId, committed));
-    return outcome.kind === 'done' ? outcome.value : shareFailure(toGroupError(outcome.error));
+    return outcome.kind === 'done' ? outcome.value : shareFailure(toGroupError(outcome.error), outcome.message);
   }
 
   /** Whether this broker coordinates a share group with this id. */

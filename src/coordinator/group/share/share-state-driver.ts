@@ -152,7 +152,7 @@ export class ShareStateDriver {
       const outcome = await this.#options.shards.submit(groupId, { kind: 'deleteGroups', groupIds: [groupId] });
       return outcome.kind === 'done'
         ? { kind: 'done', value: outcome.value[0]! }
-        : shareFailure(toGroupError(outcome.error));
+        : shareFailure(toGroupError(outcome.error), outcome.message);
     });
     return result.kind === 'done' ? result.value : { groupId, error: result.error };
   }
@@ -211,7 +211,9 @@ export class ShareStateDriver {
   ): Promise<ShareResponses[K] | ShareFailure> {
     const outcome = await this.#options.shards.submit<ShareStateCommand['kind']>(command.groupId, command);
     // Each kind of command has its own response type (see ShareResponses).
-    return outcome.kind === 'done' ? (outcome.value as ShareResponses[K]) : shareFailure(toGroupError(outcome.error));
+    return outcome.kind === 'done'
+      ? (outcome.value as ShareResponses[K])
+      : shareFailure(toGroupError(outcome.error), outcome.message);
   }
 }
 

@@ -31,7 +31,7 @@ export class StreamsHeartbeatService {
     const invalid = validateStreamsHeartbeat(input);
     if (invalid !== null) return streamsHeartbeatFailure(invalid.error, invalid.message);
     const outcome = await this.#shards.submit(input.groupId, { kind: 'streamsHeartbeat', input, client });
-    if (outcome.kind === 'failed') return streamsHeartbeatFailure(toGroupError(outcome.error), null);
+    if (outcome.kind === 'failed') return streamsHeartbeatFailure(toGroupError(outcome.error), outcome.message ?? null);
     if (outcome.value.isRebalance) this.rebalanceCount++;
     if (outcome.value.holdMs > 0) await this.#hold(outcome.value.holdMs);
     return outcome.value;

@@ -109,7 +109,7 @@ export class StreamsDescriptions {
       groupId,
       topologyEpoch,
     });
-    if (outcome.kind === 'failed') return { error: toGroupError(outcome.error), message: null };
+    if (outcome.kind === 'failed') return { error: toGroupError(outcome.error), message: outcome.message ?? null };
     this.#descriptions.set(group, normalizedDescription(topologyDescription));
     return null;
   }
@@ -119,6 +119,8 @@ export class StreamsDescriptions {
       const group = shard.streamsGroup(groupId, committed);
       return typeof group === 'string' ? { error: 'GROUP_ID_NOT_FOUND', message: group } : query(group, committed);
     });
-    return outcome.kind === 'done' ? outcome.value : { error: toGroupError(outcome.error), message: null };
+    return outcome.kind === 'done'
+      ? outcome.value
+      : { error: toGroupError(outcome.error), message: outcome.message ?? null };
   }
 }
