@@ -148,6 +148,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
     else security.save(path, logger);
     if (from !== undefined) directory.copyMarker.write();
     await supervisor.start();
+    security.saveAddress(supervisor.bootstrapServers, logger);
     const addresses = supervisor.bootstrapServers.split(',').map(firstAddress);
     await createTopicsAt(addresses[0]!, topics, config, holdsClients ? { clientId: SEEDING_CLIENT_ID } : {});
     if (holdsClients) {

@@ -38,6 +38,7 @@ export async function startNode(
     onStopped: () => security.close(),
     onFatal: () => process.exit(1),
   });
+  security.saveAddress(node.bootstrapServers, logger);
   reportRefusals(security.kdc, () => node.testkit);
   return node;
 }

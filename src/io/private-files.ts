@@ -12,6 +12,7 @@ export const OWNER_ONLY = 0o600;
 export const WORLD_READABLE = 0o644;
 
 const FILE_BYTES_MAX = 1024 * 1024;
+const STAT_BLOCK_BYTES = 512;
 
 /** Returns null if there is no such file. Throws an error with the code EFBIG if it is too large. */
 export function readIfPresent(path: string): Buffer | null {
@@ -34,13 +35,40 @@ export function isPresent(path: string): boolean {
 
 /**
  * Replaces a file atomically. The temporary file is newly created with the permissions in `mode`, so no other user can
- * have opened it under weaker permissions.
+ * have opened it under weaker permissions. On a full disk, it overwrites the file instead if that needs no new space.
  */
 export function replaceFileWithMode(path: string, content: string | Buffer, mode: number): void {
   const temporary = `${path}.tmp`;
   removeFile(temporary);
-  fs.writeFileSync(temporary, content, { flag: 'wx', mode, flush: true });
-  fs.renameSync(temporary, path);
+  try {
+    fs.writeFileSync(temporary, content, { flag: 'wx', mode, flush: true });
+    fs.renameSync(temporary, path);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error;
+    removeFile(temporary);
+    if (!overwrite(path, Buffer.from(content), mode)) throw error;
+  }
+}
+
+/** Returns false if the file is missing, has too few blocks, or is less private than `mode`. */
+function overwrite(path: string, content: Buffer, mode: number): boolean {
+  if (fs.lstatSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
+  // A copy-on-write file system needs space even to write the same bytes.
+  if (readIfPresent(path)?.equals(content) === true) return true;
+  const descriptor = fs.openSync(path, fs.constants.O_WRONLY | fs.constants.O_NOFOLLOW);
+  try {
+    const stats = fs.fstatSync(descriptor);
+    const userId = process.geteuid?.();
+    const isPrivate = userId === undefined || (stats.uid === userId && (stats.mode & 0o077 & ~mode) === 0);
+    if (!isPrivate || content.length > Math.max(stats.size, stats.blocks * STAT_BLOCK_BYTES)) return false;
+    fs.writeFileSync(descriptor, content);
+    fs.ftruncateSync(descriptor, content.length);
+    fs.fsyncSync(descriptor);
+    return true;
+  } finally {
+    fs.closeSync(descriptor);
+  }
 }
 
 /** The directories share one exit listener, because a process can run any number of brokers. */

@@ -12,6 +12,7 @@ import { CLIENT_PROPERTIES_FILES } from '../quorum/directory-contents.ts';
 export const CLIENT_MECHANISM = 'SCRAM-SHA-256';
 /** The first line of a generated file. It distinguishes that file from a `client.properties` that the user wrote. */
 export const HEADING = '# Written by Ottla at every start. Copy this file before you change it.\n';
+const ADDRESS_LINE = /^bootstrap\.servers=.*\n/m;
 
 /** The certificate is inline, so that the file still works after it is copied into a container. */
 export function clientProperties(flags: SecurityFlags, login = scramLogin(flags)): string {
@@ -44,20 +45,45 @@ function escaped(value: string): string {
  * second name in CLIENT_PROPERTIES_FILES is used instead.
  */
 export function writeClientProperties(directory: string, flags: SecurityFlags): string {
-  const [usual, second] = CLIENT_PROPERTIES_FILES;
-  removeClientProperties(directory);
-  const path = join(directory, isPresent(join(directory, usual)) ? second : usual);
-  replaceFileWithMode(path, clientProperties(flags), OWNER_ONLY);
+  const [usual, second] = [join(directory, CLIENT_PROPERTIES_FILES[0]), join(directory, CLIENT_PROPERTIES_FILES[1])];
+  const path = isPresent(usual) && generatedText(usual) === null ? second : usual;
+  removeClientProperties(directory, path);
+  replaceFileWithMode(path, withStoredAddress(path, clientProperties(flags)), OWNER_ONLY);
   return path;
 }
 
+/** The port may be unknown until the broker listens, so a file keeps its address until `writeAddress` corrects it. */
+export function withStoredAddress(path: string, text: string): string {
+  return withAddressLine(text, ADDRESS_LINE.exec(generatedText(path) ?? '')?.[0] ?? '');
+}
+
+export function writeAddress(path: string, bootstrapServers: string): void {
+  const [text, line] = [generatedText(path), `bootstrap.servers=${bootstrapServers}\n`];
+  if (text !== null && !text.startsWith(HEADING + line))
+    replaceFileWithMode(path, withAddressLine(text, line), OWNER_ONLY);
+}
+
+function withAddressLine(text: string, line: string): string {
+  return HEADING + line + text.slice(HEADING.length).replace(ADDRESS_LINE, '');
+}
+
+/** Returns null if the file is missing or belongs to someone else, as one that this user cannot read does. */
+function generatedText(path: string): string | null {
+  try {
+    const text = readTextIfPresent(path);
+    return text?.startsWith(HEADING) === true ? text : null;
+  } catch {
+    return null;
+  }
+}
+
 /** Removes the file that an earlier start wrote, because it contains outdated settings and a password. */
-export function removeClientProperties(directory: string): void {
+export function removeClientProperties(directory: string, keptPath?: string): void {
   for (const path of CLIENT_PROPERTIES_FILES.map((name) => join(directory, name))) {
     try {
-      if (readTextIfPresent(path)?.startsWith(HEADING) === true) removeFile(path);
+      if (path !== keptPath && generatedText(path) !== null) removeFile(path);
     } catch {
-      // A file that this user cannot read or delete belongs to someone else, so it is left alone.
+      // A file that this user cannot delete belongs to someone else, so it is left alone.
     }
   }
 }

@@ -73,6 +73,7 @@ export async function startBroker(
       ...(options.policies === undefined ? {} : { policies: options.policies }),
       authorizer: options.authorizer && { authorize: options.authorizer },
     });
+    security.saveAddress(node.bootstrapServers, logger);
     reportRefusals(security.kdc, () => node.testkit);
     return { node, security };
   });
@@ -84,7 +85,8 @@ export async function startCluster(options: ClusterOptions, logger?: Logger): Pr
   const startup = await startupOf(options, { count: brokers, firstId: 1 }, directory === null ? [] : [directory]);
   const settings = settingsOf(options);
   const security = await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host] }));
-  return security.closingOnFailure(() =>
+  const clusterLogger = logger ?? loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS);
+  const cluster = await security.closingOnFailure(() =>
     LocalCluster.start({
       brokers,
       port,
@@ -97,7 +99,9 @@ export async function startCluster(options: ClusterOptions, logger?: Logger): Pr
       ...startup,
       policies,
       authorizer: options.authorizer,
-      logger: logger ?? loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS),
+      logger: clusterLogger,
     }),
   );
+  security.saveAddress(cluster.bootstrapServers, clusterLogger);
+  return cluster;
 }

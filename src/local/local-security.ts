@@ -24,7 +24,7 @@ import { StartError } from '../node/public-errors.ts';
 import type { KerberosFiles } from '../public/kerberos.ts';
 import { CA_CERTIFICATE_FILE, KDC_STATE_FILE } from '../quorum/directory-contents.ts';
 import { type Certificates, certifiedNames, prepareCertificates } from './certificates.ts';
-import { CLIENT_MECHANISM, removeClientProperties, writeClientProperties } from './client-properties.ts';
+import { CLIENT_MECHANISM, removeClientProperties, writeAddress, writeClientProperties } from './client-properties.ts';
 import { type LocalKerberos, removeLocalKerberos, startLocalKerberos } from './kerberos/local-kerberos.ts';
 
 export interface SecurityOptions {
@@ -177,6 +177,22 @@ export class LocalSecurity {
     }
     const files = this.#certificates?.unsaved.filter(({ name }) => name === CA_CERTIFICATE_FILE) ?? [];
     this.#write(this.#temporaryDirectory, this.flags, files);
+  }
+
+  /** Adds the address to the clients' files once it is known. A failure is no reason to stop a running broker. */
+  saveAddress(bootstrapServers: string, logger: Logger): void {
+    if (this.client === null) return;
+    const { propertiesFile, kerberos } = this.client;
+    for (const path of [propertiesFile, ...(kerberos ? [kerberos.propertiesFile, kerberos.librdkafkaFile] : [])]) {
+      try {
+        writeAddress(path, bootstrapServers);
+      } catch (error) {
+        logger.warn('cannot update bootstrap.servers in a client file; give clients the address separately', {
+          path,
+          error: errorMessage(error),
+        });
+      }
+    }
   }
 
   /** Stops the KDC, and removes the temporary files. It is idempotent. */

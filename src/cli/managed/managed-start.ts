@@ -69,7 +69,7 @@ async function startClusterFromFlags(command: StartCommand, logger: Logger): Pro
   const host = command.host ?? DEFAULT_HOST;
   const dataDir = command.ephemeral ? null : resolve(command.dataDir ?? DEFAULT_DATA_DIR);
   const { config, security } = await loadStartConfig({ ...command, host });
-  return LocalCluster.start({
+  const cluster = await LocalCluster.start({
     brokers,
     port: command.port ?? DEFAULT_PORT,
     host,
@@ -81,6 +81,8 @@ async function startClusterFromFlags(command: StartCommand, logger: Logger): Pro
     ...readStartup(command, config, dataDir === null ? [] : [dataDir]),
     logger,
   });
+  security.saveAddress(cluster.bootstrapServers, logger);
+  return cluster;
 }
 
 function ofNode(node: Node, security: LocalSecurity): Managed {

@@ -18,7 +18,7 @@ import {
   LIBRDKAFKA_FILES,
   TICKET_CACHE_FILE,
 } from '../../quorum/directory-contents.ts';
-import { clientProperties, HEADING } from '../client-properties.ts';
+import { clientProperties, HEADING, withStoredAddress } from '../client-properties.ts';
 import { javaProperties, krb5Conf, librdkafkaProperties } from './client-texts.ts';
 import { REALM, type RunningKdc, SERVICE_NAME } from './running-kdc.ts';
 
@@ -68,7 +68,8 @@ export function writeClientFiles(directory: string, running: RunningKdc, flags: 
   ]);
   removeClientFiles(directory, new Set(contents.keys()));
   for (const [path, content] of contents) {
-    replaceFileWithMode(path, content, path === kerberos.krb5ConfFile ? WORLD_READABLE : OWNER_ONLY);
+    const complete = typeof content === 'string' ? withStoredAddress(path, content) : content;
+    replaceFileWithMode(path, complete, path === kerberos.krb5ConfFile ? WORLD_READABLE : OWNER_ONLY);
   }
   return { kerberos, propertiesFile };
 }
