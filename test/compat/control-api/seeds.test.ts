@@ -41,6 +41,15 @@ it('a start that follows a kill -9 during seeding has the whole seed, once', asy
   expect(await offsetsAfterWait(port)).toMatchObject([{ startOffset: 0, endOffset: RECORD_COUNT }]);
 });
 
+it('--partitioner hashes the keys of a seed', async () => {
+  const port = await freePortRow(1);
+  writeFileSync(`${folder.path}/keyed.jsonl`, '{"key":"a","value":1}');
+  const seed = ['--topic', 'keyed:6', '--seed', `keyed=${folder.path}/keyed.jsonl`];
+  start(port, '--ephemeral', ...seed, '--partitioner', 'librdkafka');
+  await offsetsAfterWait(port);
+  expect(await (await connect(`localhost:${port}`)).records('keyed')).toMatchObject([{ partition: 3 }]);
+});
+
 it('ottla wait returns only when a cluster has the whole seed', async () => {
   const port = await freePortRow(3);
   start(port, '--brokers', '3', '--ephemeral', '--override', 'default.replication.factor=1');

@@ -45,6 +45,23 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('writing records in the c
     await page.close();
   });
 
+  test('notes that the keys fit another partitioner, and copies with it', async () => {
+    const kafka = await startTestkit('cluster', { topics });
+    const records = Array.from({ length: 20 }, (_, key) => ({ key, value: key }));
+    await kafka.produce('orders-dlt', records, { partitioner: 'sarama' });
+    const page = await openConsole(kafka, '#/topics/orders-dlt');
+    await button(page, 'Copy to topic').click();
+    await enter(page, 'To topic', 'orders');
+    await page.getByText('partitioned as by sarama').waitFor();
+    await page.getByLabel(/^Partitioner/).selectOption('sarama');
+    await button(page, 'Count').click();
+    await button(page, 'Copy 20 records').press('Enter');
+    await page.getByText('Copied 20 records to orders.').waitFor();
+    const placesIn = async (topic) => (await kafka.records(topic)).map((each) => `${each.key} ${each.partition}`);
+    expect((await placesIn('orders')).sort()).toEqual((await placesIn('orders-dlt')).sort());
+    await page.close();
+  });
+
   test('stops a copy with an exact count, continues it without duplicates, and reports a failure', async () => {
     const kafka = await startTestkit('broker', { topics });
     await kafka.produce('orders-dlt', orders(0, 6000));
@@ -105,7 +122,7 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('writing records in the c
     await page.getByText('This topic has no records').waitFor();
     for (let count = 0; count < 3; count++) {
       await button(page, 'Produce').click();
-      await dialog.getByLabel('Partition').selectOption('spread');
+      await dialog.getByLabel(/^Partition(?!er)/).selectOption('spread');
       await button(dialog, 'Produce').click();
       await dialog.waitFor({ state: 'detached' });
     }
