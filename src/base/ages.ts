@@ -32,7 +32,15 @@ export interface LogRange {
 /** Beyond this limit the oldest mark of a list is dropped, and its data counts as only as old as the next mark's. */
 const MARKS_MAX = 1000;
 
+/** The time that the records below `endOffset` spent in a snapshot, which does not count towards their age. */
+interface Discount {
+  readonly topicId: Uuid;
+  readonly endOffset: Offset;
+  readonly durationMs: number;
+}
+
 export class Ages {
+  readonly #discounts = new Map<string, Discount>();
   #table: AgeTable = { totalMs: 0, times: [], logs: {} };
 
   get table(): AgeTable {
@@ -49,10 +57,24 @@ export class Ages {
     return this.#ageOf(this.#table.times, timestampMs);
   }
 
-  /** Returns the added age of a record. */
+  /** Returns the added age of a record. It can be negative for a record from a snapshot. */
   ofRecord(topicId: Uuid, partition: number, offset: Offset): number {
     const { totalMs, logs } = this.#table;
-    return totalMs === 0 ? 0 : this.#ageOf(logs[logKey(topicId, partition)] ?? [], offset);
+    const addedMs = totalMs === 0 ? 0 : this.#ageOf(logs[logKey(topicId, partition)] ?? [], offset);
+    return addedMs - this.discountOf(topicId, partition, offset);
+  }
+
+  discountOf(topicId: Uuid, partition: number, offset: Offset): number {
+    const discount = this.#discounts.size === 0 ? undefined : this.#discounts.get(logKey(topicId, partition));
+    return discount !== undefined && offset < discount.endOffset ? discount.durationMs : 0;
+  }
+
+  discount(key: string, discount: Discount): void {
+    this.#discounts.set(key, discount);
+  }
+
+  retainDiscounts(exists: (topicId: Uuid) => boolean): void {
+    for (const [key, { topicId }] of this.#discounts) if (!exists(topicId)) this.#discounts.delete(key);
   }
 
   #ageOf(marks: readonly Mark[], position: number): number {

@@ -13,6 +13,8 @@ import { systemTimer } from '../base/system.ts';
 import type { SecurityFlags } from '../config/sources/security-flags.ts';
 import { ClientGate } from '../control-api/faults/client-gate.ts';
 import { reportRefusals } from '../control-api/kdc/refusals.ts';
+import { discountSavedTime } from '../control-api/reset/record-ages.ts';
+import { startupConfigsOf } from '../control-api/reset/startup-snapshot.ts';
 import type { StartupState } from '../control-api/reset/startup-state.ts';
 import type { StartupContent } from '../control-api/seeds/startup-schemas.ts';
 import { providerAccess } from '../io/regular-file.ts';
@@ -28,6 +30,7 @@ import { createLogger } from './logger.ts';
 import { type CopyCommand, type CopyReport, copyOwnLogs } from './member-copy.ts';
 import { type KdcCommand, type KdcRequest, SupervisorKdc } from './member-kdc.ts';
 import { applyOwnSchemas, type SchemasCommand, type SchemasReport } from './member-schemas.ts';
+import { type KeptState, keepState } from './member-snapshots.ts';
 import { prepareForLoad } from './process-tuning.ts';
 import { type ChaosCommand, type ChaosStarted, startOwnChaos } from './startup-chaos.ts';
 import { STOP_SIGNALS } from './stop-signals.ts';
@@ -79,6 +82,7 @@ export type MemberCommand =
   | ChaosCommand
   | ChangeCommand
   | KdcCommand
+  | Extract<KeptState, { kind: 'snapshot' }>
   | { readonly kind: 'admit'; readonly content: StartupContent }
   | { readonly kind: 'leave' }
   | { readonly kind: 'stop' };
@@ -89,6 +93,7 @@ export type MemberReport =
   | ChaosStarted
   | ChangeReport
   | KdcRequest
+  | KeptState
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
   | { readonly kind: 'left' }
   /** The broker received a stop signal, and waits for the supervisor's `stop`. */
@@ -144,6 +149,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
       case 'start':
         placement = command;
         startup = command.startup;
+        startup.snapshots ??= new Map();
         kdc = command.hasKdc ? new SupervisorKdc(report) : null;
         reportRefusals(kdc, () => broker?.node?.testkit);
         broker = newBroker(command, control, kdc, () => placement);
@@ -153,6 +159,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
             const started = broker!.node!;
             if (command.holdsClients && !isAdmitted)
               started.testkit.service(ClientGate).hold(SEEDING_HOLD, SEEDING_HOLD_MS);
+            if (command.nodeId === 1) report({ kind: 'startup-configs', configs: startupConfigsOf(started.testkit) });
             report({ kind: 'serving', bootstrapServers: started.bootstrapServers });
           },
           (error: unknown) => {
@@ -191,9 +198,13 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
       case 'kdc-refusal':
         kdc?.receive(command);
         break;
+      case 'snapshot':
+        keepState(startup, command);
+        break;
       case 'admit':
         isAdmitted = true;
         Object.assign(startup, command.content);
+        if (node !== null && startup.from !== undefined) discountSavedTime(node.testkit, startup.from.topics);
         if (!stopping) node?.testkit.service(ClientGate).resume(SEEDING_HOLD);
         break;
       case 'leave':
@@ -259,7 +270,8 @@ function newBroker(
   });
 }
 
-function report(message: MemberReport): void {
+function report(message: MemberReport, onSent: () => void = () => {}): void {
   // If the supervisor has died, the `disconnect` handler stops the broker.
-  if (process.connected) process.send?.(message);
+  if (process.connected) process.send?.(message, onSent);
+  else onSent();
 }

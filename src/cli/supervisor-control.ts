@@ -1,16 +1,20 @@
 /** A broker process's side of `change-messages.ts`. The control API asks the supervisor through it. */
 import type { BrokerAction, BrokerControl } from '../control-api/brokers/broker-control.ts';
+import type { SnapshotChange } from '../control-api/reset/startup-state.ts';
 import { ClusterError } from '../node/public-errors.ts';
 import type { LocalState } from '../public/cluster.ts';
 import type { ChangeCommand, ChangeFailure, ChangeReport } from './change-messages.ts';
+import type { KeptState } from './member-snapshots.ts';
+
+type Report = (message: ChangeReport | KeptState, onSent?: () => void) => void;
 
 export class SupervisorControl implements BrokerControl {
-  readonly #report: (message: ChangeReport) => void;
+  readonly #report: Report;
   readonly #pending = new Map<number, (failure: ChangeFailure | null) => void>();
   #states: ReadonlyMap<number, LocalState> = new Map();
   #nextId = 0;
 
-  constructor(report: (message: ChangeReport) => void) {
+  constructor(report: Report) {
     this.#report = report;
   }
 
@@ -26,6 +30,10 @@ export class SupervisorControl implements BrokerControl {
     });
     this.#pending.delete(id);
     if (failure !== null) throw new ClusterError(failure.message, { code: failure.code });
+  }
+
+  keepSnapshot(change: SnapshotChange): Promise<void> {
+    return new Promise((resolve) => this.#report({ kind: 'snapshot', ...change }, () => resolve()));
   }
 
   receive(command: Exclude<ChangeCommand, { kind: 'change' }>): void {

@@ -27,6 +27,7 @@ import { MEMBER_COMMAND } from './command-line.ts';
 import { openOutput, STDERR, STDOUT } from './descriptor-output.ts';
 import { MemberChanges } from './member-changes.ts';
 import { forwardRefusals, serveKdcRequest } from './member-kdc.ts';
+import { type KeptState, keepState } from './member-snapshots.ts';
 import type { BrokerFacts } from './running-brokers.ts';
 
 export interface SupervisorOptions {
@@ -140,6 +141,13 @@ export class Supervisor {
   /** The addresses of all brokers. */
   get bootstrapServers(): string {
     return this.#members.map(({ bootstrapServers }) => bootstrapServers).join(',');
+  }
+
+  #keep(kept: KeptState): void {
+    keepState(this.#options.startup, kept);
+    for (const { nodeId, child } of this.#members) {
+      if (child !== null && kept.kind === 'snapshot' && !kept.knownTo.includes(nodeId)) send(child, kept);
+    }
   }
 
   #firstRunning(): ChildProcess | null {
@@ -269,6 +277,7 @@ export class Supervisor {
       } else if (report.kind === 'failed') reason = report.message;
       else if (report.kind === 'signalled') this.#stopOne(child);
       else if (report.kind === 'request' || report.kind === 'changed') this.#changes.receive(nodeId, report);
+      else if (report.kind === 'snapshot' || report.kind === 'startup-configs') this.#keep(report);
       else if (report.kind === 'kdc-request') void serveKdcRequest(kdc!, report).then((result) => send(child, result));
       this.#wake();
     });

@@ -108,7 +108,7 @@ export class LocalCluster implements BrokerControl {
   private constructor(options: LocalClusterOptions, { directory, freePorts, ports, registryPorts }: Placement) {
     this.#options = options;
     const { topics, schemas, seeds, from } = options;
-    this.#startup = { topics, schemas, seeds, from };
+    this.#startup = { topics, schemas, seeds, from, snapshots: new Map() };
     this.#directory = directory;
     this.#freePorts = freePorts;
     this.#registryPorts = registryPorts;
@@ -237,6 +237,7 @@ export class LocalCluster implements BrokerControl {
     await Promise.all(nodes.map((node) => node.leaveCluster()));
     await Promise.all(nodes.map((node) => node.stop()));
     for (const { fileSystem } of members) if (fileSystem instanceof MemoryFileSystem) fileSystem.clear();
+    this.#startup.snapshots?.clear();
     this.#directory.close();
     this.#freePorts.release();
     await this.security.close();

@@ -300,6 +300,21 @@ export class LogWriter {
     this.#writeQueued();
   }
 
+  /** Completes the paused writes without writing them. The caller must delete their segments at once. */
+  skipHeld(): void {
+    if (this.#held === null || this.#current !== null) return;
+    for (const group of this.#queue.splice(0)) {
+      this.#inFileEndOffset = group.endOffset;
+      this.#writtenEndOffset = group.endOffset;
+      this.#tail.written(group.endOffset);
+      group.resolve();
+    }
+    this.#open = null;
+    this.#held = null;
+    this.#environment.writesPaused(this.#topicPartition, null);
+    this.retryHeld();
+  }
+
   #writeDone(group: WriteGroup): void {
     this.#environment.files.release(group.segment.file);
     if (this.#current !== group) return; // The write was discarded in the meantime.

@@ -650,6 +650,13 @@ export class PartitionLog {
     return this.#state.writer.settled();
   }
 
+  /** Deletes the records, even those whose writes are paused. The offsets and the producer state are kept. */
+  discardRecords(): void {
+    this.roll();
+    if (this.#state.segments.active.size === 0) this.#state.writer.skipHeld();
+    this.deleteSegmentsBefore(this.logEndOffset);
+  }
+
   /** If writes are paused, retries them without waiting for the next periodic attempt. */
   retryPausedWrites(): void {
     if (this.#state.writer.held !== null) this.#state.writer.retryHeld();

@@ -166,9 +166,10 @@ export class Connection implements SlowReader {
     });
     socket.on('end', () => this.#onEnd());
     // Socket errors are routine when clients disconnect, so they are logged only at debug level.
-    socket.on('error', (error) =>
-      this.#logger.debug('connection error', { ...this.#logFields(), cause: error.message }),
-    );
+    socket.on('error', (error) => {
+      this.#noteEnd('client');
+      this.#logger.debug('connection error', { ...this.#logFields(), cause: error.message });
+    });
     socket.on('close', () => this.#onSocketClosed());
     if (this.#open) this.#startLoginDeadline();
     else socket.pause();
@@ -261,8 +262,14 @@ export class Connection implements SlowReader {
     if (!this.#yielding) this.#pump();
   }
 
+  #noteEnd(side: 'client' | 'broker'): void {
+    const { fate } = this.peer;
+    if (fate !== undefined) fate.closedBy ??= this.#closed || this.#draining ? 'broker' : side;
+  }
+
   #onEnd(): void {
     if (this.#closed) return;
+    this.#noteEnd('client');
     this.#inputEnded = true;
     this.peer.hasClientLeft = true;
     if (this.#yielding) return;
@@ -272,6 +279,7 @@ export class Connection implements SlowReader {
   }
 
   #onSocketClosed(): void {
+    this.#noteEnd('broker');
     this.#socketGone = true;
     this.#inputEnded = true;
     this.peer.hasClientLeft = true;

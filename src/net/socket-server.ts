@@ -370,6 +370,7 @@ export class SocketServer {
       clientSoftwareName: 'unknown',
       clientSoftwareVersion: 'unknown',
       requestTimes: null,
+      fate: { closedBy: null },
     };
     this.#acceptedByListener.set(listener.name, (this.#acceptedByListener.get(listener.name) ?? 0) + 1);
     const { securityProtocol } = listener;

@@ -56,12 +56,16 @@ export interface BrokerRoleOptions
   readonly brokerWatch: BrokerWatch | null;
 }
 
+/** A restarted broker finds the configs that tests have set, which a reset must not take for those of the startup. */
+class FirstStart {
+  metadata: BrokerStartup['metadata'] | null = null;
+}
+
 export class BrokerRole {
   readonly #node: NodeContext;
   readonly #options: BrokerRoleOptions;
   readonly #quorum: MetadataQuorum;
   #lifecycle: BrokerLifecycle | null = null;
-  #startupMetadata: BrokerStartup['metadata'] | null = null;
 
   constructor(node: NodeContext, options: BrokerRoleOptions) {
     this.#node = node;
@@ -125,7 +129,7 @@ export class BrokerRole {
     this.addControlledShutdown();
     await createWantedTopics(broker.changes, topics, platform);
     const { configs, highestOffset, topicsByName } = quorum.image;
-    this.#startupMetadata = { configs, highestOffset, topicsByName };
+    this.#node.lasting.get(FirstStart).metadata ??= { configs, highestOffset, topicsByName };
     gate.open(broker.dispatch);
     return broker;
   }
@@ -236,7 +240,7 @@ export class BrokerRole {
       ephemeral: this.#options.ephemeral,
       startup: () => ({
         ...(this.#options.startup ?? { topics: this.#options.topics, seeds: this.#options.seeds }),
-        metadata: this.#startupMetadata ?? this.#quorum.image,
+        metadata: node.lasting.get(FirstStart).metadata ?? this.#quorum.image,
       }),
       brokerEpoch: () => lifecycle.brokerEpoch,
       logDirectories,

@@ -6,6 +6,7 @@
  */
 
 import { ClusterChanges } from '../apis/admin/cluster-changes.ts';
+import { ClientPresence } from '../apis/pipeline/client-presence.ts';
 import { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
 import type { SchemaChecks } from '../apis/produce/schema-checks.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
@@ -35,7 +36,7 @@ import type { ControllerChannel } from '../peers/controller-channel.ts';
 import type { DirectoryReports } from '../peers/directory-reports.ts';
 import { assignedDirectoryId, deleteUnassignedLogs, type LogIdentity } from '../replication/assigned-logs.ts';
 import { FetchSessionCache } from '../replication/fetch-session-cache.ts';
-import { HostedPartitions } from '../replication/hosted-partitions.ts';
+import { DeletedEndOffsets, HostedPartitions } from '../replication/hosted-partitions.ts';
 import { IsrChanges } from '../replication/isr-changes.ts';
 import { reportLeaderChanges } from '../replication/leader-events.ts';
 import { ReplicaFetchers } from '../replication/replica-fetchers.ts';
@@ -163,6 +164,7 @@ export class BrokerParts {
     let created: BrokerApis | undefined;
     const apis = (): BrokerApis => {
       created ??= newBrokerApis(options, parts());
+      created.interception.presence ??= options.lasting(ClientPresence);
       return created;
     };
     this.dispatch = (frame, connection) => apis().dispatch(frame, connection);
@@ -382,6 +384,7 @@ export class BrokerParts {
   #newPartitions(): HostedPartitions {
     const { config, clock, timer, timeBudget, requestBudget, logDirectories, directoryReports, logger } = this.#options;
     return new HostedPartitions({
+      deletedEndOffsets: this.#options.lasting(DeletedEndOffsets),
       brokerId: config.nodeId,
       clock,
       timer,

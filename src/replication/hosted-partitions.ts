@@ -67,7 +67,11 @@ interface TopicIdentity {
   readonly topicId: Uuid;
 }
 
+export class DeletedEndOffsets extends Map<string, Offset> {}
+
 export interface HostedPartitionsOptions {
+  /** A local cluster keeps these across the broker's restarts. */
+  readonly deletedEndOffsets?: DeletedEndOffsets;
   readonly brokerId: number;
   readonly clock: Clock;
   readonly timer: Timer;
@@ -145,7 +149,7 @@ export class HostedPartitions implements PartitionLookup {
    * The largest log end offset of each recently deleted topic. If a topic of that name exists at a reset, its offsets
    * continue from there, because connected consumers still have their old positions.
    */
-  readonly deletedEndOffsets = new Map<string, Offset>();
+  readonly deletedEndOffsets: DeletedEndOffsets;
   readonly recentDeletions: RecentDeletions;
   readonly #options: HostedPartitionsOptions;
   readonly #logger: Logger;
@@ -169,6 +173,7 @@ export class HostedPartitions implements PartitionLookup {
 
   constructor(options: HostedPartitionsOptions) {
     this.#options = options;
+    this.deletedEndOffsets = options.deletedEndOffsets ?? new DeletedEndOffsets();
     this.#logger = options.logger;
     this.recentDeletions = new RecentDeletions(options.clock);
     this.#events = {

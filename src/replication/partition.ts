@@ -557,6 +557,14 @@ export class Partition {
     this.wakeFollowers();
   }
 
+  /** Follows a reset that has deleted uncommitted records too. A follower that lacks them restarts its log. */
+  recordsDiscarded(): void {
+    const { logStartOffset } = this.log;
+    this.resetOffset = Math.max(this.resetOffset, logStartOffset);
+    if (logStartOffset > this.#highWatermark) this.#advanceHighWatermark(logStartOffset);
+    this.wakeFollowers();
+  }
+
   /** Checkpoints the log start offset now. Never rejects: `log.savedLogStartOffset` shows whether it succeeded. */
   async saveLogStartOffset(): Promise<void> {
     const log = this.#log;

@@ -47,6 +47,8 @@ export interface ConnectionContext {
   requestTimes?: SocketTimes | null;
   /** True once the client has closed its side. Requests that it sent before may still be handled. */
   hasClientLeft?: boolean;
+  /** It is absent unless the connection is a socket. */
+  readonly fate?: ConnectionFate;
   /** Called once when the socket has closed. Share sessions set it, because they end with their connection. */
   onClosed?: () => void;
   /**
@@ -54,6 +56,11 @@ export interface ConnectionContext {
    * caller must then close it. Only the brokers of a local cluster have this function.
    */
   detach?: () => void;
+}
+
+/** How a connection ended. Unlike its context, this can be kept afterwards without retaining the socket. */
+export interface ConnectionFate {
+  closedBy: 'client' | 'broker' | null;
 }
 
 /**

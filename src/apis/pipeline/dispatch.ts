@@ -34,6 +34,7 @@ import { unsupportedApiVersionsResponse } from '../api-versions.ts';
 import type { ResponseObserver } from '../events/response-observer.ts';
 import type { Handler, RequestContext } from '../handler.ts';
 import { type Access, enforceAccess } from './access.ts';
+import { identifiesClient } from './client-presence.ts';
 import type { TimeQuota } from './client-quotas.ts';
 import { Interception, ReplacedResponse } from './interception.ts';
 import { isLargeRequest, isLargeResponse, mayBeTimeSliced } from './large-messages.ts';
@@ -206,6 +207,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(
   const errorCodes = errorCodesOf(response);
 
   const isSliceable = mayBeTimeSliced(apiKey);
+  const isIdentifying = identifiesClient(request);
 
   const respond = (
     body: InputOf<Res> | null,
@@ -311,12 +313,13 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(
     dependencies: DispatchDependencies,
   ): Reply | Promise<Reply> => {
     const { times, usage } = context;
-    const { interceptor, pendingCounts } = dependencies.interception;
+    const { interceptor, pendingCounts, presence } = dependencies.interception;
     dependencies.monitor?.decoded({ apiKey, name }, body, context);
     let result: InputOf<Res> | null | Promise<InputOf<Res> | null>;
     try {
       if (context.connection.loginPhase !== undefined) enforceLogin(apiKey, context.connection);
       enforceAccess(handler.access, body, context);
+      if (isIdentifying) presence?.saw(apiKey, body, context);
       result = interceptor === null ? handler.handle(body, context) : interceptor.handle(handler, body, context);
     } catch (error) {
       return fail(error, body, context, dependencies);

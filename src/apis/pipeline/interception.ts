@@ -4,6 +4,7 @@
  */
 import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
 import type { Handler, RequestContext } from '../handler.ts';
+import type { ClientPresence } from './client-presence.ts';
 
 export interface Interceptor {
   /** Runs in place of `handler.handle`. It may also throw a ReplacedResponse. */
@@ -21,6 +22,8 @@ const API_KEY_LIMIT = 256;
 
 export class Interception {
   interceptor: Interceptor | null = null;
+  /** It sees a request before the interceptor, so a client counts as connected while its request is held. */
+  presence: ClientPresence | null = null;
   /**
    * The number of requests whose response is outstanding, by API key. It is kept even without an interceptor, because a
    * reset must wait for requests that began before it did.

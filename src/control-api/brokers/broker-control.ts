@@ -1,5 +1,6 @@
 /** What the control API needs from the owner of a local cluster, which is the embedding program or the supervisor. */
 import type { LocalState } from '../../public/cluster.ts';
+import type { SnapshotChange } from '../reset/startup-state.ts';
 
 export type BrokerAction = 'kill' | 'restart' | 'pause' | 'isolate' | 'heal';
 
@@ -8,4 +9,6 @@ export interface BrokerControl {
   change(nodeId: number, action: BrokerAction): Promise<void>;
   /** Returns null if the cluster has no such broker. */
   stateOf(nodeId: number): LocalState | null;
+  /** Passes the change to an owner in another process. The brokers of an embedded cluster share their snapshots. */
+  keepSnapshot?(change: SnapshotChange): Promise<void>;
 }

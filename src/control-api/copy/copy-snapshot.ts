@@ -18,6 +18,7 @@ import {
 } from '../../wire/schema/alter-share-group-offsets.ts';
 import { ClientGate } from '../faults/client-gate.ts';
 import { type ClusterLinks, callAll, type TestkitNode } from '../link/cluster-links.ts';
+import { discountSavedTime } from '../reset/record-ages.ts';
 import type { StoredConfigs, StoredPartition, StoredSnapshot, StoredStartOffset } from '../reset/stored-snapshot.ts';
 import { inSession, type Session } from '../session.ts';
 import { copyLog } from './copy-log.ts';
@@ -63,6 +64,8 @@ export async function copySnapshot(cluster: ClusterLinks, from: StoredSnapshot):
   for (const node of nodes) node.service(ClientGate).hold(HOLD_KEY, HOLD_LIMIT_MS);
   await inSession({ cluster, caller: 'owner' }, (session) => {
     const copyLogs = async (): Promise<void> => {
+      // The brokers share their ages, and the home broker has the newest metadata.
+      discountSavedTime(cluster.home, from.topics);
       const logs = from.topics.flatMap(({ name, partitions }) =>
         partitions.map((stored, partition) => copyPartition(session, nodes, { topic: name, partition, stored })),
       );

@@ -17,12 +17,20 @@ const VERSION = 1;
 const INT32_MAX = 0x7fff_ffff;
 
 export function exportedSnapshot(stored: StoredSnapshot): ExportedSnapshot {
-  return { format: FORMAT, version: VERSION, content: snapshotToJson(stored) };
+  return { format: FORMAT, version: VERSION, content: snapshotToJson(exportedFields(stored)) };
 }
 
 /** The same, except that the batches are still the snapshot's own Buffers, for a writer that encodes them itself. */
 export function exportedWithBytes(stored: StoredSnapshot): ExportedSnapshot {
-  return { format: FORMAT, version: VERSION, content: stored };
+  return { format: FORMAT, version: VERSION, content: exportedFields(stored) };
+}
+
+function exportedFields(stored: StoredSnapshot): StoredSnapshot {
+  const topics = stored.topics.map((topic) => ({
+    ...topic,
+    partitions: topic.partitions.map(({ startOffset, endOffset, batches }) => ({ startOffset, endOffset, batches })),
+  }));
+  return { ...stored, topics };
 }
 
 export function isExported(value: object): value is ExportedSnapshot {

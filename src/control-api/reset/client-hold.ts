@@ -7,6 +7,7 @@ import { TestkitError } from '../../public/errors.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { ClientGate } from '../faults/client-gate.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import { emptyFullDisks } from './free-space.ts';
 import { notReady, STEP_TIMEOUT_MS, untilClear, userPartitions } from './step-waits.ts';
 
 /** This is shorter than the smallest session timeout that a consumer may have by default. */
@@ -32,6 +33,11 @@ export class ClientHold {
       this.#hidden.set(partition, partition.resetOffset);
       partition.resetOffset = partition.highWatermark;
     }
+  }
+
+  /** The replicas that the reset will empty. There are none during a snapshot. */
+  get hidden(): Partition[] {
+    return [...this.#hidden.keys()];
   }
 
   hold(key: string): void {
@@ -104,6 +110,8 @@ export const holdClients: NodeOperation<string, number> = {
     // Requests that were waiting for a removed fault reach their handlers first.
     await node.timeBudget.nextIteration();
     node.service(ClientHold).hold(key);
+    const { hidden } = node.service(ClientHold);
+    if (hidden.length > 0) await emptyFullDisks(node, hidden);
     if (!(await node.service(ClientGate).drain(STEP_TIMEOUT_MS))) {
       throw notReady(`Broker ${node.nodeId} has client requests that do not complete. Check that all replicas are up.`);
     }

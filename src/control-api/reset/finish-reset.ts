@@ -4,7 +4,10 @@ import type { Partition } from '../../replication/partition.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { ClientHold } from './client-hold.ts';
+import { releaseSpace } from './free-space.ts';
 import { coordinatedPartitions } from './held-cluster.ts';
+import { discountSavedTime } from './record-ages.ts';
+import { ResetOffsets } from './reset-offsets.ts';
 import { logOf, type RestoredLog, storedIn } from './restore-logs.ts';
 import { deleteEmptyShareGroups, restoreShareGroups } from './share-groups.ts';
 import { allFinished, assertDone, notReady } from './step-waits.ts';
@@ -31,10 +34,18 @@ export const finishReset: NodeOperation<FinishReset, number[]> = {
     node.service(ClientHold).assertHeld(key);
     const coordinated = coordinatedPartitions(node);
     const snapshot = storedIn(node, snapshotId);
+    const logs = new Map(topics.map((topic) => [topic.name, topic.logs]));
+    discountSavedTime(
+      node,
+      snapshot.topics.filter(({ name }) => logs.has(name)),
+      ({ batches }, topic, partition) => logs.get(topic)![partition]!.restoredOffset + offsetsBefore(batches, Infinity),
+    );
     await allFinished([
       saveStartOffsets(node, topics),
       resetGroups(node, coordinated, { snapshot, topics, keptTopics }),
     ]);
+    node.lasting(ResetOffsets).save(node);
+    await releaseSpace(node);
     node.service(ClientHold).assertHeld(key);
     node.events.recent.clear();
     node.habits.clear();

@@ -13,6 +13,7 @@ import { removeAllFaults } from '../faults/cluster-faults.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';
 import { checkResetEnabled, holdClients, LEASE_MS, lockBroker, releaseClients, renewHold } from './client-hold.ts';
+import { awaitReconnections } from './dead-clients.ts';
 import { allFinished, nameOf, notReady, STEP_TIMEOUT_MS, untilCurrent } from './step-waits.ts';
 
 /** No attempt begins after this time. */
@@ -50,6 +51,7 @@ export class HeldCluster {
     // The requests that faults were delaying belong to the previous test, so they run before the hold begins. The records
     // are hidden by then, because a delayed Fetch would otherwise deliver them to the next test.
     if (removesFaults) await Promise.all([removeAllFaults(this.#links), endsChaos && leaveAllRuns(this.#links)]);
+    if (removesFaults) await awaitReconnections(this);
     await untilCurrent(this.home, Math.max(...(await this.callAll(holdClients, this.key))));
   }
 

@@ -1,8 +1,10 @@
 import * as v from 'valibot';
+import { listParticipants, readPresence } from '../clients/disconnected-clients.ts';
 import { callReachable, type NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
 import { readChaosUse } from './chaos-use.ts';
 import { checkResetEnabled, holdClients, lockBroker, releaseClients, renewHold } from './client-hold.ts';
+import { removeClients } from './dead-clients.ts';
 import { finishReset } from './finish-reset.ts';
 import { KEEP_TOPICS_MAX } from './kept-topics.ts';
 import { prepareReset, resetCluster } from './reset-cluster.ts';
@@ -26,6 +28,7 @@ export const resetOperations: OperationTable<'snapshot' | 'listSnapshots' | 'del
     clusterAccess: 'ALTER',
     async run({ cluster }, { id }) {
       if (!(await callReachable(cluster, dropSnapshot, id)).includes(true)) throw unknownSnapshot(id);
+      await cluster.control?.keepSnapshot?.({ id, snapshot: null, knownTo: [] });
       return null;
     },
   },
@@ -64,6 +67,9 @@ export const resetNodeOperations: NodeOperations = [
   dropSnapshot,
   readStartupConfigs,
   prepareReset,
+  listParticipants,
+  readPresence,
+  removeClients,
   restoreLogs,
   finishReset,
 ];

@@ -1,7 +1,8 @@
 /**
  * Returns the cluster to a snapshot while clients stay connected. No offset, epoch or ID goes back.
  *
- *     remove faults, hold clients -> subjects -> topics and configs -> logs -> followers, groups, events -> release clients
+ *     remove faults, hold clients -> subjects -> topics and configs -> dead clients -> logs
+ *       -> followers, groups, events -> release clients
  *
  * Each step is one call to every broker. All steps are repeated if a broker dies or a leader changes between them.
  */
@@ -17,6 +18,7 @@ import { assertRegistryOn } from '../registry/call-registry.ts';
 import { inSession, type Session } from '../session.ts';
 import { hasUsedChaos } from './chaos-use.ts';
 import { assertResetEnabled } from './client-hold.ts';
+import { removeDeadClients } from './dead-clients.ts';
 import { finishReset } from './finish-reset.ts';
 import { assertAllCoordinated, type HeldCluster, resultsOf, whileHeld } from './held-cluster.ts';
 import { topicsToKeep } from './kept-topics.ts';
@@ -99,6 +101,7 @@ async function restore(
   await allFinished(lacking.map((nodeId) => cluster.call(nodeId, putSnapshot, stored)));
 
   await restoreMetadata({ home, client }, snapshot, { deleteTopics, keptTopics });
+  await removeDeadClients(cluster);
   const image = home.image();
   // The brokers build a Map from these entries, in which the largest offset of a topic wins.
   const deletedEndOffsets = prepared

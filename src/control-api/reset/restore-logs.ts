@@ -4,6 +4,7 @@ import type { Partition } from '../../replication/partition.ts';
 import { appendCopies, emptyPartition, silentAborts, untilCommitted } from '../../replication/partition-reset.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { ClientHold } from './client-hold.ts';
+import { discountSavedTime } from './record-ages.ts';
 import { SnapshotStore, unknownSnapshot } from './snapshot-store.ts';
 import { allFinished, assertDone, STEP_TIMEOUT_MS, untilCurrent, userPartitions } from './step-waits.ts';
 import type { StoredSnapshot } from './stored-snapshot.ts';
@@ -31,7 +32,10 @@ export const restoreLogs: NodeOperation<RestoreLogs, RestoredLog[]> = {
   name: 'reset.logs',
   async run(node, { key, snapshotId, keptTopics, metadataOffset, deletedEndOffsets }) {
     await untilCurrent(node, metadataOffset);
-    const saved = new Map(storedIn(node, snapshotId).topics.map(({ name, partitions }) => [name, partitions]));
+    const topics = storedIn(node, snapshotId).topics.filter(({ name }) => !keptTopics.includes(name));
+    // Retention may run before the next step, which knows where the restored records end.
+    discountSavedTime(node, topics, () => Infinity);
+    const saved = new Map(topics.map(({ name, partitions }) => [name, partitions]));
     const offsetsMin = new Map(deletedEndOffsets);
     const restoring: Promise<RestoredLog>[] = [];
     node.service(ClientHold).assertHeld(key);

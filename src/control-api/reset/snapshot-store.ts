@@ -1,4 +1,7 @@
-/** Every broker keeps every snapshot in memory, so that a reset sends only an ID and survives the loss of a broker. */
+/**
+ * Every broker has every snapshot in memory, so that a reset sends only an ID. In a local cluster that memory belongs to
+ * the cluster, so it outlives the brokers.
+ */
 
 import { quoted } from '../../base/phrases.ts';
 import { unlessUnreachable } from '../../client/request-errors.ts';
@@ -40,27 +43,29 @@ export class SnapshotInTransit {
 }
 
 export class SnapshotStore {
-  readonly #snapshots = new Map<string, { readonly snapshot: StoredSnapshot; readonly bytes: number }>();
+  readonly #snapshots: Map<string, StoredSnapshot>;
   /** Counting the records scans every batch, so each summary is computed once. */
   readonly #summaries = new WeakMap<StoredSnapshot, Snapshot>();
   readonly #from: StoredSnapshot | undefined;
 
   constructor(node: TestkitNode) {
-    this.#from = node.startup().from;
+    const { from, snapshots = new Map() } = node.startup();
+    this.#from = from;
+    this.#snapshots = snapshots;
   }
 
   /** A broker that was started from a snapshot also knows that snapshot. */
   get(id: string): StoredSnapshot | undefined {
-    return this.#snapshots.get(id)?.snapshot ?? (this.#from && idOf(this.#from) === id ? this.#from : undefined);
+    return this.#snapshots.get(id) ?? (this.#from && idOf(this.#from) === id ? this.#from : undefined);
   }
 
   add(id: string, snapshot: StoredSnapshot): void {
-    this.#snapshots.set(id, { snapshot, bytes: sizeOf(snapshot) });
+    this.#snapshots.set(id, snapshot);
   }
 
   /** Returns the snapshots that callers took, oldest first. */
   list(): Snapshot[] {
-    return [...this.#snapshots].flatMap(([id, { snapshot }]) => {
+    return [...this.#snapshots].flatMap(([id, snapshot]) => {
       if (id === STARTUP_ID) return [];
       const summary = this.#summaries.get(snapshot) ?? summaryOf(id, snapshot);
       this.#summaries.set(snapshot, summary);
@@ -69,7 +74,7 @@ export class SnapshotStore {
   }
 
   assertRoomFor(snapshot: StoredSnapshot): void {
-    const counted = [...this.#snapshots].flatMap(([id, { bytes }]) => (id === STARTUP_ID ? [] : [bytes]));
+    const counted = [...this.#snapshots].flatMap(([id, each]) => (id === STARTUP_ID ? [] : [sizeOf(each)]));
     const bytes = counted.reduce((sum, each) => sum + each, sizeOf(snapshot));
     if (counted.length < SNAPSHOTS_MAX && bytes <= SNAPSHOTS_BYTES_MAX) return;
     throw new TestkitError(
@@ -83,9 +88,7 @@ export class SnapshotStore {
     return id !== STARTUP_ID && this.#snapshots.delete(id);
   }
 
-  close(): void {
-    this.#snapshots.clear();
-  }
+  close(): void {}
 }
 
 export const putSnapshot: NodeOperation<{ id: string; snapshot: SnapshotInTransit | SnapshotJson }, null> = {
@@ -126,7 +129,7 @@ export async function findSnapshot(cluster: ClusterLinks, id: string): Promise<S
 export function unknownSnapshot(id: string): TestkitError {
   return new TestkitError(
     'OTTLA_NOT_FOUND',
-    `There is no snapshot ${quoted(id)}. A snapshot stays in the memory of the brokers that took it, until it is ` +
-      'deleted or they stop. To use it in a new broker, pass it to Broker.start({ from }).',
+    `There is no snapshot ${quoted(id)}. A snapshot stays in the memory of the cluster that took it, until it is ` +
+      'deleted or the cluster stops. To use it in a new broker, pass it to Broker.start({ from }).',
   );
 }

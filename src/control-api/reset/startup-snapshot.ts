@@ -15,30 +15,39 @@ const BATCH_BYTES = 64 * 1024;
 /** A topic's specification as JSON. */
 type TopicShape = Omit<TopicSpec, 'configs'> & { readonly configs: Configs };
 
-interface StartupConfigs {
+export interface StartupConfigs {
   readonly metadataOffset: number;
   readonly configs: readonly StoredConfigs[];
   /** The topics with the given names that the broker found on disk or created. Empty for an ephemeral broker. */
   readonly topics: readonly TopicShape[];
 }
 
+export function startupConfigsOf(node: TestkitNode, names = startupTopicNames(node)): StartupConfigs {
+  const { metadata, configs: kept } = node.startup();
+  if (kept !== undefined) return kept;
+  const { highestOffset, configs, topicsByName } = metadata;
+  const topics = (node.ephemeral ? [] : names).flatMap((name) => {
+    const topic = topicsByName.get(name);
+    return topic === undefined ? [] : { ...topicSettings(configs, topic), partitions: topic.partitions.size };
+  });
+  return { metadataOffset: highestOffset, configs: storedConfigs(configs), topics };
+}
+
 export const readStartupConfigs: NodeOperation<string[], StartupConfigs> = {
   name: 'reset.startupConfigs',
-  run(node, names) {
-    const { highestOffset, configs, topicsByName } = node.startup().metadata;
-    const topics = (node.ephemeral ? [] : names).flatMap((name) => {
-      const topic = topicsByName.get(name);
-      return topic === undefined ? [] : { ...topicSettings(configs, topic), partitions: topic.partitions.size };
-    });
-    return { metadataOffset: highestOffset, configs: storedConfigs(configs), topics };
-  },
+  run: startupConfigsOf,
 };
+
+function startupTopicNames(node: TestkitNode): string[] {
+  const { topics, seeds = [] } = node.startup();
+  return [...topics.map(({ name }) => name), ...seeds.map(({ topic }) => topic)];
+}
 
 export async function startupSnapshot(cluster: HeldCluster): Promise<StoredSnapshot> {
   const { home } = cluster;
   const { topics, from, seeds = [] } = home.startup();
-  const names = [...topics.map(({ name }) => name), ...seeds.map(({ topic }) => topic)];
-  // A broker that was restarted has seen later configs, so those of the longest-running broker count.
+  const names = startupTopicNames(home);
+  // Outside a local cluster, a restarted broker has seen later configs, so those of the longest-running one count.
   const [oldest] = (await cluster.callAll(readStartupConfigs, names)).sort(
     (a, b) => a.metadataOffset - b.metadataOffset,
   );
@@ -108,6 +117,7 @@ function* seeded(topic: StoredTopic, seed: Seed, nowMs: number): Steps<StoredTop
     startOffset: 0,
     endOffset,
     batches: Buffer.concat(batches),
+    savedAtMs: nowMs,
   }));
   return { ...topic, partitions };
 }

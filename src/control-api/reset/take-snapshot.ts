@@ -41,6 +41,7 @@ export function takeSnapshot(session: Session): Promise<Snapshot> {
     assertSize(sizeOf(snapshot));
     cluster.home.service(SnapshotStore).assertRoomFor(snapshot);
     await cluster.callAll(putSnapshot, { id, snapshot: new SnapshotInTransit(snapshot) });
+    await session.cluster.control?.keepSnapshot?.({ id, snapshot, knownTo: cluster.brokerIds });
     return snapshotHandle(id, snapshot);
   });
 }
@@ -60,7 +61,8 @@ async function readCluster(cluster: HeldCluster): Promise<StoredSnapshot> {
     .filter(({ name }) => !isInternalTopic(name))
     .map((topic) => ({
       ...topicSettings(image.configs, topic),
-      partitions: resultsOf(topic, byTopic.get(topic.name)).map(({ startOffset, endOffset, batches }) => ({
+      partitions: resultsOf(topic, byTopic.get(topic.name)).map(({ startOffset, endOffset, batches, savedAtMs }) => ({
+        savedAtMs,
         startOffset,
         endOffset,
         batches: typeof batches === 'string' ? Buffer.from(batches, 'base64') : batches.buffer,
@@ -93,8 +95,10 @@ export const readBroker: NodeOperation<{ key: string; metadataOffset: number }, 
     for (const led of userPartitions(node).filter(({ isLeader }) => isLeader)) {
       assertDone(led, await untilCommitted(node, led, STEP_TIMEOUT_MS));
       const read = await committedBatches(led, { timeBudget: node.timeBudget, count });
+      const { topic, topicId, partition, highWatermark } = led;
+      const savedAtMs = node.clock.nowMs() - node.ages.discountOf(topicId, partition, highWatermark - 1);
       if (typeof read === 'string') assertDone(led, read);
-      else partitions.push({ ...read, topic: led.topic, partition: led.partition, batches: bytesOf(read.batches) });
+      else partitions.push({ ...read, topic, partition, savedAtMs, batches: bytesOf(read.batches) });
     }
     const groups = await readGroups(node);
     const shareGroups = await readShareGroups(node);

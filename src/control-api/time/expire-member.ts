@@ -9,13 +9,18 @@ import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { NodeOperation } from '../link/cluster-links.ts';
+import { wasRemovedByReset } from '../reset/dead-clients.ts';
 import type { Session } from '../session.ts';
 
 type Member = Input<'expireMember'>;
 
 export const expireInGroup: NodeOperation<Member, MemberExpiry | ErrorName> = {
   name: 'time.expireMember',
-  run: (node, { group, memberId }) => node.groups.expireMember(group, memberId),
+  async run(node, { group, memberId }) {
+    const result = await node.groups.expireMember(group, memberId);
+    // Tests written for releases whose reset kept dead members expire them after the reset.
+    return typeof result !== 'string' && wasRemovedByReset(node, group, memberId) ? { kind: 'expired' } : result;
+  },
 };
 
 export async function expireMember({ client, cluster }: Session, member: Member): Promise<null> {

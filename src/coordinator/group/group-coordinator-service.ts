@@ -32,6 +32,7 @@ import { noConsumerGroup } from './consumer/consumer-group-description.ts';
 import { validateConsumerHeartbeat } from './consumer/consumer-heartbeat-check.ts';
 import { submitInChunks } from './group-chunks.ts';
 import type { GroupConfig } from './group-config.ts';
+import type { ListedMember } from './group-coordinator.ts';
 import {
   type ConsumerGroupHeartbeatInput,
   type ConsumerGroupHeartbeatResult,
@@ -392,6 +393,16 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     const error = await runTimeSliced(listing, this.#options.timeBudget);
     if (!this.#active) return { error: 'COORDINATOR_NOT_AVAILABLE', groups: [] };
     return error === 'NONE' ? { error, groups } : { error: toGroupError(error), groups: [] };
+  }
+
+  async listMembers(): Promise<ListedMember[] | ErrorName> {
+    const members: ListedMember[][] = [];
+    const listing = this.#runtime.readInSteps(
+      (shard, committed) => shard.groupIds(committed),
+      (shard, committed, groupIds) => members.push(groupIds.flatMap((groupId) => shard.members(groupId, committed))),
+    );
+    const error = await runTimeSliced(listing, this.#options.timeBudget);
+    return error === 'NONE' ? members.flat() : toGroupError(error);
   }
 
   async deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {

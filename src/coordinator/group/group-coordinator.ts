@@ -258,6 +258,14 @@ export interface DescribedGroup {
   }[];
 }
 
+export interface ListedMember {
+  readonly groupId: string;
+  readonly memberId: string;
+  readonly instanceId: string | null;
+  readonly clientId: string;
+  readonly clientHost: string;
+}
+
 export interface ListedGroup {
   readonly groupId: string;
   readonly protocolType: string;

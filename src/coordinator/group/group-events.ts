@@ -5,8 +5,8 @@ import { type EventText, groupName, joined, plain, text, topicName, unchecked } 
 import { clientPhrase, counted } from '../../base/phrases.ts';
 
 type TimeoutCause = 'session-timeout' | 'rebalance-timeout';
-/** Chaos ends a session as its timeout would, but the events must not blame the client or a setting. */
-export type ExpiryCause = 'session-timeout' | 'chaos';
+/** Chaos or a reset ends a session as its timeout would, but the events must not blame the client or a setting. */
+export type ExpiryCause = 'session-timeout' | 'chaos' | 'reset';
 export type LeaveCause = 'left' | TimeoutCause | ExpiryCause;
 
 export type RebalanceCause =
@@ -16,6 +16,7 @@ export type RebalanceCause =
   | 'session-timeout'
   | 'rebalance-timeout'
   | 'chaos'
+  | 'reset'
   | 'subscription-changed'
   | 'member-changed'
   | 'config-changed'
@@ -81,9 +82,9 @@ export function memberLeft(groupId: string, member: EventMember, departure: Depa
     const explanation = text`member ${plain(member.memberId)} left group ${groupName(groupId)}${givenReason(reason)}`;
     return { kind: 'member-left', message: 'member left', explanation, fields };
   }
-  if (cause === 'chaos') {
-    const explanation = text`chaos removed member ${plain(member.memberId)} from group ${groupName(groupId)}`;
-    return { kind: 'member-timed-out', message: 'member removed by chaos', explanation, fields };
+  if (cause === 'chaos' || cause === 'reset') {
+    const explanation = text`${plain(cause)} removed member ${plain(member.memberId)} from group ${groupName(groupId)}`;
+    return { kind: 'member-timed-out', message: `member removed by ${cause}`, explanation, fields };
   }
   return {
     kind: 'member-timed-out',
@@ -106,7 +107,7 @@ export function rebalanceStarted(groupId: string, trigger: RebalanceTrigger): Br
       clientId: member?.clientId,
       reason,
       setting: settingOf(trigger),
-      limit: cause === 'chaos' ? undefined : timeoutMs,
+      limit: cause === 'chaos' || cause === 'reset' ? undefined : timeoutMs,
     },
   };
 }
@@ -141,7 +142,8 @@ function causeOf({ cause, member, timeoutMs }: RebalanceTrigger): string {
     case 'rebalance-timeout':
       return `${who} ${missed(cause, member, timeoutMs)}`;
     case 'chaos':
-      return `chaos removed ${who}`;
+    case 'reset':
+      return `${cause} removed ${who}`;
     case 'subscription-changed':
       return `${who} changed its subscription`;
     case 'member-changed':

@@ -29,6 +29,7 @@ import type {
   DescribedConsumerGroup,
   DescribedGroup,
   ListedGroup,
+  ListedMember,
   OffsetFetchInput,
   OffsetFetchResult,
 } from './group-coordinator.ts';
@@ -368,6 +369,19 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
       group?.describeConsumer?.(committedOffset) ??
       noConsumerGroup(groupId, groupNotFoundMessage(groupId, 'consumer', group !== undefined))
     );
+  }
+
+  /** Returns the latest members of a group of any type. */
+  members(groupId: string, committedOffset: Offset): ListedMember[] {
+    const group = this.#groups.get(groupId);
+    if (group === undefined) return [];
+    const members: readonly (Omit<ListedMember, 'groupId' | 'instanceId'> & Partial<ListedMember>)[] =
+      group.kind === 'classic'
+        ? this.describe(groupId, committedOffset).members.map((each) => ({ ...each, instanceId: each.groupInstanceId }))
+        : [...group.members()];
+    return members.map(({ memberId, instanceId = null, clientId, clientHost }) => {
+      return { groupId, memberId, instanceId, clientId, clientHost };
+    });
   }
 
   lastSubscription(groupId: string, committedOffset: Offset): readonly string[] | null {

@@ -61,9 +61,17 @@ export class DirectorySpace {
 
   simulate({ full, delay }: SimulatedCondition): void {
     this.#simulatedFull = full;
+    this.forgetMeasurement();
+    this.#writes.delayBy(delay);
+  }
+
+  forgetMeasurement(): void {
     this.#diskSpace.forgetMeasurement();
     this.#admission.forgetMeasurement();
-    this.#writes.delayBy(delay);
+  }
+
+  get hasPausedWrites(): boolean {
+    return this.#heldLogs.size > 0;
   }
 
   get simulatesFullDisk(): boolean {

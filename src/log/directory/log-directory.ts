@@ -470,6 +470,16 @@ export class LogDirectory {
     await this.#cleaner?.cleanNow();
   }
 
+  /** Removes the files that are marked for deletion without their delay, and retries the writes that wait for space. */
+  async releaseSpace(): Promise<void> {
+    await this.#pendingRemovals.removeNow();
+    this.#space.forgetMeasurement();
+    for (const log of this.#space.hasPausedWrites ? [...this.logs()] : []) {
+      log.retryPausedWrites();
+      await log.settled();
+    }
+  }
+
   cleanerSettingsChanged(): void {
     this.#cleaner?.settingsChanged();
   }

@@ -20,7 +20,7 @@ export class PendingRemovals {
   readonly #timer: Timer;
   readonly #logger: Logger;
   readonly #skipsDelay: boolean;
-  readonly #timers = new Set<TimerHandle>();
+  readonly #timers = new Map<TimerHandle, () => void>();
   /**
    * The last removal in the queue. Removals run one at a time, because removing a large file takes seconds and the
    * thread pool is also needed for reads, writes and syncs.
@@ -55,10 +55,19 @@ export class PendingRemovals {
     });
   }
 
+  /** Ends the delays, and resolves when everything has been removed. */
+  removeNow(): Promise<void> {
+    for (const [timer, start] of this.#timers) {
+      timer.cancel();
+      start();
+    }
+    return this.#lastRemoval;
+  }
+
   /** Cancels all pending removals. Removals that are requested afterwards are ignored. */
   cancel(): void {
     this.#cancelled = true;
-    for (const timer of this.#timers) timer.cancel();
+    for (const timer of this.#timers.keys()) timer.cancel();
     this.#timers.clear();
   }
 
@@ -66,11 +75,12 @@ export class PendingRemovals {
   #later(delayMs: number, remove: () => Promise<void>): void {
     // A retention pass that was interrupted by a shutdown still submits its files afterwards.
     if (this.#cancelled) return;
-    const handle = this.#timer.schedule(this.#skipsDelay ? 0 : delayMs, () => {
+    const start = (): void => {
       this.#timers.delete(handle);
       this.#lastRemoval = this.#lastRemoval.then(remove);
-    });
-    this.#timers.add(handle);
+    };
+    const handle = this.#timer.schedule(this.#skipsDelay ? 0 : delayMs, start);
+    this.#timers.set(handle, start);
   }
 
   async #removeFiles(paths: readonly string[]): Promise<void> {

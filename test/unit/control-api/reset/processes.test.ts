@@ -30,3 +30,23 @@ it('resets brokers in separate processes through any of them, even one that has 
   expect(await read(kafka, 'orders')).toEqual(['saved']);
   expect(await kafka.group('billing')).toMatchObject({ lag: 0 });
 });
+
+it('keeps snapshots and the startup state when every process is killed', async () => {
+  const kafka = await startTestkit('processes', { topics: [{ name: 'orders', replicas: 3 }], config: CONFIG });
+  await write(kafka, 'orders', 'saved');
+  await kafka.setGroupConfigs('billing', { 'consumer.session.timeout.ms': 51_234 });
+  const snapshot = await kafka.snapshot();
+  for (const [index, address] of kafka.bootstrapServers.split(',').entries()) {
+    const killed = kafka.processId(index + 1);
+    process.kill(killed, 'SIGKILL');
+    await vi.waitFor(async () => {
+      expect(kafka.processId(index + 1)).not.toBe(killed);
+      expect((await (await connect(address)).topic('orders')).partitions[0]!.isr).toHaveLength(3);
+    }, 120_000);
+  }
+  await kafka.reset();
+  expect(JSON.stringify(await kafka.groupConfigs('billing'))).not.toContain('51234');
+  await kafka.reset(snapshot);
+  expect(JSON.stringify(await kafka.groupConfigs('billing'))).toContain('51234');
+  expect(await read(kafka, 'orders')).toEqual(['saved']);
+});

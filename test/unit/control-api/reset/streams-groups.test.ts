@@ -18,6 +18,8 @@ describe.each(['broker', 'cluster'] as const)('a streams group on a %s', (kind) 
     for (const topic of ['app-input', REPARTITION, CHANGELOG]) await write(kafka, topic, 'a', 'b', 'c');
     await member.commit(port, 1);
     const client = await clientOf(address);
+    // The member opens a connection for each request, and a reset would remove it unless one stays open.
+    await client.send('Heartbeat', 4, { groupId: 'app', memberId: member.memberId });
     const committed = async (topic: string) => Number(await client.committedOffset('app', topic));
     return { kafka, port, member, client, committed };
   }

@@ -1,0 +1,74 @@
+/**
+ * Notes the connections on which each group member and each transactional producer has sent requests. A client ID cannot
+ * identify them, because most libraries give all their clients the same one by default.
+ */
+import { fieldText } from '../../base/event-log.ts';
+import type { ConnectionFate } from '../../wire/connection-context.ts';
+import { initProducerIdRequest } from '../../wire/schema/init-producer-id.ts';
+import type { MessageSchema } from '../../wire/schema.ts';
+import type { RequestContext } from '../handler.ts';
+
+const KEYS_MAX = 10_000;
+const CONNECTIONS_PER_KEY_MAX = 16;
+
+export interface ConnectionUse {
+  readonly fate: ConnectionFate;
+  /** The result of `clientKey`. */
+  readonly client: string;
+  lastUsedMs: number;
+}
+
+/** A member that has no ID yet is noted under an empty one. */
+export function memberKey(groupId: string, memberId: string): string {
+  // A classic member's ID begins with its client ID, so its end is what identifies it.
+  return JSON.stringify([fieldText(groupId), memberId.slice(-100)]);
+}
+
+export function producerKey(transactionalId: string): string {
+  return JSON.stringify(fieldText(transactionalId));
+}
+
+export function clientKey(clientId: string | null, clientHost: string): string {
+  return JSON.stringify([fieldText(clientId ?? ''), clientHost]);
+}
+
+export function identifiesClient({ fields }: MessageSchema): boolean {
+  return 'memberId' in fields || 'transactionalId' in fields || 'v3AndBelowTransactionalId' in fields;
+}
+
+export class ClientPresence {
+  readonly #uses = new Map<string, ConnectionUse[]>();
+
+  usesOf(key: string): readonly ConnectionUse[] {
+    return this.#uses.get(key) ?? [];
+  }
+
+  saw(apiKey: number, request: Readonly<Record<string, unknown>>, context: RequestContext): void {
+    const { groupId, memberId, transactionalId = request['v3AndBelowTransactionalId'] } = request;
+    // TxnOffsetCommit names a member too, but it arrives on the producer's connection.
+    if (typeof transactionalId === 'string') {
+      const key = producerKey(transactionalId);
+      // The producer that this one replaces may still be connected.
+      if (apiKey === initProducerIdRequest.apiKey) this.#uses.delete(key);
+      this.#note(key, context);
+    } else if (typeof groupId === 'string' && typeof memberId === 'string') {
+      const isNew = this.#note(memberKey(groupId, memberId), context);
+      const joining = (isNew && memberId !== '' && this.#uses.get(memberKey(groupId, ''))) || [];
+      const index = joining.findIndex(({ fate }) => fate === context.connection.fate);
+      if (index >= 0) joining.splice(index, 1);
+    }
+  }
+
+  /** Returns true if the connection is new to the key. */
+  #note(key: string, { connection: { fate, clientAddress }, clientId, receivedAtMs }: RequestContext): boolean {
+    const uses = this.usesOf(key);
+    const known = uses.find((use) => use.fate === fate);
+    if (known !== undefined) known.lastUsedMs = receivedAtMs;
+    if (known !== undefined || fate === undefined) return false;
+    const open = uses.filter((use) => use.fate.closedBy === null).slice(1 - CONNECTIONS_PER_KEY_MAX);
+    const client = clientKey(clientId, `/${clientAddress}`);
+    this.#uses.set(key, [...open, { fate, client, lastUsedMs: receivedAtMs }]);
+    if (this.#uses.size > KEYS_MAX) this.#uses.delete(this.#uses.keys().next().value!);
+    return true;
+  }
+}

@@ -1,0 +1,123 @@
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Broker, type Cluster } from '../../../../src/index.ts';
+import { errorOf, isCoordinatorStarting } from '../../../support/clients/plain-client.ts';
+import { until } from '../../../support/until.ts';
+import { CONFIG, clientOf, coordinatorOf, transactionalProducer } from './clients.ts';
+
+const config = { ...CONFIG, 'share.coordinator.state.topic.num.partitions': 1 };
+const options = { port: 0, ephemeral: true, topics: [{ name: 'orders' }], config };
+const classic = {
+  memberId: '',
+  sessionTimeoutMs: 600_000,
+  rebalanceTimeoutMs: 600_000,
+  protocolType: 'test',
+  protocols: [{ name: 'range', metadata: Buffer.alloc(0) }],
+};
+const share = { memberId: 'member', memberEpoch: 0, subscribedTopicNames: ['orders'] };
+const consumer = { ...share, rebalanceTimeoutMs: 60_000, topicPartitions: [] };
+const topology = { epoch: 0, subtopologies: [{ subtopologyId: '0', sourceTopics: ['orders'] }] };
+const tasks = { activeTasks: [], standbyTasks: [], warmupTasks: [] };
+const streams = { memberId: 'member', memberEpoch: 0, rebalanceTimeoutMs: 60_000, processId: 'p', topology, ...tasks };
+const JOINS = {
+  classic: ['JoinGroup', 3, classic],
+  'static classic': ['JoinGroup', 5, { ...classic, groupInstanceId: 'instance' }],
+  consumer: ['ConsumerGroupHeartbeat', 1, consumer],
+  'static consumer': ['ConsumerGroupHeartbeat', 0, { ...consumer, memberId: '', instanceId: 'instance' }],
+  share: ['ShareGroupHeartbeat', 1, share],
+  streams: ['StreamsGroupHeartbeat', 0, streams],
+} as const;
+type Type = keyof typeof JOINS;
+
+/** All members have the same client ID, as they have by default in most libraries. */
+async function join(kafka: Cluster, type: Type, groupId: string, fields = {}) {
+  const [api, version, body] = JOINS[type];
+  const client = await clientOf(await coordinatorOf(kafka.bootstrapServers, groupId));
+  const response = await until(
+    () => client.send(api, version, { ...body, groupId, ...fields }),
+    (each) => !isCoordinatorStarting(errorOf(each)),
+  );
+  expect(errorOf(response)).toBe('NONE');
+  return { client, memberId: response['memberId'] as string };
+}
+
+const groupIds = async (kafka: Cluster) => (await kafka.groups()).map(({ id }) => id);
+
+async function start(more = {}) {
+  const kafka = await Broker.start({ ...options, brokers: 1, config: { ...config, ...more } });
+  onTestFinished(() => kafka.stop());
+  return kafka;
+}
+
+describe.each([1, 3])('a reset of %i brokers', (brokers) => {
+  let kafka: Cluster;
+  beforeAll(async () => {
+    kafka = await Broker.start({ ...options, brokers });
+  });
+  afterAll(() => kafka.stop());
+
+  it.each(Object.keys(JOINS) as Type[])('removes a dead %s member, and keeps a connected one', async (type) => {
+    await join(kafka, type, `live ${type}`);
+    const { client, memberId } = await join(kafka, type, type);
+    client.close();
+    await kafka.reset();
+    expect(await groupIds(kafka)).toEqual([`live ${type}`]);
+    expect((await kafka.events()).map(({ kind }) => kind)).not.toContain('member-timed-out');
+    await kafka.expireMember(type, memberId);
+    if (type.startsWith('static')) await kafka.expireMember(type, 'instance');
+    await expect(kafka.expireMember(type, 'other')).rejects.toMatchObject({ code: 'OTTLA_NOT_FOUND' });
+  });
+
+  it('removes only the dead members of a group', async () => {
+    await join(kafka, 'consumer', 'mixed', { memberId: 'live' });
+    (await join(kafka, 'consumer', 'mixed')).client.close();
+    await kafka.reset();
+    expect((await kafka.group('mixed')).members).toMatchObject([{ memberId: 'live' }]);
+  });
+});
+
+it('removes a member that died while it waited for its first rebalance', async () => {
+  const kafka = await start({ 'group.initial.rebalance.delay.ms': 600_000 });
+  const { client } = await join(kafka, 'consumer', 'other');
+  void client.send('JoinGroup', 3, { ...classic, groupId: 'waiting' }).catch(() => {});
+  await vi.waitFor(async () => expect((await kafka.group('waiting')).members).toHaveLength(1), 30_000);
+  client.close();
+  await kafka.reset();
+  expect(await groupIds(kafka)).toEqual([]);
+});
+
+it('gives the clients that a restart disconnected time to return', async () => {
+  const kafka = await start();
+  (await join(kafka, 'consumer', 'dead')).client.close();
+  await join(kafka, 'consumer', 'live');
+  await kafka.restart(1);
+  const reset = kafka.reset();
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  await coordinatorOf(kafka.bootstrapServers, 'live');
+  await reset;
+  expect(await groupIds(kafka)).toEqual(['live']);
+  await kafka.restart(1);
+  await kafka.reset();
+  expect(await groupIds(kafka)).toEqual([]);
+});
+
+it('aborts the transaction of a dead producer, so that its timeout is no event of a later test', async () => {
+  const kafka = await start();
+  const begin = async (id: string) => {
+    const client = await clientOf(kafka.bootstrapServers);
+    const producer = await transactionalProducer(client, id, 'orders');
+    await producer.begin();
+    await producer.write(id);
+    await producer.commitOffset('billing', 1);
+    return { client, producer };
+  };
+  const live = await begin('live');
+  (await begin('dead')).client.close();
+  await kafka.reset();
+  const { transactionStates } = await live.client.send('ListTransactions', 0, { stateFilters: ['Ongoing'] });
+  expect(transactionStates).toMatchObject([{ transactionalId: 'live' }]);
+  const [partition] = (await kafka.topic('orders')).partitions;
+  expect(partition!.endOffset).toBe(partition!.startOffset);
+  expect(await live.producer.end(true)).toBe('NONE');
+  await kafka.advance('1h');
+  expect(JSON.stringify(await kafka.events())).not.toContain('dead');
+});

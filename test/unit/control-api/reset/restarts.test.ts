@@ -1,0 +1,67 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { systemClock } from '../../../../src/base/system.ts';
+import { Broker } from '../../../../src/index.ts';
+import { until } from '../../../support/until.ts';
+import { CONFIG, clientOf, fetchFrom, read, write } from './clients.ts';
+
+async function start(brokers: number, options = {}) {
+  const topics = [{ name: 'orders' }];
+  const kafka = await Broker.start({ brokers, port: 0, ephemeral: true, topics, config: CONFIG, ...options });
+  onTestFinished(() => kafka.stop());
+  return kafka;
+}
+
+it.each([1, 3])('keeps snapshots and the startup state while each of %i brokers restarts', async (brokers) => {
+  const kafka = await start(brokers);
+  const client = () => clientOf(kafka.bootstrapServers.split(',')[kafka.controllerId! - 1]!);
+  const limit = async () => (await (await client()).describeConfigs('broker', '')).get('message.max.bytes');
+  await write(kafka, 'orders', 'saved');
+  await (await client()).setConfigs('broker', '', { 'message.max.bytes': '5000' });
+  const snapshot = await kafka.snapshot();
+  for (let id = 1; id <= brokers; id++) await kafka.restart(id);
+  await kafka.reset();
+  expect([await limit(), await read(kafka, 'orders')]).toEqual([undefined, []]);
+  await kafka.reset(snapshot);
+  expect([await limit(), await read(kafka, 'orders')]).toEqual(['5000', ['saved']]);
+
+  if (brokers > 1) await kafka.kill(1);
+  await kafka.deleteSnapshot(snapshot);
+  await kafka.restart(1);
+  await expect(kafka.reset(snapshot)).rejects.toMatchObject({ code: 'OTTLA_NOT_FOUND' });
+});
+
+it('moves connected consumers forward although the broker restarts before and after the reset', async () => {
+  const kafka = await start(1);
+  await write(kafka, 'orders', 'a', 'b');
+  await kafka.deleteTopic('orders');
+  await kafka.restart(1);
+  await kafka.reset();
+  expect(await write(kafka, 'orders', 'c')).toMatchObject([{ offset: 2 }]);
+  await kafka.restart(1);
+  await until(async () => (await read(kafka, 'orders')).length === 1);
+  expect(await fetchFrom(await clientOf(kafka.bootstrapServers), 'orders', 1)).toMatchObject({ firstOffset: 2 });
+});
+
+it('does not count the time that records spent in a snapshot towards retention', async () => {
+  const original = await start(1, { topics: [{ name: 'orders', records: [{ value: 'seed' }] }] });
+  await original.reset();
+  const snapshot = await original.snapshot();
+  const from = await original.exportSnapshot(snapshot);
+  const clock = vi.spyOn(systemClock, 'nowMs').mockImplementation(() => Date.now() + 8 * 86_400_000);
+  onTestFinished(() => clock.mockRestore());
+  const copy = await start(1, { from, topics: [] });
+  const ofCopy = await copy.snapshot();
+  for (const [kafka, restore] of [
+    [original, () => original.reset()],
+    [original, () => original.reset(snapshot)],
+    [copy, () => {}],
+    [copy, () => copy.reset()],
+    [copy, () => copy.reset(ofCopy)],
+  ] as const) {
+    await restore();
+    await kafka.advance('6d');
+    expect(await read(kafka, 'orders')).toEqual(['seed']);
+    await kafka.advance('2d');
+    expect(await read(kafka, 'orders')).toEqual([]);
+  }
+});
