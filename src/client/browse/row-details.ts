@@ -4,6 +4,8 @@ import type { BrowsedRecord, RecordFilter, SearchMatch } from '../../public/brow
 import type { RecordData } from '../../public/records.ts';
 import { Expression, Failure } from '../filter/expression.ts';
 import { copyOf, TextSearch } from '../filter/text-search.ts';
+import { Timestamp } from '../filter/times.ts';
+import { typeOf } from '../filter/values.ts';
 import { VariableLoader } from '../filter/variable-loader.ts';
 import type { TopicLog } from './topic-log.ts';
 
@@ -65,7 +67,7 @@ function startOf(text: string, lengthMax: number): string {
 /** Returns null unless JSON has the value as a string. */
 function textOf(value: unknown): string | null {
   if (typeof value === 'string') return value;
-  if (value instanceof Date) return value.toJSON();
+  if (value instanceof Timestamp) return value.date.toJSON();
   return ArrayBuffer.isView(value)
     ? Buffer.from((value as Uint8Array).subarray(0, CELL_LENGTH_MAX)).toString('hex')
     : null;
@@ -76,10 +78,10 @@ function jsonOf(value: unknown): string {
   const text = textOf(value);
   if (text !== null) return JSON.stringify(text.slice(0, CELL_LENGTH_MAX));
   const isList = Array.isArray(value);
-  if (!(isList || value instanceof Map || value?.constructor === Object)) return String(value);
+  if (!isList && typeOf(value) !== 'map') return String(value);
   let items = '';
-  for (const [name, item] of isList || value instanceof Map ? value.entries() : Object.entries(value)) {
-    items += `${items === '' ? '' : ','}${isList ? '' : `${jsonOf(name)}:`}${jsonOf(item)}`;
+  for (const [name, item] of isList || value instanceof Map ? value.entries() : Object.entries(value as object)) {
+    items += `${items === '' ? '' : ','}${isList ? '' : `${jsonOf(String(name))}:`}${jsonOf(item)}`;
     if (items.length > CELL_LENGTH_MAX) break;
   }
   return isList ? `[${items}]` : `{${items}}`;

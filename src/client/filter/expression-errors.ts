@@ -1,16 +1,23 @@
 /** Turns the CEL library's errors into messages that name the way out. */
-import type { EvaluationError } from '@marcbachmann/cel-js';
+import type { ASTNode, EvaluationError } from '@marcbachmann/cel-js';
 import { closestName } from '../../base/closest-name.ts';
-import { errorMessage } from '../../base/error-text.ts';
 import { quoted, shortened } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
 import { TestkitError } from '../../public/errors.ts';
-import { VARIABLE_TYPES } from './environment.ts';
-import { type MeteredSource, UnsupportedExpression } from './metered-source.ts';
-import type { RecordVariables } from './record-variables.ts';
+import { HAS_ALIAS, VARIABLE_TYPES } from './environment.ts';
+
+/** A valid CEL expression that a filter cannot use. */
+export class UnsupportedExpression extends Error {
+  readonly position: number;
+
+  constructor(message: string, { start }: ASTNode) {
+    super(message);
+    this.position = start;
+  }
+}
 
 /** All of the library's error classes have these fields. */
-type CelError = Pick<EvaluationError, 'code' | 'summary' | 'range' | 'node'>;
+type CelError = Pick<EvaluationError, 'code' | 'summary' | 'range'>;
 
 const EXCERPT_LENGTH = 30;
 const TOKEN_NAMES: Readonly<Record<string, string>> = {
@@ -65,16 +72,6 @@ function adviceFor(text: string, { code, range }: CelError): string {
 }
 
 /** Returns a phrase without a full stop. */
-export function failureReason(error: unknown, { fieldPaths }: MeteredSource, variables: RecordVariables): string {
-  if (!isCelError(error)) return reasonOf(errorMessage(error));
-  const node = error.code === 'no_such_key' ? error.node : undefined;
-  if (node?.op !== '.' && node?.op !== '[]') return reasonOf(plainSummary(error));
-  const [parent, field] = node.args;
-  const problem = parent.op === 'id' ? variables.whyNoFields(parent.args) : null;
-  const path = fieldPaths.get(typeof field === 'string' ? field : String(field.args));
-  return reasonOf(problem ?? (typeof path === 'string' ? `${path} is missing` : error.summary));
-}
-
 export function reasonOf(message: string): string {
   return printable(shortened(message)).replace(/\.$/, '');
 }
@@ -82,6 +79,7 @@ export function reasonOf(message: string): string {
 function plainSummary({ summary }: CelError): string {
   return shortened(summary)
     .replace(/dyn<([\w.]+)>/g, '$1')
+    .replace(HAS_ALIAS, 'has')
     .replaceAll('google.protobuf.', '')
     .replace(/^Unexpected character: '\w'$/, 'an operator is missing')
     .replace(/^Unexpected token: \w+$/, 'a value is missing')

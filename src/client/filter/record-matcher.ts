@@ -6,6 +6,7 @@ import type { RecordData } from '../../public/records.ts';
 import type { ClientSession } from '../client-session.ts';
 import { RecordDecoder } from '../schemas/record-decoder.ts';
 import { Expression, Failure } from './expression.ts';
+import { reasonOf } from './expression-errors.ts';
 import { FailureCounts } from './failures.ts';
 import { type FilterFunction, passes } from './function-filter.ts';
 import { TextSearch } from './text-search.ts';
@@ -68,9 +69,12 @@ export class RecordMatcher {
       const decoded = this.#decodes ? yield* this.#decoder.steps(record) : null;
       return passes(filter, { ...record, ...decoded }, this.#failures);
     }
-    const result = filter.expression.evaluate(yield* filter.loader.load(record));
-    if (typeof result === 'boolean') return result;
-    this.#failures.add(result instanceof Failure ? result.reason : 'the result is not true or false');
+    const variables = yield* filter.loader.load(record);
+    const result = filter.expression.evaluate(variables);
+    if (result === true) return true;
+    if (result instanceof Failure) this.#failures.add(result.reason);
+    else if (result !== false) this.#failures.add('the result is not true or false');
+    else if (variables.doubt !== undefined) this.#failures.add(reasonOf(variables.doubt));
     return false;
   }
 

@@ -8,7 +8,8 @@ import type { DecodedFields } from '../../public/schemas.ts';
 import { recordSize } from '../records/fetched-batches.ts';
 import { decodedLength } from '../schemas/record-decoder.ts';
 import type { RecordField } from '../schemas/schema-ids.ts';
-import { EvaluationFailure } from './cost-meter.ts';
+import { NANOS, Timestamp } from './times.ts';
+import { EvaluationFailure } from './values.ts';
 
 const MIB = 1024 * 1024;
 export const FIELD_BYTES_MAX = 16 * MIB;
@@ -21,6 +22,10 @@ const DOCUMENT_START = /^\s*[{[]/;
 export class RecordVariables {
   /** The size of the record and of its decoded text. */
   readonly size: number;
+  /** The record before the CLI's formats replaced its data with text. */
+  readonly stored: RecordData;
+  /** The reason why a result of false cannot be trusted, such as a value that was read without its schema. */
+  doubt: string | undefined;
   readonly #record: RecordData;
   readonly #decoded: DecodedFields;
   readonly #nowMs: () => number;
@@ -31,8 +36,10 @@ export class RecordVariables {
   #keyText: string | null | undefined;
   #valueText: string | null | undefined;
   #headers: Map<string, unknown> | undefined;
+  #storedHeaders: Map<string, Buffer | null> | undefined;
 
-  constructor(record: RecordData, decoded: DecodedFields, nowMs: () => number) {
+  constructor(record: RecordData & { readonly stored?: RecordData }, decoded: DecodedFields, nowMs: () => number) {
+    this.stored = record.stored ?? record;
     this.#record = record;
     this.#decoded = decoded;
     this.#nowMs = nowMs;
@@ -69,6 +76,11 @@ export class RecordVariables {
     return this.#headers;
   }
 
+  get storedHeaders(): Map<string, Buffer | null> {
+    this.#storedHeaders ??= new Map(this.stored.rawHeaders);
+    return this.#storedHeaders;
+  }
+
   get topic(): string {
     return this.#record.topic;
   }
@@ -85,14 +97,18 @@ export class RecordVariables {
     return this.#record.exactTimestamp ?? BigInt(this.#record.timestamp);
   }
 
-  get time(): Date {
+  get time(): Timestamp {
     const time = new Date(this.#record.timestamp);
     if (Number.isNaN(time.getTime())) throw new EvaluationFailure('the timestamp is too large for a time');
-    return time;
+    return new Timestamp(this.timestamp * NANOS.ms);
   }
 
-  get now(): Date {
-    return new Date(this.#nowMs());
+  get now(): Timestamp {
+    return new Timestamp(BigInt(Math.floor(this.#nowMs())) * NANOS.ms);
+  }
+
+  isNull(field: RecordField): boolean {
+    return this.#record[field] === null || this.#decodedJson(field) === 'null';
   }
 
   /** Whether `checkLimits` must run before a key or a value is parsed. */
@@ -120,9 +136,8 @@ export class RecordVariables {
     return true;
   }
 
-  /** Explains a missing field by the kind of the key or the value. Returns null for a document or another variable. */
-  whyNoFields(variable: string): string | null {
-    if (variable !== 'key' && variable !== 'value') return null;
+  /** Explains a missing field by the kind of the key or the value. Returns null for a document. */
+  whyNoFields(variable: RecordField): string | null {
     const content = variable === 'key' ? this.#key : this.#value;
     if (content === null) return `the ${variable} is null`;
     if (typeof content === 'object' && !ArrayBuffer.isView(content)) return null;
@@ -134,6 +149,8 @@ export class RecordVariables {
   }
 
   #text(field: RecordField): string | null {
+    const error = field === 'key' ? 'keyError' : 'valueError';
+    this.doubt ??= this.#decoded[error] ?? this.#record[error];
     const content = this.#decodedJson(field) ?? this.#record[field];
     if (content === null || content.length <= FIELD_BYTES_MAX) return content?.toString() ?? null;
     throw new EvaluationFailure(`the ${field} has more than ${FIELD_BYTES_MAX / MIB} MiB, which is the limit`);
@@ -146,8 +163,7 @@ export class RecordVariables {
     if (this.#decodedJson(field) !== undefined || DOCUMENT_START.test(text)) {
       try {
         // Trimming also removes a byte order mark.
-        const parsed = this.#parse(text.trimStart());
-        return text.includes('constructor"') ? withMaps(parsed) : parsed;
+        return this.#parse(text.trimStart());
       } catch {
         // It only begins like JSON.
       }
@@ -155,11 +171,4 @@ export class RecordVariables {
     const bytes = this.#record[field]!;
     return isUtf8(bytes) ? text : bytes;
   }
-}
-
-/** The library recognizes an object by its `constructor`, which a field of that name hides. */
-function withMaps(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map(withMaps);
-  return new Map(Object.entries(value).map(([name, item]) => [name, withMaps(item)]));
 }

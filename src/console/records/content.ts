@@ -29,6 +29,8 @@ export function lineOf(content: Content, format?: BinaryFormat): string {
 /** Returns null if the record lacks the field. */
 export function columnOf(record: BrowsedRecord, { columns, formats }: Display, index: number): string | null {
   const column = columns[index]!;
+  const part = column === 'key' || column === 'value' ? record[column] : null;
+  if (part && formats.has(column)) return lineOf(part, formats.get(column));
   // The filter language reads every header as text, so a binary header can only be shown from its bytes.
   const header = record.headers.findLast(({ name }) => headerPath(name) === column)?.value;
   if (header && !header.truncated) return lineOf(header, formats.get(column));

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
+import { Environment } from '@marcbachmann/cel-js';
 import { describe, expect, it } from 'vitest';
 import { runToCompletion } from '../../../../src/base/steps.ts';
-import { userEnvironment } from '../../../../src/client/filter/environment.ts';
 import { Expression, Failure } from '../../../../src/client/filter/expression.ts';
 import { RecordVariables } from '../../../../src/client/filter/record-variables.ts';
 import { fc } from '../../../support/seeded-check.ts';
@@ -54,6 +54,18 @@ describe('an expression', () => {
     'value.tags.map(tag, tag + "!").join(value.tags.join("")) == "a!abb!" && value.tags[1] == "b"',
     'value.absent == 1 || (value.count) > ((3)) // A comment.',
     'cel.bind(name, value.customer.name, name.contains("ll") && name.indexOf("l", 3) == 3)',
+    'has(value.items[1].sku) && !has(value.items[0].sku) && has(value["customer"].name) && has(headers["trace-id"])',
+    'value.items[0].all(name, name == "price") && value["sizes"].exists_one(n, n > 1) && [].all(n, n > 0)',
+    'value.sizes.map(n, n > 1, n * 2) == [4] && value.tags.map(key, bytes(key)) == [b"a", b"b"]',
+    'int(uint(value.count)) == 4 && double(key) == 123.0 && string(value.id) == "9007199254740993" && bool("t")',
+    'string(time) == "2026-01-31T12:00:00Z" && int(time) * 1000 == timestamp && timestamp(time) == time',
+    'string(duration("-1m0.5s")) == "-60.5s" && (now - time).seconds == 60 && (now - time).getMinutes() == 1',
+    'time + duration("1ns") > time && type(time) == google.protobuf.Timestamp && type(value.note) == null_type',
+    'time.getMinutes("+05:30") == 30 && time.getHours("-03:00") == 9 && time.getDayOfYear("Pacific/Auckland") == 31',
+    'timestamp("2026-01-31T07:00:00", "America/New_York") == time && timestamp("2026-01-31", "-12:00") == time',
+    'key == b"123" && headers.small.hex() == "0000002a" && bytes(value).at(0) == 123 && string(value) == valueText',
+    'b"ü" == bytes("ü") && b"a" < b"b" && matches(key, "^1") && size("😀") == 1',
+    '"a,b,c".split(",", 2) == ["a", "b,c"] && key.substring(1, 2) == "2" && value.json().count == 4',
   ])('%s is true, and its negation is false', (text) => {
     expect(evaluate(text)).toBe(true);
     expect(evaluate(`!(${text}\n)`)).toBe(false);
@@ -67,6 +79,19 @@ describe('an expression', () => {
     ['value.a == 1', '\ufeff {"a":1}\r\n'],
     ['value.constructor == null && value.a.constructor == "x"', '{"constructor":null,"a":{"constructor":"x"}}'],
     ['value["__proto__"].a == 1 && !has(value.toString)', '{"__proto__":{"a":1}}'],
+    ['value.a == value.b', '{"a":{"x":1,"y":"s"},"b":{"y":"s","x":1}}'],
+    ['"a" in value && 7 in value', '[null,"a","7"]'],
+    ['timestamp(value.at) - time == duration("123456us")', '{"at":1769860800.123456}'],
+    ['timestamp(value.at) - time == duration("123456us")', '{"at":"2026-01-31T12:00:00.123456+00:00"}'],
+    ['timestamp(value) - time == duration("123456789ns")', '2026-01-31T17:30:00.123456789012+05:30'],
+    ...[
+      '2026-01-31t12:00:00z',
+      '2026-01-31 13:00:00+01',
+      '2026-01-31T11:59:60Z',
+      '2026-01-31T12:00:00.000+0000',
+      '2026-01-31T13:00+01:00[Europe/Oslo]',
+      'Sat, 31 Jan 2026 12:00:00 GMT',
+    ].map((text) => ['timestamp(value) == time', text]),
   ])('%s is true for %j', (text, value) => {
     expect(evaluate(text, value)).toBe(true);
   });
@@ -80,9 +105,16 @@ describe('an expression', () => {
     ['value.total > 10', '{"total":"many"}', 'a text that is not a number is compared with a number'],
     ['value.contains("a")', ORDER, "there is no function 'map.contains(string)', so use valueText or keyText"],
     ['int64(key) == 1', ORDER, 'int64() needs exactly 8 bytes'],
-    ['value[value.name] == 1', '{"name":"\\u001b[2J"}', 'No such key: \\u001b[2J'],
+    ['value[value.name] == 1', '{"name":"\\u001b[2J"}', 'value[value.name] is missing'],
+    ['int(value) == 0', '', expect.stringContaining('not an integer')],
+    ['int(value.n) > 0', '{"n":1e30}', 'a number is out of the range of an int'],
+    ['duration(value) > duration("0")', 'h', expect.stringContaining('"1h30m"')],
+    ['timestamp(value) < now', '2026-02-30T12:00:00Z', expect.stringContaining('does not exist')],
+    ['timestamp(value) < now', '2026-01-31T12:00:00', expect.stringContaining('name its zone')],
+    ['timestamp(timestamp) < now', ORDER, expect.stringContaining('divide milliseconds')],
+    ['time.getHours(value) == 1', 'Europe/Olso', expect.stringContaining('time zone')],
   ])('%s fails with its reason', (text, value, reason) => {
-    expect(evaluate(text, value)).toBe(reason);
+    expect(evaluate(text, value)).toEqual(reason);
   });
 
   it.each([
@@ -103,7 +135,8 @@ describe('an expression', () => {
     ['key.matches("(?=a)")', /RE2 does not accept/],
     ['key.matches(value.name)', /string in quotes/],
     [Array(20).fill('key.matches("a{1000}")').join('||'), /at most 10000/],
-    ['__weighed(true)', /no function/],
+    ['__h(true)', /no function/],
+    ['has(value)', /must be a field/],
     [`${'('.repeat(100)}true${')'.repeat(100)}`, /limit/],
     [`${'!'.repeat(3900)}true`, /limit/],
     [' '.repeat(4001), /at most 4000/],
@@ -115,7 +148,13 @@ describe('an expression', () => {
   it('matches in each example of the manual', () => {
     const page = readFileSync(new URL('../../../../docs/filters.md', import.meta.url), 'utf8');
     const examples = [...page.split('## Examples')[1]!.matchAll(/^\| .* \| `(.*)` \|$/gm)].map(([, text]) => text!);
-    const order = { status: 'paid', coupon: 1, customer: { name: 'MÜLLER' }, items: [{ price: 101 }] };
+    const order = {
+      status: 'paid',
+      coupon: 1,
+      customer: { name: 'MÜLLER' },
+      items: [{ price: 101 }],
+      at: '2026-01-31T12:00:00',
+    };
     const rawHeaders = [
       ['trace-id', Buffer.from('t1')],
       ['kafka_dlt-original-offset', Buffer.from('000000000000002a', 'hex')],
@@ -132,7 +171,7 @@ describe('an expression', () => {
     }
   });
 
-  it('has the result that the library gives without the meter', () => {
+  it('agrees with the library wherever that has a result', () => {
     const atoms = [
       '1',
       '-2',
@@ -188,10 +227,12 @@ describe('an expression', () => {
         return 'failed';
       }
     };
-    const environment = userEnvironment();
+    const environment = new Environment({ homogeneousAggregateLiterals: false });
+    environment.registerVariable('key', 'dyn').registerVariable('value', 'dyn').registerVariable('offset', 'int');
     const agrees = (source) => {
-      const metered = outcome(() => new Expression(source, 'column').evaluate(variablesOf(ORDER)));
-      expect(metered).toEqual(outcome(() => environment.evaluate(source, variablesOf(ORDER))));
+      const expected = outcome(() => environment.evaluate(source, variablesOf(ORDER)));
+      fc.pre(expected !== 'failed');
+      expect(outcome(() => new Expression(source, 'column').evaluate(variablesOf(ORDER)))).toEqual(expected);
     };
     fc.assert(fc.property(text, agrees), { numRuns: 1500 });
   });
@@ -211,7 +252,12 @@ describe('the cost of one record', () => {
     ['shared lists', `${doubled('1', '[x, x, x]')} == ${doubled('1', '[x, x, x]')}`, list],
     ['a long separator', 'value.split("").join(value) == ""', 'a'.repeat(20_000)],
     ['a backward search', 'value.lastIndexOf(value.substring(500000) + "b") > 0', 'a'.repeat(1_000_000)],
-    ['a long duration', 'duration(value) > duration("1s")', '1'.repeat(100_000)],
+    ['a long duration', 'duration(value) > duration("1s")', '1s'.repeat(500_000)],
+    [
+      'a search for a wide object',
+      'value[0] in value',
+      JSON.stringify([{ ...JSON.parse(list) }, ...Array(5000).fill({})]),
+    ],
     ['time zones', 'value.all(a, time.getHours("Europe/Oslo") > 0)', list],
     ['a wide pattern', 'value.matches("(.?){500}b")', 'a'.repeat(1_000_000)],
   ])('is limited for %s', (_name, text, value) => {
