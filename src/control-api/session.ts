@@ -20,13 +20,13 @@ export interface Session extends ClientSession {
   readonly registry: RegistryTransport;
 }
 
-export interface SessionOptions extends Pick<Session, 'cluster' | 'caller' | 'onResultBytes'> {
+export interface SessionOptions extends Pick<Session, 'cluster' | 'caller' | 'onResultBytes' | 'warn'> {
   readonly signal?: AbortSignal | undefined;
 }
 
 /** Runs `action` in a session that ends when `signal` aborts or the cluster stops. */
 export async function inSession<T>(
-  { cluster, caller, signal, onResultBytes }: SessionOptions,
+  { cluster, caller, signal, onResultBytes, warn }: SessionOptions,
   action: (session: Session) => Promise<T>,
 ): Promise<T> {
   const { clock, timer, random } = cluster.platform;
@@ -50,6 +50,7 @@ export async function inSession<T>(
       cluster,
       caller,
       onResultBytes,
+      warn,
       metadataPropagated: () => unlessAborted(metadataPropagated(cluster), ended.signal),
       idleProducers: () => cluster.home.service(IdleProducers),
       client: new ClusterClient({

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"net/http"
 	"net/url"
 	"time"
@@ -155,6 +156,9 @@ func (b *Broker) send(ctx context.Context, r request) ([]byte, error) {
 	body, err := io.ReadAll(response.Body)
 	if err != nil {
 		return nil, b.transportError(ctx, r, err)
+	}
+	if warning := response.Header.Get("Ottla-Warning"); warning != "" {
+		log.Print("ottla: ", warning)
 	}
 	if response.StatusCode < 300 {
 		return body, nil

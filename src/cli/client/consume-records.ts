@@ -90,7 +90,7 @@ class RecordPrinter {
     } finally {
       expiry?.cancel();
     }
-    const report = this.#emptySearchReport();
+    const report = this.#searchReport();
     if (report === null) return;
     if (this.#matcher!.failures.count > 0) output.warn(report);
     else output.hint(report);
@@ -144,8 +144,9 @@ class RecordPrinter {
     else output.clearProgress();
   }
 
-  #emptySearchReport(): string | null {
-    if (this.#matcher === null || this.#matched > 0) return null;
+  #searchReport(): string | null {
+    if (this.#matcher === null) return null;
+    if (this.#matched > 0) return failuresSentence(this.#matcher.failures);
     return `No match in ${counted(this.#searched, 'record')}. ${failuresSentence(this.#matcher.failures) ?? ''}`.trim();
   }
 
@@ -159,7 +160,7 @@ class RecordPrinter {
     const topics = `${this.#topics.length === 1 ? 'topic' : 'topics'} ${listed(this.#topics, quoted)}`;
     const sentences = [
       `Timed out after ${formatDuration(timeout!)} with ${progress} of ${topics}.`,
-      this.#emptySearchReport(),
+      this.#searchReport(),
       skipsRecords ? 'Only new records were read. Use --from-beginning to include the older ones.' : null,
     ];
     return new TestkitError('OTTLA_TIMEOUT', sentences.filter((sentence) => sentence !== null).join(' '));

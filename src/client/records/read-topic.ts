@@ -74,6 +74,9 @@ async function readInto<Result extends Sink>(
     const sink = newSink();
     try {
       await collect(session, query, { sink, matcher, remainingMs });
+      // A wait that has succeeded has no result that could be incomplete.
+      if (sink instanceof RecordCollection && matcher?.failures.count)
+        session.warn?.(failuresWarning(query, matcher.failures));
       return sink;
     } catch (error) {
       const isMissing = error instanceof TestkitError && error.code === 'OTTLA_NOT_FOUND';
@@ -127,6 +130,10 @@ export function detached(record: RecordData): RecordData {
   const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes);
   const rawHeaders = record.rawHeaders.map(([name, item]) => [name, copy(item)] as const);
   return { ...record, key: copy(record.key), value: copy(record.value), rawHeaders };
+}
+
+export function failuresWarning({ topic }: Query, failures: FilterFailures): string {
+  return `The matches in topic ${quoted(topic)} may be incomplete. ${failuresSentence(failures)}`;
 }
 
 export function searchSentences(readCount: number, failures: FilterFailures): string[] {

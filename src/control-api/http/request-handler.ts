@@ -33,6 +33,7 @@ import { OPERATIONS, runOperation } from '../operations.ts';
 import { produceWithSchemas } from '../records/operations.ts';
 import { sizeOf } from '../reset/stored-snapshot.ts';
 import { inSession, type Session } from '../session.ts';
+import { headerText, WARNING_HEADER } from '../warnings.ts';
 import { newDocuments } from './documents.ts';
 import { errorResponse } from './error-responses.ts';
 import { streamEvents, wantsEventStream } from './event-stream.ts';
@@ -247,12 +248,15 @@ export class RequestHandler implements ExchangeHandler {
   }
 
   async #inSession<T>(
-    { caller, signal, result }: Pick<Call, 'caller' | 'signal'> & { readonly result?: Share },
+    { caller, signal, result, response }: Pick<Call, 'caller' | 'signal'> & Partial<Call>,
     action: (session: Session) => Promise<T>,
   ): Promise<T> {
     signal.throwIfAborted();
     const { cluster, timeBudget } = this.#node;
-    const options = { cluster, caller, signal, onResultBytes: result?.resize };
+    const warn = (message: string): void => {
+      if (response?.headersSent === false) response.setHeader(WARNING_HEADER, headerText(message));
+    };
+    const options = { cluster, caller, signal, warn, onResultBytes: result?.resize };
     return unlessAborted(
       inSession(options, (session) => action(Object.assign(session, { timeBudget }))),
       signal,

@@ -3,12 +3,13 @@ import type { Clock } from '../../base/clock.ts';
 import { checkedInput } from '../../client/checked-input.ts';
 import { FailureCounts } from '../../client/filter/failures.ts';
 import { type FilterFunction, passes } from '../../client/filter/function-filter.ts';
-import { assertCounts, recordsTimeout, searchSentences } from '../../client/records/read-topic.ts';
+import { assertCounts, failuresWarning, recordsTimeout, searchSentences } from '../../client/records/read-topic.ts';
 import { WAIT_DEFAULT_MS } from '../../client/wait-timeouts.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Backend, Input } from '../../public/operations.ts';
 import type { RecordData } from '../../public/records.ts';
 import { recordOperations } from '../records/operations.ts';
+import { warnCaller } from '../warnings.ts';
 
 type Query = Input<'records'>;
 
@@ -27,7 +28,10 @@ async function filteredLocally(
     const { records, problems } = await existingRecords(read({ ...source, timeoutMs }), atLeast > 0);
     const counts = new FailureCounts();
     const matches = records.filter((record) => passes(filter, record, counts));
-    if (matches.length >= atLeast) return matches.slice(0, max);
+    if (matches.length >= atLeast) {
+      if (counts.failures.count > 0) warnCaller(failuresWarning(query, counts.failures));
+      return matches.slice(0, max);
+    }
     const remainingMs = Math.ceil(deadlineMs - clock.monotonicMs());
     if (remainingMs <= 0) {
       throw recordsTimeout(query, matches.length, [...searchSentences(records.length, counts.failures), ...problems]);

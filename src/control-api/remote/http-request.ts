@@ -7,6 +7,7 @@ import type { Endpoint } from '../../config/listeners.ts';
 import { literalAddress } from '../../net/host-lookup.ts';
 import { type ClientTls, verificationOptions } from '../../net/tls-context.ts';
 import { explainRefusal } from '../../net/tls-refusals.ts';
+import { WARNING_HEADER, warnCaller } from '../warnings.ts';
 
 export interface HttpTarget {
   readonly address: Endpoint;
@@ -108,6 +109,8 @@ export function sendHttp(
       });
     });
     request.on('response', (response) => {
+      const warning = response.headers[WARNING_HEADER];
+      if (typeof warning === 'string' && target.isForeign !== true) warnCaller(warning);
       const chunks: Buffer[] = [];
       let size = 0;
       response.on('data', (chunk: Buffer) => {

@@ -7,6 +7,7 @@ import contextlib
 import http.client
 import json
 import re
+import warnings
 from typing import Any, TypeVar, cast
 from urllib.parse import quote, urlencode, urlsplit
 
@@ -73,6 +74,8 @@ class ControlPort:
             with contextlib.suppress(ConnectionError):
                 connection.request(method, path, body, self._headers)
             with connection.getresponse() as response:
+                if warning := response.getheader("Ottla-Warning"):
+                    warnings.warn(warning, stacklevel=1)
                 return response.status, response.read()
 
     def _failure(self, cause: str) -> OttlaError:

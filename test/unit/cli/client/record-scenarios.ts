@@ -66,11 +66,11 @@ export function recordScenarios(bootstrap: () => string): void {
     expect(await sorted('consume timed --group timed -e')).toEqual(['3', '4']);
   });
 
-  test('--max counts matches, and a search without a match explains its failures', async () => {
+  test('--max counts matches, and a search explains its failures', async () => {
     await ok('produce totals {"total":5} {} {"total":20} {"total":30} {"total":40}');
     expect(await cli('consume totals -e --filter value.total>10 --max 2')).toMatchObject({
       stdout: '{"total":20}\n{"total":30}\n',
-      stderr: '',
+      stderr: expect.stringContaining('failed on 1 record: value.total is missing'),
     });
     expect(await cli('consume totals -e --filter value.totl>10')).toMatchObject(
       failure(0, /failed on 5 records.*totl/),
@@ -92,7 +92,12 @@ export function recordScenarios(bootstrap: () => string): void {
       { key: 'abc', value: 'w' },
     ]);
     const consume = 'consume binary -e --key-format int64 --header-format n=int64';
-    expect(await ok(`${consume} --filter key==42`, { isTerminal: true })).toBe('n=9223372036854775807\t42\tv\n');
+    for (const filter of ['key==42', 'int64(key)==42&&int64(headers.n)>0']) {
+      expect(await cli(`${consume} --filter ${filter}`, { isTerminal: true })).toMatchObject({
+        stdout: 'n=9223372036854775807\t42\tv\n',
+        stderr: expect.stringContaining('failed on 1 record'),
+      });
+    }
     expect(await cli(`${consume} --offset 1`)).toMatchObject({ ...failure(0, /3 bytes.*int64/), stdout: '\tabc\tw\n' });
     const json = await ok(`${consume} --json`);
     expect(json).toContain('"decodedKey":42,"decodedHeaders":{"n":9223372036854775807}}');

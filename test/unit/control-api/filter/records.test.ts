@@ -1,9 +1,16 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { avroRecord, failureOf, ORDER, ORDERS, TYPES } from '../schemas/fixtures.ts';
 
 const timeoutMs = 120_000;
 const totalsOf = (records) => records.map((record) => record.json().total);
+
+let warnings: string[];
+beforeEach(() => {
+  warnings = [];
+  const spy = vi.spyOn(process, 'emitWarning').mockImplementation((message) => warnings.push(String(message)));
+  return () => spy.mockRestore();
+});
 
 describe.each(['cluster', 'remote broker'] as const)('a filter on a %s', (kind) => {
   let kafka: Awaited<ReturnType<typeof startTestkit>>;
@@ -23,6 +30,7 @@ describe.each(['cluster', 'remote broker'] as const)('a filter on a %s', (kind) 
   ])('that is %s', (_name, filter) => {
     it('returns the matches, and max counts them', async () => {
       expect(totalsOf(await kafka.records('orders', { filter }))).toEqual([20, 30]);
+      expect(warnings).toEqual([expect.stringMatching(/"orders" may be incomplete. The filter failed on 2 records/)]);
       expect(totalsOf(await kafka.records('orders', { filter, max: 1 }))).toEqual([20]);
     });
 
@@ -43,6 +51,43 @@ describe.each(['cluster', 'remote broker'] as const)('a filter on a %s', (kind) 
       const search = kafka.records('orders', { filter, atLeast: 3, timeoutMs, signal: AbortSignal.timeout(50) });
       expect(await failureOf(search)).toMatch(/^OTTLA_NOT_RUNNING/);
     });
+  });
+
+  it('warns of an empty result only if it failed on a record', async () => {
+    expect(await kafka.records('orders', { filter: 'has(value.total) && value.total > 99' })).toEqual([]);
+    expect(warnings).toEqual([]);
+    expect(await kafka.records('orders', { filter: 'value["合計"] > 10' })).toEqual([]);
+    expect(warnings).toEqual([expect.stringContaining('is missing (3)')]);
+  });
+
+  it('reads a Long as stored, although it resembles the prefix of a schema', async () => {
+    const { id } = await kafka.registerSchema('count', {
+      type: 'AVRO',
+      schema: avroRecord('Count', { m: 'int', n: 'int' }),
+    });
+    const ids = Array.from({ length: 1000 }, (_, index) => id * 2 ** 24 + 3_322_784 + index);
+    const keys = ids.map((each) => Buffer.from(each.toString(16).padStart(16, '0'), 'hex'));
+    await kafka.produce(
+      'longs',
+      keys.map((key) => ({ key, value: key })),
+    );
+    for (const filter of ['int64(key) > 0', 'size(bytes(value)) == 8', 'key.hex() != "" && key != null']) {
+      expect(await kafka.records('longs', { filter }), filter).toHaveLength(1000);
+    }
+    const decoded = await kafka.records('longs', { decode: true });
+    expect(decoded.filter(({ decodedKey }) => decodedKey?.m !== undefined)).toHaveLength(512);
+    await kafka.verifyDelivery({ from: 'longs', id: { expression: 'int64(key)' }, ids });
+    expect(warnings).toEqual([]);
+    await kafka.records('longs', { filter: `key == ${ids[0]}` });
+    expect(warnings).toEqual([expect.stringMatching(/failed on 1,?000 records.*int64/)]);
+  });
+
+  it('does not pass over a value that it could not decode', async () => {
+    await kafka.produce('unknown', [{ value: Buffer.from('000000ffff02', 'hex') }]);
+    for (const filter of ['has(value.total)', 'valueText.contains("total")', 'value == null']) {
+      expect(await kafka.records('unknown', { filter })).toEqual([]);
+    }
+    expect(warnings).toEqual(Array(2).fill(expect.stringContaining('no schema with the id 65535')));
   });
 
   it('is a condition of waitFor', async () => {

@@ -124,6 +124,10 @@ final class ControlConnection {
 
   private static Object read(HttpURLConnection http) throws IOException {
     int status = http.getResponseCode();
+    String warning = http.getHeaderField("Ottla-Warning");
+    if (warning != null) {
+      System.getLogger("dev.ottla").log(System.Logger.Level.WARNING, warning);
+    }
     String text;
     try (InputStream in = status < 400 ? http.getInputStream() : http.getErrorStream()) {
       text = in == null ? "" : new String(in.readAllBytes(), UTF_8);
