@@ -87,6 +87,11 @@ export interface EventSink {
   report(event: BrokerEvent): void;
 }
 
+/** Passes the recent events from one incarnation of a broker to the next. */
+export class KeptEvents {
+  recent: RecentEvents | null = null;
+}
+
 export interface EventLogOptions {
   /** The root logger. */
   readonly logger: Logger;
@@ -130,9 +135,10 @@ export class EventLog implements EventSink {
   readonly #windows = new Map<string, Window>();
   #closed = false;
 
-  constructor(options: EventLogOptions) {
+  constructor(options: EventLogOptions, kept: KeptEvents = new KeptEvents()) {
     this.#options = options;
-    this.recent = new RecentEvents(options.clock);
+    kept.recent ??= new RecentEvents(options.clock);
+    this.recent = kept.recent;
   }
 
   report(event: BrokerEvent): void {

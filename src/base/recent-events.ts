@@ -31,11 +31,13 @@ interface Ring {
   /** The events in the order of their positions, by repeat key or else by position. */
   readonly events: Map<string | number, StoredEvent>;
   bytes: number;
-  /** The position of the newest event that was dropped to make space. */
-  droppedSequence: number;
+  /** The newest event that was dropped to make space. */
+  dropped: StoredEvent | null;
 }
 
 export class RecentEvents {
+  /** Not null if what the broker recorded until this time was lost with an earlier process. */
+  lostUntilMs: number | null = null;
   readonly #clock: Clock;
   readonly #rings = new Map<string, Ring>();
   readonly #watchers = new Set<() => void>();
@@ -71,18 +73,24 @@ export class RecentEvents {
     while (ring.events.size > EVENTS_PER_KIND_MAX || ring.bytes > EVENT_BYTES_PER_KIND_MAX) {
       const [oldestKey, oldest] = ring.events.entries().next().value!;
       remove(ring, oldestKey, oldest);
-      ring.droppedSequence = oldest.sequence;
+      ring.dropped = oldest;
     }
     for (const watcher of this.#watchers) watcher();
   }
 
-  /** Returns the events of the given kinds after a position, oldest first, and whether any of them were dropped. */
-  after(sequence: number, kinds: Iterable<string> = this.#rings.keys()): { events: StoredEvent[]; dropped: boolean } {
+  /** Returns the events of the given kinds after a position, oldest first, and whether any from `sinceMs` on were dropped. */
+  after(
+    sequence: number,
+    kinds: Iterable<string> = this.#rings.keys(),
+    sinceMs = 0,
+  ): { events: StoredEvent[]; dropped: boolean } {
     const rings = [...new Set(kinds)].flatMap((kind) => this.#rings.get(kind) ?? []);
     const events = rings.flatMap((ring) => [...ring.events.values()].filter((event) => event.sequence > sequence));
     return {
       events: events.sort((a, b) => a.sequence - b.sequence),
-      dropped: rings.some((ring) => ring.droppedSequence > sequence),
+      dropped: rings.some(
+        ({ dropped }) => dropped !== null && dropped.sequence > sequence && dropped.timeMs >= sinceMs,
+      ),
     };
   }
 
@@ -95,12 +103,13 @@ export class RecentEvents {
   /** Forgets all events. Positions continue from where they were, so a reader's position stays valid. */
   clear(): void {
     this.#rings.clear();
+    this.lostUntilMs = null;
   }
 
   #ringOf(kind: string): Ring {
     let ring = this.#rings.get(kind);
     if (ring === undefined) {
-      ring = { events: new Map(), bytes: 0, droppedSequence: 0 };
+      ring = { events: new Map(), bytes: 0, dropped: null };
       this.#rings.set(kind, ring);
     }
     return ring;

@@ -9,9 +9,11 @@
  */
 
 import { Ages } from '../base/ages.ts';
+import { errorMessage } from '../base/error-text.ts';
 import { systemTimer } from '../base/system.ts';
 import type { SecurityFlags } from '../config/sources/security-flags.ts';
 import { ClientGate } from '../control-api/faults/client-gate.ts';
+import { adoptFaults } from '../control-api/faults/cluster-faults.ts';
 import { reportRefusals } from '../control-api/kdc/refusals.ts';
 import { discountSavedTime } from '../control-api/reset/record-ages.ts';
 import { startupConfigsOf } from '../control-api/reset/startup-snapshot.ts';
@@ -29,6 +31,7 @@ import { type ChangeCommand, type ChangeReport, failureOf, type MemberPlacement 
 import { createLogger } from './logger.ts';
 import { type CopyCommand, type CopyReport, copyOwnLogs } from './member-copy.ts';
 import { type KdcCommand, type KdcRequest, SupervisorKdc } from './member-kdc.ts';
+import { MemberRelay, type RelayMessage } from './member-relay.ts';
 import { applyOwnSchemas, type SchemasCommand, type SchemasReport } from './member-schemas.ts';
 import { type KeptState, keepState } from './member-snapshots.ts';
 import { prepareForLoad } from './process-tuning.ts';
@@ -53,6 +56,8 @@ export interface MemberStart extends MemberPlacement {
   readonly clusterId: string;
   /** The broker was killed on request in an earlier process, so it starts only when it is restarted. */
   readonly staysDown: boolean;
+  /** An earlier process of this broker has ended, and its lasting state with it. */
+  readonly replacesProcess: boolean;
   /** The user's settings. */
   readonly overrides: readonly (readonly [string, string])[];
   /** Keys and passwords are sent in this message rather than as process arguments, which other users can read. */
@@ -83,6 +88,7 @@ export type MemberCommand =
   | ChangeCommand
   | KdcCommand
   | Extract<KeptState, { kind: 'snapshot' }>
+  | RelayMessage
   | { readonly kind: 'admit'; readonly content: StartupContent }
   | { readonly kind: 'leave' }
   | { readonly kind: 'stop' };
@@ -94,6 +100,7 @@ export type MemberReport =
   | ChangeReport
   | KdcRequest
   | KeptState
+  | RelayMessage
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
   | { readonly kind: 'left' }
   /** The broker received a stop signal, and waits for the supervisor's `stop`. */
@@ -108,7 +115,8 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
     process.exitCode = 2;
     return;
   }
-  const control = new SupervisorControl(report);
+  const relay = new MemberRelay(report, () => broker?.latestTestkit ?? null);
+  const control = new SupervisorControl(report, relay);
   let broker: LocalBroker | null = null;
   let kdc: SupervisorKdc | null = null;
   let placement: MemberPlacement;
@@ -190,6 +198,9 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
           report({ kind: 'changed', id: command.id, state: broker!.state, failure }),
         );
         break;
+      case 'relay':
+        void relay.receive(command);
+        break;
       case 'states':
       case 'result':
         control.receive(command);
@@ -264,6 +275,12 @@ function newBroker(
         onFatal: () => process.exit(1),
       });
       if (!hasStarted) prepareForLoad(config);
+      if (!hasStarted && member.replacesProcess) {
+        node.testkit.events.recent.lostUntilMs = platform.clock.nowMs();
+        adoptFaults(node.testkit).catch((error: unknown) =>
+          logger.warn('could not copy the faults of the other brokers', { reason: errorMessage(error) }),
+        );
+      }
       hasStarted = true;
       return node;
     },

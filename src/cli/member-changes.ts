@@ -2,14 +2,16 @@
  * The supervisor's side of `change-messages.ts`. A killed broker's process stays alive, so that it keeps the data of an
  * ephemeral cluster, and so that the supervisor does not take the kill for a crash.
  */
+
 import type { Logger } from '../base/logger.ts';
 import type { BrokerAction } from '../control-api/brokers/broker-control.ts';
 import { noSuchBroker } from '../local/local-broker.ts';
 import { ClusterError } from '../node/public-errors.ts';
 import type { LocalState } from '../public/cluster.ts';
 import { type ChangeCommand, type ChangeReport, failureOf, type MemberPlacement } from './change-messages.ts';
+import type { RelayMessage } from './member-relay.ts';
 
-type Send = (command: ChangeCommand) => void;
+type Send = (command: ChangeCommand | RelayMessage) => void;
 type Outcome = Pick<Extract<ChangeReport, { kind: 'changed' }>, 'state' | 'failure'>;
 
 export interface MemberChangesOptions {
@@ -68,7 +70,14 @@ export class MemberChanges {
       const message = `Could not ${action} broker ${nodeId}, because its process exited.`;
       settle({ state: 'down', failure: { code: 'OTTLA_CLUSTER_FAILED', message } });
     }
+    for (const { send } of this.#members.values()) send?.({ kind: 'relay', peerId: nodeId, body: 'exited' });
     this.#publishStates();
+  }
+
+  relay(senderId: number, message: RelayMessage): void {
+    const send = this.#members.get(message.peerId)?.send;
+    if (send) send({ ...message, peerId: senderId });
+    else this.#members.get(senderId)!.send?.({ ...message, body: 'exited' });
   }
 
   receive(senderId: number, report: ChangeReport): void {

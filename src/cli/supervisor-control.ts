@@ -1,20 +1,24 @@
 /** A broker process's side of `change-messages.ts`. The control API asks the supervisor through it. */
+
 import type { BrokerAction, BrokerControl } from '../control-api/brokers/broker-control.ts';
 import type { SnapshotChange } from '../control-api/reset/startup-state.ts';
 import { ClusterError } from '../node/public-errors.ts';
 import type { LocalState } from '../public/cluster.ts';
 import type { ChangeCommand, ChangeFailure, ChangeReport } from './change-messages.ts';
+import type { MemberRelay } from './member-relay.ts';
 import type { KeptState } from './member-snapshots.ts';
 
 type Report = (message: ChangeReport | KeptState, onSent?: () => void) => void;
 
 export class SupervisorControl implements BrokerControl {
   readonly #report: Report;
+  readonly relayTo: MemberRelay['to'];
   readonly #pending = new Map<number, (failure: ChangeFailure | null) => void>();
   #states: ReadonlyMap<number, LocalState> = new Map();
   #nextId = 0;
 
-  constructor(report: Report) {
+  constructor(report: Report, relay: MemberRelay) {
+    this.relayTo = (nodeId, broker) => relay.to(nodeId, broker);
     this.#report = report;
   }
 

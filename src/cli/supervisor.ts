@@ -250,6 +250,7 @@ export class Supervisor {
       clusterSize: layout.brokers,
       clusterId: layout.clusterId,
       ...this.#placementOf(member),
+      replacesProcess: this.#isRunning,
       staysDown: this.#changes.disruptionOf(nodeId) === 'down',
       overrides: [...overrides],
       security: this.#options.security,
@@ -278,6 +279,7 @@ export class Supervisor {
       else if (report.kind === 'signalled') this.#stopOne(child);
       else if (report.kind === 'request' || report.kind === 'changed') this.#changes.receive(nodeId, report);
       else if (report.kind === 'snapshot' || report.kind === 'startup-configs') this.#keep(report);
+      else if (report.kind === 'relay') this.#changes.relay(nodeId, report);
       else if (report.kind === 'kdc-request') void serveKdcRequest(kdc!, report).then((result) => send(child, result));
       this.#wake();
     });

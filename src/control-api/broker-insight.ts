@@ -6,7 +6,7 @@ import { TestkitError } from '../public/errors.ts';
 import type { KafkaEvent } from '../public/events.ts';
 import { CLUSTER_RESOURCE_NAME } from '../security/authorization/acl-types.ts';
 import { SUPER_USER_PERMISSIONS } from '../security/authorization/permissions.ts';
-import { exportHistory, readHistory, readTransactionEnds } from './delivery/history.ts';
+import { readHistory, readTransactionEnds } from './delivery/history.ts';
 import { readEvents } from './events/node-events.ts';
 import { fullDiskFault } from './faults/broker-faults.ts';
 import type { Caller, ClusterLinks, NodeOperation, NodeOperations } from './link/cluster-links.ts';
@@ -36,7 +36,6 @@ export const insightNodeOperations = (): NodeOperations => [
   resetOffsets,
   lastSubscriptions,
   fullDiskFault,
-  exportHistory,
   readHistory,
   readTransactionEnds,
 ];
@@ -83,15 +82,14 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
   };
 }
 
-/** Runs a step on every running broker. The result is null for a broker that does not respond. */
+/** Runs a step on every broker on which it works. The result is null for a broker that does not respond. */
 export function askAll<Args, Result>(
   cluster: ClusterLinks,
   step: NodeOperation<Args, Result>,
   args: Args,
 ): Promise<(Result | null)[]> {
-  return Promise.all(
-    cluster.brokerIds().map((id) => cluster.call(id, step, args, CALL_TIMEOUT_MS).catch(nullIfRefused)),
-  );
+  const nodeIds = step.worksWhileDown ? cluster.memberIds() : cluster.brokerIds();
+  return Promise.all(nodeIds.map((id) => cluster.call(id, step, args, CALL_TIMEOUT_MS).catch(nullIfRefused)));
 }
 
 function isAboutWrite({ kind, details, error }: KafkaEvent): boolean {

@@ -43,6 +43,11 @@ export function embeddedLinks(
       );
     },
     brokerIds: () => [...members].flatMap(([nodeId, { broker }]) => (broker.node === null ? [] : [nodeId])),
+    memberIds: () => [...members.keys()],
+    lastingLinkTo(nodeId) {
+      const testkit = members.get(nodeId)?.broker.latestTestkit;
+      return testkit ? localLink(testkit) : null;
+    },
     linkTo(nodeId) {
       const broker = members.get(nodeId)?.broker;
       return broker?.node ? pausableLink(nodeId, localLink(broker.node.testkit), broker.paused) : null;

@@ -28,6 +28,7 @@ export class LocalBroker {
   readonly #pausable: PausablePlatform;
   readonly #platform: Platform;
   #node: Node | null = null;
+  #stoppedTestkit: Node['testkit'] | null = null;
   #isIsolated = false;
   #paused = newController();
   #lastChange: Promise<void> = Promise.resolve();
@@ -61,6 +62,11 @@ export class LocalBroker {
     return this.#node;
   }
 
+  /** The control API's side of the running node, or else of the node that stopped last. */
+  get latestTestkit(): Node['testkit'] | null {
+    return this.#node?.testkit ?? this.#stoppedTestkit;
+  }
+
   get state(): LocalState {
     if (this.#node === null) return 'down';
     if (this.#pausable.isPaused) return 'paused';
@@ -75,11 +81,12 @@ export class LocalBroker {
   async start(othersFailed?: AbortSignal): Promise<void> {
     this.#heal();
     this.#node = await this.#options.startNode(this.#platform, othersFailed);
+    this.#stoppedTestkit = null;
   }
 
   /** Records that a fatal error has stopped the node. */
   failed(): void {
-    this.#node = null;
+    this.#takeNode();
   }
 
   /** Changes run one at a time, in the order of the calls. */
@@ -122,6 +129,7 @@ export class LocalBroker {
 
   #takeNode(): Node | null {
     const node = this.#node;
+    this.#stoppedTestkit = this.latestTestkit;
     this.#node = null;
     return node;
   }

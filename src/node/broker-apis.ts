@@ -57,6 +57,7 @@ import { ALL_PERMISSIONS, type Authorizer } from '../security/authorization/perm
 import type { ShareDelivery } from '../share-delivery/share-delivery.ts';
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import type { BrokerCoordinators } from './broker-coordinators.ts';
+import type { LastingStates } from './lasting-states.ts';
 import { oldClientDispatch } from './old-clients.ts';
 import { newDelegationTokens } from './security/tokens.ts';
 import type { TopicSettings } from './settings/topic-settings.ts';
@@ -83,6 +84,7 @@ export interface BrokerApisOptions {
   readonly requestBudget: SliceBudget;
   readonly logger: Logger;
   readonly events: EventLog;
+  readonly lasting: LastingStates['get'];
   readonly loggerLevels: LoggerLevels;
   readonly requestMonitor: RequestMonitor;
   readonly authorizer: Authorizer;
@@ -134,7 +136,8 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   const { config, brokerConfig, controller, clock, timer, logger, events } = options;
   const { image, changes, coordinators } = parts;
   const { groups, transactions, internalTopics } = coordinators;
-  const habits = new ClientHabits(image);
+  const habits = options.lasting(ClientHabits);
+  habits.image = image;
   const transactionSettings = {
     verificationEnabled: () => brokerConfig.current.boolean('transaction.partition.verification.enable'),
     retryBackoffMs: config.number('add.partitions.to.txn.retry.backoff.ms'),

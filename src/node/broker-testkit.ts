@@ -16,7 +16,6 @@ import type { BrokerApis, BrokerApisOptions, ServingParts } from './broker-apis.
 
 export interface BrokerTestkitOptions extends BrokerApisOptions {
   readonly ages: TestkitNode['ages'];
-  readonly lasting: TestkitNode['lasting'];
   readonly timeBudget: TestkitNode['timeBudget'];
   readonly ephemeral: boolean;
   readonly random: Random;
@@ -117,6 +116,8 @@ export class BrokerTestkit implements TestkitNode {
         kdc: options.kdc,
         brokerIds: () => this.#brokerIds(),
         linkTo: (nodeId) => this.#linkTo(nodeId),
+        memberIds: () => [...new Set([this.nodeId, ...this.image().brokers.keys()])].sort((a, b) => a - b),
+        lastingLinkTo: (nodeId) => this.#lastingLinkTo(nodeId),
       });
     this.linkApi = linkApi(this);
   }
@@ -159,6 +160,12 @@ export class BrokerTestkit implements TestkitNode {
     if (state === 'paused' || state === 'isolated') return null;
     const address = this.#parts.peers.addressOf(nodeId);
     return address === null ? null : this.#peerLinks.to(nodeId, address);
+  }
+
+  #lastingLinkTo(nodeId: number): Pick<NodeLink, 'call'> | null {
+    if (nodeId === this.nodeId) return localLink(this);
+    const isFenced = !this.#brokerIds().includes(nodeId);
+    return this.#options.brokerControl?.relayTo?.(nodeId, { isFenced }) ?? (isFenced ? null : this.#linkTo(nodeId));
   }
 
   #connectionOf(caller: Caller): ConnectionContext {

@@ -3,7 +3,7 @@
 import type { ClientQuotas } from '../apis/pipeline/client-quotas.ts';
 import { RequestMonitor } from '../apis/pipeline/request-monitor.ts';
 import { Ages } from '../base/ages.ts';
-import { EventLog } from '../base/event-log.ts';
+import { EventLog, KeptEvents } from '../base/event-log.ts';
 import { LoggerLevelTable, leveledLogger } from '../base/leveled-logger.ts';
 import type { Logger } from '../base/logger.ts';
 import { TimeBudget } from '../base/time-budget.ts';
@@ -81,7 +81,7 @@ export class NodeContext {
     this.loggerLevels.setLevel('root', config.logLevel);
     this.logger = leveledLogger(logger, this.loggerLevels);
     this.started = new StartedParts(this.logger);
-    this.events = new EventLog({ logger: this.logger, clock, timer });
+    this.events = new EventLog({ logger: this.logger, clock, timer }, this.lasting.get(KeptEvents));
     this.started.push({ name: 'event log', stop: () => this.events.close() });
     this.addresses = new NodeAddresses(config, platform.hostname);
     this.brokerConfig = new DynamicBrokerConfig(config);

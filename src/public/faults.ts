@@ -42,7 +42,7 @@ export interface FaultStatus {
   readonly hits: number;
   /** The number of requests that are being held. */
   readonly held: number;
-  /** The brokers on which the fault is in force. A restarted broker is not among them. */
+  /** The brokers on which the fault is in force. A broker that is down is not among them. */
   readonly nodeIds: readonly number[];
   /** Until the first hit, this describes the request that came closest to matching, if there was any request. */
   readonly nearestMiss: string | null;

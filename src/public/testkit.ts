@@ -373,9 +373,19 @@ export abstract class Testkit {
     return [...(await this.#call('listClients', {})).clients];
   }
 
-  /** Returns the recent events that match the options, oldest first. */
+  /** Returns the recent events that match the options, oldest first. Rejects if none matches but some may be missing. */
   async events(options?: EventOptions): Promise<KafkaEvent[]> {
-    return [...(await this.#call('events', withMilliseconds(optional(options), 'since'))).events];
+    const { events, dropped, unreachable } = await this.#call('events', withMilliseconds(optional(options), 'since'));
+    if (events.length === 0 && unreachable.length > 0) {
+      const message = `No event matches, but broker ${unreachable[0]} did not respond. Start it, or select another with nodeId.`;
+      throw new TestkitError('OTTLA_UNREACHABLE', message);
+    }
+    if (events.length === 0 && dropped) {
+      const message =
+        'No event matches, but a broker no longer has its older events. Narrow the search with kind or since.';
+      throw new TestkitError('OTTLA_LIMIT_EXCEEDED', message);
+    }
+    return [...events];
   }
 }
 

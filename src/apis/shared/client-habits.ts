@@ -4,7 +4,7 @@
  */
 import { fieldText } from '../../base/event-log.ts';
 import type { Offset } from '../../base/flavor.ts';
-import type { MetadataImage, TopicImage } from '../../metadata/metadata-image.ts';
+import { emptyImage, type MetadataImage, type TopicImage } from '../../metadata/metadata-image.ts';
 import type { AppendEntry } from '../../replication/append-records.ts';
 import type { FetchResult } from '../../replication/fetch-records.ts';
 import * as batch from '../../wire/records/record-batch.ts';
@@ -57,15 +57,13 @@ interface TopicNotes {
 type Client = Pick<RequestContext, 'clientId' | 'connection' | 'receivedAtMs'>;
 
 export class ClientHabits {
-  readonly #image: () => MetadataImage;
+  /** The notes outlive a restart, so each incarnation of the broker sets this. */
+  image: () => MetadataImage = () => emptyImage;
+  hasDropped = false;
   readonly #byTopicId = new Map<string, TopicNotes>();
   /** A ring, in which a new note replaces the oldest. */
   #notes: HabitNote[] = [];
   #nextNote = 0;
-
-  constructor(image: () => MetadataImage) {
-    this.#image = image;
-  }
 
   get notes(): readonly HabitNote[] {
     return this.#notes;
@@ -75,6 +73,7 @@ export class ClientHabits {
     this.#byTopicId.clear();
     this.#notes = [];
     this.#nextNote = 0;
+    this.hasDropped = false;
   }
 
   /** The entry must have been appended at `offset`. */
@@ -122,7 +121,7 @@ export class ClientHabits {
   /** Returns undefined for Ottla's own clients: other brokers, the CLI and the control API. */
   #topicOf({ connection }: Client, name: string): TopicImage | undefined {
     const isOwn = connection.clientSoftwareName === 'ottla' || connection.isOwner !== undefined;
-    return isOwn ? undefined : this.#image().topicsByName.get(name);
+    return isOwn ? undefined : this.image().topicsByName.get(name);
   }
 
   #noteOf(client: Client, { topicId, partitions }: TopicImage): HabitNote {
@@ -143,6 +142,7 @@ export class ClientHabits {
     const note = { habit, topic, samples: [], nextSample: 0 };
     topic.byClientId.set(habit.clientId, note);
     const oldest = this.#notes[this.#nextNote];
+    this.hasDropped ||= oldest !== undefined;
     oldest?.topic.byClientId.delete(oldest.habit.clientId);
     if (oldest?.topic.byClientId.size === 0) this.#byTopicId.delete(oldest.habit.topicId);
     this.#notes[this.#nextNote] = note;

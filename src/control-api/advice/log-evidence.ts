@@ -36,6 +36,7 @@ interface Allowance {
   bytes: number;
 }
 
+/** Leaves out a producer none of whose sampled batches could be read. */
 export const readKeys: NodeOperation<readonly string[], ProducerKeys[]> = {
   name: 'advice.keys',
   async run(node, topicIds) {
@@ -46,7 +47,8 @@ export const readKeys: NodeOperation<readonly string[], ProducerKeys[]> = {
     for (const note of notes) {
       const bytes = Math.min(bytesLeft, BYTES_MAX / notes.length);
       const allowance = { records: Math.floor(RECORDS_MAX / notes.length), bytes };
-      producers.push(await keysOf(node, note, allowance));
+      const producer = await keysOf(node, note, allowance);
+      if (allowance.bytes < bytes) producers.push(producer);
       // A producer's last batch may exceed its share.
       bytesLeft -= bytes - allowance.bytes;
     }

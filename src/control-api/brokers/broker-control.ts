@@ -1,5 +1,7 @@
 /** What the control API needs from the owner of a local cluster, which is the embedding program or the supervisor. */
+
 import type { LocalState } from '../../public/cluster.ts';
+import type { NodeLink } from '../link/linked-cluster.ts';
 import type { SnapshotChange } from '../reset/startup-state.ts';
 
 export type BrokerAction = 'kill' | 'restart' | 'pause' | 'isolate' | 'heal';
@@ -11,4 +13,9 @@ export interface BrokerControl {
   stateOf(nodeId: number): LocalState | null;
   /** Passes the change to an owner in another process. The brokers of an embedded cluster share their snapshots. */
   keepSnapshot?(change: SnapshotChange): Promise<void>;
+  /**
+   * Returns a link to a broker's process that does not use the broker's listeners. An embedded cluster needs none. A fenced
+   * broker's process may be suspended, so it counts as ended if it does not respond soon.
+   */
+  relayTo?(nodeId: number, broker: { isFenced: boolean }): Pick<NodeLink, 'call'>;
 }

@@ -76,7 +76,7 @@ class BrokerAgent implements Agent, FaultSource {
     step: NodeOperation<Args & { readonly id: string }, Result>,
     args: Args,
   ): Promise<Result | null> {
-    if (this.#ended.signal.aborted) return null;
+    if (this.#ended.signal.aborted || this.node.stopped.aborted) return null;
     try {
       return await this.node.cluster.call(
         this.#assignment.directorId,
@@ -119,15 +119,29 @@ function agentOf({ interception: { interceptor } }: TestkitNode): BrokerAgent | 
   return interceptor instanceof ClientGate && interceptor.chaos instanceof BrokerAgent ? interceptor.chaos : null;
 }
 
-export const assignRun: NodeOperation<Assignment, null> = {
-  name: 'chaos.assign',
-  worksWhilePaused: true,
-  run(node, assignment) {
-    if (agentOf(node)?.runId === assignment.id) return null;
+/** Lets a restarted broker take part in the run from its first request. */
+class Participation {
+  assignment: Assignment | null = null;
+
+  resume(node: TestkitNode): void {
+    const { assignment } = this;
+    if (assignment === null || node.stopped.aborted || agentOf(node)?.runId === assignment.id) return;
     agentOf(node)?.end();
-    node.service(ChaosUse).isUsed = true;
     node.service(ClientGate).chaos = new BrokerAgent(node, assignment);
     startHistory(node, assignment.id);
+    // The connections of these members end with this incarnation.
+    this.assignment = { ...assignment, members: [] };
+  }
+}
+
+export const assignRun: NodeOperation<Assignment, null> = {
+  name: 'chaos.assign',
+  worksWhileDown: true,
+  run(node, assignment) {
+    node.lasting(ChaosUse).isUsed = true;
+    const participation = node.lasting(Participation);
+    participation.assignment = assignment;
+    participation.resume(node);
     return null;
   },
 };
@@ -135,9 +149,11 @@ export const assignRun: NodeOperation<Assignment, null> = {
 /** Ends the broker's part in a run. With null, for a reset, it ends any run and forgets the history. */
 export const leaveRun: NodeOperation<string | null, null> = {
   name: 'chaos.leave',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   run(node, id) {
     if (id === null || agentOf(node)?.runId === id) agentOf(node)?.end();
+    const participation = node.lasting(Participation);
+    if (id === null || participation.assignment?.id === id) participation.assignment = null;
     if (id === null) clearHistory(node);
     return null;
   },

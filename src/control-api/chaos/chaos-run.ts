@@ -28,7 +28,8 @@ export class ChaosRun {
   readonly crashes: Crashes;
   /** A reset keeps the run only for the callers that know its ID. */
   wasReset = false;
-  readonly #node: TestkitNode;
+  /** The latest incarnation of the directing broker. */
+  node: TestkitNode;
   readonly #schedule: Schedule;
   readonly #scope: Scope;
   readonly #faults: ChaosFault[] = [];
@@ -41,7 +42,7 @@ export class ChaosRun {
   #isChanging = false;
 
   constructor(node: TestkitNode, settings: RunSettings) {
-    this.#node = node;
+    this.node = node;
     this.settings = settings;
     this.crashes = new Crashes(node.clock);
     this.#schedule = new Schedule(settings, node.clock.monotonicMs());
@@ -72,7 +73,7 @@ export class ChaosRun {
     const positionKey = JSON.stringify([sighting.group, sighting.topic, sighting.partition]);
     const isWork = !isPolling && position !== (this.#positions.get(positionKey) ?? 0);
     const isPaused = this.#isEnding || this.crashes.current !== null;
-    const due = isPaused ? null : this.#schedule.take(api, isWork, this.#node.clock.monotonicMs());
+    const due = isPaused ? null : this.#schedule.take(api, isWork, this.node.clock.monotonicMs());
     const step = due === null || this.#changesCluster(due, sighting) ? null : due;
     const passedKey = `${api} ${clientId}`;
     const skip = isPolling ? 0 : (this.#passed.get(passedKey) ?? 0);
@@ -101,13 +102,13 @@ export class ChaosRun {
       { description: hit.description, clientId: sighting.clientId, group: sighting.group ?? null },
       {
         onTaken: () => this.record(hit, sighting),
-        onFinished: () => this.#schedule.restarted(hit.rule?.when !== 'after', this.#node.clock.monotonicMs()),
+        onFinished: () => this.#schedule.restarted(hit.rule?.when !== 'after', this.node.clock.monotonicMs()),
       },
     );
   }
 
   record(hit: Hit, { api, clientId, topic, group }: Partial<Sighting> = {}): void {
-    const { clock, events } = this.#node;
+    const { clock, events } = this.node;
     const { id, seed } = this.settings;
     this.#faults.push({ number: ++this.#faultCount, time: clock.nowMs(), ...hit });
     if (this.#faults.length > REPORTED_FAULTS_MAX) this.#faults.shift();
@@ -125,7 +126,7 @@ export class ChaosRun {
     else if (kind === 'leader-change' && topic !== undefined && partition !== undefined) {
       this.#change((session) => moveLeader(session, { topic, partition }, choice));
     } else if (kind === 'coordinator-move' && group !== undefined && this.settings.kinds.includes('leader-change')) {
-      const offsets = { topic: GROUP_METADATA_TOPIC, partition: this.#node.groups.partitionFor(group) };
+      const offsets = { topic: GROUP_METADATA_TOPIC, partition: this.node.groups.partitionFor(group) };
       const hit = hitWithRule(kind, `Moved the coordinator of group ${quoted(group)} to another broker.`, {
         group,
         error: 'NOT_COORDINATOR',
@@ -138,7 +139,7 @@ export class ChaosRun {
   #change(action: (session: Session) => Promise<Hit | null>): void {
     if (this.#isChanging) return;
     this.#isChanging = true;
-    const { cluster, logger, stopped } = this.#node;
+    const { cluster, logger, stopped } = this.node;
     void inSession({ cluster, caller: 'owner' }, action)
       .then((hit) => hit !== null && this.record(hit))
       .catch((error: unknown) => {

@@ -8,7 +8,6 @@ import {
   alterPartitionReassignmentsResponse,
 } from '../../wire/schema/alter-partition-reassignments.ts';
 import { electLeadersRequest, electLeadersResponse } from '../../wire/schema/elect-leaders.ts';
-import { adoptHistory } from '../delivery/history.ts';
 import { ClientGate } from '../faults/client-gate.ts';
 import type { ClusterLinks, NodeOperation } from '../link/cluster-links.ts';
 import { STEP_TIMEOUT_MS, untilClear, untilCurrent, userPartitions } from '../reset/step-waits.ts';
@@ -128,7 +127,6 @@ export async function restartBroker({ cluster }: Session, choice: number): Promi
   const [nodeId, { control }] = [others[choice % others.length], cluster];
   if (nodeId === undefined || control === null) return null;
   return whileQuiet(cluster, nodeId, async () => {
-    await adoptHistory(cluster, nodeId);
     await control.change(nodeId, 'restart');
     return {
       kind: 'broker-restart',

@@ -32,7 +32,7 @@ function callDirector<Args extends { readonly id: string }, Result>(
   args: NoInfer<Args>,
 ): Promise<Result> {
   const nodeId = Number(/^c(\d+)-/.exec(args.id)?.[1]);
-  return cluster.brokerIds().includes(nodeId) ? cluster.call(nodeId, step, args) : Promise.reject(unknownRun(args.id));
+  return cluster.memberIds().includes(nodeId) ? cluster.call(nodeId, step, args) : Promise.reject(unknownRun(args.id));
 }
 
 function availableKinds(cluster: ClusterLinks): ChaosKind[] {
@@ -84,11 +84,11 @@ export async function startChaos(
     const message = `Chaos is already running as ${other.id}, with seed ${other.seed}. Stop it first.`;
     throw new TestkitError('OTTLA_ALREADY_EXISTS', message);
   };
-  const directed = home.service(DirectedRuns);
+  const directed = home.lasting(DirectedRuns);
   refuseIfRunning(directed.runs.at(-1)?.report());
   // The run is added before the other brokers are checked, so that two concurrent starts cannot both succeed.
   directed.add(run);
-  home.service(ChaosUse).isUsed = true;
+  home.lasting(ChaosUse).isUsed = true;
   try {
     for (const other of await callReachable(cluster, lastDirectedRun, null, CALL_TIMEOUT_MS)) refuseIfRunning(other);
     const findMembers = ({ client }: Session) => client.retrying(() => existingMembers(client, run.settings));
@@ -97,8 +97,7 @@ export async function startChaos(
     directed.remove(run);
     throw error;
   }
-  // The loop rejects only when the broker stops.
-  keepAssigned(home, run).catch(() => undefined);
+  home.lasting(Direction).resume(home);
   return run.report();
 }
 
@@ -115,7 +114,18 @@ function assign(
   );
 }
 
-/** A restarted broker has forgotten the run. */
+/** Continues the current run in each incarnation of the broker that directs it. */
+class Direction {
+  resume(node: TestkitNode): void {
+    for (const run of node.lasting(DirectedRuns).runs) {
+      run.node = node;
+      // The loop rejects only when the broker stops.
+      if (run.progress.state === 'running') keepAssigned(node, run).catch(() => undefined);
+    }
+  }
+}
+
+/** A broker in a new process has forgotten the run. */
 async function keepAssigned(node: TestkitNode, run: ChaosRun): Promise<void> {
   for (;;) {
     await pause({ timer: node.timer, signal: node.stopped }, ASSIGN_INTERVAL_MS);

@@ -20,16 +20,12 @@ export class DirectedRuns {
   remove(run: ChaosRun): void {
     this.runs = this.runs.filter((each) => each !== run);
   }
-
-  close(): void {
-    for (const run of this.runs) run.end({ isReset: true });
-  }
 }
 
 export function unknownRun(id: string): TestkitError {
   return new TestkitError(
     'OTTLA_NOT_FOUND',
-    `There is no run of chaos ${quoted(id)}. A run is lost if the broker that started it stops.`,
+    `There is no run of chaos ${quoted(id)}. A run is lost if the process of the broker that started it ends.`,
   );
 }
 
@@ -39,9 +35,9 @@ function onRun<Args, Result>(
 ): NodeOperation<Args & { readonly id: string }, Result> {
   return {
     name: `chaos.${name}`,
-    worksWhilePaused: true,
+    worksWhileDown: true,
     run(node, args) {
-      const run = node.service(DirectedRuns).runs.findLast(({ settings }) => settings.id === args.id);
+      const run = node.lasting(DirectedRuns).runs.findLast(({ settings }) => settings.id === args.id);
       if (run === undefined) throw unknownRun(args.id);
       return step(run, args);
     },
@@ -75,9 +71,9 @@ export const director = {
 /** Returns the last run that this broker has directed since the last reset. */
 export const lastDirectedRun: NodeOperation<null, ChaosReport | null> = {
   name: 'chaos.last',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   run(node) {
-    const run = node.service(DirectedRuns).runs.at(-1);
+    const run = node.lasting(DirectedRuns).runs.at(-1);
     return run === undefined || run.wasReset ? null : run.report();
   },
 };

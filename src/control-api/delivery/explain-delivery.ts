@@ -40,8 +40,8 @@ export async function explainDelivery(
     notes.push(`The history is incomplete, because a broker keeps only its last ${OBSERVATIONS_MAX} observations.`);
   }
   const isBrokerMissing = histories.filter((history) => history !== null).length < cluster.home.image().brokers.size;
-  if (isBrokerMissing || run.faults.some(({ kind }) => kind === 'broker-restart')) {
-    notes.push('The history may be incomplete, because a broker was restarted or did not respond.');
+  if (isBrokerMissing || pages.some((page) => page?.dropped)) {
+    notes.push('The history may be incomplete, because a broker has lost events or did not respond.');
   }
   return { timelines: await Promise.all(timelines), notes };
 }

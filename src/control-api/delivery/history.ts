@@ -2,7 +2,7 @@
 import type { Place, RecordPath } from '../../client/delivery/record-path.ts';
 import { RecordError } from '../../wire/records/record-error.ts';
 import { ClientGate, type ClientRequest } from '../faults/client-gate.ts';
-import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { type Fact, factsOf, type TopicFields } from './observations.ts';
 
 export const OBSERVATIONS_MAX = 20_000;
@@ -18,25 +18,13 @@ export interface Observation extends Fact {
   readonly clientId: string;
 }
 
-interface ExportedHistory {
-  readonly runId: string | null;
-  readonly observations: readonly Observation[];
-  readonly hasDropped: boolean;
-}
-
 class History {
   runId: string | null = null;
-  readonly #node: TestkitNode;
   #ring: Observation[] = [];
   #count = 0;
-  #lacksAdopted = false;
-
-  constructor(node: TestkitNode) {
-    this.#node = node;
-  }
 
   get hasDropped(): boolean {
-    return this.#lacksAdopted || this.#count > OBSERVATIONS_MAX;
+    return this.#count > OBSERVATIONS_MAX;
   }
 
   /** Returns the oldest first. */
@@ -45,10 +33,9 @@ class History {
     return this.#ring.slice(oldest).concat(this.#ring.slice(0, oldest)).sort(byTime);
   }
 
-  record({ handler, body, context }: ClientRequest, response: object | null): void {
+  record(node: TestkitNode, { handler, body, context }: ClientRequest, response: object | null): void {
     // The CLI's own check fetches every record.
     if (response === null || context.connection.clientSoftwareName === 'ottla') return;
-    const node = this.#node;
     const origin = { time: node.clock.nowMs(), nodeId: node.nodeId, clientId: context.clientId ?? '' };
     try {
       for (const fact of factsOf(handler.request.name, body, response, (topic, index) => keyOf(node, topic, index))) {
@@ -63,17 +50,10 @@ class History {
     }
   }
 
-  adopt({ runId, observations, hasDropped }: ExportedHistory): void {
-    if (runId !== this.runId) return;
-    this.#lacksAdopted ||= hasDropped;
-    for (const each of observations) this.#ring[this.#count++ % OBSERVATIONS_MAX] = each;
-  }
-
-  close(): void {
+  clear(): void {
     this.runId = null;
     this.#ring = [];
     this.#count = 0;
-    this.#lacksAdopted = false;
   }
 }
 
@@ -84,10 +64,10 @@ function keyOf(node: TestkitNode, { name, topic, topicId }: TopicFields, partiti
 
 /** A broker may be assigned the same run again, and then keeps what it has recorded. */
 export function startHistory(node: TestkitNode, runId: string): void {
-  const history = node.service(History);
-  if (history.runId !== runId) history.close();
+  const history = node.lasting(History);
+  if (history.runId !== runId) history.clear();
   history.runId = runId;
-  node.service(ClientGate).observer = (request, response) => history.record(request, response);
+  node.service(ClientGate).observer = (request, response) => history.record(node, request, response);
 }
 
 export function stopHistory({ interception: { interceptor } }: TestkitNode): void {
@@ -96,21 +76,7 @@ export function stopHistory({ interception: { interceptor } }: TestkitNode): voi
 
 export function clearHistory(node: TestkitNode): void {
   stopHistory(node);
-  node.service(History).close();
-}
-
-export const exportHistory: NodeOperation<null, ExportedHistory> = {
-  name: 'delivery.exportHistory',
-  run(node) {
-    const history = node.service(History);
-    return { runId: history.runId, observations: history.observations(), hasDropped: history.hasDropped };
-  },
-};
-
-/** Copies the history of a broker that is about to restart to the home broker. */
-export async function adoptHistory(cluster: ClusterLinks, nodeId: number): Promise<void> {
-  const exported = await cluster.call(nodeId, exportHistory, null);
-  cluster.home.service(History).adopt(exported);
+  node.lasting(History).clear();
 }
 
 /** Returns the first observations about each record, or null if the broker has no history of the run. */
@@ -119,9 +85,9 @@ export const readHistory: NodeOperation<
   { byPath: Observation[][]; hasDropped: boolean } | null
 > = {
   name: 'delivery.history',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   run(node, { runId, paths }) {
-    const history = node.service(History);
+    const history = node.lasting(History);
     if (history.runId !== runId) return null;
     const all = history.observations();
     const covering = (wanted: Fact['action'], { topic, partition, offset }: Place): Observation[] => {
@@ -142,9 +108,9 @@ export const readHistory: NodeOperation<
 /** Returns, for each observation within a transaction, the first end of a transaction that its producer then requested. */
 export const readTransactionEnds: NodeOperation<readonly Observation[], (Observation | null)[]> = {
   name: 'delivery.transactionEnds',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   run(node, observations) {
-    const all = node.service(History).observations();
+    const all = node.lasting(History).observations();
     const ends = all.filter(({ range }) => range === undefined);
     const isEndOf = (end: Observation, earlier: Observation): boolean =>
       end.transaction!.producerId === earlier.transaction?.producerId &&

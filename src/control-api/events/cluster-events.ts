@@ -32,7 +32,7 @@ export async function clusterEvents(session: Session, input: Input<'events'>): P
   }
 }
 
-/** Advances `cursor` past the events that it reads. A broker that is down keeps its position. */
+/** Advances `cursor` past the events that it reads. A broker that cannot be reached keeps its position. */
 async function readPage(
   { cluster, caller }: Session,
   cursor: Cursor,
@@ -50,11 +50,11 @@ async function readPage(
       return page.events;
     } catch (error) {
       if (!(error instanceof TestkitError) || error.code !== 'OTTLA_UNREACHABLE') throw error;
-      unreachable.push(nodeId);
+      if ((filter.nodeId ?? nodeId) === nodeId) unreachable.push(nodeId);
       return [];
     }
   };
-  const events = (await Promise.all(cluster.brokerIds().map(read))).flat().sort((a, b) => a.time - b.time);
+  const events = (await Promise.all(cluster.memberIds().map(read))).flat().sort((a, b) => a.time - b.time);
   return { events: limit === null ? events : events.slice(-limit), cursor: cursorText(cursor), dropped, unreachable };
 }
 

@@ -4,7 +4,7 @@ import { quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 
 export interface Position {
-  /** Identifies one start of the broker. A restarted broker numbers its events from 1 again. */
+  /** Changes when a broker starts without its earlier events, and so numbers them from 1 again. */
   readonly incarnation: string;
   readonly sequence: number;
 }

@@ -20,13 +20,17 @@ export const readEvents: NodeOperation<
   NodePage
 > = {
   name: 'events.read',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   run(node, { caller, filter, after, limit }) {
     const view = new EventView(node.permissionsOf(caller));
     const { recent } = node.events;
-    const { incarnation } = node.service(Incarnation);
+    const incarnation = incarnationOf(node);
     const kinds = typeof filter.kind === 'string' ? [filter.kind] : filter.kind;
-    const { events: stored, dropped } = recent.after(after?.incarnation === incarnation ? after.sequence : 0, kinds);
+    const sinceMs = Number(filter.since ?? 0);
+    const continues = after?.incarnation === incarnation;
+    const { events: stored, dropped: overflowed } = recent.after(continues ? after.sequence : 0, kinds, sinceMs);
+    const isLost = after === null ? sinceMs <= (recent.lostUntilMs ?? -1) : !continues;
+    const dropped = (overflowed || isLost) && (filter.nodeId ?? node.nodeId) === node.nodeId;
     const events: KafkaEvent[] = [];
     for (let i = stored.length - 1; i >= 0 && events.length !== limit; i--) {
       const content = JSON.parse(stored[i]!.json) as RecordedEvent;
@@ -44,7 +48,7 @@ export const watchEvents: NodeOperation<Position, null> = {
   worksWhilePaused: true,
   run(node, { incarnation, sequence }) {
     const { recent } = node.events;
-    if (incarnation !== node.service(Incarnation).incarnation || sequence !== recent.sequence) return null;
+    if (incarnation !== incarnationOf(node) || sequence !== recent.sequence) return null;
     return new Promise((resolve) => {
       const end = (): void => {
         timeout.cancel();
@@ -59,22 +63,23 @@ export const watchEvents: NodeOperation<Position, null> = {
   },
 };
 
-/** Forgets the broker's events. Cursors stay valid. */
-export const clearEvents: NodeOperation<null, null> = {
+/** Forgets the broker's events and its notes for the advice. Cursors stay valid. */
+export const clearEvidence: NodeOperation<null, null> = {
   name: 'events.clear',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   run(node) {
     node.events.recent.clear();
+    node.habits.clear();
     return null;
   },
 };
 
 class Incarnation {
-  readonly incarnation: string;
+  id: string | null = null;
+}
 
-  constructor({ random }: TestkitNode) {
-    this.incarnation = Buffer.from(random.bytes(5)).toString('hex');
-  }
-
-  close(): void {}
+function incarnationOf(node: TestkitNode): string {
+  const incarnation = node.lasting(Incarnation);
+  incarnation.id ??= Buffer.from(node.random.bytes(5)).toString('hex');
+  return incarnation.id;
 }

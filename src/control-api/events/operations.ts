@@ -6,13 +6,13 @@ import type { EventKind } from '../../public/events.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
 import { clusterEvents } from './cluster-events.ts';
-import { clearEvents, readEvents, watchEvents } from './node-events.ts';
+import { clearEvidence, readEvents, watchEvents } from './node-events.ts';
 
 export const eventOperations: OperationTable<'events'> = {
   events: { input: eventsInput, clusterAccess: 'DESCRIBE', run: clusterEvents },
 };
 
-export const eventNodeOperations: NodeOperations = [readEvents, watchEvents, clearEvents];
+export const eventNodeOperations: NodeOperations = [readEvents, watchEvents, clearEvidence];
 
 function eventsInput(): v.GenericSchema {
   const field = (schema: v.GenericSchema, text: string) => v.optional(v.pipe(schema, v.description(text)));

@@ -1,7 +1,7 @@
 /**
- * The faults of one broker, and the steps through which other brokers change and read them. Every running broker has a
- * copy of every fault, even of one that names another broker, so a fault outlives any single broker. Faults are kept in
- * memory only, so a restarted broker has none.
+ * The faults of one broker, and the steps through which other brokers change and read them. Every broker has a copy of
+ * every fault, even of one that names another broker. In a local cluster the copies outlive a restart, and are kept up to
+ * date while the broker is down.
  */
 import { TestkitError } from '../../public/errors.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
@@ -19,14 +19,22 @@ export const FAULTS_MAX = 1000;
 const REMOVED_FAULTS_MAX = 1000;
 
 class BrokerFaults implements FaultSource {
-  readonly counter: FaultCounter;
-  readonly #node: TestkitNode;
+  counter!: FaultCounter;
+  #node!: TestkitNode;
   readonly #installed = new Map<string, InstalledFault>();
   readonly #removed = new Map<string, InstalledFault>();
 
-  constructor(node: TestkitNode) {
+  static of(node: TestkitNode): BrokerFaults {
+    const faults = node.lasting(BrokerFaults);
+    if (faults.#node === undefined || (faults.#node !== node && !node.stopped.aborted)) faults.resume(node);
+    return faults;
+  }
+
+  resume(node: TestkitNode): void {
     this.#node = node;
     this.counter = new FaultCounter(node, { numberMatch, mergeCounts });
+    node.stopped.addEventListener('abort', () => this.#suspend());
+    this.#changed(this.installed);
   }
 
   get installed(): InstalledFault[] {
@@ -77,8 +85,19 @@ class BrokerFaults implements FaultSource {
     return matches.length === 0 ? null : () => this.#plan(request, seen, matches);
   }
 
-  close(): void {
-    this.remove(this.installed);
+  /** Requests and writes in flight see their faults as removed, so nothing waits in a broker that has stopped. */
+  #suspend(): void {
+    const { installed } = this;
+    for (const fault of installed) {
+      const { counts, nearestMiss } = fault;
+      this.#installed.set(
+        fault.id,
+        Object.assign(new InstalledFault(fault, this.#node.timer), { counts, nearestMiss }),
+      );
+      fault.remove();
+    }
+    if (!installed.some(({ rule }) => rule.disk !== undefined)) return;
+    for (const directory of this.#node.logDirectories.live) directory.simulate({ full: null, delay: null });
   }
 
   async #plan(request: ClientRequest, seen: SeenRequest, matches: readonly Match[]): Promise<FaultPlan> {
@@ -110,9 +129,8 @@ class BrokerFaults implements FaultSource {
   #changed(faults: readonly InstalledFault[]): void {
     const { nodeId, stopped, logDirectories, events } = this.#node;
     const { installed } = this;
-    if (faults.length > 0 && !stopped.aborted) {
-      this.#node.service(ClientGate).faults = installed.some(({ rule }) => rule.disk === undefined) ? this : null;
-    }
+    if (faults.length === 0 || stopped.aborted) return;
+    this.#node.service(ClientGate).faults = installed.some(({ rule }) => rule.disk === undefined) ? this : null;
     const isOwnDisk = ({ rule }: InstalledFault): boolean =>
       rule.disk !== undefined && (rule.nodeId ?? nodeId) === nodeId;
     if (!faults.some(isOwnDisk)) return;
@@ -126,7 +144,7 @@ class BrokerFaults implements FaultSource {
 
 /** Returns the fault with this ID, or all installed faults for null. */
 function selected(node: TestkitNode, id: string | null): InstalledFault[] {
-  const faults = node.service(BrokerFaults);
+  const faults = BrokerFaults.of(node);
   if (id === null) return faults.installed;
   const fault = faults.find(id);
   return fault === undefined ? [] : [fault];
@@ -134,27 +152,27 @@ function selected(node: TestkitNode, id: string | null): InstalledFault[] {
 
 export const installFault: NodeOperation<FaultDefinition, FaultReport> = {
   name: 'faults.install',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   run(node, definition) {
-    node.service(BrokerFaults).install(definition);
-    return selected(node, definition.id)[0]!.report(node.nodeId);
+    BrokerFaults.of(node).install(definition);
+    return selected(node, definition.id)[0]!.report(node);
   },
 };
 
 export const reportFaults: NodeOperation<string | null, FaultReport[]> = {
   name: 'faults.report',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   async run(node, id) {
     const faults = selected(node, id);
-    const reports = faults.map((fault) => fault.report(node.nodeId));
-    await Promise.all(faults.map((fault) => node.service(BrokerFaults).counter.secureHits(fault)));
+    const reports = faults.map((fault) => fault.report(node));
+    await Promise.all(faults.map((fault) => BrokerFaults.of(node).counter.secureHits(fault)));
     return reports;
   },
 };
 
 export const releaseFaults: NodeOperation<string, null> = {
   name: 'faults.release',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   run(node, id) {
     for (const fault of selected(node, id)) fault.release();
     return null;
@@ -164,17 +182,17 @@ export const releaseFaults: NodeOperation<string, null> = {
 /** Returns the number of faults that it found. */
 export const removeFaults: NodeOperation<string | null, number> = {
   name: 'faults.remove',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   run(node, id) {
     const faults = selected(node, id);
-    node.service(BrokerFaults).remove(faults);
+    BrokerFaults.of(node).remove(faults);
     return faults.length;
   },
 };
 
 export const mergeCounts: NodeOperation<CountsOfFault, null> = {
   name: 'faults.mergeCounts',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   run(node, { id, counts }) {
     for (const fault of selected(node, id)) fault.counts = mergedCounts(fault.counts, counts);
     return null;
@@ -183,13 +201,20 @@ export const mergeCounts: NodeOperation<CountsOfFault, null> = {
 
 export const numberMatch: NodeOperation<CountsOfFault, number | null> = {
   name: 'faults.numberMatch',
-  worksWhilePaused: true,
+  worksWhileDown: true,
   run(node, { id, counts }) {
     const [fault] = selected(node, id);
     if (fault === undefined) return null;
     fault.counts = mergedCounts(fault.counts, counts);
-    return node.service(BrokerFaults).counter.numberMatch(fault);
+    return BrokerFaults.of(node).counter.numberMatch(fault);
   },
+};
+
+/** Returns whether the broker's process has been replaced since the last reset. */
+export const hasLostFaults: NodeOperation<null, boolean> = {
+  name: 'faults.hasLost',
+  worksWhileDown: true,
+  run: (node) => node.events.recent.lostUntilMs !== null,
 };
 
 /** Returns the ID of a fault that fills this broker's disk, or null. */

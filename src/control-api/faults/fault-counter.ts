@@ -1,8 +1,8 @@
 /**
  * Counts the matches and hits of faults across the brokers of a cluster.
  *
- * `skip` and `times` must be exact, so one broker numbers all matching requests of a fault: the running broker with the
- * lowest ID that has the fault. It copies the count to the other brokers before it responds, so the next broker can
+ * `skip` and `times` must be exact, so one broker numbers all matching requests of a fault: the reachable broker with
+ * the lowest ID that has the fault. It copies the count to the other brokers before it responds, so the next broker can
  * take over if it dies. Hits are counted where they happen, and are copied in the background.
  */
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
@@ -91,8 +91,7 @@ export class FaultCounter {
   }
 
   #othersWith({ nodeIds }: InstalledFault): number[] {
-    const running = this.#node.cluster.brokerIds();
-    return nodeIds.filter((nodeId) => nodeId !== this.#node.nodeId && running.includes(nodeId));
+    return nodeIds.filter((nodeId) => nodeId !== this.#node.nodeId);
   }
 
   /** A broker that cannot be reached must not fail a client's request, so the result is then null. */

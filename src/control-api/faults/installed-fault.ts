@@ -23,6 +23,7 @@ export interface FaultReport extends FaultDefinition {
   readonly counts: FaultCounts;
   readonly held: number;
   readonly isRemoved: boolean;
+  readonly isDown: boolean;
   readonly nearestMiss: NearMiss | null;
 }
 
@@ -87,9 +88,9 @@ export class InstalledFault {
     this.release();
   }
 
-  report(nodeId: number): FaultReport {
+  report({ nodeId, stopped }: { nodeId: number; stopped: AbortSignal }): FaultReport {
     const { id, rule, nodeIds, counts, isRemoved, nearestMiss } = this;
     const held = rule.hold === true ? this.#waits.size : 0;
-    return { id, rule, nodeIds, nodeId, counts, held, isRemoved, nearestMiss };
+    return { id, rule, nodeIds, nodeId, counts, held, isRemoved, isDown: stopped.aborted, nearestMiss };
   }
 }

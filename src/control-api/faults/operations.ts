@@ -2,7 +2,15 @@ import * as v from 'valibot';
 import { timeoutField } from '../../client/wait-timeouts.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { OperationTable } from '../operation.ts';
-import { installFault, mergeCounts, numberMatch, releaseFaults, removeFaults, reportFaults } from './broker-faults.ts';
+import {
+  hasLostFaults,
+  installFault,
+  mergeCounts,
+  numberMatch,
+  releaseFaults,
+  removeFaults,
+  reportFaults,
+} from './broker-faults.ts';
 import {
   addFault,
   describeFault,
@@ -52,4 +60,5 @@ export const faultNodeOperations: NodeOperations = [
   removeFaults,
   numberMatch,
   mergeCounts,
+  hasLostFaults,
 ];

@@ -116,7 +116,7 @@ function nodeProblem({ nodeId }: FaultRule, cluster: ClusterLinks): string | nul
   const running = cluster.brokerIds();
   if (nodeId === undefined || running.includes(nodeId)) return null;
   const state = cluster.home.image().brokers.has(nodeId)
-    ? `Broker ${nodeId} is not running, and it will start without faults`
+    ? `Broker ${nodeId} is not running`
     : `There is no broker ${nodeId}`;
   return `${state}. Choose nodeId from ${running.join(', ')}.`;
 }

@@ -55,6 +55,8 @@ export interface ClusterLinks {
   readonly platform: Pick<TestkitNode, 'clock' | 'timer' | 'random'>;
   /** The IDs of the running brokers, in ascending order. */
   brokerIds(): readonly number[];
+  /** The IDs of all brokers, including those that are down, in ascending order. */
+  memberIds(): readonly number[];
   /** Rejects with OTTLA_UNREACHABLE if the broker is down. The time limit applies only to a broker in another process. */
   call<Args, Result>(
     nodeId: number,
@@ -76,16 +78,16 @@ export function callAll<Args, Result>(
   return Promise.all(cluster.brokerIds().map((nodeId) => cluster.call(nodeId, operation, args, timeoutMs)));
 }
 
-/** Like `callAll`, but leaves out the brokers that cannot be reached, and results that are null. */
+/** Runs a step on every broker on which it works. Leaves out those that cannot be reached, and results that are null. */
 export async function callReachable<Args, Result>(
   cluster: ClusterLinks,
   operation: NodeOperation<Args, Result>,
   args: Args,
   timeoutMs?: number,
 ): Promise<NonNullable<Result>[]> {
-  const calls = cluster
-    .brokerIds()
-    .map((nodeId) => cluster.call(nodeId, operation, args, timeoutMs).catch(unlessUnreachable));
+  const calls = (operation.worksWhileDown ? cluster.memberIds() : cluster.brokerIds()).map((nodeId) =>
+    cluster.call(nodeId, operation, args, timeoutMs).catch(unlessUnreachable),
+  );
   return (await Promise.all(calls)).filter((result) => result !== undefined && result !== null);
 }
 
@@ -97,6 +99,11 @@ export interface NodeOperation<Args, Result> {
   readonly name: string;
   /** The step only touches the control API's own state, so an embedded cluster also runs it in a paused broker. */
   readonly worksWhilePaused?: true;
+  /**
+   * The step only touches lasting state, so a local cluster also runs it for a broker that is paused, isolated or down.
+   * In the last case `node` is the incarnation that has stopped, which has no services.
+   */
+  readonly worksWhileDown?: true;
   run(node: TestkitNode, args: Args): Result | Promise<Result>;
 }
 
@@ -134,7 +141,7 @@ export interface TestkitNode {
   readonly transactions: TransactionCoordinatorService;
   readonly fetchSessions: FetchSessionCache;
   readonly apis: ApiTable;
-  readonly habits: Pick<ClientHabits, 'notes' | 'clear'>;
+  readonly habits: Pick<ClientHabits, 'notes' | 'hasDropped' | 'clear'>;
   readonly authorizer: Pick<Authorizer, 'acls' | 'explain'>;
   /** The interception point for requests that arrive on the listeners. Use it through `faults/client-gate.ts`. */
   readonly interception: Interception;

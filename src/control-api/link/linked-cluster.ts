@@ -26,6 +26,10 @@ export interface LinkSource {
   brokerIds(): readonly number[];
   /** Returns null if the broker is not running. */
   linkTo(nodeId: number): NodeLink | null;
+  /** Defaults to `brokerIds`. */
+  memberIds?(): readonly number[];
+  /** Replaces `linkTo` for the steps that work while a broker is down. */
+  lastingLinkTo?(nodeId: number): Pick<NodeLink, 'call'> | null;
 }
 
 /** The client ID of the control API's own requests, which events and the request log show. */
@@ -60,6 +64,10 @@ export class LinkedCluster implements ClusterLinks {
     return this.#source.brokerIds();
   }
 
+  memberIds(): readonly number[] {
+    return this.#source.memberIds?.() ?? this.brokerIds();
+  }
+
   async call<Args, Result>(
     nodeId: number,
     operation: NodeOperation<Args, Result>,
@@ -67,7 +75,11 @@ export class LinkedCluster implements ClusterLinks {
     timeoutMs?: number,
   ): Promise<Result> {
     try {
-      return await this.#linkTo(nodeId).call(operation, args, timeoutMs);
+      const source = this.#source;
+      const link =
+        operation.worksWhileDown && source.lastingLinkTo ? source.lastingLinkTo(nodeId) : source.linkTo(nodeId);
+      if (link === null) throw notRunning(nodeId);
+      return await link.call(operation, args, timeoutMs);
     } catch (cause) {
       throw cause instanceof NodeUnavailableError
         ? new TestkitError('OTTLA_UNREACHABLE', cause.message, { cause })
@@ -121,7 +133,8 @@ export function localLink(node: TestkitNode): NodeLink {
     }
   };
   return {
-    call: (operation, args) => whileRunning(() => operation.run(node, args)),
+    call: async (operation, args) =>
+      operation.worksWhileDown ? operation.run(node, args) : whileRunning(() => operation.run(node, args)),
     async request(frame, caller) {
       const reply = await whileRunning(() => node.dispatch(frame, caller));
       const chunks = reply !== null && 'throttled' in reply ? reply.throttled : reply;

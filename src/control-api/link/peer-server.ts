@@ -76,10 +76,11 @@ async function serve(
   const args = parsed(json);
   const link = localLink(node);
   if (name === KAFKA_REQUEST) return { code: '', json: jsonBytes(null), frame: await link.request(frame, args) };
-  for (const operation of nodeOperations()) {
-    if (operation.name === name)
-      return { code: '', json: jsonBytes(await link.call(operation, args)), frame: NO_FRAME };
-  }
+  return { code: '', json: jsonBytes(await link.call(operationNamed(node, name), args)), frame: NO_FRAME };
+}
+
+export function operationNamed(node: TestkitNode, name: string): NodeOperations[number] {
+  for (const operation of nodeOperations()) if (operation.name === name) return operation;
   throw new TestkitError(
     'OTTLA_REQUEST_FAILED',
     `Broker ${node.nodeId} runs another version of Ottla. Upgrade all brokers.`,

@@ -5,14 +5,12 @@ import { STEP_TIMEOUT_MS } from './step-waits.ts';
 export class ChaosUse {
   /** Whether this broker has directed a run or taken part in one. */
   isUsed = false;
-
-  close(): void {}
 }
 
 export const readChaosUse: NodeOperation<null, boolean> = {
   name: 'reset.chaosUse',
-  worksWhilePaused: true,
-  run: (node) => node.service(ChaosUse).isUsed,
+  worksWhileDown: true,
+  run: (node) => node.lasting(ChaosUse).isUsed,
 };
 
 export async function hasUsedChaos(cluster: ClusterLinks): Promise<boolean> {

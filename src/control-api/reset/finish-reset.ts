@@ -1,4 +1,4 @@
-/** The last step of a reset, which needs the new offsets of all partitions: followers, checkpoints, groups and events. */
+/** The last step of a reset, which needs the new offsets of all partitions: followers, checkpoints and groups. */
 import type { GroupReset } from '../../coordinator/group/commands.ts';
 import type { Partition } from '../../replication/partition.ts';
 import * as batch from '../../wire/records/record-batch.ts';
@@ -47,8 +47,6 @@ export const finishReset: NodeOperation<FinishReset, number[]> = {
     node.lasting(ResetOffsets).save(node);
     await releaseSpace(node);
     node.service(ClientHold).assertHeld(key);
-    node.events.recent.clear();
-    node.habits.clear();
     // The next test's clients get their auto-created topics at once, as from a new broker.
     node.partitions.recentDeletions.clear();
     return coordinated;

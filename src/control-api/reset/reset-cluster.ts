@@ -12,8 +12,9 @@ import { groupedBy } from '../../base/grouped-by.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import type { Input } from '../../public/operations.ts';
 import { resetChaos } from '../chaos/cluster-chaos.ts';
+import { clearEvidence } from '../events/node-events.ts';
 import { resetKdc } from '../kdc/cluster-kdc.ts';
-import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import { callReachable, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
 import { assertRegistryOn } from '../registry/call-registry.ts';
 import { inSession, type Session } from '../session.ts';
 import { hasUsedChaos } from './chaos-use.ts';
@@ -71,6 +72,7 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
       if (restoresSchemas && isRegistryKept) await restoreSchemas(own, snapshot, entries);
       await restore(own, cluster, snapshot, { snapshotId: id, deleteTopics, keptTopics });
       if (restoresSchemas && !isRegistryKept) await restoreSchemas(own, snapshot, entries);
+      await callReachable(links, clearEvidence, null);
       report(cluster.home, session, id);
     }),
   );

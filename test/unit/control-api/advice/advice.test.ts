@@ -157,7 +157,8 @@ test("ottla advice prints the entries as text, and ignores Ottla's own clients",
 
 test('keeps a bounded number of notes and samples', () => {
   const topic = { topicId: 'id', partitions: new Map([0, 1].map((index) => [index, { leaderEpoch: 0 }])) };
-  const habits = new ClientHabits(() => ({ topicsByName: new Map([['orders', topic]]) }));
+  const habits = new ClientHabits();
+  habits.image = () => ({ topicsByName: new Map([['orders', topic]]) });
   const entry = { topic: 'orders', partition: 0, records: Buffer.alloc(100) };
   for (let n = 0; n < 3 * HABITS_MAX; n++) {
     habits.produced({ clientId: `c${Math.min(n, 2 * HABITS_MAX)}`, connection: {}, receivedAtMs: 1 }, entry, 1, n);

@@ -242,7 +242,7 @@ describe('in a cluster', () => {
     const chaos = await kafka.chaos();
     await kafka.kill(Number(chaos.id[1]));
     await repeated(6, send);
-    await expect(chaos.stop()).rejects.toThrow(/is lost/);
+    expect(await chaos.stop()).toMatchObject({ id: chaos.id, state: 'stopped' });
     const next = await kafka.chaos();
     await send(6);
     expect((await next.stop()).faultCount).toBeGreaterThan(0);

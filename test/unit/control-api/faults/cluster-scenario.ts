@@ -54,6 +54,6 @@ export async function expectCountsToSurvive({ kafka, addresses }: FaultCluster, 
   expect(await fault.hits()).toBe(3);
   await killFirst();
   expect(await countErrors(addresses.slice(1), 3)).toBe(2);
-  expect(await kafka.faults()).toMatchObject([{ hits: 5, nodeIds: [2, 3] }]);
+  expect(await kafka.faults()).toMatchObject([{ hits: 5, nodeIds: expect.arrayContaining([2, 3]) }]);
   await fault.remove();
 }

@@ -42,12 +42,12 @@ describe('faults in an embedded cluster', () => {
     expect(await sent).toBe('NONE');
   });
 
-  it('keep their counts when a broker is killed, and do not apply to the restarted broker', async () => {
+  it('keep their counts when a broker is killed, and apply to the restarted broker', async () => {
     await expectCountsToSurvive({ kafka, addresses }, () => kafka.kill(1));
     await expect(kafka.fault({ nodeId: 1 })).rejects.toThrow('Broker 1 is not running');
     await kafka.fault({ ...failListGroups, times: 'always' });
     await kafka.restart(1);
-    expect(await countErrors(addresses, 1)).toBe(2);
-    expect(await kafka.faults()).toMatchObject([{ nodeIds: [2, 3] }]);
+    expect(await countErrors(addresses, 1)).toBe(3);
+    expect(await kafka.faults()).toMatchObject([{ nodeIds: [1, 2, 3] }]);
   });
 });
