@@ -100,7 +100,7 @@ type FaultStatus struct {
 	Hits  int    `json:"hits"`
 	// Held is the number of requests that are being held.
 	Held int `json:"held"`
-	// NodeIDs lists the brokers on which the fault is in force. A restarted broker is not among them.
+	// NodeIDs lists the brokers on which the fault is in force. A broker that is down is not among them.
 	NodeIDs []int `json:"nodeIds"`
 	// NearestMiss describes the request that came closest to matching, until the first hit.
 	NearestMiss string `json:"nearestMiss"`

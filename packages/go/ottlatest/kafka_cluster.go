@@ -2,11 +2,17 @@ package ottlatest
 
 import "context"
 
-// Events returns the recent events that match, oldest first.
+// Events returns the recent events that match, oldest first. It fails the test if none matches but some may be missing.
 func (k *Kafka) Events(filter EventFilter) []Event {
 	k.t.Helper()
 	page, err := k.broker.Events(context.Background(), filter)
 	k.check(err)
+	if len(page.Events) == 0 && len(page.Unreachable) > 0 {
+		k.check(newError(CodeUnreachable, nil, "No event matches, but broker %d did not respond. Start it first.", page.Unreachable[0]))
+	}
+	if len(page.Events) == 0 && page.Dropped {
+		k.check(newError(CodeLimitExceeded, nil, "No event matches, but a broker no longer has its older events. Narrow the search with Kinds or Since."))
+	}
 	return page.Events
 }
 

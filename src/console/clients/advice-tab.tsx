@@ -23,7 +23,12 @@ const COLUMNS: readonly Column<Advice>[] = [
         </div>
         <Text value={`${evidence} ${risk}`} lengthMax={TEXT_LENGTH_MAX} />
         <div class="muted">
-          <code>{setting}</code>: <Text value={remedy} lengthMax={TEXT_LENGTH_MAX} />
+          {setting !== '' && (
+            <>
+              <code>{setting}</code>:{' '}
+            </>
+          )}
+          <Text value={remedy} lengthMax={TEXT_LENGTH_MAX} />
         </div>
       </>
     ),

@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { HABITS_MAX } from '../../../../src/apis/shared/client-habits.ts';
 import { EVENTS_PER_KIND_MAX } from '../../../../src/base/recent-events.ts';
-import { Broker } from '../../../../src/index.ts';
+import { Broker, connect } from '../../../../src/index.ts';
 import { RawConnection } from '../../../support/clients/raw-client.ts';
 import { batchOf } from '../../../support/disks/logs.ts';
 import { until } from '../../../support/until.ts';
@@ -81,7 +81,8 @@ test('advice says that notes were dropped', async () => {
 
 test('advice says that retention has deleted the keys that it would compare', async () => {
   const kafka = await start();
-  for (const clientId of ['a', 'b']) await (await wireClient(kafka.bootstrapServers, clientId)).produce('orders', 'v');
+  for (const clientId of ['a', 'b'])
+    await (await wireClient(kafka.bootstrapServers, clientId)).produce('orders', 'v', { batch: { nowMs: Date.now() } });
   await kafka.restart(1);
   expect(await gapsOf(kafka)).toEqual([]);
   await kafka.advance('8d');
@@ -107,4 +108,16 @@ test('chaos continues after a restart with its report and history, until a reset
   await kafka.reset();
   expect((await kafka.chaosStatus()).run).toBeNull();
   expect((await chaos.stop()).faultCount).toBeGreaterThan(before);
+});
+
+test('the events of a broker that is down are shown only to callers that may see them', async () => {
+  const users = ['admin', 'bob'].map((username) => ({ username, password: 'secret' }));
+  const kafka = await start({ brokers: 3, users, acl: true });
+  await kafka.addAcls({ principal: 'bob', operations: ['DESCRIBE'], cluster: true });
+  await kafka.addAcls({ principal: 'bob', producer: true, topic: 'paid' });
+  await kafka.kill(1);
+  const bob = await connect(kafka.bootstrapServers.split(',')[1], users[1]);
+  const filter = { kind: 'topic-created', nodeId: 1 };
+  expect(await kafka.events(filter)).toHaveLength(2);
+  expect(await bob.events(filter)).toMatchObject([{ topic: 'paid' }]);
 });

@@ -66,7 +66,9 @@ export async function runModel(kafka, rounds: number): Promise<void> {
     async clientWrite() {
       const clientId = `writer${serial}`;
       const write = async () =>
-        (await wireClient(addresses[(await partition()).leader - 1], clientId)).produce('orders', clientId);
+        (await wireClient(addresses[(await partition()).leader - 1], clientId)).produce('orders', clientId, {
+          batch: { nowMs: Date.now() },
+        });
       expect(await until(write, (error) => error !== 'NOT_LEADER_OR_FOLLOWER')).toBe('NONE');
       data.records.push({ value: clientId, days: 0 });
       seen.riskyClients.push(clientId);

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 from .. import models
 from .._conversions import Duration, Time, duration_ms, epoch_ms, names
-from .._errors import invalid_argument
+from .._errors import OttlaError, invalid_argument
 from .._event_loop import refuse_to_block
 from .base import BaseApi
 
@@ -29,10 +29,13 @@ class DiagnosisApi(BaseApi):
         limit: int | None = None,
         wait: Duration | None = None,
     ) -> list[models.Event]:
-        """Returns the recent events that match, oldest first. If there is none yet, it waits for up to `wait`."""
+        """Returns the recent events that match, oldest first. If there is none yet, it waits for up to `wait`.
+
+        Raises `OttlaError` if none matches but some may be missing.
+        """
         if wait:
             refuse_to_block("events(wait=...)", "ottla.aio.events(...)")
-        return self.event_page(
+        page = self.event_page(
             kind=kind,
             topic=topic,
             group=group,
@@ -42,7 +45,16 @@ class DiagnosisApi(BaseApi):
             since=since,
             limit=limit,
             wait=wait,
-        ).events
+        )
+        if not page.events and page.unreachable:
+            message = f"No event matches, but broker {page.unreachable[0]} did not respond. Start it first."
+            raise OttlaError("OTTLA_UNREACHABLE", message)
+        if not page.events and page.dropped:
+            raise OttlaError(
+                "OTTLA_LIMIT_EXCEEDED",
+                "No event matches, but a broker no longer has its older events. Narrow the search with kind or since.",
+            )
+        return page.events
 
     def event_page(
         self,

@@ -27,9 +27,18 @@ public sealed interface DiagnosisApi permits ControlApi {
     return events(new EventQuery());
   }
 
-  /** Returns the recent events that match, oldest first. */
+  /** Returns the recent events that match, oldest first. Throws if none matches but some may be missing. */
   default List<KafkaEvent> events(EventQuery query) {
-    return eventPage(query).events();
+    EventPage page = eventPage(query);
+    if (page.events().isEmpty() && !page.unreachable().isEmpty()) {
+      throw new OttlaException("OTTLA_UNREACHABLE",
+          "No event matches, but broker " + page.unreachable().get(0) + " did not respond. Start it first.");
+    }
+    if (page.events().isEmpty() && page.dropped()) {
+      throw new OttlaException("OTTLA_LIMIT_EXCEEDED",
+          "No event matches, but a broker no longer has its older events. Narrow the search with kind or since.");
+    }
+    return page.events();
   }
 
   /** Returns the events that match, with a cursor that continues after them. */
