@@ -13,10 +13,13 @@ import { CliProcess, cliOf, eventually, shiftedClock } from '../test/release/cli
 import { ClusterClient } from '../test/release/cluster-client.ts';
 import { exportedSnapshotOf } from '../test/release/exported-snapshot.ts';
 import { type Expectation, fixtureKinds, startArguments } from '../test/release/fixture.ts';
+import { nameListers } from '../test/release/package-names.ts';
+import { schemaSnapshotOf, writeSchemasAndKeys } from '../test/release/schemas-and-keys.ts';
 import { readStoredState } from '../test/release/stored-state.ts';
 import { surfaceOf } from '../test/release/surface.ts';
 import { WORKLOAD_ARGUMENTS, Workload } from '../test/release/workload.ts';
 import { repositoryPath, temporaryFolder } from '../test/support/processes.ts';
+import { toolsOf } from '../test/support/toolchain.ts';
 
 /** The data is years old from the start, so a test that depends on today's date fails at once and not some day. */
 const WRITTEN_AT_MS = Date.UTC(2020, 0, 1);
@@ -70,10 +73,16 @@ async function main([checkout, release]: readonly string[]): Promise<string | nu
     if (!isKept) await writeFixture(resolve(checkout), target, brokers, isKilled);
     console.log(`${target}.br ${isKept ? 'exists and is left as it is' : 'was written'}`);
   }
-  const texts = {
+  const texts: Record<string, () => Promise<string>> = {
+    'schemas-and-keys.json': () =>
+      writeSchemasAndKeys(resolve(checkout), join(folder, 'schemas-and-keys.br'), WRITTEN_AT_MS),
+    'schema-snapshot.json': () => schemaSnapshotOf(resolve(checkout)),
     'snapshot.json': () => exportedSnapshotOf(resolve(checkout)),
     'surface.txt': async () => (await surfaceOf(resolve(checkout))).join('\n'),
   };
+  for (const [language, prepare] of Object.entries(nameListers)) {
+    texts[`${language}.txt`] = async () => (await toolsOf(await prepare())(resolve(checkout))).join('\n');
+  }
   for (const [name, textOf] of Object.entries(texts)) {
     const target = join(folder, name);
     const isKept = existsSync(target);

@@ -19,6 +19,9 @@ export const releases = readdirSync(import.meta.dirname, { withFileTypes: true }
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name);
 
+/** These releases also have fixtures for schemas, Kerberos and the language packages. */
+export const releasesSince95cfd12 = releases.filter((name) => name !== '5dc382f' && name !== 'e388e52');
+
 export const fixtureKinds = [
   { name: 'one-broker-stopped', brokers: 1, isKilled: false },
   { name: 'one-broker-killed', brokers: 1, isKilled: true },

@@ -1,0 +1,71 @@
+/** A release's schemas keep their ids and decode its records, and its keytabs and tickets still log in. */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { parseKeytab } from '../../src/security/kerberos/keytab.ts';
+import { initialToken, logInWithTicket, overTcp, requestTicket } from '../support/clients/kerberos-client.ts';
+import { RawConnection } from '../support/clients/raw-client.ts';
+import { temporaryFolder } from '../support/processes.ts';
+import { ADMIN } from './access-and-shares.ts';
+import { unpackDirectory } from './archive.ts';
+import { CliProcess, shiftedClock, testedPackage } from './cli-process.ts';
+import { releasesSince95cfd12 } from './fixture.ts';
+import { ENCODED_RECORDS, HIGHEST_SCHEMA_ID, httpAt, readSchemas } from './schemas.ts';
+import { KAFKA_SERVICE, KDC_SERVICE, KEYTAB_FILE, kerberosArguments } from './schemas-and-keys.ts';
+
+const { Broker, connect } = createRequire(join(testedPackage, 'package.json'))('ottla');
+
+/** Also registers a schema, which must not get the id of a stored one. */
+async function expectSchemas(kafka, registry, isSecured = false) {
+  expect(await readSchemas(httpAt(kafka.bootstrapServers.split(',')[0], isSecured))).toMatchObject(registry);
+  const records = await kafka.records('encoded', { decode: true, timeoutMs: 60_000 });
+  expect(records.map(({ decodedValue }) => decodedValue)).toEqual(ENCODED_RECORDS.map(({ value }) => value));
+  expect((await kafka.registerSchema('later', { schema: '"boolean"' })).id).toBeGreaterThan(HIGHEST_SCHEMA_ID);
+}
+
+describe.each(releasesSince95cfd12)('release %s', (release) => {
+  const read = (name: string) => readFileSync(join(import.meta.dirname, release, name));
+
+  test('stored a directory whose schemas and Kerberos keys still work', async () => {
+    const { endedAtMs, registry, grantingTicket, serviceTicket } = JSON.parse(
+      read('schemas-and-keys.json').toString(),
+      (_, value) => (value?.base64 === undefined ? value : Buffer.from(value.base64, 'base64')),
+    );
+    const folder = temporaryFolder('release-data');
+    onTestFinished(() => folder.remove());
+    unpackDirectory(read('schemas-and-keys.br'), folder.path);
+    // The start writes the keytab again, but a client may have a copy.
+    const { entries } = parseKeytab(readFileSync(join(folder.path, KEYTAB_FILE)));
+    const timeMs = endedAtMs + 60_000;
+    await using cli = new CliProcess(kerberosArguments(folder.path), { env: shiftedClock(timeMs - Date.now()) });
+    const address = await cli.bootstrapServers();
+    const kafka = await connect(address, ADMIN);
+    await expectSchemas(kafka, registry, true);
+
+    const kdc = overTcp((await kafka.kdc()).kdcAddress);
+    const ticketFor = (proof, service) => requestTicket(kdc, proof, service, { timeMs });
+    const tickets = [
+      serviceTicket,
+      await ticketFor(grantingTicket, KAFKA_SERVICE),
+      await ticketFor(await ticketFor(entries[0], KDC_SERVICE), KAFKA_SERVICE),
+    ];
+    for (const ticket of tickets) {
+      const connection = await RawConnection.open({ host: '127.0.0.1', port: Number(address.split(':').at(-1)) });
+      onTestFinished(() => connection.close());
+      expect(await logInWithTicket(connection, ticket, initialToken(ticket, { timeMs }))).toMatchObject({
+        errorCode: 0,
+      });
+    }
+  });
+
+  test.each([{}, { brokers: 3 }])('exported schemas that a copy with %j has, and reset restores', async (options) => {
+    const { registry, snapshot } = JSON.parse(read('schema-snapshot.json').toString());
+    const kafka = await Broker.start({ port: 0, ephemeral: true, from: snapshot, ...options });
+    onTestFinished(() => kafka.stop());
+    await expectSchemas(kafka, registry);
+    await kafka.deleteSubject('parcel', { permanent: true });
+    await kafka.reset({ schemas: true });
+    await expectSchemas(kafka, registry);
+  });
+});
