@@ -15,7 +15,8 @@ pytestmark = pytest.mark.ottla(topics=[{"name": "orders", "records": ORDERS}, {"
 
 
 def test_reads_and_waits_count_the_matches(ottla):
-    assert [record.key for record in ottla.records("orders", filter=LARGE, at_least=2)] == [b"b", b"d"]
+    with pytest.warns(UserWarning, match="failed on 1 record"):
+        assert [record.key for record in ottla.records("orders", filter=LARGE, at_least=2)] == [b"b", b"d"]
     ottla.wait_for(topic="orders", filter=LARGE, at_least=2)
     with fails("OTTLA_TIMEOUT"):
         ottla.wait_for(topic="orders", filter=LARGE, at_least=3, timeout=0.1)
