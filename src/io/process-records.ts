@@ -45,7 +45,9 @@ export function publishRecord(content: unknown, place: RecordPlace = systemPlace
   const write = (next: unknown): boolean => {
     try {
       // Readers parse only the first line, so bytes left over from a longer previous record are ignored.
-      fs.writeSync(file, `${JSON.stringify({ ...identity, content: next })}\n`, 0);
+      const line = Buffer.from(`${JSON.stringify({ ...identity, content: next })}\n`);
+      // Deno ignores the position when it writes a string.
+      fs.writeSync(file, line, 0, line.length, 0);
       return true;
     } catch {
       return false;

@@ -249,3 +249,16 @@ describe('an outgoing connection', () => {
     expect(await dial('localhost', port, { verifiesHostName: false, trusted: broker })).toBe('tlsv1 alert unknown ca');
   });
 });
+
+it('requests DH parameters, except on Bun, which rejects the option', () => {
+  const create = vi.spyOn(process.getBuiltinModule('node:tls'), 'createSecureContext');
+  try {
+    contextOf(authority);
+    process.versions['bun'] = '1.5.0';
+    contextOf(authority);
+    expect(create.mock.calls.map(([options]) => options?.dhparam)).toEqual(['auto', undefined]);
+  } finally {
+    delete process.versions['bun'];
+    create.mockRestore();
+  }
+});
