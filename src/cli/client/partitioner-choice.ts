@@ -15,9 +15,10 @@ import type { Context } from './context.ts';
 import { oneOf } from './flag-values.ts';
 
 export const PARTITIONER_HELP =
-  'Clients hash keys differently, and a record replaces or deletes a key only in its\n' +
-  "own partition. Give --partitioner the client of the topic's other producers. It also\n" +
-  'takes the values of "partitioner" in librdkafka, which --command-config may set.';
+  'Clients hash keys differently, and a record replaces or deletes a key only in\n' +
+  "its own partition. Set --partitioner to the client of the topic's other\n" +
+  'producers. It also takes the values of "partitioner" in librdkafka, and follows\n' +
+  'that setting in --command-config.';
 
 export function partitionerOption(): Option {
   return new Option('--partitioner <name>', 'hash keys like java (the default), librdkafka (kcat) or sarama').argParser(

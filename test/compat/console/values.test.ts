@@ -181,7 +181,10 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's topics and
     await button(page, 'Add header').click();
     await field(page, 'Header 1 name').fill('source');
     await field(page, 'Header 1 value format').selectOption('Null');
-    await page.getByRole('dialog').getByLabel(/^Partition(?!er)/).selectOption('1');
+    await page
+      .getByRole('dialog')
+      .getByLabel(/^Partition(?!er)/)
+      .selectOption('1');
     await submit();
     await expectTexts(page.getByRole('dialog').getByRole('alert')).toEqual([
       expect.stringContaining('max.message.bytes'),
