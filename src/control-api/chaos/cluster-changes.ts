@@ -56,7 +56,9 @@ async function whileQuiet(
   change: () => Promise<Hit | null>,
 ): Promise<Hit | null> {
   try {
-    return isHealthy(cluster) && (await cluster.call(nodeId, quiesceBroker, null)) ? await change() : null;
+    const isQuiet = isHealthy(cluster) && (await cluster.call(nodeId, quiesceBroker, null));
+    // Another broker may have failed during the wait.
+    return isQuiet && isHealthy(cluster) ? await change() : null;
   } finally {
     await cluster.call(nodeId, resumeClients, null).catch(unlessUnreachable);
   }
@@ -94,7 +96,7 @@ export async function moveLeader(
   return whileQuiet(cluster, leader, async () => {
     // Somebody else may reassign the partition at any time, and that must not be undone.
     const hasOrder = (order: readonly number[]): boolean => current()?.replicas.join() === order.join();
-    if (!hasOrder(replicas) || !isHealthy(cluster)) return null;
+    if (!hasOrder(replicas)) return null;
     // Kafka can only elect the first replica.
     const preferred = [next, ...replicas.filter((nodeId) => nodeId !== next)];
     if ((await reorder(preferred)).body.responses[0]?.partitions[0]?.errorCode !== 0) return null;
