@@ -20,6 +20,7 @@ import type { TestkitNode } from './control-api/link/cluster-links.ts';
 import { hasSeedingWork } from './control-api/seeds/load-seeds.ts';
 import { SeedJournal } from './control-api/seeds/seed-journal.ts';
 import { needsRegistry, type StartupContent } from './control-api/seeds/startup-schemas.ts';
+import { PolicyExemption } from './controller/policy-exemption.ts';
 import { emulatedRelease } from './emulation/emulated-release.ts';
 import type { LogDirectories } from './log/directory/log-directories.ts';
 import { DispatchGate } from './net/dispatch-gate.ts';
@@ -274,7 +275,8 @@ export class Node {
   }
 
   async #openQuorum(logDirectories: LogDirectories): Promise<MetadataQuorum> {
-    const { policies = {}, observer } = this.#options;
+    const { observer } = this.#options;
+    const policies = this.#context.lasting.get(PolicyExemption).appliedTo(this.#options.policies ?? {});
     const identified = this.#storage.identify(logDirectories);
     this.#context.clusterId = identified.clusterId;
     const isForgetful = this.ephemeral && this.#options.fileSystem === undefined;

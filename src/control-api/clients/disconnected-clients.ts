@@ -16,6 +16,10 @@ export interface Disconnected {
   readonly hasLookalike: boolean;
 }
 
+export interface AllBrokers {
+  callAll<Args, Result>(operation: NodeOperation<Args, Result>, args: Args): Promise<Result[]>;
+}
+
 type Coordinated = Pick<Disconnected, 'participant' | 'coordinatorId'>;
 type Use = ConnectionFate & { readonly client: string; readonly lastUsedMs: number };
 
@@ -51,9 +55,7 @@ export const readPresence: NodeOperation<string[], { uses: Record<string, Use[]>
   },
 };
 
-export async function disconnectedClients(brokers: {
-  callAll<Args, Result>(operation: NodeOperation<Args, Result>, args: Args): Promise<Result[]>;
-}): Promise<Disconnected[]> {
+export async function disconnectedClients(brokers: AllBrokers): Promise<Disconnected[]> {
   const all = (await brokers.callAll(listParticipants, null)).flat();
   if (all.length === 0) return [];
   const seen = await brokers.callAll(readPresence, [...new Set(all.flatMap(({ participant }) => keysOf(participant)))]);

@@ -3,6 +3,7 @@
  * from running at once. It is a lease, so clients continue by themselves if the broker that asked for it dies.
  */
 import type { TimerHandle } from '../../base/clock.ts';
+import { PolicyExemption } from '../../controller/policy-exemption.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Partition } from '../../replication/partition.ts';
 import { ClientGate } from '../faults/client-gate.ts';
@@ -16,6 +17,7 @@ export const LEASE_MS = 5000;
 export class ClientHold {
   readonly #node: TestkitNode;
   #lease: { readonly key: string; readonly isHolding: boolean; readonly expiry: TimerHandle } | null = null;
+  #exemption: PolicyExemption | null = null;
   /** The partitions whose records are hidden from consumers, each with its previous `resetOffset`. */
   readonly #hidden = new Map<Partition, number>();
 
@@ -45,6 +47,13 @@ export class ClientHold {
     this.#extend(key, true);
   }
 
+  /** Call this only once every broker holds its clients. The exemption ends with the hold. */
+  exemptFromPolicies(): void {
+    if (this.#lease?.isHolding !== true) return;
+    this.#exemption = this.#node.lasting(PolicyExemption);
+    this.#exemption.isActive = true;
+  }
+
   renew(key: string): void {
     if (this.#lease?.key === key) this.#extend(key, this.#lease.isHolding);
   }
@@ -67,6 +76,7 @@ export class ClientHold {
   }
 
   close(): void {
+    if (this.#exemption !== null) this.#exemption.isActive = false;
     this.#lease?.expiry.cancel();
     this.#lease = null;
   }

@@ -2,10 +2,9 @@
 import { memberKey } from '../../apis/pipeline/client-presence.ts';
 import { pause } from '../../base/abortable-waits.ts';
 import { quoted } from '../../base/phrases.ts';
-import { type Disconnected, disconnectedClients } from '../clients/disconnected-clients.ts';
+import { type AllBrokers, type Disconnected, disconnectedClients } from '../clients/disconnected-clients.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { ClientHold } from './client-hold.ts';
-import type { HeldCluster } from './held-cluster.ts';
 import { allFinished, notReady, untilClear } from './step-waits.ts';
 
 /** The time for a client to reconnect after a restart or a fault. It is the default `heartbeat.interval.ms`. */
@@ -21,7 +20,7 @@ class RemovedMembers {
 }
 
 /** Waits for the clients that may be alive. This must precede the hold, which would keep them from returning. */
-export async function awaitReconnections(cluster: HeldCluster): Promise<void> {
+export async function awaitReconnections(cluster: AllBrokers & { readonly home: TestkitNode }): Promise<void> {
   const { clock, timer, stopped } = cluster.home;
   const startMs = clock.monotonicMs();
   const mayReturn = ({ hasLeft, hasLookalike }: Disconnected): boolean => {
@@ -31,7 +30,7 @@ export async function awaitReconnections(cluster: HeldCluster): Promise<void> {
   while ((await disconnectedClients(cluster)).some(mayReturn)) await pause({ timer, signal: stopped }, POLL_MS);
 }
 
-export async function removeDeadClients(cluster: HeldCluster): Promise<void> {
+export async function removeDeadClients(cluster: AllBrokers & { readonly key: string }): Promise<void> {
   const dead = (await disconnectedClients(cluster)).filter(({ hasLeft, hasLookalike }) => hasLeft || !hasLookalike);
   if (dead.length > 0) await cluster.callAll(removeClients, { key: cluster.key, dead });
 }

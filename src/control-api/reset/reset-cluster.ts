@@ -18,7 +18,7 @@ import { callReachable, type NodeOperation, type TestkitNode } from '../link/clu
 import { assertRegistryOn } from '../registry/call-registry.ts';
 import { inSession, type Session } from '../session.ts';
 import { hasUsedChaos } from './chaos-use.ts';
-import { assertResetEnabled } from './client-hold.ts';
+import { assertResetEnabled, ClientHold } from './client-hold.ts';
 import { removeDeadClients } from './dead-clients.ts';
 import { finishReset } from './finish-reset.ts';
 import { assertAllCoordinated, type HeldCluster, resultsOf, whileHeld } from './held-cluster.ts';
@@ -79,10 +79,11 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
   return null;
 }
 
-/** Reports what the other steps need to know about the broker. */
+/** Suspends the broker's policies, and reports what the other steps need to know about it. */
 export const prepareReset: NodeOperation<string, { hasSnapshot: boolean; deletedEndOffsets: [string, number][] }> = {
   name: 'reset.prepare',
   run(node, snapshotId) {
+    node.service(ClientHold).exemptFromPolicies();
     return {
       hasSnapshot: node.service(SnapshotStore).get(snapshotId) !== undefined,
       deletedEndOffsets: [...node.partitions.deletedEndOffsets],

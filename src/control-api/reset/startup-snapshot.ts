@@ -1,26 +1,16 @@
 /** Builds the snapshot of the state at startup, when the first reset needs it. */
 import { runTimeSliced, type Steps } from '../../base/steps.ts';
-import type { TopicSpec } from '../../config/sources/topic-spec.ts';
 import { buildBatch, type RecordInput } from '../../wire/records/records.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { type Seed, seedPartition } from '../seeds/seed.ts';
 import type { HeldCluster } from './held-cluster.ts';
 import { storedConfigs, topicSettings } from './restorable-configs.ts';
-import type { Configs, StoredConfigs, StoredSnapshot, StoredTopic } from './stored-snapshot.ts';
+import type { StartupConfigs, TopicShape } from './startup-state.ts';
+import type { StoredSnapshot, StoredTopic } from './stored-snapshot.ts';
 
 /** A batch of a seed is closed when it has this many records, or this many bytes of keys and values. */
 const BATCH_RECORDS = 500;
 const BATCH_BYTES = 64 * 1024;
-
-/** A topic's specification as JSON. */
-type TopicShape = Omit<TopicSpec, 'configs'> & { readonly configs: Configs };
-
-export interface StartupConfigs {
-  readonly metadataOffset: number;
-  readonly configs: readonly StoredConfigs[];
-  /** The topics with the given names that the broker found on disk or created. Empty for an ephemeral broker. */
-  readonly topics: readonly TopicShape[];
-}
 
 export function startupConfigsOf(node: TestkitNode, names = startupTopicNames(node)): StartupConfigs {
   const { metadata, configs: kept } = node.startup();

@@ -6,8 +6,7 @@
 import type { TopicSpec } from '../../config/sources/topic-spec.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import type { StartupContent } from '../seeds/startup-schemas.ts';
-import type { StartupConfigs } from './startup-snapshot.ts';
-import type { StoredSnapshot } from './stored-snapshot.ts';
+import type { Configs, StoredConfigs, StoredSnapshot } from './stored-snapshot.ts';
 
 /** Every broker of a local cluster gets the same value, because any of them may serve the reset. */
 export interface StartupState extends StartupContent {
@@ -18,6 +17,16 @@ export interface StartupState extends StartupContent {
   snapshots?: Map<string, StoredSnapshot>;
   /** What the supervisor has kept of the first broker process's `metadata`. */
   configs?: StartupConfigs | undefined;
+}
+
+/** A topic's specification as JSON. */
+export type TopicShape = Omit<TopicSpec, 'configs'> & { readonly configs: Configs };
+
+export interface StartupConfigs {
+  readonly metadataOffset: number;
+  readonly configs: readonly StoredConfigs[];
+  /** The topics with the given names that the broker found on disk or created. Empty for an ephemeral broker. */
+  readonly topics: readonly TopicShape[];
 }
 
 export interface SnapshotChange {

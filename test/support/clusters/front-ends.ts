@@ -77,7 +77,8 @@ function commandLineOf({
   const pairs = (settings: BrokerOptions['config'] = {}): string[] =>
     Object.entries(settings).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
   return [
-    ...['--brokers', '3', '--ephemeral', '--port', '0'],
+    ...['--brokers', '3', '--port', '0'],
+    ...(args.includes('--data-dir') ? [] : ['--ephemeral']),
     ...topics.flatMap(({ name, partitions = 1, replicas, configs }) => {
       const settings = pairs(configs).join(',');
       const rest = settings === '' ? (replicas === undefined ? [] : [replicas]) : [replicas ?? 3, settings];

@@ -1,6 +1,7 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../../../src/index.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { temporaryFolder } from '../../../support/processes.ts';
 import { CONFIG, read, write } from './clients.ts';
 
 it('resets brokers in separate processes through any of them, even one that has restarted', async () => {
@@ -32,7 +33,13 @@ it('resets brokers in separate processes through any of them, even one that has 
 });
 
 it('keeps snapshots and the startup state when every process is killed', async () => {
-  const kafka = await startTestkit('processes', { topics: [{ name: 'orders', replicas: 3 }], config: CONFIG });
+  const folder = temporaryFolder('reset');
+  onTestFinished(() => folder.remove());
+  const kafka = await startTestkit('processes', {
+    topics: [{ name: 'orders', replicas: 3 }],
+    config: { ...CONFIG, 'ottla.reset.enable': true },
+    args: ['--data-dir', folder.path],
+  });
   await write(kafka, 'orders', 'saved');
   await kafka.setGroupConfigs('billing', { 'consumer.session.timeout.ms': 51_234 });
   const snapshot = await kafka.snapshot();

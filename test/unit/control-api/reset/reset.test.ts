@@ -224,16 +224,28 @@ describe('reset', () => {
     expect(await read(kafka, 'orders')).toEqual(['a', 'b']);
   });
 
-  it('releases the clients and keeps the records when it fails', async () => {
+  it.each([1, 3])('is exempt from the policies of %i brokers, which apply again afterwards', async (brokers) => {
     let isForbidden = false;
-    const createTopic = () => {
+    const judge = () => {
       if (isForbidden) throw new Error('not today');
     };
-    const broker = await start({ ephemeral: true, policies: { createTopic } });
-    await write(broker, 'orders', 'a');
-    await broker.deleteTopic('users');
+    const policies = { createTopic: judge, alterConfig: judge };
+    const cluster = await Broker.start({ brokers, port: 0, ephemeral: true, topics: TOPICS, policies });
+    onTestFinished(() => cluster.stop());
+    await cluster.deleteTopic('users');
+    await cluster.setTopicConfigs('orders', { 'retention.ms': 5 });
     isForbidden = true;
-    await expect(broker.reset()).rejects.toThrow('Could not recreate topic "users": POLICY_VIOLATION. not today');
+    await cluster.reset();
+    expect(await read(cluster, 'users')).toEqual([]);
+    expect((await cluster.topic('orders')).configs).toEqual({ 'retention.ms': '1000000' });
+    await expect(cluster.createTopic('other')).rejects.toThrow('not today');
+  });
+
+  it('releases the clients and keeps the records when it fails', async () => {
+    const broker = await start({ ephemeral: true, config: { 'delete.topic.enable': false } });
+    await write(broker, 'orders', 'a');
+    await broker.createTopic('added');
+    await expect(broker.reset({ deleteTopics: true })).rejects.toThrow('TOPIC_DELETION_DISABLED');
     const client = await clientOf(broker.bootstrapServers);
     expect(await fetchFrom(client, 'orders', 0)).toMatchObject({ error: 'NONE', firstOffset: 0 });
   });
