@@ -196,7 +196,7 @@ function assertQuorum(config: NodeView): void {
   if (config.isController) {
     ensure(
       voterIds.length === 0 || voterIds.includes(config.nodeId),
-      `process.roles makes node ${config.nodeId} a controller, but it is missing from ${voters}. Add it to the voters.`,
+      `${config.profile === 'developer' ? 'The default configuration' : 'process.roles'} makes node ${config.nodeId} a controller, but it is missing from ${voters}. Add it to the voters, or change node.id.`,
     );
     // A single node with the developer profile is the only voter, and opens no controller port.
     if (isSingleNode(config) && config.controllerListeners.length === 0) return;

@@ -49,6 +49,8 @@ function checkValue(table: ConfigTable, name: string, text: string): void {
   const advice = syntaxAdvice(text);
   try {
     parseConfig(name, configKey, text);
+    // The value becomes node.id, whose check would name a setting that the user did not give.
+    if (name === 'broker.id' && Number(text) < -1) parseConfig(name, brokerConfigs['node.id'], text);
     checkElements(name, text);
     // Shell or YAML syntax in a listener setting is rejected here, so that the error includes the advice. The later
     // check of all listener settings together would fail too, but with a message that does not mention the syntax.

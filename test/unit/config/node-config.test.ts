@@ -197,6 +197,7 @@ describe('listeners', () => {
     ['log.retention.hours=0', 'log.retention.hours is too low.'],
     ['log.retention.hours=1\nlog.retention.minutes=0', 'log.retention.minutes is too low.'],
     ['log.cleaner.threads=200', 'log.cleaner.threads=200'],
+    ['broker.id=-5', 'broker.id cannot be "-5".'],
     ['broker.id=2', 'node.id and broker.id differ.'],
     [
       'controller.quorum.voters=2@a:1',
