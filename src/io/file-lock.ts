@@ -8,18 +8,22 @@
  * - A process removes a stale lock by renaming it and then checking that it renamed the expected file. If two processes
  *   find the same stale lock, only one of them acquires the lock.
  * - A full disk has no space for a draft file, so the stale lock file is renamed and reused as the draft.
+ * - The lock file is padded while there is space. If another program then fills the disk, removing or reusing the lock
+ *   frees the few blocks that a restart needs for the quorum state and the metadata log.
  * - A process tracks its own locks by path, in a registry that all copies of this module share.
  */
 import * as fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type FileLock, HELD_BY_THIS_PROCESS, type LockRefusal } from './file-system.ts';
-import { parseLockHolder, readLockFile, refusalOf, thisProcess } from './lock-holder.ts';
+import { PADDING_BYTES, parseLockHolder, readLockFile, refusalOf, thisProcess } from './lock-holder.ts';
 import { listenAt, removeClosedSockets } from './lock-socket.ts';
 import { removeFile } from './remove-file.ts';
 
 /** The errors of link() on file systems without hard links. exFAT on Windows returns EISDIR. */
 const WITHOUT_HARD_LINKS: ReadonlySet<string> = new Set(['EPERM', 'ENOTSUP', 'ENOSYS', 'EOPNOTSUPP', 'EISDIR']);
 const LOST_THE_RACE: LockRefusal = { holder: 'another broker that is starting', isCertain: true };
+
+const PADDING_FREE_BYTES_MIN = 1024 * 1024;
 
 const registryKey = Symbol.for('ottla.file-locks');
 
@@ -60,7 +64,7 @@ export function acquireFileLock(path: string): FileLock | LockRefusal {
         isReleased = true;
         held.delete(name);
         try {
-          if (readOrNull(name) === text) removeFile(name);
+          if (readOrNull(name)?.startsWith(text) === true) removeFile(name);
         } finally {
           socket?.close();
         }
@@ -93,6 +97,7 @@ function publish(draft: string, name: string): LockRefusal | null {
 function writeDraft(draft: string, text: string, name: string): LockRefusal | null {
   try {
     fs.writeFileSync(draft, text);
+    pad(draft);
     return null;
   } catch (error) {
     const found = (error as NodeJS.ErrnoException).code === 'ENOSPC' ? readOrNull(name) : null;
@@ -111,6 +116,15 @@ function writeDraft(draft: string, text: string, name: string): LockRefusal | nu
   return null;
 }
 
+function pad(draft: string): void {
+  try {
+    const { bavail, bsize } = fs.statfsSync(draft);
+    if (bavail * bsize >= PADDING_FREE_BYTES_MIN) fs.appendFileSync(draft, Buffer.alloc(PADDING_BYTES, ' '));
+  } catch {
+    // The lock works without its padding.
+  }
+}
+
 function linkExclusively(draft: string, name: string): boolean {
   try {
     fs.linkSync(draft, name);
@@ -125,7 +139,7 @@ function linkExclusively(draft: string, name: string): boolean {
     const text = fs.readFileSync(draft, 'utf8');
     fs.writeFileSync(name, text, { flag: 'wx' });
     // While the new lock file was still empty, another process may have mistaken it for a stale lock and replaced it.
-    return readOrNull(name) === text;
+    return readOrNull(name)?.trimEnd() === text.trimEnd();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
     throw error;

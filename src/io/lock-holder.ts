@@ -76,6 +76,8 @@ function isLocal(directory: string): boolean {
 
 /** A holder's record is much shorter. */
 const LOCK_BYTES_MAX = 4096;
+/** The number of spaces that may follow the record. See file-lock.ts. */
+export const PADDING_BYTES = 64 * 1024;
 
 /** Returns a lock file's content, or its start if it is too long to be a broker's. */
 export function readLockFile(path: string): string {
@@ -116,7 +118,7 @@ export function refusalOf(path: string, text: string): LockRefusal | null {
   if (holder === null) {
     // Apache Kafka leaves the file empty, and a power loss can leave a part of Ottla's record or zeros.
     const isFromBroker = text.trim() === '' || text.includes('\0') || '{"pid":'.startsWith(text.slice(0, 7));
-    return isFromBroker && text.length < LOCK_BYTES_MAX
+    return isFromBroker && (text.length < LOCK_BYTES_MAX || isLostPaddedRecord(path, text))
       ? null
       : { holder: 'a program other than Ottla or Apache Kafka', isCertain: false };
   }
@@ -156,4 +158,9 @@ function describe({ pid, place }: LockHolder, here: Place): string {
   if (place.kernel !== here.kernel) return `Ottla (process ${pid} on host ${host})`;
   if (place.pidNamespace === here.pidNamespace) return `Ottla (process ${pid})`;
   return `Ottla (process ${pid} in another container or PID namespace, on host ${host})`;
+}
+
+function isLostPaddedRecord(path: string, text: string): boolean {
+  const size = fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  return /^[\0 ]+$/.test(text) && size >= LOCK_BYTES_MAX && size < LOCK_BYTES_MAX + PADDING_BYTES;
 }

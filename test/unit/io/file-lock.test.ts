@@ -115,6 +115,25 @@ describe('a file lock', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
+  test('frees space for the restart when it is taken over on a full disk', () => {
+    const first = take();
+    const left = readFileSync(path, 'utf8').replace(/^.*/, JSON.stringify({ pid: spawnSync('true').pid }));
+    first.release();
+    writeFileSync(path, left);
+    const lock = onFullDisk(take);
+    expect(left.length - readFileSync(path).length).toBeGreaterThan(60_000);
+    lock.release();
+  });
+
+  test('that a power loss has filled with zeros, padding included, is taken over', () => {
+    const lock = take();
+    const zeros = readFileSync(path).fill(0);
+    lock.release();
+    writeFileSync(path, zeros);
+    take().release();
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
   test('of a live process is respected on a full disk, too', () => {
     const held = JSON.stringify({ pid: process.ppid, startTime: null, nonce: 0 });
     writeFileSync(path, held);
