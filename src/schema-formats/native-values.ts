@@ -9,7 +9,7 @@ import { type Json, JsonNumber } from '../json/exact-json.ts';
 export class RoundedNumber extends JsonNumber {
   /** Follows the path of the field in a sentence. */
   get problem(): string {
-    return `is the number ${this.text}, which is too large for JavaScript to keep every digit; use a bigint`;
+    return `is the number ${this.text}, which is too large for floating point to keep every digit; use a bigint`;
   }
 
   /** A double keeps any 15 digits, so a decimal field takes a round number such as 1e18. */

@@ -3,7 +3,6 @@ package ottlatest
 import (
 	"bytes"
 	"encoding/json"
-	"reflect"
 )
 
 // ProduceOptions says how to write records. A key or a value that a schema encodes is converted by [json.Marshal] first,
@@ -59,8 +58,8 @@ func (o ProduceOptions) recordsJSON(records []NewRecord) []newRecordJSON {
 	return prepared
 }
 
-// Bytes is the type for a field of bytes inside a value that a schema encodes. [json.Marshal] turns a plain []byte into
-// base64 text, and Avro would store the characters of that text.
+// Bytes marks bytes in the output of your own MarshalJSON method, where a plain []byte cannot be told from its base64
+// text. Anywhere else in a value that a schema encodes, a []byte has the same effect.
 type Bytes []byte
 
 // MarshalJSON writes an object, which the broker replaces with the form that bytes have in the schema's format.
@@ -69,15 +68,6 @@ func (b Bytes) MarshalJSON() ([]byte, error) {
 		return []byte("null"), nil
 	}
 	return json.Marshal(map[string][]byte{"$ottlaBytes": b})
-}
-
-// jsonOf returns the JSON that a schema encodes.
-func jsonOf(content any) (json.RawMessage, error) {
-	_, hasOwnForm := content.(json.Marshaler)
-	if value := reflect.ValueOf(content); !hasOwnForm && isByteSlice(value) {
-		content = Bytes(value.Bytes())
-	}
-	return json.Marshal(content)
 }
 
 // RecordSchema is the schema that a key or a value names.

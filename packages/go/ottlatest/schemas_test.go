@@ -6,6 +6,7 @@ import (
 	"math"
 	"strings"
 	"testing"
+	"time"
 )
 
 const orderSchema = `{"type":"record","name":"Order","fields":[{"name":"id","type":"long"},
@@ -106,4 +107,17 @@ func TestTheRegistryCanBeOff(t *testing.T) {
 	kafka := Start(t, SchemaRegistry(false))
 	equal(t, kafka.SchemaRegistryURL(), "")
 	failsWith(t, errorOf(kafka.Broker().Schemas(ctx)), CodeNotEnabled)
+}
+
+func TestValuesKeepTheirTypesForASchema(t *testing.T) {
+	type base struct{ Data, Hidden []byte }
+	value := struct {
+		base
+		Hidden string
+		Items  map[int][]any `json:"items,omitempty"`
+		Raw    json.RawMessage
+	}{base{[]byte("hi"), []byte("hi")}, "aGk=", map[int][]any{7: {nil, []byte("hi"), time.Unix(0, 0).UTC(), 1e16, 1}}, []byte(`"a"`)}
+	equal(t, string(must(jsonOf(&value))), `{"Data":{"$ottlaBytes":"aGk="},"Hidden":"aGk=","items":{"7":[null,{"$ottlaBytes":"aGk="},`+
+		`{"$ottlaTime":"1970-01-01T00:00:00Z"},{"$ottlaNumber":"10000000000000000"},1]},"Raw":"a"}`)
+	contains(t, errorOf(jsonOf([]string{"\xff"})).Error(), "not UTF-8")
 }

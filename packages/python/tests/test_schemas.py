@@ -147,3 +147,10 @@ def test_the_registry_can_be_off():
                 call()
     with fails("OTTLA_INVALID_OPTION", "must map subjects"):
         Broker.start(schemas={"orders-value": ORDER})
+
+
+@pytest.mark.parametrize("value", [{b"a": 1}, {None: 1}, {1: 1, "1": 2}, {"a": float("nan")}, {"a": float(2**53 + 1)}])
+def test_a_value_that_would_change_is_refused(ottla, value):
+    ottla.register_schema("counts", {"type": "map", "values": ["string", "long"]})
+    with fails("OTTLA_INVALID_ARGUMENT"):
+        ottla.produce("counts", [{"value": value}], value_schema="counts")

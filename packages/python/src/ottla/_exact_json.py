@@ -14,9 +14,10 @@ from ._errors import invalid_argument
 _INT_DIGITS_MAX = 4000
 
 
-def write_exact(value: object, subject: str) -> str:
+def write_exact(value: object, subject: str, *, tagged: bool = True) -> str:
+    """With `tagged`, a float that only some fields can take is marked, so that the broker can refuse it in others."""
     try:
-        return _text(value)
+        return _text(value, tagged)
     except (TypeError, ValueError, RecursionError) as error:
         raise invalid_argument(f"{subject} cannot be written as JSON: {error}.") from error
 
@@ -26,25 +27,31 @@ def read_exact(text: str | None) -> Any:
     return None if text is None else json.loads(text, parse_float=_fraction, parse_int=_integer)
 
 
-def _text(value: object) -> str:
+def _text(value: object, tagged: bool = False) -> str:
     if isinstance(value, Mapping):
-        return "{" + ",".join(f"{_name(name)}:{_text(item)}" for name, item in value.items()) + "}"
+        members = {_name(name): _text(item, tagged) for name, item in value.items()}
+        if len(members) < len(value):
+            raise ValueError("two keys of a mapping have the same text")
+        return "{" + ",".join(f"{name}:{text}" for name, text in members.items()) + "}"
     if isinstance(value, list | tuple):
-        return "[" + ",".join(map(_text, value)) + "]"
+        return "[" + ",".join(_text(item, tagged) for item in value) + "]"
     if isinstance(value, bytes | bytearray | memoryview):
         # The broker replaces this object with the form that bytes have in the schema's format.
         return _text({"$ottlaBytes": b64encode(bytes(value)).decode()})
     if isinstance(value, Decimal):
-        return str(value) if value.is_finite() else _text(float(value))
+        return str(value) if value.is_finite() else _text(float(value), tagged)
     if isinstance(value, float) and not math.isfinite(value):
-        # Avro and Protobuf write NaN and the infinities as strings.
-        return f'"{json.dumps(value)}"'
+        return _text({"$ottlaNumber": json.dumps(value)} if tagged else json.dumps(value))
+    if isinstance(value, float) and tagged and 2**53 <= abs(value) <= 2**64:
+        return _text({"$ottlaNumber": str(int(value))})
     return json.dumps(str(value) if isinstance(value, UUID) else value)
 
 
 def _name(name: object) -> str:
     """A Protobuf map may have integers or booleans as its keys."""
     text = _text(name)
+    if name is None or text.startswith(("{", "[")):
+        raise TypeError(f"a key must be a string, a number or a boolean, not {type(name).__name__}")
     return text if text.startswith('"') else json.dumps(text)
 
 

@@ -34,7 +34,7 @@ class NewSchema(_SchemaSource, total=False):
 
 def encode_source(schema: object) -> object:
     """The broker explains a value of any other type."""
-    return write_exact(schema, "The schema") if isinstance(schema, Mapping | list) else schema
+    return write_exact(schema, "The schema", tagged=False) if isinstance(schema, Mapping | list) else schema
 
 
 def encode_references(references: Iterable[NewReference | SchemaReference] | None) -> object:

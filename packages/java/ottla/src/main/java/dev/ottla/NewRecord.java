@@ -11,14 +11,14 @@ import java.util.Map;
 
 /** A record to write, such as {@code NewRecord.of("a", "12").header("source", "test")}. Text is stored as UTF-8. */
 public final class NewRecord extends Fields {
-  /** A key or a value. {@code json} is the text that a schema encodes, and is null if there are only bytes. */
-  private record Content(byte[] bytes, String json) {
+  /** A key or a value. {@code json} is the text that a schema encodes. If it is null, {@code obstacle} is the cause. */
+  private record Content(byte[] bytes, String json, String obstacle) {
     static Content ofText(String text) {
-      return new Content(utf8(text), text);
+      return new Content(utf8(text), text, null);
     }
 
     static Content ofBytes(byte[] bytes, String json) {
-      return new Content(bytes == null ? null : bytes.clone(), json);
+      return new Content(bytes == null ? null : bytes.clone(), json, "the raw bytes");
     }
 
     static Content ofValue(Object value) {
@@ -26,7 +26,12 @@ public final class NewRecord extends Fields {
       if (value == null || value instanceof byte[]) {
         return ofBytes((byte[]) value, json);
       }
-      return new Content(utf8(value instanceof String text ? text : json), json);
+      byte[] bytes = utf8(value instanceof String text ? text : json);
+      try {
+        return new Content(bytes, JsonWriter.write(SchemaValues.tagged(value)), null);
+      } catch (IllegalArgumentException e) {
+        return new Content(bytes, null, e.getMessage() + " as part");
+      }
     }
   }
 
@@ -116,8 +121,8 @@ public final class NewRecord extends Fields {
     if (!hasSchema || content.bytes() == null) {
       put(json, name, content.bytes());
     } else if (content.json() == null) {
-      throw new OttlaException("OTTLA_INVALID_ARGUMENT", "A schema cannot encode the raw bytes of a " + name
-          + ". Use NewRecord.of or NewRecord.ofValues, or copy a record that was read with decode().");
+      throw new OttlaException("OTTLA_INVALID_ARGUMENT", "A schema cannot encode " + content.obstacle() + " of a " + name
+          + ". Use NewRecord.of or NewRecord.ofValues with plain values, or copy a record that was read with decode().");
     } else {
       try {
         json.put(name, JsonParser.parse(content.json()));

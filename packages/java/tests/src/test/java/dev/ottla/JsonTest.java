@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,19 @@ class JsonTest {
     Object parsed = JsonParser.parse(" {\"a\" : [true,false,null,-1.5e3,9223372036854775807,{},\"\\u00E9\\n\\/\"]}\n");
     List<Object> items = Arrays.asList(true, false, null, new BigDecimal("-1.5e3"), Long.MAX_VALUE, Map.of(), "é\n/");
     assertEquals(Map.of("a", items), parsed);
+  }
+
+  @Test
+  void keepsTheTypesOfValuesForASchema() {
+    Map<String, Object> options = Map.of("valueSchema", "orders");
+    List<Object> values = List.of(Instant.ofEpochSecond(1), ByteBuffer.allocate(1), new int[] {1}, Double.NaN);
+    assertEquals("[{'$ottlaTime':['1970-01-01T00:00:01Z',1000]},{'$ottlaBytes':'AA=='},[1],{'$ottlaNumber':'NaN'}]",
+        JsonWriter.write(NewRecord.ofValues(null, values).toJson(options).get("value")).replace('"', '\''));
+    record Order(int total) {}
+    for (Object value : List.of(new Object(), new Order(1), Map.of(1, "a", "1", "b"))) {
+      NewRecord refused = NewRecord.ofValues(null, value);
+      assertThrows(OttlaException.class, () -> refused.toJson(options));
+    }
   }
 
   @Test
