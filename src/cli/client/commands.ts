@@ -30,6 +30,7 @@ import { defineReset } from './reset.ts';
 import { defineSchemas } from './schemas.ts';
 import { defineSnapshot } from './snapshot.ts';
 import { refuseUnknownSubcommand } from './subcommand-hints.ts';
+import { watchTimeFlags } from './time-flags.ts';
 import { defineTopics } from './topics.ts';
 import { defineTransactions } from './transactions.ts';
 import { defineUsers } from './users.ts';
@@ -56,6 +57,7 @@ export function addClientCommand(
     onParsed(
       clientCommandOf(name, command.opts<ConnectionFlags>(), async (context) => {
         checkRepeatedFlags(context.output);
+        reportTimeZones(context.output);
         await run(context);
       }),
     );
@@ -93,6 +95,7 @@ export function addClientCommand(
   };
   definitions[name](command, select);
   const checkRepeatedFlags = watchRepeatedFlags(command);
+  const reportTimeZones = watchTimeFlags(command);
   if (name !== 'completion') addConnectionFlags(command);
   // A word after `wait` is more likely to be an address, for which usage-hints.ts has advice.
   if (command.commands.length + command.registeredArguments.length === 0 && name !== 'wait') {

@@ -5,6 +5,7 @@ import { systemClock } from '../../base/system.ts';
 import { suggestion } from '../../client/checked-input.ts';
 import { type Endpoint, parseEndpoint } from '../../config/listeners.ts';
 import { parseDuration } from '../../control-api/time/duration.ts';
+import { parseDate } from './time-flags.ts';
 
 export const INT32_MAX = 2 ** 31 - 1;
 
@@ -57,7 +58,8 @@ export function timeoutMs(text: string): number {
 export function timeMs(text: string): number {
   // A short number is refused, because it is more likely a duration without its unit than a time in 1970.
   if (/^(0|\d{12,15})$/.test(text)) return Number(text);
-  if (/^\d{4}-\d\d-\d\d/.test(text) && Date.parse(text) >= 0) return Date.parse(text);
+  const dateMs = parseDate(text);
+  if (dateMs >= 0) return dateMs;
   if (/^[\d.]+ *[a-z]/i.test(text)) return Math.max(0, systemClock.nowMs() - durationMs(text.replace(/ ago$/, '')));
   throw new InvalidArgumentError(
     'It must be a time such as 2026-01-31T12:00:00Z, milliseconds since the epoch, or an age such as 10m.',

@@ -4,7 +4,7 @@ import type { GroupDetails, SeekOptions } from '../../public/groups.ts';
 import { call } from '../shell/api.ts';
 import { usePreview } from '../shell/preview.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
-import { localInputTime, useForm } from '../ui/form.ts';
+import { localInputTime, localTimeHint, useForm } from '../ui/form.ts';
 import { plural } from '../ui/format.ts';
 import { Notice } from '../ui/layout.tsx';
 import { toast } from '../ui/toast.tsx';
@@ -114,7 +114,7 @@ export function SeekDialog({ group, initial, onClose }: SeekDialogProps): JSX.El
           </Field>
         )}
         {target === 'time' && (
-          <Field label="Local time">
+          <Field label="Local time" hint={localTimeHint(time)}>
             <input type="datetime-local" required step={1} {...bound('time')} />
           </Field>
         )}

@@ -204,7 +204,7 @@ function CopyFields({
   onChange: (changes: Partial<CopyForm>) => void;
 }): JSX.Element {
   const bound = (field: 'first' | 'last', label: string, placeholder: string): JSX.Element => (
-    <Field label={label}>
+    <Field label={label} hint="A time without a zone is local.">
       <input
         placeholder={placeholder}
         value={form[field]}

@@ -5,7 +5,8 @@ const TIME = /^(?:(\d{4})-(\d\d)-(\d\d))?[T ]?(?:(\d\d?):(\d\d)(?::(\d\d)(?:\.(\
 /** Milliseconds since the epoch have this many digits from 2001 to 2286, and hardly any offset is that large. */
 const EPOCH_DIGITS = 13;
 
-export const JUMP_HELP = 'Enter an offset, or a time such as 14:05 or 2026-03-01 14:05:30.';
+export const JUMP_HELP =
+  'Enter an offset, or a time such as 14:05 or 2026-03-01 14:05:30. A time is local unless it ends in Z or +01:00.';
 
 export interface JumpOptions {
   /** Whether "14:05" means the start or the end of that minute, and a date the start or the end of that day. */
@@ -41,6 +42,8 @@ export function parseJump(text: string, { edge = 'end', now = new Date() }: Jump
   if (new Date(date).getUTCDate() !== Number(date.slice(-2))) return null;
   const clock = `${two(hour ?? omitted.hour)}:${minute}:${second}.${fraction.padEnd(3, '0')}`;
   const timestamp = Date.parse(`${date}T${clock}${zone.toUpperCase()}`);
+  // It would also move a time that the clocks skip into the next hour.
+  if (zone === '' && hour !== undefined && new Date(timestamp).getHours() !== Number(hour) % 24) return null;
   return timestamp >= 0 ? { timestamp } : null;
 }
 

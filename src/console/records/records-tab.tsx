@@ -220,7 +220,7 @@ function useEscape(action: () => void): void {
 
 function jumpNote(jump: Jump, { partition, order }: Selection): string {
   const rest = `continues with ${order === 'oldest' ? 'newer' : 'older'} records`;
-  if ('timestamp' in jump) return `The list starts at ${timeText(jump.timestamp)} and ${rest}.`;
+  if ('timestamp' in jump) return `The list starts at ${timeText(jump.timestamp)} local time and ${rest}.`;
   const where = partition === undefined ? 'each partition' : `partition ${partition}`;
   return `The list starts at offset ${jump.offset} of ${where} and ${rest}.`;
 }

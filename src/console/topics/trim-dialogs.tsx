@@ -5,7 +5,7 @@ import type { TrimmedPartition } from '../../public/topics.ts';
 import { call } from '../shell/api.ts';
 import { usePreview } from '../shell/preview.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
-import { localInputTime, useForm } from '../ui/form.ts';
+import { localInputTime, localTimeHint, useForm } from '../ui/form.ts';
 import { plural } from '../ui/format.ts';
 import { Notice } from '../ui/layout.tsx';
 import { Options } from '../ui/options.tsx';
@@ -72,7 +72,10 @@ export function TrimDialog({
         </Field>
       )}
       {boundary === 'time' && (
-        <Field label="Local time" hint="Each partition will start at its first record from this time on.">
+        <Field
+          label="Local time"
+          hint={`Each partition will start at its first record from this time on. ${localTimeHint(time)}`}
+        >
           <input type="datetime-local" required step={1} {...bound('time')} />
         </Field>
       )}

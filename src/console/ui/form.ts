@@ -26,3 +26,10 @@ export function localInputTime(): string {
   const now = new Date();
   return new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString().replace(/\..*/, '');
 }
+
+/** Says which moment the text of a `datetime-local` input stands for, because the clocks skip or repeat some times. */
+export function localTimeHint(text: string): string {
+  const zone = `The time zone is ${Intl.DateTimeFormat().resolvedOptions().timeZone}`;
+  const time = new Date(text);
+  return Number.isNaN(time.getTime()) ? `${zone}.` : `${zone}, so this is ${time.toISOString().replace('.000', '')}.`;
+}
