@@ -10,6 +10,7 @@ import { RecordEncoder } from '../../client/schemas/record-encoder.ts';
 import { hasSchema } from '../../control-api/seeds/seed.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { compressionTypes } from '../../wire/records/record-batch.ts';
+import { schemaIdWarner } from './carried-schema-ids.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { collectPair, INT32_MAX, oneOf, timeMs, wholeNumber } from './flag-values.ts';
@@ -93,6 +94,7 @@ export function defineProduce(produce: Command, select: Select): void {
     .option('--value-schema <subject|id>', 'the same for each value', subjectOrId)
     .option('--key-message <name>', "the Protobuf message of each key (default: the schema's first)")
     .option('--value-message <name>', 'the same for each value')
+    .option('--keep-schema-ids', "the input's schema ids are valid in this cluster's registry, so do not warn of them")
     .option('--schema-id-in <place>', 'prefix (the default) or header', oneOf(['prefix', 'header']))
     .action((topic: string, values: string[], flags: ProduceFlags) => {
       if (flags.keepPartitions === true && flags.json !== true) produce.error('error: --keep-partitions needs --json.');
@@ -150,8 +152,10 @@ async function writeAll(
   if (flags.tombstone === true && flags.partition === undefined)
     await warnOfStrayTombstones(context, { topic, partitioner });
   const parseText = recordParser(flags);
+  const warnOfSchemaId = schemaIdWarner(output, flags);
   const parse: RecordParser = (piece, name) => {
     const record = parseText(piece, name);
+    if (record !== null) warnOfSchemaId(record, name);
     return record && encoder.encode(record, 0, name);
   };
   const input =

@@ -39,6 +39,20 @@ export function framedPayload(
   return { schema: guid, payload: bytes, messagePath: header.subarray(GUID_PREFIX_BYTES) };
 }
 
+/**
+ * Returns the id in a new record's bytes, which has a meaning only in one registry. A GUID names the same schema
+ * everywhere, and a key of eight bytes is more likely to be a Java Long.
+ */
+export function carriedId(
+  field: RecordField,
+  record: Pick<RecordData, RecordField> & { readonly headers: RecordData['rawHeaders'] },
+): number | null {
+  const bytes = record[field];
+  if (bytes === null || (field === 'key' && bytes.length === 8)) return null;
+  const framed = framedPayload(field, bytes, record.headers);
+  return typeof framed !== 'string' && typeof framed?.schema === 'number' ? framed.schema : null;
+}
+
 export function idPrefix(id: number): Buffer {
   const prefix = Buffer.alloc(ID_PREFIX_BYTES, ID_MAGIC);
   prefix.writeInt32BE(id, 1);

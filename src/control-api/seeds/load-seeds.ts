@@ -14,6 +14,7 @@ import { createTopic, deleteTopic, describeTopic } from '../../client/admin/topi
 import type { ClientSession } from '../../client/client-session.ts';
 import { Producer, type TopicRecords } from '../../client/records/producer.ts';
 import { settingsOf } from '../../client/records/target-topics.ts';
+import { carriedId } from '../../client/schemas/schema-ids.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { TopicDetails } from '../../public/topics.ts';
 import { recordName, type Seed, seedPartition } from './seed.ts';
@@ -53,6 +54,7 @@ export async function loadSeeds(session: ClientSession, { seeds, journal, logger
         ...record,
         partition: seedPartition(seed, index, partitions.length),
       }));
+      warnOfSchemaIds(seed, logger);
       inputs.push({ topic: name, records, nameOf: (index) => recordName(seed, index) });
       entries.push({ name, id, partitions: partitions.length, replicas, configs });
     }
@@ -66,6 +68,20 @@ export async function loadSeeds(session: ClientSession, { seeds, journal, logger
   await producer.sendAll(inputs);
   journal?.remove();
   for (const { topic, records } of inputs) logger.info('loaded the seed', { topic, records: records.length });
+}
+
+/** A seed that was saved from a topic keeps the ids of the registry that its producer used. */
+function warnOfSchemaIds(seed: Seed, logger: Logger): void {
+  for (const field of ['key', 'value'] as const) {
+    if (seed.encodedWith?.[`${field}Schema`] !== undefined) continue;
+    const index = seed.records.findIndex((record) => carriedId(field, record) !== null);
+    if (index < 0) continue;
+    logger.warn(
+      `the seed's ${field}s seem to have schema ids, which may name other schemas in this registry; save the records ` +
+        'with "ottla consume --json --decode", and give the seed a schema',
+      { topic: seed.topic, record: recordName(seed, index) },
+    );
+  }
 }
 
 /** A seed that was saved from a topic keeps its timestamps, so it starts to expire when the file is a week old. */

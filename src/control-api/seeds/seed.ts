@@ -16,6 +16,8 @@ export interface Seed {
   readonly files: readonly SeedFile[];
   /** Present until the records are encoded. Each key or value that has a schema is JSON text until then. */
   readonly encoding?: ProduceOptions;
+  /** Takes the place of `encoding` once the records are encoded. */
+  readonly encodedWith?: ProduceOptions;
   readonly partitioner?: Partitioner | undefined;
 }
 

@@ -103,7 +103,7 @@ async function encoded(session: ClientSession, given: Seed, ids: ReadonlyMap<str
     if (typeof named === 'string' && contextOf(named) === '') options[field] = ids.get(named) ?? named;
   }
   const nameOf = (index: number): string => recordName(seed, index);
-  return { ...seed, records: await encodeWithSchemas(session, { ...seed, nameOf }, options) };
+  return { ...seed, encodedWith: options, records: await encodeWithSchemas(session, { ...seed, nameOf }, options) };
 }
 
 function rejectWith(source: string, adviceOnReference = ''): (cause: unknown) => never {

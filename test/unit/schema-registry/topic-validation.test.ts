@@ -158,12 +158,12 @@ test("the topic's subject may be an alias", async () => {
 test('a registry that cannot work rejects the batch at once, with the cause', async () => {
   const topics = [
     { name: 'orders', configs: VALUES },
-    { name: '_schemas', partitions: 3 },
+    { name: '_schemas', partitions: 3, records: [{ value: 'a', partition: 2 }] },
   ];
   const kafka = await startTestkit('broker', { topics });
   await expect(kafka.produce('orders', [{ value: withId(1) }])).rejects.toMatchObject({
     kafkaError: 'INVALID_RECORD',
-    message: expect.stringContaining('has 3 partitions'),
+    message: expect.stringContaining('has records in partition 2'),
   });
 });
 

@@ -37,6 +37,17 @@ describe('the records of the topics option', () => {
     expect(warnings).toMatchObject([{ topic: 'expiring', record: 'records[1]' }]);
   });
 
+  it('cause a warning if they bring schema ids with them', async () => {
+    const warnings = [];
+    const topics = [
+      { name: 'raw', records: [{ value: 1 }, { value: Buffer.of(0, 0, 0, 0, 1, 24) }] },
+      { name: 'encoded', valueSchema: 'count', records: [{ key: Buffer.of(0, 0, 0, 0, 1, 0, 0, 0), value: 12 }] },
+    ];
+    const warn = (message, fields) => message.includes('schema ids') && warnings.push(fields);
+    await start({ ephemeral: true, topics, schemas: { count: { schema: '"int"' } }, logger: { warn } });
+    expect(warnings).toMatchObject([{ topic: 'raw', record: 'records[1]' }]);
+  });
+
   it('are not written again after a restart', async () => {
     const options = { dataDir: folder(), topics: [{ name: 'orders', records: numbered(2) }] };
     const first = await start(options);
