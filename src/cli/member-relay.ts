@@ -3,8 +3,8 @@
  * supervisor, because a broker that is paused, isolated or down has its process, but no listener.
  */
 import { systemTimer } from '../base/system.ts';
+import type { RelayLink } from '../control-api/brokers/broker-control.ts';
 import type { TestkitNode } from '../control-api/link/cluster-links.ts';
-import type { NodeLink } from '../control-api/link/linked-cluster.ts';
 import { operationNamed } from '../control-api/link/peer-server.ts';
 import { TestkitError } from '../public/errors.ts';
 import { NodeUnavailableError } from '../wire/node-client.ts';
@@ -37,7 +37,7 @@ export class MemberRelay {
     this.#testkit = testkit;
   }
 
-  to(peerId: number, { isFenced }: { isFenced: boolean }): Pick<NodeLink, 'call'> {
+  to(peerId: number, { isFenced }: { isFenced: boolean }): RelayLink {
     return {
       call: async ({ name }, args, timeoutMs = TIMEOUT_MS) => {
         // The response to an earlier process of this broker must not settle a call of this one.

@@ -1,10 +1,13 @@
 /** What the control API needs from the owner of a local cluster, which is the embedding program or the supervisor. */
 
 import type { LocalState } from '../../public/cluster.ts';
-import type { NodeLink } from '../link/linked-cluster.ts';
 import type { SnapshotChange } from '../reset/startup-state.ts';
 
 export type BrokerAction = 'kill' | 'restart' | 'pause' | 'isolate' | 'heal';
+
+export interface RelayLink {
+  call<Result>(operation: { readonly name: string }, args: unknown, timeoutMs?: number): Promise<Result>;
+}
 
 export interface BrokerControl {
   /** Resolves when the change is complete. Rejects with an OttlaError. */
@@ -17,5 +20,5 @@ export interface BrokerControl {
    * Returns a link to a broker's process that does not use the broker's listeners. An embedded cluster needs none. A fenced
    * broker's process may be suspended, so it counts as ended if it does not respond soon.
    */
-  relayTo?(nodeId: number, broker: { isFenced: boolean }): Pick<NodeLink, 'call'>;
+  relayTo?(nodeId: number, broker: { isFenced: boolean }): RelayLink;
 }
