@@ -192,3 +192,12 @@ def test_snapshots_and_time(ottla):
     }
     ottla.delete_snapshot(snapshot)
     assert snapshot not in ottla.snapshots()
+
+
+def test_events_are_not_empty_because_some_are_missing(ottla, monkeypatch):
+    empty = ottla.event_page(group="nobody")
+    for gap, code in [({"dropped": True}, "OTTLA_LIMIT_EXCEEDED"), ({"unreachable": [2]}, "OTTLA_UNREACHABLE")]:
+        page = dataclasses.replace(empty, **gap)
+        monkeypatch.setattr(ottla, "event_page", lambda page=page, **_: page)
+        with fails(code):
+            ottla.events(group="nobody")
