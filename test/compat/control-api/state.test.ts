@@ -8,7 +8,7 @@ import { countErrors, failListGroups } from '../../unit/control-api/faults/clust
 import { modelOptions, runModel } from '../../unit/control-api/state/model.ts';
 
 test('follows the model through restarts and resets', async () => {
-  await runModel(await startTestkit('processes', modelOptions(3)), 3);
+  await runModel(await startTestkit('processes', modelOptions(3)), 4);
 });
 
 test('reaches a paused broker, and reports what a killed process has lost', async () => {

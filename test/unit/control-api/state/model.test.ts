@@ -4,7 +4,7 @@ import { modelOptions, runModel } from './model.ts';
 
 test.each([
   { brokers: 1, rounds: 12 },
-  { brokers: 3, rounds: 5 },
+  { brokers: 3, rounds: 8 },
 ])('a cluster of $brokers follows the model through restarts and resets', async ({ brokers, rounds }) => {
   const kafka = await Broker.start({ port: 0, ephemeral: true, brokers, ...modelOptions(brokers) });
   onTestFinished(() => kafka.stop());

@@ -14,7 +14,7 @@ export const modelOptions = (brokers: number) => ({
   config: { 'offsets.topic.num.partitions': 1 },
 });
 
-/** Each round runs every step once, in a seeded order. */
+/** Each round runs every step once, in a seeded order. Only every second round resets, so that restarts meet much state. */
 export async function runModel(kafka, rounds: number): Promise<void> {
   const addresses = kafka.bootstrapServers.split(',');
   const startup = { records: [], topicLimit: null, brokerLimit: null };
@@ -127,7 +127,9 @@ export async function runModel(kafka, rounds: number): Promise<void> {
   });
 
   const names = Object.keys(steps);
-  const order = fc.sample(fc.noBias(fc.shuffledSubarray(names, { minLength: names.length })), rounds).flat();
+  const order = fc
+    .sample(fc.noBias(fc.shuffledSubarray(names, { minLength: names.length })), rounds)
+    .flatMap((round, index) => round.filter((name) => name !== 'reset' || index % 2 === 1));
   const choices = fc.sample(fc.noBias(fc.nat(5)), order.length);
   const history = [];
   for (; serial < order.length; serial++) {
