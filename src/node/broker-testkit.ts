@@ -165,7 +165,10 @@ export class BrokerTestkit implements TestkitNode {
   #lastingLinkTo(nodeId: number): Pick<NodeLink, 'call'> | null {
     if (nodeId === this.nodeId) return localLink(this);
     const isFenced = !this.#brokerIds().includes(nodeId);
-    return this.#options.brokerControl?.relayTo?.(nodeId, { isFenced }) ?? (isFenced ? null : this.#linkTo(nodeId));
+    // Brokers without the HTTP API refuse each other's steps, and the relay must not bypass that.
+    const isServed = this.config.httpListenerNames.has(this.config.interBrokerListenerName);
+    const control = isServed ? this.#options.brokerControl : undefined;
+    return control?.relayTo?.(nodeId, { isFenced }) ?? (isFenced ? null : this.#linkTo(nodeId));
   }
 
   #connectionOf(caller: Caller): ConnectionContext {
