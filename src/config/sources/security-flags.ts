@@ -129,6 +129,16 @@ function reportConflicts({ given, settings, profile, findings }: ListenerContext
         `Use PLAINTEXT listeners, or leave out ${all}.`,
     );
   }
+  // The flags may add protection to the protocol that the user asked for, but must not remove any.
+  const interBroker = given.get('security.inter.broker.protocol');
+  const wanted = interBroker?.text.trim().toUpperCase() || 'PLAINTEXT';
+  const protocol = protocolOf(flags);
+  if (!['PLAINTEXT', protocol, flags.tls && 'SSL', flags.sasl && 'SASL_PLAINTEXT'].includes(wanted)) {
+    reasons.push(
+      `${interBroker?.typed} is ${wanted}, but with ${all} the brokers use ${protocol}. ` +
+        `Remove the setting, or use ${flags.names.tls} for SSL and ${flags.names.sasl} for SASL.`,
+    );
+  }
   const quorum = settings.get('controller.quorum.voters') || settings.get('controller.quorum.bootstrap.servers') || '';
   const isCombined = ['broker', 'controller'].every((role) => settings.get('process.roles')?.includes(role));
   if (profile === 'kafka' && (!isCombined || elementsOf(quorum).length > 1)) {

@@ -157,6 +157,9 @@ test.each<[object, RegExp]>([
     /'users' cannot be combined/,
   ],
   [{ users: [bob], config: { listeners: 'SSL://127.0.0.1:0' } }, /Listener SSL is already configured/],
+  [{ tls: true, config: { 'security.inter.broker.protocol': 'SASL_SSL' } }, /is SASL_SSL, but .* use SSL\./],
+  [{ users: [bob], brokers: 3, config: { 'security.inter.broker.protocol': 'ssl' } }, /is SSL, but .* SASL_PLAINTEXT/],
+  [{ tls: true, config: { 'security.inter.broker.protocol': 'TLS' } }, /TLS/],
   [
     { ...SECURED, brokers: 2, config: { 'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer' } },
     /'acl' cannot be combined/,
@@ -165,6 +168,11 @@ test.each<[object, RegExp]>([
   const error = await startAndStop({ ephemeral: true, ...options }).catch((thrown: Error) => thrown);
   expect(error?.message).toMatch(message);
   expect(error?.message).not.toContain('secret');
+});
+
+test.each(['PLAINTEXT', 'ssl', 'SASL_SSL'])('TLS and users satisfy the inter-broker protocol %s', async (protocol) => {
+  const config = { 'security.inter.broker.protocol': protocol };
+  await startAndStop({ port: 0, ephemeral: true, tls: true, users: [bob], config });
 });
 
 test.each([
