@@ -18,8 +18,8 @@ export function schemaIdWarner(
       fields.delete(field);
       output.warn(
         `The ${field} of ${name} seems to have the schema id ${id}, which is written unchanged and may name another ` +
-          `schema here. If it comes from another registry, use "ottla consume --json --decode" and "ottla produce ` +
-          `--json --${field}-schema SUBJECT". If the ids are the same, add --keep-schema-ids.`,
+          `schema here. If it comes from another registry, consume with --json --decode, and produce with ` +
+          `--json --${field}-schema SUBJECT. If the ids are the same, add --keep-schema-ids.`,
       );
     }
   };

@@ -85,6 +85,12 @@ export function parseTimestamp(text: string, zone?: string): Timestamp {
   return fail('timestamp() needs an RFC 3339 text, such as "2026-01-31T12:00:00Z"');
 }
 
+/** Returns a warning if `parseTimestamp`, given no zone, has read this text as local time. */
+export function localTimeDoubt(text: string): string | undefined {
+  if (/Z\b|GMT|UT|[ECMP][SD]T|:[\d.,]+ ?([AP]M ?)?[+-]\d/i.test(text)) return undefined;
+  return 'a time without an offset was read as local time, so name its zone, as in timestamp(value.at, "UTC")';
+}
+
 export function parseDuration(text: string): Duration {
   const unsigned = text.replace(/^[+-]/, '').replace(/[µμ]/g, 'u');
   let nanos = 0n;
