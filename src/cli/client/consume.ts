@@ -109,10 +109,10 @@ async function explainEarlyEnd(
   topics: Iterable<string>,
   flags: ConsumeFlags,
 ): Promise<void> {
-  if (!output.isTerminal || flags.untilEnd !== true || flags.isolation === 'read_uncommitted') return;
+  if (flags.untilEnd !== true || flags.isolation === 'read_uncommitted') return;
   for (const topic of topics) {
     const note = await blockedRecordsNote(session, topic, flags.partition);
-    if (note !== null) output.hint(note);
+    if (note !== null) output.warn(note);
   }
 }
 

@@ -37,7 +37,7 @@ test('copy and consume say that an open transaction hides later records', async 
   const transaction = await (await transactionalProducer(broker.bootstrapServers, 'stuck')).transaction();
   await transaction.send({ topic: 'dlq', messages: [{ value: 'open' }] });
   await broker.produce('dlq', [{ value: 'late' }]);
-  for (const result of [await cli('copy dlq retry'), await cli('consume dlq -e', { isTerminal: true })]) {
+  for (const result of [await cli('copy dlq retry'), await cli('consume dlq -e')]) {
     expect(result.stderr).toContain('hides the records of partition 0 from offset 1');
   }
 });
