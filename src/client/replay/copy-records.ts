@@ -113,7 +113,8 @@ async function copyStep(
   const reader = await RangeReader.open(session, { topic, ranges, merges });
   const writer = new CopyWriter(session, query, { partitionCount, lastPartition: ranges.at(-1)!.partition });
   const isInRange = ({ timestamp }: RecordData): boolean => timestamp >= Number(since) && timestamp < Number(until);
-  let deadlineMs = Number.POSITIVE_INFINITY;
+  // Every step of a merge must first fetch all partitions, so its time begins when it makes progress.
+  let deadlineMs = merges && ranges.length > 1 ? Number.POSITIVE_INFINITY : session.clock.monotonicMs() + stepMs;
   do {
     const records = await reader.read();
     const readAtMs = session.clock.monotonicMs();
@@ -130,7 +131,6 @@ async function copyStep(
     if ((writer.partitionCount ?? 1) > 1) {
       progress.partitioners = partitionersThatFit(progress.partitioners, records, partitionCount);
     }
-    // Every step of a merge must first fetch all partitions, so its time begins when it makes progress.
     if (scanned > 0) deadlineMs = Math.min(deadlineMs, readAtMs + stepMs);
   } while (ranges.some(isUnread) && progress.copied < max && session.clock.monotonicMs() < deadlineMs);
 }
