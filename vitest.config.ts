@@ -6,7 +6,9 @@ import { findSuites } from './test/support/gate/suites.ts';
 const suites = findSuites(import.meta.dirname);
 /** Makes test/support/toolchain.ts refuse to look for Java, Python, Go or kcat. */
 const env = { OTTLA_TEST_NODE_ONLY: '1' };
-const shard = selectShard(suites.compat, process.env['OTTLA_SHARD']);
+const choice = process.env['OTTLA_SHARD'] ?? 'all';
+const shard = selectShard(suites.compat, choice);
+const inCore = (files: string[]): string[] => (choice === 'all' || choice === 'core' ? files : []);
 const repeats = (shard.repeats ?? []).map((path) => (path.endsWith('/') ? `${path}**/*.test.ts` : path));
 const ignoringCase = { env, isolate: false, setupFiles: ['test/support/disks/case-insensitive-disks.ts'] };
 
@@ -16,15 +18,21 @@ export default defineConfig({
     projects: [
       { extends: true, test: { name: 'shared', include: suites.shared, env, isolate: false } },
       { extends: true, test: { name: 'isolated', include: suites.isolated, env } },
-      { extends: true, test: { name: 'case-insensitive', include: suites.caseInsensitive, ...ignoringCase } },
+      { extends: true, test: { name: 'compat-shared', include: inCore(suites.slowShared), env, isolate: false } },
       { extends: true, test: { name: 'compat', include: [...shard.files, ...repeats], env: { ...shard.env } } },
       {
         extends: true,
-        test: { name: 'compat-case-insensitive', include: [...(shard.caseInsensitive ?? [])], ...ignoringCase },
+        test: {
+          name: 'compat-case-insensitive',
+          include: [...(shard.caseInsensitive ?? inCore(suites.caseInsensitive))],
+          ...ignoringCase,
+        },
       },
     ],
-    // Ends each run with one line, and makes a skip a failure in CI.
-    reporters: ['default', './test/support/gate/summary-reporter.ts'],
+    // Many tests provoke the broker's warnings. Node's own warnings are still printed.
+    execArgv: ['--disable-warning=OttlaWarning'],
+    // The first prints only failures. The second shows progress, ends each run with one line, and makes a skip a failure in CI.
+    reporters: ['minimal', './test/support/gate/summary-reporter.ts'],
     sequence: { sequencer: SlowestFirst },
     // Transforming the broker's source takes longer than most test files, so local runs keep the result on disk.
     experimental: { fsModuleCache: process.env['CI'] !== 'true' },

@@ -1,46 +1,43 @@
-// Assigns every test file to `npm test` or to `npm run test:compat`. `npm test` needs only Node.js and should take a few minutes
-// on two cores. A new file belongs to `npm test` unless it is under test/compat/.
+// Assigns every test file to `npm test` or to `npm run test:compat`. `npm test` needs only Node.js and should take five minutes
+// on two 2 GHz cores. It runs the unit and golden tests, with the exceptions below.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SHARDS } from './shards.ts';
 
-/** Files under test/compat/ that are quick and need only Node.js, so `npm test` runs them. */
-const QUICK_COMPAT_FILES = [
-  'test/compat/config/server-properties.test.ts',
-  'test/compat/coordinator-settings.test.ts',
-  'test/compat/differential/normalise.test.ts',
-  'test/compat/fake-timers.test.ts',
-  'test/compat/java/comparison.test.ts',
-  'test/compat/kafkajs.test.ts',
-  'test/compat/limits.test.ts',
-  'test/compat/platformatic.test.ts',
-  'test/compat/policies.test.ts',
-  'test/compat/producer-expiration.test.ts',
-  'test/compat/wide-values.test.ts',
-];
+/** `npm test` also runs one unmodified client. */
+const QUICK_CLIENT_FILE = 'test/compat/kafkajs.test.ts';
 
-/** Files outside test/compat/ that `npm run test:compat` runs. */
-const OTHER_COMPAT_FILES = [
-  // These need Java, Python or Go.
-  'test/chaos/process/cluster.test.ts',
-  'test/chaos/process/kill-nine.test.ts',
-  'test/chaos/process/transactional-copy.test.ts',
-  // These need only Node.js, but are slow.
-  'test/chaos/process/broker-command.test.ts',
-  'test/chaos/process/cluster-refusals.test.ts',
-  'test/chaos/process/compaction-thread.test.ts',
-  'test/chaos/process/ephemeral-memory.test.ts',
-  'test/chaos/process/garbage-collection.test.ts',
-  'test/chaos/process/quorum.test.ts',
-  'test/chaos/process/real-configurations.test.ts',
-  'test/chaos/process/recovery-threads.test.ts',
-  'test/chaos/process/stop.test.ts',
-  'test/chaos/process/terminal.test.ts',
-  'test/chaos/sim/sim.test.ts',
-  'test/cost/slow-cases-even.test.ts',
-  'test/cost/slow-cases-odd.test.ts',
-  'test/release/stored-data.test.ts',
+/** Unit tests that take more than a few seconds, so `npm run test:compat` runs them. */
+const SLOW_UNIT_FILES = [
+  'test/unit/apis/large-batches.test.ts',
+  'test/unit/cli/client/administration.test.ts',
+  'test/unit/cli/client/logins.test.ts',
+  'test/unit/cli/client/records.test.ts',
+  'test/unit/code-caches.test.ts',
+  'test/unit/control-api/admin/group-overviews.test.ts',
+  'test/unit/control-api/browse/paging.test.ts',
+  'test/unit/control-api/filter/records.test.ts',
+  'test/unit/control-api/remote/connect.test.ts',
+  'test/unit/control-api/reset/dead-clients.test.ts',
+  'test/unit/control-api/reset/full-disk.test.ts',
+  'test/unit/control-api/reset/processes.test.ts',
+  'test/unit/control-api/reset/restarts.test.ts',
+  'test/unit/coordinator/group/compacted-log-model.test.ts',
+  'test/unit/emulation/front-ends.test.ts',
+  'test/unit/local/kerberos.test.ts',
+  'test/unit/log/compaction-model.test.ts',
+  'test/unit/log/crash-points.test.ts',
+  'test/unit/log/decompressed-size.test.ts',
+  'test/unit/log/faults.test.ts',
+  'test/unit/node/new-topics.test.ts',
+  'test/unit/node/replica-moves.test.ts',
+  'test/unit/package.test.ts',
+  'test/unit/raft/raft-simulation.test.ts',
+  'test/unit/schema-registry/host/cluster.test.ts',
+  'test/unit/security/handler-access.test.ts',
+  'test/unit/share-delivery/share-requests.test.ts',
+  'test/unit/suites.test.ts',
 ];
 
 /** The slowest files, which start first. */
@@ -74,8 +71,10 @@ export interface Suites {
   readonly shared: string[];
   /** The other files of `npm test`, each in a new process. */
   readonly isolated: string[];
-  /** The log's tests, which `npm test` runs a second time on disks that ignore case. */
+  /** The log's tests, which the core runs a second time on disks that ignore case. */
   readonly caseInsensitive: string[];
+  /** The slow unit tests that share worker processes. */
+  readonly slowShared: string[];
   readonly compat: string[];
 }
 
@@ -85,14 +84,12 @@ export function findSuites(root: string): Suites {
     .map((path) => `test/${path.replaceAll('\\', '/')}`)
     .filter((path) => path.endsWith('.test.ts') && !path.includes('/node_modules/'))
     .sort();
-  const suites: Suites = { shared: [], isolated: [], caseInsensitive: [], compat: [] };
+  const suites: Suites = { shared: [], isolated: [], caseInsensitive: [], slowShared: [], compat: [] };
   for (const path of files) {
-    if (path.startsWith('test/compat/') ? !QUICK_COMPAT_FILES.includes(path) : OTHER_COMPAT_FILES.includes(path)) {
-      suites.compat.push(path);
-      continue;
-    }
+    const isQuick = /^test\/(unit|golden)\//.test(path) ? !SLOW_UNIT_FILES.includes(path) : path === QUICK_CLIENT_FILE;
     const canShare = path.startsWith('test/unit/') && !USES_PROCESS_STATE.test(readFileSync(join(root, path), 'utf8'));
-    (canShare ? suites.shared : suites.isolated).push(path);
+    if (canShare) (isQuick ? suites.shared : suites.slowShared).push(path);
+    else (isQuick ? suites.isolated : suites.compat).push(path);
     const isRepeated = !SHARDS.some(({ caseInsensitive }) => caseInsensitive?.includes(path));
     if (/^test\/unit\/log\/[^/]+$/.test(path) && isRepeated) suites.caseInsensitive.push(path);
   }
@@ -100,4 +97,4 @@ export function findSuites(root: string): Suites {
 }
 
 /** Every file that the lists above name, so that a test can find entries that are out of date. */
-export const listedFiles: readonly string[] = [...QUICK_COMPAT_FILES, ...OTHER_COMPAT_FILES, ...SLOWEST_FILES];
+export const listedFiles: readonly string[] = [QUICK_CLIENT_FILE, ...SLOW_UNIT_FILES, ...SLOWEST_FILES];

@@ -7,6 +7,7 @@ import type { Reporter, TestModule } from 'vitest/node';
 import { mayRerun } from './reruns.ts';
 
 const ci = process.env['CI'] === 'true';
+const PROGRESS_LINES = 10;
 
 interface FileResult {
   readonly file: string;
@@ -58,6 +59,19 @@ function resultOf(module: TestModule): FileResult {
 }
 
 export default class SummaryReporter implements Reporter {
+  #fileCount = 0;
+  #endedCount = 0;
+
+  onTestRunStart(files: readonly unknown[]): void {
+    this.#fileCount = files.length;
+    this.#endedCount = 0;
+  }
+
+  onTestModuleEnd(): void {
+    if (++this.#endedCount % Math.ceil(this.#fileCount / PROGRESS_LINES) === 0)
+      console.log(`${this.#endedCount} of ${this.#fileCount} files`);
+  }
+
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
     const results = modules.map(resultOf);
     const passed = results.reduce((sum, result) => sum + result.passed, 0);

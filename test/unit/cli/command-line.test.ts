@@ -3,6 +3,9 @@ import { parseCommandLine } from '../../../src/cli/command-line.ts';
 import { topicConfigs } from '../../../src/config/definitions/topic-configs.ts';
 import { parseTopicSpec } from '../../../src/config/sources/topic-spec.ts';
 
+// The parser prints its help and its usage errors.
+for (const stream of [process.stdout, process.stderr]) vi.spyOn(stream, 'write').mockReturnValue(true);
+
 const parse = (...args: string[]) => parseCommandLine(args, '9.9.9');
 
 describe('the command line', () => {
@@ -73,16 +76,12 @@ describe('the command line', () => {
   });
 
   test('exits with 0 for help and version, and with 2 for a usage error', () => {
-    const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-    const err = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
     expect(parse('--help')).toEqual({ kind: 'exit', code: 0 });
     expect(parse('--version')).toEqual({ kind: 'exit', code: 0 });
     expect(parse('--port', '70000')).toEqual({ kind: 'exit', code: 2 });
     expect(parse('--override', 'nonsense')).toEqual({ kind: 'exit', code: 2 });
     expect(parse('--no-such-option')).toEqual({ kind: 'exit', code: 2 });
     expect(parse('wait', '--bootstrap', 'no-port')).toEqual({ kind: 'exit', code: 2 });
-    out.mockRestore();
-    err.mockRestore();
   });
 });
 

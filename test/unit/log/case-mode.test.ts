@@ -5,7 +5,7 @@ import { SimulatedDisk } from '../../support/disks/simulated-disk.ts';
 test("the log's tests run a second time on disks that ignore case and preserve it", ({ task }) => {
   for (const disk of [new MemoryFileSystem(), new SimulatedDisk()]) {
     disk.makeDirectory('/Orders-0');
-    expect(disk.exists('/orders-0')).toBe(task.file.projectName === 'case-insensitive');
+    expect(disk.exists('/orders-0')).toBe(task.file.projectName === 'compat-case-insensitive');
     expect(disk.list('/')).toEqual(['Orders-0']);
   }
 });

@@ -221,6 +221,7 @@ test("a broker downloads the keys with retries, trusting the login module's trus
   const untrusting = { ...moduleSetting('OAUTHBEARER'), 'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms': '0' };
   // This variable, which test suites often set, must not turn the verification off.
   vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
+  using _nodeWarning = vi.spyOn(process, 'emitWarning').mockReturnValue();
   onTestFinished(() => void vi.unstubAllEnvs());
   await expect(startSaslBroker({ ...settings, ...untrusting })).rejects.toThrow(/Cannot load the keys.*certificate/);
 
