@@ -100,6 +100,7 @@ const PARTS = {
     'cli/(acl-file|schema-file)',
     'npm/get-east-asian-width',
   ],
+  'kafka-tools': ['cli/kafka-tools/(?!tool-names).*'],
   supervisor: ['cli/(supervisor.*|cluster-.*|member-.*|change-messages)'],
   managed: ['cli/managed/(?!managed-arguments).*'],
   cli: ['main', 'cli', 'npm'],

@@ -15,6 +15,8 @@ import { runControlCommand } from './cli/control-commands.ts';
 import { openOutput, STDERR, STDOUT } from './cli/descriptor-output.ts';
 import { formatNode } from './cli/format-command.ts';
 import { withRunnableCommands } from './cli/invocation.ts';
+import { runTool } from './cli/kafka-tools/run-tool.ts';
+import { namesKafkaTool } from './cli/kafka-tools/tool-names.ts';
 import { createLogger } from './cli/logger.ts';
 import { reportUsageError, runManaged } from './cli/managed/managed-command.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
@@ -193,6 +195,10 @@ async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
 export async function runCommandLine(): Promise<void> {
   const args = process.argv.slice(2);
   hideSecrets(args);
+  if (namesKafkaTool(args[0] ?? '')) {
+    process.exitCode = await runTool(args, process);
+    return;
+  }
   const command = parseCommandLine(args, version, process.env);
   switch (command.kind) {
     case 'start':

@@ -19,6 +19,8 @@ export interface ConnectionArguments {
   readonly bootstrap: readonly Endpoint[] | null;
   readonly propertiesFile: string | null;
   readonly security: SecurityFlags;
+  /** If the caller has already read the file, these are its settings. */
+  readonly settings?: ClientSettings;
 }
 
 export interface ClientProperties {
@@ -60,7 +62,7 @@ export async function loadClientProperties(
   const login = user === undefined ? undefined : loginOfFlag(user, environment);
   const authorities = ca === undefined ? ca : await reading(null, () => readAuthorities({ name: '--ca', path: ca }));
   return reading(path, async () => {
-    const values: ClientSettings = path === null ? new Map() : readClientSettings(path);
+    const values: ClientSettings = command.settings ?? (path === null ? new Map() : readClientSettings(path));
     const protocol = protocolOf(values);
     const bootstrap = command.bootstrap ?? bootstrapIn(values);
     const findAuthorities = flags.tls === true ? () => localAuthorities(bootstrap) : undefined;

@@ -1,0 +1,87 @@
+/** Runs one of Kafka's commands, such as `ottla kafka-topics`, and turns its outcome into Kafka's exit code. */
+import { setMaxListeners } from 'node:events';
+import { printable } from '../../base/printable.ts';
+import { version } from '../../base/version.ts';
+import { ConfigError } from '../../config/config-key.ts';
+import { TestkitError } from '../../public/errors.ts';
+import { Output, OutputClosedError } from '../client/output.ts';
+import type { StandardStreams } from '../client/run-client-command.ts';
+import type { Tool } from './tool.ts';
+import { connect } from './tool-connection.ts';
+import { ToolError } from './tool-error.ts';
+import { type OptionSpecs, ToolOptions } from './tool-options.ts';
+import { TOOLS } from './tools.ts';
+
+const KAFKA_VERSION = '4.4.0';
+const STANDARD_OPTIONS: OptionSpecs = {
+  help: { help: 'print this text' },
+  version: { help: 'print the version' },
+};
+
+/** The first argument is the name of Kafka's script. Returns the exit code. */
+export async function runTool([script, ...args]: readonly string[], streams: StandardStreams): Promise<number> {
+  const name = script!.replace(/\.(sh|bat)$/, '');
+  const output = new Output({ stdout: streams.stdout, stderr: streams.stderr, isJson: false });
+  const ended = new AbortController();
+  setMaxListeners(0, ended.signal);
+  try {
+    const tool = TOOLS[name]?.();
+    if (tool === undefined) {
+      throw new ToolError(`Ottla does not implement ${name}. It has ${Object.keys(TOOLS).sort().join(', ')}.`);
+    }
+    if ('bootstrap-server' in tool.options) refuseZooKeeper(script!, args);
+    const options = new ToolOptions({ ...STANDARD_OPTIONS, ...tool.options }, args);
+    if (args.length === 0) throw new ToolError(helpLines(name, tool).join('\n'));
+    if (options.has('help') || options.has('version')) {
+      await output.lines(options.has('help') ? helpLines(name, tool) : [`${KAFKA_VERSION} (Ottla ${version})`]);
+      return 0;
+    }
+    if (tool.words === undefined && options.words.length > 0) {
+      output.warn(`As in Kafka, arguments that belong to no option are ignored: ${options.words.join(' ')}`);
+    }
+    return await tool.run({ options, output, streams, connect: (how) => connect({ options, output, ended }, how) });
+  } catch (error) {
+    if (error instanceof OutputClosedError) return 0;
+    if (!(error instanceof ToolError || error instanceof TestkitError || error instanceof ConfigError)) throw error;
+    streams.stderr.write(`${error.message.split('\n').map(printable).join('\n')}\n`);
+    return 1;
+  } finally {
+    ended.abort(new TestkitError('OTTLA_NOT_RUNNING', 'The command has ended.'));
+  }
+}
+
+function refuseZooKeeper(script: string, args: readonly string[]): void {
+  const index = args.findIndex((argument) => /^--?(zookeeper|authorizer-properties)(=|$)/.test(argument));
+  if (index === -1) return;
+  const [flag, attached] = args[index]!.split('=');
+  const hasBroker = args.some((argument) => /^--?(bootstrap-server|broker-list)/.test(argument));
+  const corrected = args
+    .toSpliced(index, attached === undefined ? 2 : 1, ...(hasBroker ? [] : ['--bootstrap-server', 'localhost:9092']))
+    .map((word) => (/password|secret/i.test(word) ? '...' : word))
+    .map((word) => (/^[\w.,:=/@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
+  throw new ToolError(
+    `${flag} is not supported, because there is no ZooKeeper. Give the broker's address instead:\n  ${script} ${corrected.join(' ')}`,
+  );
+}
+
+function helpLines(name: string, { summary, words, options }: Tool): string[] {
+  const rows = Object.entries({ ...options, ...STANDARD_OPTIONS }).flatMap(([option, spec]) => {
+    if (spec === 'unimplemented') return [];
+    const aliases = spec.aliases === undefined ? '' : ` (also ${spec.aliases.map(flagOf).join(', ')})`;
+    return [{ flag: flagOf(option) + (spec.value === undefined ? '' : ` <${spec.value}>`), help: spec.help + aliases }];
+  });
+  const width = Math.max(...rows.map(({ flag }) => flag.length));
+  const missing = Object.keys(options).filter((option) => options[option] === 'unimplemented');
+  return [
+    `Usage: ${name} ${words === undefined ? '' : `${words} `}[options]`,
+    '',
+    summary,
+    '',
+    ...rows.map(({ flag, help }) => `  ${flag.padEnd(width)}  ${help}`),
+    ...(missing.length === 0 ? [] : ['', `Not implemented: ${missing.map(flagOf).join(', ')}`]),
+  ];
+}
+
+function flagOf(name: string): string {
+  return name.length === 1 ? `-${name}` : `--${name}`;
+}

@@ -1,0 +1,119 @@
+/** Connects one of Kafka's commands to a cluster. Like Kafka's clients, it waits for a broker that is not up yet. */
+import { unlessAborted } from '../../base/abortable-waits.ts';
+import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
+import { checkedInput } from '../../client/checked-input.ts';
+import type { ClientSession } from '../../client/client-session.ts';
+import { ClusterClient } from '../../client/cluster-client.ts';
+import { ConfigError } from '../../config/config-key.ts';
+import type { Endpoint } from '../../config/listeners.ts';
+import { CLIENT_OPERATIONS } from '../../control-api/client-operations.ts';
+import type { OperationTable } from '../../control-api/operation.ts';
+import { TestkitError } from '../../public/errors.ts';
+import { loadClientProperties } from '../client/client-properties.ts';
+import { type ClientSettings, readClientSettings } from '../client/client-settings.ts';
+import type { Context, KafkaOperation } from '../client/context.ts';
+import { addresses } from '../client/flag-values.ts';
+import type { Output } from '../client/output.ts';
+import { SocketBrokers } from '../client/socket-brokers.ts';
+import { ToolError } from './tool-error.ts';
+import { type OptionSpecs, parseInteger, type ToolOptions } from './tool-options.ts';
+
+export const CONNECTION_OPTIONS = {
+  'bootstrap-server': { value: 'host:port', help: "the broker's address, or a list" },
+  'command-config': { value: 'file', help: "a properties file with the client's settings" },
+} as const satisfies OptionSpecs;
+
+export interface ConnectOptions {
+  /** These settings take precedence over the file of `--command-config`. */
+  readonly overrides?: ClientSettings;
+  /** It applies unless the settings have a `client.id`. */
+  readonly clientId?: string;
+  /** How long to wait for the first response. The default is `default.api.timeout.ms`, and 0 sends no request. */
+  readonly waitMs?: number;
+}
+
+export interface Connection extends Pick<Context, 'bootstrap' | 'properties' | 'kafka'> {
+  readonly session: ClientSession;
+  readonly client: ClusterClient;
+  readonly settings: ClientSettings;
+  /** The value of `default.api.timeout.ms`. */
+  readonly timeoutMs: number;
+}
+
+const DEFAULT_API_TIMEOUT_MS = 60_000;
+
+/** The connection closes when `ended` aborts. A refused login aborts it, because retries cannot fix that. */
+export async function connect(
+  { options, output, ended }: { options: ToolOptions; output: Output; ended: AbortController },
+  { overrides = new Map(), clientId = 'adminclient-1', waitMs }: ConnectOptions = {},
+): Promise<Connection> {
+  const propertiesFile = options.get('command-config') ?? null;
+  const settings = new Map([...(propertiesFile === null ? [] : readSettings(propertiesFile)), ...overrides]);
+  const bootstrap = endpoints(
+    options.get('bootstrap-server') ?? settings.get('bootstrap.servers') ?? options.required('bootstrap-server'),
+  );
+  const properties = await loadClientProperties({ bootstrap, propertiesFile, security: {}, settings }, process.env);
+  if (properties.tls?.trustsAnyCertificate === true) output.warn("The broker's certificate is not verified.");
+  const reported = new Set<string>();
+  const brokers = new SocketBrokers({
+    bootstrap,
+    properties,
+    clientId: settings.get('client.id') || clientId,
+    onFatal(error) {
+      if (error.code !== 'OTTLA_UNREACHABLE') return ended.abort(error);
+      if (!reported.has(error.message) && !ended.signal.aborted) output.warn(`${error.message} Retrying.`);
+      reported.add(error.message);
+    },
+  });
+  ended.signal.addEventListener('abort', () => brokers.close());
+  const waits = { clock: systemClock, timer: systemTimer, signal: ended.signal };
+  const client = new ClusterClient({ ...waits, brokers });
+  const session = { ...waits, random: systemRandom, client };
+  const timeout = settings.get('default.api.timeout.ms');
+  const timeoutMs = timeout === undefined ? DEFAULT_API_TIMEOUT_MS : parseInteger(timeout, 'default.api.timeout.ms');
+  if (waitMs !== 0) await waitForBrokers(client, { count: 1, timeoutMs: waitMs ?? timeoutMs });
+  const kafka: Context['kafka'] = async (name, input) => {
+    const operations: OperationTable<KafkaOperation, ClientSession> = CLIENT_OPERATIONS;
+    return operations[name].run(session, checkedInput<typeof name>(operations[name], input));
+  };
+  return { bootstrap, properties, settings, timeoutMs, session, client, kafka };
+}
+
+/** Waits until the cluster lists `count` brokers. The time limit also holds while a request is in flight. */
+export async function waitForBrokers(
+  client: ClusterClient,
+  { count, timeoutMs }: { count: number; timeoutMs: number },
+): Promise<void> {
+  let state = 'No broker has responded.';
+  const listed = client.retrying(async () => {
+    const { brokers } = await client.metadata([]);
+    state = `Expected ${count} brokers but found only ${brokers.length}.`;
+    if (brokers.length < count) throw new TestkitError('OTTLA_UNREACHABLE', state);
+  }, Infinity);
+  if (timeoutMs >= 2 ** 31) return listed;
+  const expired = AbortSignal.timeout(Math.max(0, timeoutMs));
+  await unlessAborted(listed, expired).catch((error: unknown) => {
+    throw expired.aborted ? new TestkitError('OTTLA_TIMEOUT', `Timed out after ${timeoutMs} ms. ${state}`) : error;
+  });
+}
+
+/** Reads a properties file that an option names. */
+export function readSettings(path: string): ClientSettings {
+  try {
+    return readClientSettings(path);
+  } catch (error) {
+    throw error instanceof ConfigError ? new ToolError(`${path}: ${error.message}`) : error;
+  }
+}
+
+/** Kafka ignores a listener name before an address, and takes an empty host for the local one. */
+function endpoints(list: string): Endpoint[] {
+  const entries = (list.match(/[^,\s]+/g) ?? []).map((entry) =>
+    entry.replace(/^[\w.-]*:\/\//, '').replace(/^:(?=\d+$)/, 'localhost:'),
+  );
+  try {
+    return addresses(entries.join(','));
+  } catch {
+    throw new ToolError(`--bootstrap-server must be a list of host:port, but is "${list}".`);
+  }
+}

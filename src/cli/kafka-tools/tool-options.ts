@@ -1,0 +1,119 @@
+/** Parses a command line by the rules of JOpt Simple, the library that most of Kafka's tools use. */
+import { ToolError } from './tool-error.ts';
+
+export interface OptionSpec {
+  /** The text for `--help`. */
+  readonly help: string;
+  /** The name of the option's value. An option without one is a switch. */
+  readonly value?: string;
+  readonly isValueOptional?: boolean;
+  /** Short forms, and the spellings of other Kafka releases. */
+  readonly aliases?: readonly string[];
+}
+
+/** The keys are names without dashes. `unimplemented` marks an option of Kafka's tool that is refused by name. */
+export type OptionSpecs = Readonly<Record<string, OptionSpec | 'unimplemented'>>;
+
+export class ToolOptions {
+  /** The arguments that belong to no option. */
+  readonly words: string[] = [];
+  readonly #values = new Map<string, string[]>();
+  readonly #spellings = new Set<string>();
+
+  constructor(specs: OptionSpecs, args: readonly string[]) {
+    const names = namesBySpelling(specs);
+    const rest = [...args];
+    for (let argument = rest.shift(); argument !== undefined; argument = rest.shift()) {
+      if (argument === '--') this.words.push(...rest.splice(0));
+      else if (!looksLikeOption(argument)) this.words.push(argument);
+      else {
+        const [, typed, attached] = /^--?([^=]*)(?:=(.*))?$/s.exec(argument)!;
+        const spelling = completed(typed!, names);
+        const name = names.get(spelling)!;
+        const spec = specs[name]!;
+        if (spec === 'unimplemented') {
+          throw new ToolError(`Ottla does not implement --${spelling}. Use Apache Kafka's own script for this option.`);
+        }
+        this.#spellings.add(spelling);
+        this.#values.set(name, [...this.all(name), ...takeValue(spelling, spec, attached, rest)]);
+      }
+    }
+  }
+
+  has(name: string): boolean {
+    return this.#values.has(name);
+  }
+
+  /** Whether this very name or alias was used. Kafka prints a warning for some deprecated spellings. */
+  hasSpelling(spelling: string): boolean {
+    return this.#spellings.has(spelling);
+  }
+
+  all(name: string): readonly string[] {
+    return this.#values.get(name) ?? [];
+  }
+
+  get(name: string): string | undefined {
+    const values = this.all(name);
+    if (values.length > 1) throw new ToolError(`--${name} may be given only once.`);
+    return values[0];
+  }
+
+  required(name: string): string {
+    const value = this.get(name);
+    if (value === undefined) throw new ToolError(`Missing required argument "[${name}]"`);
+    return value;
+  }
+
+  /** The range is that of a Java int or long. */
+  integer(name: string, bits: 32 | 64 = 32): number | undefined {
+    const text = this.get(name);
+    return text === undefined ? undefined : parseInteger(text, `--${name}`, bits);
+  }
+
+  /** Reads a repeated `key=value` option. A key alone has an empty value, and the last value of a key applies. */
+  pairs(name: string): Map<string, string> {
+    return new Map(this.all(name).map((pair) => [pair.split('=', 1)[0]!, pair.replace(/^[^=]*=?/, '')]));
+  }
+
+  /** Throws if `name` was given together with one of `others`. */
+  refuseWith(name: string, others: readonly string[]): void {
+    const other = this.has(name) ? others.find((each) => this.has(each)) : undefined;
+    if (other !== undefined) throw new ToolError(`Option "[${name}]" can't be used with option "[${other}]"`);
+  }
+}
+
+export function parseInteger(text: string, subject: string, bits: 32 | 64 = 32): number {
+  if (/^[+-]?\d+$/.test(text) && BigInt.asIntN(bits, BigInt(text)) === BigInt(text)) return Number(text);
+  throw new ToolError(`${subject} must be a ${bits}-bit integer, but is "${text}".`);
+}
+
+function namesBySpelling(specs: OptionSpecs): Map<string, string> {
+  return new Map(
+    Object.entries(specs).flatMap(([name, spec]) =>
+      [name, ...(spec === 'unimplemented' ? [] : (spec.aliases ?? []))].map((spelling) => [spelling, name] as const),
+    ),
+  );
+}
+
+function looksLikeOption(argument: string): boolean {
+  return /^-\D/.test(argument);
+}
+
+/** Any prefix that fits only one option stands for it. */
+function completed(typed: string, names: ReadonlyMap<string, string>): string {
+  if (names.has(typed)) return typed;
+  const matches = [...names.keys()].filter((spelling) => spelling.startsWith(typed));
+  if (new Set(matches.map((spelling) => names.get(spelling))).size === 1) return matches[0]!;
+  const advice = matches.length === 0 ? '--help lists the options.' : `It could mean --${matches.join(' or --')}.`;
+  throw new ToolError(`${typed} is not a recognized option. ${advice}`);
+}
+
+/** A required value is the next argument, even if that looks like an option. */
+function takeValue(spelling: string, spec: OptionSpec, attached: string | undefined, rest: string[]): string[] {
+  if (spec.value === undefined) return [];
+  if (attached !== undefined) return [attached];
+  if (spec.isValueOptional === true) return looksLikeOption(rest[0] ?? '') ? [] : rest.splice(0, 1);
+  if (rest.length === 0) throw new ToolError(`Option ${spelling} requires an argument`);
+  return rest.splice(0, 1);
+}

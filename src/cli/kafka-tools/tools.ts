@@ -1,0 +1,8 @@
+/** Kafka's commands, by the names of their scripts. */
+import { kafkaCluster } from './cluster.ts';
+import type { Tool } from './tool.ts';
+
+/** The entries are functions, so that a command in another part of the bundle loads only when it runs. */
+export const TOOLS: Readonly<Record<string, () => Tool>> = {
+  'kafka-cluster': () => kafkaCluster,
+};
