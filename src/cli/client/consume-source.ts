@@ -95,11 +95,16 @@ function assignmentReporter(output: Output, { group }: Membership, startsAtEnd: 
   };
 }
 
-function connect({ session: { clock, timer }, properties }: Context, bootstrap: readonly Endpoint[]) {
+/** Opens connections apart from the command's own. */
+export function connect(
+  { session: { clock, timer }, properties }: Pick<Context, 'properties'> & { readonly session: ClientSession },
+  bootstrap: readonly Endpoint[],
+  clientId = 'ottla-consume',
+): GroupOptions['coordination'] {
   const closed = new AbortController();
   setMaxListeners(0, closed.signal);
   // The command's own connections have proved the settings, so a failure is worth a retry.
-  const brokers = new SocketBrokers({ bootstrap, properties, clientId: 'ottla-consume', onFatal: () => undefined });
+  const brokers = new SocketBrokers({ bootstrap, properties, clientId, onFatal: () => undefined });
   return {
     client: new ClusterClient({ clock, timer, signal: closed.signal, brokers }),
     close(): void {

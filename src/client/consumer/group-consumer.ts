@@ -21,8 +21,13 @@ export interface GroupOptions {
   /** Where the partitions without a committed offset start. A partition that is added later starts at its beginning. */
   readonly starts: readonly PartitionOffset[];
   readonly limits: ReadLimits;
+  /** Whether the member commits its offsets. Defaults to true. */
+  readonly commits?: boolean;
+  /** The assignors to offer, in order of preference. Defaults to all. */
+  readonly assignors?: readonly string[] | undefined;
   /** A client with its own connections, so that heartbeats do not wait behind fetches. The consumer closes it. */
   readonly coordination: { readonly client: ClusterClient; close(): void };
+  /** If this throws, the consumer fails without reading the partitions. */
   readonly onAssigned: (positions: readonly Readonly<Position>[]) => void;
 }
 
@@ -57,7 +62,7 @@ export class GroupConsumer implements RecordSource {
   constructor(session: ClientSession, options: GroupOptions) {
     this.#session = session;
     this.#options = options;
-    this.#member = new GroupMember(options.coordination.client, options.group, options.topics);
+    this.#member = new GroupMember(options.coordination.client, options.group, options.topics, options.assignors);
     this.#loop = this.#run().catch((error: unknown) => {
       this.#failure = error;
       this.#isRebalancing = true;
@@ -116,6 +121,7 @@ export class GroupConsumer implements RecordSource {
   }
 
   get #uncommitted(): Position[] {
+    if (this.#options.commits === false) return [];
     return [...this.#assignment.values()].filter(({ offset, committedOffset }) => offset !== committedOffset);
   }
 
@@ -166,9 +172,9 @@ export class GroupConsumer implements RecordSource {
       if (held !== undefined && held.committedOffset === committedOffset) assignment.set(name, held);
       else assignment.set(name, { ...partition, committedOffset, offset: committedOffset ?? starts.get(name) ?? 0 });
     }
+    this.#options.onAssigned([...assignment.values()]);
     this.#assignment = assignment;
     this.#isRebalancing = false;
-    this.#options.onAssigned([...assignment.values()]);
   }
 
   async #heartbeatUntilRebalance(): Promise<void> {

@@ -47,16 +47,23 @@ export class GroupMember {
   readonly #client: ClusterClient;
   readonly #groupId: string;
   readonly #topics: readonly string[];
+  readonly #assignors: readonly string[];
   #coordinator: number | null = null;
   #memberId = '';
   #generationId = -1;
   /** The partition counts that this member has assigned as the leader. The map is empty for any other member. */
   #assignedCounts: ReadonlyMap<string, number> = new Map();
 
-  constructor(client: ClusterClient, groupId: string, topics: readonly string[]) {
+  constructor(
+    client: ClusterClient,
+    groupId: string,
+    topics: readonly string[],
+    assignors: readonly string[] = ASSIGNORS,
+  ) {
     this.#client = client;
     this.#groupId = groupId;
     this.#topics = topics;
+    this.#assignors = assignors;
   }
 
   /** Takes part in one rebalance, and returns this member's partitions. */
@@ -187,7 +194,7 @@ export class GroupMember {
           sessionTimeoutMs: SESSION_TIMEOUT_MS,
           rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS,
           protocolType: 'consumer',
-          protocols: ASSIGNORS.map((name) => ({ name, metadata })),
+          protocols: this.#assignors.map((name) => ({ name, metadata })),
         },
       },
     );
@@ -195,7 +202,7 @@ export class GroupMember {
     const error = errorName(errorCode);
     if (errorCode === 0 || error === 'MEMBER_ID_REQUIRED') this.#memberId = body.memberId;
     if (error === 'UNKNOWN_MEMBER_ID') this.#memberId = '';
-    assertSuccess(`join ${this.#name}`, { errorCode, errorMessage: joinAdvice(error) });
+    assertSuccess(`join ${this.#name}`, { errorCode, errorMessage: joinAdvice(error, this.#assignors) });
     this.#generationId = body.generationId;
     return body;
   }
@@ -224,10 +231,10 @@ export class GroupMember {
   }
 }
 
-function joinAdvice(error: string): string | null {
+function joinAdvice(error: string, assignors: readonly string[]): string | null {
   if (error === 'INVALID_SESSION_TIMEOUT') {
     return `The broker's group.min.session.timeout.ms and group.max.session.timeout.ms must allow ${SESSION_TIMEOUT_MS}.`;
   }
   if (error !== 'INCONSISTENT_GROUP_PROTOCOL' && error !== 'GROUP_ID_NOT_FOUND') return null;
-  return `It is not a consumer group, or its members use none of the assignors ${ASSIGNORS.join(', ')}. Use another group.`;
+  return `It is not a consumer group, or its members use none of the assignors ${assignors.join(', ')}. Use another group.`;
 }

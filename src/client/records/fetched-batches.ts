@@ -44,10 +44,17 @@ export function abortedBatchTest({ abortedTransactions }: FetchedPartition): (ba
   };
 }
 
+/** A record has these fields if its reader was opened with `describesBatches`. */
+export interface BatchRecord extends RecordData {
+  readonly timestampType?: header.TimestampType;
+  readonly leaderEpoch?: number;
+}
+
 export interface BatchSource {
   readonly topic: string;
   readonly partition: number;
   readonly transaction: RecordData['transaction'];
+  readonly describesBatches?: boolean | undefined;
 }
 
 export interface OffsetRange {
@@ -92,7 +99,10 @@ export class BatchDecoder {
   }
 
   /** Appends records until they take `bytesMax` of memory, and returns how much they take. Throws RecordError. */
-  *decode({ topic, partition, transaction }: BatchSource, records: RecordData[], bytesMax: number): Steps<number> {
+  *decode(source: BatchSource, records: RecordData[], bytesMax: number): Steps<number> {
+    const { topic, partition, transaction, describesBatches } = source;
+    const timestampType = header.timestampType(header.attributes(this.#batch, 0));
+    const leaderEpoch = header.partitionLeaderEpoch(this.#batch, 0);
     let bytes = 0;
     // With wrong offset deltas, more records may follow the last offset, and no later poll would reach them.
     while (bytes < bytesMax || (this.isDone && !this.isLarge)) {
@@ -107,9 +117,10 @@ export class BatchDecoder {
       }
       const { offset, timestamp, key, value, headers } = step.value;
       const rawHeaders = headers.length === 0 ? NO_HEADERS : headers.map((item) => [item.key, item.value] as const);
-      let record: RecordData = { topic, partition, offset, timestamp: Number(timestamp), key, value, rawHeaders };
+      let record: BatchRecord = { topic, partition, offset, timestamp: Number(timestamp), key, value, rawHeaders };
       if (typeof timestamp === 'bigint') record = { ...record, exactTimestamp: timestamp };
       if (transaction !== undefined) record = { ...record, transaction };
+      if (describesBatches === true) record = { ...record, timestampType, leaderEpoch };
       records.push(record);
       bytes += loadedSize(step.value);
       // The offset deltas of an uncompressed batch need not increase.

@@ -11,7 +11,7 @@ import { TestkitError } from '../../public/errors.ts';
 import type { RecordPosition } from '../../public/records.ts';
 import type { Partitioner } from '../../public/schemas.ts';
 import { errorName } from '../../wire/errors.ts';
-import { type CompressionType, incrementSequence } from '../../wire/records/record-batch.ts';
+import { type CompressionType, incrementSequence, NO_SEQUENCE } from '../../wire/records/record-batch.ts';
 import { buildBatch } from '../../wire/records/records.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../../wire/schema/init-producer-id.ts';
 import { type ProduceResponse, produceRequest, produceResponse } from '../../wire/schema/produce.ts';
@@ -35,6 +35,10 @@ export interface WriteOptions {
   /** Distributes the records that have neither a key nor a partition round-robin. */
   readonly spread?: boolean | undefined;
   readonly partitioner?: Partitioner | undefined;
+  /** With 1, the leader does not wait for its followers. Defaults to -1, which stands for all in-sync replicas. */
+  readonly acks?: -1 | 1;
+  /** If false, batches have no producer ID, so a retry may duplicate them. */
+  readonly isIdempotent?: boolean;
 }
 
 /** The batches that one partition has yet to acknowledge. */
@@ -65,6 +69,7 @@ const REPLICATION_TIMEOUT_MS = 3000;
 /** Another replica takes over from a failed disk within this time. A disk or a memory limit that is full stays full. */
 const STORAGE_RETRY_MS = 2000;
 const ACKS_ALL = -1;
+const NO_IDENTITY: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
 
 /** Writes records to a topic, and resolves with their positions in the order of the input. */
 export function produceRecords(
@@ -83,8 +88,13 @@ export class Producer {
   readonly #compression: CompressionType;
   readonly #spreads: boolean;
   readonly #partitioner: Partitioner | undefined;
+  readonly #acks: number;
+  readonly #isIdempotent: boolean;
 
-  constructor(session: ClientSession, { compression = 'none', spread = false, partitioner }: WriteOptions = {}) {
+  constructor(session: ClientSession, options: WriteOptions = {}) {
+    const { compression = 'none', spread = false, partitioner, acks = ACKS_ALL, isIdempotent = true } = options;
+    this.#acks = acks;
+    this.#isIdempotent = isIdempotent;
     this.#session = session;
     this.#compression = compression;
     this.#spreads = spread || partitioner === 'random';
@@ -103,7 +113,7 @@ export class Producer {
     const positions = inputs.map(({ records }) => new Array<RecordPosition>(records.length));
     let queues = await this.#plan(inputs, positions, budget);
     if (queues.length === 0) return positions;
-    const identity = this.#idle.take() ?? (await this.#newIdentity(inputs));
+    const identity = this.#isIdempotent ? (this.#idle.take() ?? (await this.#newIdentity(inputs))) : NO_IDENTITY;
     const write = { budget, identity, nowMs: clock.nowMs(), acknowledged: 0 };
     try {
       while (queues.length > 0) {
@@ -118,7 +128,7 @@ export class Producer {
       throw new TestkitError(error.code, message, error.kafkaError === null ? {} : { kafkaError: error.kafkaError });
     }
     // A failed write may still have requests in flight, so its ID is not reused.
-    this.#idle.release(identity);
+    if (this.#isIdempotent) this.#idle.release(identity);
     return positions;
   }
 
@@ -212,8 +222,8 @@ export class Producer {
 
   *#build(queue: Queue, { identity, nowMs }: Write): Steps<Buffer> {
     const records = queue.batches[0]!.indexes.map((index) => recordInput(queue.input.records[index]!, nowMs));
-    const baseSequence = queue.sequence;
-    queue.sequence = incrementSequence(baseSequence, records.length);
+    const baseSequence = this.#isIdempotent ? queue.sequence : NO_SEQUENCE;
+    queue.sequence = incrementSequence(queue.sequence, records.length);
     const plain = buildBatch({ ...identity, baseSequence, nowMs, records });
     const compressed = yield* compressedBatch(plain, this.#compression);
     // Compression makes random data larger, which can push a full batch over the limit.
@@ -251,7 +261,7 @@ export class Producer {
     }));
     let response: ProduceResponse;
     try {
-      const body = { acks: ACKS_ALL, timeoutMs: REPLICATION_TIMEOUT_MS, topicData };
+      const body = { acks: this.#acks, timeoutMs: REPLICATION_TIMEOUT_MS, topicData };
       const exchange = { request: produceRequest, response: produceResponse };
       // Version 13 identifies topics by id, which older brokers do not report.
       response = (await this.#session.client.send(leaderId, exchange, { versions: { min: 3, max: 12 }, body })).body;

@@ -49,6 +49,8 @@ export interface ReadOptions {
   readonly isolation?: Isolation | undefined;
   /** Keeps reading new records. By default, the reader ends at the offsets that were the last when it opened. */
   readonly follow?: boolean | undefined;
+  /** Adds the fields of BatchRecord to each record. */
+  readonly describesBatches?: boolean | undefined;
   /** Reports offsets that are skipped because the log now starts after them. */
   readonly onDeleted?: (range: { partition: number; offset: number; endOffset: number }) => void;
 }
@@ -308,7 +310,8 @@ export class Reader {
       if (isSkipped || header.isControl(header.attributes(batch, 0))) {
         cursor.offset = Math.max(cursor.offset, header.nextOffset(batch, 0));
       } else {
-        const source = { topic: this.#options.topic, partition, transaction };
+        const { topic, describesBatches } = this.#options;
+        const source = { topic, partition, transaction, describesBatches };
         const decoder = this.#decoderOf(cursor, batch, endOffset);
         const steps = this.#decode(cursor, decoder, { source, bytesMax: bytesMax - bytes }, records);
         const decoded = decoder.isLarge
