@@ -195,10 +195,14 @@ async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
 export async function runCommandLine(): Promise<void> {
   const args = process.argv.slice(2);
   hideSecrets(args);
-  if (namesKafkaTool(args[0] ?? '')) {
-    process.exitCode = await runTool(args, process);
-    return;
-  }
+  if (!namesKafkaTool(args[0] ?? '')) return runOwnCommand(args);
+  process.exitCode = await runTool(args, process, async (ownArgs) => {
+    await runOwnCommand(ownArgs);
+    return process.exitCode ? 1 : 0;
+  });
+}
+
+async function runOwnCommand(args: readonly string[]): Promise<void> {
   const command = parseCommandLine(args, version, process.env);
   switch (command.kind) {
     case 'start':

@@ -6,7 +6,7 @@ import { ConfigError } from '../../config/config-key.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { Output, OutputClosedError } from '../client/output.ts';
 import type { StandardStreams } from '../client/run-client-command.ts';
-import type { Tool } from './tool.ts';
+import type { Tool, ToolContext } from './tool.ts';
 import { connect } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
 import { type OptionSpecs, ToolOptions } from './tool-options.ts';
@@ -19,7 +19,11 @@ const STANDARD_OPTIONS: OptionSpecs = {
 };
 
 /** The first argument is the name of Kafka's script. Returns the exit code. */
-export async function runTool([script, ...args]: readonly string[], streams: StandardStreams): Promise<number> {
+export async function runTool(
+  [script, ...args]: readonly string[],
+  streams: StandardStreams,
+  runOttla: ToolContext['runOttla'],
+): Promise<number> {
   const name = script!.replace(/\.(sh|bat)$/, '');
   const output = new Output({ stdout: streams.stdout, stderr: streams.stderr, isJson: false });
   const ended = new AbortController();
@@ -39,7 +43,13 @@ export async function runTool([script, ...args]: readonly string[], streams: Sta
     if (tool.words === undefined && options.words.length > 0) {
       output.warn(`As in Kafka, arguments that belong to no option are ignored: ${options.words.join(' ')}`);
     }
-    return await tool.run({ options, output, streams, connect: (how) => connect({ options, output, ended }, how) });
+    return await tool.run({
+      options,
+      output,
+      streams,
+      runOttla,
+      connect: (how) => connect({ options, output, ended }, how),
+    });
   } catch (error) {
     if (error instanceof OutputClosedError) return 0;
     if (!(error instanceof ToolError || error instanceof TestkitError || error instanceof ConfigError)) throw error;

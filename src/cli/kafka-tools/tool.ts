@@ -20,4 +20,6 @@ export interface ToolContext {
   readonly streams: StandardStreams;
   /** Connects as `--bootstrap-server` and `--command-config` say. Each call opens connections of its own. */
   connect(options?: ConnectOptions): Promise<Connection>;
+  /** Runs one of Ottla's own commands in this process, and resolves with 0 or 1. A started broker keeps running. */
+  runOttla(args: readonly string[]): Promise<number>;
 }
