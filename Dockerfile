@@ -1,22 +1,28 @@
+FROM node:24-slim AS base
+# Many health checks call `nc -z`.
+RUN apt-get update && apt-get install -y --no-install-recommends netcat-openbsd && rm -rf /var/lib/apt/lists/*
+
 FROM node:24-slim AS build
 WORKDIR /opt/ottla
+COPY package.json package-lock.json ./
+RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
-# `npm ci` also builds, and leaves a code cache for the Node.js of this image.
-RUN npm ci --no-audit --no-fund && npm prune --omit=dev --ignore-scripts --no-audit --no-fund
+# The build leaves a code cache for the Node.js of this image.
+RUN npm run build && node image/build.js && npm prune --omit=dev --ignore-scripts --no-audit --no-fund
 
-FROM node:24-slim
+FROM base
 COPY --from=build /opt/ottla/package.json /opt/ottla/LICENSE /opt/ottla/
 COPY --from=build /opt/ottla/node_modules /opt/ottla/node_modules
 COPY --from=build /opt/ottla/dist/bundle /opt/ottla/dist/bundle
-RUN ln -s /opt/ottla/dist/bundle/main.cjs /usr/local/bin/ottla && install -d -o node -g node /var/lib/ottla
+COPY --from=build /opt/ottla/dist/image /opt/ottla/image
+RUN bash /opt/ottla/image/install.sh
 
 # The image's user `node`, by number so that Kubernetes can verify `runAsNonRoot`.
 USER 1000:1000
-# The data goes to ./data, inside the volume.
+# The data goes to ./data, unless a volume is mounted where another Kafka image keeps its data.
 WORKDIR /var/lib/ottla
 VOLUME /var/lib/ottla
 EXPOSE 9092
-HEALTHCHECK --interval=10s --timeout=10s --start-period=30s CMD ["ottla", "wait", "--bootstrap", "127.0.0.1:9092", "--timeout", "5"]
-# No shell is involved, so the broker is process 1 and receives SIGTERM. Arguments of `docker run` are appended.
-# On 0.0.0.0 the HTTP API is off. Append --http, or set KAFKA_OTTLA_HTTP_ENABLE=true, to turn it on.
-ENTRYPOINT ["ottla", "--host", "0.0.0.0"]
+HEALTHCHECK --interval=10s --timeout=10s --start-period=30s CMD ["node", "/opt/ottla/image/health.cjs"]
+# The script replaces itself with the broker, which is therefore process 1 and receives SIGTERM.
+ENTRYPOINT ["/opt/ottla/image/bin/entrypoint"]

@@ -39,7 +39,7 @@ function entryPlugin(root) {
     export * from ${path('index.js')};
     export { withDefaultV8Flags } from ${path('cli/v8-flags.js')};
     export const serveRealm = (library, realm) => realms.serveRealm(library, realm);
-    export const runCommandLine = () => main.runCommandLine();`;
+    export const runCommandLine = (adaptStart) => main.runCommandLine(adaptStart);`;
   return { name: ENTRY, resolveId: (id) => (id === ENTRY ? id : null), load: (id) => (id === ENTRY ? source : null) };
 }
 

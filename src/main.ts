@@ -137,6 +137,7 @@ async function startBroker(command: StartCommand): Promise<void> {
     client: security.client,
     emulated: emulatedRelease(config),
     chaosSeed,
+    warningLines: config.notes.flatMap(({ bannerLines = [] }) => bannerLines),
   });
   openOutput(STDERR).write(`${summary}\n`);
   systemTimer.schedule(DEFERRED_INIT_DELAY_MS, () => {
@@ -191,22 +192,24 @@ async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
   }
 }
 
-/** Runs the command that `process.argv` specifies. */
-export async function runCommandLine(): Promise<void> {
+type AdaptStart = (command: StartCommand) => StartCommand;
+
+/** Runs the command that `process.argv` specifies. The container image adds its defaults with `adaptStart`. */
+export async function runCommandLine(adaptStart: AdaptStart = (command) => command): Promise<void> {
   const args = process.argv.slice(2);
   hideSecrets(args);
-  if (!namesKafkaTool(args[0] ?? '')) return runOwnCommand(args);
+  if (!namesKafkaTool(args[0] ?? '')) return runOwnCommand(args, adaptStart);
   process.exitCode = await runTool(args, process, async (ownArgs) => {
-    await runOwnCommand(ownArgs);
+    await runOwnCommand(ownArgs, adaptStart);
     return process.exitCode ? 1 : 0;
   });
 }
 
-async function runOwnCommand(args: readonly string[]): Promise<void> {
+async function runOwnCommand(args: readonly string[], adaptStart: AdaptStart): Promise<void> {
   const command = parseCommandLine(args, version, process.env);
   switch (command.kind) {
     case 'start':
-      return start(command);
+      return start(adaptStart(command));
     case 'status':
     case 'stop':
       process.exitCode = await runControlCommand(command);

@@ -20,11 +20,12 @@ export interface BannerOptions {
   /** The release that clients see, or null without an emulation. */
   readonly emulated?: string | null;
   readonly chaosSeed?: number | undefined;
+  readonly warningLines?: readonly string[];
 }
 
 export function banner(
   { facts, isPublished }: InstanceRecord,
-  { isBroker, servesHttp, registryUrl = null, client, emulated = null, chaosSeed }: BannerOptions,
+  { isBroker, servesHttp, registryUrl = null, client, emulated = null, chaosSeed, warningLines = [] }: BannerOptions,
 ): string {
   const { brokers, listening, advertised, securityProtocol = 'PLAINTEXT' } = facts;
   const isPlaintext = securityProtocol === 'PLAINTEXT';
@@ -35,6 +36,7 @@ export function banner(
   const status = isPublished ? `${command} status --port ${first.port}` : null;
   const firstSteps = isBroker && (isPlaintext || client !== null) ? clientCommands(command, first, client) : [];
   const lines = table([
+    ...warningLines.map((line, index) => [index === 0 ? 'warning' : '', line] as const),
     ['bootstrap', bootstrapServers],
     ['console', servesHttp ? `${usesTls(securityProtocol) ? 'https' : 'http'}://${formatEndpoint(first)}` : null],
     ['registry', registryUrl],
@@ -43,7 +45,7 @@ export function banner(
     ...(client === null ? [] : clientRows(client, first)),
     ['listens on', listening.map(formatEndpoint).join(', ')],
     ['advertised', isBroker ? advertisedText(advertised) : null],
-    ...(isBroker && !listening.every(({ host }) => isLoopback(host)) ? portMappingAdvice(advertised) : []).map(
+    ...(isBroker && !listening.every(({ host }) => isLoopback(host)) ? portMappingAdvice(advertised, first) : []).map(
       (line) => ['', line] as const,
     ),
     isCluster
@@ -108,11 +110,11 @@ function clientCommands(command: string, address: Endpoint, client: ClientSettin
  * Returns advice on port mappings. The broker cannot detect a mapping, because the Kafka protocol does not carry the
  * address that a client connected to.
  */
-function portMappingAdvice(advertised: readonly string[]): string[] {
+function portMappingAdvice(advertised: readonly string[], { port }: Endpoint): string[] {
   if (advertised.length > 0) return ['Clients must be able to reach this. Change it with --advertise host:port.'];
   return [
     'Behind a port mapping (a container, a tunnel), that is the internal address, which clients',
-    'cannot reach. Set the external address with --advertise host:port.',
+    `may be unable to reach. Set the external address, for example with --advertise localhost:${port}.`,
   ];
 }
 

@@ -18,6 +18,8 @@ export interface ConfigNote {
   readonly level: 'info' | 'warn';
   readonly message: string;
   readonly fields?: object;
+  /** The message, broken into lines, if the banner repeats it. */
+  readonly bannerLines?: readonly string[];
 }
 
 /** A ConfigError that lists every problem of a configuration. */

@@ -4,7 +4,7 @@ import type { StartTopic } from '../containers/image-variables.ts';
 import type { EmulatedSettings } from '../emulated-settings.ts';
 import { formatEndpoint } from '../listeners.ts';
 import { DEFAULT_HOST, DEFAULT_PORT, INTERNAL_MIN_ISRS, INTERNAL_REPLICATION_FACTORS } from './developer-profile.ts';
-import type { ConfigFindings, GivenSetting, GivenSettings } from './given-settings.ts';
+import { type ConfigFindings, type GivenSetting, type GivenSettings, spelledLike } from './given-settings.ts';
 
 const ZOOKEEPER_SETTINGS = /^zookeeper\./;
 const OBSOLETE = new RegExp(
@@ -29,12 +29,23 @@ function take(given: GivenSettings, pattern: RegExp, isKept = (_name: string) =>
 
 /** Removes the ZooKeeper settings, and returns true if there were any. */
 export function dropZooKeeper(given: GivenSettings, isOwnCluster: boolean, findings: ConfigFindings): boolean {
-  const names = take(given, ZOOKEEPER_SETTINGS);
-  if (names.length === 0) return false;
-  const message = isOwnCluster
-    ? 'ZooKeeper is not needed: this node runs as a single-node cluster. For several brokers, run ottla --brokers 3 --data-dir ./cluster-data without this configuration'
-    : 'ZooKeeper is not needed: the cluster stores its metadata with KRaft';
-  findings.notes.push({ level: 'info', message, fields: { ignored: names } });
+  const example = [...given].find(([name]) => ZOOKEEPER_SETTINGS.test(name))?.[1];
+  if (example === undefined) return false;
+  const fields = { ignored: take(given, ZOOKEEPER_SETTINGS) };
+  if (!isOwnCluster) {
+    const message = 'ZooKeeper is not needed: the cluster stores its metadata with KRaft';
+    findings.notes.push({ level: 'info', message, fields });
+    return true;
+  }
+  const spelled = (name: string): string => spelledLike(example, name);
+  const bannerLines = [
+    'ZooKeeper is not needed and not used, so this broker runs alone and joins no other broker.',
+    `For a cluster, give each broker ${spelled('process.roles')}=broker,controller,`,
+    `${spelled('controller.quorum.voters')}=ID@HOST:PORT,…, ${spelled('controller.listener.names')}=CONTROLLER,`,
+    `that listener in ${spelled('listeners')} and ${spelled('listener.security.protocol.map')}, and the same CLUSTER_ID.`,
+    'Alternatively, use --brokers 3 with a new data directory and without this configuration.',
+  ];
+  findings.notes.push({ level: 'warn', message: bannerLines.join(' '), fields, bannerLines });
   return true;
 }
 

@@ -87,7 +87,7 @@ describe.each([
 
   test('bound to all addresses prints what it advertises and how to change that', async () => {
     const args = ['--brokers', String(brokers), '--ephemeral', '--host', '0.0.0.0'];
-    expect((await start(...args)).output()).toMatch(/port mapping[\s\S]*--advertise host:port/);
+    expect((await start(...args)).output()).toMatch(/port mapping[\s\S]*--advertise localhost:\d+/);
     const [inner, outer] = [await freePortRow(brokers), await freePortRow(brokers)];
     const mapped = await start(...args, '--port', String(inner), '--advertise', `localhost:${outer}`);
     expect(row(mapped.output(), 'advertised')).toContain(`localhost:${outer + brokers - 1}`);

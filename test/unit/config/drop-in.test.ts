@@ -57,9 +57,7 @@ describe('a ZooKeeper-era configuration', () => {
       file: 'broker.id=0\nzookeeper.connect=localhost:2181\nzookeeper.connection.timeout.ms=18000',
     });
     expect(config.nodeId).toBe(0);
-    expect(notesOf(config)).toMatch(
-      /^ZooKeeper is not needed: this node runs as a single-node cluster.*--brokers 3.*$/,
-    );
+    expect(notesOf(config)).toMatch(/^ZooKeeper is not needed.*runs alone.*controller.quorum.voters=.*--brokers 3.*$/);
   });
 
   test('with a generated id and three replicas works on one broker', () => {

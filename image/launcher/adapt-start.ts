@@ -1,0 +1,88 @@
+/** Completes a start command with the image's defaults: the address, the properties file, the volume and the ids. */
+import { resolve } from 'node:path';
+import type { StartCommand } from '../../src/cli/command-line.ts';
+import { elementsOf } from '../../src/config/config-value.ts';
+import { CLUSTER_ID_VARIABLES } from '../../src/config/containers/image-variables.ts';
+import { log } from './output.ts';
+import { logDirsOf, type Settings, settingsIn, settingsInEnvironment, userFiles } from './settings.ts';
+import { accessProblem, storedIdentity } from './stored-data.ts';
+import { chooseDirectory, ownData, unusedVolumes } from './volumes.ts';
+
+/** This is the default of Apache's image, so a new node can join nodes that it formatted. */
+const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
+
+export function adaptStart(typed: StartCommand): StartCommand {
+  const command = { ...typed, host: typed.host ?? '0.0.0.0', propertiesFile: chooseFile(typed) };
+  const inFile = settingsIn(command.propertiesFile);
+  if (inFile === null || command.managed !== null) return command;
+  if (command.ephemeral) {
+    for (const path of unusedVolumes([])) log('warn', `the volume at ${path} is not used, because of --ephemeral`);
+    return command;
+  }
+  const direct = settingsInEnvironment();
+  if (command.dataDir !== null) direct.set('log.dirs', command.dataDir);
+  for (const [name, value] of command.overrides) direct.set(name, value);
+  const settings = new Map([...inFile, ...direct]);
+
+  // A file that the user did not name must not hide the data that Ottla already has.
+  const named = logDirsOf(typed.propertiesFile === null && ownData() !== undefined ? direct : settings);
+  if (named === undefined) command.dataDir = chooseDirectory();
+  const logDirs = elementsOf(named ?? command.dataDir!);
+  const directories = [...elementsOf(settings.get('metadata.log.dir') ?? ''), ...logDirs];
+  for (const path of unusedVolumes(directories)) {
+    const reason = named === undefined && ownData() !== undefined ? 'already holds data' : 'is the data directory';
+    log('warn', `the volume at ${path} gets no data, because ${logDirs} ${reason}; set KAFKA_LOG_DIRS to use it`);
+  }
+
+  // The first directory has the metadata log. The broker can run while any other directory is offline.
+  const [first] = directories;
+  if (first === undefined) return command;
+  const stored = storedIdentity(first);
+  const problem = accessProblem(first);
+  if (problem !== null) throw new Error(problem);
+  if (command.brokers > 1) return command;
+  if (stored !== null) {
+    checkClusterId(first, stored);
+    command.overrides = new Map([...command.overrides, ...adoptNodeId(first, { stored, settings })]);
+  } else if (settings.get('process.roles') && command.from === null && clusterIdVariable() === undefined) {
+    process.env['CLUSTER_ID'] = DEFAULT_CLUSTER_ID;
+  }
+  return command;
+}
+
+function chooseFile({ propertiesFile, brokers }: StartCommand): string | null {
+  const files = userFiles();
+  const chosen = propertiesFile ?? (brokers > 1 ? null : files[0]) ?? null;
+  for (const path of files) {
+    if (chosen === null) log('warn', `${path} is ignored, because --brokers reads no properties file`);
+    else if (path === resolve(chosen)) log('info', `reading settings from ${path}`);
+    else log('warn', `${path} is ignored, because the settings are read from ${chosen}`);
+  }
+  return chosen;
+}
+
+function clusterIdVariable(): string | undefined {
+  return CLUSTER_ID_VARIABLES.find((name) => process.env[name]);
+}
+
+function checkClusterId(directory: string, stored: Settings): void {
+  const [variable, id] = [clusterIdVariable(), stored.get('cluster.id')];
+  if (variable === undefined || id === undefined || process.env[variable] === id) return;
+  const conflict = `${directory} belongs to cluster ${id}, but ${variable} is ${process.env[variable]}`;
+  if (process.env['OTTLA_IMAGE_KEEPS_CLUSTER_ID'] === undefined) {
+    throw new Error(`${conflict}. Nothing was changed. Remove ${variable}, or mount a new volume.`);
+  }
+  log('warn', `${conflict}; the variable is ignored`);
+  process.env[variable] = id;
+}
+
+/** Returns the override that gives the node its stored id, if the settings name none. */
+function adoptNodeId(directory: string, { stored, settings }: Record<'stored' | 'settings', Settings>): Settings {
+  const id = stored.get('node.id');
+  const given = Number(settings.get('node.id') ?? settings.get('broker.id') ?? -1);
+  if (id === undefined || Number.isNaN(given) || given === Number(id)) return new Map();
+  if (given === -1) return new Map([['node.id', id]]);
+  throw new Error(
+    `${directory} belongs to node ${id}, but this is node ${given}. Nothing was changed. Set the node id to ${id}, or mount a new volume.`,
+  );
+}
