@@ -4,8 +4,8 @@ set -euo pipefail
 cd "$(dirname "$0")"
 rm -rf fixtures && mkdir fixtures && cd fixtures
 days=36500
-store=store-secret
-key=key-secret
+store='store-secret'
+key='key-secret'
 
 # issue NAME ISSUER EXTENSIONS signs the request on standard input.
 issue() { openssl x509 -req -CA "$2.crt" -CAkey "$2.key" -days $days -extfile <(echo "$3") -out "$1.crt"; }

@@ -1,0 +1,151 @@
+// Runs Compose files that were written for other Kafka images, and the repository's own, with kcat as the client on the host.
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { freePort, freePortRow } from '../../support/processes.ts';
+import { prepareKcat, suiteTitle } from '../../support/toolchain.ts';
+import { until } from '../../support/until.ts';
+import { prepareEngine, uniqueName, useEngine } from './engine.ts';
+
+const kcatTool = await prepareKcat();
+const toolchain = kcatTool.kind === 'missing' ? kcatTool : await prepareEngine();
+const fixture = (name: string): string => `test/compat/container/compose/${name}.yaml`;
+
+describe.skipIf(toolchain.kind === 'missing')(suiteTitle('with the image,', toolchain), () => {
+  const engine = useEngine(toolchain);
+
+  function projectOf(files: string[], variables: object) {
+    const name = uniqueName();
+    const env = { IMAGE: engine.image, ...variables };
+    const compose = (...args: string[]) =>
+      engine.compose(['--project-name', name, ...files.map((file) => `--file=${file}`), ...args], { env });
+    onTestFinished(async ({ task }) => {
+      if (task.result?.state === 'fail') console.error(await compose('logs', '--tail=40').catch(String));
+      await compose('down', '--volumes', '--timeout=0');
+    });
+    const up = (...flags: string[]) => compose('up', '--detach', '--no-build', '--pull=never', ...flags);
+    const container = (service: string) => `${name}-${service}-1`;
+    return {
+      compose,
+      up,
+      container,
+      network: `${name}_default`,
+      async upWithInit() {
+        await up();
+        expect(await exitCodeOf(container('init'))).toBe(0);
+      },
+      async kill(service: string) {
+        await engine.docker(['kill', '--signal=KILL', container(service)]);
+        expect(await exitCodeOf(container(service))).toBe(137);
+      },
+    };
+  }
+
+  const exitCodeOf = async (container: string) => Number.parseInt(await engine.docker(['wait', container]), 10);
+  const kcat = (port: number, args: string[], input = '') =>
+    engine.host(['kcat', '-b', `127.0.0.1:${port}`, '-m', '60', ...args], { input });
+  const metadataAt = async (port: number) => JSON.parse(await kcat(port, ['-L', '-J']));
+  const partitionsAt = async (port: number) =>
+    (await metadataAt(port)).topics.find(({ topic }) => topic === 'orders').partitions;
+  /** A Linux host can also reach a container's own address, so a round trip does not show that the published port is advertised. */
+  const addressesAt = async (port: number) => (await metadataAt(port)).brokers.map(({ name }) => name).sort();
+
+  /** Produces the value, and returns all values of the topic as a new group reads them. */
+  async function roundTrip(port: number, value: string): Promise<string[]> {
+    await kcat(port, ['-P', '-t', 'orders', '-p', '0', '-X', 'enable.idempotence=true'], `${value}\n`);
+    return (await kcat(port, ['-G', value, '-e', '-X', 'auto.offset.reset=earliest', 'orders'])).trim().split('\n');
+  }
+
+  /** The kernel drops a signal to process 1 unless it has a handler, and then the engine would kill the container. */
+  async function expectCleanStop(container: string): Promise<void> {
+    await engine.docker(['stop', '-t', '60', container]);
+    expect(await exitCodeOf(container)).toBe(0);
+    // The image listens on every address, which deserves a warning.
+    const complaints = (await engine.logs(container)).match(/^.*"level":"(warn|error)".*$/gm);
+    expect(complaints).toEqual([expect.stringContaining('beyond loopback without authentication')]);
+  }
+
+  test.each(['apache', 'confluent', 'bitnami'])(
+    'a file in the %s style keeps its data through down and kill -9',
+    async (style) => {
+      const port = await freePort();
+      const project = projectOf([fixture(style)], { PORT_1: port });
+      await project.upWithInit();
+      expect(await addressesAt(port)).toEqual([`127.0.0.1:${port}`]);
+      expect(await partitionsAt(port)).toHaveLength(3);
+      expect(await roundTrip(port, 'one')).toEqual(['one']);
+
+      await project.compose('down');
+      await project.upWithInit();
+      expect(await roundTrip(port, 'two')).toEqual(['one', 'two']);
+
+      await project.kill('kafka');
+      await project.upWithInit();
+      expect(await roundTrip(port, 'three')).toEqual(['one', 'two', 'three']);
+    },
+  );
+
+  test('three nodes without CLUSTER_ID form a cluster that survives kill -9 of a leader, and down', async () => {
+    const first = await freePortRow(3);
+    const ports = [first, first + 1, first + 2];
+    const project = projectOf([fixture('three-nodes')], { PORT_1: ports[0], PORT_2: ports[1], PORT_3: ports[2] });
+    await project.upWithInit();
+    expect(await roundTrip(first, 'one')).toEqual(['one']);
+    expect(await addressesAt(first)).toEqual(ports.map((port) => `127.0.0.1:${port}`));
+
+    const [{ leader }] = await until(
+      () => partitionsAt(first),
+      ([{ isrs }]) => isrs.length === 3,
+    );
+    await project.kill(`kafka-${leader}`);
+    const survivor = ports[leader % 3];
+    await until(async () => (await addressesAt(survivor)).length === 2);
+    expect(await roundTrip(survivor, 'two')).toEqual(['one', 'two']);
+
+    await project.compose('down');
+    await project.upWithInit();
+    expect(await roundTrip(ports[leader - 1], 'three')).toEqual(['one', 'two', 'three']);
+  });
+
+  test('compose.yaml publishes the usual ports on loopback only', async () => {
+    const { services } = JSON.parse(await engine.compose(['--file=compose.yaml', 'config', '--format=json']));
+    expect(services.ottla.ports.map((port) => `${port.host_ip}:${port.published}`)).toEqual([
+      '127.0.0.1:9092',
+      '127.0.0.1:8081',
+    ]);
+  });
+
+  test('compose.yaml serves the host and other services without root, and keeps its data', async () => {
+    const [port, registryPort] = [await freePort(), await freePort()];
+    const project = projectOf(['compose.yaml', fixture('built-image')], {
+      OTTLA_PORT: port,
+      OTTLA_REGISTRY_PORT: registryPort,
+    });
+    const container = project.container('ottla');
+    const print = 'fetch(process.argv[1]).then((response) => response.text()).then(console.log)';
+    const get = (url: string) => engine.host([process.execPath, '-e', print, url]);
+    await project.up('--wait');
+    expect(await addressesAt(port)).toEqual([`localhost:${port}`]);
+    expect(await roundTrip(port, 'one')).toEqual(['one']);
+    expect(await get(`http://127.0.0.1:${registryPort}/subjects`)).toBe('[]\n');
+    expect(await get(`http://localhost:${port}/`)).toMatch(/<title>.*Ottla/);
+    const produce = 'echo two | kafka-console-producer --bootstrap-server ottla:19092 --topic orders';
+    await engine.docker(['run', '--rm', `--network=${project.network}`, engine.image, 'sh', '-c', produce]);
+    expect(await engine.docker(['exec', container, 'cat', '/proc/1/status'])).toMatch(/^Uid:\t1000\t/m);
+    expect(await engine.docker(['exec', container, 'ls', '/var/lib/ottla/data'])).toContain('orders-0');
+    await expectCleanStop(container);
+
+    await project.compose('down');
+    await project.up('--wait');
+    expect(await roundTrip(port, 'three')).toEqual(['one', 'two', 'three']);
+    await expectCleanStop(container);
+  });
+
+  test('a container without variables serves through another port with --advertise', async () => {
+    const port = await freePort();
+    const container = await engine.start(['--publish', `127.0.0.1:${port}:9092`], ['--advertise', `localhost:${port}`]);
+    const health = () => engine.docker(['inspect', '--format={{.State.Status}} {{.State.Health.Status}}', container]);
+    expect(await until(health, (state) => state !== 'running starting\n')).toBe('running healthy\n');
+    expect(await addressesAt(port)).toEqual([`localhost:${port}`]);
+    expect(await roundTrip(port, 'one')).toEqual(['one']);
+    await expectCleanStop(container);
+  });
+});
