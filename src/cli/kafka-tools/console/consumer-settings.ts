@@ -1,0 +1,80 @@
+/** Combines the console consumer's flags and client properties into what it reads. */
+import { ExpressionError } from '../../../base/re2.ts';
+import { compileJavaPattern } from '../../../security/java-patterns.ts';
+import type { Connection } from '../tool-connection.ts';
+import { parseInteger, type ToolOptions } from '../tool-options.ts';
+import { choiceOf, invalid, type Properties, refuseProperties } from './properties.ts';
+import type { SubscriptionOptions } from './subscription.ts';
+
+const ASSIGNOR_CLASS = /^org\.apache\.kafka\.clients\.consumer\.(Range|RoundRobin)Assignor$/;
+
+export function subscriptionOptions(options: ToolOptions, { settings, session }: Connection): SubscriptionOptions {
+  if (options.has('topic') === options.has('include')) throw invalid('Give exactly one of --topic and --include.');
+  options.refuseWith('partition', ['include']);
+  options.refuseWith('offset', ['from-beginning']);
+  refuseProperties(settings, ['group.instance.id', 'group.remote.assignor', 'interceptor.classes']);
+  choiceOf(settings, 'group.protocol', ['classic']);
+  const group = options.get('group') ?? settings.get('group.id');
+  if (group !== (settings.get('group.id') ?? group)) throw invalid('--group and group.id name different groups.');
+  const partition = options.integer('partition');
+  if (partition !== undefined && group !== undefined) throw invalid('--partition cannot be used with a group.');
+  if (partition === undefined && options.has('offset')) throw invalid('--offset needs --partition.');
+  const isTrue = (name: string, byDefault = true): boolean =>
+    choiceOf(settings, name, [`${byDefault}`, `${!byDefault}`]) === 'true';
+  return {
+    topics: options.get('topic') ?? topicPattern(options.required('include')),
+    createsTopic: isTrue('allow.auto.create.topics'),
+    excludesInternal: isTrue('exclude.internal.topics'),
+    isolation: choiceOf(settings, 'isolation.level', ['read_uncommitted', 'read_committed']),
+    reset: resetOf(options, settings, session.clock.nowMs()),
+    assigned: partition === undefined ? null : { partition, from: offsetOf(options) },
+    group: group ?? `console-consumer-${session.random.nextInt(100_000)}`,
+    commits: isTrue('enable.auto.commit', group !== undefined),
+    assignors: settings.get('partition.assignment.strategy')?.split(',').map(assignorName),
+  };
+}
+
+function offsetOf(options: ToolOptions): 'earliest' | 'latest' | { offset: number } {
+  const text = options.get('offset')?.toLowerCase() ?? (options.has('from-beginning') ? 'earliest' : 'latest');
+  if (text === 'earliest' || text === 'latest') return text;
+  if (!/^\+?\d+$/.test(text)) throw invalid(`--offset must be earliest, latest or a number from 0, but is "${text}".`);
+  return { offset: parseInteger(text, '--offset', 64) };
+}
+
+function resetOf(options: ToolOptions, settings: Properties, nowMs: number): SubscriptionOptions['reset'] {
+  const text = settings.get('auto.offset.reset');
+  if (options.has('from-beginning')) {
+    if (text === undefined || text === 'earliest') return 'earliest';
+    throw invalid(`--from-beginning contradicts auto.offset.reset=${text}. Remove one of them.`);
+  }
+  const duration = /^by_duration:P(?=.*\d)(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+\.?\d*)S)?)?$/i.exec(text ?? '');
+  if (duration === null) return choiceOf(settings, 'auto.offset.reset', ['latest', 'earliest', 'none']);
+  const seconds = [86_400, 3600, 60, 1].reduce((sum, unit, index) => sum + unit * Number(duration[index + 1] ?? 0), 0);
+  return { timestamp: Math.floor(nowMs - seconds * 1000) };
+}
+
+function assignorName(className: string): string {
+  const name = ASSIGNOR_CLASS.exec(className.trim())?.[1];
+  if (name !== undefined) return name.toLowerCase();
+  throw invalid(
+    `partition.assignment.strategy=${className} is not supported. Use Kafka's RangeAssignor or RoundRobinAssignor.`,
+  );
+}
+
+/** RE2 has most of Java's syntax, and JavaScript adds the lookaround that excludes topics. */
+function topicPattern(expression: string): (name: string) => boolean {
+  try {
+    const pattern = compileJavaPattern(expression);
+    return (name) => pattern.matcher(name).matches();
+  } catch (error) {
+    if (!(error instanceof ExpressionError)) throw error;
+    const refusal = invalid(`--include is not a supported regular expression: ${error.message}`);
+    if (!/\(\?<?[=!]/.test(expression) || expression.includes('&&')) throw refusal;
+    try {
+      const pattern = new RegExp(`^(?:${expression})$`, 'u');
+      return (name) => pattern.test(name);
+    } catch {
+      throw refusal;
+    }
+  }
+}

@@ -1,0 +1,153 @@
+/** `kafka-console-consumer`. */
+import { unlessAborted } from '../../../base/abortable-waits.ts';
+import { timeSlices } from '../../../base/time-slices.ts';
+import { partitionName } from '../../../client/admin/phrases.ts';
+import type { ClientSession } from '../../../client/client-session.ts';
+import type { Delivery } from '../../../client/consumer/record-source.ts';
+import { TestkitError } from '../../../public/errors.ts';
+import { interruptibly } from '../../client/interruption.ts';
+import { ignoreClosedOutput } from '../../client/output.ts';
+import type { Tool, ToolContext } from '../tool.ts';
+import { waitForBrokers } from '../tool-connection.ts';
+import { ToolError } from '../tool-error.ts';
+import { consoleOptions, pluginProperties } from './console-options.ts';
+import { subscriptionOptions } from './consumer-settings.ts';
+import { defaultFormatter, FORMATTER_PROPERTIES, type Formatter } from './formatter.ts';
+import { CONSUMER_CLIENT_ID, Subscription } from './subscription.ts';
+
+const CONNECT_MS_MIN = 2000;
+const FORMATTER_CLASS =
+  /^(?:kafka\.tools|org\.apache\.kafka\.tools\.consumer)\.(Default|Logging|NoOp)MessageFormatter$/;
+
+export const kafkaConsoleConsumer: Tool = {
+  summary: 'Prints the records of a topic.',
+  options: {
+    ...consoleOptions('consumer', 'formatter', FORMATTER_PROPERTIES),
+    include: { value: 'regex', help: 'read every topic whose name matches', aliases: ['whitelist'] },
+    group: { value: 'id', help: 'join this group, and commit offsets' },
+    'from-beginning': { help: 'start at the oldest record, unless the group has an offset' },
+    partition: { value: 'number', help: 'read only this partition, without a group' },
+    offset: { value: 'offset', help: 'where --partition starts: a number, earliest or latest' },
+    'max-messages': { value: 'count', help: 'exit after this many records' },
+    'timeout-ms': { value: 'ms', help: 'exit if no record arrives for this long' },
+    'isolation-level': { value: 'level', help: 'read_uncommitted (the default) or read_committed' },
+    formatter: { value: 'class', help: "Kafka's DefaultMessageFormatter or NoOpMessageFormatter" },
+    'key-deserializer': { value: 'class', help: "one of Kafka's built-in deserializers, for keys" },
+    'value-deserializer': { value: 'class', help: "one of Kafka's built-in deserializers, for values" },
+    'skip-message-on-error': { help: 'continue after a record that cannot be deserialized' },
+    'enable-systest-events': { help: 'print shutdown_complete at the end' },
+  },
+  async run(context) {
+    const { options, output, streams, connect } = context;
+    const overrides = options.pairs('command-property');
+    if (options.has('isolation-level')) overrides.set('isolation.level', options.required('isolation-level'));
+    const connection = await connect({ overrides, clientId: CONSUMER_CLIENT_ID, waitMs: 0 });
+    const subscription = new Subscription(connection, subscriptionOptions(options, connection), output);
+    const printer = new Printer(context, connection.session);
+    await interruptibly(output, async (interrupted) => {
+      try {
+        // A short --timeout-ms is meant for the records, and must leave time to connect.
+        const timeoutMs = Math.max(printer.timeoutMs, CONNECT_MS_MIN);
+        await unlessAborted(waitForBrokers(connection.client, { count: 1, timeoutMs }), interrupted);
+        await printer.printAll(subscription, interrupted).catch(ignoreClosedOutput);
+      } finally {
+        // Scripts search for this line of Kafka's.
+        await subscription
+          .close()
+          .finally(() => streams.stderr.write(`Processed a total of ${printer.count} messages\n`));
+        if (options.has('enable-systest-events')) await output.lines(['shutdown_complete']);
+      }
+    });
+    return 0;
+  },
+};
+
+class Printer {
+  count = 0;
+  readonly timeoutMs: number;
+  readonly #countMax: number;
+  readonly #context: ToolContext;
+  readonly #session: ClientSession;
+  readonly #format: Formatter;
+
+  constructor(context: ToolContext, session: ClientSession) {
+    const timeoutMs = context.options.integer('timeout-ms', 64) ?? -1;
+    const countMax = context.options.integer('max-messages') ?? -1;
+    this.timeoutMs = timeoutMs < 0 || timeoutMs >= 2 ** 31 ? Infinity : timeoutMs;
+    this.#countMax = countMax === -1 ? Infinity : countMax;
+    this.#context = context;
+    this.#session = session;
+    this.#format = formatterOf(context);
+  }
+
+  async printAll(subscription: Subscription, interrupted: AbortSignal): Promise<void> {
+    while (this.count < this.#countMax) {
+      const delivery = await this.#receive(subscription, interrupted);
+      if (delivery === null) return this.#context.output.warn(`No record arrived for ${this.timeoutMs} ms.`);
+      await this.#print(delivery, interrupted);
+    }
+  }
+
+  /** Resolves with null at the timeout. */
+  async #receive(subscription: Subscription, interrupted: AbortSignal): Promise<Delivery | null> {
+    const expired = new AbortController();
+    const expiry =
+      this.timeoutMs === Infinity ? null : this.#session.timer.schedule(this.timeoutMs, () => expired.abort());
+    try {
+      for (;;) {
+        const delivery = await unlessAborted(unlessAborted(subscription.poll(), expired.signal), interrupted);
+        if (delivery.records.length > 0) return delivery;
+        if (delivery.receipt?.isRevoked() === false) delivery.receipt.consumedAll();
+      }
+    } catch (error) {
+      if (error === expired.signal.reason) return null;
+      throw error;
+    } finally {
+      expiry?.cancel();
+    }
+  }
+
+  /** Records are written one at a time, so that the group commits exactly those that were printed. */
+  async #print({ records, receipt }: Delivery, interrupted: AbortSignal): Promise<void> {
+    const budget = timeSlices(this.#session);
+    for (const record of records) {
+      if (budget.isSpent()) await budget.nextIteration();
+      interrupted.throwIfAborted();
+      if (this.count >= this.#countMax || receipt?.isRevoked() === true) return;
+      await unlessAborted(this.#context.output.write(this.#format(record)), interrupted);
+      this.count++;
+      receipt?.consumed(record);
+    }
+    receipt?.consumedAll();
+  }
+}
+
+function formatterOf(context: ToolContext): Formatter {
+  const { options, output } = context;
+  const className = options.get('formatter');
+  const kind = className === undefined ? 'Default' : FORMATTER_CLASS.exec(className)?.[1];
+  if (kind === undefined) {
+    throw new ToolError(
+      `Ottla does not implement --formatter ${className}. "ottla consume" decodes internal topics and records that have a schema.`,
+    );
+  }
+  if (kind === 'NoOp') return () => Buffer.alloc(0);
+  const properties = pluginProperties(context, 'formatter', FORMATTER_PROPERTIES);
+  for (const field of ['key', 'value']) {
+    const deserializer = options.get(`${field}-deserializer`);
+    if (deserializer) properties.set(`${field}.deserializer`, deserializer);
+  }
+  const format = defaultFormatter(properties, output);
+  return (record) => {
+    try {
+      return format(record);
+    } catch (error) {
+      if (!(error instanceof TestkitError)) throw error;
+      const problem = `Cannot print offset ${record.offset} of ${partitionName(record)}. ${error.message}`;
+      if (!options.has('skip-message-on-error'))
+        throw new ToolError(`${problem} Use --skip-message-on-error to continue.`);
+      output.warn(problem);
+      return Buffer.alloc(0);
+    }
+  };
+}

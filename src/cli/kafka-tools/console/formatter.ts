@@ -1,0 +1,50 @@
+/** The output of Kafka's DefaultMessageFormatter. */
+import { printable } from '../../../base/printable.ts';
+import type { BatchRecord } from '../../../client/records/fetched-batches.ts';
+import { deserializerOf } from './deserializers.ts';
+import { isOn, type Properties } from './properties.ts';
+
+/** The fields are printed in this order. */
+const FIELDS = ['timestamp', 'partition', 'offset', 'delivery', 'epoch', 'headers', 'key', 'value'] as const;
+
+export const FORMATTER_PROPERTIES = [
+  ...FIELDS.map((field) => `print.${field}`),
+  ...['key', 'line', 'headers'].map((name) => `${name}.separator`),
+  ...['key', 'value', 'headers'].map((name) => `${name}.deserializer`),
+  'null.literal',
+];
+
+type Part = string | Buffer;
+export type Formatter = (record: BatchRecord) => Buffer;
+
+export function defaultFormatter(properties: Properties, { isTerminal }: { readonly isTerminal: boolean }): Formatter {
+  const nullLiteral = Buffer.from(properties.get('null.literal') ?? 'null');
+  const [key, value, header] = (['key', 'value', 'headers'] as const).map((field) => {
+    const deserialize = deserializerOf(properties, field) ?? ((data: Buffer) => data);
+    // Kafka passes the null literal through the deserializer too.
+    return (data: Buffer | null): Part => deserialize(data ?? nullLiteral);
+  });
+  const headerSeparator = properties.get('headers.separator') ?? ',';
+  const parts: Record<(typeof FIELDS)[number], (record: BatchRecord) => Part[]> = {
+    timestamp: (record) => [`${record.timestampType}:${record.exactTimestamp ?? record.timestamp}`],
+    partition: ({ partition }) => [`Partition:${partition}`],
+    offset: ({ offset }) => [`Offset:${offset}`],
+    delivery: () => ['Delivery:NOT_PRESENT'],
+    epoch: ({ leaderEpoch = -1 }) => [`Epoch:${leaderEpoch < 0 ? 'NOT_PRESENT' : leaderEpoch}`],
+    headers: ({ rawHeaders }) =>
+      rawHeaders.length === 0
+        ? ['NO_HEADERS']
+        : rawHeaders.flatMap(([name, data]) => [headerSeparator, `${name}:`, header!(data)]).slice(1),
+    key: (record) => [key!(record.key)],
+    value: (record) => [value!(record.value)],
+  };
+  const fields = FIELDS.filter((field) => isOn(properties, `print.${field}`, field === 'value'));
+  const fieldEnd = Buffer.from(properties.get('key.separator') ?? '\t');
+  const lineEnd = Buffer.from(properties.get('line.separator') ?? '\n');
+  const bytesOf = (part: Part): Buffer =>
+    Buffer.from(isTerminal ? part.toString().replace(/[^\t\n]+/g, printable) : part);
+  return (record) =>
+    Buffer.concat(
+      fields.flatMap((field) => [...parts[field](record).map(bytesOf), field === fields.at(-1) ? lineEnd : fieldEnd]),
+    );
+}

@@ -1,0 +1,114 @@
+/** Writes the console producer's records as a Java producer with the same settings would. */
+import { recordInput } from '../../../client/records/batch-plan.ts';
+import type { EncodedRecord } from '../../../client/records/encoded-record.ts';
+import { Producer } from '../../../client/records/producer.ts';
+import { targetTopics } from '../../../client/records/target-topics.ts';
+import { TestkitError } from '../../../public/errors.ts';
+import { compressionTypes, RECORD_BATCH_OVERHEAD } from '../../../wire/records/record-batch.ts';
+import { buildBatch } from '../../../wire/records/records.ts';
+import type { Connection } from '../tool-connection.ts';
+import { choiceOf, countOf, invalid, refuseProperties } from './properties.ts';
+
+export interface Line {
+  readonly number: number;
+  readonly record: EncodedRecord;
+}
+
+interface WriterOptions {
+  readonly topic: string;
+  readonly isSync: boolean;
+  /** Receives the failure of a single record. Unless it throws, the later records are written. */
+  readonly onRefused: (error: TestkitError) => void;
+}
+
+const PARTITIONERS = ['internals.DefaultPartitioner', 'RoundRobinPartitioner', 'UniformStickyPartitioner'].map(
+  (name) => `org.apache.kafka.clients.producer.${name}`,
+);
+
+export class LineWriter {
+  readonly #session: Connection['session'];
+  readonly #options: WriterOptions;
+  readonly #producer: Producer;
+  readonly #ignoresKeys: boolean;
+  readonly #recordBytesMax: number;
+  /** Records without a key go to one partition until they take this much (KIP-794). */
+  readonly #stickyBytesMax: number;
+  #stickyBytes = 0;
+  #stickyIndex: number;
+
+  constructor({ session, settings }: Connection, options: WriterOptions) {
+    refuseProperties(settings, ['transactional.id', 'interceptor.classes', 'partitioner']);
+    const acks = ['all', '-1'].includes(choiceOf(settings, 'acks', ['all', '-1', '1', '0'])) ? -1 : 1;
+    const isIdempotent =
+      choiceOf(settings, 'enable.idempotence', acks === 1 ? ['false', 'true'] : ['true', 'false']) === 'true';
+    if (isIdempotent && acks === 1) throw invalid('enable.idempotence=true needs acks=all.');
+    const compression = choiceOf(settings, 'compression.type', compressionTypes);
+    const partitioner = choiceOf(settings, 'partitioner.class', PARTITIONERS);
+    const isRoundRobin = partitioner.endsWith('RoundRobinPartitioner');
+    this.#session = session;
+    this.#options = options;
+    this.#producer = new Producer(session, { acks, isIdempotent, compression });
+    this.#ignoresKeys =
+      choiceOf(settings, 'partitioner.ignore.keys', ['false', 'true']) === 'true' || partitioner !== PARTITIONERS[0];
+    this.#recordBytesMax = Math.min(
+      countOf(settings, 'max.request.size', 2 ** 20),
+      countOf(settings, 'buffer.memory', 2 ** 25),
+    );
+    this.#stickyBytesMax = isRoundRobin ? 0 : countOf(settings, 'batch.size', 16_384);
+    this.#stickyIndex = isRoundRobin ? 0 : session.random.nextInt(2 ** 30);
+  }
+
+  async write(lines: readonly Line[]): Promise<void> {
+    if (lines.length === 0) return;
+    const { topic, isSync, onRefused } = this.#options;
+    const { partitions } = (await targetTopics(this.#session, [topic]))[0]!.metadata;
+    const led = partitions.filter(({ leaderId }) => leaderId >= 0).map(({ partitionIndex }) => partitionIndex);
+    const pending: Line[] = [];
+    for (const { number, record } of lines) {
+      const bytes = buildBatch({ nowMs: 0, records: [recordInput(record, 0)] }).length;
+      if (bytes > this.#recordBytesMax) {
+        onRefused(
+          invalid(
+            `Cannot write line ${number}. It takes ${bytes} bytes, but max.request.size or buffer.memory is ${this.#recordBytesMax}. Raise that with --command-property.`,
+          ),
+        );
+        continue;
+      }
+      const isHashed = record.key !== null && !this.#ignoresKeys;
+      pending.push({ number, record: isHashed ? record : { ...record, partition: this.#stickyPartition(led, bytes) } });
+      if (isSync) await this.#send(pending.splice(0));
+    }
+    await this.#send(pending);
+  }
+
+  #stickyPartition(partitions: readonly number[], batchBytes: number): number {
+    const partition = partitions[this.#stickyIndex % partitions.length] ?? 0;
+    this.#stickyBytes += batchBytes - RECORD_BATCH_OVERHEAD;
+    if (this.#stickyBytes >= this.#stickyBytesMax) {
+      this.#stickyBytes = 0;
+      this.#stickyIndex++;
+    }
+    return partition;
+  }
+
+  async #send(lines: readonly Line[]): Promise<void> {
+    if (lines.length === 0) return;
+    const { topic, onRefused } = this.#options;
+    const input = {
+      topic,
+      records: lines.map(({ record }) => record),
+      nameOf: (index: number) => `line ${lines[index]!.number}`,
+    };
+    try {
+      await this.#producer.check([input]);
+    } catch (error) {
+      if (!(error instanceof TestkitError && error.code === 'OTTLA_INVALID_ARGUMENT')) throw error;
+      if (lines.length === 1) return onRefused(error);
+      // Nothing has been written, so halving finds the refused records without repeating any other.
+      const half = Math.floor(lines.length / 2);
+      await this.#send(lines.slice(0, half));
+      return this.#send(lines.slice(half));
+    }
+    await this.#producer.send(input);
+  }
+}
