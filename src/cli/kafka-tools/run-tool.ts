@@ -3,6 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { printable } from '../../base/printable.ts';
 import { version } from '../../base/version.ts';
 import { ConfigError } from '../../config/config-key.ts';
+import { LAST_PATCHES } from '../../emulation/tables/releases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { Output, OutputClosedError } from '../client/output.ts';
 import type { StandardStreams } from '../client/run-client-command.ts';
@@ -12,7 +13,6 @@ import { ToolError } from './tool-error.ts';
 import { type OptionSpecs, ToolOptions } from './tool-options.ts';
 import { TOOLS } from './tools.ts';
 
-const KAFKA_VERSION = '4.4.0';
 const STANDARD_OPTIONS: OptionSpecs = {
   help: { help: 'print this text' },
   version: { help: 'print the version' },
@@ -37,7 +37,7 @@ export async function runTool(
     const options = new ToolOptions({ ...STANDARD_OPTIONS, ...tool.options }, args);
     if (args.length === 0) throw new ToolError(helpLines(name, tool).join('\n'));
     if (options.has('help') || options.has('version')) {
-      await output.lines(options.has('help') ? helpLines(name, tool) : [`${KAFKA_VERSION} (Ottla ${version})`]);
+      await output.lines(options.has('help') ? helpLines(name, tool) : [`${LAST_PATCHES['4.4']} (Ottla ${version})`]);
       return 0;
     }
     if (tool.words === undefined && options.words.length > 0) {

@@ -15,7 +15,6 @@ import type { Context, KafkaOperation } from '../client/context.ts';
 import { addresses } from '../client/flag-values.ts';
 import type { Output } from '../client/output.ts';
 import { SocketBrokers } from '../client/socket-brokers.ts';
-import { ToolError } from './tool-error.ts';
 import { type OptionSpecs, parseInteger, type ToolOptions } from './tool-options.ts';
 
 export const CONNECTION_OPTIONS = {
@@ -102,7 +101,7 @@ export function readSettings(path: string): ClientSettings {
   try {
     return readClientSettings(path);
   } catch (error) {
-    throw error instanceof ConfigError ? new ToolError(`${path}: ${error.message}`) : error;
+    throw error instanceof ConfigError ? new TestkitError('OTTLA_INVALID_CONFIG', `${path}: ${error.message}`) : error;
   }
 }
 
@@ -114,6 +113,6 @@ function endpoints(list: string): Endpoint[] {
   try {
     return addresses(entries.join(','));
   } catch {
-    throw new ToolError(`--bootstrap-server must be a list of host:port, but is "${list}".`);
+    throw new TestkitError('OTTLA_INVALID_CONFIG', `--bootstrap-server must be a list of host:port, but is "${list}".`);
   }
 }

@@ -1,16 +1,22 @@
 /** Kafka's commands, by the names of their scripts. */
+import { kafkaBrokerApiVersions } from './broker-api-versions.ts';
 import { kafkaCluster } from './cluster.ts';
 import { kafkaConsoleConsumer } from './console/consumer.ts';
 import { kafkaConsoleProducer } from './console/producer.ts';
+import { cub } from './cub.ts';
 import { kafkaServerStart } from './server-start.ts';
 import { kafkaStorage } from './storage.ts';
 import type { Tool } from './tool.ts';
+import { kafkaTopics } from './topics/topics.ts';
 
 /** The entries are functions, so that a command in another part of the bundle loads only when it runs. */
 export const TOOLS: Readonly<Record<string, () => Tool>> = {
+  cub: () => cub,
+  'kafka-broker-api-versions': () => kafkaBrokerApiVersions,
   'kafka-cluster': () => kafkaCluster,
   'kafka-console-consumer': () => kafkaConsoleConsumer,
   'kafka-console-producer': () => kafkaConsoleProducer,
   'kafka-server-start': () => kafkaServerStart,
   'kafka-storage': () => kafkaStorage,
+  'kafka-topics': () => kafkaTopics,
 };

@@ -174,7 +174,8 @@ interface TopicChange<Req extends MessageSchema, Res extends MessageSchema> {
   readonly errorIfApplied: ErrorName | null;
 }
 
-function changeTopic<Req extends MessageSchema, Res extends MessageSchema>(
+/** Sends a change of topics to the controller, with retries. */
+export function changeTopic<Req extends MessageSchema, Res extends MessageSchema>(
   client: ClusterClient,
   { action, exchange, body, resultOf, errorIfApplied }: TopicChange<Req, Res>,
 ): Promise<ValueOf<Res>> {

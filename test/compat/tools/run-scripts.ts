@@ -43,11 +43,12 @@ export function inKafkasWords(ottla: Outcome | undefined, apache: Outcome | unde
 export async function runScripts(
   side: Side<ToolTarget>,
   scripts: readonly ToolScript[],
+  { omitsStderr = false } = {},
 ): Promise<Map<string, Outcome>> {
   const outcomes = new Map<string, Outcome>();
   for (const script of scripts) {
     const startedMs = performance.now();
-    outcomes.set(script.name, await runScript(side, script));
+    outcomes.set(script.name, await runScript(side, script, omitsStderr));
     if (process.env['OTTLA_TOOLS_TIMES'] !== undefined) {
       console.log(`${side.broker.kind} ${script.name}: ${Math.round(performance.now() - startedMs)} ms`);
     }
@@ -55,7 +56,7 @@ export async function runScripts(
   return outcomes;
 }
 
-async function runScript(side: Side<ToolTarget>, script: ToolScript): Promise<Outcome> {
+async function runScript(side: Side<ToolTarget>, script: ToolScript, omitsStderr: boolean): Promise<Outcome> {
   const folder = temporaryFolder('tools');
   const outcome: { step: string; text: string }[] = [];
   try {
@@ -97,9 +98,12 @@ async function runScript(side: Side<ToolTarget>, script: ToolScript): Promise<Ou
         if (failed) throw new Error(`${script.name}: ${title}: ${textOf(result)}`);
         if (tool === 'kafka-topics') await untilServed(side, args());
       } else {
-        const known = side.normalise(side.withoutNoise(textOf(result))).replaceAll(folder.path, '<folder>');
+        const knownOf = (printed: ToolResult): string =>
+          side.normalise(side.withoutNoise(textOf(printed))).replaceAll(folder.path, '<folder>');
+        const known = knownOf(result);
         if (step.shows?.test(known) === false) throw new Error(`${title} did not print ${step.shows}:\n${known}`);
-        outcome.push({ step: title, text: comparedPart(withoutChance(known), step) });
+        const text = omitsStderr ? knownOf({ ...result, stderr: '' }) : known;
+        outcome.push({ step: title, text: comparedPart(withoutChance(text), step) });
       }
     }
   } catch (error) {

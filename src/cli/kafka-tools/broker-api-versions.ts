@@ -1,0 +1,62 @@
+/** `kafka-broker-api-versions`, the most common health check. */
+
+import { version } from '../../base/version.ts';
+import { assertSuccess } from '../../client/request-errors.ts';
+import { releaseTable } from '../../emulation/tables/release-table.ts';
+import { TestkitError } from '../../public/errors.ts';
+import { type ApiVersionsResponse, apiVersionsRequest, apiVersionsResponse } from '../../wire/schema/api-versions.ts';
+import type { Tool } from './tool.ts';
+import { CONNECTION_OPTIONS } from './tool-connection.ts';
+
+/** Kafka's tool gives up much sooner than those that use the Admin client. */
+const WAIT_MS = 5000;
+
+/** The release's table lacks these APIs, because a broker lists them only if it has a telemetry plugin. */
+const TELEMETRY_APIS = new Map([
+  [71, { name: 'GetTelemetrySubscriptions', min: 0, max: 0 }],
+  [72, { name: 'PushTelemetry', min: 0, max: 0 }],
+]);
+
+export const kafkaBrokerApiVersions: Tool = {
+  summary: 'Prints the API versions of every broker.',
+  options: CONNECTION_OPTIONS,
+  async run({ options, output, connect }) {
+    options.required('bootstrap-server');
+    const { client } = await connect({ waitMs: WAIT_MS });
+    for (const { nodeId, host, port, rack } of (await client.metadata([])).brokers) {
+      const broker = `${host}:${port} (id: ${nodeId} rack: ${rack} isFenced: false) ->`;
+      try {
+        const { body } = await client.send(
+          nodeId,
+          { request: apiVersionsRequest, response: apiVersionsResponse },
+          { body: { clientSoftwareName: 'ottla', clientSoftwareVersion: version } },
+        );
+        assertSuccess('read the API versions', body);
+        const apis = apiTexts(body).map((text, index, all) => `\t${text}${index < all.length - 1 ? ',' : ''}`);
+        await output.lines([`${broker} (`, ...apis, ')']);
+      } catch (error) {
+        if (!(error instanceof TestkitError)) throw error;
+        // As in Kafka, the exit code stays 0. A container often cannot reach the address that it advertises.
+        await output.lines([`${broker} ERROR: ${error.message}`]);
+      }
+    }
+    return 0;
+  },
+};
+
+/** The usable version is the one that a Java client of Kafka 4.4 would choose. */
+function apiTexts({ apiKeys }: ApiVersionsResponse): string[] {
+  const known = new Map([...TELEMETRY_APIS, ...releaseTable('4.4').apis]);
+  const texts = new Map([...known].map(([key, { name }]) => [key, `${name}(${key}): UNSUPPORTED`]));
+  for (const { apiKey, minVersion, maxVersion } of apiKeys) {
+    const api = known.get(apiKey);
+    const range = minVersion === maxVersion ? minVersion : `${minVersion} to ${maxVersion}`;
+    let text = `${api?.name ?? 'UNKNOWN'}(${apiKey}): ${range}`;
+    if (api !== undefined) {
+      const mismatch = api.max < minVersion ? 'new' : maxVersion < api.min ? 'old' : null;
+      text += mismatch === null ? ` [usable: ${Math.min(api.max, maxVersion)}]` : ` [unusable: node too ${mismatch}]`;
+    }
+    texts.set(apiKey, text);
+  }
+  return [...texts].sort(([a], [b]) => a - b).map(([, text]) => text);
+}

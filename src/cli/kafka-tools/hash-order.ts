@@ -1,0 +1,12 @@
+import { javaHashCode } from '../../coordinator/partition-for-key.ts';
+
+/** Sorts items as a Java HashMap with these string keys iterates, which is the order of many lists in Kafka's output. */
+export function inHashOrder<Item>(items: readonly Item[], keyOf: (item: Item) => string, initialCapacity = 16): Item[] {
+  let capacity = 1;
+  while (capacity < initialCapacity || 0.75 * capacity < items.length) capacity *= 2;
+  const bucketOf = (key: string): number => {
+    const hash = javaHashCode(key);
+    return (hash ^ (hash >>> 16)) & (capacity - 1);
+  };
+  return items.toSorted((a, b) => bucketOf(keyOf(a)) - bucketOf(keyOf(b)));
+}

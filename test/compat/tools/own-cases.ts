@@ -1,0 +1,21 @@
+// Selects the scripts with which Ottla's versions of Kafka's commands are compared, and lists the exceptions.
+// Each pattern is matched against a tool's name followed by its arguments.
+
+import { TOOLS } from '../../../src/cli/kafka-tools/tools.ts';
+import { scripts } from './cases/index.ts';
+import { ownTopicScripts } from './cases/own-topics.ts';
+import type { ToolScript } from './tool-script.ts';
+
+/** The lists after `scripts` test only a command's own behaviour, so the comparison of the brokers omits them. */
+export const ownScripts: readonly ToolScript[] = [...scripts, ...ownTopicScripts].filter(
+  ({ tool, stopped }) => tool in TOOLS && !stopped,
+);
+
+/** Ottla must refuse these calls. The official tool then runs in its place, because later steps may need its effect. */
+export const NOT_IMPLEMENTED: readonly RegExp[] = [/^kafka-cluster (list-endpoints|unregister)/];
+
+/** Only the exit code of these calls is compared, because Ottla prints its own words. */
+export const OWN_WORDS: readonly RegExp[] = [
+  / --(version|help)$/,
+  /^kafka-topics .*(--partitions none|--topic-id nonsense)/,
+];
