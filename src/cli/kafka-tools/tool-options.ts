@@ -17,6 +17,8 @@ export type OptionSpecs = Readonly<Record<string, OptionSpec | 'unimplemented'>>
 export class ToolOptions {
   /** The arguments that belong to no option. */
   readonly words: string[] = [];
+  /** The names of the options as they were given, with repetitions. */
+  readonly order: string[] = [];
   readonly #values = new Map<string, string[]>();
   readonly #spellings = new Set<string>();
 
@@ -34,6 +36,7 @@ export class ToolOptions {
         if (spec === 'unimplemented') {
           throw new ToolError(`Ottla does not implement --${spelling}. Use Apache Kafka's own script for this option.`);
         }
+        this.order.push(name);
         this.#spellings.add(spelling);
         this.#values.set(name, [...this.all(name), ...takeValue(spelling, spec, attached, rest)]);
       }
@@ -74,6 +77,13 @@ export class ToolOptions {
   /** Reads a repeated `key=value` option. A key alone has an empty value, and the last value of a key applies. */
   pairs(name: string): Map<string, string> {
     return new Map(this.all(name).map((pair) => [pair.split('=', 1)[0]!, pair.replace(/^[^=]*=?/, '')]));
+  }
+
+  /** Returns the option that was given. Throws unless there is exactly one. */
+  oneOf<Name extends string>(names: readonly Name[]): Name {
+    const given = names.filter((name) => this.has(name));
+    if (given.length !== 1) throw new ToolError(`Give exactly one of --${names.join(', --')}.`);
+    return given[0]!;
   }
 
   /** Throws if `name` was given together with one of `others`. */

@@ -13,11 +13,16 @@ export interface PartitionOffset extends TopicPartition {
   readonly offset: number;
 }
 
+interface CommittedOffset extends PartitionOffset {
+  /** It is -1 if the commit had none. */
+  readonly leaderEpoch: number;
+}
+
 /** Version 10 of both requests replaces topic names with IDs. OffsetFetch can fetch all topics from version 2. */
 const VERSIONS = { min: 2, max: 9 };
 
 /** An offset that an open transaction has sent is not committed yet, so the result has the offset before it. */
-export async function committedOffsets({ client, id, coordinator }: GroupAddress): Promise<PartitionOffset[]> {
+export async function committedOffsets({ client, id, coordinator }: GroupAddress): Promise<CommittedOffset[]> {
   const { body } = await client.send(
     coordinator,
     { request: offsetFetchRequest, response: offsetFetchResponse },
@@ -30,10 +35,12 @@ export async function committedOffsets({ client, id, coordinator }: GroupAddress
   const action = `read the offsets of group ${quoted(id)}`;
   assertSuccess(action, result);
   return result.topics.flatMap(({ name: topic, partitions }) =>
-    partitions.flatMap(({ partitionIndex: partition, committedOffset, errorCode }) => {
-      assertSuccess(action, { errorCode });
-      return committedOffset < 0 ? [] : [{ topic, partition, offset: clampLong(committedOffset) }];
-    }),
+    partitions.flatMap(
+      ({ partitionIndex: partition, committedOffset, committedLeaderEpoch: leaderEpoch, errorCode }) => {
+        assertSuccess(action, { errorCode });
+        return committedOffset < 0 ? [] : [{ topic, partition, offset: clampLong(committedOffset), leaderEpoch }];
+      },
+    ),
   );
 }
 

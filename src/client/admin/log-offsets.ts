@@ -12,6 +12,8 @@ import { partitionName } from './phrases.ts';
 /** The special timestamps of ListOffsets. */
 export const EARLIEST = -2;
 export const LATEST = -1;
+/** The first version with each later special timestamp. An older broker would search for it as a time. */
+const FIRST_VERSIONS: Readonly<Record<number, number>> = { [-3]: 7, [-4]: 8, [-5]: 9, [-6]: 11 };
 const CONSUMER_REPLICA_ID = -1;
 export const ISOLATION_LEVELS = { read_uncommitted: 0, read_committed: 1 } as const;
 
@@ -64,10 +66,16 @@ export async function sendListOffsets(
     name,
     partitions: ofTopic.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
   }));
+  const min = FIRST_VERSIONS[timestamp];
+  const versions = min === undefined ? {} : { versions: { min, max: min } };
   const { body } = await client.send(
     leader,
     { request: listOffsetsRequest, response: listOffsetsResponse },
-    { ...sendOptions, body: { replicaId: CONSUMER_REPLICA_ID, isolationLevel: ISOLATION_LEVELS[isolation], topics } },
+    {
+      ...sendOptions,
+      ...versions,
+      body: { replicaId: CONSUMER_REPLICA_ID, isolationLevel: ISOLATION_LEVELS[isolation], topics },
+    },
   );
   return body.topics.flatMap(({ name, partitions: results }) => {
     const requested = new Map(byTopic.get(name)?.map((each) => [each.partition, each]));

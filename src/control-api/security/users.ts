@@ -5,7 +5,7 @@ import type { ClientSession } from '../../client/client-session.ts';
 import { assertSuccess } from '../../client/request-errors.ts';
 import { scramMechanisms } from '../../metadata/scram-credential.ts';
 import { TestkitError } from '../../public/errors.ts';
-import type { ScramUser, UserOptions } from '../../public/security.ts';
+import type { ScramMechanism, ScramUser, UserOptions } from '../../public/security.ts';
 import { saltPassword } from '../../security/sasl/scram-keys.ts';
 import { errorName } from '../../wire/errors.ts';
 import {
@@ -71,11 +71,17 @@ function assertPassword(password: string): void {
   if (/[\0\ufffd\p{Cs}]/u.test(password)) throw invalid('The password contains NUL or is not valid UTF-8.');
 }
 
-/** Returns whether the user had a stored credential. */
-export async function deleteCredentials(session: ClientSession, name: string): Promise<boolean> {
-  const alterations = scramMechanisms.map(({ type }) => ({ deletions: [{ name, mechanism: type }] }));
+/** Deletes the credential of one mechanism, or all of them. Returns whether there was one. */
+export async function deleteCredentials(session: ClientSession, name: string, only?: ScramMechanism): Promise<boolean> {
+  const isChosen = (mechanism: ScramMechanism): boolean => mechanism === (only ?? mechanism);
+  const alterations = scramMechanisms
+    .filter((each) => isChosen(each.name))
+    .map(({ type }) => ({ deletions: [{ name, mechanism: type }] }));
   if (!(await alter(session, `delete user ${quoted(name)}`, alterations))) return false;
-  await untilInEffect(session, async (broker) => (await describeUsers(broker, name)).length === 0);
+  await untilInEffect(session, async (broker) => {
+    const [user] = await describeUsers(broker, name);
+    return !user?.credentials.some(({ mechanism }) => isChosen(mechanism));
+  });
   return true;
 }
 
