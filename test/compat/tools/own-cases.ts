@@ -3,16 +3,27 @@
 
 import { TOOLS } from '../../../src/cli/kafka-tools/tools.ts';
 import { scripts } from './cases/index.ts';
+import { ownConsoleScripts } from './cases/own-consoles.ts';
 import { ownTopicScripts } from './cases/own-topics.ts';
 import type { ToolScript } from './tool-script.ts';
 
 /** The lists after `scripts` test only a command's own behaviour, so the comparison of the brokers omits them. */
-export const ownScripts: readonly ToolScript[] = [...scripts, ...ownTopicScripts].filter(
+export const ownScripts: readonly ToolScript[] = [...scripts, ...ownTopicScripts, ...ownConsoleScripts].filter(
   ({ tool, stopped }) => tool in TOOLS && !stopped,
 );
 
 /** Ottla must refuse these calls. The official tool then runs in its place, because later steps may need its effect. */
-export const NOT_IMPLEMENTED: readonly RegExp[] = [/^kafka-cluster (list-endpoints|unregister)/];
+export const NOT_IMPLEMENTED: readonly RegExp[] = [
+  /^kafka-cluster (list-endpoints|unregister)/,
+  /^kafka-storage (version-mapping|feature-dependencies)/,
+  /^kafka-console-consumer .*(group\.protocol=consumer|group\.instance\.id=|OffsetsMessageFormatter)/,
+];
+
+/** Kafka's tool logs an error for these calls and exits with 0. Ottla must exit with 1, and the official tool then runs too. */
+export const STRICTER: readonly RegExp[] = [
+  /^kafka-console-producer .*--topic (console-rejected-|producer-refused-a b)/,
+  /^kafka-console-consumer .*(--partition 7|--topic bad topic)/,
+];
 
 /** Only the exit code of these calls is compared, because Ottla prints its own words. */
 export const OWN_WORDS: readonly RegExp[] = [

@@ -10,7 +10,7 @@ import { run } from '../../support/processes.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { Side } from '../java/comparison.ts';
 import { ToolHost, type ToolName, type ToolOptions, type ToolResult } from '../java/tool-host.ts';
-import { NOT_IMPLEMENTED, OWN_WORDS, ownScripts } from './own-cases.ts';
+import { NOT_IMPLEMENTED, OWN_WORDS, ownScripts, STRICTER } from './own-cases.ts';
 import { failureOf, isChosen, type Outcome, runScripts } from './run-scripts.ts';
 
 const toolchain = await prepareJava();
@@ -24,6 +24,10 @@ class OwnTools extends ToolHost {
     });
     if (NOT_IMPLEMENTED.some((call) => call.test([tool, ...args].join(' ')))) {
       expect(`${result.exitCode} ${result.stderr}`).toMatch(/^1 .*implement/s);
+      return super.run(tool, args, options);
+    }
+    if (STRICTER.some((call) => call.test([tool, ...args].join(' ')))) {
+      expect(result.exitCode).toBe(1);
       return super.run(tool, args, options);
     }
     return { ...result, exitCode: result.exitCode ?? 128, timedOut: result.stderr.includes('(stopped after ') };

@@ -57,7 +57,7 @@ function assignorName(className: string): string {
   const name = ASSIGNOR_CLASS.exec(className.trim())?.[1];
   if (name !== undefined) return name.toLowerCase();
   throw invalid(
-    `partition.assignment.strategy=${className} is not supported. Use Kafka's RangeAssignor or RoundRobinAssignor.`,
+    `partition.assignment.strategy=${className} is not implemented. Use Kafka's RangeAssignor or RoundRobinAssignor.`,
   );
 }
 

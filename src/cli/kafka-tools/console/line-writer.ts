@@ -1,4 +1,5 @@
 /** Writes the console producer's records as a Java producer with the same settings would. */
+import { pause } from '../../../base/abortable-waits.ts';
 import { recordInput } from '../../../client/records/batch-plan.ts';
 import type { EncodedRecord } from '../../../client/records/encoded-record.ts';
 import { Producer } from '../../../client/records/producer.ts';
@@ -30,6 +31,8 @@ export class LineWriter {
   readonly #options: WriterOptions;
   readonly #producer: Producer;
   readonly #ignoresKeys: boolean;
+  /** Only `--sync` waits for this long, where it paces the records. */
+  readonly #lingerMs: number;
   readonly #recordBytesMax: number;
   /** Records without a key go to one partition until they take this much (KIP-794). */
   readonly #stickyBytesMax: number;
@@ -50,6 +53,7 @@ export class LineWriter {
     this.#producer = new Producer(session, { acks, isIdempotent, compression });
     this.#ignoresKeys =
       choiceOf(settings, 'partitioner.ignore.keys', ['false', 'true']) === 'true' || partitioner !== PARTITIONERS[0];
+    this.#lingerMs = countOf(settings, 'linger.ms', 0);
     this.#recordBytesMax = Math.min(
       countOf(settings, 'max.request.size', 2 ** 20),
       countOf(settings, 'buffer.memory', 2 ** 25),
@@ -76,6 +80,7 @@ export class LineWriter {
       }
       const isHashed = record.key !== null && !this.#ignoresKeys;
       pending.push({ number, record: isHashed ? record : { ...record, partition: this.#stickyPartition(led, bytes) } });
+      if (isSync && this.#lingerMs > 0) await pause(this.#session, this.#lingerMs);
       if (isSync) await this.#send(pending.splice(0));
     }
     await this.#send(pending);

@@ -16,10 +16,10 @@ const SETTINGS_BY_FLAG = {
   'batch-size': 'batch.size',
   'max-partition-memory-bytes': 'batch.size',
   'max-memory-bytes': 'buffer.memory',
+  timeout: 'linger.ms',
   'max-block-ms': 'max.block.ms',
 };
 const TUNING_FLAGS = [
-  'timeout',
   'message-send-max-retries',
   'retry-backoff-ms',
   'request-timeout-ms',

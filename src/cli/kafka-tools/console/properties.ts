@@ -22,7 +22,8 @@ export function choiceOf<const Choice extends string>(
 ): Choice {
   const value = properties.get(name)?.trim() ?? choices[0]!;
   const choice = choices.find((each) => each.toLowerCase() === value.toLowerCase());
-  if (choice === undefined) throw invalid(`${name}=${value} is not supported. Use ${choices.join(' or ')}.`);
+  if (choice === undefined)
+    throw invalid(`${name}=${value} is invalid or not implemented. Use ${choices.join(' or ')}.`);
   return choice;
 }
 
