@@ -14,7 +14,6 @@ const script = join(import.meta.dirname, 'engine.sh');
 const SET_UP_TIMEOUT_MS = 1_200_000;
 const givenImage = process.env['OTTLA_TEST_IMAGE'];
 const checkout = createHash('sha256').update(repositoryPath).digest('hex').slice(0, 8);
-/** Testcontainers reads any tag but `latest` as a version of Confluent's image. */
 const image = givenImage ?? `localhost/ottla-test-${checkout}:latest`;
 
 const succeeds = async (command: string, ...args: string[]) => (await run(command, args)).exitCode === 0;

@@ -2,10 +2,10 @@
 import { KafkaContainer } from '@testcontainers/kafka';
 import kafkajs from 'kafkajs';
 
-const [image, value, mode] = process.argv.slice(2);
+const [image, value] = process.argv.slice(2);
 // On Podman, Testcontainers waits for a mapping of every port that the image exposes.
 const definition = new KafkaContainer(image).withExposedPorts(9092);
-const container = await (mode === 'kraft' ? definition.withKraft() : definition).start();
+const container = await definition.start();
 const brokers = [`${container.getHost()}:${container.getMappedPort(9093)}`];
 const kafka = new kafkajs.Kafka({ brokers, logLevel: kafkajs.logLevel.NOTHING });
 const producer = kafka.producer();

@@ -3,7 +3,7 @@
 import sys
 
 from confluent_kafka import Consumer, Producer
-from testcontainers.kafka import KafkaContainer
+from testcontainers.community.kafka import KafkaContainer
 
 image, value, mode = sys.argv[1:]
 container = KafkaContainer(image).with_kraft() if mode == "kraft" else KafkaContainer(image)
