@@ -3,14 +3,18 @@
 
 import { TOOLS } from '../../../src/cli/kafka-tools/tools.ts';
 import { scripts } from './cases/index.ts';
+import { ownAdminScripts } from './cases/own-admin.ts';
 import { ownConsoleScripts } from './cases/own-consoles.ts';
 import { ownTopicScripts } from './cases/own-topics.ts';
 import type { ToolScript } from './tool-script.ts';
 
 /** The lists after `scripts` test only a command's own behaviour, so the comparison of the brokers omits them. */
-export const ownScripts: readonly ToolScript[] = [...scripts, ...ownTopicScripts, ...ownConsoleScripts].filter(
-  ({ tool, stopped }) => tool in TOOLS && !stopped,
-);
+export const ownScripts: readonly ToolScript[] = [
+  ...scripts,
+  ...ownTopicScripts,
+  ...ownConsoleScripts,
+  ...ownAdminScripts,
+].filter(({ tool, stopped }) => tool in TOOLS && !stopped);
 
 /** Ottla must refuse these calls. The official tool then runs in its place, because later steps may need its effect. */
 export const NOT_IMPLEMENTED: readonly RegExp[] = [

@@ -41,9 +41,14 @@ function compared(outcome: Outcome | undefined): Outcome | undefined {
   }));
 }
 
+/** kafka-acls needs an authorizer. */
+const properties = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+};
 const brokers = {
-  Ottla: () => startOttla({ releaseVersion: REFERENCE_RELEASE }),
-  'Apache Kafka': () => startApacheKafka(toolsOf(toolchain)),
+  Ottla: () => startOttla({ releaseVersion: REFERENCE_RELEASE, properties }),
+  'Apache Kafka': () => startApacheKafka(toolsOf(toolchain), { properties }),
 };
 
 for (const [name, start] of Object.entries(brokers)) {

@@ -28,7 +28,7 @@ export async function selectedTopics(client: ClusterClient, options: ToolOptions
 }
 
 /** Kafka reads a comma as an alternative, and drops spaces and enclosing quotes. */
-function matcherOf(pattern: string): (name: string) => boolean {
+export function matcherOf(pattern: string): (name: string) => boolean {
   const source = pattern
     .trim()
     .replaceAll(',', '|')

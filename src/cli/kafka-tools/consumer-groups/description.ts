@@ -1,0 +1,73 @@
+/** Describes a group with the epochs, assignor and target assignments that the client's `Membership` leaves out. */
+import { quoted } from '../../../base/phrases.ts';
+import type { TopicPartition } from '../../../base/topic-partition.ts';
+import type { GroupAddress } from '../../../client/admin/group-type.ts';
+import { describedIfPresent } from '../../../client/admin/optional-api.ts';
+import type { ClusterClient } from '../../../client/cluster-client.ts';
+import { assignedPartitionsOf } from '../../../client/consumer/consumer-protocol.ts';
+import { assertSuccess, requestError } from '../../../client/request-errors.ts';
+import { errorName } from '../../../wire/errors.ts';
+import {
+  consumerGroupDescribeRequest,
+  consumerGroupDescribeResponse,
+} from '../../../wire/schema/consumer-group-describe.ts';
+import { describeGroupsRequest, describeGroupsResponse } from '../../../wire/schema/describe-groups.ts';
+import { isConsumerProtocol } from './context.ts';
+
+export interface Member {
+  readonly memberId: string;
+  readonly instanceId: string | null;
+  readonly clientId: string;
+  readonly clientHost: string;
+  readonly assigned: readonly TopicPartition[];
+  readonly target?: readonly TopicPartition[];
+  readonly memberEpoch?: number;
+  /** It is 0 for the classic protocol, 1 for the consumer protocol, and -1 if the broker does not report it. */
+  readonly memberType?: number;
+}
+
+export interface Description extends GroupAddress {
+  /** The state of a group that does not exist is Dead. */
+  readonly groupState: string;
+  /** From Kafka 4.0, this says why a group was not found. */
+  readonly errorMessage: string | null;
+  readonly assignorName: string;
+  readonly members: readonly Member[];
+  readonly groupEpoch?: number;
+  readonly assignmentEpoch?: number;
+}
+
+export async function descriptionOf(client: ClusterClient, id: string): Promise<Description> {
+  const address = { client, id, coordinator: await client.coordinator('group', id) };
+  const exchange = { request: consumerGroupDescribeRequest, response: consumerGroupDescribeResponse };
+  const group = await describedIfPresent(id, () =>
+    client.send(address.coordinator, exchange, { body: { groupIds: [id] } }),
+  );
+  if (group === null) return classicDescription(address);
+  const flattened = ({ topicPartitions }: (typeof group.members)[number]['assignment']): TopicPartition[] =>
+    topicPartitions.flatMap(({ topicName: topic, partitions }) =>
+      partitions.map((partition) => ({ topic, partition })),
+    );
+  const members = group.members.map((member) => ({
+    ...member,
+    assigned: flattened(member.assignment),
+    target: flattened(member.targetAssignment),
+  }));
+  return { ...address, ...group, members };
+}
+
+async function classicDescription(address: GroupAddress): Promise<Description> {
+  const { client, id, coordinator } = address;
+  const exchange = { request: describeGroupsRequest, response: describeGroupsResponse };
+  const group = (await client.send(coordinator, exchange, { body: { groups: [id] } })).body.groups[0]!;
+  const action = `describe group ${quoted(id)}`;
+  if (errorName(group.errorCode) !== 'GROUP_ID_NOT_FOUND') assertSuccess(action, group);
+  if (!isConsumerProtocol(group))
+    throw requestError(action, 'INCONSISTENT_GROUP_PROTOCOL', 'It is not a consumer group.');
+  const members = group.members.map((member) => ({
+    ...member,
+    instanceId: member.groupInstanceId,
+    assigned: assignedPartitionsOf(member.memberAssignment),
+  }));
+  return { ...address, ...group, groupState: group.groupState || 'Dead', assignorName: group.protocolData, members };
+}

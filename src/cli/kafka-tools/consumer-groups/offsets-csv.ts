@@ -1,0 +1,55 @@
+/** The CSV of `--export` and `--from-file`. A line is `group,topic,partition,offset`, without the group if there is only one. */
+import { readFileSync } from 'node:fs';
+import { decodeTextFile, numberedLines } from '../../../base/text-file.ts';
+import type { PartitionOffset } from '../../../client/admin/committed-offsets.ts';
+import { ToolError } from '../tool-error.ts';
+import { parseInteger } from '../tool-options.ts';
+
+export interface GroupOffset extends PartitionOffset {
+  readonly group: string;
+}
+
+/** Kafka's CSV library quotes any longer text, and any text with a character that precedes the dash in ASCII. */
+const UNQUOTED = /^[\u002d-\uffff]{0,24}$/;
+const FIELD = '("(?:[^"]|"")*"|[^,"]*)';
+const LINE = new RegExp(`^(?:${FIELD},)?${FIELD},${FIELD},${FIELD}$`);
+
+export function csvLine({ group, topic, partition, offset }: GroupOffset, onlyGroup: string | undefined): string {
+  const names = onlyGroup === undefined ? [group, topic] : [topic];
+  return [
+    ...names.map((name) => (UNQUOTED.test(name) ? name : `"${name.replaceAll('"', '""')}"`)),
+    partition,
+    offset,
+  ].join(',');
+}
+
+export function readOffsets(path: string, onlyGroup: string | undefined): GroupOffset[] {
+  const text = decodeTextFile(readBytes(path));
+  if (text === null) throw new ToolError(`${path} is neither UTF-8 nor UTF-16. Save it as UTF-8.`);
+  return [...numberedLines(text)].flatMap(([number, line]) => {
+    // An export by time has these warnings among its lines.
+    if (line.trim() === '' || line.startsWith('Warn: Partition ')) return [];
+    const fields: (string | undefined)[] = LINE.exec(line.trim())?.slice(1) ?? [];
+    const [group = onlyGroup, topic, partition = '', offset = ''] = fields.map((field) =>
+      field?.trim().replace(/^"|"$/g, '').replaceAll('""', '"'),
+    );
+    const place = `${path}, line ${number}`;
+    if (group === undefined || topic === undefined) {
+      throw new ToolError(`${place}: Expected group,topic,partition,offset. With one --group, the group is optional.`);
+    }
+    return {
+      group,
+      topic,
+      partition: parseInteger(partition, `${place}: The partition`),
+      offset: parseInteger(offset, `${place}: The offset`, 64),
+    };
+  });
+}
+
+function readBytes(path: string): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    throw new ToolError(`Cannot read ${path}: ${(error as Error).message}`);
+  }
+}
