@@ -165,6 +165,10 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./cases/delivery.ts')).benchDelivery(options),
     isLong: true,
   },
+  'kafka-commands': {
+    title: 'kafka-commands: kafka-topics --list, against the Java tool',
+    run: async (options) => (await import('./cases/kafka-commands.ts')).benchKafkaCommands(options),
+  },
   spring: {
     title: 'spring: one Spring Boot test with @EmbeddedOttla and with @EmbeddedKafka (run separately)',
     run: async (options) => (await import('./cases/spring.ts')).benchSpring(options),

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { TOOLS } from '../../src/cli/kafka-tools/tools.ts';
 import { manifest, root } from './checkout.ts';
 import { runtimeWithCaches } from './code-caches.ts';
 import { moveInto, readTree, type TreeFile, writeTree } from './file-tree.ts';
@@ -17,6 +18,19 @@ function fillTemplate(name: string, platform: string): Buffer {
   return Buffer.from(isWindows(platform) ? text.replaceAll('\n', '\r\n') : text);
 }
 
+/** Each shell script is a copy of the launcher that adds its command, so that it also works through a link of any name. */
+function kafkaScripts(platform: string): TreeFile[] {
+  return Object.keys(TOOLS).flatMap((name): TreeFile[] => {
+    if (isWindows(platform)) return [{ path: `${name}.bat`, content: fillTemplate('kafka-command.bat', platform) }];
+    const content = Buffer.from(
+      fillTemplate('ottla', platform)
+        .toString()
+        .replace(/(?="\$@"\n$)/, `${name} `),
+    );
+    return [name, `${name}.sh`].map((path) => ({ path, content, isExecutable: true }));
+  });
+}
+
 function archiveOf(platform: string, ottla: readonly TreeFile[], nodeFolder: string): TreeFile {
   const launcher = isWindows(platform) ? 'ottla.cmd' : 'ottla';
   const node = readTree(nodeFolder).map((file) => ({ ...file, isExecutable: file.path === 'node' }));
@@ -25,6 +39,7 @@ function archiveOf(platform: string, ottla: readonly TreeFile[], nodeFolder: str
     { path: 'README.txt', content: fillTemplate('README.txt', platform) },
     { path: 'LICENSE', content: readFileSync(join(root, 'LICENSE')) },
     { path: `bin/${launcher}`, content: fillTemplate(launcher, platform), isExecutable: true },
+    ...moveInto('kafka-bin', kafkaScripts(platform)),
     ...moveInto('lib/node', node),
     ...moveInto('lib/ottla', ottla),
   ]);

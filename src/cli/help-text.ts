@@ -54,6 +54,8 @@ export function configureHelp(program: Command, start: Command): void {
         'Commands for a running broker:',
         ...Object.entries(clientCommands).map(([name, summary]) => row(name, summary)),
         '',
+        "Kafka's common scripts run without Java, as in: ottla kafka-topics --help",
+        '',
         startHelp.slice(startHelp.indexOf('Options:')).replace('Options:', 'Options of start:'),
         examplesText([
           ...EXAMPLES['start']!,

@@ -83,6 +83,7 @@ export async function bootstrapProblem(
     isClientRejected ? 'OTTLA_NOT_AUTHENTICATED' : 'OTTLA_UNREACHABLE',
     `Cannot connect to ${formatEndpoint(address)}. ${reasonOf(failure)}. ` +
       (isClientRejected ? refusedCertificateAdvice() : untrustedBrokerAdvice(properties)),
+    { cause: security.reason },
   );
 }
 

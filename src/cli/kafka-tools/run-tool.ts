@@ -7,6 +7,7 @@ import { LAST_PATCHES } from '../../emulation/tables/releases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { Output, OutputClosedError } from '../client/output.ts';
 import type { StandardStreams } from '../client/run-client-command.ts';
+import { maskedArguments } from '../secret-arguments.ts';
 import type { Tool, ToolContext } from './tool.ts';
 import { connect } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
@@ -65,9 +66,9 @@ function refuseZooKeeper(script: string, args: readonly string[]): void {
   if (index === -1) return;
   const [flag, attached] = args[index]!.split('=');
   const hasBroker = args.some((argument) => /^--?(bootstrap-server|broker-list)/.test(argument));
-  const corrected = args
+  const corrected = maskedArguments([script, ...args])
+    .slice(1)
     .toSpliced(index, attached === undefined ? 2 : 1, ...(hasBroker ? [] : ['--bootstrap-server', 'localhost:9092']))
-    .map((word) => (/password|secret/i.test(word) ? '...' : word))
     .map((word) => (/^[\w.,:=/@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
   throw new ToolError(
     `${flag} is not supported, because there is no ZooKeeper. Give the broker's address instead:\n  ${script} ${corrected.join(' ')}`,

@@ -59,7 +59,9 @@ export async function connect(
     properties,
     clientId: settings.get('client.id') || clientId,
     onFatal(error) {
-      if (error.code !== 'OTTLA_UNREACHABLE') return ended.abort(error);
+      // Other TLS failures may pass, because a port mapping resets connections until the broker listens.
+      const isUntrusted = /certificate/i.test(String(error.cause));
+      if (error.code !== 'OTTLA_UNREACHABLE' || isUntrusted) return ended.abort(error);
       if (!reported.has(error.message) && !ended.signal.aborted) output.warn(`${error.message} Retrying.`);
       reported.add(error.message);
     },

@@ -19,6 +19,7 @@ export const COMPARED: readonly [string, number][] = [
   ['partitions', 4],
   ['recovery', 3],
   ['compaction', 2],
+  ['kafka-commands', 1],
 ];
 
 /** These run without Apache Kafka, whose starts would take most of the time. */

@@ -107,6 +107,15 @@ test('it runs from the PATH through a chain of links, despite a broken NODE_OPTI
   expect(await run('/bin/sh', ['relative', '--version'], { cwd: bin, env: broken })).toEqual(expected);
 });
 
+test("Kafka's commands are in a folder of their own, and run through a link", async () => {
+  expect(readdirSync(dirname(ottla))).toEqual(['ottla']);
+  const link = join(folder.path, 'topics');
+  symlinkSync(join(installation, 'kafka-bin', 'kafka-topics.sh'), link);
+  for (const script of [link, join(installation, 'kafka-bin', 'kafka-topics')]) {
+    expect(await runOrThrow(script, ['--help'], options)).toContain('Usage: kafka-topics ');
+  }
+});
+
 test('arguments, the exit code and OTTLA_NODE_OPTIONS pass through the launcher', async () => {
   const refused = await run(ottla, ['no such $command'], options);
   expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('no such $command') });

@@ -1,0 +1,94 @@
+// What all of Kafka's commands share. test/compat/tools compares their output with that of the official tools.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Readable, Writable } from 'node:stream';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { runTool } from '../../../src/cli/kafka-tools/run-tool.ts';
+import { maskedArguments } from '../../../src/cli/secret-arguments.ts';
+import { Broker } from '../../../src/index.ts';
+import { freePort, temporaryFolder } from '../../support/processes.ts';
+
+const folder = temporaryFolder('kafka-tools');
+afterAll(() => folder.remove());
+
+function start(line: string, settings?: string) {
+  const file = join(folder.path, 'client.properties');
+  if (settings !== undefined) writeFileSync(file, settings);
+  const printed = { stdout: '', stderr: '' };
+  const into = (name: keyof typeof printed) =>
+    new Writable({
+      write(chunk, _, done) {
+        printed[name] += chunk;
+        done();
+      },
+    });
+  const args = [...line.split(' '), ...(settings === undefined ? [] : ['--command-config', file])];
+  const running = runTool(args, { stdin: Readable.from([]), stdout: into('stdout'), stderr: into('stderr') });
+  return { printed, result: running.then((exitCode) => ({ exitCode, ...printed })) };
+}
+
+async function started(options: Parameters<typeof Broker.start>[0]) {
+  const broker = await Broker.start(options);
+  onTestFinished(() => broker.stop());
+  return broker;
+}
+
+const failure = (text: string) => ({ exitCode: 1, stderr: expect.stringContaining(text) });
+
+test.each([
+  [
+    'kafka-topics.sh --list --zookeeper zk:2181 --topic a.*',
+    "kafka-topics.sh --list --bootstrap-server localhost:9092 --topic 'a.*'",
+  ],
+  ['kafka-topics --zookeeper=zk:2181 --list', 'kafka-topics --bootstrap-server localhost:9092 --list'],
+  ['cub kafka-ready -z zk:2181 1 20', 'cub kafka-ready -b localhost:9092 1 20'],
+  ['kafka-topics --disable-rack', 'does not implement --disable-rack-aware'],
+  ['kafka-topics --de', '--describe or --delete'],
+  ['kafka-topics --list --bootstrap-server a:b', 'host:port'],
+  ['kafka-mirror-maker.sh', 'does not implement kafka-mirror-maker'],
+])('%s is refused with the cause', async (line, text) => {
+  expect(await start(line).result).toMatchObject({ ...failure(text), stdout: '' });
+});
+
+test('a command waits for a broker that starts later, up to its time limit', async () => {
+  const port = await freePort();
+  const line = `kafka-topics --bootstrap-server PLAINTEXT://127.0.0.1:${port} --create --topic a`;
+  expect(await start(line, 'default.api.timeout.ms=50').result).toMatchObject(failure('Timed out after 50 ms'));
+  const { printed, result } = start(line);
+  await expect.poll(() => printed.stderr, { timeout: 30_000 }).toContain('Retrying');
+  await started({ port });
+  expect(await result).toMatchObject({ exitCode: 0, stdout: 'Created topic a.\n' });
+  expect(await start(line).result).toMatchObject(failure('TopicExistsException'));
+});
+
+test('cub kafka-ready counts the brokers', async () => {
+  const { bootstrapServers } = await started({ port: 0 });
+  expect(await start(`cub kafka-ready 1 30 -b ${bootstrapServers}`).result).toMatchObject({ exitCode: 0 });
+  expect(await start(`cub kafka-ready -b ${bootstrapServers} 2 1`).result).toMatchObject(failure('Timed out'));
+});
+
+test('a command logs in, and does not retry a refused login', async () => {
+  const { bootstrapServers } = await started({ port: 0, users: { anna: 'secret' } });
+  const list = (password: string) =>
+    start(
+      `kafka-topics --bootstrap-server ${bootstrapServers} --list`,
+      `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=anna\nsasl.password=${password}`,
+    ).result;
+  expect(await list('secret')).toEqual({ exitCode: 0, stdout: '\n', stderr: '' });
+  expect(await list('wrong')).toMatchObject(failure('refused the login'));
+});
+
+test('a command does not retry an untrusted certificate', async () => {
+  const { bootstrapServers } = await started({ port: 0, dataDir: join(folder.path, 'data'), tls: true });
+  const result = await start(`kafka-cluster cluster-id -b ${bootstrapServers}`, 'security.protocol=SSL').result;
+  expect(result).toMatchObject(failure('certificate'));
+  expect(result.stderr).not.toContain('Retrying');
+});
+
+test.each([
+  ['kafka-configs.sh', '--add-config', 'SCRAM-SHA-256=[password=hunter2]'],
+  ['kafka-console-producer', '--producer-property=sasl.jaas.config=Module required token="hunter2";'],
+  ['kafka-console-consumer', '-command-prop', 'ssl.keystore.key=hunter2'],
+])('the process title of %s has no secret', (...args) => {
+  expect(maskedArguments(args).join(' ')).not.toContain('hunter2');
+});
