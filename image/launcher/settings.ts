@@ -1,6 +1,6 @@
 /** Finds and reads the properties file that the user put where another Kafka image reads it. */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, type Stats, statSync } from 'node:fs';
 import { errorMessage } from '../../src/base/error-text.ts';
 import { givenInEnvironment } from '../../src/config/sources/environment.ts';
 import { parseProperties } from '../../src/config/sources/properties.ts';
@@ -19,7 +19,7 @@ const FOLDERS = [
 /** Returns the files that were mounted, copied in or edited, in order of precedence. */
 export function userFiles(): string[] {
   const paths = new Set([...FOLDERS.map((folder) => `${folder}/server.properties`), CONFLUENT_FILE]);
-  return [...paths].filter((path) => statSync(path, { throwIfNoEntry: false }) !== undefined && !isOwnFile(path));
+  return [...paths].filter((path) => statOf(path) !== undefined && !isOwnFile(path));
 }
 
 function isOwnFile(path: string): boolean {
@@ -35,7 +35,7 @@ export function withChecksum(text: string): string {
 /** The broker reports a file that is missing. A pipe is left to it too, because a pipe can be read only once. */
 export function settingsIn(path: string | null): Settings | null {
   if (path === null) return new Map();
-  return statSync(path, { throwIfNoEntry: false })?.isFile() ? parseProperties(readText(path)) : null;
+  return statOf(path)?.isFile() ? parseProperties(readText(path)) : null;
 }
 
 function readText(path: string): string {
@@ -44,10 +44,22 @@ function readText(path: string): string {
       `${path} is a folder, which Docker creates if the file to mount is missing. Correct the host's path.`,
     );
   }
+  return reading(path, () => decodeProperties(readFileSync(path)));
+}
+
+function statOf(path: string): Stats | undefined {
+  return reading(path, () => statSync(path, { throwIfNoEntry: false }));
+}
+
+function reading<T>(path: string, read: () => T): T {
   try {
-    return decodeProperties(readFileSync(path));
+    return read();
   } catch (error) {
-    throw new Error(`cannot read ${path} as user ${process.getuid?.()}: ${errorMessage(error)}`);
+    const reason =
+      (error as NodeJS.ErrnoException).code === 'EACCES'
+        ? `user ${process.getuid?.()} has no permission. Run the container as the mount's owner (user: in Compose, or --user), or change that owner.`
+        : errorMessage(error);
+    throw new Error(`cannot read ${path}: ${reason}`);
   }
 }
 

@@ -11,7 +11,7 @@ const KAFKA_DIRECTORIES = [
   '/tmp/kafka-logs',
   '/kafka/kafka-logs',
 ];
-const NOT_FOR_DATA = /^\/((var\/)?tmp)?$|^\/(proc|sys|dev|run|etc|usr)(\/|$)|\/(config|secrets|certs)(\/|$)/;
+const NOT_FOR_DATA = /^\/(var\/tmp)?$|^\/(proc|sys|dev|run|etc|usr)(?!.*\/data$)(\/|$)|\/(config|secrets|certs)(\/|$)/;
 
 interface Volume {
   readonly path: string;
@@ -26,7 +26,8 @@ function readVolumes(): Volume[] {
     .flatMap((line) => {
       const [, , , source = '', escaped = '/'] = line.split(' ');
       const path = escaped.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)));
-      if (NOT_FOR_DATA.test(path) || !existsSync(`${path}/`)) return [];
+      const isScratch = path === '/tmp' && line.includes(' - tmpfs ');
+      if (isScratch || NOT_FOR_DATA.test(path) || !existsSync(`${path}/`)) return [];
       return [{ path, isAnonymous: /\/[0-9a-f]{64}\/_data$/.test(source) }];
     })
     .sort((a, b) => b.path.length - a.path.length);
@@ -44,7 +45,9 @@ function dataNear(directory: string): string[] {
   if (holdsData(directory)) return [directory];
   const top = volumeOf(directory)?.path;
   if (top === undefined) return [];
-  return holdsData(top) ? [top] : entriesOf(top).filter(holdsData);
+  if (holdsData(top)) return [top];
+  // Other folders in these two places may belong to other brokers that share the mount.
+  return top === '/tmp' || directory === OWN_DIRECTORY ? [] : entriesOf(top).filter(holdsData);
 }
 
 /** A folder that cannot be listed counts as empty. The check of its owner reports it. */
@@ -65,7 +68,7 @@ export function chooseDirectory(): string {
   const own = ownData();
   if (own !== undefined) return own;
   const usual = [OWN_DIRECTORY, ...KAFKA_DIRECTORIES];
-  const found = usual.flatMap(dataNear);
+  const found = [...new Set(usual.flatMap(dataNear))];
   if (found.length > 1) {
     throw new Error(`${found.join(' and ')} each hold a broker's data. Set KAFKA_LOG_DIRS to the ones to open.`);
   }

@@ -1,0 +1,189 @@
+// Tests the image's own decisions: which program runs, where the data goes, which file is read, and when it is healthy.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { TOOLS } from '../../../src/cli/kafka-tools/tools.ts';
+import { repositoryPath, temporaryFolder } from '../../support/processes.ts';
+import { suiteTitle } from '../../support/toolchain.ts';
+import { until } from '../../support/until.ts';
+import { prepareEngine, useEngine } from './engine.ts';
+
+const toolchain = await prepareEngine();
+const READY = 'Kafka Server started';
+const DATA = '/var/lib/kafka/data';
+const golden = join(repositoryPath, 'test/golden/datadir');
+const variables = (values: object) => Object.entries(values).map(([name, value]) => `--env=${name}=${value}`);
+const kraft = {
+  KAFKA_NODE_ID: 1,
+  KAFKA_PROCESS_ROLES: 'broker,controller',
+  KAFKA_LISTENERS: 'PLAINTEXT://localhost:9092,CONTROLLER://:9093',
+  KAFKA_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+  KAFKA_CONTROLLER_QUORUM_VOTERS: '1@localhost:9093',
+};
+
+describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the image', toolchain), () => {
+  const engine = useEngine(toolchain);
+  const mount = async (path: string) => `--volume=${await engine.volume()}:${path}`;
+  const runArguments = (flags: string[], args: string[]) => [
+    ...['run', '--rm', '--network=none', '--no-healthcheck'],
+    ...[...flags, engine.image, ...args],
+  ];
+  const shell = (flags: string[], script: string) => engine.docker(runArguments(flags, ['bash', '-ec', script]));
+
+  /** Waits until the log matches `awaited` or has an error. */
+  async function start(flags: string[], args: string[] = [], awaited = READY) {
+    const name = await engine.start(['--network=none', '--no-healthcheck', ...flags], args);
+    const log = await until(
+      () => engine.logs(name),
+      (text) => text.includes(awaited) || /^(ottla|\w*[eE]rror): /m.test(text),
+    );
+    expect(log).toContain(awaited);
+    const exec = (...command: string[]) => engine.docker(['exec', name, ...command]);
+    const checkHealth = () => exec('node', '/opt/ottla/image/health.cjs');
+    return { name, log, exec, checkHealth, data: /^ +data +(.*)/m.exec(log)?.[1] };
+  }
+
+  function mountFile(path: string, text: string): string {
+    const folder = temporaryFolder('image');
+    onTestFinished(folder.remove);
+    writeFileSync(join(folder.path, 'file'), text, { mode: 0o755 });
+    return `--volume=${folder.path}/file:${path}:ro`;
+  }
+
+  async function kafkaVolume(change = ''): Promise<string> {
+    const volume = await mount(DATA);
+    const script = `cd ${DATA}; tar xzf /golden/main.tar.gz; chown -R 1000 .; ${change}`;
+    await shell(['--user=0', volume, `--volume=${golden}:/golden:ro`], script);
+    return volume;
+  }
+
+  test('runs the broker as process 1 without HTTP, suggests --advertise, and stops cleanly', async () => {
+    const { name, log, exec, data } = await start([], ['--topic', 'orders:1']);
+    expect(data).toBe('/var/lib/ottla/data');
+    expect(log).toMatch(/listens on +0\.0\.0\.0:9092.*--advertise localhost:9092.*process id +1\n.*try +ottla /s);
+    expect(log).not.toMatch(/the volume at|http:/);
+    expect(await exec('ottla', 'topics', 'list')).toContain('orders');
+    expect(await exec('ottla', 'status')).toContain('serving');
+    await engine.docker(['stop', name]);
+    expect(await engine.logs(name)).toContain('"stopped"');
+  });
+
+  test("prefers Ottla's commands to Debian's, and passes on another program's exit code", async () => {
+    expect(await engine.docker(runArguments([], ['groups', '--help']))).toContain('ottla groups');
+    expect(await engine.tryDocker(runArguments([], ['sh', '-c', 'exit 7']))).toMatchObject({ exitCode: 7 });
+  });
+
+  test('has every Kafka command of the CLI', async () => {
+    await shell([], `for name in ${Object.keys(TOOLS).join(' ')}; do type $name; done`);
+  });
+
+  test('lets any user write the folders from which Docker initializes volumes', async () => {
+    const folders = `${DATA} /bitnami/kafka{,/data} /tmp/kraft-combined-logs /opt/kafka /etc/confluent/docker`;
+    await shell(['--user=4321:4321'], `for folder in ${folders}; do touch $folder/file; done`);
+  });
+
+  test.each([
+    ['/var/lib/kafka', DATA],
+    ['/tmp', '/tmp/kraft-combined-logs'],
+    ['/bitnami', '/bitnami/kafka/data'],
+    ['/var/lib/ottla', '/var/lib/ottla/data'],
+  ])('stores data in a volume at %s, as any user and with a read-only root', async (path, directory) => {
+    const { data, log } = await start([await mount(path), '--user=4321:4321', '--read-only', ...variables(kraft)]);
+    expect(data).toBe(directory);
+    expect(log).not.toContain('the volume at');
+  });
+
+  test('prefers a named volume to an anonymous one, and that to its own', async () => {
+    expect((await start([`--volume=${DATA}`, await mount('/kafka')])).data).toBe('/kafka/kafka-logs');
+    expect((await start([`--volume=${DATA}`])).data).toBe(DATA);
+  });
+
+  test('prefers its existing data to another volume and to a mounted file, and keeps the node id', async () => {
+    const own = await mount('/var/lib/ottla');
+    const first = await start([own, '--env=KAFKA_NODE_ID=7'], ['--topic', 'orders:1']);
+    await engine.docker(['kill', first.name]);
+    const file = mountFile('/etc/kafka/server.properties', `log.dirs=${DATA}`);
+    const { log, exec } = await start([own, await kafkaVolume(), file]);
+    expect(log).toContain(`${DATA} gets no data, because /var/lib/ottla/data already holds data`);
+    expect(log).toContain('[KafkaServer id=7] started');
+    expect(await exec('ottla', 'topics', 'list')).toContain('orders');
+  });
+
+  test.each([
+    [DATA, ['--env=KAFKA_LOG_DIRS=/tmp/logs'], []],
+    [DATA, [], ['--ephemeral']],
+    ['/etc/kafka/data', [], []],
+    ['/srv/my data', [], []],
+  ])('warns about an unused volume at %s with %j %j', async (path, flags, args) => {
+    expect((await start([await mount(path), ...flags], args)).log).toContain(`the volume at ${path} `);
+  });
+
+  test.each([{}, kraft])('opens a volume that Kafka wrote, with its cluster id (%#)', async (settings) => {
+    const { clusterId, topics } = JSON.parse(readFileSync(join(golden, 'main.expected.json'), 'utf8'));
+    const { log, exec } = await start([await kafkaVolume(), ...variables(settings)]);
+    expect(log).toContain(clusterId);
+    const listed = await exec('ottla', 'topics', 'list');
+    for (const { name, internal } of topics) if (!internal) expect(listed).toContain(name);
+    expect(await exec('ottla', 'consume', 'With.Dots_and-Dashes', '--from-beginning', '--max', '1')).toContain('eev');
+  });
+
+  test.each([
+    ['ZooKeeper mode', 'sed -i s/version=1/version=0/ meta.properties', []],
+    ['--user 1001:0', 'chown -R 1001:0 .; chmod 777 .', []],
+    ["as the mount's owner", 'chown 1001 meta.properties; chmod 600 meta.properties', []],
+    ['Set the node id to 1', '', ['--env=KAFKA_NODE_ID=2']],
+    ['Remove CLUSTER_ID', '', ['--env=CLUSTER_ID=another']],
+    ['Set KAFKA_LOG_DIRS', 'mkdir a b; cp meta.properties a; mv meta.properties b', []],
+  ])('refuses a volume untouched, and says "%s"', async (advice, change, flags) => {
+    const volume = await kafkaVolume(change);
+    const listing = () => shell([volume], `find ${DATA} -printf '%p %s %T@\n' | sort`);
+    const before = await listing();
+    const { name, log } = await start([volume, ...flags], [], 'ottla: ');
+    expect(log).toContain(advice);
+    expect(log).not.toContain(READY);
+    expect(Number(await engine.docker(['wait', name]))).toBe(1);
+    expect(await listing()).toBe(before);
+  });
+
+  test.each([
+    ['/mnt/shared/config/server.properties', []],
+    ['/opt/kafka/config/kraft/server.properties', ['/etc/confluent/docker/run']],
+    ['/my.properties', ['/my.properties']],
+    ['/my.properties', ['kafka-server-start.sh', '/my.properties']],
+  ])('reads %s with the command %j, and names the file that it ignores', async (path, args) => {
+    const files = [mountFile(path, '\ufeffnode.id=5\r\n'), mountFile('/etc/kafka/server.properties', 'node.id=6')];
+    const { log, data } = await start([...files, await mount(DATA)], args);
+    expect(log).toContain('[KafkaServer id=5] started');
+    expect(log).toContain('/etc/kafka/server.properties is ignored');
+    expect(data).toBe(DATA);
+  });
+
+  test.each([
+    ['server.properties', '--standalone'],
+    ['kraft/server.properties', ''],
+  ])("runs Kafka's quick start with config/%s", async (file, flag) => {
+    const format = `bin/kafka-storage.sh format ${flag} -t $(bin/kafka-storage.sh random-uuid) -c config/${file}`;
+    await start(['--workdir=/opt/kafka'], ['bash', '-ec', `${format}; bin/kafka-server-start.sh config/${file}`]);
+  });
+
+  test('warns in the banner that a broker for ZooKeeper runs alone, at any log level', async () => {
+    const settings = { KAFKA_CFG_ZOOKEEPER_CONNECT: 'localhost:2181', KAFKA_LOG4J_ROOT_LOGLEVEL: 'ERROR' };
+    expect((await start(variables(settings))).log).toMatch(/warning .*runs alone.*\n.*KAFKA_CFG_PROCESS_ROLES=/);
+  });
+
+  test.each([
+    ['a controller', { ...kraft, KAFKA_PROCESS_ROLES: 'controller', KAFKA_LISTENERS: 'CONTROLLER://:9093' }, []],
+    ['TLS and SASL behind a mapping', {}, ['--tls', '--user=a:b', '--port=7000', '--advertise=localhost:7001']],
+    ['a single address', {}, ['--host=127.0.0.2', '--port=0']],
+    ['a cluster', {}, ['--brokers=2', '--port=7000']],
+  ])('is healthy with %s', async (_name, settings, args) => {
+    await (await start(variables(settings), args)).checkHealth();
+  });
+
+  test('is neither healthy nor announced without a quorum', async () => {
+    const voters = { KAFKA_CONTROLLER_QUORUM_VOTERS: '1@localhost:9093,2@localhost:9094' };
+    const { name, checkHealth } = await start(variables({ ...kraft, ...voters }), [], '"level"');
+    await expect(checkHealth()).rejects.toThrow('the node is starting');
+    expect(await engine.logs(name)).not.toContain(READY);
+  });
+});
