@@ -7,7 +7,7 @@ import { withKafkasErrorLines } from '../../support/error-messages.ts';
 import type { RunningProcess } from '../../support/processes.ts';
 import { startWrapper, type ToolHost, type ToolName, type ToolOptions, type ToolResult } from './tool-host.ts';
 
-const optionsThatChange = /^--(create|alter|delete|add-config|delete-config|execute|cancel|election-type)\b/;
+const optionsThatChange = /^--(create|alter|delete|add|remove|delete-config|execute|cancel|election-type)\b/;
 const toolsThatChange: ReadonlySet<ToolName> = new Set([
   'admin-client',
   'kafka-features',

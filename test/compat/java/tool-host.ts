@@ -8,6 +8,7 @@ import { type JavaToolchain, javaArguments } from '../../support/toolchain.ts';
 export const toolClasses = {
   /** This is not an official script, but a program in programs/ that calls the Admin client. */
   'admin-client': 'AdminCalls',
+  'kafka-acls': 'org.apache.kafka.tools.AclCommand',
   'kafka-broker-api-versions': 'org.apache.kafka.tools.BrokerApiVersionsCommand',
   'kafka-client-metrics': 'org.apache.kafka.tools.ClientMetricsCommand',
   'kafka-cluster': 'org.apache.kafka.tools.ClusterTool',
