@@ -11,6 +11,7 @@ import type { PartitionOffset } from '../admin/committed-offsets.ts';
 import { partitionName } from '../admin/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
+import type { BatchRecord } from '../records/fetched-batches.ts';
 import { GroupMember, needsRejoin, OUTAGE_MAX_MS } from './group-member.ts';
 import type { Delivery, RecordSource } from './record-source.ts';
 import { type ReadLimits, TopicsReader } from './topics-reader.ts';
@@ -34,6 +35,8 @@ export interface GroupOptions {
 export interface Position extends TopicPartition {
   /** The offset after the last consumed record. */
   offset: number;
+  /** The leader epoch of the record before `offset`, with which the next owner detects truncation (KIP-320). */
+  leaderEpoch?: number;
   committedOffset: number | undefined;
 }
 
@@ -88,14 +91,15 @@ export class GroupConsumer implements RecordSource {
     const { records } = await reader.poll();
     // A reader starts no later than the last stable offset, which must not move a committed offset backwards.
     const moved = reader.offsets.filter(({ offset }, index) => offset !== before[index]!.offset);
-    const moveTo = (partition: TopicPartition, offset: number): void => {
-      assignment.get(partitionName(partition))!.offset = offset;
+    const moveTo = (partition: TopicPartition, offset: number, leaderEpoch = -1): void => {
+      const position = assignment.get(partitionName(partition))!;
+      if (position.offset !== offset) Object.assign(position, { offset, leaderEpoch });
     };
     return {
       records,
       receipt: {
         isRevoked: () => !this.#holds(assignment),
-        consumed: (record) => moveTo(record, record.offset + 1),
+        consumed: (record: BatchRecord) => moveTo(record, record.offset + 1, record.leaderEpoch),
         consumedAll() {
           for (const each of moved) moveTo(each, each.offset);
         },

@@ -136,10 +136,14 @@ export class GroupMember {
     });
   }
 
-  commit(offsets: readonly PartitionOffset[]): Promise<void> {
+  commit(offsets: readonly (PartitionOffset & { readonly leaderEpoch?: number })[]): Promise<void> {
     const topics = [...groupedBy(offsets, ({ topic }) => topic)].map(([name, ofTopic]) => ({
       name,
-      partitions: ofTopic.map(({ partition, offset }) => ({ partitionIndex: partition, committedOffset: offset })),
+      partitions: ofTopic.map(({ partition, offset, leaderEpoch = -1 }) => ({
+        partitionIndex: partition,
+        committedOffset: offset,
+        committedLeaderEpoch: leaderEpoch,
+      })),
     }));
     const { generationId, ...identity } = this.#identity;
     return this.#atCoordinator(async (coordinator) => {

@@ -30,7 +30,8 @@ export function defaultFormatter(properties: Properties, { isTerminal }: { reado
     partition: ({ partition }) => [`Partition:${partition}`],
     offset: ({ offset }) => [`Offset:${offset}`],
     delivery: () => ['Delivery:NOT_PRESENT'],
-    epoch: ({ leaderEpoch = -1 }) => [`Epoch:${leaderEpoch < 0 ? 'NOT_PRESENT' : leaderEpoch}`],
+    // Kafka's console consumer prints this even for a record that has a leader epoch.
+    epoch: () => ['Epoch:NOT_PRESENT'],
     headers: ({ rawHeaders }) =>
       rawHeaders.length === 0
         ? ['NO_HEADERS']

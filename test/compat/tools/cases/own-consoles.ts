@@ -27,7 +27,7 @@ const VALUES = [
   '\0\0\0\0',
   '?abcdefg',
   'Aabcdefg',
-  'ébcdefg',
+  '世bcdef',
   'a\\b',
   '1-A-3-4-5',
   'NIL',
