@@ -7,13 +7,13 @@ export const ownTopicScripts: readonly ToolScript[] = [
     name: 'topics-spellings',
     tool: 'kafka-topics',
     steps: [
-      step('--bootstrap-server=PLAINTEXT://{bootstrap} -create --topic=@a --replication 1 -partitions=2', {
+      step('--bootstrap-server=PLAINTEXT://{bootstrap} -create --topic=@a --replication-factor 1 -partitions=2', {
         shows: /Created/,
       }),
       step('--create --topic @b --config "retention.ms = 5" --config segment.ms=9000 --config flush.ms=7 stray'),
       step('--create --topic @c --config cleanup.policy='),
       ...['orders', 'payments', 'x.y', 'z'].map((name) => createTopic(`@${name}`)),
-      step('--desc --topic @.*', { shows: /payments/ }),
+      step('--describe --topic @.*', { shows: /payments/ }),
       ...['@a,@b', "'@a'", '@(?!a).*', '(?i)@A', '\\Q@x.y\\E', '*', '""'].map((pattern) =>
         step(`--list --topic ${pattern}`),
       ),
