@@ -25,12 +25,15 @@ export const NOT_IMPLEMENTED: readonly RegExp[] = [
 
 /** Kafka's tool logs an error for these calls and exits with 0. Ottla must exit with 1, and the official tool then runs too. */
 export const STRICTER: readonly RegExp[] = [
+  /^kafka-consumer-groups .*(--(to-datetime|by-duration|timeout) nonsense|-offsets-g --from-file .* --dry-run)/,
   /^kafka-console-producer .*--topic (console-rejected-|producer-refused-a b)/,
   /^kafka-console-consumer .*(--partition 7|--topic bad topic)/,
 ];
 
 /** Only the exit code of these calls is compared, because Ottla prints its own words. */
 export const OWN_WORDS: readonly RegExp[] = [
+  // Ottla's console consumer, which sets this group up, commits no leader epoch.
+  /^kafka-consumer-groups --describe --group @classic --offsets --verbose/,
   / --(version|help)$/,
   /^kafka-topics .*(--partitions none|--topic-id nonsense)/,
   // The official tool checks these settings itself. Ours prints the broker's message.
