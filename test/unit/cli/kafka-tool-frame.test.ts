@@ -68,7 +68,7 @@ test('cub kafka-ready counts the brokers', async () => {
 });
 
 test('a command logs in, and does not retry a refused login', async () => {
-  const { bootstrapServers } = await started({ port: 0, users: { anna: 'secret' } });
+  const { bootstrapServers } = await started({ port: 0, users: [{ username: 'anna', password: 'secret' }] });
   const list = (password: string) =>
     start(
       `kafka-topics --bootstrap-server ${bootstrapServers} --list`,
