@@ -120,7 +120,8 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('with the image,', tool
       OTTLA_REGISTRY_PORT: registryPort,
     });
     const container = project.container('ottla');
-    const print = 'fetch(process.argv[1]).then((response) => response.text()).then(console.log)';
+    const print =
+      'fetch(process.argv[1], { headers: { accept: "text/html, */*" } }).then((response) => response.text()).then(console.log)';
     const get = (url: string) => engine.host([process.execPath, '-e', print, url]);
     await project.up('--wait');
     expect(await addressesAt(port)).toEqual([`localhost:${port}`]);
