@@ -20,7 +20,9 @@ export async function describeClients(session: ClientSession, entities: readonly
     const names = PARTS.filter(({ field }) => field in quota).map(({ field, label }) =>
       quota[field] === DEFAULT_ENTITY ? `the default ${label}` : `${label} '${quota[field]}'`,
     );
-    const limits = inHashOrder(Object.entries(quota.quotas), ([key]) => key, Object.keys(quota.quotas).length).map(
+    // The quotas pass through two Java maps of different capacities, the broker's and then the client's.
+    const inBrokerOrder = inHashOrder(Object.entries(quota.quotas), ([key]) => key);
+    const limits = inHashOrder(inBrokerOrder, ([key]) => key, inBrokerOrder.length).map(
       ([key, value]) => `${key}=${doubleText(value)}`,
     );
     return `Quota configs for ${names.join(', ')} are ${limits.join(', ')}`;

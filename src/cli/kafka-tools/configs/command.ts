@@ -31,8 +31,8 @@ export const kafkaConfigs: Tool = {
       const { session } = await connect();
       const lines = isResource(first)
         ? describeResources(session, first, { isAll: options.has('all') })
-        : describeClients(session, entities);
-      await output.lines(await lines);
+        : await describeClients(session, entities);
+      for await (const line of lines) await output.lines([line]);
       return 0;
     }
     const changes = changesOf(options);

@@ -39,20 +39,22 @@ export async function alterResource(session: ClientSession, { type, name }: Reso
   if (kind !== null) await configsPropagated(session, { ...target, kind }, configs);
 }
 
-export async function describeResources(
+export async function* describeResources(
   session: ClientSession,
   { type, name }: Resource,
   { isAll }: { isAll: boolean },
-): Promise<string[]> {
+): AsyncGenerator<string> {
   const { client } = session;
   const noun = type.slice(0, -1);
   if (type === 'topics' && name !== undefined) assertTopicName(name);
   const existing = (): Promise<string[]> => client.retrying(() => namesOf(client, type));
   if (name && !isAll && !(await existing()).includes(name)) {
-    return [`The ${noun} '${name}' doesn't exist and doesn't have dynamic config.`];
+    yield `The ${noun} '${name}' doesn't exist and doesn't have dynamic config.`;
+    return;
   }
-  const lines: string[] = [];
   for (const each of name === undefined ? await existing() : [name]) {
+    const scope = isAll ? 'All' : 'Dynamic';
+    yield each === '' ? `Default configs for ${type} in the cluster are:` : `${scope} configs for ${noun} ${each} are:`;
     const { nodeId, resource, title } = await targetOf(session, type, each);
     const configs = await client.retrying(async () => {
       const exchange = { request: describeConfigsRequest, response: describeConfigsResponse };
@@ -62,16 +64,11 @@ export async function describeResources(
       return result.configs.toSorted((a, b) => (a.name < b.name ? -1 : 1));
     });
     const own = configSource[each === '' ? 'DYNAMIC_DEFAULT_BROKER' : RESOURCES[type].source];
-    const scope = isAll ? 'All' : 'Dynamic';
-    lines.push(
-      each === '' ? `Default configs for ${type} in the cluster are:` : `${scope} configs for ${noun} ${each} are:`,
-    );
     for (const config of configs.filter((config) => isAll || config.configSource === own)) {
       const synonyms = config.synonyms.map(({ source, name, value }) => `${sourceName(source)}:${name}=${value}`);
-      lines.push(`  ${config.name}=${config.value} sensitive=${config.isSensitive} synonyms={${synonyms.join(', ')}}`);
+      yield `  ${config.name}=${config.value} sensitive=${config.isSensitive} synonyms={${synonyms.join(', ')}}`;
     }
   }
-  return lines;
 }
 
 async function targetOf(session: ClientSession, type: ResourceType, name: string): Promise<Omit<ConfigTarget, 'kind'>> {

@@ -8,7 +8,7 @@ import type { ToolOptions } from '../tool-options.ts';
 import { deleteGroups, deleteOffsets } from './delete.ts';
 import { describe } from './describe.ts';
 import { list } from './list.ts';
-import { errorLines } from './report.ts';
+import { errorLines, REFUSALS } from './report.ts';
 import { RESET_TARGETS, resetOffsets } from './reset.ts';
 
 const ACTIONS = {
@@ -65,8 +65,10 @@ export const kafkaConsumerGroups: Tool = {
       });
     } catch (error) {
       if (!(error instanceof TestkitError) || error.kafkaError === null) throw error;
+      const known = error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION' ? REFUSALS[error.kafkaError] : undefined;
+      if (known !== undefined) output.warn(error.message);
       // Kafka's tool exits with 0 when the broker refuses, and scripts that run under `set -e` rely on that.
-      await output.lines(errorLines(`Executing consumer group command failed due to ${error.message}`));
+      await output.lines(errorLines(`Executing consumer group command failed due to ${known?.[1] ?? error.message}`));
     }
     return 0;
   },

@@ -7,17 +7,7 @@ import { errorName } from '../../../wire/errors.ts';
 import { deleteGroupsRequest, deleteGroupsResponse } from '../../../wire/schema/delete-groups.ts';
 import { offsetDeleteRequest, offsetDeleteResponse } from '../../../wire/schema/offset-delete.ts';
 import { chosenGroups, type GroupsContext, inOrder, namedPartitions } from './context.ts';
-import { errorLines, FITTED, tableLines } from './report.ts';
-
-/** The Java client's exceptions and messages. Scripts search for them, because the exit code is 0. */
-const REFUSALS: Readonly<Record<string, readonly [string, string]>> = {
-  GROUP_ID_NOT_FOUND: ['GroupIdNotFound', 'The group id does not exist.'],
-  NON_EMPTY_GROUP: ['GroupNotEmpty', 'The group is not empty.'],
-  GROUP_AUTHORIZATION_FAILED: ['GroupAuthorization', 'Group authorization failed.'],
-  TOPIC_AUTHORIZATION_FAILED: ['TopicAuthorization', 'Topic authorization failed.'],
-  UNKNOWN_TOPIC_OR_PARTITION: ['UnknownTopicOrPartition', 'This server does not host this topic-partition.'],
-  GROUP_SUBSCRIBED_TO_TOPIC: ['GroupSubscribedToTopic', 'The group is still subscribed to the topic.'],
-};
+import { errorLines, FITTED, REFUSALS, tableLines } from './report.ts';
 
 interface Outcome extends TopicPartition {
   /** The name of Kafka's error code. */
