@@ -1,5 +1,5 @@
 // What all of Kafka's commands share. test/compat/tools compares their output with that of the official tools.
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
@@ -28,7 +28,7 @@ function start(line: string, settings?: string) {
 }
 
 async function started(options: Parameters<typeof Broker.start>[0]) {
-  const broker = await Broker.start(options);
+  const broker = await Broker.start({ ...options, dataDir: mkdtempSync(join(folder.path, 'data-')) });
   onTestFinished(() => broker.stop());
   return broker;
 }
@@ -79,7 +79,7 @@ test('a command logs in, and does not retry a refused login', async () => {
 });
 
 test('a command does not retry an untrusted certificate', async () => {
-  const { bootstrapServers } = await started({ port: 0, dataDir: join(folder.path, 'data'), tls: true });
+  const { bootstrapServers } = await started({ port: 0, tls: true });
   const result = await start(`kafka-cluster cluster-id -b ${bootstrapServers}`, 'security.protocol=SSL').result;
   expect(result).toMatchObject(failure('certificate'));
   expect(result.stderr).not.toContain('Retrying');
