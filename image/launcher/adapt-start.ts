@@ -3,10 +3,11 @@ import { resolve } from 'node:path';
 import type { StartCommand } from '../../src/cli/command-line.ts';
 import { elementsOf } from '../../src/config/config-value.ts';
 import { CLUSTER_ID_VARIABLES } from '../../src/config/containers/image-variables.ts';
+import { runInitScripts } from './init-scripts.ts';
 import { log } from './output.ts';
 import { logDirsOf, type Settings, settingsIn, settingsInEnvironment, userFiles } from './settings.ts';
 import { accessProblem, storedIdentity } from './stored-data.ts';
-import { chooseDirectory, ownData, unusedVolumes } from './volumes.ts';
+import { chooseDirectory, holdsData, ownData, unusedVolumes } from './volumes.ts';
 
 /** This is the default of Apache's image, so a new node can join nodes that it formatted. */
 const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
@@ -17,6 +18,7 @@ export function adaptStart(typed: StartCommand): StartCommand {
   if (inFile === null || command.managed !== null) return command;
   if (command.ephemeral) {
     for (const path of unusedVolumes([])) log('warn', `the volume at ${path} is not used, because of --ephemeral`);
+    runInitScripts();
     return command;
   }
   const direct = settingsInEnvironment();
@@ -40,7 +42,10 @@ export function adaptStart(typed: StartCommand): StartCommand {
   const stored = storedIdentity(first);
   const problem = accessProblem(first);
   if (problem !== null) throw new Error(problem);
+  if (!holdsData(first)) runInitScripts();
   if (command.brokers > 1) return command;
+  // A script may have edited a properties file.
+  command.propertiesFile ??= chooseFile(typed);
   if (stored !== null) {
     checkClusterId(first, stored);
     command.overrides = new Map([...command.overrides, ...adoptNodeId(first, { stored, settings })]);

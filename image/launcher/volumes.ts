@@ -11,7 +11,8 @@ const KAFKA_DIRECTORIES = [
   '/tmp/kafka-logs',
   '/kafka/kafka-logs',
 ];
-const NOT_FOR_DATA = /^\/(var\/tmp)?$|^\/(proc|sys|dev|run|etc|usr)(?!.*\/data$)(\/|$)|\/(config|secrets|certs)(\/|$)/;
+const NOT_FOR_DATA =
+  /^\/(var\/tmp)?$|^\/(proc|sys|dev|run|etc|usr)(?!.*\/data$)(\/|$)|\/(config|secrets|certs|docker-entrypoint-initdb\.d)(\/|$)/;
 
 interface Volume {
   readonly path: string;
@@ -37,7 +38,7 @@ const volumes = readVolumes();
 const isInside = (path: string, folder: string): boolean => `${resolve(path)}/`.startsWith(`${folder}/`);
 const volumeOf = (directory: string): Volume | undefined => volumes.find(({ path }) => isInside(directory, path));
 const isOnUserVolume = (directory: string): boolean => volumeOf(directory)?.isAnonymous === false;
-const holdsData = (directory: string): boolean =>
+export const holdsData = (directory: string): boolean =>
   ['meta.properties', 'cluster.json'].some((name) => existsSync(join(directory, name)));
 
 /** Also searches the top of the directory's volume, because a volume may have been mounted elsewhere before. */

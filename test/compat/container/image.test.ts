@@ -73,6 +73,16 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the image', toolchain)
     expect(await engine.tryDocker(runArguments([], ['sh', '-c', 'exit 7']))).toMatchObject({ exitCode: 7 });
   });
 
+  test("runs Bitnami's set-up scripts for new data only, and stops if one fails", async () => {
+    const script = (text: string) => mountFile('/docker-entrypoint-initdb.d/topics.sh', text);
+    const flags = [await mount('/bitnami/kafka'), ...variables(kraft)];
+    await start([...flags, script('exit 3')], [], 'topics.sh failed');
+    const create = script('kafka-topics.sh --bootstrap-server localhost:9092 --create --topic orders &');
+    const { name } = await start([...flags, create], [], 'Created topic orders.');
+    await engine.docker(['stop', name]);
+    await start([...flags, script('exit 3')]);
+  });
+
   test('has every Kafka command of the CLI', async () => {
     await shell([], `for name in ${Object.keys(TOOLS).join(' ')}; do type $name; done`);
   });
