@@ -3,6 +3,9 @@
 set -euo pipefail
 image=/opt/ottla/image
 
+# In Confluent's image, sh is Bash, so health checks and scripts use `echo -e`, `[[` and /dev/tcp with it.
+ln -sf bash /bin/sh
+
 groupadd --non-unique --gid 1000 appuser
 useradd --non-unique --uid 1000 --gid 1000 --create-home appuser
 

@@ -83,6 +83,11 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the image', toolchain)
     await start([...flags, script('exit 3')]);
   });
 
+  test("accepts Bash's syntax in sh", async () => {
+    const script = '[[ -d /tmp ]] && echo -e topic-{1..2}';
+    expect((await engine.docker(runArguments([], ['/bin/sh', '-c', script]))).trim()).toBe('topic-1 topic-2');
+  });
+
   test('has every Kafka command of the CLI', async () => {
     await shell([], `for name in ${Object.keys(TOOLS).join(' ')}; do type $name; done`);
   });
