@@ -1,4 +1,5 @@
 /** Builds a node's configuration from the command line, the environment and the properties file. */
+import { isAbsolute } from 'node:path';
 import { ConfigError } from '../config/config-key.ts';
 import { usesTls } from '../config/listener-protocols.ts';
 import type { BoundListener, NodeConfig, NodeConfigSources } from '../config/node-config.ts';
@@ -88,7 +89,7 @@ function readPropertiesFile(path: string): PropertiesFile {
 }
 
 function readProblem(error: unknown): string {
-  const { code, message, limit } = error as NodeJS.ErrnoException & { limit?: string };
-  if (code === 'ENOENT') return `there is no such file in ${process.cwd()}`;
+  const { code, message, limit, path = '' } = error as NodeJS.ErrnoException & { limit?: string };
+  if (code === 'ENOENT') return `there is no such file${isAbsolute(path) ? '' : ` in ${process.cwd()}`}`;
   return code === 'EFBIG' ? `it is larger than the limit of ${limit} (EFBIG)` : message;
 }

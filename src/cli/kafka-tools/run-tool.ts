@@ -7,7 +7,7 @@ import { LAST_PATCHES } from '../../emulation/tables/releases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { Output, OutputClosedError } from '../client/output.ts';
 import type { StandardStreams } from '../client/run-client-command.ts';
-import { maskedArguments } from '../secret-arguments.ts';
+import { hasSecrets, maskedArguments } from '../secret-arguments.ts';
 import type { Tool, ToolContext } from './tool.ts';
 import { connect } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
@@ -71,7 +71,7 @@ function refuseZooKeeper(script: string, args: readonly string[]): void {
     .toSpliced(index, attached === undefined ? 2 : 1, ...(hasBroker ? [] : ['--bootstrap-server', 'localhost:9092']))
     .map((word) => (/^[\w.,:=/@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
   throw new ToolError(
-    `${flag} is not supported, because there is no ZooKeeper. Give the broker's address instead:\n  ${script} ${corrected.join(' ')}`,
+    `${flag} is not supported, because there is no ZooKeeper. Give the broker's address instead${hasSecrets([script, ...args]) ? ', and your own text for each *' : ''}:\n  ${script} ${corrected.join(' ')}`,
   );
 }
 

@@ -67,7 +67,7 @@ test('a copy reports at Ctrl-C what it has copied and what is left', async () =>
 });
 
 test.each([
-  ['consume many --group g --last 1', 'ottla groups seek'],
+  ['consume many --group g --last 1', 'main.cjs groups seek -b 127.0.0.1:'],
   ['consume many --group g --partition 0', 'the group assigns'],
   ['consume many --since 1m --until 1h', 'later than --since'],
   ['wait --at-least 1', 'need --topic'],

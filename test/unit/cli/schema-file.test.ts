@@ -36,5 +36,6 @@ test.each([
 
 test('a missing file and a directory are named', () => {
   expect(() => readSchemaFile('missing.avsc')).toThrow(`missing.avsc: there is no such file in ${process.cwd()}`);
+  expect(() => readSchemaFile('/missing/a.avsc')).toThrow(/there is no such file(?! in)/);
   expect(() => readSchemaFile(import.meta.dirname)).toThrow('it is a directory');
 });
