@@ -7,7 +7,7 @@ import { ottlaConfigs } from '../config/definitions/ottla-configs.ts';
 import { baseName } from '../config/definitions/setting-names.ts';
 
 const MASK = '*';
-/** Kafka's commands accept abbreviated flags, so their secrets are recognized by the name of the setting. */
+/** Kafka's commands have many spellings for a flag, so their secrets are recognized by the name of the setting. */
 const SECRET_SETTING = /((?:password|secret|jaas\.config|keystore\.key|key\.pem|user\.info)\s*=).*/is;
 
 /** Returns the arguments with an asterisk in place of everything that may be a secret. */

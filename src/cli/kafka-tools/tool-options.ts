@@ -22,7 +22,7 @@ export class ToolOptions {
   readonly #values = new Map<string, string[]>();
   readonly #spellings = new Set<string>();
 
-  constructor(specs: OptionSpecs, args: readonly string[]) {
+  constructor(specs: OptionSpecs, args: readonly string[], acceptsPrefixes = false) {
     const names = namesBySpelling(specs);
     const rest = [...args];
     for (let argument = rest.shift(); argument !== undefined; argument = rest.shift()) {
@@ -30,7 +30,7 @@ export class ToolOptions {
       else if (!looksLikeOption(argument)) this.words.push(argument);
       else {
         const [, typed, attached] = /^--?([^=]*)(?:=(.*))?$/s.exec(argument)!;
-        const spelling = completed(typed!, names);
+        const spelling = completed(typed!, names, acceptsPrefixes);
         const name = names.get(spelling)!;
         const spec = specs[name]!;
         if (spec === 'unimplemented') {
@@ -110,11 +110,10 @@ function looksLikeOption(argument: string): boolean {
   return /^-\D/.test(argument);
 }
 
-/** Any prefix that fits only one option stands for it. */
-function completed(typed: string, names: ReadonlyMap<string, string>): string {
+function completed(typed: string, names: ReadonlyMap<string, string>, acceptsPrefixes: boolean): string {
   if (names.has(typed)) return typed;
   const matches = [...names.keys()].filter((spelling) => spelling.startsWith(typed));
-  if (new Set(matches.map((spelling) => names.get(spelling))).size === 1) return matches[0]!;
+  if (acceptsPrefixes && new Set(matches.map((spelling) => names.get(spelling))).size === 1) return matches[0]!;
   const advice = matches.length === 0 ? '--help lists the options.' : `It could mean --${matches.join(' or --')}.`;
   throw new ToolError(`${typed} is not a recognized option. ${advice}`);
 }

@@ -7,7 +7,7 @@ import type { Delivery, RecordSource } from './record-source.ts';
 
 export type TopicStart = Pick<ReadOptions, 'topic' | 'partitions' | 'awaitsPartitions' | 'from'>;
 
-export interface ReadLimits extends Pick<ReadOptions, 'isolation' | 'follow' | 'describesBatches'> {
+export interface ReadLimits extends Pick<ReadOptions, 'isolation' | 'follow' | 'describesBatches' | 'reset'> {
   /** Each partition ends before its first record with this timestamp or a later one. Following ends at this time. */
   readonly untilMs?: number | undefined;
   /** How long a partition may be unreadable. */
@@ -95,8 +95,8 @@ export class TopicsReader implements RecordSource {
   }
 
   #open(start: TopicStart): Promise<Reader> {
-    const { isolation, describesBatches, retryMs } = this.#limits;
-    return Reader.open(this.#session, { ...start, isolation, describesBatches, follow: this.#follows }, retryMs);
+    const { isolation, describesBatches, reset, retryMs } = this.#limits;
+    return Reader.open(this.#session, { ...start, isolation, describesBatches, reset, follow: this.#follows }, retryMs);
   }
 
   /** The records that arrived in time may not have been read yet, so each topic is still read to its present end. */

@@ -45,6 +45,8 @@ export interface ReadOptions {
     | { readonly offsets: ReadonlyMap<number, number> }
     | { readonly timestamp: number }
     | undefined;
+  /** Kafka's `auto.offset.reset`. It replaces the nearer end for `from.offsets`, and for an offset that leaves the log later. */
+  readonly reset?: 'earliest' | 'latest' | 'none' | { readonly timestamp: number } | undefined;
   /** Defaults to `read_committed`. With `read_uncommitted`, a record's `transaction` marks it as aborted or open. */
   readonly isolation?: Isolation | undefined;
   /** Keeps reading new records. By default, the reader ends at the offsets that were the last when it opened. */
@@ -201,7 +203,14 @@ export class Reader {
       const start = starts.get(partition) ?? -1;
       let wanted = 0;
       if (typeof from === 'object' && 'offset' in from) wanted = from.offset;
-      if (typeof from === 'object' && 'offsets' in from) wanted = from.offsets.get(partition) ?? 0;
+      if (typeof from === 'object' && 'offsets' in from) {
+        wanted = from.offsets.get(partition) ?? 0;
+        if (this.#options.reset !== undefined) {
+          // The first fetch shows whether the offset is in the log.
+          this.#add(partition, wanted, endOffset);
+          continue;
+        }
+      }
       if (start > wanted && timestamp === EARLIEST && from !== 'latest') {
         this.#options.onDeleted?.({ partition, offset: wanted, endOffset: start });
       }
@@ -361,9 +370,18 @@ export class Reader {
   /** Retention has deleted the records at the cursor, or the log was truncated below the cursor. */
   async #returnToLog(cursor: Cursor): Promise<void> {
     const { partition } = cursor;
+    const { reset, topic } = this.#options;
+    if (reset === 'none') {
+      const problem = `Offset ${cursor.offset} is outside partition ${partition} of topic ${quoted(topic)}`;
+      throw new TestkitError('OTTLA_INVALID_ARGUMENT', `${problem}, and auto.offset.reset is none.`);
+    }
     const start = (await this.#offsetsAt([partition], EARLIEST)).get(partition)!;
     const end = (await this.#offsetsAt([partition], LATEST)).get(partition)!;
     if (start > cursor.offset) this.#options.onDeleted?.({ partition, offset: cursor.offset, endOffset: start });
+    if (typeof reset === 'object') {
+      const found = (await this.#offsetsAt([partition], Math.max(0, reset.timestamp))).get(partition) ?? -1;
+      cursor.offset = found < 0 ? end : found;
+    } else if (reset !== undefined) cursor.offset = reset === 'earliest' ? start : end;
     cursor.offset = Math.max(start, Math.min(cursor.offset, end));
     cursor.endOffset = Math.min(cursor.endOffset, end);
     cursor.outcomes = new TransactionOutcomes();

@@ -32,8 +32,6 @@ export const STRICTER: readonly RegExp[] = [
 
 /** Only the exit code of these calls is compared, because Ottla prints its own words. */
 export const OWN_WORDS: readonly RegExp[] = [
-  // Ottla's console consumer, which sets this group up, commits no leader epoch.
-  /^kafka-consumer-groups --describe --group @classic --offsets --verbose/,
   / --(version|help)$/,
   /^kafka-topics .*(--partitions none|--topic-id nonsense)/,
   // The official tool checks these settings itself. Ours prints the broker's message.

@@ -1,5 +1,6 @@
 /** Combines the console consumer's flags and client properties into what it reads. */
 import { ExpressionError } from '../../../base/re2.ts';
+import { resetDurationMs } from '../../../config/reset-duration.ts';
 import { compileJavaPattern } from '../../../security/java-patterns.ts';
 import type { Connection } from '../tool-connection.ts';
 import { parseInteger, type ToolOptions } from '../tool-options.ts';
@@ -47,10 +48,9 @@ function resetOf(options: ToolOptions, settings: Properties, nowMs: number): Sub
     if (text === undefined || text === 'earliest') return 'earliest';
     throw invalid(`--from-beginning contradicts auto.offset.reset=${text}. Remove one of them.`);
   }
-  const duration = /^by_duration:P(?=.*\d)(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+\.?\d*)S)?)?$/i.exec(text ?? '');
-  if (duration === null) return choiceOf(settings, 'auto.offset.reset', ['latest', 'earliest', 'none']);
-  const seconds = [86_400, 3600, 60, 1].reduce((sum, unit, index) => sum + unit * Number(duration[index + 1] ?? 0), 0);
-  return { timestamp: Math.floor(nowMs - seconds * 1000) };
+  const durationMs = resetDurationMs(text ?? '');
+  if (durationMs === null) return choiceOf(settings, 'auto.offset.reset', ['latest', 'earliest', 'none']);
+  return { timestamp: nowMs - durationMs };
 }
 
 function assignorName(className: string): string {

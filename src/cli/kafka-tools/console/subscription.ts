@@ -24,7 +24,7 @@ export interface SubscriptionOptions extends Pick<GroupOptions, 'group' | 'assig
   readonly excludesInternal: boolean;
   readonly commits: boolean;
   readonly isolation: Isolation;
-  readonly reset: 'earliest' | 'latest' | 'none' | { readonly timestamp: number };
+  readonly reset: NonNullable<ReadLimits['reset']>;
   /** A consumer of one partition joins no group. */
   readonly assigned: { readonly partition: number; readonly from: 'earliest' | 'latest' | { offset: number } } | null;
 }
@@ -50,7 +50,8 @@ export class Subscription {
     this.#connection = connection;
     this.#options = options;
     this.#output = output;
-    this.#limits = { isolation: options.isolation, follow: true, describesBatches: true, retryMs: OUTAGE_MAX_MS };
+    const { isolation, reset } = options;
+    this.#limits = { isolation, reset, follow: true, describesBatches: true, retryMs: OUTAGE_MAX_MS };
   }
 
   async poll(): Promise<Delivery> {

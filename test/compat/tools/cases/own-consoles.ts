@@ -1,6 +1,6 @@
 // How the console tools parse lines and print records.
 
-import { createTopic, produceLines, read, step, type ToolScript } from '../tool-script.ts';
+import { createTopic, prepare, produce, produceLines, read, step, type ToolScript } from '../tool-script.ts';
 
 const reader = (...pairs: string[]) => pairs.map((pair) => `--reader-property ${pair}`).join(' ');
 const formatter = (...pairs: string[]) => pairs.map((pair) => `--formatter-property ${pair}`).join(' ');
@@ -52,6 +52,30 @@ export const ownConsoleScripts: readonly ToolScript[] = [
         ),
       ),
       step(`--topic @t --partition 0 --offset 0 --value-deserializer ${deserializer('Boolean')}`, { shows: /^exit 1/ }),
+    ],
+  },
+  {
+    name: 'console-out-of-range',
+    tool: 'kafka-console-consumer',
+    steps: [
+      createTopic('@t'),
+      produce('@t', 6),
+      prepare(
+        'kafka-consumer-groups',
+        '--reset-offsets --group @a --group @b --group @c --topic @t --to-offset 1 --execute',
+      ),
+      prepare('kafka-delete-records', '--offset-json-file {file}', {
+        file: '{"version":1,"partitions":[{"topic":"@t","partition":0,"offset":3}]}',
+      }),
+      step('--topic @t --group @a --max-messages 1 --command-property auto.offset.reset=none', {
+        shows: /out of range|is outside/,
+        without: /^exit .*/g,
+      }),
+      read('@t', 1, '--group @a', { shows: /^3$/m }),
+      step('--topic @t --group @b --max-messages 1 --command-property auto.offset.reset=by_duration:PT1H', {
+        shows: /^3$/m,
+      }),
+      step('--topic @t --group @c --timeout-ms 4000', { shows: /total of 0 messages/ }),
     ],
   },
   {
