@@ -5,7 +5,7 @@ import { ToolError } from './tool-error.ts';
 
 export const kafkaCluster: Tool = {
   summary: "Prints the cluster's ID.",
-  acceptsPrefixes: true,
+  usesArgparse: true,
   words: 'cluster-id',
   options: {
     'bootstrap-server': { ...CONNECTION_OPTIONS['bootstrap-server'], aliases: ['b'] },

@@ -6,7 +6,7 @@ import { parseInteger } from './tool-options.ts';
 
 export const cub: Tool = {
   summary: 'Waits until the cluster has at least this many brokers.',
-  acceptsPrefixes: true,
+  usesArgparse: true,
   words: 'kafka-ready <brokers> <seconds>',
   options: {
     'bootstrap-server': { ...CONNECTION_OPTIONS['bootstrap-server'], aliases: ['b', 'bootstrap_broker_list'] },

@@ -35,11 +35,11 @@ export async function runTool(
       throw new ToolError(`Ottla does not implement ${name}. It has ${Object.keys(TOOLS).sort().join(', ')}.`);
     }
     if ('bootstrap-server' in tool.options) refuseZooKeeper(script!, args);
-    const options = new ToolOptions({ ...STANDARD_OPTIONS, ...tool.options }, args, tool.acceptsPrefixes);
+    const options = new ToolOptions({ ...STANDARD_OPTIONS, ...tool.options }, args, tool.usesArgparse);
     if (args.length === 0) throw new ToolError(helpLines(name, tool).join('\n'));
     if (options.has('help') || options.has('version')) {
       await output.lines(options.has('help') ? helpLines(name, tool) : [`${LAST_PATCHES['4.4']} (Ottla ${version})`]);
-      return 0;
+      return options.has('help') && tool.usesArgparse !== true ? 1 : 0;
     }
     if (tool.words === undefined && options.words.length > 0) {
       output.warn(`As in Kafka, arguments that belong to no option are ignored: ${options.words.join(' ')}`);

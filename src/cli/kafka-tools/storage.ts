@@ -11,7 +11,7 @@ import { ToolError } from './tool-error.ts';
 
 export const kafkaStorage: Tool = {
   summary: "Generates a cluster ID, and formats or describes a node's data directories.",
-  acceptsPrefixes: true,
+  usesArgparse: true,
   words: 'random-uuid|format|info',
   options: {
     config: { value: 'file', help: "the node's server.properties", aliases: ['c'] },

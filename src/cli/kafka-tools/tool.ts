@@ -10,8 +10,8 @@ export interface Tool {
   /** Describes the arguments that belong to no option. Without it, they are ignored with a warning. */
   readonly words?: string;
   readonly options: OptionSpecs;
-  /** Whether an unambiguous prefix stands for an option, as in the tools that use argparse. */
-  readonly acceptsPrefixes?: boolean;
+  /** Unlike Kafka's other tools, those that use argparse accept a prefix of an option, and exit with 0 after `--help`. */
+  readonly usesArgparse?: boolean;
   /** Resolves with the exit code. A ToolError, TestkitError or ConfigError is printed, and the exit code is 1. */
   run(context: ToolContext): Promise<number>;
 }
