@@ -65,17 +65,18 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('writing records in the c
   test('stops a copy with an exact count, continues it without duplicates, and reports a failure', async () => {
     const kafka = await startTestkit('broker', { topics });
     await kafka.produce('orders-dlt', orders(0, 6000));
-    const page = await openConsole(kafka, '#/topics/orders-dlt', { expectedErrors: /status of [45]\d\d/ });
+    const page = await openConsole(kafka, '#/topics/orders-dlt', { expectedErrors: /status of 4\d\d/ });
     const dialog = page.getByRole('dialog');
     await button(page, 'Copy to topic').click();
     await field(page, 'Keep partitions').check();
     await enter(page, 'To topic', 'small');
     await expectTexts(dialog.getByRole('alert')).toEqual([expect.stringContaining('has 1 partition')]);
-    // The count writes nothing, so only the copy meets this error.
-    await kafka.fault({ api: 'Produce', topic: 'absent', error: 'INVALID_RECORD', times: 'always' });
+    // The count cannot check a topic that is created after it.
     await enter(page, 'To topic', 'absent');
+    await button(page, 'Copy 6,000 records').waitFor();
+    await kafka.createTopic('absent');
     await button(page, 'Copy 6,000 records').click();
-    await expectTexts(dialog.getByRole('alert')).toEqual([expect.stringContaining('INVALID_RECORD')]);
+    await expectTexts(dialog.getByRole('alert')).toEqual([expect.stringContaining('has 1 partition')]);
     await screenshots(page, 'copy-error');
     await enter(page, 'To topic', 'orders');
     await button(page, 'Copy 6,000 records').waitFor();
