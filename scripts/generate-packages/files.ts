@@ -1,0 +1,10 @@
+/** Generates the parts of the language packages that follow from the OpenAPI description. */
+import { openApiDocument } from '../../src/control-api/http/openapi.ts';
+import { type Api, type Files, readApi } from './model.ts';
+
+const GENERATORS: readonly ((api: Api) => Files)[] = [];
+
+export function generatedFiles(document: object = openApiDocument()): Files {
+  const api = readApi(document);
+  return Object.assign({}, ...GENERATORS.map((generate) => generate(api)));
+}
