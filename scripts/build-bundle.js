@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rolldown } from 'rolldown';
-import { partOf } from './bundle-parts.js';
+import { checkParts, partOf } from './bundle-parts.js';
 import { isInstalled } from './is-installed.js';
 import { precompiledCodecs } from './precompile-codecs.js';
 
@@ -142,11 +142,13 @@ export async function buildBundle(root, bundles) {
     text += part;
     lineCount += part.split('\n').length - 1;
   }
+  const moduleIds = output.flatMap((chunk) => chunk.moduleIds);
+  checkParts(moduleIds, parts.core[1]);
   const name = `ottla-${createHash('sha256').update(text).digest('hex').slice(0, 12)}.cjs`;
   writeFileSync(join(bundles, name), text, 'latin1');
   return {
     manifest: { name, parts },
-    moduleIds: output.flatMap(({ moduleIds }) => moduleIds),
+    moduleIds,
     exports: output[0].exports.filter((each) => !LOADER_EXPORTS.includes(each)).sort(),
   };
 }

@@ -113,16 +113,48 @@ const PARTS = {
   monitoring: ['monitoring', 'telemetry', 'metrics/(exposition|histogram|metric-table|request-metrics)'],
 };
 
-const patterns = Object.entries(PARTS).map(([name, paths]) => [name, new RegExp(`^(${paths.join('|')})($|/)`)]);
+/** Every start compiles the core, so a feature that joins it by mistake must fail the build. */
+const CORE_BYTES_MAX = 1_300_000;
+/** The folders in which a file needs a pattern, because almost nothing in them belongs to the core. */
+const FEATURE_FOLDERS = /^(toolkit|releases)\//;
+
+const patterns = Object.entries(PARTS).flatMap(([part, texts]) =>
+  texts.map((text) => ({ part, text, pattern: new RegExp(`^(${text})($|/)`) })),
+);
+
+/** @type {(moduleId: string) => string} */
+const pathOf = (moduleId) =>
+  moduleId
+    .replaceAll('\\', '/')
+    .replace(/^.*\/(node_modules|dist\/src)\//, (_prefix, folder) => (folder === 'node_modules' ? 'npm/' : ''))
+    .replace(/\.js$/, '');
+
+/** @type {(path: string) => (typeof patterns)[number] | undefined} */
+const matchOf = (path) => patterns.find(({ pattern }) => pattern.test(path));
 
 /**
  * @param {string} moduleId The path of a compiled module or of a package's file.
  * @returns {string}
  */
 export function partOf(moduleId) {
-  const path = moduleId
-    .replaceAll('\\', '/')
-    .replace(/^.*\/(node_modules|dist\/src)\//, (_prefix, folder) => (folder === 'node_modules' ? 'npm/' : ''))
-    .replace(/\.js$/, '');
-  return patterns.find(([, pattern]) => pattern.test(path))?.[0] ?? 'core';
+  return matchOf(pathOf(moduleId))?.part ?? 'core';
+}
+
+/**
+ * Throws if a moved or new file has left the patterns out of date.
+ * @param {readonly string[]} moduleIds
+ * @param {number} coreBytes
+ * @returns {void}
+ */
+export function checkParts(moduleIds, coreBytes) {
+  const paths = moduleIds.map(pathOf);
+  const used = new Set(paths.map(matchOf));
+  const problems = [
+    ...patterns.filter((each) => !used.has(each)).map(({ text }) => `The pattern ${text} matches no file.`),
+    ...paths
+      .filter((path) => FEATURE_FOLDERS.test(path) && !matchOf(path))
+      .map((path) => `No pattern matches ${path}.`),
+    ...(coreBytes > CORE_BYTES_MAX ? [`The core has ${coreBytes} bytes, and its budget is ${CORE_BYTES_MAX}.`] : []),
+  ];
+  if (problems.length > 0) throw new Error(`Update scripts/bundle-parts.js:\n${problems.join('\n')}`);
 }
