@@ -93,7 +93,7 @@ export async function buildWorkers(root, bundles) {
   // bundle.
   const workers = ['compaction-worker', 'recovery-worker'];
   const worker = await rolldown({
-    input: Object.fromEntries(workers.map((name) => [name, join(root, 'dist/src/workers', `${name}.js`)])),
+    input: Object.fromEntries(workers.map((name) => [name, join(root, 'dist/src/log/workers', `${name}.js`)])),
     platform: 'node',
     // Installed packages stay external, and Node resolves them at run time.
     external: (id) => isInstalled(id) && !BUNDLED_DEPENDENCIES.test(id),

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
-const source = join(root, 'src/console');
+const source = join(root, 'src/toolkit/console');
 
 /** The shared style sheets come first, so that a view's own rules take precedence. */
 function styleSheets() {

@@ -1,5 +1,5 @@
 /**
- * Writes src/emulation/tables/generated/ from the releases of Apache Kafka on Maven Central. It needs a JDK and Maven,
+ * Writes src/releases/emulation/tables/generated/ from the releases of Apache Kafka on Maven Central. It needs a JDK and Maven,
  * and starts a broker of each release. After a change of `LAST_PATCHES`, run:
  *
  *     npm run build && node dist/scripts/generate-releases.js [RELEASE ...]
@@ -8,9 +8,9 @@
  * generated/index.ts, for which `() => ({})` is enough.
  */
 
-import { releaseTable } from '../src/emulation/tables/release-table.ts';
-import { allReleases, isRelease, LAST_PATCHES, type Release } from '../src/emulation/tables/releases.ts';
-import type { ReleaseTable } from '../src/emulation/tables/table-types.ts';
+import { releaseTable } from '../src/releases/emulation/tables/release-table.ts';
+import { allReleases, isRelease, LAST_PATCHES, type Release } from '../src/releases/emulation/tables/releases.ts';
+import type { ReleaseTable } from '../src/releases/emulation/tables/table-types.ts';
 import { readRelease } from './generate-releases/read-release.ts';
 import { writeTables } from './generate-releases/write-tables.ts';
 

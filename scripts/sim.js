@@ -1,5 +1,5 @@
 // npm run sim -- [--seed <number>] [--hours <number>] [--faulty <seconds>] [--trace]
-// Runs the simulation in test/chaos/sim with consecutive seeds for --hours of virtual time. With --seed but no --hours, it runs only that
+// Runs the simulation in test/simulation with consecutive seeds for --hours of virtual time. With --seed but no --hours, it runs only that
 // seed. A failure prints its seed, which reproduces it with the same --faulty: the time for which each run injects faults (45 seconds by
 // default). --trace prints the nodes' logs.
 // Each core runs one simulation. The code is bundled and runs without a test runner, which would slow down every call between modules.
@@ -23,7 +23,7 @@ const { values } = parseArgs({
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const directory = join(root, 'dist/sim');
 const bundle = await rolldown({
-  input: ['seeds', 'seed-worker'].map((name) => join(root, 'test/chaos/sim', `${name}.ts`)),
+  input: ['seeds', 'seed-worker'].map((name) => join(root, 'test/simulation', `${name}.ts`)),
   platform: 'node',
   external: (id) => isInstalled(id),
   logLevel: 'warn',

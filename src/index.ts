@@ -29,18 +29,18 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 
 import { systemClock, systemTimer } from './base/system.ts';
-import { localBackend } from './control-api/backend.ts';
-import { connectTo } from './control-api/remote/connect.ts';
 import type { BrokerOptions, ClusterOptions } from './local/broker-options.ts';
 import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { startBroker, startCluster } from './local/embedded-start.ts';
 import type { LocalCluster } from './local/local-cluster.ts';
 import type { LocalSecurity } from './local/local-security.ts';
 import { checkStartOptions, isCluster } from './local/start-options.ts';
-import type { Node } from './node.ts';
-import type { KerberosFiles } from './public/kerberos.ts';
-import type { ConnectOptions, RemoteBroker } from './public/remote.ts';
-import { Testkit } from './public/testkit.ts';
+import type { Node } from './node/node.ts';
+import { localBackend } from './toolkit/control-api/backend.ts';
+import { connectTo } from './toolkit/control-api/remote/connect.ts';
+import type { KerberosFiles } from './toolkit/public/kerberos.ts';
+import type { ConnectOptions, RemoteBroker } from './toolkit/public/remote.ts';
+import { Testkit } from './toolkit/public/testkit.ts';
 
 export type { LogSink } from './base/logger.ts';
 export { OttlaError, type OttlaErrorCode } from './base/ottla-error.ts';
@@ -48,21 +48,23 @@ export { ConfigError } from './config/config-key.ts';
 export type { ChangedConfigs, NewTopic, Policies } from './controller/policies.ts';
 export type { BrokerOptions, BrokerTopic, BrokerUser, ClusterOptions, Settings } from './local/broker-options.ts';
 export { ClusterError, StartError, WantedTopicError } from './node/public-errors.ts';
-export type * from './public/chaos.ts';
-export type { ConnectedClient } from './public/clients.ts';
-export type { BrokerStatus, ClusterStatus } from './public/cluster.ts';
-export type * from './public/configs.ts';
-export type * from './public/delivery.ts';
-export { TestkitError } from './public/errors.ts';
-export type { EventFilter, EventKind, EventOptions, KafkaEvent } from './public/events.ts';
-export type { FaultApi, FaultError } from './public/fault-names.ts';
-export type { Fault, FaultRule, FaultStatus } from './public/faults.ts';
-export type * from './public/filters.ts';
-export type * from './public/groups.ts';
-export type * from './public/kerberos.ts';
-export type { KafkaRecord, NewRecord, RecordPosition, RecordsOptions } from './public/records.ts';
-export type { ConnectOptions, RemoteBroker } from './public/remote.ts';
-export type { CopyOptions, CopyResult } from './public/replay.ts';
+export type { Operation as AclOperation, ResourceType as AclResourceType } from './security/authorization/acl-types.ts';
+export type { AuthorizationRequest, AuthorizerFunction } from './security/authorization/authorization-request.ts';
+export type * from './toolkit/public/chaos.ts';
+export type { ConnectedClient } from './toolkit/public/clients.ts';
+export type { BrokerStatus, ClusterStatus } from './toolkit/public/cluster.ts';
+export type * from './toolkit/public/configs.ts';
+export type { CopyOptions, CopyResult } from './toolkit/public/copy.ts';
+export type * from './toolkit/public/delivery.ts';
+export { TestkitError } from './toolkit/public/errors.ts';
+export type { EventFilter, EventKind, EventOptions, KafkaEvent } from './toolkit/public/events.ts';
+export type { FaultApi, FaultError } from './toolkit/public/fault-names.ts';
+export type { Fault, FaultRule, FaultStatus } from './toolkit/public/faults.ts';
+export type * from './toolkit/public/filters.ts';
+export type * from './toolkit/public/groups.ts';
+export type * from './toolkit/public/kerberos.ts';
+export type { KafkaRecord, NewRecord, RecordPosition, RecordsOptions } from './toolkit/public/records.ts';
+export type { ConnectOptions, RemoteBroker } from './toolkit/public/remote.ts';
 export type {
   CompatibilityLevel,
   DeleteSubjectOptions,
@@ -76,14 +78,12 @@ export type {
   SchemaReference,
   SchemaType,
   SubjectSummary,
-} from './public/schemas.ts';
-export type * from './public/security.ts';
-export type { ExportedSnapshot, ResetOptions, Snapshot } from './public/snapshots.ts';
-export type { Testkit } from './public/testkit.ts';
-export type * from './public/topics.ts';
-export type * from './public/transactions.ts';
-export type { Operation as AclOperation, ResourceType as AclResourceType } from './security/authorization/acl-types.ts';
-export type { AuthorizationRequest, AuthorizerFunction } from './security/authorization/authorization-request.ts';
+} from './toolkit/public/schemas.ts';
+export type * from './toolkit/public/security.ts';
+export type { ExportedSnapshot, ResetOptions, Snapshot } from './toolkit/public/snapshots.ts';
+export type { Testkit } from './toolkit/public/testkit.ts';
+export type * from './toolkit/public/topics.ts';
+export type * from './toolkit/public/transactions.ts';
 
 /** Assigned in a static block of `Cluster`, because that class's constructor is private. */
 let newCluster: (cluster: LocalCluster) => Cluster;

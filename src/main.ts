@@ -8,8 +8,8 @@ import { version } from './base/version.ts';
 import { banner } from './cli/banner.ts';
 import { runClientCommand } from './cli/client/run-client-command.ts';
 import type { WaitCommand } from './cli/client/wait.ts';
-import { startCluster } from './cli/cluster-command.ts';
-import { runClusterMember } from './cli/cluster-member.ts';
+import { startCluster } from './cli/cluster/cluster-command.ts';
+import { runClusterMember } from './cli/cluster/cluster-member.ts';
 import { type FormatCommand, parseCommandLine, type StartCommand } from './cli/command-line.ts';
 import { runControlCommand } from './cli/control-commands.ts';
 import { openOutput, STDERR, STDOUT } from './cli/descriptor-output.ts';
@@ -34,14 +34,14 @@ import { startGentleChaos } from './cli/startup-chaos.ts';
 import { onStopSignals } from './cli/stop-signals.ts';
 import { ConfigError } from './config/config-key.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
-import { emulatedRelease } from './emulation/emulated-release.ts';
 import { NodeFileSystem } from './io/node-file-system.ts';
 import { ClusterError } from './local/cluster-layout.ts';
 import { addressOf } from './net/host-lookup.ts';
 import { waitUntilServing } from './net/wait-until-serving.ts';
+import type { Node } from './node/node.ts';
 import { StartError, WantedTopicError } from './node/public-errors.ts';
-import type { Node } from './node.ts';
 import { FormatError } from './quorum/format.ts';
+import { emulatedRelease } from './releases/emulation/emulated-release.ts';
 
 /** How long to wait for startup to finish after a stop signal, before exiting anyway. */
 const STARTING_GRACE_MS = 2000;

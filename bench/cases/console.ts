@@ -9,7 +9,7 @@
 //   stall delays all requests that fall into it. Periods with and without a search alternate, and their samples are
 //   pooled. The search is for a text that no record has, and starts again when it ends.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RecordPage, RecordTail, TopicStatistics } from '../../src/public/browse.ts';
+import type { RecordPage, RecordTail, TopicStatistics } from '../../src/toolkit/public/browse.ts';
 import { RawConnection } from '../../test/support/clients/raw-client.ts';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
 import { type BenchOptions, type BenchRow, median } from '../harness/bench.ts';

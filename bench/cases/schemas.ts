@@ -1,8 +1,8 @@
 // Times the schema registry of one broker process. docs/benchmarks.md describes the method.
-import { idPrefix } from '../../src/client/schemas/schema-ids.ts';
-import { parseExactJson } from '../../src/json/exact-json.ts';
-import type { RecordPage } from '../../src/public/browse.ts';
-import { parseSchema } from '../../src/schema-formats/parse-schema.ts';
+import { idPrefix } from '../../src/toolkit/client/schemas/schema-ids.ts';
+import { parseExactJson } from '../../src/toolkit/json/exact-json.ts';
+import type { RecordPage } from '../../src/toolkit/public/browse.ts';
+import { parseSchema } from '../../src/toolkit/schema-formats/parse-schema.ts';
 import { RawConnection } from '../../test/support/clients/raw-client.ts';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
 import { freePort } from '../../test/support/processes.ts';

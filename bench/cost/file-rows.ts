@@ -5,12 +5,12 @@
 import { mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { RECORDS_MAX } from '../../src/client/records/encoded-record.ts';
-import { HEADERS_MAX } from '../../src/client/records/record-json.ts';
-import { DEPTH_MAX } from '../../src/client/records/record-to-json.ts';
-import { IDS_MAX } from '../../src/control-api/delivery/operations.ts';
-import { ACLS_MAX } from '../../src/control-api/security/acl-rules.ts';
 import { MAX_ENTRIES } from '../../src/security/tls/stores/store.ts';
+import { RECORDS_MAX } from '../../src/toolkit/client/records/encoded-record.ts';
+import { HEADERS_MAX } from '../../src/toolkit/client/records/record-json.ts';
+import { DEPTH_MAX } from '../../src/toolkit/client/records/record-to-json.ts';
+import { IDS_MAX } from '../../src/toolkit/control-api/delivery/operations.ts';
+import { ACLS_MAX } from '../../src/toolkit/control-api/security/acl-rules.ts';
 import { repositoryPath } from '../../test/support/processes.ts';
 import { gssapiSettings, keytabOf } from './kerberos-rows.ts';
 import { type BrokerSetup, type CliRun, type CostContext, type CostRow, SERVED } from './row.ts';

@@ -1,8 +1,8 @@
 /** The HTTP client of the cost table, and a valid call for every route. */
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
-import { API_ROOT, ROUTES } from '../../src/control-api/http/routes.ts';
-import type { OperationName } from '../../src/public/operations.ts';
+import { API_ROOT, ROUTES } from '../../src/toolkit/control-api/http/routes.ts';
+import type { OperationName } from '../../src/toolkit/public/operations.ts';
 import { type CostBroker, type Outcome, SERVED } from './row.ts';
 
 export interface HttpCall {

@@ -1,5 +1,5 @@
 /** The rows of the cost table for filters, columns and copies. */
-import { EXPRESSION_LENGTH_MAX } from '../../src/client/filter/expression.ts';
+import { EXPRESSION_LENGTH_MAX } from '../../src/toolkit/client/filter/expression.ts';
 import { items, send, succeed, worstOf } from './http-calls.ts';
 import type { BrokerSetup, CostBroker, CostRow, Outcome } from './row.ts';
 

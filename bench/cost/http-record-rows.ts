@@ -1,9 +1,9 @@
 /** The rows of the cost table for the body of `POST /topics/{topic}/records`. */
 
-import { RECORDS_MAX } from '../../src/client/records/encoded-record.ts';
-import { HEADERS_MAX } from '../../src/client/records/record-json.ts';
-import { DEPTH_MAX } from '../../src/client/records/record-to-json.ts';
-import { RECORDS_BODY_BYTES_MAX } from '../../src/control-api/http/request-handler.ts';
+import { RECORDS_MAX } from '../../src/toolkit/client/records/encoded-record.ts';
+import { HEADERS_MAX } from '../../src/toolkit/client/records/record-json.ts';
+import { DEPTH_MAX } from '../../src/toolkit/client/records/record-to-json.ts';
+import { RECORDS_BODY_BYTES_MAX } from '../../src/toolkit/control-api/http/request-handler.ts';
 import { items, send, worstOf } from './http-calls.ts';
 import type { BrokerSetup, CostRow } from './row.ts';
 

@@ -1,7 +1,7 @@
 /** The rows of the cost table for HTTP calls whose cost comes from what the broker holds, and for slow clients. */
 import type { IncomingMessage } from 'node:http';
-import { RECORDS_MAX } from '../../src/client/records/encoded-record.ts';
-import type { OperationName } from '../../src/public/operations.ts';
+import { RECORDS_MAX } from '../../src/toolkit/client/records/encoded-record.ts';
+import type { OperationName } from '../../src/toolkit/public/operations.ts';
 import { type HttpCall, items, open, outcomeOf, send, succeed, worstOf } from './http-calls.ts';
 import type { BrokerSetup, CostBroker, CostRow, Outcome } from './row.ts';
 

@@ -3,12 +3,16 @@
  * the same awkward URLs, headers and bodies, and then the rows for its own fields and results.
  */
 
-import { inputSchema } from '../../src/client/checked-input.ts';
-import { bodyBytesMax } from '../../src/control-api/http/request-handler.ts';
-import { BODY_LIMITS, DELIVERY_BODY_LIMITS, QUERY_PARAMETERS_MAX } from '../../src/control-api/http/request-input.ts';
-import { isInQuery, pathFields, ROUTES, type Route } from '../../src/control-api/http/routes.ts';
-import { OPERATIONS } from '../../src/control-api/operations.ts';
-import type { OperationName } from '../../src/public/operations.ts';
+import { inputSchema } from '../../src/toolkit/client/checked-input.ts';
+import { bodyBytesMax } from '../../src/toolkit/control-api/http/request-handler.ts';
+import {
+  BODY_LIMITS,
+  DELIVERY_BODY_LIMITS,
+  QUERY_PARAMETERS_MAX,
+} from '../../src/toolkit/control-api/http/request-input.ts';
+import { isInQuery, pathFields, ROUTES, type Route } from '../../src/toolkit/control-api/http/routes.ts';
+import { OPERATIONS } from '../../src/toolkit/control-api/operations.ts';
+import type { OperationName } from '../../src/toolkit/public/operations.ts';
 import { type HttpCall, items, send, worstOf } from './http-calls.ts';
 import { filterRows } from './http-filter-rows.ts';
 import { recordRows } from './http-record-rows.ts';

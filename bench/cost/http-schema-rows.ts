@@ -1,9 +1,9 @@
 /** The rows of the cost table for HTTP calls that encode or decode records, and for the list of subjects. */
-import { RECORDS_MAX } from '../../src/client/records/encoded-record.ts';
-import { JSON_VALUES_MAX } from '../../src/client/schemas/record-encoder.ts';
-import { idPrefix } from '../../src/client/schemas/schema-ids.ts';
-import type { OperationName } from '../../src/public/operations.ts';
-import { DEPTH_MAX } from '../../src/schema-formats/parsed-schema.ts';
+import { RECORDS_MAX } from '../../src/toolkit/client/records/encoded-record.ts';
+import { JSON_VALUES_MAX } from '../../src/toolkit/client/schemas/record-encoder.ts';
+import { idPrefix } from '../../src/toolkit/client/schemas/schema-ids.ts';
+import type { OperationName } from '../../src/toolkit/public/operations.ts';
+import { DEPTH_MAX } from '../../src/toolkit/schema-formats/parsed-schema.ts';
 import { type HttpCall, items, send, succeed } from './http-calls.ts';
 import type { BrokerSetup, CostBroker, CostRow } from './row.ts';
 

@@ -1,8 +1,8 @@
 /** The rows of the cost table for the schema registry's routes. */
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
-import { REGISTRY_BODY_BYTES_MAX } from '../../src/schema-registry/http/registry-handler.ts';
-import { allRegistryRoutes } from '../../src/schema-registry/routes/route-table.ts';
+import { REGISTRY_BODY_BYTES_MAX } from '../../src/toolkit/schema-registry/http/registry-handler.ts';
+import { allRegistryRoutes } from '../../src/toolkit/schema-registry/routes/route-table.ts';
 import { items, worstOf } from './http-calls.ts';
 import { type BrokerSetup, type CostBroker, type CostRow, type Outcome, SERVED } from './row.ts';
 import { type Leaf, SCHEMA_SHAPES, type SchemaShape } from './schema-shapes.ts';

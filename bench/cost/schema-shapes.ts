@@ -1,5 +1,5 @@
 /** The schemas that cost the most to parse and to compare, in each format. */
-import type { SchemaType } from '../../src/public/schemas.ts';
+import type { SchemaType } from '../../src/toolkit/public/schemas.ts';
 import { items } from './http-calls.ts';
 
 export interface SchemaShape {

@@ -3,8 +3,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { LAST_PATCHES, type Release } from '../../src/emulation/tables/releases.ts';
-import type { ReleaseTable } from '../../src/emulation/tables/table-types.ts';
+import { LAST_PATCHES, type Release } from '../../src/releases/emulation/tables/releases.ts';
+import type { ReleaseTable } from '../../src/releases/emulation/tables/table-types.ts';
 import { repositoryPath, runOrThrow } from '../../test/support/processes.ts';
 
 type Section = ReadonlyMap<string | number, unknown>;
@@ -15,7 +15,7 @@ const PROTOCOL_VERSIONS = /"\[0\.8\.0, [^"]+"/;
 
 /** `tables` has the oldest release first. */
 export async function writeTables(tables: ReadonlyMap<Release, ReleaseTable>): Promise<void> {
-  const folder = join(repositoryPath, 'src', 'emulation', 'tables', 'generated');
+  const folder = join(repositoryPath, 'src', 'releases', 'emulation', 'tables', 'generated');
   let previous: ReleaseTable | undefined;
   for (const [release, table] of tables) {
     writeFileSync(join(folder, fileName(release)), changesSource(release, table, previous));

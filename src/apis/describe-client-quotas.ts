@@ -7,7 +7,7 @@
  */
 
 import type { ClientQuotaImage } from '../metadata/metadata-image.ts';
-import { inJavaHashSetOrder } from '../telemetry/java-hash-set.ts';
+import { inJavaHashSetOrder } from '../metrics/telemetry/java-hash-set.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import {
   type DescribeClientQuotasRequest,

@@ -9,7 +9,7 @@ import {
   ACCEPTED_COMPRESSION_TYPES,
   type ClientTelemetry,
   type TelemetryClient,
-} from '../telemetry/client-telemetry.ts';
+} from '../metrics/telemetry/client-telemetry.ts';
 import { errorCode } from '../wire/errors.ts';
 import {
   getTelemetrySubscriptionsRequest,

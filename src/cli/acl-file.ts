@@ -2,14 +2,14 @@
 import { quoted } from '../base/phrases.ts';
 import { runToCompletion } from '../base/steps.ts';
 import { decodeTextFile, undecodableLine } from '../base/text-file.ts';
-import { checked } from '../client/checked-input.ts';
 import { readFailure } from '../config/sources/read-failure.ts';
-import { aclRuleSchema } from '../control-api/security/acl-fields.ts';
-import { type Expansion, expandRules, invalid } from '../control-api/security/acl-rules.ts';
 import { readLimited } from '../io/limited-read.ts';
-import { JsonLimitError, JsonReader, JsonSyntaxError, OPEN_ARRAY, OPEN_OBJECT } from '../json/json-reader.ts';
-import { TestkitError } from '../public/errors.ts';
-import type { Acl, AclRule } from '../public/security.ts';
+import { checked } from '../toolkit/client/checked-input.ts';
+import { aclRuleSchema } from '../toolkit/control-api/security/acl-fields.ts';
+import { type Expansion, expandRules, invalid } from '../toolkit/control-api/security/acl-rules.ts';
+import { JsonLimitError, JsonReader, JsonSyntaxError, OPEN_ARRAY, OPEN_OBJECT } from '../toolkit/json/json-reader.ts';
+import { TestkitError } from '../toolkit/public/errors.ts';
+import type { Acl, AclRule } from '../toolkit/public/security.ts';
 
 /** This holds the most ACLs that one call takes, indented and in UTF-16. */
 export const ACL_FILE_BYTES_MAX = 8 * 1024 * 1024;

@@ -4,7 +4,7 @@ import { KAFKA_RELEASE, version } from '../base/version.ts';
 import { usesTls } from '../config/listener-protocols.ts';
 import { type Endpoint, formatEndpoint, isLoopback } from '../config/listeners.ts';
 import type { ClientSettings } from '../local/local-security.ts';
-import type { KerberosFiles } from '../public/kerberos.ts';
+import type { KerberosFiles } from '../toolkit/public/kerberos.ts';
 import { invocation, killCommand, setVariableCommands, shellWord } from './invocation.ts';
 import { firstAddress, type InstanceRecord } from './running-brokers.ts';
 

@@ -1,7 +1,7 @@
 /** Parses `--schema subject=file`, and reads the files. */
 import { InvalidArgumentError } from 'commander';
-import type { StartupSchema } from '../control-api/seeds/startup-schemas.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
+import type { StartupSchema } from '../toolkit/control-api/seeds/startup-schemas.ts';
 import { readSchemaFile } from './schema-file.ts';
 
 export interface SchemaArgument {

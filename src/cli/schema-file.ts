@@ -3,11 +3,11 @@ import { extname, isAbsolute } from 'node:path';
 import { errorMessage } from '../base/error-text.ts';
 import { decodeTextFile, undecodableLine } from '../base/text-file.ts';
 import { isTooLarge, readLimited } from '../io/limited-read.ts';
-import { type Json, parseExactJson } from '../json/exact-json.ts';
-import { JsonLimitError, JsonSyntaxError } from '../json/json-reader.ts';
-import { TestkitError } from '../public/errors.ts';
-import type { SchemaType } from '../public/schemas.ts';
-import { SCHEMA_LENGTH_MAX } from '../schema-formats/parsed-schema.ts';
+import { type Json, parseExactJson } from '../toolkit/json/exact-json.ts';
+import { JsonLimitError, JsonSyntaxError } from '../toolkit/json/json-reader.ts';
+import { TestkitError } from '../toolkit/public/errors.ts';
+import type { SchemaType } from '../toolkit/public/schemas.ts';
+import { SCHEMA_LENGTH_MAX } from '../toolkit/schema-formats/parsed-schema.ts';
 
 export interface SchemaFile {
   readonly type: SchemaType;

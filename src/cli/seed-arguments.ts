@@ -1,17 +1,17 @@
 /** Parses `--seed topic=file`, and reads the files. */
 import { InvalidArgumentError } from 'commander';
 import { topicNameProblem } from '../base/topic-name.ts';
-import { suggestion } from '../client/checked-input.ts';
-import { type EncodedRecord, RECORDS_MAX } from '../client/records/encoded-record.ts';
-import { PARTITIONERS } from '../client/records/partitioner.ts';
-import { HEADERS_MAX } from '../client/records/record-json.ts';
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
-import { hasSchema, type Seed } from '../control-api/seeds/seed.ts';
-import { parseSeedFile } from '../control-api/seeds/seed-file.ts';
 import { isTooLarge, readLimited } from '../io/limited-read.ts';
 import { StartError } from '../node/public-errors.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
-import type { Partitioner } from '../public/schemas.ts';
+import { suggestion } from '../toolkit/client/checked-input.ts';
+import { type EncodedRecord, RECORDS_MAX } from '../toolkit/client/records/encoded-record.ts';
+import { PARTITIONERS } from '../toolkit/client/records/partitioner.ts';
+import { HEADERS_MAX } from '../toolkit/client/records/record-json.ts';
+import { hasSchema, type Seed } from '../toolkit/control-api/seeds/seed.ts';
+import { parseSeedFile } from '../toolkit/control-api/seeds/seed-file.ts';
+import type { Partitioner } from '../toolkit/public/schemas.ts';
 
 export interface SeedArgument {
   readonly topic: string;

@@ -1,11 +1,11 @@
 /** Starts the single node that a command line describes, with its topics, seeds and snapshot. */
 import type { Logger } from '../base/logger.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import { reportRefusals } from '../control-api/kdc/refusals.ts';
 import { invalidOption } from '../local/checked-options.ts';
 import type { LocalSecurity } from '../local/local-security.ts';
+import { Node } from '../node/node.ts';
 import { systemPlatform } from '../node/platform.ts';
-import { Node } from '../node.ts';
+import { reportRefusals } from '../toolkit/control-api/kdc/refusals.ts';
 import type { StartCommand } from './command-line.ts';
 import { saveEphemeralClientFiles } from './security-arguments.ts';
 import { readStartup, readStartupAcls } from './startup-arguments.ts';

@@ -1,9 +1,9 @@
 /** `ottla --chaos`. The run starts when the topics and seeds are in place. */
 import type { ChildProcess } from 'node:child_process';
 import { errorMessage } from '../base/error-text.ts';
-import { localBackend } from '../control-api/backend.ts';
-import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
 import { StartError } from '../node/public-errors.ts';
+import { localBackend } from '../toolkit/control-api/backend.ts';
+import type { ClusterLinks } from '../toolkit/control-api/link/cluster-links.ts';
 
 export interface StartupChaos {
   readonly seed?: number;

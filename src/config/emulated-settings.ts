@@ -1,4 +1,4 @@
-/** The settings of an emulated release. `emulation/settings/` implements this interface from the release's table. */
+/** The settings of an emulated release. `releases/emulation/settings/` implements this interface from the release's table. */
 import type { BrokerEvent } from '../base/event-log.ts';
 import type { ConfigTable } from './config-key.ts';
 import type { ParsedValue } from './config-value.ts';

@@ -1,11 +1,11 @@
 /** Checks the `acls` option of `Broker.start`. */
 import { runToCompletion } from '../base/steps.ts';
-import { checked } from '../client/checked-input.ts';
 import { authorizerSettings } from '../config/definitions/authorizer-settings.ts';
-import { aclRuleSchema } from '../control-api/security/acl-fields.ts';
-import { expandRules } from '../control-api/security/acl-rules.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
-import type { Acl, AclRule } from '../public/security.ts';
+import { checked } from '../toolkit/client/checked-input.ts';
+import { aclRuleSchema } from '../toolkit/control-api/security/acl-fields.ts';
+import { expandRules } from '../toolkit/control-api/security/acl-rules.ts';
+import type { Acl, AclRule } from '../toolkit/public/security.ts';
 import type { BrokerOptions } from './broker-options.ts';
 import { invalidOption } from './checked-options.ts';
 

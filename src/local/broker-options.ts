@@ -1,11 +1,11 @@
 /** The options of `Broker.start`. The package publishes this module's declarations, so it imports only published types. */
 import type { LogSink } from '../base/logger.ts';
 import type { Policies } from '../controller/policies.ts';
-import type { NewRecord } from '../public/records.ts';
-import type { NewSchema, ProduceOptions } from '../public/schemas.ts';
-import type { AclRule } from '../public/security.ts';
-import type { ExportedSnapshot, Snapshot } from '../public/snapshots.ts';
 import type { AuthorizerFunction } from '../security/authorization/authorization-request.ts';
+import type { NewRecord } from '../toolkit/public/records.ts';
+import type { NewSchema, ProduceOptions } from '../toolkit/public/schemas.ts';
+import type { AclRule } from '../toolkit/public/security.ts';
+import type { ExportedSnapshot, Snapshot } from '../toolkit/public/snapshots.ts';
 
 /**
  * Kafka settings by name, such as `{ 'num.partitions': 3 }`. Numbers and booleans are converted to strings, and entries

@@ -4,8 +4,8 @@
  * the caller's. Objects are changed in place, because snapshots and records are recognized by their identity.
  */
 import { OttlaError } from '../base/ottla-error.ts';
-import { KafkaRecord } from '../public/records.ts';
-import { Testkit } from '../public/testkit.ts';
+import { KafkaRecord } from '../toolkit/public/records.ts';
+import { Testkit } from '../toolkit/public/testkit.ts';
 
 type Realm = typeof globalThis;
 type Callable = (...args: unknown[]) => unknown;

@@ -1,9 +1,9 @@
 /** Loads the seeds or the snapshot of a cluster whose brokers run in other processes, with the same credentials as the nodes. */
 import { systemClock, systemRandom, systemTimer } from '../base/system.ts';
-import type { ClientSession } from '../client/client-session.ts';
-import { ClusterClient } from '../client/cluster-client.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { NodeAddress } from '../peers/controller-channel.ts';
+import type { ClientSession } from '../toolkit/client/client-session.ts';
+import { ClusterClient } from '../toolkit/client/cluster-client.ts';
 import { clientsOf } from './cluster-topics.ts';
 
 /** The brokers hold the requests of clients until the seeds are loaded, but they take this client ID for a broker. */

@@ -1,12 +1,12 @@
 /** The links through which the control API reaches the brokers of an embedded cluster. */
 import { setMaxListeners } from 'node:events';
 import { unlessAborted } from '../base/abortable-waits.ts';
-import type { BrokerControl } from '../control-api/brokers/broker-control.ts';
-import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
-import { LinkedCluster, localLink, type NodeLink } from '../control-api/link/linked-cluster.ts';
 import { systemPlatform } from '../node/platform.ts';
-import { TestkitError } from '../public/errors.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
+import type { BrokerControl } from '../toolkit/control-api/brokers/broker-control.ts';
+import type { ClusterLinks } from '../toolkit/control-api/link/cluster-links.ts';
+import { LinkedCluster, localLink, type NodeLink } from '../toolkit/control-api/link/linked-cluster.ts';
+import { TestkitError } from '../toolkit/public/errors.ts';
 import { NodeUnavailableError } from '../wire/node-client.ts';
 import type { LocalBroker } from './local-broker.ts';
 

@@ -1,10 +1,10 @@
 /** Starts the broker or the cluster behind `Broker.start`. The options must have passed `checkStartOptions`. */
 import { inspect } from 'node:util';
 import { type Logger, type LogSink, loggerTo } from '../base/logger.ts';
-import { reportRefusals } from '../control-api/kdc/refusals.ts';
 import { providerAccess } from '../io/regular-file.ts';
+import { Node } from '../node/node.ts';
 import { loadConfig } from '../node/settings/load-config.ts';
-import { Node } from '../node.ts';
+import { reportRefusals } from '../toolkit/control-api/kdc/refusals.ts';
 import { aclsOption } from './acls-option.ts';
 import type { BrokerOptions, ClusterOptions } from './broker-options.ts';
 import { isFormatted } from './formatted-directory.ts';

@@ -7,12 +7,12 @@
  */
 
 import { setMaxListeners } from 'node:events';
-import type { BrokerAction } from '../control-api/brokers/broker-control.ts';
 import { SeverableNetwork } from '../net/severable-network.ts';
+import type { Node } from '../node/node.ts';
 import type { Platform } from '../node/platform.ts';
 import { ClusterError } from '../node/public-errors.ts';
-import type { Node } from '../node.ts';
-import type { LocalState } from '../public/cluster.ts';
+import type { BrokerAction } from '../toolkit/control-api/brokers/broker-control.ts';
+import type { LocalState } from '../toolkit/public/cluster.ts';
 import { PausablePlatform } from './pausable-platform.ts';
 
 export interface LocalBrokerOptions {

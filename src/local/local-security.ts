@@ -13,7 +13,6 @@ import { splitListener } from '../config/listeners.ts';
 import { composeSettings, type NodeConfigSources } from '../config/sources/compose-settings.ts';
 import type { Login } from '../config/sources/login-module-text.ts';
 import { protocolOf, type SecurityFlagNames, type SecurityFlags } from '../config/sources/security-flags.ts';
-import type { KdcControl } from '../control-api/kdc/kdc-control.ts';
 import {
   isPresent,
   privateTemporaryDirectory,
@@ -21,8 +20,9 @@ import {
   replaceFileWithMode,
 } from '../io/private-files.ts';
 import { StartError } from '../node/public-errors.ts';
-import type { KerberosFiles } from '../public/kerberos.ts';
 import { CA_CERTIFICATE_FILE, KDC_STATE_FILE } from '../quorum/directory-contents.ts';
+import type { KdcControl } from '../toolkit/control-api/kdc/kdc-control.ts';
+import type { KerberosFiles } from '../toolkit/public/kerberos.ts';
 import { type Certificates, certifiedNames, prepareCertificates } from './certificates.ts';
 import { CLIENT_MECHANISM, removeClientProperties, writeAddress, writeClientProperties } from './client-properties.ts';
 import { type LocalKerberos, removeLocalKerberos, startLocalKerberos } from './kerberos/local-kerberos.ts';

@@ -1,13 +1,13 @@
 /** Checks the `schemas` option of `Broker.start`, and the schemas that its topics name. */
 import * as v from 'valibot';
 import { quoted } from '../base/phrases.ts';
-import { checked } from '../client/checked-input.ts';
-import { schemaTextOf } from '../client/schemas/subject-changes.ts';
-import { newSchemaFields, produceOptionFields } from '../control-api/schemas/operations.ts';
-import { hasSchema } from '../control-api/seeds/seed.ts';
-import type { StartupSchema } from '../control-api/seeds/startup-schemas.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
-import type { ProduceOptions } from '../public/schemas.ts';
+import { checked } from '../toolkit/client/checked-input.ts';
+import { schemaTextOf } from '../toolkit/client/schemas/subject-changes.ts';
+import { newSchemaFields, produceOptionFields } from '../toolkit/control-api/schemas/operations.ts';
+import { hasSchema } from '../toolkit/control-api/seeds/seed.ts';
+import type { StartupSchema } from '../toolkit/control-api/seeds/startup-schemas.ts';
+import type { ProduceOptions } from '../toolkit/public/schemas.ts';
 import type { BrokerOptions } from './broker-options.ts';
 import { invalidOption } from './checked-options.ts';
 

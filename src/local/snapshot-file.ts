@@ -5,11 +5,11 @@ import { quoted } from '../base/phrases.ts';
 import { printable } from '../base/printable.ts';
 import { runToCompletion } from '../base/steps.ts';
 import { decodeTextFile } from '../base/text-file.ts';
-import { importSnapshot, isExported } from '../control-api/copy/exported-snapshot.ts';
-import { batchPositions, type StoredSnapshot } from '../control-api/reset/stored-snapshot.ts';
 import { isTooLarge, readLimited } from '../io/limited-read.ts';
-import { assertJson, JsonLimitError, JsonSyntaxError } from '../json/json-reader.ts';
-import type { ExportedSnapshot } from '../public/snapshots.ts';
+import { batchPositions, type StoredSnapshot } from '../toolkit/control-api/reset/stored-snapshot.ts';
+import { importSnapshot, isExported } from '../toolkit/control-api/snapshots/exported-snapshot.ts';
+import { assertJson, JsonLimitError, JsonSyntaxError } from '../toolkit/json/json-reader.ts';
+import type { ExportedSnapshot } from '../toolkit/public/snapshots.ts';
 import { computeCrc, crc } from '../wire/records/record-batch.ts';
 import { invalidOption } from './checked-options.ts';
 

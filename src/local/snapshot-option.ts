@@ -1,13 +1,13 @@
 /** Resolves the `from` option of `Broker.start`. */
 import { errorMessage } from '../base/error-text.ts';
-import { fittedTo } from '../control-api/copy/copy-snapshot.ts';
-import { importSnapshot, isExported } from '../control-api/copy/exported-snapshot.ts';
-import { contentOf, type StoredSnapshot, snapshotHandle } from '../control-api/reset/stored-snapshot.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { CopyMarker } from '../node/copy-marker.ts';
 import { StartError } from '../node/public-errors.ts';
-import { downloadOf } from '../public/snapshot-origins.ts';
-import type { ExportedSnapshot, Snapshot } from '../public/snapshots.ts';
+import { contentOf, type StoredSnapshot, snapshotHandle } from '../toolkit/control-api/reset/stored-snapshot.ts';
+import { fittedTo } from '../toolkit/control-api/snapshots/copy-snapshot.ts';
+import { importSnapshot, isExported } from '../toolkit/control-api/snapshots/exported-snapshot.ts';
+import { downloadOf } from '../toolkit/public/snapshot-origins.ts';
+import type { ExportedSnapshot, Snapshot } from '../toolkit/public/snapshots.ts';
 import { invalidOption } from './checked-options.ts';
 import { isFormatted } from './formatted-directory.ts';
 

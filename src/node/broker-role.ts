@@ -5,11 +5,11 @@
  */
 
 import { randomUuid } from '../base/uuid.ts';
-import type { BrokerStartup } from '../control-api/reset/startup-state.ts';
 import { presenceClientId } from '../controller/broker-connections.ts';
 import type { RegistrationDeadline } from '../controller/registration-error.ts';
 import { InlineCompaction } from '../log/cleaner/inline-compaction.ts';
 import type { LogDirectories } from '../log/directory/log-directories.ts';
+import { CompactionThread } from '../log/workers/compaction-thread.ts';
 import { ottlaIncarnationId } from '../metadata/broker-kinds.ts';
 import { isLastActiveBroker } from '../metadata/broker-states.ts';
 import { METADATA_VERSION, supportedFeatures } from '../metadata/features.ts';
@@ -22,8 +22,8 @@ import { CONTROLLER_CHANNEL, ControllerChannel } from '../peers/controller-chann
 import { DirectoryReports } from '../peers/directory-reports.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { refuseRemoteRecords } from '../replication/tiered-takeover.ts';
+import type { BrokerStartup } from '../toolkit/control-api/reset/startup-state.ts';
 import type { NodeClients } from '../wire/node-client.ts';
-import { CompactionThread } from '../workers/compaction-thread.ts';
 import { BrokerParts } from './broker.ts';
 import { quorumReplica } from './controller-apis.ts';
 import { listenerImage } from './node-addresses.ts';

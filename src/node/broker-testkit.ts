@@ -2,13 +2,18 @@
 import { setMaxListeners } from 'node:events';
 import type { Api } from '../apis/pipeline/dispatch.ts';
 import type { Random } from '../base/random.ts';
-import type { BrokerControl } from '../control-api/brokers/broker-control.ts';
-import type { Caller, ClusterLinks, NodeService, TestkitNode } from '../control-api/link/cluster-links.ts';
-import { LinkedCluster, localLink, type NodeLink, TESTKIT_CLIENT_ID } from '../control-api/link/linked-cluster.ts';
-import { PeerLinks } from '../control-api/link/peer-links.ts';
-import { linkApi } from '../control-api/link/peer-server.ts';
-import { TestkitError } from '../public/errors.ts';
 import { type Permissions, SUPER_USER_PERMISSIONS } from '../security/authorization/permissions.ts';
+import type { BrokerControl } from '../toolkit/control-api/brokers/broker-control.ts';
+import type { Caller, ClusterLinks, NodeService, TestkitNode } from '../toolkit/control-api/link/cluster-links.ts';
+import {
+  LinkedCluster,
+  localLink,
+  type NodeLink,
+  TESTKIT_CLIENT_ID,
+} from '../toolkit/control-api/link/linked-cluster.ts';
+import { PeerLinks } from '../toolkit/control-api/link/peer-links.ts';
+import { linkApi } from '../toolkit/control-api/link/peer-server.ts';
+import { TestkitError } from '../toolkit/public/errors.ts';
 import type { ConnectionContext, Reply } from '../wire/connection-context.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import type { VersionRange } from '../wire/versions.ts';

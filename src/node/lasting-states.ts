@@ -1,5 +1,5 @@
 /** The state of the control API that outlives a broker's restarts. A local cluster keeps one for each of its brokers. */
-import type { LastingState, TestkitNode } from '../control-api/link/cluster-links.ts';
+import type { LastingState, TestkitNode } from '../toolkit/control-api/link/cluster-links.ts';
 
 export class LastingStates {
   readonly #states = new Map<unknown, LastingState>();

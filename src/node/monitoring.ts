@@ -12,13 +12,13 @@ import { type Endpoint, isLoopback } from '../config/listeners.ts';
 import type { LogDirectories } from '../log/directory/log-directories.ts';
 import type { MetricSource } from '../metrics/metric-family.ts';
 import { RequestMetricsTable } from '../metrics/request-metrics.ts';
-import { connectionMetrics, logMetrics } from '../monitoring/broker-metrics.ts';
-import { clusterMetrics } from '../monitoring/cluster-metrics.ts';
+import { ClientTelemetry } from '../metrics/telemetry/client-telemetry.ts';
 import { ALLOWED_HOSTS_SETTING, hostNameOf, isOwnHost } from '../net/host-header.ts';
 import type { SocketServer } from '../net/socket-server.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
-import { ClientTelemetry } from '../telemetry/client-telemetry.ts';
 import type { BrokerParts } from './broker.ts';
+import { connectionMetrics, logMetrics } from './monitoring/broker-metrics.ts';
+import { clusterMetrics } from './monitoring/cluster-metrics.ts';
 
 /** The values of Kafka's BrokerState metric. */
 export const nodeState = { STARTING: 1, RECOVERY: 2, RUNNING: 3, CONTROLLED_SHUTDOWN: 6, SHUTTING_DOWN: 7 } as const;
@@ -120,10 +120,10 @@ export class Monitoring {
     if (endpoint === null) return;
     const [{ MonitoringServer }, { loadExposition }, { buildMetrics, processMetrics }, { openProcessView }] =
       await Promise.all([
-        import('../monitoring/monitoring-server.ts'),
+        import('./monitoring/monitoring-server.ts'),
         import('../metrics/exposition.ts'),
-        import('../monitoring/process-metrics.ts'),
-        import('../monitoring/process-view.ts'),
+        import('./monitoring/process-metrics.ts'),
+        import('./monitoring/process-view.ts'),
       ]);
     // The exposition module is loaded before anything is opened. Loading throws if the module's npm package is missing,
     // and this order leaves nothing to close in that case.

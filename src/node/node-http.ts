@@ -1,15 +1,15 @@
 /** Decides who serves an HTTP connection to a broker's port. The HTTP server is created for the first one. */
 
-import { errorResponse } from '../control-api/http/error-responses.ts';
-import { ListenerAccess } from '../control-api/http/listener-access.ts';
-import { RequestHandler } from '../control-api/http/request-handler.ts';
-import type { TestkitNode } from '../control-api/link/cluster-links.ts';
-import { newRegistryHandler } from '../control-api/registry/http-handler.ts';
-import { type ExchangeHandler, HttpServer } from '../http/http-server.ts';
-import { HttpError, rawErrorResponse } from '../http/responses.ts';
 import type { HttpService } from '../net/http-connection.ts';
-import { TestkitError } from '../public/errors.ts';
-import { isRegistryPath } from '../schema-registry/http/registry-handler.ts';
+import { errorResponse } from '../toolkit/control-api/http/error-responses.ts';
+import { ListenerAccess } from '../toolkit/control-api/http/listener-access.ts';
+import { RequestHandler } from '../toolkit/control-api/http/request-handler.ts';
+import type { TestkitNode } from '../toolkit/control-api/link/cluster-links.ts';
+import { newRegistryHandler } from '../toolkit/control-api/registry/http-handler.ts';
+import { type ExchangeHandler, HttpServer } from '../toolkit/http/http-server.ts';
+import { HttpError, rawErrorResponse } from '../toolkit/http/responses.ts';
+import { TestkitError } from '../toolkit/public/errors.ts';
+import { isRegistryPath } from '../toolkit/schema-registry/http/registry-handler.ts';
 import type { NodeContext } from './node-context.ts';
 
 export interface HttpServices {

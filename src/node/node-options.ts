@@ -6,10 +6,6 @@ import type { OttlaErrorCode } from '../base/ottla-error.ts';
 import { PackageLoadError } from '../base/packages.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
-import type { BrokerControl } from '../control-api/brokers/broker-control.ts';
-import type { KdcControl } from '../control-api/kdc/kdc-control.ts';
-import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
-import type { StartupState } from '../control-api/reset/startup-state.ts';
 import type { Policies } from '../controller/policies.ts';
 import { RegistrationError } from '../controller/registration-error.ts';
 import type { FileSystem } from '../io/file-system.ts';
@@ -23,10 +19,14 @@ import {
   UnsupportedFormatError,
 } from '../log/storage-error.ts';
 import { BindError } from '../net/socket-server.ts';
-import type { Acl } from '../public/security.ts';
 import { FormatError, type FormatOptions } from '../quorum/format.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import { QuorumStorageError } from '../quorum/quorum-storage.ts';
+import type { BrokerControl } from '../toolkit/control-api/brokers/broker-control.ts';
+import type { KdcControl } from '../toolkit/control-api/kdc/kdc-control.ts';
+import type { ClusterLinks } from '../toolkit/control-api/link/cluster-links.ts';
+import type { StartupState } from '../toolkit/control-api/reset/startup-state.ts';
+import type { Acl } from '../toolkit/public/security.ts';
 import type { BrokerParts } from './broker.ts';
 import type { LastingStates } from './lasting-states.ts';
 import { MonitoringPortError } from './monitoring.ts';

@@ -9,6 +9,7 @@ import { LogDirectories } from '../log/directory/log-directories.ts';
 import { LogDirectory, type LogDirectoryOptions } from '../log/directory/log-directory.ts';
 import { MemoryLimit } from '../log/directory/memory-limit.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
+import { recoveryThreads } from '../log/workers/recovery-thread.ts';
 import { LATEST_METADATA_VERSION, metadataVersionName } from '../metadata/features.ts';
 import { FirstStart } from '../quorum/first-start.ts';
 import {
@@ -17,7 +18,6 @@ import {
   rejectClusterDirectories,
 } from '../quorum/node-directories.ts';
 import { refuseNewerRelease, releaseMismatch } from '../quorum/release-check.ts';
-import { recoveryThreads } from '../workers/recovery-thread.ts';
 import type { NodeContext } from './node-context.ts';
 import type { NodeOptions } from './node-options.ts';
 import { hasThreads, type Platform } from './platform.ts';

@@ -2,10 +2,10 @@
 import type { ApiTable, DispatchOptions } from '../apis/pipeline/dispatch.ts';
 import { ConfigError } from '../config/config-key.ts';
 import type { NodeConfig } from '../config/node-config.ts';
-import { EMULATE_RELEASE, emulatedRelease } from '../emulation/emulated-release.ts';
-import { isBefore } from '../emulation/tables/releases.ts';
-import { type OldApiServices, oldApis } from '../old-clients/old-apis.ts';
-import { advertisingOldVersions, isOldVersion, OLD_CLIENTS_ENABLE } from '../old-clients/removed-versions.ts';
+import { EMULATE_RELEASE, emulatedRelease } from '../releases/emulation/emulated-release.ts';
+import { isBefore } from '../releases/emulation/tables/releases.ts';
+import { type OldApiServices, oldApis } from '../releases/old-clients/old-apis.ts';
+import { advertisingOldVersions, isOldVersion, OLD_CLIENTS_ENABLE } from '../releases/old-clients/removed-versions.ts';
 
 /** Throws ConfigError if the setting contradicts the emulated release. */
 export function servesOldClients(config: NodeConfig): boolean {

@@ -1,4 +1,4 @@
-/** A node's dependencies on the outside world. They are either the real ones or a simulation (test/chaos/sim). */
+/** A node's dependencies on the outside world. They are either the real ones or a simulation (test/simulation). */
 import { hostname } from 'node:os';
 import { BufferPool } from '../base/buffer-pool.ts';
 import type { Clock, Timer } from '../base/clock.ts';

@@ -1,14 +1,14 @@
 /** Adds the ACLs of `--acl-file` or the `acls` option. Every broker does so before it serves its first client. */
 
 import type { Logger } from '../base/logger.ts';
-import { pollUntil } from '../client/admin/polling.ts';
-import type { TestkitNode } from '../control-api/link/cluster-links.ts';
-import { LinkedCluster, localLink } from '../control-api/link/linked-cluster.ts';
-import { bindingOf } from '../control-api/security/acl-codes.ts';
-import { likelyMistake } from '../control-api/security/acl-mistakes.ts';
-import { addAcls } from '../control-api/security/acls.ts';
-import { inSession } from '../control-api/session.ts';
-import type { Acl } from '../public/security.ts';
+import { pollUntil } from '../toolkit/client/admin/polling.ts';
+import type { TestkitNode } from '../toolkit/control-api/link/cluster-links.ts';
+import { LinkedCluster, localLink } from '../toolkit/control-api/link/linked-cluster.ts';
+import { bindingOf } from '../toolkit/control-api/security/acl-codes.ts';
+import { likelyMistake } from '../toolkit/control-api/security/acl-mistakes.ts';
+import { addAcls } from '../toolkit/control-api/security/acls.ts';
+import { inSession } from '../toolkit/control-api/session.ts';
+import type { Acl } from '../toolkit/public/security.ts';
 import { rejectSeeds } from './startup-seeds.ts';
 
 const TIMEOUT_MS = 30_000;

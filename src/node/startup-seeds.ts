@@ -1,11 +1,11 @@
 /** Loads the schemas and the seeds of a broker or a local cluster, and reports a failure as a StartError. */
 
 import type { Logger } from '../base/logger.ts';
-import type { ClusterLinks } from '../control-api/link/cluster-links.ts';
-import { loadSeeds, type Seeding } from '../control-api/seeds/load-seeds.ts';
-import { applySchemas, type StartupContent } from '../control-api/seeds/startup-schemas.ts';
-import { inSession } from '../control-api/session.ts';
-import { TestkitError } from '../public/errors.ts';
+import type { ClusterLinks } from '../toolkit/control-api/link/cluster-links.ts';
+import { loadSeeds, type Seeding } from '../toolkit/control-api/seeds/load-seeds.ts';
+import { applySchemas, type StartupContent } from '../toolkit/control-api/seeds/startup-schemas.ts';
+import { inSession } from '../toolkit/control-api/session.ts';
+import { TestkitError } from '../toolkit/public/errors.ts';
 import { StartError } from './public-errors.ts';
 
 export function applySchemasIn(

@@ -22,7 +22,7 @@ async function runGate(files: Record<string, string>) {
   write('test/support/gate/shards.json', '[]');
   const projects = [
     { test: { name: 'quick', include: ['test/unit/**/*.test.ts'] } },
-    { test: { name: 'compat', include: ['test/{compat,chaos,release}/**/*.test.ts'] } },
+    { test: { name: 'compat', include: ['test/{compat,crash,simulation,release}/**/*.test.ts'] } },
   ];
   const reporters = [join(repositoryPath, 'test/support/gate/summary-reporter.ts')];
   const config = { cacheDir: 'cache', test: { projects, reporters, maxWorkers: 1, cache: false } };
@@ -75,16 +75,16 @@ test('a tool test that fails twice, or is skipped the second time, is a failure'
 test('unit, crash, simulation and data-loss tests are not rerun, even beside a test that could be', async () => {
   const { exitCode, stdout, lines, runs } = await runGate({
     'test/unit/log/log.test.ts': failsOnce('appends'),
-    'test/chaos/process/kill-nine.test.ts': failsOnce('survives'),
-    'test/chaos/sim/sim.test.ts': failsOnce('seed 1'),
+    'test/crash/kill-nine.test.ts': failsOnce('survives'),
+    'test/simulation/sim.test.ts': failsOnce('seed 1'),
     'test/release/stored-data.test.ts': failsOnce('opens'),
     'test/compat/kafkajs-idempotence.test.ts': failsOnce('loses nothing'),
     'test/compat/clients/go.test.ts': failsOnce('creates a topic') + failsOnce('a group reads every record once'),
   });
   expect(runs).toEqual([1, 1, 1, 1, 1, 1]);
   expect(stdout).not.toContain('Flaky');
-  expect(lines).toContain('  test/chaos/sim/sim.test.ts > seed 1');
-  expect(stdout).toMatch(/^ +\d+\.\d s {2}test\/chaos\/sim\/sim\.test\.ts$/m);
+  expect(lines).toContain('  test/simulation/sim.test.ts > seed 1');
+  expect(stdout).toMatch(/^ +\d+\.\d s {2}test\/simulation\/sim\.test\.ts$/m);
   expect(stdout.split('First error of each file:')[1]).toContain('expected 1 to be greater than 1');
   expect(lines.at(-1)).toBe('4 passed, 7 failed');
   expect(exitCode).toBe(1);

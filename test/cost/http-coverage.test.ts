@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { httpRows } from '../../bench/cost/http-rows.ts';
 import { casesOf, isQuick } from '../../bench/cost/row.ts';
-import { allRoutes, pathFields } from '../../src/control-api/http/routes.ts';
+import { allRoutes, pathFields } from '../../src/toolkit/control-api/http/routes.ts';
 
 it.each(allRoutes())('the cost table covers every input of the route of %s', (name, route) => {
   const rows = httpRows.filter(({ entry }) => entry === name);

@@ -1,7 +1,7 @@
 // Damaged Avro schemas, payloads and values must be refused with the expected errors, and whatever is accepted must be stable.
 import { expect, test } from 'vitest';
-import { parseExactJson } from '../../src/json/exact-json.ts';
-import { SchemaError, ValueError } from '../../src/schema-formats/parsed-schema.ts';
+import { parseExactJson } from '../../src/toolkit/json/exact-json.ts';
+import { SchemaError, ValueError } from '../../src/toolkit/schema-formats/parsed-schema.ts';
 import { avroText, encoded } from '../support/avro.ts';
 import { AvroGenerator, type Tree, textOf } from '../support/avro-generator.ts';
 import { SeededRandom } from './seeded-random.ts';

@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogSink } from '../../src/base/logger.ts';
 import { Broker } from '../../src/index.ts';
-import { withOldVersions } from '../../src/old-clients/schemas.ts';
+import { withOldVersions } from '../../src/releases/old-clients/schemas.ts';
 import { decode } from '../../src/wire/codec.ts';
 import { batch } from '../compat/differential/script.ts';
 import {

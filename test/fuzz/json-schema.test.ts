@@ -2,7 +2,7 @@
 
 import { Ajv } from 'ajv';
 import { expect, test } from 'vitest';
-import { SchemaError } from '../../src/schema-formats/parsed-schema.ts';
+import { SchemaError } from '../../src/toolkit/schema-formats/parsed-schema.ts';
 import { problemOf, schemaOf } from '../unit/schema-formats/json-schema/support.ts';
 import { SeededRandom } from './seeded-random.ts';
 

@@ -1,6 +1,6 @@
 // Mutates either a request's fields, so that it still decodes and reaches the API's validation, or its raw bytes.
 
-import { withOldVersions } from '../../src/old-clients/schemas.ts';
+import { withOldVersions } from '../../src/releases/old-clients/schemas.ts';
 import { decode } from '../../src/wire/codec.ts';
 import { buildBatch } from '../../src/wire/records/records.ts';
 import type { Fields, Type } from '../../src/wire/schema.ts';

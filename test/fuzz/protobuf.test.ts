@@ -1,6 +1,6 @@
 // Mutated Protobuf schemas, descriptors and records. OTTLA_FUZZ_SEED and OTTLA_FUZZ_COUNT make other and longer runs.
 import { expect, test } from 'vitest';
-import { type ParsedSchema, SchemaError, ValueError } from '../../src/schema-formats/parsed-schema.ts';
+import { type ParsedSchema, SchemaError, ValueError } from '../../src/toolkit/schema-formats/parsed-schema.ts';
 import { encoded, LEGACY, LEGACY_JSON, mutatedProto, ORDER, ORDER_JSON, proto } from '../support/protobuf.ts';
 import { SeededRandom } from './seeded-random.ts';
 

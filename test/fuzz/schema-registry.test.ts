@@ -1,6 +1,6 @@
 // Mutated requests and stored records must never make the registry's core throw, or corrupt its state.
 import { expect, test } from 'vitest';
-import { accessOf } from '../../src/schema-registry/request-access.ts';
+import { accessOf } from '../../src/toolkit/schema-registry/request-access.ts';
 import { avro, schemaKey, TestRegistry, uses } from '../unit/schema-registry/core/test-registry.ts';
 import { SeededRandom } from './seeded-random.ts';
 

@@ -1,7 +1,7 @@
 // Short ways to write Avro schemas and values in tests.
-import { parseExactJson } from '../../src/json/exact-json.ts';
-import { parseSchema } from '../../src/schema-formats/parse-schema.ts';
-import { type ParsedSchema, ValueError } from '../../src/schema-formats/parsed-schema.ts';
+import { parseExactJson } from '../../src/toolkit/json/exact-json.ts';
+import { parseSchema } from '../../src/toolkit/schema-formats/parse-schema.ts';
+import { type ParsedSchema, ValueError } from '../../src/toolkit/schema-formats/parsed-schema.ts';
 
 export function avroText(text: string, references: readonly ParsedSchema[] = [], isStored = false): ParsedSchema {
   return parseSchema('AVRO', {

@@ -1,4 +1,4 @@
-import { APIS_WITH_OLD_VERSIONS } from '../../src/old-clients/removed-versions.ts';
+import { APIS_WITH_OLD_VERSIONS } from '../../src/releases/old-clients/removed-versions.ts';
 import { versionsOf } from './clients/raw-client.ts';
 
 /** The versions of an API that Kafka 4.0 removed, ascending. */

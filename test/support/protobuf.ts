@@ -1,7 +1,7 @@
 // Protobuf schemas and shorthands that the unit, fuzz and oracle tests share.
-import { parseExactJson } from '../../src/json/exact-json.ts';
-import { parseSchema } from '../../src/schema-formats/parse-schema.ts';
-import type { ParsedSchema } from '../../src/schema-formats/parsed-schema.ts';
+import { parseExactJson } from '../../src/toolkit/json/exact-json.ts';
+import { parseSchema } from '../../src/toolkit/schema-formats/parse-schema.ts';
+import type { ParsedSchema } from '../../src/toolkit/schema-formats/parsed-schema.ts';
 import type { SeededRandom } from '../fuzz/seeded-random.ts';
 
 export const PROTO2 = 'syntax = "proto2";';

@@ -57,7 +57,7 @@ test("each of the log's test files runs once more on disks that ignore case", ()
 test('a shard runs every process test on the release of Node.js that the Dockerfile ships', () => {
   const major = Number(/^FROM node:(\d+)/m.exec(read('Dockerfile'))![1]);
   const paths = pathsOf((run) => SHARDS[run.shard - 1]?.node === major);
-  expect(paths).toEqual(expect.arrayContaining(filesIn('test/chaos/process')));
+  expect(paths).toEqual(expect.arrayContaining(filesIn('test/crash')));
 });
 
 test('every benchmark has a smoke run', async () => {

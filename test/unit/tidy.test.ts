@@ -49,7 +49,7 @@ const rules: Record<string, readonly string[]> = {
 };
 
 /** The entry points and the wiring. They may import everything, hold no Kafka rule, and are imported only by each other. */
-const composition = new Set(['main.ts', 'index.ts', 'cli', 'local', 'node.ts', 'node']);
+const composition = new Set(['main.ts', 'index.ts', 'cli', 'local', 'node']);
 
 /** The only files that may import each Node or npm module. Folders end with a slash. */
 const restrictedModules: Record<string, readonly string[]> = {
@@ -59,10 +59,16 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:dns/promises': ['net/'],
   // The codecs read their own WebAssembly files, which are no part of a broker's disk.
   // The console only shows the import in a code example.
-  'node:fs': ['io/', 'cli/', 'wire/records/wasm-module.ts', 'console/topics/snippets.ts'],
+  'node:fs': ['io/', 'cli/', 'wire/records/wasm-module.ts', 'toolkit/console/topics/snippets.ts'],
   'node:fs/promises': ['io/'],
-  'node:http': ['monitoring/', 'http/', 'control-api/remote/', 'net/http-get.ts', 'net/http-post.ts'],
-  'node:https': ['control-api/remote/', 'net/http-get.ts', 'net/http-post.ts'],
+  'node:http': [
+    'node/monitoring/',
+    'toolkit/http/',
+    'toolkit/control-api/remote/',
+    'net/http-get.ts',
+    'net/http-post.ts',
+  ],
+  'node:https': ['toolkit/control-api/remote/', 'net/http-get.ts', 'net/http-post.ts'],
   'node:child_process': ['cli/', 'io/'],
   'node:timers': [],
   'node:timers/promises': ['base/real-timers.ts'],
@@ -116,9 +122,11 @@ function importsOf(text: string): Import[] {
   return found;
 }
 
-/** Returns the first path segment below src, which is a folder or a top-level file. */
+/** Returns the name of the folder or top-level file below src. The folders of the toolkit, and a few others, have their own rows. */
 function folderOf(path: string): string {
-  return path.split('/')[0]!;
+  return path
+    .replace(/^(toolkit\/|releases\/|metrics\/(?=telemetry\/)|log\/(?=workers\/)|node\/(?=monitoring\/))/, '')
+    .split('/')[0]!;
 }
 
 interface SourceFile {
@@ -164,7 +172,7 @@ describe('tidy:', () => {
         const path = target(file, specifier);
         if (path === null) continue;
         const other = folderOf(path);
-        const mayUseSystem = realOnes.has(file.path) || /^workers\/.*-worker\.ts$/.test(file.path);
+        const mayUseSystem = realOnes.has(file.path) || /^log\/workers\/.*-worker\.ts$/.test(file.path);
         if ((other !== folder && !rule.includes(other)) || (realOnes.has(path) && !mayUseSystem))
           wrong.push(`${file.path} imports ${path}`);
       }

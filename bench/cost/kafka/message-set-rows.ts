@@ -1,7 +1,7 @@
 /** The Kafka rows for message formats v0 and v1, whose conversion can cost far more than the size of a request suggests. */
 import { gzipSync } from 'node:zlib';
-import { INNER_MESSAGE_SIZE_MAX } from '../../../src/old-clients/message-sets/message-reader.ts';
-import { REQUEST_GROWTH_MAX } from '../../../src/old-clients/produce.ts';
+import { INNER_MESSAGE_SIZE_MAX } from '../../../src/releases/old-clients/message-sets/message-reader.ts';
+import { REQUEST_GROWTH_MAX } from '../../../src/releases/old-clients/produce.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import type { CompressionType } from '../../../src/wire/records/record-batch.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';

@@ -1,14 +1,14 @@
 /** The flags of `ottla acls`, and the rules that they stand for. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { suggestion } from '../../client/checked-input.ts';
-import { invalid, type Resource, shortcutOperations } from '../../control-api/security/acl-rules.ts';
-import type { Acl, AclRule } from '../../public/security.ts';
 import {
   CLUSTER_RESOURCE_NAME,
   displayName,
   OPERATION_CODES,
   type Operation,
 } from '../../security/authorization/acl-types.ts';
+import { suggestion } from '../../toolkit/client/checked-input.ts';
+import { invalid, type Resource, shortcutOperations } from '../../toolkit/control-api/security/acl-rules.ts';
+import type { Acl, AclRule } from '../../toolkit/public/security.ts';
 
 export interface AclFlags {
   principal?: string[];

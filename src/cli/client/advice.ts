@@ -1,6 +1,6 @@
 /** `ottla advice` */
 import type { Command } from 'commander';
-import type { Advice } from '../../public/delivery.ts';
+import type { Advice } from '../../toolkit/public/delivery.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { NegativeResultError } from './exit-codes.ts';

@@ -2,8 +2,8 @@
 import type { BinaryFormat } from '../../base/binary-formats.ts';
 import { quoted } from '../../base/phrases.ts';
 import { runToCompletion } from '../../base/steps.ts';
-import { bytesOfBase64 } from '../../json/json-literals.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { bytesOfBase64 } from '../../toolkit/json/json-literals.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 
 interface Syntax {
   readonly rule: string;

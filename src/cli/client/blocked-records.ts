@@ -1,6 +1,6 @@
 /** A read of committed records ends at the oldest open transaction, which looks like the end of the topic. */
-import type { ClientSession } from '../../client/client-session.ts';
-import { blockedPartitions, blockedSentence } from '../../client/records/pending-markers.ts';
+import type { ClientSession } from '../../toolkit/client/client-session.ts';
+import { blockedPartitions, blockedSentence } from '../../toolkit/client/records/pending-markers.ts';
 
 /** Returns null if no transaction is open. The read itself reports any failure. */
 export async function blockedRecordsNote(

@@ -1,7 +1,7 @@
 /** `ottla broker` */
 import type { Command } from 'commander';
 import { formatEndpoint } from '../../config/listeners.ts';
-import type { BrokerAction } from '../../control-api/brokers/broker-control.ts';
+import type { BrokerAction } from '../../toolkit/control-api/brokers/broker-control.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { INT32_MAX, wholeNumber } from './flag-values.ts';

@@ -1,6 +1,6 @@
 /** A schema id in the input of `ottla produce` may come from another registry, and name a different schema in this one. */
-import type { EncodedRecord } from '../../client/records/encoded-record.ts';
-import { carriedId } from '../../client/schemas/schema-ids.ts';
+import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
+import { carriedId } from '../../toolkit/client/schemas/schema-ids.ts';
 import type { Output } from './output.ts';
 import type { InputFlags } from './record-input.ts';
 

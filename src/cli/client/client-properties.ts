@@ -1,11 +1,11 @@
 /** Combines the connection flags with the file of `--command-config`. The flags take precedence. */
 import { closestName } from '../../base/closest-name.ts';
-import { suggestion } from '../../client/checked-input.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { usesSasl, usesTls } from '../../config/listener-protocols.ts';
 import { type Endpoint, isLoopback } from '../../config/listeners.ts';
 import type { ClientTls } from '../../net/tls-context.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { suggestion } from '../../toolkit/client/checked-input.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import { type ClientSasl, loadSasl } from './client-sasl.ts';
 import { type ClientSettings, readClientSettings } from './client-settings.ts';
 import { loadTls } from './client-tls.ts';

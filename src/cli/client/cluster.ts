@@ -1,10 +1,15 @@
 /** `ottla cluster` */
 
 import type { Command } from 'commander';
-import { describeQuorum, type Quorum, registeredBrokers, zooKeeperControllers } from '../../client/admin/cluster.ts';
-import { nullIfUnsupported } from '../../client/request-errors.ts';
 import { formatEndpoint } from '../../config/listeners.ts';
-import { TestkitError } from '../../public/errors.ts';
+import {
+  describeQuorum,
+  type Quorum,
+  registeredBrokers,
+  zooKeeperControllers,
+} from '../../toolkit/client/admin/cluster.ts';
+import { nullIfUnsupported } from '../../toolkit/client/request-errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import { table } from '../banner.ts';
 import { addExamples, type Select } from './client-command.ts';
 import type { Context } from './context.ts';

@@ -1,9 +1,9 @@
 /** `ottla configs` */
 import { type Command, InvalidArgumentError } from 'commander';
 import { quoted } from '../../base/phrases.ts';
-import { suggestion } from '../../client/checked-input.ts';
-import type { ConfigChanges, GroupConfigEntry } from '../../public/configs.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { suggestion } from '../../toolkit/client/checked-input.ts';
+import type { ConfigChanges, GroupConfigEntry } from '../../toolkit/public/configs.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 

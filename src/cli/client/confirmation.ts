@@ -1,6 +1,6 @@
 /** Asks a person before a command destroys data. A script is not asked, because it has no terminal. */
 import type { Command } from 'commander';
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Context } from './context.ts';
 
 export interface ConfirmationFlags {

@@ -1,5 +1,5 @@
 /** Says how to correct the TLS and SASL settings, in terms of the flags or the file that they came from. */
-import type { OptionHints } from '../../control-api/remote/failure-causes.ts';
+import type { OptionHints } from '../../toolkit/control-api/remote/failure-causes.ts';
 import type { ClientProperties } from './client-properties.ts';
 import type { ClientFailure } from './client-sockets.ts';
 import { PASSWORD_VARIABLE } from './security-flags.ts';

@@ -5,7 +5,7 @@
 import { systemClock, systemTimer } from '../../base/system.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
 import { waitUntilServing } from '../../net/wait-until-serving.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import { errorName } from '../../wire/errors.ts';
 import type { NodeClient, NodeUnavailableError } from '../../wire/node-client.ts';
 import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';

@@ -1,16 +1,16 @@
 /** Opens the records that `ottla consume` reads, with or without a group. */
 import { setMaxListeners } from 'node:events';
 import { quoted } from '../../base/phrases.ts';
-import { listed, partitionName } from '../../client/admin/phrases.ts';
-import type { ClientSession } from '../../client/client-session.ts';
-import { ClusterClient } from '../../client/cluster-client.ts';
-import { GroupConsumer, type GroupOptions } from '../../client/consumer/group-consumer.ts';
-import type { RecordSource } from '../../client/consumer/record-source.ts';
-import { type ReadLimits, type TopicStart, TopicsReader } from '../../client/consumer/topics-reader.ts';
-import type { Isolation } from '../../client/records/partition-requests.ts';
-import type { ReadOptions } from '../../client/records/reader.ts';
 import type { Endpoint } from '../../config/listeners.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { listed, partitionName } from '../../toolkit/client/admin/phrases.ts';
+import type { ClientSession } from '../../toolkit/client/client-session.ts';
+import { ClusterClient } from '../../toolkit/client/cluster-client.ts';
+import { GroupConsumer, type GroupOptions } from '../../toolkit/client/consumer/group-consumer.ts';
+import type { RecordSource } from '../../toolkit/client/consumer/record-source.ts';
+import { type ReadLimits, type TopicStart, TopicsReader } from '../../toolkit/client/consumer/topics-reader.ts';
+import type { Isolation } from '../../toolkit/client/records/partition-requests.ts';
+import type { ReadOptions } from '../../toolkit/client/records/reader.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Context } from './context.ts';
 import { offsetsOfLast } from './last-records.ts';
 import type { Output } from './output.ts';

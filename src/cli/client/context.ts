@@ -1,10 +1,10 @@
 /** What a client command works with while it runs. */
 import type { Readable } from 'node:stream';
-import type { ClientSession } from '../../client/client-session.ts';
-import type { RegistryTransport } from '../../client/schemas/registry-transport.ts';
 import type { Endpoint } from '../../config/listeners.ts';
-import type { CLIENT_OPERATIONS } from '../../control-api/client-operations.ts';
-import type { Backend, Input, Output as Result } from '../../public/operations.ts';
+import type { ClientSession } from '../../toolkit/client/client-session.ts';
+import type { RegistryTransport } from '../../toolkit/client/schemas/registry-transport.ts';
+import type { CLIENT_OPERATIONS } from '../../toolkit/control-api/client-operations.ts';
+import type { Backend, Input, Output as Result } from '../../toolkit/public/operations.ts';
 import type { ClientProperties } from './client-properties.ts';
 import type { Output } from './output.ts';
 

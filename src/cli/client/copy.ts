@@ -1,10 +1,10 @@
 /** `ottla copy` */
 import type { Command } from 'commander';
 import { counted, quoted } from '../../base/phrases.ts';
-import { failuresSentence } from '../../client/filter/failures.ts';
-import { decodeCursor } from '../../client/replay/copy-cursor.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { CopyOptions, CopyStep } from '../../public/replay.ts';
+import { decodeCursor } from '../../toolkit/client/copy/copy-cursor.ts';
+import { failuresSentence } from '../../toolkit/client/filter/failures.ts';
+import type { CopyOptions, CopyStep } from '../../toolkit/public/copy.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { given, INT32_MAX, timeMs, wholeNumber } from './flag-values.ts';

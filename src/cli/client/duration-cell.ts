@@ -1,4 +1,4 @@
-import { formatDuration } from '../../control-api/time/duration.ts';
+import { formatDuration } from '../../toolkit/control-api/time/duration.ts';
 import type { Output } from './output.ts';
 import type { Cell } from './table.ts';
 

@@ -1,7 +1,7 @@
 /** `ottla events` */
 import type { Command } from 'commander';
 import { eventKinds } from '../../base/event-log.ts';
-import type { EventKind, EventOptions, KafkaEvent } from '../../public/events.ts';
+import type { EventKind, EventOptions, KafkaEvent } from '../../toolkit/public/events.ts';
 import { withRunnableCommands } from '../invocation.ts';
 import { localTime } from '../terminal-format.ts';
 import { addExamples, type Select } from './client-command.ts';

@@ -1,6 +1,6 @@
 /** The exit codes of the client commands, which let a script tell the kinds of failure apart. */
 import type { OttlaErrorCode } from '../../base/ottla-error.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 
 export const EXIT_CODES_HELP =
   'Exit codes: 0 success, 1 failed, 2 invalid usage or input, 3 not found, 4 timed out, 5 unreachable, 6 denied,\n7 a check found a problem.';

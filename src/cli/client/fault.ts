@@ -1,8 +1,8 @@
 /** `ottla fault` */
 import { type Command, InvalidArgumentError } from 'commander';
 import { counted } from '../../base/phrases.ts';
-import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
-import type { FaultRule } from '../../public/faults.ts';
+import { WAIT_MAX_MS } from '../../toolkit/client/wait-timeouts.ts';
+import type { FaultRule } from '../../toolkit/public/faults.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { durationMs, given, INT32_MAX, oneOf, timeoutMs, wholeNumber } from './flag-values.ts';

@@ -2,9 +2,9 @@
 import { InvalidArgumentError } from 'commander';
 import { errorMessage } from '../../base/error-text.ts';
 import { systemClock } from '../../base/system.ts';
-import { suggestion } from '../../client/checked-input.ts';
 import { type Endpoint, parseEndpoint } from '../../config/listeners.ts';
-import { parseDuration } from '../../control-api/time/duration.ts';
+import { suggestion } from '../../toolkit/client/checked-input.ts';
+import { parseDuration } from '../../toolkit/control-api/time/duration.ts';
 import { parseDate } from './time-flags.ts';
 
 export const INT32_MAX = 2 ** 31 - 1;

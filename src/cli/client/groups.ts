@@ -1,11 +1,11 @@
 /** `ottla groups` */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { quoted } from '../../base/phrases.ts';
-import { holdersOf } from '../../client/admin/holders.ts';
-import { findGroup } from '../../client/admin/membership.ts';
-import { suggestion } from '../../client/checked-input.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { GroupDetails, GroupSummary, SeekOptions } from '../../public/groups.ts';
+import { holdersOf } from '../../toolkit/client/admin/holders.ts';
+import { findGroup } from '../../toolkit/client/admin/membership.ts';
+import { suggestion } from '../../toolkit/client/checked-input.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { GroupDetails, GroupSummary, SeekOptions } from '../../toolkit/public/groups.ts';
 import { table } from '../banner.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';

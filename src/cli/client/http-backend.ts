@@ -1,12 +1,12 @@
 /** Calls Ottla's HTTP API with the CA, the client certificate and the login of the Kafka connection. */
 import { systemTimer } from '../../base/system.ts';
-import type { ClientSession } from '../../client/client-session.ts';
 import type { Endpoint } from '../../config/listeners.ts';
-import { ApiClient, InterruptedCallError } from '../../control-api/remote/api-client.ts';
-import type { HttpTarget } from '../../control-api/remote/http-request.ts';
-import { remoteBackend } from '../../control-api/remote/remote-backend.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { Backend } from '../../public/operations.ts';
+import type { ClientSession } from '../../toolkit/client/client-session.ts';
+import { ApiClient, InterruptedCallError } from '../../toolkit/control-api/remote/api-client.ts';
+import type { HttpTarget } from '../../toolkit/control-api/remote/http-request.ts';
+import { remoteBackend } from '../../toolkit/control-api/remote/remote-backend.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { Backend } from '../../toolkit/public/operations.ts';
 import { type ClientProperties, maySendPassword } from './client-properties.ts';
 import { httpHints } from './connection-advice.ts';
 

@@ -1,8 +1,8 @@
 /** Lets the CLI learn the last subscription of an empty group from Ottla's HTTP API, which the Kafka protocol cannot tell it. */
 
-import type { BrokerInsight } from '../../client/broker-insight.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { Backend } from '../../public/operations.ts';
+import type { BrokerInsight } from '../../toolkit/client/broker-insight.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { Backend } from '../../toolkit/public/operations.ts';
 
 /** Apache Kafka logs an HTTP request as invalid, so no request follows one that has failed. */
 export function httpInsight(http: Backend): BrokerInsight {

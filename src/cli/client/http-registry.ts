@@ -3,17 +3,21 @@
  * followed, because they could lead a login to another host.
  */
 import { systemTimer } from '../../base/system.ts';
-import type { RegistryRequest, RegistryResponse, RegistryTransport } from '../../client/schemas/registry-transport.ts';
 import { formatEndpoint } from '../../config/listeners.ts';
+import { httpsClientTls, tlsErrorText } from '../../net/tls-context.ts';
+import type {
+  RegistryRequest,
+  RegistryResponse,
+  RegistryTransport,
+} from '../../toolkit/client/schemas/registry-transport.ts';
 import {
   type HttpCall,
   type HttpFailure,
   type HttpResponse,
   type HttpTarget,
   sendHttp,
-} from '../../control-api/remote/http-request.ts';
-import { httpsClientTls, tlsErrorText } from '../../net/tls-context.ts';
-import { TestkitError } from '../../public/errors.ts';
+} from '../../toolkit/control-api/remote/http-request.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import { brokerApiClient, brokerLogin, type HttpBackendOptions, withKafkaDiagnosis } from './http-backend.ts';
 import { type RegistryLocation, registryLocations } from './registry-settings.ts';
 

@@ -1,5 +1,5 @@
 import { isLoopback } from '../../config/listeners.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Context } from './context.ts';
 import { brokerApiClient } from './http-backend.ts';
 

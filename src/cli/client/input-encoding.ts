@@ -1,5 +1,5 @@
 /** Converts standard input to UTF-8 if an editor or a shell saved it as UTF-16. Other bytes pass through unchanged. */
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 
 const UTF8_MARK = Buffer.from('\ufeff');
 const UTF32_MARKS = [Buffer.of(0xff, 0xfe, 0, 0), Buffer.of(0, 0, 0xfe, 0xff)];

@@ -1,6 +1,6 @@
 /** Lets a command finish its work in flight at Ctrl-C. */
 import { systemClock } from '../../base/system.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import { onStopSignals } from '../stop-signals.ts';
 import type { Output } from './output.ts';
 

@@ -1,5 +1,5 @@
 /** Splits the input of `ottla produce --json` into records. Like a seed file, it has one per line or is one array. */
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import { peek } from './input-encoding.ts';
 import { PIECE_BYTES_MAX, splitInput } from './split-input.ts';
 

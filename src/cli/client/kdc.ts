@@ -5,8 +5,8 @@ import {
   parseClockOffset,
   parseLifetime,
   parseTicketLifetime,
-} from '../../control-api/kdc/kdc-durations.ts';
-import type { KdcChange } from '../../public/kerberos.ts';
+} from '../../toolkit/control-api/kdc/kdc-durations.ts';
+import type { KdcChange } from '../../toolkit/public/kerberos.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { flagValue, given } from './flag-values.ts';

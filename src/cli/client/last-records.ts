@@ -1,6 +1,6 @@
 /** Finds where `ottla consume --last` starts. */
-import type { ClientSession } from '../../client/client-session.ts';
-import { Reader, type ReadOptions } from '../../client/records/reader.ts';
+import type { ClientSession } from '../../toolkit/client/client-session.ts';
+import { Reader, type ReadOptions } from '../../toolkit/client/records/reader.ts';
 
 /**
  * Returns the offset in each partition from which `count` records remain. Markers, aborted transactions and compaction

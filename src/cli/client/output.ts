@@ -6,7 +6,7 @@ import { isUtf8 } from 'node:buffer';
 import type { Writable } from 'node:stream';
 import { printable } from '../../base/printable.ts';
 import { systemClock } from '../../base/system.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import { withRunnableCommands } from '../invocation.ts';
 import { alignedLines, type Table, tabSeparatedLines } from './table.ts';
 

@@ -1,16 +1,16 @@
 /** Chooses the partitioner of `produce` and `copy`, and warns of a doubtful choice. */
 import { Option } from 'commander';
 import { quoted } from '../../base/phrases.ts';
-import { suggestion } from '../../client/checked-input.ts';
+import { suggestion } from '../../toolkit/client/checked-input.ts';
 import {
   CLIENT_PARTITIONERS,
   otherPartitionerNote,
   PARTITIONERS,
   partitionersThatFit,
-} from '../../client/records/partitioner.ts';
-import { Reader } from '../../client/records/reader.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { Partitioner } from '../../public/schemas.ts';
+} from '../../toolkit/client/records/partitioner.ts';
+import { Reader } from '../../toolkit/client/records/reader.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { Partitioner } from '../../toolkit/public/schemas.ts';
 import type { Context } from './context.ts';
 import { oneOf } from './flag-values.ts';
 

@@ -1,5 +1,5 @@
 import { errorMessage } from '../../base/error-text.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 
 /** Reads standard input until it ends or exceeds `bytesMax`, which the caller sees from the length. */
 export async function readInput(input: AsyncIterable<Buffer>, bytesMax: number): Promise<Buffer> {

@@ -1,8 +1,8 @@
 /** Decodes the records that `ottla consume` prints. */
 import { unlessAborted } from '../../base/abortable-waits.ts';
-import { decodedLength } from '../../client/schemas/record-decoder.ts';
-import type { RegistryTransport } from '../../client/schemas/registry-transport.ts';
-import type { RecordData } from '../../public/records.ts';
+import { decodedLength } from '../../toolkit/client/schemas/record-decoder.ts';
+import type { RegistryTransport } from '../../toolkit/client/schemas/registry-transport.ts';
+import type { RecordData } from '../../toolkit/public/records.ts';
 import type { Context } from './context.ts';
 import { FormatDecoder, type FormatFlags } from './record-formats.ts';
 

@@ -4,11 +4,11 @@ import { BINARY_FORMATS, type BinaryFormat, formatBinary } from '../../base/bina
 import { counted } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
 import type { Steps } from '../../base/steps.ts';
-import { recordToJson } from '../../client/records/record-to-json.ts';
-import { type RecordContent, RecordDecoder } from '../../client/schemas/record-decoder.ts';
-import type { RegistrySession } from '../../client/schemas/registry-api.ts';
-import type { RecordData, RecordEncoding } from '../../public/records.ts';
-import type { DecodedFields } from '../../public/schemas.ts';
+import { recordToJson } from '../../toolkit/client/records/record-to-json.ts';
+import { type RecordContent, RecordDecoder } from '../../toolkit/client/schemas/record-decoder.ts';
+import type { RegistrySession } from '../../toolkit/client/schemas/registry-api.ts';
+import type { RecordData, RecordEncoding } from '../../toolkit/public/records.ts';
+import type { DecodedFields } from '../../toolkit/public/schemas.ts';
 import { oneOf } from './flag-values.ts';
 
 export interface FormatFlags {

@@ -1,10 +1,10 @@
 /** Turns one argument or line of `ottla produce` into a record. */
 import { isUtf8 } from 'node:buffer';
 import { quoted } from '../../base/phrases.ts';
-import type { EncodedRecord } from '../../client/records/encoded-record.ts';
-import { newRecordFromJson } from '../../client/records/record-json.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { ProduceOptions } from '../../public/schemas.ts';
+import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
+import { newRecordFromJson } from '../../toolkit/client/records/record-json.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { ProduceOptions } from '../../toolkit/public/schemas.ts';
 import { fromFormat } from './binary-input.ts';
 import { given } from './flag-values.ts';
 import type { FormatFlags } from './record-formats.ts';

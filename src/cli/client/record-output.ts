@@ -1,8 +1,8 @@
 /** Formats the records that `ottla consume` prints. */
 import { printable } from '../../base/printable.ts';
 import { runToCompletion } from '../../base/steps.ts';
-import { withoutWhitespace } from '../../json/json-literals.ts';
-import type { RecordEncoding } from '../../public/records.ts';
+import { withoutWhitespace } from '../../toolkit/json/json-literals.ts';
+import type { RecordEncoding } from '../../toolkit/public/records.ts';
 import { type Output, terminalText } from './output.ts';
 import { type FormatFlags, inFormat, type ShownRecord, shownRecordToJson } from './record-formats.ts';
 import { type Field, isToken, type Template, type Token } from './record-template.ts';

@@ -1,7 +1,7 @@
 /** Decides which registry a command calls, and with which login. No message here quotes a URL, which may hold a password. */
 import type { Endpoint } from '../../config/listeners.ts';
-import type { HttpTarget } from '../../control-api/remote/http-request.ts';
-import { TestkitError } from '../../public/errors.ts';
+import type { HttpTarget } from '../../toolkit/control-api/remote/http-request.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { ClientProperties } from './client-properties.ts';
 
 export interface RegistryLocation {

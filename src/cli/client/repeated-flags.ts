@@ -1,6 +1,6 @@
 /** Commander keeps only the last value of a repeated flag, although the user probably meant all of them. */
 import type { Command } from 'commander';
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Output } from './output.ts';
 
 /** These would change other data than the user has selected. Scripts may rely on the last value in the other commands. */

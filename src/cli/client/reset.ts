@@ -1,6 +1,6 @@
 /** `ottla reset` */
 import type { Command } from 'commander';
-import type { ResetOptions } from '../../public/snapshots.ts';
+import type { ResetOptions } from '../../toolkit/public/snapshots.ts';
 import { addExamples, type Select } from './client-command.ts';
 import { given } from './flag-values.ts';
 

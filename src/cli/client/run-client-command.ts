@@ -1,14 +1,14 @@
 /** Connects a client command to the cluster and the standard streams, and turns its outcome into an exit code. */
 import { setMaxListeners } from 'node:events';
 import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
-import { checkedInput } from '../../client/checked-input.ts';
-import type { ClientSession } from '../../client/client-session.ts';
-import { ClusterClient } from '../../client/cluster-client.ts';
 import { isLoopback } from '../../config/listeners.ts';
-import { CLIENT_OPERATIONS } from '../../control-api/client-operations.ts';
-import type { OperationTable } from '../../control-api/operation.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { Backend } from '../../public/operations.ts';
+import { checkedInput } from '../../toolkit/client/checked-input.ts';
+import type { ClientSession } from '../../toolkit/client/client-session.ts';
+import { ClusterClient } from '../../toolkit/client/cluster-client.ts';
+import { CLIENT_OPERATIONS } from '../../toolkit/control-api/client-operations.ts';
+import type { OperationTable } from '../../toolkit/control-api/operation.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { Backend } from '../../toolkit/public/operations.ts';
 import type { ClientCommand } from './client-command.ts';
 import { loadClientProperties } from './client-properties.ts';
 import { VERIFICATION_SETTING } from './client-tls.ts';

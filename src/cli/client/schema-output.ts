@@ -1,8 +1,8 @@
 /** Formats a schema for a terminal. */
-import { type Json, parseExactJson, printExactJson } from '../../json/exact-json.ts';
-import { JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';
-import type { SchemaDetails } from '../../public/schemas.ts';
-import { DEPTH_MAX } from '../../schema-formats/parsed-schema.ts';
+import { type Json, parseExactJson, printExactJson } from '../../toolkit/json/exact-json.ts';
+import { JsonLimitError, JsonSyntaxError } from '../../toolkit/json/json-reader.ts';
+import type { SchemaDetails } from '../../toolkit/public/schemas.ts';
+import { DEPTH_MAX } from '../../toolkit/schema-formats/parsed-schema.ts';
 import { table } from '../banner.ts';
 
 /** A list or an object that fits in this width stays on one line, as a field of a record usually does. */

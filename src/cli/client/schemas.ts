@@ -3,10 +3,10 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { COMPATIBILITY_LEVELS } from '../../base/compatibility-levels.ts';
 import { quoted } from '../../base/phrases.ts';
-import { RegistryApi } from '../../client/schemas/registry-api.ts';
-import { levelOf } from '../../client/schemas/subjects.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { CompatibilityLevel, DeleteSubjectOptions } from '../../public/schemas.ts';
+import { RegistryApi } from '../../toolkit/client/schemas/registry-api.ts';
+import { levelOf } from '../../toolkit/client/schemas/subjects.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { CompatibilityLevel, DeleteSubjectOptions } from '../../toolkit/public/schemas.ts';
 import { addExamples, addRegistryFlag, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { INCOMPATIBLE_EXIT_CODE } from './exit-codes.ts';

@@ -1,7 +1,7 @@
 /** `--user`, `--sasl-mechanism`, `--tls` and `--ca` of the client commands. No message here quotes `--user`. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { type Login, PASSWORD_MECHANISMS } from '../../config/sources/login-module-text.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 
 export interface SecurityFlags {
   /** The option parser must not validate this, because its errors quote the argument. */

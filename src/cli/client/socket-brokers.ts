@@ -4,11 +4,11 @@
  */
 import { silentLogger } from '../../base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
-import type { BrokerAddress, Brokers, Sender } from '../../client/cluster-client.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
 import { nodeClients } from '../../net/node-clients.ts';
 import { type NodeSocketFactory, openNodeSocket } from '../../net/node-socket.ts';
-import type { TestkitError } from '../../public/errors.ts';
+import type { BrokerAddress, Brokers, Sender } from '../../toolkit/client/cluster-client.ts';
+import type { TestkitError } from '../../toolkit/public/errors.ts';
 import { type NodeClient, NodeUnavailableError } from '../../wire/node-client.ts';
 import type { ClientProperties } from './client-properties.ts';
 import { type ClientFailure, clientSockets } from './client-sockets.ts';

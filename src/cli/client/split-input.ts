@@ -1,5 +1,5 @@
 /** Splits a stream of bytes at a delimiter, while holding only one chunk and one unfinished piece in memory. */
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 
 /** This is more than the 100 MiB that a broker accepts in a request by default. */
 export const PIECE_BYTES_MAX = 128 * 1024 * 1024;

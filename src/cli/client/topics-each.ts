@@ -1,6 +1,6 @@
 /** Runs one `ottla topics` command for several names. */
 import { quoted } from '../../base/phrases.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Context } from './context.ts';
 import { ignoreClosedOutput } from './output.ts';
 

@@ -1,10 +1,10 @@
 /** `ottla topics empty` and `ottla topics trim` */
 import { type Command, Option } from 'commander';
 import { counted, quoted } from '../../base/phrases.ts';
-import { applyTrim, planTrim, type TrimPlan } from '../../client/admin/trim.ts';
-import { checkedInput } from '../../client/checked-input.ts';
-import { adminOperations } from '../../control-api/admin/operations.ts';
-import type { TrimmedPartition, TrimOptions } from '../../public/topics.ts';
+import { applyTrim, planTrim, type TrimPlan } from '../../toolkit/client/admin/trim.ts';
+import { checkedInput } from '../../toolkit/client/checked-input.ts';
+import { adminOperations } from '../../toolkit/control-api/admin/operations.ts';
+import type { TrimmedPartition, TrimOptions } from '../../toolkit/public/topics.ts';
 import type { Select } from './client-command.ts';
 import { addYesFlag, type ConfirmationFlags, confirm } from './confirmation.ts';
 import type { Context } from './context.ts';

@@ -1,8 +1,8 @@
 /** `ottla topics` */
 import { type Command, Option } from 'commander';
 import { counted, quoted } from '../../base/phrases.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { NewPartitions, TopicDetails } from '../../public/topics.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { NewPartitions, TopicDetails } from '../../toolkit/public/topics.ts';
 import { table } from '../banner.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';

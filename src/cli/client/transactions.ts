@@ -1,11 +1,11 @@
 /** `ottla transactions` */
 import type { Command } from 'commander';
 import { quoted } from '../../base/phrases.ts';
-import { listed, partitionName } from '../../client/admin/phrases.ts';
-import { hangingAt, type TransactionPosition, transactionOf } from '../../client/admin/transactions/abort.ts';
-import { checkedInput } from '../../client/checked-input.ts';
-import { transactionOperations } from '../../control-api/transactions/operations.ts';
-import type { TransactionPartition } from '../../public/transactions.ts';
+import { listed, partitionName } from '../../toolkit/client/admin/phrases.ts';
+import { hangingAt, type TransactionPosition, transactionOf } from '../../toolkit/client/admin/transactions/abort.ts';
+import { checkedInput } from '../../toolkit/client/checked-input.ts';
+import { transactionOperations } from '../../toolkit/control-api/transactions/operations.ts';
+import type { TransactionPartition } from '../../toolkit/public/transactions.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import { addYesFlag, type ConfirmationFlags, confirm } from './confirmation.ts';
 import type { Context } from './context.ts';

@@ -1,9 +1,9 @@
 /** Reads a new password from a terminal without showing it, or from a pipe. */
 import { quoted } from '../../base/phrases.ts';
 import { decodeUtf16 } from '../../base/text-file.ts';
-import { invalid } from '../../control-api/security/acl-rules.ts';
-import { PASSWORD_BYTES_MAX } from '../../control-api/security/users.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { invalid } from '../../toolkit/control-api/security/acl-rules.ts';
+import { PASSWORD_BYTES_MAX } from '../../toolkit/control-api/security/users.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Context } from './context.ts';
 import { readInput } from './read-input.ts';
 

@@ -1,10 +1,10 @@
 /** `ottla users` */
 import type { Command } from 'commander';
 import { quoted } from '../../base/phrases.ts';
-import { invalid } from '../../control-api/security/acl-rules.ts';
 import { scramMechanisms } from '../../metadata/scram-credential.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { ScramMechanism } from '../../public/security.ts';
+import { invalid } from '../../toolkit/control-api/security/acl-rules.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { ScramMechanism } from '../../toolkit/public/security.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import { addYesFlag, type ConfirmationFlags, confirm } from './confirmation.ts';
 import type { Context } from './context.ts';

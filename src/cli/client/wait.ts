@@ -2,13 +2,13 @@
 import { type Command, Option } from 'commander';
 import { errorMessage } from '../../base/error-text.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
-import { PollTimeoutError } from '../../client/admin/polling.ts';
-import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
-import { formatDuration } from '../../control-api/time/duration.ts';
 import { waitUntilServing } from '../../net/wait-until-serving.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { WaitCondition } from '../../public/groups.ts';
+import { PollTimeoutError } from '../../toolkit/client/admin/polling.ts';
+import { WAIT_MAX_MS } from '../../toolkit/client/wait-timeouts.ts';
+import { formatDuration } from '../../toolkit/control-api/time/duration.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { WaitCondition } from '../../toolkit/public/groups.ts';
 import {
   addExamples,
   addRegistryFlag,

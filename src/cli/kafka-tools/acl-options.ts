@@ -1,7 +1,8 @@
 /** Reads the resources and entries that the options of `kafka-acls` stand for. */
-import { shortcutOperations } from '../../control-api/security/acl-rules.ts';
+
 import { CLUSTER_RESOURCE_NAME, WILDCARD } from '../../metadata/acl-binding.ts';
-import type { Acl } from '../../public/security.ts';
+import { shortcutOperations } from '../../toolkit/control-api/security/acl-rules.ts';
+import type { Acl } from '../../toolkit/public/security.ts';
 import { ToolError } from './tool-error.ts';
 import type { ToolOptions } from './tool-options.ts';
 

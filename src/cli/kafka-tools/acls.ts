@@ -2,12 +2,12 @@
 import { createInterface } from 'node:readline';
 import { groupedBy } from '../../base/grouped-by.ts';
 import { printable } from '../../base/printable.ts';
-import { bindingOf } from '../../control-api/security/acl-codes.ts';
-import { addAcls, listAcls, removeAcls } from '../../control-api/security/acls.ts';
 import { ANY, matchesFilter, PATTERN_TYPES } from '../../metadata/acl-binding.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { Acl } from '../../public/security.ts';
 import { RESOURCE_TYPE_CODES } from '../../security/authorization/acl-types.ts';
+import { bindingOf } from '../../toolkit/control-api/security/acl-codes.ts';
+import { addAcls, listAcls, removeAcls } from '../../toolkit/control-api/security/acls.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { Acl } from '../../toolkit/public/security.ts';
 import { type Entry, entriesByPattern, type Pattern, patternsOf, principalsOf } from './acl-options.ts';
 import type { Tool, ToolContext } from './tool.ts';
 import { CONNECTION_OPTIONS } from './tool-connection.ts';

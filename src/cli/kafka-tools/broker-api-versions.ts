@@ -1,9 +1,9 @@
 /** `kafka-broker-api-versions`, the most common health check. */
 
 import { version } from '../../base/version.ts';
-import { assertSuccess } from '../../client/request-errors.ts';
-import { releaseTable } from '../../emulation/tables/release-table.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { releaseTable } from '../../releases/emulation/tables/release-table.ts';
+import { assertSuccess } from '../../toolkit/client/request-errors.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import { type ApiVersionsResponse, apiVersionsRequest, apiVersionsResponse } from '../../wire/schema/api-versions.ts';
 import type { Tool } from './tool.ts';
 import { CONNECTION_OPTIONS } from './tool-connection.ts';

@@ -1,14 +1,14 @@
 /** Connects one of Kafka's commands to a cluster. Like Kafka's clients, it waits for a broker that is not up yet. */
 import { unlessAborted } from '../../base/abortable-waits.ts';
 import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
-import { checkedInput } from '../../client/checked-input.ts';
-import type { ClientSession } from '../../client/client-session.ts';
-import { ClusterClient } from '../../client/cluster-client.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import type { Endpoint } from '../../config/listeners.ts';
-import { CLIENT_OPERATIONS } from '../../control-api/client-operations.ts';
-import type { OperationTable } from '../../control-api/operation.ts';
-import { TestkitError } from '../../public/errors.ts';
+import { checkedInput } from '../../toolkit/client/checked-input.ts';
+import type { ClientSession } from '../../toolkit/client/client-session.ts';
+import { ClusterClient } from '../../toolkit/client/cluster-client.ts';
+import { CLIENT_OPERATIONS } from '../../toolkit/control-api/client-operations.ts';
+import type { OperationTable } from '../../toolkit/control-api/operation.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
 import { loadClientProperties } from '../client/client-properties.ts';
 import { type ClientSettings, readClientSettings } from '../client/client-settings.ts';
 import type { Context, KafkaOperation } from '../client/context.ts';

@@ -4,15 +4,15 @@
  */
 import type { Logger } from '../../base/logger.ts';
 import { TimeBudget } from '../../base/time-budget.ts';
-import { RequestHandler } from '../../control-api/http/request-handler.ts';
-import { TokenAccess } from '../../control-api/http/token-access.ts';
-import type { ClusterLinks } from '../../control-api/link/cluster-links.ts';
-import { newRegistryHandler } from '../../control-api/registry/http-handler.ts';
-import { HttpServer } from '../../http/http-server.ts';
 import { HttpConnection } from '../../net/http-connection.ts';
 import type { ClientSocket } from '../../net/listening-socket.ts';
 import { systemPlatform } from '../../node/platform.ts';
-import { isRegistryPath } from '../../schema-registry/http/registry-handler.ts';
+import { RequestHandler } from '../../toolkit/control-api/http/request-handler.ts';
+import { TokenAccess } from '../../toolkit/control-api/http/token-access.ts';
+import type { ClusterLinks } from '../../toolkit/control-api/link/cluster-links.ts';
+import { newRegistryHandler } from '../../toolkit/control-api/registry/http-handler.ts';
+import { HttpServer } from '../../toolkit/http/http-server.ts';
+import { isRegistryPath } from '../../toolkit/schema-registry/http/registry-handler.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
 
 const HOST = '127.0.0.1';

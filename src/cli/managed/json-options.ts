@@ -2,9 +2,13 @@
 import { errorMessage } from '../../base/error-text.ts';
 import { runToCompletion } from '../../base/steps.ts';
 import { decodeTextFile } from '../../base/text-file.ts';
-import { newRecordsInSteps } from '../../client/records/record-json.ts';
-import { hasSchema, ParsedRecords } from '../../control-api/seeds/seed.ts';
 import { isTooLarge, readLimited } from '../../io/limited-read.ts';
+import type { BrokerOptions, ClusterOptions } from '../../local/broker-options.ts';
+import { invalidOption } from '../../local/checked-options.ts';
+import { readSnapshotFile } from '../../local/snapshot-file.ts';
+import { checkStartOptions } from '../../local/start-options.ts';
+import { newRecordsInSteps } from '../../toolkit/client/records/record-json.ts';
+import { hasSchema, ParsedRecords } from '../../toolkit/control-api/seeds/seed.ts';
 import {
   assertJson,
   JsonLimitError,
@@ -12,11 +16,7 @@ import {
   JsonSyntaxError,
   OPEN_ARRAY,
   OPEN_OBJECT,
-} from '../../json/json-reader.ts';
-import type { BrokerOptions, ClusterOptions } from '../../local/broker-options.ts';
-import { invalidOption } from '../../local/checked-options.ts';
-import { readSnapshotFile } from '../../local/snapshot-file.ts';
-import { checkStartOptions } from '../../local/start-options.ts';
+} from '../../toolkit/json/json-reader.ts';
 
 /** The options can hold a snapshot, whose 64 MiB of records take 86 MiB as base64. */
 export const OPTIONS_BYTES_MAX = 256 * 1024 * 1024;

@@ -2,14 +2,14 @@
 import { resolve } from 'node:path';
 import type { Logger } from '../../base/logger.ts';
 import { DEFAULT_PORT } from '../../config/sources/developer-profile.ts';
-import type { ClusterLinks } from '../../control-api/link/cluster-links.ts';
 import type { BrokerOptions, ClusterOptions } from '../../local/broker-options.ts';
 import { invalidOption } from '../../local/checked-options.ts';
 import { startBroker, startCluster } from '../../local/embedded-start.ts';
 import { LocalCluster } from '../../local/local-cluster.ts';
 import type { LocalSecurity } from '../../local/local-security.ts';
 import { isCluster } from '../../local/start-options.ts';
-import type { Node } from '../../node.ts';
+import type { Node } from '../../node/node.ts';
+import type { ClusterLinks } from '../../toolkit/control-api/link/cluster-links.ts';
 import type { StartCommand } from '../command-line.ts';
 import { DEFAULT_DATA_DIR } from '../running-brokers.ts';
 import { saveEphemeralClientFiles } from '../security-arguments.ts';

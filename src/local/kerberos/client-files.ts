@@ -8,7 +8,6 @@ import type { SecurityFlags } from '../../config/sources/security-flags.ts';
 import { NodeFileSystem } from '../../io/node-file-system.ts';
 import { isPresent, OWNER_ONLY, readIfPresent, replaceFileWithMode, WORLD_READABLE } from '../../io/private-files.ts';
 import { removeFile } from '../../io/remove-file.ts';
-import type { KerberosFiles } from '../../public/kerberos.ts';
 import {
   CA_CERTIFICATE_FILE,
   CLI_PROPERTIES_FILE,
@@ -18,6 +17,7 @@ import {
   LIBRDKAFKA_FILES,
   TICKET_CACHE_FILE,
 } from '../../quorum/directory-contents.ts';
+import type { KerberosFiles } from '../../toolkit/public/kerberos.ts';
 import { clientProperties, HEADING, withStoredAddress } from '../client-properties.ts';
 import { javaProperties, krb5Conf, librdkafkaProperties } from './client-texts.ts';
 import { REALM, type RunningKdc, SERVICE_NAME } from './running-kdc.ts';

@@ -1,7 +1,7 @@
 /** The settings with which Kerberos libraries and Kafka clients use the test KDC. */
 import { jaasQuoted, KERBEROS_LOGIN_MODULE } from '../../config/sources/login-module-text.ts';
 import { protocolOf, type SecurityFlags } from '../../config/sources/security-flags.ts';
-import type { KerberosFiles } from '../../public/kerberos.ts';
+import type { KerberosFiles } from '../../toolkit/public/kerberos.ts';
 import { clientProperties, HEADING } from '../client-properties.ts';
 
 export function krb5Conf({ realm, kdcAddress, users }: KerberosFiles, ticketCacheFile: string): string {

@@ -2,12 +2,12 @@
 import { errorMessage } from '../../base/error-text.ts';
 import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
 import type { Login } from '../../config/sources/login-module-text.ts';
-import type { KdcControl } from '../../control-api/kdc/kdc-control.ts';
 import { FreePorts, KDC_PORTS } from '../../net/free-ports.ts';
 import { KDC_HOST, KdcServer } from '../../net/kdc-server.ts';
-import { TestkitError } from '../../public/errors.ts';
-import type { KdcChange, KdcStatus } from '../../public/kerberos.ts';
 import { DEFAULT_KDC_SETTINGS, KDC_REQUEST_BYTES_MAX, Kdc, type KdcSettings } from '../../security/kerberos/kdc.ts';
+import type { KdcControl } from '../../toolkit/control-api/kdc/kdc-control.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { KdcChange, KdcStatus } from '../../toolkit/public/kerberos.ts';
 
 export const REALM = 'OTTLA.TEST';
 export const SERVICE_NAME = 'kafka';

@@ -1,7 +1,7 @@
 /** Loads a node's configuration by the rules of the release that it emulates, if any. */
 import { loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../../config/node-config.ts';
-import { parseRelease } from '../../emulation/emulated-release.ts';
-import { releaseSettings } from '../../emulation/settings/release-settings.ts';
+import { parseRelease } from '../../releases/emulation/emulated-release.ts';
+import { releaseSettings } from '../../releases/emulation/settings/release-settings.ts';
 import { servesOldClients } from '../old-clients.ts';
 
 /** Throws a ConfigError that lists every problem. */

@@ -5,7 +5,7 @@ import { loggerTo } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { Broker, type Cluster } from '../../../src/index.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
-import { Node } from '../../../src/node.ts';
+import { Node } from '../../../src/node/node.ts';
 import { PlainClient } from '../../support/clients/plain-client.ts';
 import { until } from '../../support/until.ts';
 

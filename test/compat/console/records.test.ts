@@ -3,7 +3,7 @@ import { Producer } from '@platformatic/kafka';
 import kafkajs from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { LIVE_ENTRIES_MAX, PAGE_SIZE } from '../../../src/console/records/feed.ts';
+import { LIVE_ENTRIES_MAX, PAGE_SIZE } from '../../../src/toolkit/console/records/feed.ts';
 import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/clients/browser.ts';
 import { asAdmin, securedClient } from '../../support/clients/secured-client.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';

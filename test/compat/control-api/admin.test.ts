@@ -2,7 +2,7 @@
 import { afterAll, describe } from 'vitest';
 import { type RunningBroker, startApacheKafka } from '../../support/clusters/brokers.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
-import { adminScenarios } from '../../unit/control-api/admin/scenarios.ts';
+import { adminScenarios } from '../../unit/client/admin/scenarios.ts';
 
 const java = await prepareJava();
 

@@ -2,7 +2,7 @@
 import { afterAll, describe } from 'vitest';
 import { type RunningBroker, startApacheKafka } from '../../support/clusters/brokers.ts';
 import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
-import { recordScenarios } from '../../unit/control-api/records/scenarios.ts';
+import { recordScenarios } from '../../unit/client/records/scenarios.ts';
 
 const java = await prepareJava();
 

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { everyApi } from '../../../scripts/generate-api-table.ts';
-import { releaseTable } from '../../../src/emulation/tables/release-table.ts';
+import { releaseTable } from '../../../src/releases/emulation/tables/release-table.ts';
 import { versionsOf } from '../../support/clients/raw-client.ts';
 import { isOldStep } from './releases/adapt.ts';
 import { scriptsOfOldVersions } from './releases/scripts.ts';

@@ -1,7 +1,7 @@
 // Runs one script against one broker and returns the transcript, which holds the normalised response of each step.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { withOldVersions } from '../../../src/old-clients/schemas.ts';
+import { withOldVersions } from '../../../src/releases/old-clients/schemas.ts';
 import {
   type Body,
   type RawAnswer,

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { readRelease } from '../../../scripts/generate-releases/read-release.ts';
-import { releaseTable } from '../../../src/emulation/tables/release-table.ts';
+import { releaseTable } from '../../../src/releases/emulation/tables/release-table.ts';
 import { prepareJava, suiteTitle } from '../../support/toolchain.ts';
 
 const java = await prepareJava();

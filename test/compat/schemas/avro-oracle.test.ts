@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type ParsedSchema, SchemaError, ValueError } from '../../../src/schema-formats/parsed-schema.ts';
+import { type ParsedSchema, SchemaError, ValueError } from '../../../src/toolkit/schema-formats/parsed-schema.ts';
 import { SeededRandom } from '../../fuzz/seeded-random.ts';
 import { avroText, encoded } from '../../support/avro.ts';
 import { AvroGenerator, textOf } from '../../support/avro-generator.ts';

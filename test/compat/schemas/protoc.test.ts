@@ -10,9 +10,9 @@ import {
   MethodOptionsSchema,
 } from '@bufbuild/protobuf/wkt';
 import { describe, expect, it } from 'vitest';
-import { type ParsedSchema, SchemaError } from '../../../src/schema-formats/parsed-schema.ts';
-import { builtInImport } from '../../../src/schema-formats/protobuf/built-in-imports.ts';
-import { printProto } from '../../../src/schema-formats/protobuf/print-proto.ts';
+import { type ParsedSchema, SchemaError } from '../../../src/toolkit/schema-formats/parsed-schema.ts';
+import { builtInImport } from '../../../src/toolkit/schema-formats/protobuf/built-in-imports.ts';
+import { printProto } from '../../../src/toolkit/schema-formats/protobuf/print-proto.ts';
 import { SeededRandom } from '../../fuzz/seeded-random.ts';
 import { runOrThrow } from '../../support/processes.ts';
 import {

@@ -2,7 +2,7 @@
 // against the bytes of the official classes.
 
 import { connect, type Socket } from 'node:net';
-import { withOldVersions } from '../../../src/old-clients/schemas.ts';
+import { withOldVersions } from '../../../src/releases/old-clients/schemas.ts';
 import { decodeFrom, encodeInto } from '../../../src/wire/codec.ts';
 import { errorCode } from '../../../src/wire/errors.ts';
 import { Reader } from '../../../src/wire/reader.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Logger, silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
-import { Node } from '../../../src/node.ts';
+import { Node } from '../../../src/node/node.ts';
 import { freePort } from '../processes.ts';
 
 const CLUSTER_ID = '4L6g3nShT-eMCtK--X86sw';

@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import type { FileSystem } from '../../../src/io/file-system.ts';
-import { Node } from '../../../src/node.ts';
+import { Node } from '../../../src/node/node.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { RawConnection } from '../clients/raw-client.ts';
 import { batchOf } from '../disks/logs.ts';

@@ -4,7 +4,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { isBefore, LAST_PATCHES, type Release, usesZooKeeper } from '../../../src/emulation/tables/releases.ts';
+import {
+  isBefore,
+  LAST_PATCHES,
+  type Release,
+  usesZooKeeper,
+} from '../../../src/releases/emulation/tables/releases.ts';
 import { freePort, runOrThrow, startProcess, temporaryFolder } from '../processes.ts';
 import { downloadJars, javaArguments, javaFolder } from '../toolchain.ts';
 import {

@@ -6,7 +6,7 @@ import * as header from '../../../src/wire/records/record-batch.ts';
 import { buildBatch, readRecords, storedRecordBytes } from '../../../src/wire/records/records.ts';
 import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
 import { codecs, lz4Frame, withManyParts, withStoredRecords } from '../../support/large-batches.ts';
-import { browser } from '../control-api/browse/browser.ts';
+import { browser } from '../client/browse/browser.ts';
 
 const MIB = 1024 * 1024;
 

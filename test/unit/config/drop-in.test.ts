@@ -1,4 +1,4 @@
-// Typical existing configurations. test/chaos/process/drop-in.test.ts starts brokers from them.
+// Typical existing configurations. test/crash/drop-in.test.ts starts brokers from them.
 import { describe, expect, test } from 'vitest';
 import { formatListener } from '../../../src/config/listeners.ts';
 import { loadNodeConfig, type NodeConfig, type NodeConfigSources } from '../../../src/config/node-config.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { effectOf, INITIAL_FORM, ruleOf, targetOf } from '../../../src/console/cluster/fault-form.ts';
-import { rateBetween } from '../../../src/console/cluster/traffic.ts';
-import { readableValue } from '../../../src/console/configs/config-values.ts';
+import { effectOf, INITIAL_FORM, ruleOf, targetOf } from '../../../src/toolkit/console/cluster/fault-form.ts';
+import { rateBetween } from '../../../src/toolkit/console/cluster/traffic.ts';
+import { readableValue } from '../../../src/toolkit/console/configs/config-values.ts';
 
 describe('the readable form of a setting', () => {
   it.each([

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { eventKinds } from '../../../src/base/event-log.ts';
-import { advanced, EMPTY_FEED, EVENTS_PER_KIND_MAX } from '../../../src/console/events/event-feed.ts';
-import { isProblem } from '../../../src/console/events/kinds.ts';
-import { remediesOf } from '../../../src/console/events/remedy.ts';
-import type { EventKind, EventPage, KafkaEvent } from '../../../src/public/events.ts';
+import { advanced, EMPTY_FEED, EVENTS_PER_KIND_MAX } from '../../../src/toolkit/console/events/event-feed.ts';
+import { isProblem } from '../../../src/toolkit/console/events/kinds.ts';
+import { remediesOf } from '../../../src/toolkit/console/events/remedy.ts';
+import type { EventKind, EventPage, KafkaEvent } from '../../../src/toolkit/public/events.ts';
 
 function event(kind: EventKind, fields: Partial<KafkaEvent> = {}): KafkaEvent {
   return { id: kind, kind, time: 1, firstTime: 1, count: 1, message: '', nodeId: 1, details: {}, ...fields };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { formatDuration } from '../../../src/console/ui/format.ts';
+import { formatDuration } from '../../../src/toolkit/console/ui/format.ts';
 
 it.each([
   [null, '–'],

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { chartedPartitions, lagSample } from '../../../src/console/groups/lag-history.ts';
-import { partitionRanges } from '../../../src/console/groups/partition-ranges.ts';
-import type { GroupDetails } from '../../../src/public/groups.ts';
+import { chartedPartitions, lagSample } from '../../../src/toolkit/console/groups/lag-history.ts';
+import { partitionRanges } from '../../../src/toolkit/console/groups/partition-ranges.ts';
+import type { GroupDetails } from '../../../src/toolkit/public/groups.ts';
 
 function sampleOf(lags: readonly (number | null)[]) {
   const partitions = lags.map((lag, partition) => ({ topic: 't', partition, lag }));

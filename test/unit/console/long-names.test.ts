@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { fieldText, TEXT_LENGTH_MAX } from '../../../src/base/event-log.ts';
-import { matches } from '../../../src/control-api/events/public-event.ts';
-import type { KafkaEvent } from '../../../src/public/events.ts';
+import { matches } from '../../../src/toolkit/control-api/events/public-event.ts';
+import type { KafkaEvent } from '../../../src/toolkit/public/events.ts';
 
 const PREFIX = 'g'.repeat(TEXT_LENGTH_MAX - 1);
 const GROUP = `${PREFIX}😀 and more`;
@@ -10,7 +10,7 @@ it('links to a name that was truncated inside a character', async () => {
   vi.stubGlobal('location', { hash: '' });
   vi.stubGlobal('addEventListener', () => undefined);
   onTestFinished(() => void vi.unstubAllGlobals());
-  const { href } = await import('../../../src/console/shell/route.ts');
+  const { href } = await import('../../../src/toolkit/console/shell/route.ts');
   expect(decodeURIComponent(href(['groups', fieldText(GROUP)]))).toBe(`#/groups/${PREFIX}…`);
   expect(decodeURIComponent(href(['groups', GROUP.slice(0, TEXT_LENGTH_MAX)]))).toBe(`#/groups/${PREFIX}\ufffd`);
   expect(decodeURIComponent(href(['groups', GROUP]))).toBe(`#/groups/${GROUP}`);

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { isProblem } from '../../../src/console/events/kinds.ts';
-import { API_ROOT, ROUTES } from '../../../src/control-api/http/routes.ts';
 import { Broker } from '../../../src/index.ts';
+import { isProblem } from '../../../src/toolkit/console/events/kinds.ts';
+import { API_ROOT, ROUTES } from '../../../src/toolkit/control-api/http/routes.ts';
 import { call } from '../control-api/http/http-client.ts';
 
 async function brokerThatDeniesAll(): Promise<Broker> {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { displayText, headingOf, parseDisplay } from '../../../src/console/records/display.ts';
-import { parseJump } from '../../../src/console/records/jump.ts';
-import { previewOf } from '../../../src/console/values/bytes.ts';
-import { readableJson } from '../../../src/console/values/json-escapes.ts';
+import { displayText, headingOf, parseDisplay } from '../../../src/toolkit/console/records/display.ts';
+import { parseJump } from '../../../src/toolkit/console/records/jump.ts';
+import { previewOf } from '../../../src/toolkit/console/values/bytes.ts';
+import { readableJson } from '../../../src/toolkit/console/values/json-escapes.ts';
 
 describe('JSON escapes', () => {
   test.each([

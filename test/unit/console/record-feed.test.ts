@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { EXPORT_RECORDS_MAX, exportRecords } from '../../../src/console/records/export.ts';
+import { EXPORT_RECORDS_MAX, exportRecords } from '../../../src/toolkit/console/records/export.ts';
 import {
   ENTRIES_MAX,
   Feed,
@@ -9,9 +9,9 @@ import {
   isGap,
   LIVE_ENTRIES_MAX,
   UNLOADED,
-} from '../../../src/console/records/feed.ts';
-import { jumpText, parseJump } from '../../../src/console/records/jump.ts';
-import type { BrowsedRecord } from '../../../src/public/browse.ts';
+} from '../../../src/toolkit/console/records/feed.ts';
+import { jumpText, parseJump } from '../../../src/toolkit/console/records/jump.ts';
+import type { BrowsedRecord } from '../../../src/toolkit/public/browse.ts';
 
 const SCANNED_PER_CALL = 1000;
 

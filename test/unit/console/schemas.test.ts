@@ -1,10 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { draftOf, NULL } from '../../../src/console/produce/draft.ts';
-import { type Encoding, type PartDraft, partDraftOf, produceCallOf } from '../../../src/console/produce/encoding.ts';
-import { type DiffLine, diffLines, withoutDistantLines } from '../../../src/console/schemas/line-diff.ts';
-import { formOf, newSchemaOf } from '../../../src/console/schemas/schema-form.ts';
-import { diffSchemas } from '../../../src/console/schemas/schema-lines.ts';
-import { jsonProblemOf, prettyJson } from '../../../src/console/values/pretty-json.ts';
+import { draftOf, NULL } from '../../../src/toolkit/console/produce/draft.ts';
+import {
+  type Encoding,
+  type PartDraft,
+  partDraftOf,
+  produceCallOf,
+} from '../../../src/toolkit/console/produce/encoding.ts';
+import { type DiffLine, diffLines, withoutDistantLines } from '../../../src/toolkit/console/schemas/line-diff.ts';
+import { formOf, newSchemaOf } from '../../../src/toolkit/console/schemas/schema-form.ts';
+import { diffSchemas } from '../../../src/toolkit/console/schemas/schema-lines.ts';
+import { jsonProblemOf, prettyJson } from '../../../src/toolkit/console/values/pretty-json.ts';
 
 const SIGNS = { same: ' ', removed: '-', added: '+' };
 const signed = ({ change, text }: DiffLine) => `${SIGNS[change]}${text}`;

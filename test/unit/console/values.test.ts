@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import type { EncodedRecord } from '../../../src/client/records/encoded-record.ts';
-import { newRecordsFromJson } from '../../../src/client/records/record-json.ts';
-import { bytesOf, converted, draftOf, holds, withEdit } from '../../../src/console/produce/draft.ts';
-import { produceCallOf } from '../../../src/console/produce/encoding.ts';
-import { CLIENTS, requirementsOf, snippetOf } from '../../../src/console/topics/snippets.ts';
-import { TopicRates } from '../../../src/console/topics/topic-rates.ts';
-import { fromBase64, fromHex, hexDump, previewOf, toBase64 } from '../../../src/console/values/bytes.ts';
-import { treeOf, visibleRows } from '../../../src/console/values/json-nodes.ts';
-import type { TopicStatistics } from '../../../src/public/browse.ts';
+import type { EncodedRecord } from '../../../src/toolkit/client/records/encoded-record.ts';
+import { newRecordsFromJson } from '../../../src/toolkit/client/records/record-json.ts';
+import { bytesOf, converted, draftOf, holds, withEdit } from '../../../src/toolkit/console/produce/draft.ts';
+import { produceCallOf } from '../../../src/toolkit/console/produce/encoding.ts';
+import { CLIENTS, requirementsOf, snippetOf } from '../../../src/toolkit/console/topics/snippets.ts';
+import { TopicRates } from '../../../src/toolkit/console/topics/topic-rates.ts';
+import { fromBase64, fromHex, hexDump, previewOf, toBase64 } from '../../../src/toolkit/console/values/bytes.ts';
+import { treeOf, visibleRows } from '../../../src/toolkit/console/values/json-nodes.ts';
+import type { TopicStatistics } from '../../../src/toolkit/public/browse.ts';
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 

@@ -1,14 +1,14 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
-import { LinkedCluster } from '../../../src/control-api/link/linked-cluster.ts';
-import { PeerLinks } from '../../../src/control-api/link/peer-links.ts';
-import { runOperation } from '../../../src/control-api/operations.ts';
-import { inSession } from '../../../src/control-api/session.ts';
-import { Capacity, type Share } from '../../../src/http/capacity.ts';
 import { nodeClients } from '../../../src/net/node-clients.ts';
+import { Node } from '../../../src/node/node.ts';
 import { systemPlatform } from '../../../src/node/platform.ts';
-import { Node } from '../../../src/node.ts';
+import { LinkedCluster } from '../../../src/toolkit/control-api/link/linked-cluster.ts';
+import { PeerLinks } from '../../../src/toolkit/control-api/link/peer-links.ts';
+import { runOperation } from '../../../src/toolkit/control-api/operations.ts';
+import { inSession } from '../../../src/toolkit/control-api/session.ts';
+import { Capacity, type Share } from '../../../src/toolkit/http/capacity.ts';
 import { createAclsRequest, createAclsResponse } from '../../../src/wire/schema/create-acls.ts';
 
 async function startNode(settings = {}) {

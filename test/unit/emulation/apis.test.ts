@@ -1,8 +1,8 @@
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { expect, onTestFinished, test } from 'vitest';
-import { releaseTable } from '../../../src/emulation/tables/release-table.ts';
-import { allReleases } from '../../../src/emulation/tables/releases.ts';
 import { Broker } from '../../../src/index.ts';
+import { releaseTable } from '../../../src/releases/emulation/tables/release-table.ts';
+import { allReleases } from '../../../src/releases/emulation/tables/releases.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { RawConnection } from '../../support/clients/raw-client.ts';
 

@@ -1,9 +1,9 @@
 // The CLI and the control API, on which the console runs, work under every emulation.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { NEWER_APIS } from '../../../src/client/missing-apis.ts';
-import { releaseTable } from '../../../src/emulation/tables/release-table.ts';
-import { allReleases, isBefore, type Release } from '../../../src/emulation/tables/releases.ts';
 import { Broker, connect } from '../../../src/index.ts';
+import { releaseTable } from '../../../src/releases/emulation/tables/release-table.ts';
+import { allReleases, isBefore, type Release } from '../../../src/releases/emulation/tables/releases.ts';
+import { NEWER_APIS } from '../../../src/toolkit/client/missing-apis.ts';
 import { transactionalProducer } from '../../support/clients/open-transactions.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { commandsAt } from '../cli/client/admin-scenarios.ts';

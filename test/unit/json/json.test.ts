@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { runToCompletion } from '../../../src/base/steps.ts';
-import { BYTES_PER_STEP } from '../../../src/json/json-literals.ts';
-import { assertJson, JsonSyntaxError } from '../../../src/json/json-reader.ts';
-import { writeJson } from '../../../src/json/json-writer.ts';
+import { BYTES_PER_STEP } from '../../../src/toolkit/json/json-literals.ts';
+import { assertJson, JsonSyntaxError } from '../../../src/toolkit/json/json-reader.ts';
+import { writeJson } from '../../../src/toolkit/json/json-writer.ts';
 import { SeededRandom } from '../../fuzz/seeded-random.ts';
 
 const check = (text: string, limits = {}) => assertJson(Buffer.from(text), { depthMax: 100, ...limits });

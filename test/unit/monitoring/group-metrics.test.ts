@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { MetricCollection } from '../../../src/metrics/metric-family.ts';
-import { groupMetrics } from '../../../src/monitoring/group-metrics.ts';
+import { groupMetrics } from '../../../src/node/monitoring/group-metrics.ts';
 import { OneStepTurns } from '../../support/budgets.ts';
 import { ServiceFixture } from '../coordinator/group/service-fixture.ts';
 

@@ -8,8 +8,8 @@ import type { Controller } from '../../../src/controller/controller.ts';
 import { FreePorts } from '../../../src/net/free-ports.ts';
 import { nodeClients } from '../../../src/net/node-clients.ts';
 import { openNodeSocket } from '../../../src/net/node-socket.ts';
+import { Node } from '../../../src/node/node.ts';
 import type { NodeOptions } from '../../../src/node/node-options.ts';
-import { Node } from '../../../src/node.ts';
 import type { NodeClient } from '../../../src/wire/node-client.ts';
 import {
   controllerRegistrationRequest,

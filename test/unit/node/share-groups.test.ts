@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { Broker } from '../../../src/index.ts';
-import { Node } from '../../../src/node.ts';
+import { Node } from '../../../src/node/node.ts';
 import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
 import { alterShareOffsets, ShareMember, shareOffsets } from '../../support/clients/share-member.ts';
 import { readServerProperties, unpackDataDirectory } from '../../support/disks/data-directory.ts';

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
-import { Node } from '../../../src/node.ts';
+import { Node } from '../../../src/node/node.ts';
 import { errorOf, first, isCoordinatorStarting, PlainClient } from '../../support/clients/plain-client.ts';
 import type { Body } from '../../support/clients/raw-client.ts';
 import { until } from '../../support/until.ts';

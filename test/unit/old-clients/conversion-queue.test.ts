@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { ConversionQueue } from '../../../src/old-clients/message-sets/conversion-queue.ts';
+import { ConversionQueue } from '../../../src/releases/old-clients/message-sets/conversion-queue.ts';
 
 test('a small conversion does not wait for large ones', async () => {
   const queue = new ConversionQueue({ isSpent: () => true, nextIteration: setImmediate });

@@ -1,6 +1,9 @@
 import { runToCompletion } from '../../../src/base/steps.ts';
-import { type DownConversionOptions, downConvert } from '../../../src/old-clients/message-sets/down-conversion.ts';
-import { type TopicRules, upConvert } from '../../../src/old-clients/message-sets/up-conversion.ts';
+import {
+  type DownConversionOptions,
+  downConvert,
+} from '../../../src/releases/old-clients/message-sets/down-conversion.ts';
+import { type TopicRules, upConvert } from '../../../src/releases/old-clients/message-sets/up-conversion.ts';
 
 export const MIB = 1024 * 1024;
 export const rules: TopicRules = {

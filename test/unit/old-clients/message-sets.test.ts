@@ -1,7 +1,7 @@
 import { compressSync } from 'snappy';
 import { describe, expect, test } from 'vitest';
-import { downConvert } from '../../../src/old-clients/message-sets/down-conversion.ts';
-import { upConvert } from '../../../src/old-clients/message-sets/up-conversion.ts';
+import { downConvert } from '../../../src/releases/old-clients/message-sets/down-conversion.ts';
+import { upConvert } from '../../../src/releases/old-clients/message-sets/up-conversion.ts';
 import { compress } from '../../../src/wire/records/compression.ts';
 import { buildBatch, checkedCompressionType, readRecords } from '../../../src/wire/records/records.ts';
 import {

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
 import { servesOldClients } from '../../../src/node/old-clients.ts';
-import { APIS_WITH_OLD_VERSIONS } from '../../../src/old-clients/removed-versions.ts';
+import { APIS_WITH_OLD_VERSIONS } from '../../../src/releases/old-clients/removed-versions.ts';
 import { errorCode } from '../../../src/wire/errors.ts';
 import { RawConnection } from '../../support/clients/raw-client.ts';
 import { messageOf } from '../../support/old-messages.ts';

@@ -1,14 +1,14 @@
 /** Produce v0-v2 and Fetch v0-v3 against a running broker. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Broker } from '../../../src/index.ts';
-import { upConvert } from '../../../src/old-clients/message-sets/up-conversion.ts';
+import { upConvert } from '../../../src/releases/old-clients/message-sets/up-conversion.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import { buildBatch } from '../../../src/wire/records/records.ts';
 import { RawConnection } from '../../support/clients/raw-client.ts';
 import { messageOf, messageSetOf, messagesOf, oldCodecs } from '../../support/old-messages.ts';
 import { MIB } from './conversions.ts';
 
-vi.mock('../../../src/old-clients/message-sets/up-conversion.ts', { spy: true });
+vi.mock('../../../src/releases/old-clients/message-sets/up-conversion.ts', { spy: true });
 
 const setOf = (text: string) => messageOf(1, { value: Buffer.from(text) });
 const batchOf = (text: string, options = {}) =>

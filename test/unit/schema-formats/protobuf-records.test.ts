@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ValueError } from '../../../src/schema-formats/parsed-schema.ts';
+import { ValueError } from '../../../src/toolkit/schema-formats/parsed-schema.ts';
 import { encoded, LEGACY, LEGACY_JSON, ORDER, ORDER_JSON, PROTO3, proto } from '../../support/protobuf.ts';
 
 const order = proto(ORDER);

@@ -1,8 +1,8 @@
 import { fromBinary } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
 import { describe, expect, it } from 'vitest';
-import { parseSchema } from '../../../src/schema-formats/parse-schema.ts';
-import { SchemaError } from '../../../src/schema-formats/parsed-schema.ts';
+import { parseSchema } from '../../../src/toolkit/schema-formats/parse-schema.ts';
+import { SchemaError } from '../../../src/toolkit/schema-formats/parsed-schema.ts';
 import { INVALID, LEGACY, ORDER, PROTO3, proto } from '../../support/protobuf.ts';
 
 const descriptorOf = (text: string) =>

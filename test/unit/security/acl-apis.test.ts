@@ -4,7 +4,7 @@ import { loggerTo } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
 import { Broker } from '../../../src/index.ts';
 import { MemoryFileSystem } from '../../../src/io/memory-file-system.ts';
-import { Node } from '../../../src/node.ts';
+import { Node } from '../../../src/node/node.ts';
 import { errorName } from '../../../src/wire/errors.ts';
 import type { HeartbeatResponse } from '../../../src/wire/schema/heartbeat.ts';
 import {

@@ -3,7 +3,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
-import { Node } from '../../../src/node.ts';
+import { Node } from '../../../src/node/node.ts';
 import { OPERATION_CODES, RESOURCE_TYPE_CODES } from '../../../src/security/authorization/acl-types.ts';
 import {
   ALL,

@@ -2,8 +2,8 @@
 
 import { type Logger, silentLogger } from '../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../src/config/node-config.ts';
+import { Node } from '../../../src/node/node.ts';
 import { systemPlatform } from '../../../src/node/platform.ts';
-import { Node } from '../../../src/node.ts';
 import { TOKEN_SETTINGS } from '../../support/clients/token-clients.ts';
 import type { Settings } from '../../support/clusters/secured.ts';
 import { freePort } from '../../support/processes.ts';

@@ -6,9 +6,13 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../../../src/base/uuid.ts';
 import { clientMetricsSubscription } from '../../../src/config/client-metrics-config.ts';
 import { MetricCollection } from '../../../src/metrics/metric-family.ts';
-import { ClientTelemetry, type TelemetryClient, type TelemetryPush } from '../../../src/telemetry/client-telemetry.ts';
-import { inJavaHashSetOrder } from '../../../src/telemetry/java-hash-set.ts';
-import { subscriptionIdOf } from '../../../src/telemetry/subscription.ts';
+import {
+  ClientTelemetry,
+  type TelemetryClient,
+  type TelemetryPush,
+} from '../../../src/metrics/telemetry/client-telemetry.ts';
+import { inJavaHashSetOrder } from '../../../src/metrics/telemetry/java-hash-set.ts';
+import { subscriptionIdOf } from '../../../src/metrics/telemetry/subscription.ts';
 import { compress } from '../../../src/wire/records/compression.ts';
 import { FakeTime } from '../replication/fakes.ts';
 import { encodeMetrics } from './otlp-encoder.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { decodeOtlpMetrics, OtlpError } from '../../../src/telemetry/otlp-decoder.ts';
+import { decodeOtlpMetrics, OtlpError } from '../../../src/metrics/telemetry/otlp-decoder.ts';
 import { fc } from '../../support/seeded-check.ts';
 import { bytes, encodeMetrics } from './otlp-encoder.ts';
 

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { systemClock } from '../../../src/base/system.ts';
 import type { Uuid } from '../../../src/base/uuid.ts';
 import { MetricCollection } from '../../../src/metrics/metric-family.ts';
-import type { OtlpValue } from '../../../src/telemetry/otlp-decoder.ts';
-import { PushedMetrics } from '../../../src/telemetry/pushed-metrics.ts';
+import type { OtlpValue } from '../../../src/metrics/telemetry/otlp-decoder.ts';
+import { PushedMetrics } from '../../../src/metrics/telemetry/pushed-metrics.ts';
 
 function push(metrics: PushedMetrics, client: number, value: OtlpValue): void {
   const point = { name: 'lag', description: '', resource: new Map(), attributes: new Map(), value };

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { isDiskError, isShortage, UnsupportedFormatError } from '../../../src/log/storage-error.ts';
-import { errorOf, thrownInThread } from '../../../src/workers/worker-error.ts';
+import { errorOf, thrownInThread } from '../../../src/log/workers/worker-error.ts';
 
 /** Returns the error as the other thread receives it. */
 const received = (error: unknown): Error => errorOf(structuredClone(thrownInThread(error)));

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { workerExecArgv } from '../../../src/workers/worker-options.ts';
+import { workerExecArgv } from '../../../src/log/workers/worker-options.ts';
 import { run, temporaryFolder } from '../../support/processes.ts';
 
 const folder = temporaryFolder('worker-options');

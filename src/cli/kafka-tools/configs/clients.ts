@@ -1,10 +1,11 @@
 /** The part of `kafka-configs` for users, clients and IP addresses, which have quotas and SCRAM credentials. */
-import type { ClientSession } from '../../../client/client-session.ts';
+
 import { doubleText } from '../../../config/config-value.ts';
-import { DEFAULT_ENTITY, listQuotas, setQuotas } from '../../../control-api/security/quotas.ts';
-import { deleteCredentials, listUsers, setUser } from '../../../control-api/security/users.ts';
 import { scramMechanisms } from '../../../metadata/scram-credential.ts';
-import type { ClientQuota } from '../../../public/security.ts';
+import type { ClientSession } from '../../../toolkit/client/client-session.ts';
+import { DEFAULT_ENTITY, listQuotas, setQuotas } from '../../../toolkit/control-api/security/quotas.ts';
+import { deleteCredentials, listUsers, setUser } from '../../../toolkit/control-api/security/users.ts';
+import type { ClientQuota } from '../../../toolkit/public/security.ts';
 import { inHashOrder } from '../hash-order.ts';
 import { ToolError } from '../tool-error.ts';
 import type { Changes, Entity } from './entities.ts';

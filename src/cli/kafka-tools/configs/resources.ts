@@ -1,14 +1,19 @@
 /** The part of `kafka-configs` for topics, brokers, loggers, client metrics and groups. */
 import { quoted } from '../../../base/phrases.ts';
-import { listGroups } from '../../../client/admin/list-groups.ts';
-import type { ClientSession } from '../../../client/client-session.ts';
-import type { ClusterClient } from '../../../client/cluster-client.ts';
-import { sendConfigChanges } from '../../../client/configs/alter-configs.ts';
-import { configsPropagated } from '../../../client/configs/config-propagation.ts';
-import { brokerTarget, type ConfigTarget, nullIfDenied, sendAbout } from '../../../client/configs/config-target.ts';
-import { assertSuccess, nullIfUnsupported } from '../../../client/request-errors.ts';
-import { assertTopicName } from '../../../client/topic-names.ts';
 import { configResourceType, configSource } from '../../../config/config-resource.ts';
+import { listGroups } from '../../../toolkit/client/admin/list-groups.ts';
+import type { ClientSession } from '../../../toolkit/client/client-session.ts';
+import type { ClusterClient } from '../../../toolkit/client/cluster-client.ts';
+import { sendConfigChanges } from '../../../toolkit/client/configs/alter-configs.ts';
+import { configsPropagated } from '../../../toolkit/client/configs/config-propagation.ts';
+import {
+  brokerTarget,
+  type ConfigTarget,
+  nullIfDenied,
+  sendAbout,
+} from '../../../toolkit/client/configs/config-target.ts';
+import { assertSuccess, nullIfUnsupported } from '../../../toolkit/client/request-errors.ts';
+import { assertTopicName } from '../../../toolkit/client/topic-names.ts';
 import { describeConfigsRequest, describeConfigsResponse } from '../../../wire/schema/describe-configs.ts';
 import { listConfigResourcesRequest, listConfigResourcesResponse } from '../../../wire/schema/list-config-resources.ts';
 import type { Changes, Entity } from './entities.ts';

@@ -1,10 +1,10 @@
 /** `kafka-console-consumer`. */
 import { unlessAborted } from '../../../base/abortable-waits.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
-import { partitionName } from '../../../client/admin/phrases.ts';
-import type { ClientSession } from '../../../client/client-session.ts';
-import type { Delivery } from '../../../client/consumer/record-source.ts';
-import { TestkitError } from '../../../public/errors.ts';
+import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
+import type { ClientSession } from '../../../toolkit/client/client-session.ts';
+import type { Delivery } from '../../../toolkit/client/consumer/record-source.ts';
+import { TestkitError } from '../../../toolkit/public/errors.ts';
 import { interruptibly } from '../../client/interruption.ts';
 import { ignoreClosedOutput } from '../../client/output.ts';
 import type { Tool, ToolContext } from '../tool.ts';

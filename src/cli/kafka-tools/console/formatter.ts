@@ -1,6 +1,6 @@
 /** The output of Kafka's DefaultMessageFormatter. */
 import { printable } from '../../../base/printable.ts';
-import type { BatchRecord } from '../../../client/records/fetched-batches.ts';
+import type { BatchRecord } from '../../../toolkit/client/records/fetched-batches.ts';
 import { deserializerOf } from './deserializers.ts';
 import { isOn, type Properties } from './properties.ts';
 

@@ -1,7 +1,7 @@
 /** Turns lines of the form `[headers TAB][key TAB]value` into records. */
 import { javaSplit } from '../../../base/java-split.ts';
 import { quoted } from '../../../base/phrases.ts';
-import type { EncodedRecord } from '../../../client/records/encoded-record.ts';
+import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
 import { splitInput } from '../../client/split-input.ts';
 import { invalid, isOn, type Properties } from './properties.ts';
 

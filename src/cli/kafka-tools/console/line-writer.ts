@@ -1,10 +1,10 @@
 /** Writes the console producer's records as a Java producer with the same settings would. */
 import { pause } from '../../../base/abortable-waits.ts';
-import { recordInput } from '../../../client/records/batch-plan.ts';
-import type { EncodedRecord } from '../../../client/records/encoded-record.ts';
-import { Producer } from '../../../client/records/producer.ts';
-import { targetTopics } from '../../../client/records/target-topics.ts';
-import { TestkitError } from '../../../public/errors.ts';
+import { recordInput } from '../../../toolkit/client/records/batch-plan.ts';
+import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
+import { Producer } from '../../../toolkit/client/records/producer.ts';
+import { targetTopics } from '../../../toolkit/client/records/target-topics.ts';
+import { TestkitError } from '../../../toolkit/public/errors.ts';
 import { compressionTypes, RECORD_BATCH_OVERHEAD } from '../../../wire/records/record-batch.ts';
 import { buildBatch } from '../../../wire/records/records.ts';
 import type { Connection } from '../tool-connection.ts';

@@ -1,7 +1,7 @@
 /** The named properties of a console tool's client, line reader or formatter. */
 import { quoted } from '../../../base/phrases.ts';
-import { suggestion } from '../../../client/checked-input.ts';
-import { TestkitError } from '../../../public/errors.ts';
+import { suggestion } from '../../../toolkit/client/checked-input.ts';
+import { TestkitError } from '../../../toolkit/public/errors.ts';
 
 export type Properties = ReadonlyMap<string, string>;
 

@@ -1,17 +1,17 @@
 /** Reads the console consumer's topics. When one of them is created or deleted, it opens its source again. */
 import { pause } from '../../../base/abortable-waits.ts';
 import { quoted } from '../../../base/phrases.ts';
-import type { PartitionOffset } from '../../../client/admin/committed-offsets.ts';
-import { partitionName } from '../../../client/admin/phrases.ts';
-import type { TopicMetadata } from '../../../client/cluster-client.ts';
-import { GroupConsumer, type GroupOptions, type Position } from '../../../client/consumer/group-consumer.ts';
-import { OUTAGE_MAX_MS } from '../../../client/consumer/group-member.ts';
-import type { Delivery } from '../../../client/consumer/record-source.ts';
-import { type ReadLimits, type TopicStart, TopicsReader } from '../../../client/consumer/topics-reader.ts';
-import type { Isolation } from '../../../client/records/partition-requests.ts';
-import { assertSuccess } from '../../../client/request-errors.ts';
 import type { Endpoint } from '../../../config/listeners.ts';
-import { TestkitError } from '../../../public/errors.ts';
+import type { PartitionOffset } from '../../../toolkit/client/admin/committed-offsets.ts';
+import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
+import type { TopicMetadata } from '../../../toolkit/client/cluster-client.ts';
+import { GroupConsumer, type GroupOptions, type Position } from '../../../toolkit/client/consumer/group-consumer.ts';
+import { OUTAGE_MAX_MS } from '../../../toolkit/client/consumer/group-member.ts';
+import type { Delivery } from '../../../toolkit/client/consumer/record-source.ts';
+import { type ReadLimits, type TopicStart, TopicsReader } from '../../../toolkit/client/consumer/topics-reader.ts';
+import type { Isolation } from '../../../toolkit/client/records/partition-requests.ts';
+import { assertSuccess } from '../../../toolkit/client/request-errors.ts';
+import { TestkitError } from '../../../toolkit/public/errors.ts';
 import { errorName } from '../../../wire/errors.ts';
 import { connect } from '../../client/consume-source.ts';
 import type { Output } from '../../client/output.ts';

@@ -1,6 +1,6 @@
 /** `kafka-consumer-groups`, which lists, describes and deletes consumer groups and changes their offsets. */
 import { compilePattern, ExpressionError } from '../../../base/re2.ts';
-import { TestkitError } from '../../../public/errors.ts';
+import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { Tool } from '../tool.ts';
 import { CONNECTION_OPTIONS } from '../tool-connection.ts';
 import { ToolError } from '../tool-error.ts';

@@ -1,8 +1,8 @@
 /** `kafka-consumer-groups --delete` and `--delete-offsets`. */
 import type { TopicPartition } from '../../../base/topic-partition.ts';
-import { byTopic } from '../../../client/consumer/consumer-protocol.ts';
-import { assertSuccess } from '../../../client/request-errors.ts';
-import { TestkitError } from '../../../public/errors.ts';
+import { byTopic } from '../../../toolkit/client/consumer/consumer-protocol.ts';
+import { assertSuccess } from '../../../toolkit/client/request-errors.ts';
+import { TestkitError } from '../../../toolkit/public/errors.ts';
 import { errorName } from '../../../wire/errors.ts';
 import { deleteGroupsRequest, deleteGroupsResponse } from '../../../wire/schema/delete-groups.ts';
 import { offsetDeleteRequest, offsetDeleteResponse } from '../../../wire/schema/offset-delete.ts';

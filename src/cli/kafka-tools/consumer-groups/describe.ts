@@ -1,11 +1,11 @@
 /** `kafka-consumer-groups --describe`. */
 import { printable } from '../../../base/printable.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
-import { committedOffsets } from '../../../client/admin/committed-offsets.ts';
-import { LATEST, locate, offsetsAt } from '../../../client/admin/log-offsets.ts';
-import { partitionName } from '../../../client/admin/phrases.ts';
-import { byTopic } from '../../../client/consumer/consumer-protocol.ts';
-import { TestkitError } from '../../../public/errors.ts';
+import { committedOffsets } from '../../../toolkit/client/admin/committed-offsets.ts';
+import { LATEST, locate, offsetsAt } from '../../../toolkit/client/admin/log-offsets.ts';
+import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
+import { byTopic } from '../../../toolkit/client/consumer/consumer-protocol.ts';
+import { TestkitError } from '../../../toolkit/public/errors.ts';
 import { chosenGroups, type GroupsContext, inOrder } from './context.ts';
 import { type Description, descriptionOf } from './description.ts';
 import { errorLines, FITTED, tableLines } from './report.ts';

@@ -1,11 +1,11 @@
 /** Describes a group with the epochs, assignor and target assignments that the client's `Membership` leaves out. */
 import { quoted } from '../../../base/phrases.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
-import type { GroupAddress } from '../../../client/admin/group-type.ts';
-import { describedIfPresent } from '../../../client/admin/optional-api.ts';
-import type { ClusterClient } from '../../../client/cluster-client.ts';
-import { assignedPartitionsOf } from '../../../client/consumer/consumer-protocol.ts';
-import { assertSuccess, requestError } from '../../../client/request-errors.ts';
+import type { GroupAddress } from '../../../toolkit/client/admin/group-type.ts';
+import { describedIfPresent } from '../../../toolkit/client/admin/optional-api.ts';
+import type { ClusterClient } from '../../../toolkit/client/cluster-client.ts';
+import { assignedPartitionsOf } from '../../../toolkit/client/consumer/consumer-protocol.ts';
+import { assertSuccess, requestError } from '../../../toolkit/client/request-errors.ts';
 import { errorName } from '../../../wire/errors.ts';
 import {
   consumerGroupDescribeRequest,

@@ -1,7 +1,7 @@
 /** The CSV of `--export` and `--from-file`. A line is `group,topic,partition,offset`, without the group if there is only one. */
 import { readFileSync } from 'node:fs';
 import { decodeTextFile, numberedLines } from '../../../base/text-file.ts';
-import type { PartitionOffset } from '../../../client/admin/committed-offsets.ts';
+import type { PartitionOffset } from '../../../toolkit/client/admin/committed-offsets.ts';
 import { ToolError } from '../tool-error.ts';
 import { parseInteger } from '../tool-options.ts';
 

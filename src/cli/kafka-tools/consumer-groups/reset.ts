@@ -1,11 +1,15 @@
 /** `kafka-consumer-groups --reset-offsets`. */
 import type { TopicPartition } from '../../../base/topic-partition.ts';
-import { commitOffsets, committedOffsets, type PartitionOffset } from '../../../client/admin/committed-offsets.ts';
-import { type LocatedPartition, locate } from '../../../client/admin/log-offsets.ts';
-import { partitionName } from '../../../client/admin/phrases.ts';
-import { clampedTargets, targetOffsets } from '../../../client/admin/target-offsets.ts';
-import { requestError } from '../../../client/request-errors.ts';
 import { resetDurationMs } from '../../../config/reset-duration.ts';
+import {
+  commitOffsets,
+  committedOffsets,
+  type PartitionOffset,
+} from '../../../toolkit/client/admin/committed-offsets.ts';
+import { type LocatedPartition, locate } from '../../../toolkit/client/admin/log-offsets.ts';
+import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
+import { clampedTargets, targetOffsets } from '../../../toolkit/client/admin/target-offsets.ts';
+import { requestError } from '../../../toolkit/client/request-errors.ts';
 import { ToolError } from '../tool-error.ts';
 import type { OptionSpecs } from '../tool-options.ts';
 import { chosenGroups, type GroupsContext, inOrder, namedPartitions } from './context.ts';

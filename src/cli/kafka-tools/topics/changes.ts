@@ -1,7 +1,7 @@
 /** `kafka-topics --create`, `--alter` and `--delete`. */
 import { javaSplit } from '../../../base/java-split.ts';
-import { changeTopic } from '../../../client/admin/topics.ts';
-import { requestError } from '../../../client/request-errors.ts';
+import { changeTopic } from '../../../toolkit/client/admin/topics.ts';
+import { requestError } from '../../../toolkit/client/request-errors.ts';
 import { errorName } from '../../../wire/errors.ts';
 import { createPartitionsRequest, createPartitionsResponse } from '../../../wire/schema/create-partitions.ts';
 import { createTopicsRequest, createTopicsResponse } from '../../../wire/schema/create-topics.ts';

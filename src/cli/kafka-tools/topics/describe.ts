@@ -1,7 +1,7 @@
 /** `kafka-topics --describe`. */
 import { ZERO_UUID } from '../../../base/uuid.ts';
-import type { ClusterClient, TopicMetadata } from '../../../client/cluster-client.ts';
-import { assertSuccess, nullIfUnsupported } from '../../../client/request-errors.ts';
+import type { ClusterClient, TopicMetadata } from '../../../toolkit/client/cluster-client.ts';
+import { assertSuccess, nullIfUnsupported } from '../../../toolkit/client/request-errors.ts';
 import { errorName } from '../../../wire/errors.ts';
 import {
   type DescribeConfigsResponse,

@@ -1,7 +1,7 @@
 /** Finds the topics that `--topic` or `--topic-id` names. */
 import { compileExpression, ExpressionError } from '../../../base/re2.ts';
 import { isUuid, ZERO_UUID } from '../../../base/uuid.ts';
-import type { ClusterClient, TopicMetadata } from '../../../client/cluster-client.ts';
+import type { ClusterClient, TopicMetadata } from '../../../toolkit/client/cluster-client.ts';
 import { ToolError } from '../tool-error.ts';
 import type { ToolOptions } from '../tool-options.ts';
 

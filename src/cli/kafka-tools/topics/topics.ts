@@ -1,5 +1,5 @@
 /** `kafka-topics`: its options, and the choice of the action. */
-import { TestkitError } from '../../../public/errors.ts';
+import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { Tool, ToolContext } from '../tool.ts';
 import { CONNECTION_OPTIONS } from '../tool-connection.ts';
 import { ToolError } from '../tool-error.ts';

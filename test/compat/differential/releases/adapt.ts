@@ -1,6 +1,6 @@
 // Rewrites the scripts, which are written for Kafka 4.4, for the versions of a release before 4.0.
 
-import { releaseTable } from '../../../../src/emulation/tables/release-table.ts';
+import { releaseTable } from '../../../../src/releases/emulation/tables/release-table.ts';
 import { schemaOf, versionsOf } from '../../../support/clients/raw-client.ts';
 import type { Release } from '../../../support/clusters/releases.ts';
 import { oldVersionsOf } from '../../../support/old-versions.ts';

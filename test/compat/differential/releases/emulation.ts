@@ -1,7 +1,7 @@
 // What sets a release apart: the requests that it refuses, its settings and its timestamp limits.
 
 import { everyApi } from '../../../../scripts/generate-api-table.ts';
-import { releaseTable } from '../../../../src/emulation/tables/release-table.ts';
+import { releaseTable } from '../../../../src/releases/emulation/tables/release-table.ts';
 import type { Release } from '../../../support/clusters/releases.ts';
 import { ask, batch, createTopic, produce, RECORD_TIMESTAMP, type RequestStep, type Script } from '../script.ts';
 import { appending, fetching, reading } from '../scripts/record-requests.ts';

@@ -1,6 +1,6 @@
 // Chooses the scripts for the comparisons with releases before 4.0.
 
-import { usesZooKeeper } from '../../../../src/emulation/tables/releases.ts';
+import { usesZooKeeper } from '../../../../src/releases/emulation/tables/releases.ts';
 import type { Release } from '../../../support/clusters/releases.ts';
 import type { Script } from '../script.ts';
 import { scripts } from '../scripts/index.ts';

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
-import { isBefore, type Release } from '../../../../src/emulation/tables/releases.ts';
+import { isBefore, type Release } from '../../../../src/releases/emulation/tables/releases.ts';
 import { type Cli, type CliOptions, clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { acquire } from '../../../support/clients/dead-letters.ts';
 import { hangTransaction, transactionalProducer } from '../../../support/clients/open-transactions.ts';

@@ -1,8 +1,8 @@
 // The commands report what they have assumed about a time zone or a schema id.
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { timeMs } from '../../../../src/cli/client/flag-values.ts';
-import { parseJump } from '../../../../src/console/records/jump.ts';
 import { Broker } from '../../../../src/index.ts';
+import { parseJump } from '../../../../src/toolkit/console/records/jump.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 
 vi.stubEnv('TZ', 'America/New_York');

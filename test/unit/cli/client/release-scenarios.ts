@@ -1,6 +1,6 @@
 /** The commands whose results depend on the release. They must be the same against the release and its emulation. */
 import { expect, test } from 'vitest';
-import { isBefore, type Release } from '../../../../src/emulation/tables/releases.ts';
+import { isBefore, type Release } from '../../../../src/releases/emulation/tables/releases.ts';
 import { transactionalProducer } from '../../../support/clients/open-transactions.ts';
 import { commandsAt } from './admin-scenarios.ts';
 

@@ -3,7 +3,7 @@ import { afterAll, expect, test } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { ACL_SETTINGS } from '../../../support/clusters/secured.ts';
-import { transactionalProducer } from '../../control-api/browse/browser.ts';
+import { transactionalProducer } from '../../client/browse/browser.ts';
 
 const topics = ['orders', 'dlq', 'retry'].map((name) => ({ name, records: [{ value: 'a' }] }));
 const config = { ...ACL_SETTINGS, 'super.users': 'User:ANONYMOUS' };

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { localBackend } from '../../../../src/control-api/backend.ts';
 import { Broker, type ClusterOptions, connect } from '../../../../src/index.ts';
 import { startCluster } from '../../../../src/local/embedded-start.ts';
+import { localBackend } from '../../../../src/toolkit/control-api/backend.ts';
 import { until } from '../../../support/until.ts';
 import { addressOf, call, rawConnection, rawRequest, received } from '../http/http-client.ts';
 

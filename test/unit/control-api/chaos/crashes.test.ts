@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { CRASH_HOLD_MS, Crashes } from '../../../../src/control-api/chaos/crashes.ts';
-import { startChaos } from '../../../../src/public/chaos-handle.ts';
+import { CRASH_HOLD_MS, Crashes } from '../../../../src/toolkit/control-api/chaos/crashes.ts';
+import { startChaos } from '../../../../src/toolkit/public/chaos-handle.ts';
 
 test('a skipped moment does not count as taken when a later one is', () => {
   let nowMs = 0;

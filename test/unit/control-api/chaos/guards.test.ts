@@ -5,7 +5,7 @@ import {
   quiesceBroker,
   restartBroker,
   resumeClients,
-} from '../../../../src/control-api/chaos/cluster-changes.ts';
+} from '../../../../src/toolkit/control-api/chaos/cluster-changes.ts';
 
 /** Three healthy brokers. Broker 2 leads the only partition, and is the first choice for a restart. */
 function fakeCluster() {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { Crashes } from '../../../../src/control-api/chaos/crashes.ts';
-import { allKinds } from '../../../../src/control-api/chaos/lanes.ts';
-import { Schedule } from '../../../../src/control-api/chaos/schedule.ts';
-import { Scope } from '../../../../src/control-api/chaos/sighting.ts';
+import { Crashes } from '../../../../src/toolkit/control-api/chaos/crashes.ts';
+import { allKinds } from '../../../../src/toolkit/control-api/chaos/lanes.ts';
+import { Schedule } from '../../../../src/toolkit/control-api/chaos/schedule.ts';
+import { Scope } from '../../../../src/toolkit/control-api/chaos/sighting.ts';
 
 /** Returns the faults that hit an application which sends each request every `everyMs`. */
 function faultsOf(

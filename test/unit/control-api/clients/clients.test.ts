@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { CLIENTS_MAX, listClients, merged } from '../../../../src/control-api/clients/connected-clients.ts';
-import type { Session } from '../../../../src/control-api/session.ts';
 import { Broker, type ConnectedClient, connect } from '../../../../src/index.ts';
-import { TestkitError } from '../../../../src/public/errors.ts';
+import { CLIENTS_MAX, listClients, merged } from '../../../../src/toolkit/control-api/clients/connected-clients.ts';
+import type { Session } from '../../../../src/toolkit/control-api/session.ts';
+import { TestkitError } from '../../../../src/toolkit/public/errors.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { wireClient } from '../faults/wire-client.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ClusterStatus } from '../../../../src/public/cluster.ts';
+import type { ClusterStatus } from '../../../../src/toolkit/public/cluster.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { call } from '../http/http-client.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { runToCompletion } from '../../../../src/base/steps.ts';
-import { sampleOf } from '../../../../src/client/delivery/case-choice.ts';
-import { Ledger } from '../../../../src/client/delivery/ledger.ts';
 import { connect } from '../../../../src/index.ts';
+import { sampleOf } from '../../../../src/toolkit/client/delivery/case-choice.ts';
+import { Ledger } from '../../../../src/toolkit/client/delivery/ledger.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { transactionalProducer } from '../../../support/clients/open-transactions.ts';
 import { fc } from '../../../support/seeded-check.ts';

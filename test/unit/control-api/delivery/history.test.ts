@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { timelineOf } from '../../../../src/control-api/delivery/timeline.ts';
 import { connect } from '../../../../src/index.ts';
+import { timelineOf } from '../../../../src/toolkit/control-api/delivery/timeline.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { transactionalProducer } from '../../../support/clients/open-transactions.ts';
 import { PlainClient } from '../../../support/clients/plain-client.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Interception } from '../../../../src/apis/pipeline/interception.ts';
-import { ClientGate, WAITING_REQUESTS_MAX } from '../../../../src/control-api/faults/client-gate.ts';
+import { ClientGate, WAITING_REQUESTS_MAX } from '../../../../src/toolkit/control-api/faults/client-gate.ts';
 import { fetchRequest } from '../../../../src/wire/schema/fetch.ts';
 import { produceRequest } from '../../../../src/wire/schema/produce.ts';
 import { VirtualTime } from '../../../support/disks/logs.ts';

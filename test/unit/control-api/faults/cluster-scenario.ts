@@ -1,7 +1,7 @@
 // The behaviour of faults in a cluster of three brokers, whether they share a process or not.
 
 import { expect } from 'vitest';
-import type { Testkit } from '../../../../src/public/testkit.ts';
+import type { Testkit } from '../../../../src/toolkit/public/testkit.ts';
 import { until } from '../../../support/until.ts';
 import { PATIENT, wireClient } from './wire-client.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { subjectKeysOf, subjectsOf } from '../../../../src/control-api/faults/request-subjects.ts';
 import { Broker, connect } from '../../../../src/index.ts';
+import { subjectKeysOf, subjectsOf } from '../../../../src/toolkit/control-api/faults/request-subjects.ts';
 import { decodeFrom } from '../../../../src/wire/codec.ts';
 import { errorName } from '../../../../src/wire/errors.ts';
 import { Reader } from '../../../../src/wire/reader.ts';

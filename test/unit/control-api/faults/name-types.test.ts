@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { apiExemption } from '../../../../src/control-api/faults/rule.ts';
+import { apiExemption } from '../../../../src/toolkit/control-api/faults/rule.ts';
 import { errors } from '../../../../src/wire/errors.ts';
 import { repositoryPath, run, temporaryFolder } from '../../../support/processes.ts';
 
@@ -12,7 +12,7 @@ test("a rule's types offer exactly the broker's names, and accept any string", a
   const errorNames = Object.keys(errors).filter((name) => name !== 'NONE');
   const keys = (names: string[]) => JSON.stringify(Object.fromEntries(names.map((name) => [name, 1])));
   const program = `
-    import type { FaultRule } from ${JSON.stringify(join(repositoryPath, 'src/public/faults.ts'))};
+    import type { FaultRule } from ${JSON.stringify(join(repositoryPath, 'src/toolkit/public/faults.ts'))};
     type Offered<Name> = Name extends string ? ('anything' extends Name ? never : Name) : never;
     export const apis: Record<Offered<FaultRule['api']>, 1> = ${keys(apis)};
     export const errors: Record<Offered<FaultRule['error']>, 1> = ${keys(errorNames)};

@@ -1,7 +1,7 @@
 // Sends single requests, so that a test controls their order and sees every response.
 
 import { onTestFinished } from 'vitest';
-import type { Testkit } from '../../../../src/public/testkit.ts';
+import type { Testkit } from '../../../../src/toolkit/public/testkit.ts';
 import { errorName } from '../../../../src/wire/errors.ts';
 import { type Body, RawConnection } from '../../../support/clients/raw-client.ts';
 import { batchOf } from '../../../support/disks/logs.ts';

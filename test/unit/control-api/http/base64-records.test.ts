@@ -1,8 +1,8 @@
 // The fixed JSON shape of records, through HTTP and the CLI.
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
-import { recordFromJson } from '../../../../src/client/records/record-json.ts';
 import { Broker } from '../../../../src/index.ts';
+import { recordFromJson } from '../../../../src/toolkit/client/records/record-json.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { call } from './http-client.ts';
 

@@ -3,8 +3,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../../../src/base/logger.ts';
 import { parseCommandLine } from '../../../../src/cli/command-line.ts';
 import { loadNodeConfig } from '../../../../src/config/node-config.ts';
+import { Node } from '../../../../src/node/node.ts';
 import { systemPlatform } from '../../../../src/node/platform.ts';
-import { Node } from '../../../../src/node.ts';
 import { freePort } from '../../../support/processes.ts';
 import { call, rawConnection, rawRequest } from './http-client.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { CallQueue } from '../../../../src/http/call-queue.ts';
-import { Capacity } from '../../../../src/http/capacity.ts';
+import { CallQueue } from '../../../../src/toolkit/http/call-queue.ts';
+import { Capacity } from '../../../../src/toolkit/http/capacity.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { call, open } from './http-client.ts';
 

@@ -1,12 +1,12 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { OPERATIONS } from '../../../../src/control-api/operations.ts';
 import { Broker } from '../../../../src/index.ts';
-import type { OperationName } from '../../../../src/public/operations.ts';
+import { OPERATIONS } from '../../../../src/toolkit/control-api/operations.ts';
+import type { OperationName } from '../../../../src/toolkit/public/operations.ts';
 import { RawConnection } from '../../../support/clients/raw-client.ts';
 import { ACL_SETTINGS } from '../../../support/clusters/secured.ts';
-import { transactionalProducer } from '../browse/browser.ts';
+import { transactionalProducer } from '../../client/browse/browser.ts';
 import { call } from './http-client.ts';
 
 type Content = Record<string, { schema: object }>;

@@ -2,7 +2,6 @@
 
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { allRoutes } from '../../../../src/control-api/http/routes.ts';
 import { Broker } from '../../../../src/index.ts';
 import {
   displayName,
@@ -10,6 +9,7 @@ import {
   type Operation,
   RESOURCE_TYPE_CODES,
 } from '../../../../src/security/authorization/acl-types.ts';
+import { allRoutes } from '../../../../src/toolkit/control-api/http/routes.ts';
 import { acl, aclFilter, askAt, createAcls, deleteAcls, describeAcls } from '../../../support/clients/acls.ts';
 import { ACL_SETTINGS, passwordOf, saslSettings } from '../../../support/clusters/secured.ts';
 import { freePort } from '../../../support/processes.ts';

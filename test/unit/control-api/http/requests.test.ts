@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { EVENT_STREAMS_MAX, WAITS_MAX } from '../../../../src/control-api/http/request-handler.ts';
 import { Broker } from '../../../../src/index.ts';
+import { EVENT_STREAMS_MAX, WAITS_MAX } from '../../../../src/toolkit/control-api/http/request-handler.ts';
 import { type CallOptions, call, open, rawConnection, rawRequest, received } from './http-client.ts';
 
 let broker: Broker;

@@ -2,8 +2,8 @@
 
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { encodeSegment } from '../../../../src/http/path-segments.ts';
 import { Broker, connect } from '../../../../src/index.ts';
+import { encodeSegment } from '../../../../src/toolkit/http/path-segments.ts';
 import { RawConnection } from '../../../support/clients/raw-client.ts';
 import { addressOf, call } from './http-client.ts';
 

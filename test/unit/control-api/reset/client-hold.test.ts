@@ -1,9 +1,13 @@
 import { expect, it } from 'vitest';
 import { systemRandom } from '../../../../src/base/system.ts';
-import { ClientGate } from '../../../../src/control-api/faults/client-gate.ts';
-import type { ClusterLinks, NodeOperation, TestkitNode } from '../../../../src/control-api/link/cluster-links.ts';
-import { ClientHold, LEASE_MS } from '../../../../src/control-api/reset/client-hold.ts';
-import { HeldCluster } from '../../../../src/control-api/reset/held-cluster.ts';
+import { ClientGate } from '../../../../src/toolkit/control-api/faults/client-gate.ts';
+import type {
+  ClusterLinks,
+  NodeOperation,
+  TestkitNode,
+} from '../../../../src/toolkit/control-api/link/cluster-links.ts';
+import { ClientHold, LEASE_MS } from '../../../../src/toolkit/control-api/reset/client-hold.ts';
+import { HeldCluster } from '../../../../src/toolkit/control-api/reset/held-cluster.ts';
 
 it('releases the clients and shows the records again if the broker that began a reset stops renewing its lease', () => {
   const timers = new Map<() => void, number>();

@@ -1,12 +1,12 @@
 /** A reset that is refused, or a step of it that comes too late, deletes nothing. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { systemRandom } from '../../../../src/base/system.ts';
-import { ClientHold } from '../../../../src/control-api/reset/client-hold.ts';
-import { finishReset } from '../../../../src/control-api/reset/finish-reset.ts';
-import { HeldCluster } from '../../../../src/control-api/reset/held-cluster.ts';
-import { restoreLogs } from '../../../../src/control-api/reset/restore-logs.ts';
 import { Broker, connect } from '../../../../src/index.ts';
 import { startBroker } from '../../../../src/local/embedded-start.ts';
+import { ClientHold } from '../../../../src/toolkit/control-api/reset/client-hold.ts';
+import { finishReset } from '../../../../src/toolkit/control-api/reset/finish-reset.ts';
+import { HeldCluster } from '../../../../src/toolkit/control-api/reset/held-cluster.ts';
+import { restoreLogs } from '../../../../src/toolkit/control-api/reset/restore-logs.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
 
 /** The snapshot is empty, so a step that runs deletes the record or the group. */

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { runOperation } from '../../../../src/control-api/operations.ts';
-import { checkWithListedAcls } from '../../../../src/control-api/security/check-acl.ts';
-import { inSession } from '../../../../src/control-api/session.ts';
 import { Broker } from '../../../../src/index.ts';
 import { startBroker } from '../../../../src/local/embedded-start.ts';
+import { runOperation } from '../../../../src/toolkit/control-api/operations.ts';
+import { checkWithListedAcls } from '../../../../src/toolkit/control-api/security/check-acl.ts';
+import { inSession } from '../../../../src/toolkit/control-api/session.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { fc } from '../../../support/seeded-check.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseSeedFile } from '../../../../src/control-api/seeds/seed-file.ts';
+import { parseSeedFile } from '../../../../src/toolkit/control-api/seeds/seed-file.ts';
 
 const LINES = ['{"key":"a","value":{"city":"Köln"}}', '{"value":"€"}'];
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');

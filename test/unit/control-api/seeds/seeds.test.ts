@@ -1,10 +1,10 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { collectSeed, readSeeds } from '../../../../src/cli/seed-arguments.ts';
-import { recordName } from '../../../../src/control-api/seeds/seed.ts';
 import { Broker } from '../../../../src/index.ts';
+import { recordName } from '../../../../src/toolkit/control-api/seeds/seed.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
-import { numbered, texts } from '../records/scenarios.ts';
+import { numbered, texts } from '../../client/records/scenarios.ts';
 
 function folder(): string {
   const { path, remove } = temporaryFolder('seeds');

@@ -1,9 +1,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseJsonOptions } from '../../../../src/cli/managed/json-options.ts';
-import { EarlierSchemas } from '../../../../src/control-api/seeds/earlier-schemas.ts';
-import { outlineOf } from '../../../../src/control-api/seeds/schema-outline.ts';
-import { applySchemas } from '../../../../src/control-api/seeds/startup-schemas.ts';
 import { Broker } from '../../../../src/index.ts';
+import { EarlierSchemas } from '../../../../src/toolkit/control-api/seeds/earlier-schemas.ts';
+import { outlineOf } from '../../../../src/toolkit/control-api/seeds/schema-outline.ts';
+import { applySchemas } from '../../../../src/toolkit/control-api/seeds/startup-schemas.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
 
 async function start(options) {

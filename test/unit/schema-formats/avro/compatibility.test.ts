@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Direction } from '../../../../src/schema-formats/parsed-schema.ts';
+import type { Direction } from '../../../../src/toolkit/schema-formats/parsed-schema.ts';
 import { avro, field, record } from '../../../support/avro.ts';
 
 function findings(older: unknown, newer: unknown, direction: Direction = 'backward'): string[] {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SchemaError } from '../../../../src/schema-formats/parsed-schema.ts';
+import { SchemaError } from '../../../../src/toolkit/schema-formats/parsed-schema.ts';
 import { avro, avroText, field, record } from '../../../support/avro.ts';
 
 const money = { type: 'record', name: 'Money', namespace: 'shop', fields: [field('cents', 'long')] };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SchemaError } from '../../../../src/schema-formats/parsed-schema.ts';
+import { SchemaError } from '../../../../src/toolkit/schema-formats/parsed-schema.ts';
 import { DRAFT_4, DRAFT_2020, type Source, schemaOf } from './support.ts';
 
 const [string, integer, number, nothing] = ['string', 'integer', 'number', 'null'].map((type) => ({ type })) as [

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseSchema } from '../../../../src/schema-formats/parse-schema.ts';
-import { SchemaError } from '../../../../src/schema-formats/parsed-schema.ts';
+import { parseSchema } from '../../../../src/toolkit/schema-formats/parse-schema.ts';
+import { SchemaError } from '../../../../src/toolkit/schema-formats/parsed-schema.ts';
 import { DRAFT_4, DRAFT_2020, problemOf, type Source, schemaOf } from './support.ts';
 
 describe('the text of a JSON schema', () => {

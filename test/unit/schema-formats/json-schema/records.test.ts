@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseExactJson } from '../../../../src/json/exact-json.ts';
-import { ValueError } from '../../../../src/schema-formats/parsed-schema.ts';
+import { parseExactJson } from '../../../../src/toolkit/json/exact-json.ts';
+import { ValueError } from '../../../../src/toolkit/schema-formats/parsed-schema.ts';
 import { DRAFT_4, DRAFT_2019, DRAFT_2020, problemOf, type Source, schemaOf } from './support.ts';
 
 test('a payload has the exact digits and the order of the value', () => {

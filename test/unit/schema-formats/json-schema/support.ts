@@ -1,6 +1,6 @@
-import { parseExactJson } from '../../../../src/json/exact-json.ts';
-import { parseSchema } from '../../../../src/schema-formats/parse-schema.ts';
-import { DEPTH_MAX, type ParsedSchema, ValueError } from '../../../../src/schema-formats/parsed-schema.ts';
+import { parseExactJson } from '../../../../src/toolkit/json/exact-json.ts';
+import { parseSchema } from '../../../../src/toolkit/schema-formats/parse-schema.ts';
+import { DEPTH_MAX, type ParsedSchema, ValueError } from '../../../../src/toolkit/schema-formats/parsed-schema.ts';
 
 export const DRAFT_4 = 'http://json-schema.org/draft-04/schema#';
 export const DRAFT_2019 = 'https://json-schema.org/draft/2019-09/schema';

@@ -1,6 +1,6 @@
 // Random changes from a seed. The registry must agree with a simple model, with its own replay, and after compaction.
 import { expect, it } from 'vitest';
-import { restoreRequest } from '../../../../src/schema-registry/restore-subjects.ts';
+import { restoreRequest } from '../../../../src/toolkit/schema-registry/restore-subjects.ts';
 import { SeededRandom } from '../../../fuzz/seeded-random.ts';
 import { avro, TestRegistry } from './test-registry.ts';
 

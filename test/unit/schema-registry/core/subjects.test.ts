@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { accessOf } from '../../../../src/schema-registry/request-access.ts';
+import { accessOf } from '../../../../src/toolkit/schema-registry/request-access.ts';
 import { avro, schemaKey, TestRegistry, uses } from './test-registry.ts';
 
 const [A, A2, B] = [avro('A', 'x'), avro('A', 'x', 'y='), avro('B', 'x')];

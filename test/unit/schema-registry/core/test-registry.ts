@@ -1,9 +1,9 @@
 // The registry's core with a topic in memory.
 import { expect } from 'vitest';
-import type { RegistryRequest } from '../../../../src/client/schemas/registry-transport.ts';
-import { handleRequest } from '../../../../src/schema-registry/handle-request.ts';
-import { RegistryState } from '../../../../src/schema-registry/registry-state.ts';
-import type { TopicRecord } from '../../../../src/schema-registry/store/read-record.ts';
+import type { RegistryRequest } from '../../../../src/toolkit/client/schemas/registry-transport.ts';
+import { handleRequest } from '../../../../src/toolkit/schema-registry/handle-request.ts';
+import { RegistryState } from '../../../../src/toolkit/schema-registry/registry-state.ts';
+import type { TopicRecord } from '../../../../src/toolkit/schema-registry/store/read-record.ts';
 
 /** A stored name may have a lone surrogate, which encodeURIComponent refuses. */
 const encoded = (name: string): string => encodeURIComponent(Buffer.from(name).toString());

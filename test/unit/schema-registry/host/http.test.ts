@@ -3,7 +3,10 @@ import { type AddressInfo, createServer } from 'node:net';
 import { Kafka } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Broker, type BrokerOptions, connect } from '../../../../src/index.ts';
-import { REGISTRY_BODY_BYTES_MAX, REGISTRY_CALLS_MAX } from '../../../../src/schema-registry/http/registry-handler.ts';
+import {
+  REGISTRY_BODY_BYTES_MAX,
+  REGISTRY_CALLS_MAX,
+} from '../../../../src/toolkit/schema-registry/http/registry-handler.ts';
 import { acl, LITERAL } from '../../../support/clients/acls.ts';
 import { RawConnection } from '../../../support/clients/raw-client.ts';
 import { until } from '../../../support/until.ts';

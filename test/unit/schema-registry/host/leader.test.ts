@@ -4,12 +4,12 @@ import {
   type NewRegistryRecord,
   NotReadyError,
   type StoredRegistryRecord,
-} from '../../../../src/schema-registry/host/leader-log.ts';
+} from '../../../../src/toolkit/schema-registry/host/leader-log.ts';
 import {
   QUEUED_CHANGES_MAX,
   RegistryLeader,
   UnknownOutcomeError,
-} from '../../../../src/schema-registry/host/registry-leader.ts';
+} from '../../../../src/toolkit/schema-registry/host/registry-leader.ts';
 import { avro } from './registry-client.ts';
 
 /** A log whose replicas follow at once, unless they are stalled. */

@@ -6,8 +6,8 @@ import { loggerTo } from '../../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../../src/config/node-config.ts';
 import { LocalCluster } from '../../../../src/local/local-cluster.ts';
 import { LocalSecurity } from '../../../../src/local/local-security.ts';
+import { Node } from '../../../../src/node/node.ts';
 import type { NodeOptions } from '../../../../src/node/node-options.ts';
-import { Node } from '../../../../src/node.ts';
 import { NodeAdmin } from '../../../support/clients/node-admin.ts';
 import {
   jaasOf,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { silentLogger } from '../../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../../src/config/node-config.ts';
-import { Node } from '../../../../src/node.ts';
+import { Node } from '../../../../src/node/node.ts';
 import { first } from '../../../support/clients/plain-client.ts';
 import { jaasOf } from '../../../support/clusters/secured.ts';
 import { freePort, temporaryFolder } from '../../../support/processes.ts';

@@ -7,7 +7,7 @@ import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { silentLogger } from '../../../../src/base/logger.ts';
 import { loadNodeConfig } from '../../../../src/config/node-config.ts';
 import { Broker, type Settings } from '../../../../src/index.ts';
-import { Node } from '../../../../src/node.ts';
+import { Node } from '../../../../src/node/node.ts';
 import { createAuthority, issueCertificate } from '../../../../src/security/tls/certificate-authority.ts';
 import { type Body, decodeResponse, encodeRequest, type RawRequest } from '../../../support/clients/raw-client.ts';
 import { freePort } from '../../../support/processes.ts';

@@ -1,0 +1,212 @@
+/** Runs `ottla --brokers N`: prepares the cluster's directory, starts the supervisor and prints the banner. */
+
+import { resolve } from 'node:path';
+import { LoggerLevelTable, leveledLogger } from '../../base/leveled-logger.ts';
+import type { Logger } from '../../base/logger.ts';
+import { sleep } from '../../base/sleep.ts';
+import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
+import { formatEndpoint } from '../../config/listeners.ts';
+import { DEFAULT_PORT } from '../../config/sources/developer-profile.ts';
+import { givenInEnvironment } from '../../config/sources/environment.ts';
+import { MemoryFileSystem } from '../../io/memory-file-system.ts';
+import { NodeFileSystem } from '../../io/node-file-system.ts';
+import { brokerPorts, ClusterDirectory, ClusterError, refuseMemberSettings } from '../../local/cluster-layout.ts';
+import { inSessionAt, SEEDING_CLIENT_ID } from '../../local/cluster-seeds.ts';
+import { createTopicsAt } from '../../local/cluster-topics.ts';
+import { FreePorts } from '../../net/free-ports.ts';
+import { rejectSeeds } from '../../node/startup-seeds.ts';
+import { emulatedRelease } from '../../releases/emulation/emulated-release.ts';
+import { hasSeedingWork, loadSeeds } from '../../toolkit/control-api/seeds/load-seeds.ts';
+import { SeedJournal } from '../../toolkit/control-api/seeds/seed-journal.ts';
+import { needsRegistry, type StartupContent } from '../../toolkit/control-api/seeds/startup-schemas.ts';
+import { banner } from '../banner.ts';
+import type { StartCommand } from '../command-line.ts';
+import { createLogger } from '../logger.ts';
+import { DEFAULT_DATA_DIR, firstAddress, InstanceRecord } from '../running-brokers.ts';
+import { saveEphemeralClientFiles } from '../security-arguments.ts';
+import {
+  bootstrapProtocol,
+  bootstrapServesHttp,
+  bootstrapServesRegistry,
+  bootstrapUrl,
+  loadStartConfig,
+} from '../start-config.ts';
+import { readStartup, readStartupAcls } from '../startup-arguments.ts';
+import { requestChaos } from '../startup-chaos.ts';
+import { onStopSignals } from '../stop-signals.ts';
+import { copyToMembers } from './member-copy.ts';
+import { requestSchemas } from './member-schemas.ts';
+import { Supervisor } from './supervisor.ts';
+
+const DEFAULT_HOST = 'localhost';
+/**
+ * How long startup waits for leftover brokers to exit after their supervisor was killed. It is longer than a broker
+ * takes to shut down when no controller is available to approve the shutdown.
+ */
+const ORPHAN_TIMEOUT_MS = 15_000;
+const ORPHAN_POLL_MS = 50;
+
+/**
+ * Resolves when all brokers accept requests. A stop signal stops them and then exits the process. Rejects with
+ * ClusterError or WantedTopicError.
+ */
+export async function startCluster(command: StartCommand): Promise<void> {
+  const { brokers, port, host, metricsPort, overrides, ephemeral, advertise, releaseVersion } = command;
+  refuseOptions(command);
+  const { config, security } = await loadStartConfig(command);
+  const emulated = emulatedRelease(config);
+  const path = resolve(command.dataDir ?? DEFAULT_DATA_DIR);
+  const startup = readStartup(command, config, ephemeral ? [] : [path]);
+  const acls = readStartupAcls(command, config);
+  const { topics, seeds, from } = startup;
+  const advertised =
+    advertise === null ? null : brokerPorts(advertise.port, brokers).map((each) => ({ ...advertise, port: each }));
+  const levels = new LoggerLevelTable();
+  levels.setLevel('root', config.logLevel);
+  const pretty = process.stdout.isTTY === true;
+  const output = createLogger({ pretty });
+  const logger = leveledLogger(output, levels).child('cluster');
+  const ports = brokerPorts(port ?? DEFAULT_PORT, brokers);
+  const metricsPorts = metricsPort === null ? null : brokerPorts(metricsPort, brokers);
+  // The ports stay reserved for as long as this process runs.
+  const freePorts = new FreePorts(systemRandom);
+  const { port: registryPort } = config.registry;
+  const wantedByRegistry = registryPort === null ? [] : brokerPorts(registryPort, brokers);
+  const registryPorts = registryPort === 0 ? await freePorts.take(brokers, ports) : wantedByRegistry;
+  const directory = await ClusterDirectory.open({
+    fileSystem: ephemeral ? new MemoryFileSystem() : new NodeFileSystem(),
+    path,
+    brokers,
+    topics,
+    clusterId: config.clusterId,
+    releaseVersion,
+    freePorts: (count, except) => freePorts.take(count, [...ports, ...registryPorts, ...except]),
+    random: systemRandom,
+    logger,
+  });
+  await waitForOrphanedBrokers(directory, logger);
+  const { clusterId } = directory.layout;
+  const listening = ports.map((each) => ({ host: host ?? DEFAULT_HOST, port: each }));
+  const record = new InstanceRecord({
+    listening,
+    securityProtocol: bootstrapProtocol(config),
+    dataDirectories: ephemeral ? [] : [path],
+  });
+  record.update({
+    clusterId,
+    caCertificate: security.caCertificate,
+    advertised: advertised?.map(formatEndpoint) ?? [],
+  });
+  const seeding = { seeds, journal: ephemeral ? null : new SeedJournal(new NodeFileSystem(), path), logger };
+  const holdsClients = hasSeedingWork(seeding) || needsRegistry(startup) || from !== undefined;
+  const supervisor = new Supervisor({
+    directory,
+    ports,
+    host: host ?? DEFAULT_HOST,
+    advertised,
+    logLevel: config.logLevel.toLowerCase(),
+    metricsPorts,
+    registryPorts,
+    overrides,
+    security: security.flags,
+    kdc: security.kdc,
+    startup,
+    acls,
+    holdsClients,
+    ephemeral,
+    releaseVersion,
+    pretty,
+    script: process.argv[1]!,
+    onChange: (members) =>
+      record.update({
+        brokers: members,
+        // Ports that the kernel picked are known only after the brokers have started.
+        listening: listening.map((address, index) => {
+          const served = members[index]?.bootstrapServers ?? null;
+          return served === null ? address : { ...address, port: firstAddress(served).port };
+        }),
+      }),
+    timer: systemTimer,
+    logger,
+  });
+  onStopSignals(systemClock, {
+    stop(signal) {
+      record.update({ state: 'stopping' });
+      logger.info('stopping', { signal });
+      void supervisor.stop().then(() => {
+        directory.close();
+        // Like the banner, this line is written at every log level.
+        output.child('cluster').info('stopped');
+        process.exit(0);
+      });
+    },
+    forceExit: () => void supervisor.kill().finally(() => process.exit(1)),
+  });
+  let chaosSeed: number | undefined;
+  try {
+    if (ephemeral) saveEphemeralClientFiles(security, logger);
+    else security.save(path, logger);
+    if (from !== undefined) directory.copyMarker.write();
+    await supervisor.start();
+    security.saveAddress(supervisor.bootstrapServers, logger);
+    const addresses = supervisor.bootstrapServers.split(',').map(firstAddress);
+    await createTopicsAt(addresses[0]!, topics, config, holdsClients ? { clientId: SEEDING_CLIENT_ID } : {});
+    if (holdsClients) {
+      let content: StartupContent = {};
+      await inSessionAt(addresses, config, async (session) => {
+        if (from !== undefined) {
+          await directory.copyMarker.removeAfter(() => copyToMembers(session, from, (id) => supervisor.processOf(id)));
+        }
+        if (needsRegistry(startup)) content = await requestSchemas(supervisor.processOf(1));
+        await loadSeeds(session, { ...seeding, seeds: content.seeds ?? seeds }).catch(rejectSeeds);
+      });
+      supervisor.admitClients(content);
+    }
+    chaosSeed = command.chaos && (await requestChaos(supervisor.processOf(1), command.chaos));
+  } catch (error) {
+    await supervisor.stop();
+    directory.close();
+    directory.undoFirstStart();
+    throw error;
+  }
+  record.update({ state: 'serving' });
+  const first = firstAddress(supervisor.bootstrapServers);
+  const url = bootstrapUrl(config, formatEndpoint({ ...first, port: registryPorts[0] ?? first.port }));
+  logger.info('the cluster serves', {
+    bootstrapServers: supervisor.bootstrapServers,
+    ...(registryPorts[0] !== undefined && { schemaRegistryUrl: url }),
+    clusterId,
+  });
+  const registryUrl = bootstrapServesRegistry(config) ? url : null;
+  const servesHttp = bootstrapServesHttp(config);
+  console.error(
+    banner(record, { isBroker: true, servesHttp, registryUrl, client: security.client, emulated, chaosSeed }),
+  );
+}
+
+/**
+ * Waits for brokers whose supervisor was killed. They shut down by themselves, but hold their ports until they exit. If
+ * a broker is still running at the deadline, startup continues and then fails with an error that names that broker.
+ */
+async function waitForOrphanedBrokers(directory: ClusterDirectory, logger: Logger): Promise<void> {
+  if (!directory.isHeldByMembers) return;
+  logger.info('waiting for the brokers of a previous start to shut down');
+  const deadlineMs = systemClock.monotonicMs() + ORPHAN_TIMEOUT_MS;
+  while (directory.isHeldByMembers && systemClock.monotonicMs() < deadlineMs) {
+    await sleep(systemTimer, ORPHAN_POLL_MS);
+  }
+}
+
+function refuseOptions({ propertiesFile, format, overrides }: StartCommand): void {
+  if (propertiesFile !== null) {
+    throw new ClusterError(
+      `${propertiesFile} describes one broker, but --brokers starts several. Use --override for settings that they share, ` +
+        'or start each broker with its own file.',
+    );
+  }
+  if (!format) {
+    throw new ClusterError('--no-format cannot be used with --brokers, which formats the directories of its brokers.');
+  }
+  const variables = givenInEnvironment(process.env);
+  refuseMemberSettings([...variables.keys(), ...overrides.keys()], (name) => variables.get(name)?.typed ?? name);
+}

@@ -1,0 +1,84 @@
+/**
+ * Copies the snapshot of `--from` into a cluster whose brokers run in other processes. The supervisor sets the configs
+ * and the groups' offsets with Kafka requests. No request can write records at given offsets, so it tells each leader
+ * to fill its own logs. That goes over the IPC channel, because the links between brokers may be off.
+ */
+import type { ChildProcess } from 'node:child_process';
+import { errorMessage } from '../../base/error-text.ts';
+import { groupedBy } from '../../base/grouped-by.ts';
+import type { ClientSession } from '../../toolkit/client/client-session.ts';
+import type { TestkitNode } from '../../toolkit/control-api/link/cluster-links.ts';
+import type { StoredSnapshot } from '../../toolkit/control-api/reset/stored-snapshot.ts';
+import { readyTopic } from '../../toolkit/control-api/seeds/load-seeds.ts';
+import { copyLog } from '../../toolkit/control-api/snapshots/copy-log.ts';
+import { copyContent } from '../../toolkit/control-api/snapshots/copy-snapshot.ts';
+
+/** Every broker has the snapshot since its start, so the message only names the partitions. */
+export interface CopyCommand {
+  readonly kind: 'copy';
+  readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
+}
+
+export interface CopyReport {
+  readonly kind: 'copied';
+  /** Null if all logs were copied. */
+  readonly failure: string | null;
+}
+
+/** Runs in the supervisor, after it has created the topics. */
+export function copyToMembers(
+  session: ClientSession,
+  from: StoredSnapshot,
+  processOf: (nodeId: number) => ChildProcess | null,
+): Promise<void> {
+  return copyContent(session.client, from, {
+    nodeId: 1,
+    async copyLogs() {
+      const logs: { topic: string; partition: number; leader: number }[] = [];
+      for (const { name: topic, partitions } of from.topics) {
+        if (partitions.every(({ endOffset }) => endOffset === 0)) continue;
+        for (const { partition, leader } of (await readyTopic(session, topic)).partitions) {
+          if (leader === null) throw new Error(`partition ${topic}-${partition} has no leader`);
+          if (partitions[partition]!.endOffset > 0) logs.push({ topic, partition, leader });
+        }
+      }
+      const byLeader = [...groupedBy(logs, ({ leader }) => leader)];
+      await Promise.all(byLeader.map(([nodeId, partitions]) => requestCopy(nodeId, processOf(nodeId), partitions)));
+    },
+  });
+}
+
+function requestCopy(nodeId: number, child: ChildProcess | null, partitions: CopyCommand['partitions']): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const onExit = (): void => reject(new Error(`broker ${nodeId} exited`));
+    if (child === null) return onExit();
+    child.once('close', onExit);
+    child.on('message', (report: CopyReport) => {
+      // The broker's other reports are for the supervisor.
+      if (report.kind !== 'copied') return;
+      if (report.failure === null) resolve();
+      else reject(new Error(report.failure));
+    });
+    // Sending fails if the process has just exited, which `onExit` reports.
+    child.send({ kind: 'copy', partitions } satisfies CopyCommand, () => undefined);
+  });
+}
+
+/** Runs in a broker. */
+export async function copyOwnLogs(node: TestkitNode, { partitions }: CopyCommand): Promise<CopyReport> {
+  const topics = new Map(node.startup().from!.topics.map((topic) => [topic.name, topic]));
+  try {
+    await Promise.all(
+      partitions.map(async ({ topic, partition }) => {
+        const leader = node.partitions.find(topic, partition);
+        if (typeof leader === 'string' || !leader.isLeader) {
+          throw new Error(`partition ${topic}-${partition}: its leader changed`);
+        }
+        return copyLog(node, leader, topics.get(topic)!.partitions[partition]!);
+      }),
+    );
+    return { kind: 'copied', failure: null };
+  } catch (error) {
+    return { kind: 'copied', failure: errorMessage(error) };
+  }
+}

@@ -1,0 +1,209 @@
+/**
+ * Lists all groups with their members, topics and lag. It describes many groups per request, and reads the offsets of each
+ * partition once, however many groups consume it.
+ */
+import { groupedBy } from '../../../base/grouped-by.ts';
+import { clampLong } from '../../../base/long.ts';
+import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
+import { timeSlices } from '../../../base/time-slices.ts';
+import { offsetFetchRequest, offsetFetchResponse } from '../../../wire/schema/offset-fetch.ts';
+import type { GroupOverview, GroupSummary } from '../../public/groups.ts';
+import type { ClientSession } from '../client-session.ts';
+import type { ClusterClient } from '../cluster-client.ts';
+import { describeClassicGroups } from './classic-group.ts';
+import { describeConsumerGroups } from './consumer-group.ts';
+import type { GroupBatch, Membership } from './group-type.ts';
+import { readTopicsOf } from './last-subscription.ts';
+import { listGroupsWithCoordinators } from './list-groups.ts';
+import { type LocatedPartition, type LogRange, locate, logRanges } from './log-offsets.ts';
+import { type LogPosition, nextRecords } from './next-record.ts';
+import { partitionName } from './phrases.ts';
+import { describeShareGroups } from './share-group.ts';
+import { type Progress, shareProgressOfAll } from './share-offsets.ts';
+import { describeStreamsGroups } from './streams-group.ts';
+
+const GROUPS_PER_REQUEST = 100;
+/** Version 8 adds several groups per request, and version 10 replaces topic names with IDs. */
+const OFFSET_FETCH_VERSIONS = { min: 8, max: 9 };
+/** Only a position this close to the end is checked for having nothing but markers and aborted records left. */
+const SCANNED_LAG_MAX = 100;
+const SCANNED_POSITIONS_PER_PARTITION = 3;
+
+/** A group of a type that is missing here is listed without its members. */
+const DESCRIBERS = new Map([
+  ['classic', describeClassicGroups],
+  ['consumer', describeConsumerGroups],
+  ['share', describeShareGroups],
+  ['streams', describeStreamsGroups],
+]);
+
+interface DescribedGroup {
+  readonly summary: GroupSummary;
+  readonly membership: Membership | undefined;
+  /** The topics of which every partition counts, even without a committed offset. */
+  readonly subscribed?: ReadonlySet<string> | undefined;
+  /** The progress by topic and partition. It is undefined if the coordinator did not return it. */
+  readonly offsets: ReadonlyMap<string, ReadonlyMap<number, Progress>> | undefined;
+}
+
+interface Log extends LocatedPartition {
+  readonly range: LogRange | undefined;
+  /** The offsets before the end at which some group continues. */
+  readonly positions: Set<number>;
+  /** A group at or after this offset has no record left to read. */
+  caughtUpOffset: number;
+}
+
+export function groupOverviews(session: ClientSession): Promise<GroupOverview[]> {
+  const { client } = session;
+  const budget = timeSlices(session);
+  return client.retrying(async () => {
+    const listed = await listGroupsWithCoordinators(client);
+    const groups: DescribedGroup[] = [];
+    // The offsets are read before the ends of the logs, so that the lag is never too low.
+    for (const [coordinator, ofBroker] of groupedBy(listed, (each) => each.coordinator)) {
+      for (let start = 0; start < ofBroker.length; start += GROUPS_PER_REQUEST) {
+        const summaries = ofBroker.slice(start, start + GROUPS_PER_REQUEST).map(({ summary }) => summary);
+        const byAccess = groupedBy(summaries, ({ id }) => !client.isDenied('DESCRIBE', 'GROUP', id));
+        for (const summary of byAccess.get(false) ?? [])
+          groups.push({ summary, membership: undefined, offsets: undefined });
+        if (byAccess.has(true)) groups.push(...(await describeAll(client, coordinator, byAccess.get(true)!)));
+        if (budget.isSpent()) await budget.nextIteration();
+      }
+    }
+    const topics = [...new Set(groups.flatMap(topicsOf))].filter(
+      (topic) => !client.isDenied('DESCRIBE', 'TOPIC', topic),
+    );
+    const logs = await logsOf(client, topics);
+    const notePositions = (group: DescribedGroup): void => {
+      for (const { log, offset } of positionsOf(group, logs))
+        if (offset < log.caughtUpOffset) log.positions.add(offset);
+    };
+    await runTimeSliced(mapInSteps(groups, notePositions), budget);
+    await skipUnreadableTails(client, [...logs.values()].flat());
+    const overviews = await runTimeSliced(
+      mapInSteps(groups, (group) => overviewOf(group, logs)),
+      budget,
+    );
+    return overviews.sort((a, b) => (a.id < b.id ? -1 : 1));
+  });
+}
+
+async function describeAll(
+  client: ClusterClient,
+  coordinator: number,
+  summaries: readonly GroupSummary[],
+): Promise<DescribedGroup[]> {
+  const memberships = new Map<string, Membership>();
+  for (const [type, ofType] of groupedBy(summaries, (summary) => summary.type)) {
+    const described = await DESCRIBERS.get(type)?.({ client, coordinator, ids: ofType.map(({ id }) => id) });
+    for (const membership of described ?? []) memberships.set(membership.id, membership);
+  }
+  const offsets = new Map<string, DescribedGroup['offsets']>();
+  for (const [isShare, ofKind] of groupedBy(summaries, ({ type }) => type === 'share')) {
+    const batch = { client, coordinator, ids: ofKind.map(({ id }) => id) };
+    for (const [id, progress] of await (isShare ? shareProgressOfAll(batch) : committedOffsetsOfAll(batch))) {
+      const byTopic = [...groupedBy(progress, ({ topic }) => topic)];
+      offsets.set(
+        id,
+        new Map(byTopic.map(([topic, all]) => [topic, new Map(all.map((each) => [each.partition, each]))])),
+      );
+    }
+  }
+  const readTopics = await readTopicsOf({ client, coordinator }, [...memberships.values()]);
+  return summaries.map((summary) => {
+    const membership = memberships.get(summary.id);
+    const progress = offsets.get(summary.id);
+    const subscribed = membership && readTopics(membership, progress?.keys() ?? []);
+    return { summary, membership, subscribed, offsets: progress };
+  });
+}
+
+async function committedOffsetsOfAll({ client, coordinator, ids }: GroupBatch): Promise<Map<string, Progress[]>> {
+  const { body } = await client.send(
+    coordinator,
+    { request: offsetFetchRequest, response: offsetFetchResponse },
+    { versions: OFFSET_FETCH_VERSIONS, body: { groups: ids.map((groupId) => ({ groupId, topics: null })) } },
+  );
+  const offsets = new Map<string, Progress[]>();
+  for (const { groupId, errorCode, topics } of body.groups) {
+    if (errorCode !== 0) continue;
+    const committed = topics.flatMap(({ name: topic, partitions }) =>
+      partitions
+        .filter(({ committedOffset }) => committedOffset >= 0)
+        .map((each) => ({ topic, partition: each.partitionIndex, offset: clampLong(each.committedOffset) })),
+    );
+    offsets.set(groupId, committed);
+  }
+  return offsets;
+}
+
+function topicsOf({ subscribed, offsets }: DescribedGroup): string[] {
+  return [...new Set([...(subscribed ?? []), ...(offsets?.keys() ?? [])])];
+}
+
+/** Returns the partitions of the topics that exist and that the caller may describe, by topic. */
+async function logsOf(client: ClusterClient, topics: readonly string[]): Promise<Map<string, Log[]>> {
+  const { located } = await locate(client, topics);
+  const ranges = await logRanges(client, located);
+  const logs = located.map((each): Log => {
+    const range = ranges.get(partitionName(each));
+    return { ...each, range, positions: new Set(), caughtUpOffset: range?.endOffset ?? 0 };
+  });
+  return groupedBy(logs, ({ topic }) => topic);
+}
+
+/** Returns where the group continues in each of its partitions that has a leader. */
+function positionsOf(
+  group: DescribedGroup,
+  logs: ReadonlyMap<string, Log[]>,
+): { log: Log; offset: number; lagMax: number }[] {
+  if (group.offsets === undefined) return [];
+  const positions = [];
+  for (const topic of topicsOf(group)) {
+    const committed = group.offsets.get(topic);
+    const isSubscribed = group.subscribed?.has(topic) === true;
+    for (const log of logs.get(topic) ?? []) {
+      const progress = committed?.get(log.partition);
+      if (log.range === undefined || (progress === undefined ? !isSubscribed : progress.error !== undefined)) continue;
+      const offset = Math.max(progress?.offset ?? 0, log.range.startOffset);
+      positions.push({ log, offset, lagMax: progress?.lagMax ?? Number.POSITIVE_INFINITY });
+    }
+  }
+  return positions;
+}
+
+/**
+ * Lowers `caughtUpOffset` to the positions after which only transaction markers and aborted records are left, so that a
+ * group that has read everything has a lag of 0, as in `lagOf`. Scanning from every position would cost a Fetch per group.
+ */
+async function skipUnreadableTails(client: ClusterClient, logs: readonly Log[]): Promise<void> {
+  let candidates = logs;
+  for (let round = 0; round < SCANNED_POSITIONS_PER_PARTITION; round++) {
+    const scans = candidates.flatMap((log): (LogPosition & { log: Log })[] => {
+      let offset = -1;
+      for (const position of log.positions) if (position < log.caughtUpOffset) offset = Math.max(offset, position);
+      if (offset < 0 || log.caughtUpOffset - offset > SCANNED_LAG_MAX) return [];
+      const { topic, partition, leader } = log;
+      return [{ topic, partition, leader, offset, endOffset: log.caughtUpOffset, log }];
+    });
+    const next = await nextRecords(client, scans);
+    const caughtUp = scans.filter((scan) => next.get(partitionName(scan))?.offset === scan.endOffset);
+    for (const { log, offset } of caughtUp) log.caughtUpOffset = offset;
+    candidates = caughtUp.map(({ log }) => log);
+  }
+}
+
+function overviewOf(group: DescribedGroup, logs: ReadonlyMap<string, Log[]>): GroupOverview {
+  const lags = positionsOf(group, logs).map(({ log, offset, lagMax }) =>
+    offset < log.caughtUpOffset ? Math.min(log.range!.endOffset - offset, lagMax) : 0,
+  );
+  return {
+    ...group.summary,
+    memberCount: group.membership?.members.length ?? null,
+    topics: topicsOf(group)
+      .filter((topic) => logs.has(topic))
+      .sort(),
+    lag: lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag),
+  };
+}

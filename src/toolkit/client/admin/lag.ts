@@ -1,0 +1,70 @@
+/** Measures how far a group is behind the end of each partition that it subscribes to or has committed an offset for. */
+
+import { quoted } from '../../../base/phrases.ts';
+import type { GroupPartition } from '../../public/groups.ts';
+import { partitionError } from '../request-errors.ts';
+import { committedOffsets } from './committed-offsets.ts';
+import { holdersOf } from './holders.ts';
+import { readTopicsOf } from './last-subscription.ts';
+import { locate, logRanges } from './log-offsets.ts';
+import type { FoundGroup } from './membership.ts';
+import { type NextRecord, nextRecords } from './next-record.ts';
+import { partitionName } from './phrases.ts';
+import { type Progress, shareProgress } from './share-offsets.ts';
+
+export interface GroupLag {
+  readonly partitions: GroupPartition[];
+  /** The sum of the known lags. */
+  readonly lag: number;
+  /** The next record of each partition with lag, by partition name. */
+  readonly next: ReadonlyMap<string, NextRecord>;
+  /** The subscribed topics that the caller may not describe, and whose lag is therefore missing. */
+  readonly hiddenTopics: readonly string[];
+}
+
+export function progressOf(group: FoundGroup): Promise<Progress[]> {
+  return group.type === 'share' ? shareProgress(group) : committedOffsets(group);
+}
+
+export async function lagOf(group: FoundGroup): Promise<GroupLag> {
+  const { client } = group;
+  // The offsets are read before the ends of the logs, so that the lag is never too low.
+  const offsets = await progressOf(group);
+  const readTopics = await readTopicsOf(group, [group]);
+  const subscribed = readTopics(
+    group,
+    offsets.map(({ topic }) => topic),
+  );
+  const progress = new Map(offsets.map((each) => [partitionName(each), each]));
+  const { located, hiddenTopics } = await locate(client, [...subscribed, ...offsets.map(({ topic }) => topic)]);
+  const relevant = located.filter((each) => subscribed.has(each.topic) || progress.has(partitionName(each)));
+  const ranges = await logRanges(client, relevant);
+  const next = await nextRecords(
+    client,
+    relevant.flatMap((each) => {
+      const range = ranges.get(partitionName(each));
+      if (range === undefined) return [];
+      const { offset: stored, lagMax, error } = progress.get(partitionName(each)) ?? {};
+      if (error !== undefined) {
+        throw partitionError(`read the offset of group ${quoted(group.id)} for ${partitionName(each)}`, error);
+      }
+      const offset = Math.max(stored ?? 0, range.startOffset);
+      return offset < range.endOffset && lagMax !== 0 ? [{ ...each, offset, endOffset: range.endOffset }] : [];
+    }),
+  );
+  const holders = holdersOf(group.members);
+  const partitions = relevant.map(({ topic, partition }) => {
+    const name = partitionName({ topic, partition });
+    const endOffset = ranges.get(name)?.endOffset ?? null;
+    const { offset = null, lagMax = Number.POSITIVE_INFINITY } = progress.get(name) ?? {};
+    return {
+      topic,
+      partition,
+      committedOffset: offset,
+      endOffset,
+      lag: endOffset === null ? null : Math.min(endOffset - (next.get(name)?.offset ?? endOffset), lagMax),
+      memberId: holders({ topic, partition })[0] ?? null,
+    };
+  });
+  return { partitions, lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0), next, hiddenTopics };
+}

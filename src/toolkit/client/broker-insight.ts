@@ -1,0 +1,32 @@
+import type { ConfigTable } from '../../config/config-key.ts';
+import type { EmulatedKind } from '../../config/emulated-settings.ts';
+
+/**
+ * What a client can learn from Ottla beyond the Kafka protocol. Apache Kafka offers none of it, so every user of this
+ * interface must also work without it.
+ */
+export interface BrokerInsight {
+  /** Returns the topics that each group's last members subscribed to, or null where the coordinator does not know. */
+  lastSubscriptions(coordinator: number, groupIds: readonly string[]): Promise<(readonly string[] | null)[]>;
+  /** Returns sentences that name the fault which fills this broker's disk, or null if there is none. */
+  fullDisk(nodeId: number): Promise<string | null>;
+  /** Returns sentences about the last write to the topic that failed, if the caller may read the event that reports it. */
+  lastFailedWrite(topic: string): Promise<string | null>;
+  /** Only a client inside a broker has this. */
+  readonly home?: HomeBroker;
+}
+
+/** What the broker in which the client runs knows without a Kafka request. */
+interface HomeBroker {
+  /** Whether the caller is the broker's owner or one of its `super.users`. */
+  isSuperUser(): boolean;
+  registryTopic(): string;
+  /** Returns the settings of a topic without overrides. */
+  topicDefaults(): readonly { readonly name: string; readonly value: string | null }[];
+  /** Returns null unless the broker emulates a release. */
+  emulatedSettings(kind: EmulatedKind): ConfigTable | null;
+  dynamicConfigs(resourceType: number, resourceName: string): ReadonlyMap<string, string>;
+  /** Asks the brokers at which offset the last reset left each partition of the topic. */
+  resetOffsets(topic: string): Promise<ReadonlyMap<number, number>>;
+  registeredBrokers(): { readonly nodeId: number; readonly isDown: boolean }[];
+}

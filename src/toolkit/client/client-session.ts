@@ -1,0 +1,28 @@
+import type { Clock, Timer } from '../../base/clock.ts';
+import type { Random } from '../../base/random.ts';
+import type { Permissions } from '../../security/authorization/permissions.ts';
+import type { ClusterClient } from './cluster-client.ts';
+import type { IdleProducers } from './records/idle-producers.ts';
+import type { RegistryTransport } from './schemas/registry-transport.ts';
+
+/** The context of an operation that uses only the Kafka protocol, and therefore also works against Apache Kafka. */
+export interface ClientSession {
+  readonly client: ClusterClient;
+  readonly clock: Clock;
+  readonly timer: Timer;
+  readonly random: Random;
+  /** Aborts when the caller has gone or the broker stops. The reason is a TestkitError. */
+  readonly signal: AbortSignal;
+  /** Returns the caller's permissions, which only a client inside a broker knows. */
+  readonly permissions?: () => Permissions;
+  /** Resolves when the running brokers have all committed metadata. Only a client inside a broker can wait for that. */
+  readonly metadataPropagated?: () => Promise<void>;
+  /** Returns the producer IDs that sessions share. */
+  readonly idleProducers?: () => IdleProducers;
+  /** Calls the schema registry with the caller's permissions. */
+  readonly registry?: RegistryTransport;
+  /** Reports to the caller that a result may be incomplete. */
+  readonly warn?: ((message: string) => void) | undefined;
+  /** Receives the size of a large result whenever it changes, and throws a TestkitError if memory is short. */
+  readonly onResultBytes?: ((bytes: number) => void) | undefined;
+}

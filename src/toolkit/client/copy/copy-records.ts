@@ -1,0 +1,155 @@
+/**
+ * Copies a range of records to another topic. The ends are fixed at the start, so a copy of dead letters finishes even if
+ * the application returns each of them to the queue.
+ */
+import { counted, quoted } from '../../../base/phrases.ts';
+import type { CopyStep } from '../../public/copy.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { Input } from '../../public/operations.ts';
+import type { RecordData } from '../../public/records.ts';
+import { listed } from '../admin/phrases.ts';
+import type { ClientSession } from '../client-session.ts';
+import { RecordMatcher } from '../filter/record-matcher.ts';
+import { CLIENT_PARTITIONERS, partitionersThatFit } from '../records/partitioner.ts';
+import { awaitMarkers } from '../records/pending-markers.ts';
+import { Reader } from '../records/reader.ts';
+import { assertTopicName } from '../topic-names.ts';
+import { type CopyProgress, decodeCursor, encodeCursor, type UnreadRange } from './copy-cursor.ts';
+import { copyNotes } from './copy-notes.ts';
+import { CopyWriter } from './copy-writer.ts';
+import { RangeReader } from './range-reader.ts';
+
+type Query = Input<'copyRecords'>;
+
+export async function copyRecords(session: ClientSession, query: Query): Promise<CopyStep> {
+  const { topic, filter, search, cursor, max = Number.POSITIVE_INFINITY } = query;
+  assertValid(query);
+  const earlier = cursor === undefined ? null : decodeCursor(cursor);
+  const matcher = new RecordMatcher(session, { filter, search, decode: true, failures: earlier?.failures });
+  let progress = earlier;
+  try {
+    const { topicId, partitions } = await session.client.retrying(() => session.client.topic(topic));
+    if (earlier !== null && earlier.topicId !== topicId) {
+      throw new TestkitError(
+        'OTTLA_NOT_FOUND',
+        `Topic ${quoted(topic)} was deleted and created again during the copy.`,
+      );
+    }
+    progress ??= await beginCopy(session, query, topicId);
+    await copyStep(session, query, { progress, matcher, partitionCount: partitions.length });
+  } catch (error) {
+    throw query.dryRun === true || progress === null ? error : withProgress(error, topic, progress);
+  }
+  const { copied, scanned } = progress;
+  const { failures } = matcher;
+  const ranges = copied >= max ? [] : progress.ranges.filter(isUnread);
+  const remaining = ranges.reduce((sum, { offset, endOffset }) => sum + endOffset - offset, 0);
+  return {
+    copied,
+    scanned,
+    failures,
+    notes: copyNotes(topic, progress),
+    remaining,
+    cursor: remaining === 0 ? null : encodeCursor({ ...progress, ranges, failures }),
+  };
+}
+
+function assertValid({ topic, to, startOffset = 0, endOffset, since = 0, until }: Query): void {
+  assertTopicName(topic);
+  assertTopicName(to);
+  const invalid = (message: string) => new TestkitError('OTTLA_INVALID_ARGUMENT', message);
+  if (to === topic) throw invalid(`Topic ${quoted(topic)} cannot be copied to itself. Name another topic.`);
+  if (endOffset !== undefined && endOffset < startOffset) {
+    throw invalid(`The range ends at offset ${endOffset}, before its start at ${startOffset}. Swap the two.`);
+  }
+  if (until !== undefined && until < since) throw invalid('The time range ends before it starts. Swap the two times.');
+}
+
+async function beginCopy(session: ClientSession, query: Query, topicId: string): Promise<CopyProgress> {
+  const { topic, since, startOffset = 0, endOffset = Number.POSITIVE_INFINITY } = query;
+  const source = { topic, partitions: query.partition === undefined ? undefined : [query.partition] };
+  // These ends are read first, so a committed end can be lower only because of an open transaction.
+  const { progress: written } = await Reader.open(session, {
+    ...source,
+    from: 'latest',
+    isolation: 'read_uncommitted',
+  });
+  await awaitMarkers(session, topic);
+  const from = since === undefined ? 'earliest' : { timestamp: Number(since) };
+  const { progress: committed } = await Reader.open(session, { ...source, from });
+  const ranges = committed.map((each) => ({
+    partition: each.partition,
+    offset: Math.max(each.offset, startOffset),
+    endOffset: Math.min(each.endOffset, endOffset),
+  }));
+  const blocked = committed
+    .filter(
+      (each, index) => Math.max(each.endOffset, startOffset) < Math.min(written[index]?.endOffset ?? 0, endOffset),
+    )
+    .map((each) => [each.partition, each.endOffset] as const);
+  // A caller that names the first offset expects its record.
+  const deletions = (query.startOffset === undefined || since !== undefined ? [] : ranges)
+    .map(({ partition, offset }) => ({
+      partition,
+      offset: startOffset,
+      count: Math.min(offset, endOffset) - startOffset,
+    }))
+    .filter(({ count }) => count > 0);
+  const partitioners = query.partitioner === undefined && query.keepPartitions !== true ? CLIENT_PARTITIONERS : [];
+  return { topicId, ranges, copied: 0, scanned: 0, blocked, deletions, partitioners };
+}
+
+/** Copies until the step's time is over. `progress` passes a record only when its copy has been acknowledged. */
+async function copyStep(
+  session: ClientSession,
+  query: Query,
+  { progress, matcher, partitionCount }: { progress: CopyProgress; matcher: RecordMatcher; partitionCount: number },
+): Promise<void> {
+  const { topic, max = Number.POSITIVE_INFINITY, stepMs = Number.POSITIVE_INFINITY } = query;
+  const { since = Number.NEGATIVE_INFINITY, until = Number.POSITIVE_INFINITY } = query;
+  const ranges = progress.ranges.filter(isUnread);
+  if (ranges.length === 0 || progress.copied >= max) return;
+  const merges = query.max !== undefined || (query.keepPartitions !== true && query.dryRun !== true);
+  const reader = await RangeReader.open(session, { topic, ranges, merges });
+  const writer = new CopyWriter(session, query, { partitionCount, lastPartition: ranges.at(-1)!.partition });
+  const isInRange = ({ timestamp }: RecordData): boolean => timestamp >= Number(since) && timestamp < Number(until);
+  // Every step of a merge must first fetch all partitions, so its time begins when it makes progress.
+  let deadlineMs = merges && ranges.length > 1 ? Number.POSITIVE_INFINITY : session.clock.monotonicMs() + stepMs;
+  do {
+    const records = await reader.read();
+    const readAtMs = session.clock.monotonicMs();
+    const matches = (await matcher.select(records.filter(isInRange))).slice(0, max - progress.copied);
+    await writer.write(matches);
+    const { scanned, deletions } = reader.advance();
+    progress.copied += matches.length;
+    progress.scanned += scanned;
+    for (const deletion of deletions) {
+      const earlier = progress.deletions.find(({ partition }) => partition === deletion.partition);
+      if (earlier === undefined) progress.deletions.push(deletion);
+      else earlier.count += deletion.count;
+    }
+    if ((writer.partitionCount ?? 1) > 1) {
+      progress.partitioners = partitionersThatFit(progress.partitioners, records, partitionCount);
+    }
+    if (scanned > 0) deadlineMs = Math.min(deadlineMs, readAtMs + stepMs);
+  } while (ranges.some(isUnread) && progress.copied < max && session.clock.monotonicMs() < deadlineMs);
+}
+
+function isUnread({ offset, endOffset }: UnreadRange): boolean {
+  return offset < endOffset;
+}
+
+/** A copy is not atomic, so its error says where to continue. */
+function withProgress(error: unknown, topic: string, progress: CopyProgress): unknown {
+  const { copied, ranges } = progress;
+  if (!(error instanceof TestkitError) || copied === 0) return error;
+  const places = listed(
+    ranges.filter(isUnread),
+    ({ partition, offset }) => `partition ${partition} from offset ${offset}`,
+  );
+  const message = `${error.message} Earlier writes had copied ${counted(copied, 'record')}. Still to copy: ${places}.`;
+  return new TestkitError(error.code, [message, ...copyNotes(topic, progress)].join(' '), {
+    cause: error,
+    ...(error.kafkaError === null ? {} : { kafkaError: error.kafkaError }),
+  });
+}

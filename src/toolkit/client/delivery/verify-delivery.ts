@@ -1,0 +1,107 @@
+/** The delivery check. It needs only the Kafka protocol, and adds what the brokers saw if it runs inside one. */
+import { counted, quoted } from '../../../base/phrases.ts';
+import { printable } from '../../../base/printable.ts';
+import type { DeliveryCheck, DeliveryReport } from '../../public/delivery.ts';
+import { TestkitError } from '../../public/errors.ts';
+import { listed } from '../admin/phrases.ts';
+import type { ClientSession } from '../client-session.ts';
+import { requestError } from '../request-errors.ts';
+import { assertTopicName } from '../topic-names.ts';
+import { caseLines } from './case-choice.ts';
+import { Comparison, invalid } from './comparison.ts';
+import { type Case, placeName, type ViolationKind } from './ledger.ts';
+import { shownId } from './record-ids.ts';
+import type { DeliveryHistory, RecordPath } from './record-path.ts';
+import { openScan } from './topic-scan.ts';
+
+export async function verifyDelivery(
+  session: ClientSession,
+  check: DeliveryCheck,
+  explain?: (paths: readonly RecordPath[]) => Promise<DeliveryHistory>,
+): Promise<DeliveryReport> {
+  const { ids, guarantee = 'at-least-once', ordered = ids === undefined } = check;
+  const { from, to } = checkedTopics(session, check);
+  const comparison = new Comparison(session, check);
+  const { counts } = comparison;
+  // The inputs' ends are fixed first, so that a record which arrives during the check does not count as lost.
+  const inputs = await Promise.all(from.map((topic) => openScan(session, topic)));
+  const outputs = await Promise.all(to.map((topic) => openScan(session, topic)));
+  for (const { reader } of inputs) await comparison.readInputs(reader);
+  for (const { reader } of outputs) await comparison.readOutputs(reader);
+  await comparison.readIds(ids ?? []);
+  const notes = (await Promise.all([...inputs, ...outputs].map((scan) => scan.hiddenRecords()))).flat();
+  if (counts.inputs === 0) throw invalid([nothingToCheck(from, counts.excluded), ...notes].join(' '));
+
+  const findings = await comparison.findings();
+  const isForbidden = { lost: true, repeated: guarantee === 'exactly-once', reordered: ordered };
+  const kinds = (['lost', 'repeated', 'reordered'] as const).filter(
+    (kind) => isForbidden[kind] && findings[kind].count > 0,
+  );
+  if (kinds.length === 0) {
+    return { ...counts, repeated: findings.repeated.count, reordered: findings.reordered.count, notes };
+  }
+
+  const totals = kinds.map((kind) => `${findings[kind].count} ${kind}`).join(', ');
+  const route = `from ${listed(from, quoted)} to ${ids === undefined ? listed(to, quoted) : 'the given IDs'}`;
+  const candidates = kinds.flatMap((kind) =>
+    findings[kind].cases.map((found) => ({
+      kind,
+      found,
+      name: shownId(found.id),
+      sentence: caseSentence(kind, found),
+    })),
+  );
+  const history = await explain?.(candidates.map(({ found }) => found));
+  const lines = [
+    `Delivery ${route} violates ${guarantee}: ${totals} of ${counted(counts.inputs, 'input')}.`,
+    ...notes,
+    ...(findings.lost.count > 0 ? comparison.unmatchedNotes() : []),
+    ...caseLines(candidates, history?.timelines ?? []),
+    ...(history?.notes ?? []),
+  ];
+  throw new TestkitError('OTTLA_DELIVERY_VIOLATED', lines.map(printable).join('\n'));
+}
+
+function checkedTopics(session: ClientSession, check: DeliveryCheck): Record<'from' | 'to', string[]> {
+  const [from, to] = [[...new Set([check.from].flat())], [...new Set([check.to ?? []].flat())]];
+  for (const topic of [...from, ...to]) {
+    assertTopicName(topic);
+    if (session.permissions?.().allows('READ', 'TOPIC', topic) === false) {
+      throw requestError(`read topic ${quoted(topic)}`, 'TOPIC_AUTHORIZATION_FAILED');
+    }
+  }
+  if (from.length === 0) throw invalid('from must name at least one topic.');
+  if ((to.length === 0) === (check.ids === undefined)) {
+    throw invalid('Give either to, with the output topics, or ids, with the IDs that arrived outside Kafka.');
+  }
+  if (check.ids !== undefined && check.outputId !== undefined) {
+    throw invalid('outputId applies only to output topics. Leave it out with ids.');
+  }
+  for (const field of ['id', 'outputId'] as const) {
+    const identity = check[field];
+    if (identity !== undefined && (identity.header === undefined) === (identity.expression === undefined)) {
+      throw invalid(`${field} must have either a header or an expression.`);
+    }
+  }
+  const both = from.find((topic) => to.includes(topic));
+  if (both !== undefined) throw invalid(`Topic ${quoted(both)} cannot be both an input and an output.`);
+  return { from, to };
+}
+
+/** A check without inputs would pass whatever the application does. */
+function nothingToCheck(from: readonly string[], excluded: number): string {
+  return excluded > 0
+    ? `There is nothing to check, because the filter excludes every input (${excluded}). It must match those that need an output.`
+    : `There is nothing to check, because no committed record is in ${listed(from, quoted)}. Produce the input first.`;
+}
+
+function caseSentence(kind: ViolationKind, found: Case): string {
+  const subject = ({ id, input }: Case): string => `${shownId(id)} (${placeName(input)})`;
+  const { outputCount, overtakenBy } = found;
+  const places = found.outputs.map(placeName);
+  if (kind === 'lost') return `Lost: ${subject(found)} has no output.`;
+  if (overtakenBy === undefined) {
+    return `Repeated: ${subject(found)} has ${outputCount} outputs, ${outputCount > 2 ? 'among them' : 'at'} ${places.join(' and ')}.`;
+  }
+  return `Reordered: ${subject(found)} arrived at ${places[0]}, after ${subject(overtakenBy)} with the same key at ${placeName(overtakenBy.outputs[0]!)}.`;
+}

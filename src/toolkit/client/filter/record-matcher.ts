@@ -1,0 +1,98 @@
+/** Decides which records match a filter and a text search. Every feature that selects records uses this class. */
+import { runTimeSliced, type SliceBudget, type Steps } from '../../../base/steps.ts';
+import { timeSlices } from '../../../base/time-slices.ts';
+import type { FilterFailures } from '../../public/filters.ts';
+import type { RecordData } from '../../public/records.ts';
+import type { ClientSession } from '../client-session.ts';
+import { RecordDecoder } from '../schemas/record-decoder.ts';
+import { Expression, Failure } from './expression.ts';
+import { reasonOf } from './expression-errors.ts';
+import { FailureCounts } from './failures.ts';
+import { type FilterFunction, passes } from './function-filter.ts';
+import { TextSearch } from './text-search.ts';
+import { VariableLoader } from './variable-loader.ts';
+
+export interface MatcherOptions {
+  readonly filter?: string | FilterFunction | undefined;
+  readonly search?: string | undefined;
+  /** Whether the search and a function also get the decoded form. An expression always gets it. */
+  readonly decode?: boolean | undefined;
+  readonly decoder?: RecordDecoder;
+  /** The failures to continue counting from. */
+  readonly failures?: FilterFailures | undefined;
+}
+
+export class RecordMatcher {
+  readonly text: TextSearch | null;
+  readonly #filter: { expression: Expression; loader: VariableLoader } | FilterFunction | undefined;
+  readonly #decodes: boolean;
+  readonly #decoder: RecordDecoder;
+  readonly #budget: SliceBudget;
+  readonly #failures: FailureCounts;
+
+  /** Throws a TestkitError if the filter is not valid. */
+  constructor(session: ClientSession, { filter, search = '', decode = false, decoder, failures }: MatcherOptions) {
+    this.text = search === '' ? null : new TextSearch(search);
+    this.#decodes = decode;
+    this.#decoder = decoder ?? new RecordDecoder(session);
+    this.#budget = this.#decoder.withLookups(timeSlices(session));
+    this.#failures = new FailureCounts(failures);
+    if (typeof filter === 'string') {
+      const expression = new Expression(filter, 'filter');
+      this.#filter = { expression, loader: new VariableLoader([expression], this.#decoder, session.clock) };
+    } else this.#filter = filter;
+  }
+
+  get failures(): FilterFailures {
+    return this.#failures.failures;
+  }
+
+  /** Returns the matching records unchanged, in their order. */
+  async select(records: readonly RecordData[]): Promise<RecordData[]> {
+    return runTimeSliced(this.#select(records), this.#budget);
+  }
+
+  /**
+   * The steps need a budget from the decoder's `withLookups`. `mayStoreText` is false if the caller knows that the stored
+   * bytes lack the search text.
+   */
+  *matches(record: RecordData, mayStoreText = true): Steps<boolean> {
+    const { text } = this;
+    if (text !== null && !(mayStoreText && (yield* isStoredIn(text, record)))) {
+      if (!this.#decodes) return false;
+      const { decodedKeyJson, decodedValueJson } = yield* this.#decoder.steps(record);
+      if (!((yield* text.isIn(decodedValueJson)) || (yield* text.isIn(decodedKeyJson)))) return false;
+    }
+    const filter = this.#filter;
+    if (filter === undefined) return true;
+    if (typeof filter === 'function') {
+      const decoded = this.#decodes ? yield* this.#decoder.steps(record) : null;
+      return passes(filter, { ...record, ...decoded }, this.#failures);
+    }
+    const variables = yield* filter.loader.load(record);
+    const result = filter.expression.evaluate(variables);
+    if (result === true) return true;
+    if (result instanceof Failure) this.#failures.add(result.reason);
+    else if (result !== false) this.#failures.add('the result is not true or false');
+    else if (variables.doubt !== undefined) this.#failures.add(reasonOf(variables.doubt));
+    return false;
+  }
+
+  *#select(records: readonly RecordData[]): Steps<RecordData[]> {
+    const matches: RecordData[] = [];
+    for (const record of records) {
+      if (yield* this.matches(record)) matches.push(record);
+      yield;
+    }
+    return matches;
+  }
+}
+
+function* isStoredIn(text: TextSearch, { key, value, rawHeaders }: RecordData): Steps<boolean> {
+  if ((yield* text.isIn(key)) || (yield* text.isIn(value))) return true;
+  for (const [name, item] of rawHeaders) {
+    if ((yield* text.isIn(name)) || (yield* text.isIn(item))) return true;
+    yield;
+  }
+  return false;
+}

@@ -1,0 +1,142 @@
+/** Divides records into the batches of each partition, and refuses records that the topic would reject. */
+
+import { quoted } from '../../../base/phrases.ts';
+import { CHEAP_ITEMS_PER_STEP, type Steps } from '../../../base/steps.ts';
+import { type CompressionType, RECORD_BATCH_OVERHEAD } from '../../../wire/records/record-batch.ts';
+import { buildBatch, type RecordInput } from '../../../wire/records/records.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { Partitioner } from '../../public/schemas.ts';
+import { compressedBatch } from './compressed-batch.ts';
+import type { EncodedRecord } from './encoded-record.ts';
+import { partitionOf } from './partitioner.ts';
+import { type TargetTopic, unknownPartition } from './target-topics.ts';
+
+export interface PlannedBatch {
+  /** The positions of the batch's records in the input. */
+  readonly indexes: number[];
+  /** An upper bound of the batch's size before compression. */
+  bytes: number;
+  headerCount: number;
+}
+
+export interface PlanOptions {
+  /** Names the record at an index, for error messages. */
+  readonly nameOf: (index: number) => string;
+  readonly compression: CompressionType;
+  readonly partitioner: Partitioner | undefined;
+  /**
+   * Spreads the records for which the partitioner has no partition. Otherwise they go to partition 0, so that they are
+   * read in the order in which they were written, and a test behaves the same in every run.
+   */
+  readonly nextPartition: (() => number) | null;
+}
+
+const BATCH_BYTES = 1024 * 1024;
+/** A batch is built without a pause, and tiny headers cost far more time than their bytes suggest. */
+const BATCH_HEADERS = 50_000;
+/** The size of a batch if the topic's limit is unknown. It equals the Java client's default `batch.size`. */
+const CAUTIOUS_BATCH_BYTES = 16 * 1024;
+/** The attributes, the timestamp delta and the offset delta take 3 bytes in a batch's first record, and at most 16. */
+const PREFIX_BYTES = { first: 3, max: 16 } as const;
+
+/** Returns each partition's batches in order. */
+export function* planBatches(
+  topic: TargetTopic,
+  records: readonly EncodedRecord[],
+  options: PlanOptions,
+): Steps<Map<number, PlannedBatch[]>> {
+  const { nameOf, partitioner, nextPartition } = options;
+  const partitionCount = topic.metadata.partitions.length;
+  const batchBytes = Math.min(topic.batchBytesMax ?? CAUTIOUS_BATCH_BYTES, BATCH_BYTES);
+  const plan = new Map<number, PlannedBatch[]>();
+  for (let index = 0; index < records.length; index++) {
+    const record = records[index]!;
+    const partition =
+      record.partition ??
+      (record.key === null && nextPartition !== null
+        ? nextPartition()
+        : partitionOf(record.key, partitionCount, partitioner)) ??
+      nextPartition?.() ??
+      0;
+    const contentBytes = contentSize(record);
+    assertAccepted(topic, { record, partition }, nameOf, index);
+    const plainBytes = RECORD_BATCH_OVERHEAD + withLength(PREFIX_BYTES.first + contentBytes);
+    if (plainBytes > (topic.batchBytesMax ?? plainBytes))
+      yield* assertFitsCompressed(topic, { record, index, plainBytes }, options);
+    const bytes = withLength(PREFIX_BYTES.max + contentBytes);
+    const batches = plan.get(partition) ?? [];
+    if (batches.length === 0) plan.set(partition, batches);
+    const headerCount = record.headers.length;
+    let batch = batches.at(-1);
+    if (batch === undefined || batch.bytes + bytes > batchBytes || batch.headerCount + headerCount > BATCH_HEADERS) {
+      batch = { indexes: [], bytes: RECORD_BATCH_OVERHEAD, headerCount: 0 };
+      batches.push(batch);
+    }
+    batch.indexes.push(index);
+    batch.bytes += bytes;
+    batch.headerCount += headerCount;
+    if ((index + 1) % CHEAP_ITEMS_PER_STEP === 0 || headerCount > CHEAP_ITEMS_PER_STEP) yield;
+  }
+  return plan;
+}
+
+export function recordInput({ key, value, headers, timestamp }: EncodedRecord, nowMs: number): RecordInput {
+  return {
+    key,
+    value,
+    timestamp: timestamp ?? nowMs,
+    headers: headers.map(([name, item]) => ({ key: name, value: item })),
+  };
+}
+
+function assertAccepted(
+  { name, metadata, isCompacted }: TargetTopic,
+  { record, partition }: { record: EncodedRecord; partition: number },
+  nameOf: (index: number) => string,
+  index: number,
+): void {
+  if (partition >= metadata.partitions.length) {
+    throw refusal(nameOf(index), unknownPartition(metadata, partition), 'UNKNOWN_TOPIC_OR_PARTITION');
+  }
+  if (isCompacted && record.key === null) {
+    throw refusal(nameOf(index), `Topic ${quoted(name)} is compacted, so every record needs a key.`, 'INVALID_RECORD');
+  }
+}
+
+/** A record that is too large gets a batch of its own, so its compressed size is known before anything is written. */
+function* assertFitsCompressed(
+  { name, batchBytesMax }: TargetTopic,
+  { record, index, plainBytes }: { record: EncodedRecord; index: number; plainBytes: number },
+  { compression, nameOf }: PlanOptions,
+): Steps<void> {
+  let bytes = plainBytes;
+  if (compression !== 'none') {
+    yield;
+    bytes = (yield* compressedBatch(buildBatch({ nowMs: 0, records: [recordInput(record, 0)] }), compression)).length;
+  }
+  if (batchBytesMax !== null && bytes > batchBytesMax) {
+    const size = compression === 'none' ? `${bytes} bytes` : `${bytes} bytes with ${compression}`;
+    const problem = `It takes ${size}, but max.message.bytes of topic ${quoted(name)} is ${batchBytesMax}.`;
+    throw refusal(nameOf(index), `${problem} Raise that setting, or send less.`, 'MESSAGE_TOO_LARGE');
+  }
+}
+
+function refusal(record: string, problem: string, kafkaError: string): TestkitError {
+  return new TestkitError('OTTLA_INVALID_ARGUMENT', `Cannot write ${record}. ${problem}`, { kafkaError });
+}
+
+/** The encoded size of a record's key, value and headers. */
+function contentSize({ key, value, headers }: EncodedRecord): number {
+  let bytes = withLength(key?.length ?? 0) + withLength(value?.length ?? 0) + varintSize(headers.length);
+  for (const [name, item] of headers) bytes += withLength(Buffer.byteLength(name)) + withLength(item?.length ?? 0);
+  return bytes;
+}
+
+function withLength(bytes: number): number {
+  return varintSize(bytes) + bytes;
+}
+
+/** The size of a number that is not negative. Zigzag encoding adds one bit, and each byte holds seven. */
+function varintSize(value: number): number {
+  return Math.ceil((33 - Math.clz32(value)) / 7);
+}

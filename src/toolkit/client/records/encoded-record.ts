@@ -1,0 +1,151 @@
+/** Validates the records that a caller wants to produce, and converts their keys, values and headers to bytes. */
+import * as v from 'valibot';
+import { errorMessage } from '../../../base/error-text.ts';
+import { LONG_MAX, type Long, toLong } from '../../../base/long.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { NewRecord, RecordData } from '../../public/records.ts';
+import type { ProduceOptions } from '../../public/schemas.ts';
+import { integer } from '../checked-input.ts';
+import { jsonTextOf } from '../schemas/javascript-values.ts';
+
+/** A NewRecord whose content is bytes. */
+export interface EncodedRecord extends NewRecord {
+  readonly key: Buffer | null;
+  readonly value: Buffer | null;
+  readonly headers: RecordData['rawHeaders'];
+  readonly timestamp?: Long;
+}
+
+/** The limit on the records of one call, and of one topic's seed. */
+export const RECORDS_MAX = 100_000;
+export const PARTITION_MAX = 2 ** 31 - 1;
+export const NO_HEADERS: RecordData['rawHeaders'] = [];
+
+export function newRecordsSchema(): v.GenericSchema {
+  return v.pipe(
+    v.array(newRecordSchema(), 'must be an array, such as [{ key: "a", value: "text" }]'),
+    v.maxLength(RECORDS_MAX, `must have at most ${RECORDS_MAX} records`),
+    v.description('The records to write. Each partition receives its records in this order.'),
+  );
+}
+
+export function newRecordSchema(): v.GenericSchema {
+  const content = 'A string is written as UTF-8, null as null, and anything else as JSON.';
+  const described = (schema: v.GenericSchema, text: string) => v.pipe(schema, v.description(text));
+  return v.strictObject(
+    {
+      key: v.optional(described(v.unknown(), content)),
+      value: described(v.nonOptional(v.unknown()), `${content} A null value is a tombstone.`),
+      headers: v.optional(
+        described(
+          v.pipe(v.unknown(), v.check(isHeaders, 'must be a plain object, or a list of [name, value] pairs')),
+          'An object, or a list of [name, value] pairs if a name is repeated.',
+        ),
+      ),
+      partition: v.optional(
+        described(integer(0, PARTITION_MAX), "Defaults to the partitioner's choice for the key, or 0 without a key."),
+      ),
+      timestamp: v.optional(
+        described(
+          v.pipe(v.unknown(), v.check(isTimestamp, TIMESTAMP_RULE)),
+          'Milliseconds since the epoch. Defaults to the current time.',
+        ),
+      ),
+    },
+    'must be an object, such as { key: "a", value: "text" }',
+  );
+}
+
+export const TIMESTAMP_RULE = 'must be a whole number of milliseconds since the epoch';
+
+/** Kafka stores -1 for a record that has no timestamp. */
+export function isTimestamp(value: unknown): boolean {
+  if (typeTag(value) === 'Date') return isTimestamp(Number(value));
+  if (typeof value === 'bigint') return value >= -1n && value <= LONG_MAX;
+  return Number.isSafeInteger(value) && (value as number) >= -1;
+}
+
+function isHeaders(headers: unknown): boolean {
+  if (!Array.isArray(headers)) return typeTag(headers) === 'Object';
+  return headers.every((pair) => Array.isArray(pair) && pair.length === 2 && typeof pair[0] === 'string');
+}
+
+/** Encodes a record that matches `newRecordSchema`. `index` and `subject` name it in error messages. */
+export function encodeRecord(record: NewRecord, index: number, subject?: string): EncodedRecord {
+  const { key, value, headers, partition, timestamp } = record;
+  const place = { subject, index };
+  const pairs: readonly (readonly [string, unknown])[] = Array.isArray(headers)
+    ? headers
+    : Object.entries(headers ?? {});
+  return {
+    key: bytesOf(key, place, 'key'),
+    value: bytesOf(value, place, 'value'),
+    headers:
+      pairs.length === 0
+        ? NO_HEADERS
+        : pairs.flatMap(([name, item]) => (item === undefined ? [] : [[name, bytesOf(item, place, 'headers')]])),
+    ...(partition === undefined ? {} : { partition }),
+    ...(timestamp === undefined
+      ? {}
+      : { timestamp: typeof timestamp === 'bigint' ? toLong(timestamp) : Number(timestamp) }),
+  };
+}
+
+/** Like `encodeRecord`, but a key or value that has a schema becomes the JSON text that `RecordEncoder` takes. */
+export function recordForSchemas(
+  record: NewRecord,
+  index: number,
+  { keySchema, valueSchema }: ProduceOptions,
+  subject?: string,
+): EncodedRecord {
+  if (keySchema === undefined && valueSchema === undefined) return encodeRecord(record, index, subject);
+  const textOf = (field: 'key' | 'value'): string | null => {
+    const text = jsonTextOf(record[field], `${subject === undefined ? '' : `${subject}: `}records[${index}].${field}`);
+    return text === 'null' ? null : text;
+  };
+  const key = keySchema === undefined ? record.key : textOf('key');
+  const value = valueSchema === undefined ? record.value : textOf('value');
+  return encodeRecord({ ...record, key, value }, index, subject);
+}
+
+function bytesOf(
+  content: unknown,
+  place: { subject: string | undefined; index: number },
+  field: string,
+): Buffer | null {
+  if (content === null || content === undefined) return null;
+  if (typeof content === 'string') return Buffer.from(content);
+  if (Buffer.isBuffer(content)) return content;
+  if (ArrayBuffer.isView(content)) return Buffer.from(content.buffer, content.byteOffset, content.byteLength);
+  if (typeTag(content) === 'ArrayBuffer') return Buffer.from(content as ArrayBuffer);
+  try {
+    return Buffer.from(jsonOf(content));
+  } catch (cause) {
+    const prefix = place.subject === undefined ? '' : `${place.subject}: `;
+    const message = `${prefix}records[${place.index}].${field} cannot be written as JSON: ${errorMessage(cause)}`;
+    throw new TestkitError('OTTLA_INVALID_ARGUMENT', message, { cause });
+  }
+}
+
+function jsonOf(content: unknown): string {
+  // JSON.stringify would silently write these as {} or as nothing.
+  const type = typeTag(content);
+  if (/^(Map|Set|Promise|Symbol|\w*Function)$/.test(type) && !('toJSON' in Object(content))) {
+    throw new TypeError(`it is a ${type}.`);
+  }
+  try {
+    return JSON.stringify(content);
+  } catch {
+    // JSON.stringify refuses a bigint. Each one is written as a marked string, whose quotes are then removed.
+    const rest = JSON.stringify(content, (_name, item) => (typeof item === 'bigint' ? null : item));
+    let mark = 'bigint:';
+    while (rest.includes(mark)) mark += ':';
+    const text = JSON.stringify(content, (_name, item) => (typeof item === 'bigint' ? `${mark}${item}` : item));
+    return text.replace(new RegExp(`"${mark}(-?\\d+)"`, 'g'), '$1');
+  }
+}
+
+/** Unlike `instanceof`, this also recognizes the objects of a test that Jest runs in a context of its own. */
+function typeTag(value: unknown): string {
+  return Object.prototype.toString.call(value).slice('[object '.length, -1);
+}

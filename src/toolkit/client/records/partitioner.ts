@@ -1,0 +1,85 @@
+/** Chooses a record's partition. */
+import { quoted } from '../../../base/phrases.ts';
+import type { RecordData } from '../../public/records.ts';
+import type { Partitioner } from '../../public/schemas.ts';
+
+const SEED = 0x9747b28c;
+const MULTIPLIER = 0x5bd1e995;
+const NO_BYTES = Buffer.alloc(0);
+
+const HASHES: Readonly<Record<Partitioner, ((key: Buffer) => number) | null>> = {
+  java: positiveMurmur2,
+  librdkafka: crc32,
+  sarama: fnv1a,
+  consistent: crc32,
+  consistent_random: crc32,
+  murmur2: positiveMurmur2,
+  murmur2_random: positiveMurmur2,
+  fnv1a,
+  fnv1a_random: fnv1a,
+  random: null,
+};
+
+export const PARTITIONERS = Object.keys(HASHES) as readonly Partitioner[];
+/** Each hash function appears once. */
+export const CLIENT_PARTITIONERS: readonly Partitioner[] = ['java', 'librdkafka', 'sarama'];
+
+/** Returns null where the client would choose any partition, as most do for a record without a key. */
+export function partitionOf(
+  key: Buffer | null,
+  partitionCount: number,
+  partitioner: Partitioner = 'java',
+): number | null {
+  const hash = HASHES[partitioner];
+  const hashesNull = partitioner === 'consistent' || partitioner === 'murmur2' || partitioner === 'fnv1a';
+  return hash === null || (key === null && !hashesNull) ? null : hash(key ?? NO_BYTES) % partitionCount;
+}
+
+/** Returns the candidates that would have put every key where it is. librdkafka does not hash an empty key. */
+export function partitionersThatFit(
+  candidates: readonly Partitioner[],
+  records: readonly RecordData[],
+  partitionCount: number,
+): Partitioner[] {
+  return candidates.filter((name) =>
+    records.every(({ key, partition }) => !key?.length || partitionOf(key, partitionCount, name) === partition),
+  );
+}
+
+/** Returns null unless the keys of a topic rule out the default, and fit another partitioner. */
+export function otherPartitionerNote(topic: string, fitting: readonly Partitioner[]): string | null {
+  if (fitting.length === 0 || fitting.includes('java')) return null;
+  return (
+    `The keys that were read from topic ${quoted(topic)} are partitioned as by ${fitting.join(' or ')}, ` +
+    'but the default partitioner is java. Set the partitioner to keep each key in one partition.'
+  );
+}
+
+function crc32(key: Buffer): number {
+  return process.getBuiltinModule('node:zlib').crc32(key);
+}
+
+/** sarama and librdkafka take the absolute value of the signed 32-bit FNV-1a hash. */
+function fnv1a(key: Buffer): number {
+  let hash = 0x811c_9dc5 | 0;
+  for (let position = 0; position < key.length; position++) hash = Math.imul(hash ^ key[position]!, 0x0100_0193);
+  return Math.abs(hash);
+}
+
+function positiveMurmur2(key: Buffer): number {
+  return murmur2(key) & 0x7fff_ffff;
+}
+
+/** Austin Appleby's 32-bit MurmurHash2, with the seed that Kafka clients use. The result is signed. */
+export function murmur2(bytes: Buffer): number {
+  const tailLength = bytes.length % 4;
+  const tailStart = bytes.length - tailLength;
+  let hash = SEED ^ bytes.length;
+  for (let position = 0; position < tailStart; position += 4) {
+    const word = Math.imul(bytes.readInt32LE(position), MULTIPLIER);
+    hash = Math.imul(hash, MULTIPLIER) ^ Math.imul(word ^ (word >>> 24), MULTIPLIER);
+  }
+  if (tailLength > 0) hash = Math.imul(hash ^ bytes.readUIntLE(tailStart, tailLength), MULTIPLIER);
+  hash = Math.imul(hash ^ (hash >>> 13), MULTIPLIER);
+  return hash ^ (hash >>> 15);
+}

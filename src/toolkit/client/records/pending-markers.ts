@@ -1,0 +1,59 @@
+import { pause } from '../../../base/abortable-waits.ts';
+import { quoted } from '../../../base/phrases.ts';
+import { listTransactionsRequest, listTransactionsResponse } from '../../../wire/schema/list-transactions.ts';
+import { LATEST } from '../admin/log-offsets.ts';
+import { listed } from '../admin/phrases.ts';
+import type { ClientSession } from '../client-session.ts';
+import type { ClusterClient, TopicMetadata } from '../cluster-client.ts';
+import { nullIfUnsupported } from '../request-errors.ts';
+import { partitionOffsets } from './partition-requests.ts';
+
+const MARKER_POLL_MS = 5;
+const MARKER_WAIT_MS = 1000;
+
+/**
+ * A producer's commit returns before the transaction's markers are written. A test that reads right after the commit
+ * expects its records, so this function waits briefly while the topic has an open transaction and any is being ended.
+ */
+export async function awaitMarkers(session: ClientSession, topic: string): Promise<void> {
+  // The read that follows reports any failure of this step.
+  await pollMarkers(session, topic).catch(() => {});
+}
+
+async function pollMarkers(session: ClientSession, name: string): Promise<void> {
+  const { client, clock } = session;
+  const topic = await client.topic(name);
+  const deadlineMs = clock.monotonicMs() + MARKER_WAIT_MS;
+  while (clock.monotonicMs() < deadlineMs) {
+    if ((await blockedPartitions(client, topic)).length === 0) return;
+    const { brokers } = await client.metadata([]);
+    const exchange = { request: listTransactionsRequest, response: listTransactionsResponse };
+    const body = { stateFilters: ['PrepareCommit', 'PrepareAbort'] };
+    const requests = brokers.map(({ nodeId }) => client.send(nodeId, exchange, { body }));
+    // A broker before 3.0 cannot list its transactions, so any of them may be ending.
+    const responses = await Promise.all(requests).catch(nullIfUnsupported);
+    if (responses?.every((response) => response.body.transactionStates.length === 0)) return;
+    await pause(session, MARKER_POLL_MS);
+  }
+}
+
+export function blockedSentence(topic: string, blocked: readonly (readonly [number, number])[]): string {
+  const places = listed(blocked, ([partition, offset]) => `partition ${partition} from offset ${offset}`);
+  return `An open transaction in topic ${quoted(topic)} hides the records of ${places}.`;
+}
+
+/** Returns each partition that has an open transaction, with its last stable offset. */
+export async function blockedPartitions(client: ClusterClient, topic: TopicMetadata): Promise<[number, number][]> {
+  const partitions = topic.partitions.map(({ partitionIndex }) => partitionIndex);
+  const ends = await partitionOffsets(client, topic, {
+    partitions,
+    timestamp: LATEST,
+    isolation: 'read_uncommitted',
+  });
+  const stable = await partitionOffsets(client, topic, {
+    partitions,
+    timestamp: LATEST,
+    isolation: 'read_committed',
+  });
+  return [...stable].filter(([partition, offset]) => offset < ends.get(partition)!);
+}

@@ -1,0 +1,196 @@
+/** The `records` operation: reads what a topic holds, and waits for more if the caller expects more. */
+
+import { pause } from '../../../base/abortable-waits.ts';
+import { counted, quoted } from '../../../base/phrases.ts';
+import { runTimeSliced, type Steps } from '../../../base/steps.ts';
+import { timeSlices } from '../../../base/time-slices.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { FilterFailures } from '../../public/filters.ts';
+import type { Input } from '../../public/operations.ts';
+import type { RecordData } from '../../public/records.ts';
+import { PollTimeoutError } from '../admin/polling.ts';
+import type { ClientSession } from '../client-session.ts';
+import { failuresSentence } from '../filter/failures.ts';
+import { RecordMatcher } from '../filter/record-matcher.ts';
+import { isRetriable, requestError } from '../request-errors.ts';
+import { decodedLength, RecordDecoder } from '../schemas/record-decoder.ts';
+import { WAIT_DEFAULT_MS } from '../wait-timeouts.ts';
+import { recordSize } from './fetched-batches.ts';
+import { awaitMarkers } from './pending-markers.ts';
+import { Reader } from './reader.ts';
+import { overheadOf, RecordCollection } from './record-collection.ts';
+
+type Query = Input<'records'>;
+
+const TOPIC_POLL_MS = 20;
+const LISTED_PARTITIONS_MAX = 5;
+
+/** Receives the matching records of one attempt to read the topic. */
+interface Sink {
+  readonly count: number;
+  readonly memoryBytes: number;
+  /** Returns the partitions that need not be read any further. */
+  add(records: readonly RecordData[], reader: Reader): Iterable<number>;
+}
+
+export async function readTopic(session: ClientSession, query: Query): Promise<RecordData[]> {
+  assertCounts(query);
+  const collection = await readInto(session, query, () => new RecordCollection(query.max));
+  return query.decode === true ? decodedRecords(session, collection) : collection.records();
+}
+
+/** Waits like `readTopic`, but keeps no records, and stops reading as soon as it has seen enough. */
+export async function awaitRecords(session: ClientSession, query: Query & { readonly atLeast: number }): Promise<void> {
+  // The route of a wait needs only Describe, so this check keeps a denied caller's filter from being compiled.
+  if (session.permissions?.().allows('READ', 'TOPIC', query.topic) === false) {
+    throw requestError(`read topic ${quoted(query.topic)}`, 'TOPIC_AUTHORIZATION_FAILED');
+  }
+  await readInto(session, query, () => ({
+    count: 0,
+    memoryBytes: 0,
+    add(records: readonly RecordData[], { progress }: Reader): number[] {
+      this.count += records.length;
+      return this.count < query.atLeast ? [] : progress.map(({ partition }) => partition);
+    },
+  }));
+}
+
+export function assertCounts({ atLeast = 0, max }: Query): void {
+  if (max === undefined || max >= atLeast) return;
+  throw new TestkitError('OTTLA_INVALID_ARGUMENT', `max (${max}) must not be less than atLeast (${atLeast}).`);
+}
+
+async function readInto<Result extends Sink>(
+  session: ClientSession,
+  query: Query,
+  newSink: () => Result,
+): Promise<Result> {
+  const { clock } = session;
+  const { atLeast = 0, timeoutMs = WAIT_DEFAULT_MS } = query;
+  const matcher = query.filter === undefined ? null : new RecordMatcher(session, query);
+  const deadlineMs = clock.monotonicMs() + timeoutMs;
+  const remainingMs = (): number => Math.max(0, deadlineMs - clock.monotonicMs());
+  for (;;) {
+    const sink = newSink();
+    try {
+      await collect(session, query, { sink, matcher, remainingMs });
+      // A wait that has succeeded has no result that could be incomplete.
+      if (sink instanceof RecordCollection && matcher?.failures.count)
+        session.warn?.(failuresWarning(query, matcher.failures));
+      return sink;
+    } catch (error) {
+      const isMissing = error instanceof TestkitError && error.code === 'OTTLA_NOT_FOUND';
+      if (atLeast === 0 || !(isMissing || isRetriable(error))) throw error;
+      // The application may create the topic, or create it again, at any time before the deadline.
+      if (remainingMs() === 0) {
+        const sentences = [(error as TestkitError).message, ...(await failedWrites(session, query.topic))];
+        throw recordsTimeout(query, sink.count, sentences);
+      }
+      await pause(session, Math.min(TOPIC_POLL_MS, remainingMs()));
+    }
+  }
+}
+
+async function collect(
+  session: ClientSession,
+  query: Query,
+  { sink, matcher, remainingMs }: { sink: Sink; matcher: RecordMatcher | null; remainingMs: () => number },
+): Promise<void> {
+  const { topic, partition, isolation, atLeast = 0, timeoutMs = WAIT_DEFAULT_MS } = query;
+  const options = { topic, isolation, partitions: partition === undefined ? undefined : [partition] };
+  const retryMs = (): number => (atLeast > 0 ? remainingMs() : timeoutMs);
+  await awaitMarkers(session, topic);
+  const reader = await Reader.open(session, { ...options, follow: atLeast > 0 }, retryMs());
+  let readCount = 0;
+  // The time limit applies to waiting. Records that already exist are read even if that takes longer.
+  while (!reader.isCaughtUp || sink.count < atLeast) {
+    const isLate = reader.isCaughtUp && remainingMs() === 0;
+    let records = await reader.poll({ waitMs: atLeast > 0 ? remainingMs() : timeoutMs, retryMs: retryMs() });
+    readCount += records.length;
+    // The next poll is about as large as this one, and records that are not kept must count too.
+    const pollBytes = sink instanceof RecordCollection && matcher === null ? 0 : memoryOf(records);
+    session.onResultBytes?.(sink.memoryBytes + pollBytes);
+    if (matcher !== null) records = (await matcher.select(records)).map(detached);
+    for (const finished of sink.add(records, reader)) reader.stopReading(finished);
+    session.onResultBytes?.(sink.memoryBytes + pollBytes);
+    if (isLate && sink.count < atLeast) {
+      const searched = matcher === null ? [] : searchSentences(readCount, matcher.failures);
+      const sentences = [...searched, ...observations(reader, readCount), ...(await failedWrites(session, topic))];
+      throw recordsTimeout(query, sink.count, sentences);
+    }
+  }
+}
+
+export function memoryOf(records: readonly RecordData[]): number {
+  return records.reduce((sum, record) => sum + recordSize(record) + overheadOf(record.rawHeaders), 0);
+}
+
+/** A record shares its memory with a whole response, so a few matches could otherwise keep all of a topic in memory. */
+export function detached(record: RecordData): RecordData {
+  const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes);
+  const rawHeaders = record.rawHeaders.map(([name, item]) => [name, copy(item)] as const);
+  return { ...record, key: copy(record.key), value: copy(record.value), rawHeaders };
+}
+
+export function failuresWarning({ topic }: Query, failures: FilterFailures): string {
+  return `The matches in topic ${quoted(topic)} may be incomplete. ${failuresSentence(failures)}`;
+}
+
+export function searchSentences(readCount: number, failures: FilterFailures): string[] {
+  const failed = failuresSentence(failures);
+  return [`The search read ${counted(readCount, 'record')}.`, ...(failed === null ? [] : [failed])];
+}
+
+async function decodedRecords(session: ClientSession, collection: RecordCollection): Promise<RecordData[]> {
+  const decoder = new RecordDecoder(session);
+  function* decodeAll(): Steps<RecordData[]> {
+    const records: RecordData[] = [];
+    for (const record of collection.records()) {
+      const decoded = yield* decoder.steps(record);
+      collection.addDecodedText(record.topic, decodedLength(decoded));
+      session.onResultBytes?.(collection.memoryBytes);
+      records.push(Object.assign(record, decoded));
+      yield;
+    }
+    return records;
+  }
+  return runTimeSliced(decodeAll(), decoder.withLookups(timeSlices(session)));
+}
+
+/** Describes what the topic holds in place of the expected records. */
+function observations(reader: Reader, readCount: number): string[] {
+  const blocked = reader.progress.filter(({ openTransactionOffset }) => openTransactionOffset !== null);
+  const sentences: string[] = [];
+  if (blocked.length > 0 && reader.isolation === 'read_committed') {
+    const places = blocked
+      .slice(0, LISTED_PARTITIONS_MAX)
+      .map(({ partition, openTransactionOffset }) => `partition ${partition} from offset ${openTransactionOffset}`);
+    sentences.push(
+      `An open transaction blocks ${places.join(', ')}${blocked.length > places.length ? ' and more' : ''}.`,
+      "Commit it, or read with isolation 'read_uncommitted'.",
+    );
+  }
+  if (reader.abortedCount > 0) sentences.push(`Aborted transactions hold ${counted(reader.abortedCount, 'record')}.`);
+  if (sentences.length === 0 && readCount === 0 && reader.progress.some(({ offset }) => offset > 0)) {
+    sentences.push('Its earlier records have been deleted.');
+  }
+  return sentences;
+}
+
+/** Describes why the expected records may not have been written. */
+async function failedWrites({ client }: ClientSession, name: string): Promise<string[]> {
+  const { insight } = client;
+  if (insight === undefined) return [];
+  const topic = await client.topic(name).catch(() => null);
+  const leaderIds = new Set(topic?.partitions.flatMap(({ leaderId }) => (leaderId < 0 ? [] : leaderId)));
+  const causes = [insight.lastFailedWrite(name), ...Array.from(leaderIds, (id) => insight.fullDisk(id))];
+  return (await Promise.all(causes)).filter((cause) => cause !== null);
+}
+
+export function recordsTimeout(query: Query, count: number, sentences: readonly string[]): TestkitError {
+  const { topic, partition, atLeast = 0, timeoutMs = WAIT_DEFAULT_MS } = query;
+  const place = `${partition === undefined ? '' : `partition ${partition} of `}topic ${quoted(topic)}`;
+  const wanted = counted(atLeast, query.filter === undefined ? 'record' : 'matching record');
+  const summary = `for ${wanted} in ${place}, but found ${count || 'none'}.`;
+  return new PollTimeoutError(`${timeoutMs} ms`, [summary, ...sentences].join(' '), 'Waited');
+}

@@ -1,0 +1,114 @@
+/** Finds the topics that a producer writes to, and the settings that decide which records they accept. */
+
+import { pause } from '../../../base/abortable-waits.ts';
+import { quoted } from '../../../base/phrases.ts';
+import { isInternalTopic } from '../../../base/topic-name.ts';
+import { errorName } from '../../../wire/errors.ts';
+import { describeConfigsRequest, describeConfigsResponse } from '../../../wire/schema/describe-configs.ts';
+import { TestkitError } from '../../public/errors.ts';
+import { createTopic } from '../admin/topics.ts';
+import type { ClientSession } from '../client-session.ts';
+import type { TopicMetadata } from '../cluster-client.ts';
+import { assertSuccess } from '../request-errors.ts';
+import { assertTopicName } from '../topic-names.ts';
+
+export interface TargetTopic {
+  readonly name: string;
+  readonly metadata: TopicMetadata;
+  /** `max.message.bytes`, or null if the caller may not read the topic's settings. */
+  readonly batchBytesMax: number | null;
+  readonly isCompacted: boolean;
+}
+
+const RESOURCE_TYPES = { topic: 2, broker: 4 } as const;
+const AUTO_CREATE = 'auto.create.topics.enable';
+/** Apache Kafka reports a topic as unknown while it creates the topic. */
+const CREATION_TIMEOUT_MS = 5000;
+const CREATION_POLL_MS = 50;
+
+export function unknownPartition({ name, partitions }: TopicMetadata, partition: number): string {
+  const existing = partitions.length === 1 ? 'only partition 0' : `partitions 0 to ${partitions.length - 1}`;
+  return `Topic ${quoted(name ?? '')} has no partition ${partition}. It has ${existing}.`;
+}
+
+/** Returns the topics in the order of `names`. The broker creates missing topics if its settings allow that. */
+export async function targetTopics(session: ClientSession, names: readonly string[]): Promise<TargetTopic[]> {
+  for (const name of names) {
+    assertTopicName(name);
+    if (!isInternalTopic(name)) continue;
+    throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Topic ${quoted(name)} is internal. Only brokers write to it.`);
+  }
+  const topics = await existingTopics(session, names);
+  const settings = await settingsOf(session, 'topic', names, ['max.message.bytes', 'cleanup.policy']);
+  return names.map((name) => {
+    const limit = settings.get(name)?.get('max.message.bytes');
+    return {
+      name,
+      metadata: topics.get(name)!,
+      batchBytesMax: typeof limit === 'string' ? Number(limit) : null,
+      isCompacted: settings.get(name)?.get('cleanup.policy')?.includes('compact') === true,
+    };
+  });
+}
+
+/** Creates a missing topic with a given partition count, but only if the broker would create it for a write. */
+export async function createTarget(session: ClientSession, name: string, partitions: number): Promise<void> {
+  const { client } = session;
+  const { topics, brokers } = await client.retrying(() => client.metadata([name]));
+  const isMissing = topics.some(({ errorCode }) => errorName(errorCode) === 'UNKNOWN_TOPIC_OR_PARTITION');
+  if (!isMissing || isInternalTopic(name) || (await isAutoCreationOff(session, brokers[0]?.nodeId))) return;
+  await createTopic(session, { name, partitions }).catch((error: unknown) => {
+    if (!(error instanceof TestkitError && error.kafkaError === 'TOPIC_ALREADY_EXISTS')) throw error;
+  });
+}
+
+async function existingTopics(session: ClientSession, names: readonly string[]) {
+  const { client, clock } = session;
+  const deadlineMs = clock.monotonicMs() + CREATION_TIMEOUT_MS;
+  for (;;) {
+    const { topics, brokers } = await client.retrying(() => client.metadata(names, { create: true }));
+    const missing = topics.find((topic) => topic.errorCode !== 0);
+    if (missing === undefined) return new Map(topics.map((topic) => [topic.name, topic]));
+    const name = missing.name ?? '';
+    if (!['UNKNOWN_TOPIC_OR_PARTITION', 'LEADER_NOT_AVAILABLE'].includes(errorName(missing.errorCode))) {
+      assertSuccess(`write to topic ${quoted(name)}`, missing);
+    }
+    const isOff = await isAutoCreationOff(session, brokers[0]?.nodeId);
+    if (isOff || clock.monotonicMs() >= deadlineMs) {
+      const cause = isOff ? `${AUTO_CREATE} is false` : 'The broker did not create it automatically';
+      const message = `${(await client.unknownTopic(name)).message} ${cause}, so create the topic first.`;
+      throw new TestkitError('OTTLA_NOT_FOUND', message, { kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION' });
+    }
+    await pause(session, CREATION_POLL_MS);
+  }
+}
+
+async function isAutoCreationOff(session: ClientSession, nodeId: number | undefined): Promise<boolean> {
+  if (nodeId === undefined) return false;
+  const settings = await settingsOf(session, 'broker', [String(nodeId)], [AUTO_CREATE]).catch(() => null);
+  return settings?.get(String(nodeId))?.get(AUTO_CREATE) === 'false';
+}
+
+/** A resource has no settings in the result if the caller lacks the DescribeConfigs permission. */
+export async function settingsOf(
+  { client }: ClientSession,
+  type: keyof typeof RESOURCE_TYPES,
+  names: readonly string[],
+  configurationKeys: readonly string[],
+): Promise<Map<string, Map<string, string | null>>> {
+  const exchange = { request: describeConfigsRequest, response: describeConfigsResponse };
+  const resources = names.map((resourceName) => ({
+    resourceType: RESOURCE_TYPES[type],
+    resourceName,
+    configurationKeys,
+  }));
+  const { body } = await (type === 'broker'
+    ? client.send(Number(names[0]), exchange, { body: { resources } })
+    : client.retrying(() => client.sendToAny(exchange, { body: { resources } })));
+  return new Map(
+    body.results.map(({ resourceName, configs }) => [
+      resourceName,
+      new Map(configs.map(({ name, value }) => [name, value])),
+    ]),
+  );
+}

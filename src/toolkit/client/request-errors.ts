@@ -1,0 +1,58 @@
+/** Turns the error codes of Kafka responses into the errors of the control API. */
+import type { OttlaErrorCode } from '../../base/ottla-error.ts';
+import { type ErrorName, errorName, errors } from '../../wire/errors.ts';
+import { TestkitError } from '../public/errors.ts';
+
+const DENIAL_ADVICE = 'Add an ACL that allows it, or log in as another user.';
+
+function codeOf(error: ErrorName): OttlaErrorCode {
+  if (error.endsWith('_AUTHORIZATION_FAILED')) return 'OTTLA_NOT_AUTHORIZED';
+  if (error === 'UNKNOWN_TOPIC_OR_PARTITION' || error === 'GROUP_ID_NOT_FOUND') return 'OTTLA_NOT_FOUND';
+  return error === 'TOPIC_ALREADY_EXISTS' ? 'OTTLA_ALREADY_EXISTS' : 'OTTLA_REQUEST_FAILED';
+}
+
+/** `action` completes the sentence "Could not …", as in `create topic "orders"`. */
+export function requestError(action: string, error: ErrorName, message?: string | null): TestkitError {
+  const code = codeOf(error);
+  const detail = message || (code === 'OTTLA_NOT_AUTHORIZED' ? DENIAL_ADVICE : null);
+  const text = `Could not ${action}: ${error}.${detail === null ? '' : ` ${detail}`}`;
+  return new TestkitError(code, text, { kafkaError: error });
+}
+
+/** Throws a TestkitError if a response, or an item of a response, has an error code. */
+export function assertSuccess(action: string, result: { errorCode: number; errorMessage?: string | null }): void {
+  if (result.errorCode !== 0) throw requestError(action, errorName(result.errorCode), result.errorMessage);
+}
+
+/** Turns the failure to reach a broker into undefined, and throws any other error again. */
+export function unlessUnreachable(error: unknown): undefined {
+  if (error instanceof TestkitError && error.code === 'OTTLA_UNREACHABLE') return undefined;
+  throw error;
+}
+
+/** Turns the lack of an API in an older broker into null, and throws any other error again. */
+export function nullIfUnsupported(error: unknown): null {
+  if (error instanceof TestkitError && error.kafkaError === 'UNSUPPORTED_VERSION') return null;
+  throw error;
+}
+
+/** Whether a call may succeed if it is repeated with fresh metadata. */
+export function isRetriable(error: unknown): boolean {
+  if (!(error instanceof TestkitError)) return false;
+  if (error.code === 'OTTLA_UNREACHABLE') return true;
+  return (
+    error.code === 'OTTLA_REQUEST_FAILED' &&
+    error.kafkaError !== null &&
+    'retriable' in errors[error.kafkaError as ErrorName]
+  );
+}
+
+/**
+ * Returns the error for a partition that the metadata lists. The partition's leader may not have learned of a new topic
+ * yet, so UNKNOWN_TOPIC_OR_PARTITION is retriable here.
+ */
+export function partitionError(action: string, error: ErrorName, message?: string | null): TestkitError {
+  const failure = requestError(action, error, message);
+  if (error !== 'UNKNOWN_TOPIC_OR_PARTITION') return failure;
+  return new TestkitError('OTTLA_REQUEST_FAILED', failure.message, { kafkaError: error });
+}

@@ -1,0 +1,83 @@
+/** Collects the notes of all brokers, and reads the logs only of the topics about which the notes raise a question. */
+
+import type { Habit } from '../../../apis/shared/client-habits.ts';
+import { unlessAborted } from '../../../base/abortable-waits.ts';
+import { groupedBy } from '../../../base/grouped-by.ts';
+import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
+import { timeSlices } from '../../../base/time-slices.ts';
+import { isInternalTopic } from '../../../base/topic-name.ts';
+import type { Advice } from '../../public/delivery.ts';
+import { callReachable, type NodeOperation } from '../link/cluster-links.ts';
+import type { Session } from '../session.ts';
+import { type BrokerGap, brokerGap, keysGap } from './gaps.ts';
+import { findAbortedTopics, readKeys } from './log-evidence.ts';
+import { partitionerAdvice } from './partitioners.ts';
+import { consumerAdvice, producerAdvice, transactionEvidence } from './settings-advice.ts';
+
+const CALL_TIMEOUT_MS = 20_000;
+
+interface BrokerNotes {
+  readonly nodeId: number;
+  readonly habits: readonly (Habit & { readonly isSampled: boolean })[];
+  readonly gap: BrokerGap | null;
+}
+
+export const readHabits: NodeOperation<null, BrokerNotes> = {
+  name: 'advice.notes',
+  worksWhileDown: true,
+  run: ({ nodeId, habits, events }) => ({
+    nodeId,
+    habits: habits.notes.map(({ habit, samples }) => ({ ...habit, isSampled: samples.length > 0 })),
+    gap: habits.hasDropped ? 'dropped' : events.recent.lostUntilMs === null ? null : 'lost',
+  }),
+};
+
+export async function advice(session: Session): Promise<Advice[]> {
+  const { cluster, client } = session;
+  const brokers = await unlessAborted(callReachable(cluster, readHabits, null, CALL_TIMEOUT_MS), session.signal);
+  const gaps = cluster.memberIds().flatMap((nodeId) => {
+    const { gap = 'unreachable' } = brokers.find((broker) => broker.nodeId === nodeId) ?? {};
+    return gap === null ? [] : brokerGap(nodeId, gap);
+  });
+  const habits = brokers.flatMap((broker) => broker.habits);
+  const { topicsById } = cluster.home.image();
+  const topics = [...groupedBy(habits, ({ topicId }) => topicId)].flatMap(([id, all]) => {
+    const name = topicsById.get(id)?.name;
+    if (name === undefined || isInternalTopic(name) || client.isDenied('DESCRIBE', 'TOPIC', name)) return [];
+    return { id, name, all, byClientId: groupedBy(all, ({ clientId }) => clientId) };
+  });
+  const idsWhere = (test: (all: Habit[]) => boolean): string[] =>
+    topics.flatMap(({ id, all }) => (test(all) ? id : []));
+  const shared = idsWhere((all) => new Set(all.flatMap(({ wrote, clientId }) => (wrote ? clientId : []))).size > 1);
+  const keys = groupedBy(await fromBrokers(session, readKeys, shared), ({ topicId }) => topicId);
+  const unguarded = idsWhere((all) => all.some(({ readUncommitted }) => readUncommitted));
+  const aborted = new Set(await fromBrokers(session, findAbortedTopics, unguarded));
+
+  const budget = timeSlices(session);
+  const mayDescribeGroup = (group: string): boolean => !client.isDenied('DESCRIBE', 'GROUP', group);
+  const found: Advice[][] = [gaps];
+  for (const { id, name: topic, all, byClientId } of topics) {
+    if (budget.isSpent()) await budget.nextIteration();
+    const transactions = transactionEvidence(all, aborted.has(id));
+    const ofClients = mapInSteps(byClientId, ([clientId, own]) => {
+      const usage = { clientId, topic, habits: own };
+      return [...producerAdvice(usage), ...consumerAdvice(usage, transactions, mayDescribeGroup)];
+    });
+    found.push((await runTimeSliced(ofClients, budget)).flat());
+    found.push(await runTimeSliced(partitionerAdvice(topic, keys.get(id) ?? []), budget));
+    const sampled = new Set(all.flatMap(({ isSampled, clientId }) => (isSampled ? clientId : [])));
+    if (sampled.size < 2) continue;
+    for (const { clientId } of keys.get(id) ?? []) sampled.delete(clientId);
+    found.push([...sampled].map((clientId) => keysGap({ clientId, topic })));
+  }
+  const order = (a: string, b: string): number => Number(a > b) - Number(a < b);
+  return found.flat().sort((a, b) => order(a.clientId, b.clientId) || order(a.topic ?? '', b.topic ?? ''));
+}
+
+async function fromBrokers<Args, Item>(
+  { cluster, signal }: Session,
+  step: NodeOperation<Args, Item[]>,
+  args: Args,
+): Promise<Item[]> {
+  return (await unlessAborted(callReachable(cluster, step, args, CALL_TIMEOUT_MS), signal)).flat();
+}

@@ -1,0 +1,104 @@
+/** Implements `BrokerInsight` for a session, with the private links between the brokers. */
+
+import { topicEntries } from '../../config/config-entries.ts';
+import { CLUSTER_RESOURCE_NAME } from '../../security/authorization/acl-types.ts';
+import { SUPER_USER_PERMISSIONS } from '../../security/authorization/permissions.ts';
+import type { BrokerInsight } from '../client/broker-insight.ts';
+import { TestkitError } from '../public/errors.ts';
+import type { KafkaEvent } from '../public/events.ts';
+import { readHistory, readTransactionEnds } from './delivery/history.ts';
+import { readEvents } from './events/node-events.ts';
+import { fullDiskFault } from './faults/broker-faults.ts';
+import type { Caller, ClusterLinks, NodeOperation, NodeOperations } from './link/cluster-links.ts';
+
+/** The responses only add detail, so a broker that is slow or does not offer them must not delay the call for long. */
+const CALL_TIMEOUT_MS = 5000;
+
+const lastSubscriptions: NodeOperation<readonly string[], (readonly string[] | null)[]> = {
+  name: 'groups.lastSubscriptions',
+  run: (node, groupIds) =>
+    groupIds.map((id) => {
+      const outcome = node.groups.shards.read(id, (shard, committed) => shard.lastSubscription(id, committed));
+      return outcome.kind === 'done' ? outcome.value : null;
+    }),
+};
+
+const resetOffsets: NodeOperation<string, [partition: number, offset: number][]> = {
+  name: 'reset.offsets',
+  worksWhilePaused: true,
+  run: (node, topic) =>
+    [...node.partitions.online()]
+      .filter((each) => each.topic === topic)
+      .map((each) => [each.partition, each.resetOffset]),
+};
+
+export const insightNodeOperations = (): NodeOperations => [
+  resetOffsets,
+  lastSubscriptions,
+  fullDiskFault,
+  readHistory,
+  readTransactionEnds,
+];
+
+export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsight {
+  const ask = <Args, Result>(nodeId: number, operation: NodeOperation<Args, Result>, args: Args) =>
+    cluster.call(nodeId, operation, args, CALL_TIMEOUT_MS).catch(nullIfRefused);
+  return {
+    lastSubscriptions: async (coordinator, ids) => (await ask(coordinator, lastSubscriptions, ids)) ?? [],
+    async fullDisk(nodeId) {
+      const id = await ask(nodeId, fullDiskFault, null);
+      return id === null
+        ? null
+        : `Fault ${id} has filled the disk of broker ${nodeId}. Remove the fault to write again.`;
+    },
+    async lastFailedWrite(topic) {
+      const { home } = cluster;
+      if (!home.permissionsOf(caller).allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return null;
+      const filter = { topic, kind: ['record-rejected', 'access-denied', 'fault-hit'] } as const;
+      const query = { caller, filter, after: null, limit: null };
+      const pages = await askAll(cluster, readEvents, query);
+      const events = pages.flatMap((page) => page?.events.filter(isAboutWrite) ?? []);
+      const event = events.sort((a, b) => a.time - b.time).at(-1);
+      if (event === undefined) return null;
+      return `A write failed ${Math.max(0, home.clock.nowMs() - event.time)} ms ago: ${event.message}`;
+    },
+    home: {
+      isSuperUser: () => cluster.home.permissionsOf(caller) === SUPER_USER_PERMISSIONS,
+      registryTopic: () => cluster.home.config.registry.topic,
+      topicDefaults: () => topicEntries(cluster.home.brokerConfig, new Map()),
+      emulatedSettings: (kind) => cluster.home.config.emulated?.tables[kind] ?? null,
+      dynamicConfigs: (type, name) => cluster.home.image().configs.resource(type, name),
+      async resetOffsets(topic) {
+        const entries = (await askAll(cluster, resetOffsets, topic)).flatMap((each) => each ?? []);
+        // A replica that has restarted reports 0, so the largest offset wins.
+        return new Map(entries.sort((a, b) => a[1] - b[1]));
+      },
+      registeredBrokers: () =>
+        [...cluster.home.image().brokers.keys()].map((nodeId) => ({
+          nodeId,
+          isDown: !cluster.brokerIds().includes(nodeId),
+        })),
+    },
+  };
+}
+
+/** Runs a step on every broker on which it works. The result is null for a broker that does not respond. */
+export function askAll<Args, Result>(
+  cluster: ClusterLinks,
+  step: NodeOperation<Args, Result>,
+  args: Args,
+): Promise<(Result | null)[]> {
+  const nodeIds = step.worksWhileDown ? cluster.memberIds() : cluster.brokerIds();
+  return Promise.all(nodeIds.map((id) => cluster.call(id, step, args, CALL_TIMEOUT_MS).catch(nullIfRefused)));
+}
+
+function isAboutWrite({ kind, details, error }: KafkaEvent): boolean {
+  if (kind === 'access-denied') return details['operation'] === 'WRITE';
+  return kind === 'record-rejected' || (details['api'] === 'Produce' && error !== undefined);
+}
+
+/** A broker may be down, may be Apache Kafka, or may have its private API switched off. */
+export function nullIfRefused(error: unknown): null {
+  if (error instanceof TestkitError) return null;
+  throw error;
+}

@@ -1,0 +1,48 @@
+import * as v from 'valibot';
+import { errorMessage } from '../../../base/error-text.ts';
+import { OttlaError } from '../../../base/ottla-error.ts';
+import { integer } from '../../client/checked-input.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { Operation, OperationTable } from '../operation.ts';
+import type { BrokerAction } from './broker-control.ts';
+
+type BrokerOperationName = `${BrokerAction}Broker`;
+
+const BROKER_MESSAGE = 'must be the ID of a broker';
+
+const input = () =>
+  v.strictObject({
+    broker: v.pipe(
+      v.union([v.pipe(v.string(), v.regex(/^\d{1,10}$/, BROKER_MESSAGE)), integer(0)], BROKER_MESSAGE),
+      v.description('The ID of a broker of the local cluster.'),
+    ),
+  });
+
+function operationFor<Action extends BrokerAction>(action: Action): Operation<`${Action}Broker`> {
+  return {
+    input,
+    clusterAccess: 'ALTER',
+    async run({ cluster: { control } }, { broker }) {
+      if (control === null) {
+        throw new TestkitError(
+          'OTTLA_NOT_ENABLED',
+          `Cannot ${action} broker ${broker}, because this is not a local cluster. Start one with "ottla --brokers 3" ` +
+            'or with the start option brokers, which may be 1.',
+        );
+      }
+      await control.change(Number(broker), action).catch((cause: unknown) => {
+        const code = cause instanceof OttlaError ? cause.code : 'OTTLA_CLUSTER_FAILED';
+        throw new TestkitError(code, errorMessage(cause), { cause });
+      });
+      return null;
+    },
+  };
+}
+
+export const brokerOperations: OperationTable<BrokerOperationName> = {
+  killBroker: operationFor('kill'),
+  restartBroker: operationFor('restart'),
+  pauseBroker: operationFor('pause'),
+  isolateBroker: operationFor('isolate'),
+  healBroker: operationFor('heal'),
+};

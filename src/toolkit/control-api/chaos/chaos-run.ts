@@ -1,0 +1,153 @@
+/** One run of chaos, in the broker that directs it. It decides about each request of the whole cluster, and keeps the report. */
+import { errorMessage } from '../../../base/error-text.ts';
+import { quoted } from '../../../base/phrases.ts';
+import { GROUP_METADATA_TOPIC } from '../../../coordinator/group/group-coordinator.ts';
+import type { ChaosFault, ChaosReport } from '../../public/chaos.ts';
+import type { FaultRule } from '../../public/faults.ts';
+import type { TestkitNode } from '../link/cluster-links.ts';
+import { inSession, type Session } from '../session.ts';
+import { moveLeader, restartBroker } from './cluster-changes.ts';
+import { Crashes } from './crashes.ts';
+import { type Hit, hitWithRule, requestHit } from './hit-reports.ts';
+import { Schedule, type Step } from './schedule.ts';
+import { remember, Scope, type Sighting } from './sighting.ts';
+
+export type RunSettings = Omit<ChaosReport, 'state' | 'faultCount' | 'faults'>;
+
+/** With `spare`, the request is outside the scope. With `hold`, a crash is in progress, and the broker asks again shortly. */
+export type Verdict =
+  | { readonly action: 'spare' | 'pass' | 'hold' }
+  | { readonly action: 'apply'; readonly step: Step; readonly hit: Hit };
+
+const REPORTED_FAULTS_MAX = 1000;
+/** Clients poll with these, so their number depends on timing, and they do none of the application's work. */
+const POLLING_API = /Fetch$|Heartbeat$/;
+
+export class ChaosRun {
+  readonly settings: RunSettings;
+  readonly crashes: Crashes;
+  /** A reset keeps the run only for the callers that know its ID. */
+  wasReset = false;
+  /** The latest incarnation of the directing broker. */
+  node: TestkitNode;
+  readonly #schedule: Schedule;
+  readonly #scope: Scope;
+  readonly #faults: ChaosFault[] = [];
+  /** By API and client, the number of requests that a pasted rule must skip. */
+  readonly #passed = new Map<string, number>();
+  /** The last committed position, by group and first partition. */
+  readonly #positions = new Map<string, number>();
+  #faultCount = 0;
+  #isEnding = false;
+  #isChanging = false;
+
+  constructor(node: TestkitNode, settings: RunSettings) {
+    this.node = node;
+    this.settings = settings;
+    this.crashes = new Crashes(node.clock);
+    this.#schedule = new Schedule(settings, node.clock.monotonicMs());
+    this.#scope = new Scope(settings);
+  }
+
+  get progress(): Pick<ChaosReport, 'state' | 'faultCount'> {
+    const hasStopped = this.#isEnding && !this.#isChanging && this.crashes.current === null;
+    return { state: hasStopped ? 'stopped' : 'running', faultCount: this.#faultCount };
+  }
+
+  report(): ChaosReport {
+    return { ...this.settings, ...this.progress, faults: [...this.#faults] };
+  }
+
+  /** Starts no further fault. The run has stopped when the crash or the change in progress is complete. */
+  end({ isReset }: { isReset: boolean }): void {
+    this.#isEnding = true;
+    this.wasReset ||= isReset;
+    this.crashes.withdraw({ evenIfTaken: isReset });
+  }
+
+  decide(sighting: Sighting): Verdict {
+    if (!this.#scope.includes(sighting)) return { action: 'spare' };
+    const { api, clientId, position } = sighting;
+    const isPolling = POLLING_API.test(api);
+    if (!isPolling && this.crashes.holdsRequests) return { action: 'hold' };
+    const positionKey = JSON.stringify([sighting.group, sighting.topic, sighting.partition]);
+    const isWork = !isPolling && position !== (this.#positions.get(positionKey) ?? 0);
+    const isPaused = this.#isEnding || this.crashes.current !== null;
+    const due = isPaused ? null : this.#schedule.take(api, isWork, this.node.clock.monotonicMs());
+    const step = due === null || this.#changesCluster(due, sighting) ? null : due;
+    const passedKey = `${api} ${clientId}`;
+    const skip = isPolling ? 0 : (this.#passed.get(passedKey) ?? 0);
+    const succeeds = step === null || step.kind === 'delay' || step.kind === 'throttle';
+    if (succeeds) remember(this.#passed, passedKey, skip + 1);
+    if (position !== undefined && (succeeds || step.when === 'after')) remember(this.#positions, positionKey, position);
+    if (step === null) return { action: 'pass' };
+    const { topic, group } = this.settings;
+    const matchers: FaultRule = {
+      api,
+      clientId,
+      ...(topic === sighting.topic && { topic }),
+      ...(group === sighting.group && { group }),
+      ...(skip > 0 && { skip }),
+    };
+    const hit = requestHit(step, sighting, matchers);
+    // These two can come to nothing, so the broker that has the request reports them.
+    if (step.kind !== 'crash' && step.kind !== 'expire-member') this.record(hit, sighting);
+    return { action: 'apply', step, hit };
+  }
+
+  /** Returns the number of the moment, or null if no crash can begin now. */
+  offerCrash(hit: Hit, sighting: Sighting): number | null {
+    if (this.#isEnding || this.crashes.current !== null) return null;
+    return this.crashes.offer(
+      { description: hit.description, clientId: sighting.clientId, group: sighting.group ?? null },
+      {
+        onTaken: () => this.record(hit, sighting),
+        onFinished: () => this.#schedule.restarted(hit.rule?.when !== 'after', this.node.clock.monotonicMs()),
+      },
+    );
+  }
+
+  record(hit: Hit, { api, clientId, topic, group }: Partial<Sighting> = {}): void {
+    const { clock, events } = this.node;
+    const { id, seed } = this.settings;
+    this.#faults.push({ number: ++this.#faultCount, time: clock.nowMs(), ...hit });
+    if (this.#faults.length > REPORTED_FAULTS_MAX) this.#faults.shift();
+    events.report({
+      kind: 'fault-hit',
+      message: 'chaos caused a fault',
+      explanation: `Chaos with seed ${seed}: ${hit.description}`,
+      fields: { fault: id, cause: hit.kind, api, clientId, topic, group },
+    });
+  }
+
+  /** Starts the step in the background, and returns true, if it concerns the cluster and not the request. */
+  #changesCluster({ kind, choice }: Step, { topic, partition, group }: Sighting): boolean {
+    if (kind === 'broker-restart') this.#change((session) => restartBroker(session, choice));
+    else if (kind === 'leader-change' && topic !== undefined && partition !== undefined) {
+      this.#change((session) => moveLeader(session, { topic, partition }, choice));
+    } else if (kind === 'coordinator-move' && group !== undefined && this.settings.kinds.includes('leader-change')) {
+      const offsets = { topic: GROUP_METADATA_TOPIC, partition: this.node.groups.partitionFor(group) };
+      const hit = hitWithRule(kind, `Moved the coordinator of group ${quoted(group)} to another broker.`, {
+        group,
+        error: 'NOT_COORDINATOR',
+      });
+      this.#change(async (session) => (await moveLeader(session, offsets, choice)) && hit);
+    } else return false;
+    return true;
+  }
+
+  #change(action: (session: Session) => Promise<Hit | null>): void {
+    if (this.#isChanging) return;
+    this.#isChanging = true;
+    const { cluster, logger, stopped } = this.node;
+    void inSession({ cluster, caller: 'owner' }, action)
+      .then((hit) => hit !== null && this.record(hit))
+      .catch((error: unknown) => {
+        if (!stopped.aborted)
+          logger.warn('chaos could not complete a change of the cluster', { reason: errorMessage(error) });
+      })
+      .finally(() => {
+        this.#isChanging = false;
+      });
+  }
+}

@@ -1,0 +1,67 @@
+import * as v from 'valibot';
+import { CHAOS_SEED_MAX } from '../../../base/chaos-seed.ts';
+import { integer } from '../../client/checked-input.ts';
+import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
+import { flag, name, optional, text } from '../input-fields.ts';
+import type { NodeOperations } from '../link/cluster-links.ts';
+import type { OperationTable } from '../operation.ts';
+import { assignRun, expireDeadMembers, leaveRun } from './agent.ts';
+import { awaitMetadata, quiesceBroker, resumeClients } from './cluster-changes.ts';
+import { chaosStatus, describeChaos, finishCrash, startChaos, stopChaos, waitForCrash } from './cluster-chaos.ts';
+import { director, lastDirectedRun } from './director.ts';
+import { allKinds } from './lanes.ts';
+
+type ChaosOperationName = 'startChaos' | 'chaosStatus' | 'describeChaos' | 'stopChaos' | 'waitForCrash' | 'finishCrash';
+
+const ofRun = (fields: v.ObjectEntries = {}) => v.strictObject({ id: name('The ID of the run.'), ...fields });
+const timeout = (description: string) => optional(integer(0, WAIT_MAX_MS), description);
+
+const settings = () =>
+  v.strictObject({
+    seed: optional(integer(0, CHAOS_SEED_MAX), 'The same seed gives the same schedule. Defaults to a random one.'),
+    clientId: optional(text(), 'Affects only the clients with this ID.'),
+    group: v.optional(name('Affects only this group, and other requests with the client IDs of its members.')),
+    topic: v.optional(name('Affects only this topic, and the groups and transactions of its clients.')),
+    kinds: optional(
+      v.pipe(v.array(v.picklist(allKinds()), 'must be a list of kinds'), v.nonEmpty('must have at least one kind')),
+      'The kinds of faults. Defaults to all that the cluster allows.',
+    ),
+    intensity: optional(v.picklist(['gentle', 'normal', 'harsh']), 'How often faults hit. Defaults to normal.'),
+    crash: optional(flag(), 'Whether the caller waits for the moments at which to crash the application.'),
+  });
+
+export const chaosOperations: OperationTable<ChaosOperationName> = {
+  startChaos: { input: settings, clusterAccess: 'ALTER', run: (session, input) => startChaos(session, input) },
+  chaosStatus: { input: () => v.strictObject({}), clusterAccess: 'ALTER', run: (session) => chaosStatus(session) },
+  describeChaos: { input: ofRun, clusterAccess: 'ALTER', run: (session, input) => describeChaos(session, input) },
+  stopChaos: {
+    input: () =>
+      ofRun({
+        afterFaults: optional(integer(0), 'Waits until this many faults have hit.'),
+        timeoutMs: timeout('How long to wait for them. Defaults to 60000.'),
+      }),
+    clusterAccess: 'ALTER',
+    run: (session, input) => stopChaos(session, input),
+  },
+  waitForCrash: {
+    input: () => ofRun({ timeoutMs: timeout('How long to wait for a moment. Defaults to 4000.') }),
+    clusterAccess: 'ALTER',
+    run: (session, input) => waitForCrash(session, input),
+  },
+  finishCrash: {
+    input: () => ofRun({ number: v.pipe(integer(1), v.description('The number of the moment.')) }),
+    clusterAccess: 'ALTER',
+    run: (session, input) => finishCrash(session, input),
+  },
+};
+
+export const chaosNodeOperations = (): NodeOperations => [
+  ...Object.values(director),
+  lastDirectedRun,
+  assignRun,
+  leaveRun,
+  expireDeadMembers,
+  quiesceBroker,
+  resumeClients,
+  awaitMetadata,
+];

@@ -1,0 +1,79 @@
+/** Finds the group members and the open transactions whose clients have no connection left to any broker. */
+import { ClientPresence, clientKey, memberKey, producerKey } from '../../../apis/pipeline/client-presence.ts';
+import type { ListedMember } from '../../../coordinator/group/group-coordinator.ts';
+import type { ConnectionFate } from '../../../wire/connection-context.ts';
+import { requestError } from '../../client/request-errors.ts';
+import type { NodeOperation } from '../link/cluster-links.ts';
+
+export type Participant = ListedMember | { readonly transactionalId: string };
+
+export interface Disconnected {
+  readonly participant: Participant;
+  readonly coordinatorId: number;
+  /** Whether the client closed its last connection. Otherwise a restart or a fault did, and the client may return. */
+  readonly hasLeft: boolean;
+  /** Whether some open connection has the same client ID and address, and so may be the client's. */
+  readonly hasLookalike: boolean;
+}
+
+export interface AllBrokers {
+  callAll<Args, Result>(operation: NodeOperation<Args, Result>, args: Args): Promise<Result[]>;
+}
+
+type Coordinated = Pick<Disconnected, 'participant' | 'coordinatorId'>;
+type Use = ConnectionFate & { readonly client: string; readonly lastUsedMs: number };
+
+export const listParticipants: NodeOperation<null, Coordinated[]> = {
+  name: 'clients.participants',
+  async run({ groups, transactions, nodeId }) {
+    const members = await groups.listMembers();
+    if (typeof members === 'string') throw requestError('list the members of the groups', members);
+    const open = await transactions.listTransactions({ states: ['Ongoing'], producerIds: [], durationMs: -1 });
+    if (open.error !== 'NONE') throw requestError('list the open transactions', open.error);
+    return [...members, ...open.transactions].map((participant) => ({ participant, coordinatorId: nodeId }));
+  },
+};
+
+/** Returns the uses of each key, and the `clientKey` of every open connection. */
+export const readPresence: NodeOperation<string[], { uses: Record<string, Use[]>; clients: string[] }> = {
+  name: 'clients.presence',
+  async run(node, keys) {
+    // The sockets are polled between two iterations, so a connection that was closed just before the call is noticed.
+    await node.timeBudget.nextIteration();
+    await node.timeBudget.nextIteration();
+    const usesOf = (key: string): Use[] =>
+      node
+        .lasting(ClientPresence)
+        .usesOf(key)
+        .map(({ fate, ...use }) => ({ ...use, ...fate }));
+    const clients = node
+      .connections()
+      .flatMap(({ peer: { clientId, clientAddress, hasClientLeft } }) =>
+        clientId === undefined || hasClientLeft ? [] : clientKey(clientId, `/${clientAddress}`),
+      );
+    return { uses: Object.fromEntries(keys.map((key) => [key, usesOf(key)])), clients: [...new Set(clients)] };
+  },
+};
+
+export async function disconnectedClients(brokers: AllBrokers): Promise<Disconnected[]> {
+  const all = (await brokers.callAll(listParticipants, null)).flat();
+  if (all.length === 0) return [];
+  const seen = await brokers.callAll(readPresence, [...new Set(all.flatMap(({ participant }) => keysOf(participant)))]);
+  const clients = new Set(seen.flatMap((broker) => broker.clients));
+  return all.flatMap(({ participant, coordinatorId }) => {
+    const candidates = keysOf(participant).map((key) => seen.flatMap((broker) => broker.uses[key]!));
+    const uses = candidates.find(({ length }) => length > 0) ?? [];
+    if (uses.some(({ closedBy }) => closedBy === null)) return [];
+    const [last] = uses.sort((a, b) => b.lastUsedMs - a.lastUsedMs);
+    const client = 'groupId' in participant ? clientKey(participant.clientId, participant.clientHost) : last?.client;
+    // If a broker's process has restarted, nothing is known about a producer, so any client may be the one.
+    const hasLookalike = client === undefined ? clients.size > 0 : clients.has(client);
+    return { participant, coordinatorId, hasLeft: last?.closedBy === 'client', hasLookalike };
+  });
+}
+
+/** The first key that a broker has seen counts. */
+function keysOf(participant: Participant): string[] {
+  if ('transactionalId' in participant) return [producerKey(participant.transactionalId)];
+  return [participant.memberId, ''].map((memberId) => memberKey(participant.groupId, memberId));
+}

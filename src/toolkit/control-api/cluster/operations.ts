@@ -1,0 +1,31 @@
+import * as v from 'valibot';
+import { errors } from '../../../wire/errors.ts';
+import type { FaultChoices } from '../../public/cluster.ts';
+import { subjectKeysOf } from '../faults/request-subjects.ts';
+import { apiExemption } from '../faults/rule.ts';
+import type { NodeOperations } from '../link/cluster-links.ts';
+import type { OperationTable } from '../operation.ts';
+import type { Session } from '../session.ts';
+import { describeCluster, listPartitions, readTraffic } from './cluster-status.ts';
+
+const noInput = () => v.strictObject({});
+
+export const clusterOperations: OperationTable<'describeCluster' | 'listPartitions' | 'faultChoices'> = {
+  describeCluster: { input: noInput, clusterAccess: 'DESCRIBE', run: describeCluster },
+  listPartitions: { input: noInput, clusterAccess: null, run: listPartitions },
+  faultChoices: { input: noInput, clusterAccess: 'ALTER', run: faultChoices },
+};
+
+export const clusterNodeOperations: NodeOperations = [readTraffic];
+
+async function faultChoices({ cluster }: Session): Promise<FaultChoices> {
+  return {
+    apis: [...cluster.home.apis.values()]
+      .filter(({ name }) => apiExemption(name) === null)
+      .map(({ name, request }) => ({ name, matchers: subjectKeysOf(request) }))
+      .sort((a, b) => (a.name < b.name ? -1 : 1)),
+    errors: Object.keys(errors)
+      .filter((name) => name !== 'NONE')
+      .sort(),
+  };
+}

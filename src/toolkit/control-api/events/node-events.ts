@@ -1,0 +1,85 @@
+/** The steps that read, watch and clear the recent events of one broker. */
+import type { RecordedEvent } from '../../../base/event-log.ts';
+import type { EventFilter, KafkaEvent } from '../../public/events.ts';
+import type { Caller, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import type { Position } from './cursor.ts';
+import { matches, publicEvent } from './public-event.ts';
+import { EventView } from './visibility.ts';
+
+/** How long a watch lasts. A follower then also notices brokers that have started meanwhile. */
+export const WATCH_MS = 1000;
+
+export interface NodePage {
+  readonly events: readonly KafkaEvent[];
+  readonly position: Position;
+  readonly dropped: boolean;
+}
+
+export const readEvents: NodeOperation<
+  { caller: Caller; filter: EventFilter; after: Position | null; limit: number | null },
+  NodePage
+> = {
+  name: 'events.read',
+  worksWhileDown: true,
+  run(node, { caller, filter, after, limit }) {
+    const view = new EventView(node.permissionsOf(caller));
+    const { recent } = node.events;
+    const incarnation = incarnationOf(node);
+    const kinds = typeof filter.kind === 'string' ? [filter.kind] : filter.kind;
+    const sinceMs = Number(filter.since ?? 0);
+    const continues = after?.incarnation === incarnation;
+    const { events: stored, dropped: overflowed } = recent.after(continues ? after.sequence : 0, kinds, sinceMs);
+    const isLost = after === null ? sinceMs <= (recent.lostUntilMs ?? -1) : !continues;
+    const dropped = (overflowed || isLost) && (filter.nodeId ?? node.nodeId) === node.nodeId;
+    const events: KafkaEvent[] = [];
+    for (let i = stored.length - 1; i >= 0 && events.length !== limit; i--) {
+      const content = JSON.parse(stored[i]!.json) as RecordedEvent;
+      const event = publicEvent(stored[i]!, content, { nodeId: node.nodeId, incarnation });
+      const visible = matches(event, filter) ? view.of(event, content) : null;
+      if (visible !== null) events.push(visible);
+    }
+    return { events: events.reverse(), position: { incarnation, sequence: recent.sequence }, dropped };
+  },
+};
+
+/** Resolves when the broker has an event after the position, and at the latest after WATCH_MS. */
+export const watchEvents: NodeOperation<Position, null> = {
+  name: 'events.watch',
+  worksWhilePaused: true,
+  run(node, { incarnation, sequence }) {
+    const { recent } = node.events;
+    if (incarnation !== incarnationOf(node) || sequence !== recent.sequence) return null;
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timeout.cancel();
+        unwatch();
+        node.stopped.removeEventListener('abort', end);
+        resolve(null);
+      };
+      const timeout = node.timer.schedule(WATCH_MS, end);
+      const unwatch = recent.watch(end);
+      node.stopped.addEventListener('abort', end);
+    });
+  },
+};
+
+/** Forgets the broker's events and its notes for the advice. Cursors stay valid. */
+export const clearEvidence: NodeOperation<null, null> = {
+  name: 'events.clear',
+  worksWhileDown: true,
+  run(node) {
+    node.events.recent.clear();
+    node.habits.clear();
+    return null;
+  },
+};
+
+class Incarnation {
+  id: string | null = null;
+}
+
+function incarnationOf(node: TestkitNode): string {
+  const incarnation = node.lasting(Incarnation);
+  incarnation.id ??= Buffer.from(node.random.bytes(5)).toString('hex');
+  return incarnation.id;
+}

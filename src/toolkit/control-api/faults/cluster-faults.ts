@@ -1,0 +1,190 @@
+/** Adds, reads and removes faults on all brokers. Any broker can do this. */
+
+import { pause } from '../../../base/abortable-waits.ts';
+import { quoted } from '../../../base/phrases.ts';
+import { NodeUnavailableError } from '../../../wire/node-client.ts';
+import { suggestion } from '../../client/checked-input.ts';
+import { WAIT_DEFAULT_MS } from '../../client/wait-timeouts.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { FaultRule, FaultStatus } from '../../public/faults.ts';
+import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
+import type { Session } from '../session.ts';
+import {
+  hasLostFaults,
+  installFault,
+  mergeCounts,
+  releaseFaults,
+  removeFaults,
+  reportFaults,
+} from './broker-faults.ts';
+import { type FaultReport, hitCount, matchLimit, mergedCounts } from './installed-fault.ts';
+import { ruleText } from './matching.ts';
+import { checkRule } from './rule.ts';
+
+const ID_BYTES = 4;
+const POLL_MS_MAX = 25;
+const REPORTED_FAULTS_MAX = 10;
+
+export async function addFault({ cluster, random }: Session, input: FaultRule): Promise<FaultStatus> {
+  checkRule(input, cluster);
+  const rule: FaultRule = Object.fromEntries(Object.entries(input).filter(([, value]) => value !== undefined));
+  // The prefix keeps a command line or a YAML file from reading an ID as a number.
+  const definition = { id: `f${random.bytes(ID_BYTES).toString('hex')}`, rule, nodeIds: cluster.memberIds() };
+  const reports: FaultReport[] = [];
+  try {
+    // The order is ascending, so that no broker has the fault before the broker that counts its matches.
+    for (const nodeId of definition.nodeIds) {
+      reports.push(...(await callIfAlive(cluster, nodeId, installFault, definition)));
+    }
+  } catch (error) {
+    await Promise.allSettled(reports.map(({ nodeId }) => cluster.call(nodeId, removeFaults, definition.id)));
+    throw error;
+  }
+  if (reports.length === 0) throw new TestkitError('OTTLA_NOT_RUNNING', 'No broker is running.');
+  return statusOf(reports);
+}
+
+export async function listFaults({ cluster }: Session): Promise<FaultStatus[]> {
+  const byId = new Map<string, FaultReport[]>();
+  for (const report of (await callMembers(cluster, reportFaults, null)).flat()) {
+    byId.set(report.id, [...(byId.get(report.id) ?? []), report]);
+  }
+  return [...byId.values()].map(statusOf);
+}
+
+export async function describeFault(session: Session, { id }: { id: string }): Promise<FaultStatus> {
+  const reports = (await callMembers(session.cluster, reportFaults, id)).flat();
+  if (reports.length === 0) throw await notFound(session, id);
+  return statusOf(reports);
+}
+
+export async function waitForFault(
+  session: Session,
+  { id, timeoutMs = WAIT_DEFAULT_MS }: { id: string; timeoutMs?: number },
+): Promise<FaultStatus> {
+  const deadlineMs = session.clock.monotonicMs() + timeoutMs;
+  for (let pollMs = 1; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+    const leftMs = deadlineMs - session.clock.monotonicMs();
+    const status = await describeFault(session, { id });
+    if (status.hits > 0) return status;
+    if (status.state === 'removed') {
+      throw new TestkitError('OTTLA_FAULT_NOT_HIT', notHit(status, 'was removed before it was hit'));
+    }
+    if (leftMs <= 0) throw new TestkitError('OTTLA_TIMEOUT', notHit(status, `was not hit within ${timeoutMs} ms`));
+    await pause(session, Math.min(pollMs, Math.ceil(leftMs)));
+  }
+}
+
+export async function releaseFault(session: Session, { id }: { id: string }): Promise<null> {
+  const { rule } = await describeFault(session, { id });
+  if (rule.hold !== true) {
+    const message = `Fault ${id} ${ruleText(rule)} holds no requests, so it cannot be released. Remove it instead.`;
+    throw new TestkitError('OTTLA_INVALID_ARGUMENT', message);
+  }
+  await callMembers(session.cluster, releaseFaults, id);
+  return null;
+}
+
+export async function removeFault(session: Session, { id }: { id: string }): Promise<null> {
+  const found = await callMembers(session.cluster, removeFaults, id);
+  if (!found.some((count) => count > 0)) throw await notFound(session, id);
+  return null;
+}
+
+/**
+ * Removes all faults of the cluster. The requests that they held or delayed continue at once. A reset must therefore
+ * call this before it holds the clients, or those requests would be applied after the reset.
+ */
+export async function removeAllFaults(cluster: ClusterLinks): Promise<void> {
+  await callMembers(cluster, removeFaults, null);
+}
+
+/** Copies the faults of the other brokers to one whose process is new. */
+export async function adoptFaults(node: TestkitNode): Promise<void> {
+  for (const report of (await callMembers(node.cluster, reportFaults, null)).flat()) {
+    await installFault.run(node, report);
+    await mergeCounts.run(node, report);
+  }
+}
+
+export async function verifyFaults(session: Session): Promise<null> {
+  const faults = await listFaults(session);
+  if (faults.length === 0 && !(await callMembers(session.cluster, hasLostFaults, null)).includes(false)) {
+    const message =
+      'The process of every broker has ended since the last reset, so faults that were never hit may be lost. ' +
+      'Use kill() and restart(), which keep them.';
+    throw new TestkitError('OTTLA_FAULT_NOT_HIT', message);
+  }
+  const missed = faults.filter(({ hits }) => hits === 0);
+  if (missed.length === 0) return null;
+  const lines = missed.slice(0, REPORTED_FAULTS_MAX).map((status) => notHit(status, 'was never hit'));
+  if (missed.length > lines.length) lines.push(`In total, ${missed.length} faults were never hit.`);
+  throw new TestkitError('OTTLA_FAULT_NOT_HIT', lines.join('\n'));
+}
+
+/** Combines the brokers' reports of one fault. */
+function statusOf(reports: readonly FaultReport[]): FaultStatus {
+  const { id, rule } = reports[0]!;
+  const counts = reports.map((report) => report.counts).reduce(mergedCounts);
+  const hits = hitCount(counts);
+  const installed = reports.filter(({ isRemoved }) => !isRemoved);
+  const misses = reports.flatMap(({ nearestMiss }) => nearestMiss ?? []).sort((a, b) => a.distance - b.distance);
+  const stateIfInstalled = counts.matches < matchLimit(rule) ? 'active' : 'exhausted';
+  return {
+    id,
+    rule: { ...rule },
+    state: installed.length === 0 ? 'removed' : stateIfInstalled,
+    hits,
+    held: reports.reduce((total, { held }) => total + held, 0),
+    nodeIds: installed.flatMap(({ nodeId, isDown }) => (!isDown && (rule.nodeId ?? nodeId) === nodeId ? nodeId : [])),
+    nearestMiss: hits > 0 ? null : (misses[0]?.text ?? null),
+  };
+}
+
+function notHit({ id, rule, state, nodeIds, nearestMiss }: FaultStatus, predicate: string): string {
+  let reason = `The nearest miss was ${nearestMiss}.`;
+  if (state !== 'removed' && nodeIds.length === 0) {
+    reason = `${rule.nodeId === undefined ? 'Every broker' : `Broker ${rule.nodeId}`} has stopped since the fault was added.`;
+  } else if (rule.disk !== undefined) reason = 'No records were written.';
+  else if (nearestMiss === null) {
+    reason = "No Kafka client sent a request. Faults do not affect the control API's own calls, such as produce().";
+  }
+  return `Fault ${id} ${ruleText(rule)} ${predicate}. ${reason}`;
+}
+
+async function notFound(session: Session, id: string): Promise<TestkitError> {
+  const ids = (await listFaults(session)).map((status) => status.id);
+  const advice =
+    ids.length === 0 ? ' No fault is installed, and faults end with the process of their broker.' : suggestion(id, ids);
+  return new TestkitError('OTTLA_NOT_FOUND', `There is no fault ${quoted(id)}.${advice}`);
+}
+
+async function callMembers<Args, Result>(
+  cluster: ClusterLinks,
+  operation: NodeOperation<Args, Result>,
+  args: Args,
+): Promise<Result[]> {
+  const calls = cluster.memberIds().map((nodeId) => callIfAlive(cluster, nodeId, operation, args));
+  return (await Promise.all(calls)).flat(1) as Result[];
+}
+
+/**
+ * Returns no result for a broker whose process has ended, and its faults with it. A broker that is dying may
+ * first break the connection, so the call is repeated once. If the broker is only unresponsive, the call rejects.
+ */
+async function callIfAlive<Args, Result>(
+  cluster: ClusterLinks,
+  nodeId: number,
+  operation: NodeOperation<Args, Result>,
+  args: Args,
+): Promise<Result[]> {
+  for (let isLastAttempt = false; ; isLastAttempt = true) {
+    try {
+      return [await cluster.call(nodeId, operation, args)];
+    } catch (error) {
+      if (!(error instanceof TestkitError) || error.code !== 'OTTLA_UNREACHABLE') throw error;
+      if (!(error.cause instanceof NodeUnavailableError) || error.cause.isRefused) return [];
+      if (isLastAttempt) throw error;
+    }
+  }
+}

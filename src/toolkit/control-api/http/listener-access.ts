@@ -1,0 +1,43 @@
+/** Identifies the callers on a broker's listeners, who log in and are authorized like Kafka clients. */
+import { usesSasl } from '../../../config/listener-protocols.ts';
+import { loginDenied } from '../../../net/refusal-events.ts';
+import type { Permissions } from '../../../security/authorization/permissions.ts';
+import type { SaslListener } from '../../../security/sasl/sasl-session.ts';
+import type { ConnectionContext } from '../../../wire/connection-context.ts';
+import { BasicLogin } from '../../http/basic-login.ts';
+import type { Exchange } from '../../http/http-session.ts';
+import type { Caller, TestkitNode } from '../link/cluster-links.ts';
+import type { HttpAccess } from './request-handler.ts';
+
+export class ListenerAccess implements HttpAccess {
+  readonly #node: TestkitNode;
+  readonly #sasl: (listenerName: string) => SaslListener | undefined;
+  readonly #logins = new Map<string, BasicLogin>();
+
+  constructor(node: TestkitNode, sasl: (listenerName: string) => SaslListener | undefined) {
+    this.#node = node;
+    this.#sasl = sasl;
+  }
+
+  async callerOf({ request, peer, disconnected }: Exchange): Promise<Caller> {
+    const { listenerName, securityProtocol, clientAddress, localHost } = peer;
+    const connection = { listenerName, securityProtocol, clientAddress, localHost };
+    if (!usesSasl(securityProtocol)) return { ...connection, principal: peer.principal };
+    const login = this.#logins.get(listenerName) ?? new BasicLogin(this.#sasl(listenerName)!, this.#node.random);
+    this.#logins.set(listenerName, login);
+    const principal = await login.principalOf({
+      authorization: request.headers.authorization,
+      signal: disconnected,
+      onFailure: (cause) => this.#node.events.report(loginDenied(peer, `HTTP authentication failed: ${cause}`)),
+    });
+    return { ...connection, principal };
+  }
+
+  permissionsOf(caller: Caller): Permissions {
+    return this.#node.permissionsOf(caller);
+  }
+
+  saslMechanisms({ securityProtocol, listenerName }: ConnectionContext): string[] {
+    return usesSasl(securityProtocol) ? [...this.#sasl(listenerName)!.mechanisms().keys()] : [];
+  }
+}

@@ -1,0 +1,55 @@
+/** The table of all operations, and the function that runs one for a caller. */
+
+import { CLUSTER_RESOURCE_NAME, displayName } from '../../security/authorization/acl-types.ts';
+import { checkedInput } from '../client/checked-input.ts';
+import { TestkitError } from '../public/errors.ts';
+import type { OperationName, Output } from '../public/operations.ts';
+import { adviceOperations } from './advice/operations.ts';
+import { brokerOperations } from './brokers/operations.ts';
+import { browseOperations } from './browse/operations.ts';
+import { chaosOperations } from './chaos/operations.ts';
+import { CLIENT_OPERATIONS } from './client-operations.ts';
+import { clientOperations } from './clients/operations.ts';
+import { clusterOperations } from './cluster/operations.ts';
+import { explainedDeliveryOperations } from './delivery/broker-operations.ts';
+import { eventOperations } from './events/operations.ts';
+import { faultOperations } from './faults/operations.ts';
+import { kdcOperations } from './kdc/operations.ts';
+import type { OperationTable } from './operation.ts';
+import { recordOperations } from './records/operations.ts';
+import { resetOperations } from './reset/operations.ts';
+import type { Session } from './session.ts';
+import { copyOperations } from './snapshots/operations.ts';
+import { timeOperations } from './time/operations.ts';
+
+export const OPERATIONS = {
+  ...recordOperations,
+  ...browseOperations,
+  ...CLIENT_OPERATIONS,
+  ...explainedDeliveryOperations,
+  ...clusterOperations,
+  ...brokerOperations,
+  ...faultOperations,
+  ...chaosOperations,
+  ...timeOperations,
+  ...kdcOperations,
+  ...resetOperations,
+  ...copyOperations,
+  ...eventOperations,
+  ...clientOperations,
+  ...adviceOperations,
+} as OperationTable<OperationName>;
+
+export async function runOperation<Name extends OperationName>(
+  session: Session,
+  name: Name,
+  input: unknown,
+): Promise<Output<Name>> {
+  const operation = OPERATIONS[name];
+  const { clusterAccess } = operation;
+  if (clusterAccess !== null && !session.permissions().allows(clusterAccess, 'CLUSTER', CLUSTER_RESOURCE_NAME)) {
+    const message = `This call needs the ${displayName(clusterAccess)} permission on the cluster.`;
+    throw new TestkitError('OTTLA_NOT_AUTHORIZED', message, { kafkaError: 'CLUSTER_AUTHORIZATION_FAILED' });
+  }
+  return operation.run(session, checkedInput<typeof name>(operation, input));
+}

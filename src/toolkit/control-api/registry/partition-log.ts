@@ -1,0 +1,158 @@
+/** Gives the registry direct access to its partition, so that no fault, quota or reset of the clients affects it. */
+import { quoted } from '../../../base/phrases.ts';
+import { OffsetWaits } from '../../../replication/offset-waits.ts';
+import type { Partition } from '../../../replication/partition.ts';
+import type { ErrorName } from '../../../wire/errors.ts';
+import * as batch from '../../../wire/records/record-batch.ts';
+import { RecordError } from '../../../wire/records/record-error.ts';
+import { recordsOf } from '../../../wire/records/record-stream.ts';
+import { buildBatch } from '../../../wire/records/records.ts';
+import { REGISTRY_ERRORS } from '../../client/schemas/error-codes.ts';
+import {
+  type LeaderLog,
+  type NewRegistryRecord,
+  NotReadyError,
+  type StoredRegistryRecord,
+} from '../../schema-registry/host/leader-log.ts';
+import { RegistryError } from '../../schema-registry/registry-error.ts';
+import type { TestkitNode } from '../link/cluster-links.ts';
+
+const READ_BYTES = 1024 * 1024;
+/** An upper bound for the lengths, the offset and the timestamp of one record. */
+const RECORD_OVERHEAD_BYTES = 32;
+
+export class PartitionLog implements LeaderLog {
+  readonly epochStartOffset: number;
+  readonly #node: TestkitNode;
+  readonly #partition: Partition;
+  readonly #leaderEpoch: number;
+
+  constructor(node: TestkitNode, partition: Partition) {
+    this.#node = node;
+    this.#partition = partition;
+    this.#leaderEpoch = partition.leaderEpoch;
+    this.epochStartOffset = partition.leaderEpochStartOffset ?? 0;
+  }
+
+  get highWatermark(): number {
+    return this.#partition.highWatermark;
+  }
+
+  get logEndOffset(): number {
+    return this.#partition.log.logEndOffset;
+  }
+
+  async untilCommitted(offset: number, timeoutMs: number): Promise<string | null> {
+    const outcome = { error: this.#leadership() };
+    if (outcome.error === 'NONE') {
+      const waits = new OffsetWaits(outcome);
+      waits.add(this.#partition, 'committed', offset, (error) => {
+        outcome.error = error;
+      });
+      await waits.whenSettled(this.#node.timer, timeoutMs);
+    }
+    return outcome.error === 'NONE' ? null : this.#problem(outcome.error);
+  }
+
+  async read(offset: number, onRecord: (record: StoredRegistryRecord) => void): Promise<number> {
+    const { timeBudget } = this.#node;
+    const startOffset = Math.max(offset, this.#partition.log.logStartOffset);
+    const endOffset = this.highWatermark;
+    this.#assertLeader();
+    if (startOffset >= endOffset) return startOffset;
+    const read = await this.#partition.read(startOffset, READ_BYTES, { minOneBatch: true, endOffset });
+    this.#assertLeader();
+    if (read.kind === 'failed') throw new NotReadyError(this.#problem(read.error));
+    const { records } = read;
+    for (let position = 0; position < records.length; position += batch.sizeInBytes(records, position)) {
+      const stored = records.subarray(position, position + batch.sizeInBytes(records, position));
+      if (batch.isControl(batch.attributes(stored, 0))) continue;
+      try {
+        for (const record of recordsOf(stored, { startOffset })) {
+          if (record !== undefined) onRecord(record);
+          if (timeBudget.isSpent()) await timeBudget.nextIteration();
+        }
+      } catch (error) {
+        if (!(error instanceof RecordError)) throw error;
+        const place = `offset ${batch.baseOffset(stored, 0)} of topic ${this.#name}`;
+        throw new RegistryError(
+          REGISTRY_ERRORS.storeFailure,
+          `The registry cannot read the batch at ${place}: ${error.message}`,
+        );
+      }
+    }
+    // Compaction may have removed every record up to the high watermark.
+    return records.length === 0 ? endOffset : read.nextOffset;
+  }
+
+  append(records: readonly NewRegistryRecord[]): void {
+    const partition = this.#partition;
+    this.#assertLeader();
+    const { compact, delete: deletes } = partition.log.config.cleanupPolicy;
+    if (!compact || deletes) {
+      const message = `Topic ${this.#name} must have cleanup.policy=compact, or retention would delete schemas.`;
+      throw new RegistryError(
+        REGISTRY_ERRORS.storeFailure,
+        `${message} Change that setting, or set ottla.schema.registry.topic.`,
+      );
+    }
+    if (!partition.hasEnoughInSyncReplicas) throw new NotReadyError(this.#problem('NOT_ENOUGH_REPLICAS'));
+    const nowMs = this.#node.clock.nowMs();
+    const batches = this.#batchesOf(records).map((group) => buildBatch({ nowMs, records: group }));
+    // On a full disk, an append would stay in memory with an unknown outcome.
+    const incoming = batches.map((bytes) => ({ topic: partition.topic, partition: 0, records: bytes }));
+    const shortage = this.#node.logDirectories.admit(incoming, true)?.[0] ?? null;
+    if (shortage !== null) {
+      throw new RegistryError(REGISTRY_ERRORS.storeFailure, `Topic ${this.#name} cannot be written. ${shortage}`);
+    }
+    for (const bytes of batches) {
+      const appended = partition.append(bytes, 'coordinator', nowMs);
+      if (appended.kind === 'failed')
+        throw new RegistryError(REGISTRY_ERRORS.storeFailure, this.#problem(appended.error));
+    }
+  }
+
+  /** A change is one batch, and therefore atomic, unless it exceeds the topic's limit. */
+  #batchesOf(records: readonly NewRegistryRecord[]): NewRegistryRecord[][] {
+    const { maxMessageBytes } = this.#partition.log.config;
+    const bytesMax = maxMessageBytes - batch.RECORD_BATCH_OVERHEAD;
+    const groups: NewRegistryRecord[][] = [];
+    let freeBytes = 0;
+    for (const record of records) {
+      const bytes = RECORD_OVERHEAD_BYTES + record.key.length + (record.value?.length ?? 0);
+      if (bytes > bytesMax) {
+        const message = `The schema takes ${bytes} bytes, but topic ${this.#name} has max.message.bytes=${maxMessageBytes}.`;
+        throw new RegistryError(
+          REGISTRY_ERRORS.tooLarge,
+          `${message} Raise that setting, or split the schema with references.`,
+        );
+      }
+      if (bytes > freeBytes) {
+        groups.push([]);
+        freeBytes = bytesMax;
+      }
+      groups.at(-1)!.push(record);
+      freeBytes -= bytes;
+    }
+    return groups;
+  }
+
+  get #name(): string {
+    return quoted(this.#partition.topic);
+  }
+
+  #leadership(): ErrorName {
+    return this.#partition.checkLeadership(this.#leaderEpoch, true);
+  }
+
+  #assertLeader(): void {
+    const error = this.#leadership();
+    if (error !== 'NONE') throw new NotReadyError(this.#problem(error));
+  }
+
+  #problem(error: ErrorName): string {
+    const advice =
+      error === 'KAFKA_STORAGE_ERROR' ? "Check the broker's disk or memory." : 'Check that its replicas are up.';
+    return `Topic ${this.#name} failed with ${error} on broker ${this.#node.nodeId}. ${advice}`;
+  }
+}

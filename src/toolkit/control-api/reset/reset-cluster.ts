@@ -1,0 +1,136 @@
+/**
+ * Returns the cluster to a snapshot while clients stay connected. No offset, epoch or ID goes back.
+ *
+ *     remove faults, hold clients -> subjects -> topics and configs -> dead clients -> logs
+ *       -> followers, groups, events -> release clients
+ *
+ * Each step is one call to every broker. All steps are repeated if a broker dies or a leader changes between them.
+ */
+
+import { plain } from '../../../base/event-text.ts';
+import { groupedBy } from '../../../base/grouped-by.ts';
+import { isInternalTopic } from '../../../base/topic-name.ts';
+import type { Input } from '../../public/operations.ts';
+import { resetChaos } from '../chaos/cluster-chaos.ts';
+import { clearEvidence } from '../events/node-events.ts';
+import { resetKdc } from '../kdc/cluster-kdc.ts';
+import { callReachable, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
+import { assertRegistryOn } from '../registry/call-registry.ts';
+import { inSession, type Session } from '../session.ts';
+import { hasUsedChaos } from './chaos-use.ts';
+import { assertResetEnabled, ClientHold } from './client-hold.ts';
+import { removeDeadClients } from './dead-clients.ts';
+import { finishReset } from './finish-reset.ts';
+import { assertAllCoordinated, type HeldCluster, resultsOf, whileHeld } from './held-cluster.ts';
+import { topicsToKeep } from './kept-topics.ts';
+import { restoreLogs } from './restore-logs.ts';
+import { restoreMetadata, type TopicChoices } from './restore-metadata.ts';
+import { restoreSchemas } from './restore-schemas.ts';
+import {
+  findSnapshot,
+  putSnapshot,
+  SnapshotInTransit,
+  SnapshotStore,
+  STARTUP_ID,
+  unknownSnapshot,
+} from './snapshot-store.ts';
+import { startupSnapshot } from './startup-snapshot.ts';
+import { allFinished, notReady } from './step-waits.ts';
+import type { StoredSnapshot } from './stored-snapshot.ts';
+
+export async function resetCluster(session: Session, input: Input<'reset'>): Promise<null> {
+  const { snapshot: id = STARTUP_ID, deleteTopics = false, schemas = false } = input;
+  const links = session.cluster;
+  assertResetEnabled(links.home);
+  if (schemas) assertRegistryOn(links.home);
+  const registryTopic = links.home.config.registry.topic;
+  const keepTopics = topicsToKeep([registryTopic, ...(input.keepTopics ?? [])]);
+  let keptTopics: string[] | undefined;
+  let restoresSchemas = schemas;
+  const found = await findSnapshot(links, id);
+  if (found === undefined && id !== STARTUP_ID) throw unknownSnapshot(id);
+  // This comes first, because chaos may be restarting a broker.
+  const endsChaos = await hasUsedChaos(links);
+  if (endsChaos) await resetChaos(session);
+  await resetKdc(links);
+  // The reset has a session of its own. It is completed even if its caller goes away, and it needs no further ACLs.
+  await inSession({ cluster: links, caller: 'owner' }, (own) =>
+    whileHeld(own, { action: 'reset the cluster', removesFaults: true, endsChaos, keepTopics }, async (cluster) => {
+      const snapshot = found ?? (await startupSnapshot(cluster));
+      // A topic that is missing is restored like any other, even if an attempt that failed has recreated it.
+      // If there is nothing to restore, the registry's is kept, because a registration may create it at any moment.
+      keptTopics ??= keepTopics.filter(
+        (name) =>
+          cluster.home.image().topicsByName.has(name) ||
+          (name === registryTopic && !snapshot.topics.some((topic) => topic.name === name)),
+      );
+      const entries = id === STARTUP_ID ? cluster.home.startup().schemaEntries : [];
+      // The seeds return with the ids of the startup's schemas, which a new registry would give to other schemas.
+      restoresSchemas ||= (entries?.length ?? 0) > 0 && !cluster.home.image().topicsByName.has(registryTopic);
+      const isRegistryKept = keptTopics.includes(registryTopic);
+      // The subjects come first if they can, so that a registry that is read-only fails the reset before it deletes records.
+      if (restoresSchemas && isRegistryKept) await restoreSchemas(own, snapshot, entries);
+      await restore(own, cluster, snapshot, { snapshotId: id, deleteTopics, keptTopics });
+      if (restoresSchemas && !isRegistryKept) await restoreSchemas(own, snapshot, entries);
+      await callReachable(links, clearEvidence, null);
+      report(cluster.home, session, id);
+    }),
+  );
+  return null;
+}
+
+/** Suspends the broker's policies, and reports what the other steps need to know about it. */
+export const prepareReset: NodeOperation<string, { hasSnapshot: boolean; deletedEndOffsets: [string, number][] }> = {
+  name: 'reset.prepare',
+  run(node, snapshotId) {
+    node.service(ClientHold).exemptFromPolicies();
+    return {
+      hasSnapshot: node.service(SnapshotStore).get(snapshotId) !== undefined,
+      deletedEndOffsets: [...node.partitions.deletedEndOffsets],
+    };
+  },
+};
+
+async function restore(
+  { client }: Session,
+  cluster: HeldCluster,
+  snapshot: StoredSnapshot,
+  { snapshotId, deleteTopics, keptTopics }: TopicChoices & { readonly snapshotId: string },
+): Promise<void> {
+  const { home, key, brokerIds } = cluster;
+  const prepared = await cluster.callAll(prepareReset, snapshotId);
+  const lacking = brokerIds.filter((_, index) => !prepared[index]!.hasSnapshot);
+  const stored = { id: snapshotId, snapshot: new SnapshotInTransit(snapshot) };
+  await allFinished(lacking.map((nodeId) => cluster.call(nodeId, putSnapshot, stored)));
+
+  await restoreMetadata({ home, client }, snapshot, { deleteTopics, keptTopics });
+  await removeDeadClients(cluster);
+  const image = home.image();
+  // The brokers build a Map from these entries, in which the largest offset of a topic wins.
+  const deletedEndOffsets = prepared
+    .flatMap((broker) => broker.deletedEndOffsets)
+    .filter(([topic]) => image.topicsByName.has(topic))
+    .sort((a, b) => a[1] - b[1]);
+
+  const metadataOffset = image.highestOffset;
+  const step = { key, snapshotId, keptTopics };
+  const logs = (await cluster.callAll(restoreLogs, { ...step, metadataOffset, deletedEndOffsets })).flat();
+  const missed = logs.flatMap(({ isr }) => isr).find((nodeId) => !brokerIds.includes(nodeId));
+  if (missed !== undefined) throw notReady(`Broker ${missed} is an in-sync replica, but cannot be reached.`);
+  const byTopic = groupedBy(logs, ({ topic }) => topic);
+  const topics = [...image.topicsByName.values()]
+    .filter(({ name }) => !isInternalTopic(name) && !keptTopics.includes(name))
+    .map((topic) => ({ name: topic.name, topicId: topic.topicId, logs: resultsOf(topic, byTopic.get(topic.name)) }));
+
+  assertAllCoordinated(image, (await cluster.callAll(finishReset, { ...step, topics })).flat());
+}
+
+function report({ events }: TestkitNode, { caller }: Session, id: string): void {
+  const target = id === STARTUP_ID ? 'its state at startup' : `snapshot ${id}`;
+  events.report({
+    kind: 'reset',
+    message: 'reset the cluster',
+    explanation: plain(`The cluster was reset to ${target}, and earlier events were removed.`),
+    fields: { snapshot: id, principal: caller === 'owner' ? undefined : caller.principal },
+  });
+}

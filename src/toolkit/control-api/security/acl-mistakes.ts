@@ -1,0 +1,22 @@
+import { quoted } from '../../../base/phrases.ts';
+import { WILDCARD } from '../../../metadata/acl-binding.ts';
+import type { Acl } from '../../public/security.ts';
+
+/** Returns a warning about the first ACL that Kafka accepts, but that is unlikely to match what its author meant. */
+export function likelyMistake(acls: readonly Acl[]): string | null {
+  for (const { principal, resourceType, resourceName: name, patternType } of acls) {
+    if (!principal.startsWith('User:')) return `A login has a principal such as User:bob, unlike ${quoted(principal)}.`;
+    if (principal.includes(',') && !principal.includes('='))
+      return `${quoted(principal)} is one principal, and not a list.`;
+    const padded = [principal.slice('User:'.length), name].find((text) => text !== text.trim());
+    if (padded !== undefined) return `The spaces around ${quoted(padded)} are part of the name.`;
+    if (name === WILDCARD && patternType === 'LITERAL') continue;
+    if (name.includes(WILDCARD)) {
+      return `The * in ${quoted(name)} is not a wildcard. Use a literal * alone, or a prefix with --prefixed or patternType.`;
+    }
+    if (resourceType === 'TOPIC' && /[^\w.-]/.test(name)) {
+      return `${quoted(name)} matches no topic, because a topic's name has only ASCII letters, digits and . _ -`;
+    }
+  }
+  return null;
+}

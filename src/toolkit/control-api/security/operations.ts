@@ -1,0 +1,134 @@
+import * as v from 'valibot';
+import { quoted } from '../../../base/phrases.ts';
+import { runTimeSliced } from '../../../base/steps.ts';
+import { timeSlices } from '../../../base/time-slices.ts';
+import { scramMechanisms } from '../../../metadata/scram-credential.ts';
+import { integer } from '../../client/checked-input.ts';
+import type { ClientSession } from '../../client/client-session.ts';
+import type { Acl, AclRule } from '../../public/security.ts';
+import { name, optional } from '../input-fields.ts';
+import type { OperationTable } from '../operation.ts';
+import type { Session } from '../session.ts';
+import { aclFilterSchema, aclQuerySchema, aclRuleSchema } from './acl-fields.ts';
+import { ACLS_MAX, type Expansion, expandRules, invalid } from './acl-rules.ts';
+import { addAcls, listAcls, removeAcls } from './acls.ts';
+import { checkWithAuthorizer, checkWithListedAcls } from './check-acl.ts';
+import { DEFAULT_ENTITY, listQuotas, setQuotas } from './quotas.ts';
+import { deleteCredentials, listUsers, setUser, unknownUser } from './users.ts';
+
+type SecurityOperationName =
+  | 'listAcls'
+  | 'addAcls'
+  | 'removeAcls'
+  | 'checkAcl'
+  | 'listUsers'
+  | 'setUser'
+  | 'deleteUser'
+  | 'listQuotas'
+  | 'setQuotas';
+
+const rules = () =>
+  v.strictObject({
+    acls: v.pipe(
+      v.array(aclRuleSchema(), 'must be an array of rules'),
+      v.description(`Each rule stands for one ACL per operation and resource, up to ${ACLS_MAX} ACLs in all.`),
+    ),
+  });
+const user = () => name('The name that the user logs in with.');
+const entityName = (noun: string) =>
+  v.optional(name(`${noun}, or ${DEFAULT_ENTITY} for each one that has no quota of its own.`));
+
+function credentialFields() {
+  const { iterationsMin, iterationsMax } = scramMechanisms[0]!;
+  return {
+    // A validation error would quote the value, so anything but a string becomes the empty password, which is refused.
+    password: v.fallback(v.pipe(v.string(), v.description('The new password.')), ''),
+    mechanism: optional(v.picklist(scramMechanisms.map((each) => each.name)), 'By default, both credentials are set.'),
+    iterations: optional(
+      integer(iterationsMin, iterationsMax),
+      `The iterations of PBKDF2. Defaults to ${iterationsMin}.`,
+    ),
+  };
+}
+
+export const securityOperations: OperationTable<SecurityOperationName, ClientSession> = {
+  listAcls: { input: aclFilterSchema, clusterAccess: 'DESCRIBE', run: listAcls },
+  addAcls: {
+    input: rules,
+    clusterAccess: 'ALTER',
+    async run(session, input) {
+      const acls = await expanded(session, input.acls, 'add');
+      await addAcls(session, acls);
+      return acls;
+    },
+  },
+  removeAcls: {
+    input: rules,
+    clusterAccess: 'ALTER',
+    run: async (session, input) => removeAcls(session, await expanded(session, input.acls, 'remove')),
+  },
+  checkAcl: {
+    input: aclQuerySchema,
+    clusterAccess: 'DESCRIBE',
+    run: async (session, query) =>
+      isInBroker(session) ? checkWithAuthorizer(session, query) : checkWithListedAcls(session, query),
+  },
+  listUsers: { input: () => v.strictObject({}), clusterAccess: 'DESCRIBE', run: listUsers },
+  setUser: {
+    input: () => v.strictObject({ user: user(), ...credentialFields() }),
+    clusterAccess: 'ALTER',
+    async run(session, input) {
+      refuseStartupUser(session, input.user, 'that password would stay valid for PLAIN and HTTP. Change it there.');
+      await setUser(session, input.user, input);
+      return null;
+    },
+  },
+  deleteUser: {
+    input: () => v.strictObject({ user: user() }),
+    clusterAccess: 'ALTER',
+    async run(session, input) {
+      const wasStored = await deleteCredentials(session, input.user);
+      const outcome = wasStored ? ' Its stored credentials were deleted.' : '';
+      refuseStartupUser(session, input.user, `can log in until you remove it there.${outcome}`);
+      if (!wasStored) throw await unknownUser(session, input.user);
+      return null;
+    },
+  },
+  listQuotas: { input: () => v.strictObject({}), clusterAccess: 'DESCRIBE_CONFIGS', run: listQuotas },
+  setQuotas: {
+    input: () =>
+      v.strictObject({
+        user: entityName('The name of a user'),
+        clientId: entityName('A client ID'),
+        ip: entityName('An IP address'),
+        quotas: v.pipe(
+          v.record(v.string(), v.nullable(v.number('must be a number or null')), 'must be an object'),
+          v.description('The new limits by name, such as producer_byte_rate. Null removes a limit.'),
+        ),
+      }),
+    clusterAccess: 'ALTER_CONFIGS',
+    async run(session, input) {
+      await setQuotas(session, input, input.quotas);
+      return null;
+    },
+  },
+};
+
+async function expanded(
+  session: ClientSession,
+  given: readonly AclRule[],
+  purpose: Expansion['purpose'],
+): Promise<Acl[]> {
+  const placeOf = given.length > 1 ? (index: number) => `acls[${index}]` : undefined;
+  return runTimeSliced(expandRules(given, { purpose, placeOf }), timeSlices(session));
+}
+
+function isInBroker(session: ClientSession): session is Session {
+  return 'cluster' in session;
+}
+
+/** No request can revoke the password of such a user, so a call must not appear to have done that. */
+function refuseStartupUser(session: ClientSession, userName: string, consequence: string): void {
+  if (!isInBroker(session) || !session.cluster.home.isStartupUser(userName)) return;
+  throw invalid(`User ${quoted(userName)} has a password from --user, 'users' or a login module, and ${consequence}`);
+}

@@ -1,0 +1,135 @@
+/**
+ * Writes the seeds at startup, before clients are served.
+ *
+ *     empty the topics of an interrupted start → check the records → write the journal → produce → remove the journal
+ *
+ * A topic receives its seed only if it has never had a record, so a restart does not load the seed again.
+ */
+
+import type { Logger } from '../../../base/logger.ts';
+import { quoted } from '../../../base/phrases.ts';
+import { pollUntil } from '../../client/admin/polling.ts';
+import { leadersProblem } from '../../client/admin/topic-readiness.ts';
+import { createTopic, deleteTopic, describeTopic } from '../../client/admin/topics.ts';
+import type { ClientSession } from '../../client/client-session.ts';
+import { Producer, type TopicRecords } from '../../client/records/producer.ts';
+import { settingsOf } from '../../client/records/target-topics.ts';
+import { carriedId } from '../../client/schemas/schema-ids.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { TopicDetails } from '../../public/topics.ts';
+import { recordName, type Seed, seedPartition } from './seed.ts';
+import type { JournalEntry, SeedJournal } from './seed-journal.ts';
+
+export interface Seeding {
+  /** Their topics must have been created. */
+  readonly seeds: readonly Seed[];
+  /** Null if the data is in memory. */
+  readonly journal: SeedJournal | null;
+  readonly logger: Logger;
+}
+
+const LEADERS_TIMEOUT_MS = 60_000;
+
+export function hasSeedingWork({ seeds, journal }: Omit<Seeding, 'logger'>): boolean {
+  return seeds.length > 0 || journal?.exists === true;
+}
+
+export async function loadSeeds(session: ClientSession, { seeds, journal, logger }: Seeding): Promise<void> {
+  // This also runs without seeds. Otherwise clients could write to such a topic, and a later start would empty it.
+  if (journal?.exists === true) {
+    for (const entry of journal.read()) await emptyTopic(session, entry, { journal, logger });
+    journal.remove();
+  }
+  const inputs: TopicRecords[] = [];
+  const entries: JournalEntry[] = [];
+  for (const seed of seeds) {
+    const { name, id, partitions, replicas, configs } = await readyTopic(session, seed.topic);
+    if (partitions.some(({ endOffset }) => endOffset !== 0)) {
+      logger.info('not loading the seed, because the topic has already been written to', { topic: name });
+    } else if (seed.records.length === 0) {
+      logger.warn('the seed has no records', { topic: name });
+    } else {
+      await warnOfExpiredRecords(session, seed, logger);
+      const records = seed.records.map((record, index) => ({
+        ...record,
+        partition: seedPartition(seed, index, partitions.length),
+      }));
+      warnOfSchemaIds(seed, logger);
+      inputs.push({ topic: name, records, nameOf: (index) => recordName(seed, index) });
+      entries.push({ name, id, partitions: partitions.length, replicas, configs });
+    }
+  }
+  if (inputs.length === 0) return;
+  const producer = new Producer(session);
+  if (journal !== null) {
+    await producer.check(inputs);
+    journal.write(entries);
+  }
+  await producer.sendAll(inputs);
+  journal?.remove();
+  for (const { topic, records } of inputs) logger.info('loaded the seed', { topic, records: records.length });
+}
+
+/** A seed that was saved from a topic keeps the ids of the registry that its producer used. */
+function warnOfSchemaIds(seed: Seed, logger: Logger): void {
+  for (const field of ['key', 'value'] as const) {
+    if (seed.encodedWith?.[`${field}Schema`] !== undefined) continue;
+    const index = seed.records.findIndex((record) => carriedId(field, record) !== null);
+    if (index < 0) continue;
+    logger.warn(
+      `the seed's ${field}s seem to have schema ids, which may name other schemas in this registry; save the records ` +
+        'with "ottla consume --json --decode", and give the seed a schema',
+      { topic: seed.topic, record: recordName(seed, index) },
+    );
+  }
+}
+
+/** A seed that was saved from a topic keeps its timestamps, so it starts to expire when the file is a week old. */
+async function warnOfExpiredRecords(session: ClientSession, seed: Seed, logger: Logger): Promise<void> {
+  const { topic, records } = seed;
+  if (records.every(({ timestamp }) => timestamp === undefined)) return;
+  const keys = ['retention.ms', 'cleanup.policy', 'message.timestamp.type'];
+  const settings = (await settingsOf(session, 'topic', [topic], keys)).get(topic);
+  const [retentionMs, policy, timestampType] = keys.map((key) => settings?.get(key));
+  if (!(Number(retentionMs) >= 0 && policy?.includes('delete') && timestampType === 'CreateTime')) return;
+  const oldestMs = session.clock.nowMs() - Number(retentionMs);
+  const index = records.findIndex(({ timestamp = -1 }) => timestamp >= 0 && timestamp < oldestMs);
+  if (index < 0) return;
+  logger.warn(
+    'the seed has timestamps older than retention.ms, so retention may delete its records; remove the timestamps, or ' +
+      'set retention.ms=-1 on the topic',
+    { topic, record: recordName(seed, index) },
+  );
+}
+
+/** Describes the topic once all its leaders serve it. */
+export async function readyTopic(session: ClientSession, topic: string): Promise<TopicDetails> {
+  await pollUntil(session, {
+    goal: `the leaders of topic ${quoted(topic)}`,
+    timeoutMs: LEADERS_TIMEOUT_MS,
+    check: () => leadersProblem(session.client, topic),
+  });
+  return describeTopic(session, { topic });
+}
+
+/** The topic is created again, because DeleteRecords refuses compacted topics and does not return to offset 0. */
+async function emptyTopic(
+  session: ClientSession,
+  { id, ...topic }: JournalEntry,
+  { journal, logger }: { journal: SeedJournal; logger: Logger },
+): Promise<void> {
+  const { client } = session;
+  const { name } = topic;
+  const [existing] = (await client.retrying(() => client.metadata([name]))).topics;
+  const exists = existing?.errorCode === 0;
+  if (exists && existing.topicId !== id) return;
+  logger.warn('the previous start was interrupted while it loaded a seed; emptying the topic', { topic: name });
+  try {
+    if (exists) await deleteTopic(session, { topic: name });
+    await createTopic(session, topic);
+  } catch (cause) {
+    if (!(cause instanceof TestkitError)) throw cause;
+    const problem = `Topic ${quoted(name)} has only a part of its seed, and could not be emptied. ${cause.message}`;
+    throw new TestkitError(cause.code, `${problem} To keep the topic as it is, delete ${journal.path}.`, { cause });
+  }
+}

@@ -1,0 +1,115 @@
+/** Registers the schemas of `--schema` or the `schemas` option, and encodes the seeds that have a schema. */
+import type { Logger } from '../../../base/logger.ts';
+import { quoted } from '../../../base/phrases.ts';
+import type { ClientSession } from '../../client/client-session.ts';
+import { encodeWithSchemas } from '../../client/schemas/record-encoder.ts';
+import { contextOf, RegistryApi } from '../../client/schemas/registry-api.ts';
+import { versionNumbers } from '../../client/schemas/registry-entries.ts';
+import { lacksReference, registerSchema } from '../../client/schemas/subject-changes.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { NewSchema, RegisteredSchema, SchemaType } from '../../public/schemas.ts';
+import { startupEntries } from '../reset/startup-entries.ts';
+import { EarlierSchemas } from './earlier-schemas.ts';
+import { outlineOf } from './schema-outline.ts';
+import { recordName, type Seed } from './seed.ts';
+
+/** It is plain data, like a seed. */
+export interface StartupSchema extends NewSchema {
+  readonly subject: string;
+  readonly type: SchemaType;
+  readonly schema: string;
+  /** The file of `--schema`, as the user typed it. */
+  readonly path?: string;
+}
+
+/**
+ * What the startup loads. After `applySchemas`, the schemas have all their references and the seeds hold their final
+ * bytes, so that a reset restores the same records whatever has happened to the subjects since.
+ */
+export interface StartupContent {
+  /** They are registered in this order, before the seeds are loaded. */
+  schemas?: readonly StartupSchema[] | undefined;
+  /** The registry's JSON entries of those schemas and their references, which a reset can restore with their ids. */
+  schemaEntries?: readonly string[] | undefined;
+  /** The initial records of some of the topics. */
+  seeds?: readonly Seed[] | undefined;
+}
+
+export function needsRegistry({ schemas = [], seeds = [] }: StartupContent): boolean {
+  return schemas.length > 0 || seeds.some(({ encoding }) => encoding !== undefined);
+}
+
+/** A restart changes nothing, because the registry returns the existing version of a schema that it already has. */
+export async function applySchemas(
+  session: ClientSession,
+  content: StartupContent,
+  logger: Logger,
+): Promise<StartupContent> {
+  const earlier = new EarlierSchemas();
+  const ids = new Map<string, number>();
+  const schemas: StartupSchema[] = [];
+  const versions: RegisteredSchema[] = [];
+  for (const given of content.schemas ?? []) {
+    const { path, ...schema } = given;
+    const { subject, type } = schema;
+    const outlined = { subject, type, path, ...outlineOf(type, schema.schema) };
+    const references = earlier.referencesOf(outlined, schema.references ?? []);
+    const registered = await registerSchema(session, { ...schema, references }).catch(
+      path === undefined
+        ? rejectWith(`schemas[${quoted(subject)}]`, " To use a shared schema, put it earlier in 'schemas'.")
+        : rejectWith(`--schema ${subject}=${path}`, ' To use a shared file, give it first, with its own --schema.'),
+    );
+    earlier.add(outlined, registered);
+    versions.push(registered);
+    ids.set(subject, registered.id);
+    schemas.push({ ...given, references: registered.references });
+    logger.info('the schema is registered', { subject, version: registered.version, id: registered.id });
+  }
+  await warnOfLaterVersions(session, versions, logger);
+  const seeds: Seed[] = [];
+  for (const seed of content.seeds ?? []) {
+    seeds.push(await encoded(session, seed, ids).catch(rejectWith(`The seed of topic ${quoted(seed.topic)}`)));
+  }
+  return { schemas, schemaEntries: await startupEntries(session, versions), seeds };
+}
+
+/** A schema that was changed and then changed back does not become the latest again, which is easy to miss. */
+async function warnOfLaterVersions(
+  session: ClientSession,
+  registered: readonly RegisteredSchema[],
+  logger: Logger,
+): Promise<void> {
+  const api = new RegistryApi(session);
+  // A startup may give several versions of a subject, of which the last is meant to be the latest.
+  for (const [subject, version] of new Map(registered.map((each) => [each.subject, each.version]))) {
+    const latestVersion = (await versionNumbers(api, subject)).reduce((a, b) => Math.max(a, b), version);
+    if (latestVersion === version) continue;
+    logger.warn(
+      `the given schema is version ${version} of its subject, and version ${latestVersion} remains the latest; ` +
+        'to return to the given one, delete each later version with "ottla schemas delete SUBJECT VERSION"',
+      { subject, version, latestVersion },
+    );
+  }
+}
+
+/** A subject of this startup stands for the given schema, although a restart may find newer versions of it. */
+async function encoded(session: ClientSession, given: Seed, ids: ReadonlyMap<string, number>): Promise<Seed> {
+  const { encoding, ...seed } = given;
+  if (encoding === undefined) return given;
+  const options = { ...encoding };
+  for (const field of ['keySchema', 'valueSchema'] as const) {
+    const named = encoding[field];
+    // An id alone would be looked up in the default context.
+    if (typeof named === 'string' && contextOf(named) === '') options[field] = ids.get(named) ?? named;
+  }
+  const nameOf = (index: number): string => recordName(seed, index);
+  return { ...seed, encodedWith: options, records: await encodeWithSchemas(session, { ...seed, nameOf }, options) };
+}
+
+function rejectWith(source: string, adviceOnReference = ''): (cause: unknown) => never {
+  return (cause) => {
+    if (!(cause instanceof TestkitError)) throw cause;
+    const advice = lacksReference(cause) ? adviceOnReference : '';
+    throw new TestkitError(cause.code, `${source}: ${cause.message}${advice}`, { cause });
+  };
+}

@@ -1,0 +1,206 @@
+/**
+ * Validates JSON in steps, and returns the source of the parts that the caller asks for. JSON.parse cannot be paused or
+ * limited, builds an object for every part, rounds large integers and reorders numeric names.
+ */
+import type { Steps } from '../../base/steps.ts';
+import { BACKSLASH, BYTES_PER_STEP, isWhitespace, QUOTE } from './json-literals.ts';
+
+export const OPEN_ARRAY = 0x5b;
+export const OPEN_OBJECT = 0x7b;
+/** In ASCII, a closing bracket or brace is two places after the opening one. */
+const CLOSING = 2;
+const COMMA = 0x2c;
+const COLON = 0x3a;
+const END = -1;
+const WORDS = ['true', 'false', 'null'];
+
+/** The text is not JSON. The message is a phrase such as `unexpected "]" at byte 12`. */
+export class JsonSyntaxError extends Error {}
+
+/** The message is a phrase such as `more than 1000 levels of nesting`. */
+export class JsonLimitError extends Error {}
+
+export interface JsonLimits {
+  readonly depthMax: number;
+  /** The limit on all values together, including arrays and objects. */
+  readonly valuesMax?: number;
+}
+
+export class JsonReader {
+  readonly #bytes: Buffer;
+  readonly #depthMax: number;
+  readonly #valuesMax: number;
+  #position = 0;
+  #stepEnd = BYTES_PER_STEP;
+  #values = 0;
+
+  /** The bytes must be valid UTF-8. */
+  constructor(bytes: Buffer, { depthMax, valuesMax = Number.POSITIVE_INFINITY }: JsonLimits) {
+    this.#bytes = bytes;
+    this.#depthMax = depthMax;
+    this.#valuesMax = valuesMax;
+  }
+
+  /** Skips whitespace, and returns the next byte without consuming it. */
+  peek(): number {
+    const bytes = this.#bytes;
+    let position = this.#position;
+    while (position < bytes.length && isWhitespace(bytes[position]!)) position++;
+    this.#position = position;
+    return position < bytes.length ? bytes[position]! : END;
+  }
+
+  /** Consumes the opening byte of an array or an object. If it has no items, consumes its end too and returns false. */
+  enter(opening: number): boolean {
+    this.#expect(opening);
+    return !this.#accept(opening + CLOSING);
+  }
+
+  /** Consumes the comma before the next item, or else the end of the array or object and returns false. */
+  hasNext(opening: number): boolean {
+    if (this.#accept(COMMA)) return true;
+    this.#expect(opening + CLOSING);
+    return false;
+  }
+
+  /** Consumes the name of a member and its colon, and returns the source of the name. */
+  *name(): Steps<Buffer> {
+    if (this.peek() !== QUOTE) throw this.#unexpected();
+    const start = this.#position++;
+    while (!this.#skipString()) yield;
+    const literal = this.#bytes.subarray(start, this.#position);
+    this.#expect(COLON);
+    return literal;
+  }
+
+  /** Consumes a value, and returns its source, which shares its memory with the text. */
+  *value(): Steps<Buffer> {
+    this.peek();
+    const start = this.#position;
+    const open: number[] = [];
+    do {
+      if (this.#isStepOver()) yield;
+      if (++this.#values > this.#valuesMax) throw new JsonLimitError(`more than ${this.#valuesMax} values`);
+      if (open.at(-1) === OPEN_OBJECT) {
+        this.#expect(QUOTE);
+        while (!this.#skipString()) yield;
+        this.#expect(COLON);
+      }
+      const first = this.peek();
+      if (first === OPEN_ARRAY || first === OPEN_OBJECT) {
+        if (open.length === this.#depthMax) throw new JsonLimitError(`more than ${this.#depthMax} levels of nesting`);
+        if (this.enter(first)) {
+          open.push(first);
+          continue;
+        }
+      } else if (this.#accept(QUOTE)) while (!this.#skipString()) yield;
+      else if (first === 0x2d || isDigit(first)) yield* this.#skipNumber();
+      else this.#skipWord();
+      while (open.length > 0 && !this.hasNext(open.at(-1)!)) open.pop();
+    } while (open.length > 0);
+    return this.#bytes.subarray(start, this.#position);
+  }
+
+  assertEnd(): void {
+    if (this.peek() !== END) throw this.#unexpected();
+  }
+
+  #isStepOver(): boolean {
+    if (this.#position < this.#stepEnd) return false;
+    this.#stepEnd = this.#position + BYTES_PER_STEP;
+    return true;
+  }
+
+  #accept(byte: number): boolean {
+    if (this.peek() !== byte) return false;
+    this.#position++;
+    return true;
+  }
+
+  #expect(byte: number): void {
+    if (!this.#accept(byte)) throw this.#unexpected();
+  }
+
+  /** Continues in a string. Returns false if the step is over before the string is. */
+  #skipString(): boolean {
+    const bytes = this.#bytes;
+    while (!this.#isStepOver()) {
+      const end = Math.min(this.#stepEnd, bytes.length);
+      let position = this.#position;
+      while (position < end && isPlain(bytes[position]!)) position++;
+      this.#position = position;
+      if (position === this.#stepEnd) continue;
+      if (bytes[position] === BACKSLASH) this.#skipEscape();
+      else if (this.#acceptAnyOf('"')) return true;
+      else throw this.#unexpected();
+    }
+    return false;
+  }
+
+  #skipEscape(): void {
+    this.#position++;
+    if (this.#acceptAnyOf('"\\/bfnrt')) return;
+    if (!this.#acceptAnyOf('u')) throw this.#unexpected();
+    for (let digit = 0; digit < 4; digit++) if (!this.#acceptAnyOf('0123456789abcdefABCDEF')) throw this.#unexpected();
+  }
+
+  *#skipNumber(): Steps<void> {
+    this.#acceptAnyOf('-');
+    if (!this.#acceptAnyOf('0')) while (!this.#skipDigits()) yield;
+    if (this.#acceptAnyOf('.')) while (!this.#skipDigits()) yield;
+    if (!this.#acceptAnyOf('eE')) return;
+    this.#acceptAnyOf('+-');
+    while (!this.#skipDigits()) yield;
+  }
+
+  /** Requires a digit. Returns false if a step's worth of digits is followed by another one. */
+  #skipDigits(): boolean {
+    const bytes = this.#bytes;
+    const end = Math.min(this.#position + BYTES_PER_STEP, bytes.length);
+    let position = this.#position;
+    while (position < end && isDigit(bytes[position]!)) position++;
+    if (position === this.#position) throw this.#unexpected();
+    this.#position = position;
+    return position === bytes.length || !isDigit(bytes[position]!);
+  }
+
+  #skipWord(): void {
+    const word = WORDS.find((each) => each.charCodeAt(0) === this.#bytes[this.#position]);
+    if (word === undefined) throw this.#unexpected();
+    for (const letter of word) if (!this.#acceptAnyOf(letter)) throw this.#unexpected();
+  }
+
+  /** Unlike `#accept`, this skips no whitespace. */
+  #acceptAnyOf(characters: string): boolean {
+    const byte = this.#bytes[this.#position];
+    for (let index = 0; index < characters.length; index++) {
+      if (characters.charCodeAt(index) !== byte) continue;
+      this.#position++;
+      return true;
+    }
+    return false;
+  }
+
+  #unexpected(): JsonSyntaxError {
+    const position = this.#position;
+    const [character] = this.#bytes.toString('utf8', position, position + 4);
+    return new JsonSyntaxError(
+      character === undefined ? 'unexpected end' : `unexpected ${JSON.stringify(character)} at byte ${position}`,
+    );
+  }
+}
+
+/** Throws a JsonSyntaxError or a JsonLimitError unless the bytes are one JSON value within the limits. */
+export function* assertJson(bytes: Buffer, limits: JsonLimits): Steps<void> {
+  const reader = new JsonReader(bytes, limits);
+  yield* reader.value();
+  reader.assertEnd();
+}
+
+function isDigit(byte: number): boolean {
+  return byte >= 0x30 && byte <= 0x39;
+}
+
+function isPlain(byte: number): boolean {
+  return byte >= 0x20 && byte !== QUOTE && byte !== BACKSLASH;
+}

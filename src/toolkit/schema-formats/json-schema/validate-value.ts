@@ -1,0 +1,223 @@
+/**
+ * Validates a value with @cfworker/json-schema. The library has no limits and no hooks, so it never sees the user's
+ * schema. Each subschema is instead an `allOf` whose one entry is generated when the library reaches it. That is where
+ * steps and depth are counted, references are followed, and patterns run on RE2.
+ */
+import type { Schema } from '@cfworker/json-schema';
+import { requireFrom } from '../../../base/require.ts';
+import { type Json, JsonNumber, type JsonObject } from '../../json/exact-json.ts';
+import { ValueError } from '../parsed-schema.ts';
+import { isInteger } from './decimal.ts';
+import { exactProblem } from './exact-checks.ts';
+import { typeOf } from './json-values.ts';
+import { type Constraints, type Resource, resolved, type SchemaNode } from './schema-node.ts';
+import { StepBudget } from './step-budget.ts';
+import { refusal, valueErrorOf } from './value-errors.ts';
+
+type Library = typeof import('@cfworker/json-schema');
+
+let library: Library | undefined;
+
+const STEPS_MAX = 100_000;
+/** The cost of checking a scalar without the library. */
+const SCALAR_STEPS = 0.25;
+const NESTING_MAX = 250;
+/** The library checks formats with backtracking expressions, so longer strings pass unchecked. */
+const FORMATTED_LENGTH_MAX = 2048;
+/** This leaves out the library's `url`, which takes exponential time, and `regex`, which compiles the value. */
+const FORMATS =
+  /^(?:date|time|date-time|duration|uri|uri-reference|uri-template|email|hostname|ipv[46]|uuid|(?:relative-)?json-pointer)$/;
+
+/** Throws a ValueError. */
+export function validateValue(value: Json, root: SchemaNode): void {
+  // scripts/build.js replaces this call, so that the library is in the bundle and still loads on first use.
+  library ??= requireFrom(import.meta.url)('@cfworker/json-schema') as Library;
+  const overLimit = (limit: string) =>
+    new ValueError('', `cannot be validated within the limit of ${limit}; use a smaller value or a simpler schema`);
+  const validation = new Validation(new StepBudget({ stepsMax: STEPS_MAX, depthMax: NESTING_MAX }, overLimit));
+  try {
+    const { valid, errors } = library.validate(
+      validation.view(value),
+      validation.lazy(root, () => value),
+      '2020-12',
+      {},
+    );
+    if (!valid) throw valueErrorOf(errors, value);
+  } catch (error) {
+    // The library passes lists of errors as arguments, and puts names into URIs.
+    if (error instanceof RangeError) throw overLimit('the call stack');
+    throw error instanceof URIError ? new ValueError('', 'has a property name that is not valid Unicode') : error;
+  }
+}
+
+class Validation {
+  readonly #budget: StepBudget;
+  /** The resources of the schemas that are being applied, outermost first. */
+  readonly #scope: (Resource | undefined)[] = [];
+  /** The property or item that the library read last, which is the one that it is about to validate. */
+  #member: Json = null;
+
+  constructor(budget: StepBudget) {
+    this.#budget = budget;
+  }
+
+  /** Returns the value as the library expects it. Of a number, it only needs to know whether it is an integer. */
+  view(value: Json): unknown {
+    if (value instanceof JsonNumber) return isInteger(value) ? 0 : 0.5;
+    const read = (member: Json | undefined): unknown => {
+      this.#member = member ?? null;
+      return this.view(this.#member);
+    };
+    if (Array.isArray(value)) {
+      return new Proxy(value, { get: (_, key) => (key === 'length' ? value.length : read(value[Number(key)])) });
+    }
+    if (!(value instanceof Map)) return value;
+    const handler: ProxyHandler<object> = {
+      ownKeys: () => [...value.keys()],
+      getOwnPropertyDescriptor: (_, key) =>
+        value.has(String(key)) ? { enumerable: true, configurable: true } : undefined,
+      get: (_, key) => read(value.get(String(key))),
+    };
+    return new Proxy(Object.create(null), handler);
+  }
+
+  /** `subject` returns the value to which the library is applying the schema. */
+  lazy(node: SchemaNode, subject: () => Json): Schema {
+    // The library only iterates over `entries()`.
+    const entries = () => {
+      const value = subject();
+      return this.#isAcceptedScalar(resolved(node), value) ? [] : this.#apply(resolved(node), value);
+    };
+    return { allOf: { entries } as unknown as Schema[] };
+  }
+
+  /** Most of a value is scalars with simple schemas, which are much cheaper here. False leaves the verdict to the library. */
+  #isAcceptedScalar(node: SchemaNode, value: Json, isBranch = false): boolean {
+    if (value instanceof Map || Array.isArray(value)) return false;
+    this.#budget.spend(SCALAR_STEPS);
+    const { isFalse, ref, allOf, anyOf, oneOf, format, constraints } = node;
+    if ((isFalse ?? ref ?? allOf ?? oneOf ?? format) !== undefined) return false;
+    if (constraints !== undefined) {
+      const { types, counts, subschemas } = constraints;
+      if ((counts.minLength ?? counts.maxLength ?? subschemas.not ?? subschemas.if) !== undefined) return false;
+      if (value instanceof JsonNumber) this.#spendOn(value);
+      const type = typeOf(value);
+      if (types?.some((name) => name === type || (name === 'number' && type === 'integer')) === false) return false;
+      if (exactProblem(value, constraints, this.#budget) !== null) return false;
+    }
+    if (anyOf === undefined) return true;
+    return !isBranch && anyOf.some((branch) => this.#isAcceptedScalar(resolved(branch), value, true));
+  }
+
+  *#apply(node: SchemaNode, value: Json): Generator<[number, Schema]> {
+    this.#budget.enter();
+    this.#scope.push(node.resource);
+    yield [0, this.#schemaFor(node, value)];
+    this.#scope.pop();
+    this.#budget.leave();
+  }
+
+  #schemaFor(node: SchemaNode, value: Json): Schema {
+    if (node.isFalse) return refusal('is not allowed by the schema');
+    this.#spendOn(value);
+    const { constraints, format } = node;
+    const problem = constraints === undefined ? null : exactProblem(value, constraints, this.#budget);
+    if (problem !== null) return refusal(problem);
+    const here = (part: SchemaNode) => this.lazy(part, () => value);
+    const schema: Schema = constraints === undefined ? {} : this.#constraintsFor(constraints, value);
+    for (const keyword of ['allOf', 'anyOf', 'oneOf'] as const) {
+      if (node[keyword] !== undefined) schema[keyword] = node[keyword].map(here);
+    }
+    if (node.ref !== undefined) schema.allOf = [here(this.#dynamicTarget(node) ?? node.ref), ...(schema.allOf ?? [])];
+    if (
+      typeof value === 'string' &&
+      value.length <= FORMATTED_LENGTH_MAX &&
+      format !== undefined &&
+      FORMATS.test(format)
+    ) {
+      schema.format = format;
+    }
+    return schema;
+  }
+
+  /** The library scans a value's characters, names or items for every schema that it applies. */
+  #spendOn(value: Json): void {
+    if (typeof value === 'string') this.#budget.spendOnText(value.length / 8);
+    else if (value instanceof JsonNumber) this.#budget.spendOnText(value.text.length);
+    else if (Array.isArray(value)) this.#budget.spend(value.length / 16);
+    else if (value instanceof Map) for (const name of value.keys()) this.#budget.spendOnText(16 + name.length);
+  }
+
+  #dynamicTarget({ dynamicAnchor }: SchemaNode): SchemaNode | undefined {
+    if (dynamicAnchor === undefined) return undefined;
+    return this.#scope
+      .find((resource) => resource?.dynamicAnchors.has(dynamicAnchor))
+      ?.dynamicAnchors.get(dynamicAnchor);
+  }
+
+  #constraintsFor(constraints: Constraints, value: Json): Schema {
+    const { types, counts, subschemas, prefixItems, items } = constraints;
+    const schema: Schema = types === undefined ? {} : { type: [...types] };
+    for (const [keyword, count] of Object.entries(counts)) schema[keyword] = Number(count.text);
+    for (const keyword of ['not', 'if', 'then', 'else'] as const) {
+      if (subschemas[keyword] !== undefined) schema[keyword] = this.lazy(subschemas[keyword], () => value);
+    }
+    for (const keyword of ['contains', 'unevaluatedItems', 'unevaluatedProperties'] as const) {
+      if (subschemas[keyword] !== undefined) schema[keyword] = this.#forMember(subschemas[keyword]);
+    }
+    if (value instanceof Map) this.#addObjectKeywords(schema, constraints, value);
+    if (!Array.isArray(value)) return schema;
+    if (prefixItems !== undefined)
+      schema.prefixItems = prefixItems.slice(0, value.length).map((item) => this.#forMember(item));
+    if (items !== undefined) schema.items = this.#forMember(items);
+    return schema;
+  }
+
+  #forMember(node: SchemaNode): Schema {
+    return this.lazy(node, () => this.#member);
+  }
+
+  /** Only the properties that the value has are passed on, so that a schema with many of them costs no more. */
+  #addObjectKeywords(schema: Schema, constraints: Constraints, value: JsonObject): void {
+    const { required, dependentRequired, dependentSchemas, subschemas } = constraints;
+    const properties: Record<string, Schema> = Object.create(null);
+    const dependents: Record<string, Schema> = Object.create(null);
+    let missing = this.#firstMissing(required, value);
+    for (const [name, member] of value) {
+      const applied = this.#schemasOfProperty(name, constraints);
+      if (applied.length > 0)
+        properties[name] = this.lazy(applied.length === 1 ? applied[0]! : { allOf: applied }, () => member);
+      missing ??= this.#firstMissing(dependentRequired?.get(name), value);
+      const dependent = dependentSchemas?.get(name);
+      if (dependent !== undefined) dependents[name] = this.lazy(dependent, () => value);
+    }
+    schema.properties = properties;
+    schema.dependentSchemas = dependents;
+    if (missing !== undefined) schema.required = [missing];
+    if (subschemas.propertyNames === undefined) return;
+    // The library validates the names in order.
+    const names = value.keys();
+    schema.propertyNames = this.lazy(subschemas.propertyNames, () => names.next().value ?? '');
+  }
+
+  #firstMissing(names: ReadonlySet<string> | undefined, value: JsonObject): string | undefined {
+    for (const name of names ?? []) {
+      this.#budget.spendOnText(name.length + 1);
+      if (!value.has(name)) return name;
+    }
+    return undefined;
+  }
+
+  #schemasOfProperty(name: string, { properties, patternProperties, subschemas }: Constraints): SchemaNode[] {
+    const declared = properties?.get(name);
+    const applied = declared === undefined ? [] : [declared];
+    for (const { pattern, schema } of patternProperties?.values() ?? []) {
+      const matches = pattern.test(name, this.#budget);
+      // A skipped pattern may cover the name, so the property is accepted as it is.
+      if (matches !== false) applied.push(matches ? schema : {});
+    }
+    return applied.length === 0 && subschemas.additionalProperties !== undefined
+      ? [subschemas.additionalProperties]
+      : applied;
+  }
+}

@@ -1,0 +1,151 @@
+/** Converts an encoded message to ProtoJSON, with the field names of the .proto file and implicit defaults written out. */
+import { quoted } from '../../../base/phrases.ts';
+import { DECODED_LENGTH_MAX, ValueError } from '../parsed-schema.ts';
+import type { Catalog } from './catalog.ts';
+import { scalarJson } from './json-scalars.ts';
+import { type Field, type FieldType, isMessage, type MessageType, mapOf } from './linked-file.ts';
+import { jsonFormOf, stringOfMessage } from './well-known.ts';
+import {
+  checkDepth,
+  checkRequired,
+  FieldReader,
+  rethrowAt,
+  type WireFields,
+  type WireValue,
+  zeroOf,
+} from './wire-fields.ts';
+
+/** Throws a ValueError. */
+export function decodeRecord(catalog: Catalog, type: MessageType, payload: Uint8Array): string {
+  return new Decoder(catalog).decode(type, payload);
+}
+
+class Decoder {
+  readonly #catalog: Catalog;
+  readonly #reader: FieldReader;
+  readonly #parts: string[] = [];
+  #length = 0;
+
+  constructor(catalog: Catalog) {
+    this.#catalog = catalog;
+    this.#reader = new FieldReader(catalog);
+  }
+
+  decode(type: MessageType, payload: Uint8Array): string {
+    this.#message(type, [payload], 0);
+    return this.#parts.join('');
+  }
+
+  #write(text: string): void {
+    this.#parts.push(text);
+    this.#length += text.length;
+    if (this.#length > DECODED_LENGTH_MAX) {
+      throw new ValueError('', `makes the decoded record longer than ${DECODED_LENGTH_MAX} characters`);
+    }
+  }
+
+  #message(type: MessageType, parts: readonly WireValue[], depth: number): void {
+    checkDepth(depth);
+    const fields = this.#reader.read(type, parts);
+    const form = jsonFormOf(type);
+    const valuesOf = (number: number) => fields.get(type.fields.get(number)!) ?? [];
+    if (form === null) this.#object(type, fields, depth);
+    else if (form === 'any') this.#any(`${valuesOf(1).at(-1) ?? ''}`, valuesOf(2).slice(-1), depth);
+    else if (form === 'wrapper') this.#field(type.fields.get(1)!, valuesOf(1), depth);
+    else if (form === 'value') {
+      const [kind] = fields;
+      if (kind === undefined) this.#write('null');
+      else this.#field(kind[0], kind[1], depth);
+    } else {
+      const text = stringOfMessage(form, valuesOf);
+      if (text === null) this.#object(type, fields, depth);
+      else this.#write(`"${text}"`);
+    }
+  }
+
+  /** `firstMember` is JSON text that precedes the fields. */
+  #object(type: MessageType, fields: WireFields, depth: number, firstMember = ''): void {
+    checkRequired(type, fields);
+    for (const field of type.implicitFields) if (!fields.has(field)) fields.set(field, []);
+    this.#write(`{${firstMember}`);
+    let separator = firstMember === '' ? '' : ',';
+    for (const field of [...fields.keys()].sort((a, b) => a.number - b.number)) {
+      try {
+        this.#write(`${separator}"${field.key}":`);
+        this.#field(field, fields.get(field)!, depth);
+      } catch (error) {
+        rethrowAt(`.${field.key}`, error);
+      }
+      separator = ',';
+    }
+    this.#write('}');
+  }
+
+  #any(url: string, parts: readonly WireValue[], depth: number): void {
+    const type = this.#catalog.message(url.slice(url.lastIndexOf('/') + 1));
+    const typeMember = `"@type":${JSON.stringify(url)}`;
+    if (url === '' && parts.length === 0) this.#write('{}');
+    else if (type !== undefined && jsonFormOf(type) === null) {
+      checkDepth(depth + 1);
+      this.#object(type, this.#reader.read(type, parts), depth + 1, typeMember);
+    } else {
+      // The content of an unknown type stays in base64.
+      this.#write(`{${typeMember},"value":`);
+      this.#value(type ?? 'bytes', parts, depth);
+      this.#write('}');
+    }
+  }
+
+  #field(field: Field, values: readonly WireValue[], depth: number): void {
+    const map = mapOf(field);
+    if (map !== null) this.#map(map, values, depth);
+    else if (field.isRepeated) this.#list(field.type, values, depth);
+    else this.#value(field.type, values, depth);
+  }
+
+  #list(type: FieldType, values: readonly WireValue[], depth: number): void {
+    this.#write('[');
+    values.forEach((value, index) => {
+      try {
+        if (index > 0) this.#write(',');
+        this.#value(type, [value], depth);
+      } catch (error) {
+        rethrowAt(`[${index}]`, error);
+      }
+    });
+    this.#write(']');
+  }
+
+  #map(
+    { entry, key, value }: NonNullable<ReturnType<typeof mapOf>>,
+    encoded: readonly WireValue[],
+    depth: number,
+  ): void {
+    // The last entry with a key replaces the earlier ones.
+    const entries = new Map<string, readonly WireValue[]>();
+    for (const part of encoded) {
+      const fields = this.#reader.read(entry, [part]);
+      entries.set(
+        `${fields.get(key)?.at(-1) ?? (isMessage(key.type) ? '' : zeroOf(key.type))}`,
+        fields.get(value) ?? [],
+      );
+    }
+    this.#write('{');
+    let separator = '';
+    for (const [name, values] of entries) {
+      try {
+        this.#write(`${separator}${JSON.stringify(name)}:`);
+        this.#value(value.type, values, depth);
+      } catch (error) {
+        rethrowAt(`[${quoted(name)}]`, error);
+      }
+      separator = ',';
+    }
+    this.#write('}');
+  }
+
+  #value(type: FieldType, occurrences: readonly WireValue[], depth: number): void {
+    if (isMessage(type)) this.#message(type, occurrences, depth + 1);
+    else this.#write(scalarJson(type, occurrences.at(-1) ?? zeroOf(type)));
+  }
+}

@@ -1,0 +1,97 @@
+// Runs real processes on one data directory. A separate PID namespace stands in for a container.
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { ottlaMainPath } from '../support/clusters/brokers.ts';
+import { type RunningProcess, startProcess, temporaryFolder } from '../support/processes.ts';
+
+const CONTAINER = ['unshare', '--map-root-user', '--pid', '--fork', '--mount-proc', '--kill-child'];
+const hasNamespaces = spawnSync(CONTAINER[0]!, [...CONTAINER.slice(1), 'true']).status === 0;
+const patiently = { timeout: 60_000, interval: 20 };
+
+let folder: ReturnType<typeof temporaryFolder>;
+const started: RunningProcess[] = [];
+
+beforeEach(() => {
+  folder = temporaryFolder('lock');
+});
+
+afterEach(async () => {
+  for (const each of started.splice(0)) await each.stop('SIGKILL');
+  folder.remove();
+});
+
+async function start(wrapper: string[], dataDir: string, ...flags: string[]) {
+  const [command, ...args] = [...wrapper, process.execPath, ottlaMainPath(), '--port', '0', '--data-dir', dataDir];
+  const broker = startProcess(command!, [...args, ...flags]);
+  started.push(broker);
+  let hasEnded = false;
+  void broker.exited.then(() => {
+    hasEnded = true;
+  });
+  const serves = () => broker.output().includes(flags.length > 0 ? '"the cluster serves"' : '"serving"');
+  await vi.waitUntil(() => hasEnded || serves(), patiently);
+  return { ...broker, serves: serves() };
+}
+
+describe.runIf(hasNamespaces)('two containers on one volume', () => {
+  test.each([
+    ['a short path', 'data'],
+    ['a path too long for a socket address', 'deep/'.repeat(40)],
+  ])('exclude each other until the first is killed, with %s', async (_name, relative) => {
+    const dataDir = join(folder.path, relative);
+    mkdirSync(dataDir, { recursive: true });
+    const first = await start(CONTAINER, dataDir);
+    expect(first.serves, first.output()).toBe(true);
+    for (const wrapper of [CONTAINER, []]) {
+      const second = await start(wrapper, dataDir);
+      expect(second.serves).toBe(false);
+      expect(second.output()).toMatch(/is in use by Ottla \(process 1 in another container.*Stop that broker first/);
+    }
+    await first.stop('SIGKILL');
+    const third = await start(CONTAINER, dataDir);
+    expect(third.serves, third.output()).toBe(true);
+    expect(readdirSync(dataDir).filter((name) => name.startsWith('.lock'))).toHaveLength(2);
+  });
+
+  test('do not both run a cluster', async () => {
+    expect((await start(CONTAINER, folder.path, '--brokers', '2')).serves).toBe(true);
+    const second = await start(CONTAINER, folder.path, '--brokers', '2');
+    expect(second.output()).toMatch(/is already running.*another container/);
+  });
+
+  test('leave one broker running when they race for a stale lock', async () => {
+    await (await start(CONTAINER, folder.path)).stop('SIGKILL');
+    const rivals = await Promise.all([1, 2, 3].map(() => start(CONTAINER, folder.path)));
+    expect(rivals.filter(({ serves }) => serves)).toHaveLength(1);
+  });
+});
+
+describe.runIf(process.platform === 'linux')('the directory lock', () => {
+  const holderOf = (dataDir: string) => JSON.parse(readFileSync(join(dataDir, '.lock'), 'utf8'));
+  const statusOf = (pid: number) => readFileSync(`/proc/${pid}/status`, 'latin1');
+
+  test('is taken over from a broker that was killed but not yet reaped', async () => {
+    // The shell becomes `sleep`, which never waits for its child.
+    await start(['sh', '-c', '"$@" & exec sleep 120 >/dev/null 2>&1', 'sh'], folder.path);
+    const { pid } = holderOf(folder.path);
+    process.kill(pid, 'SIGKILL');
+    await vi.waitUntil(() => /State:\sZ[\s\S]*Threads:\s1\n/.test(statusOf(pid)), patiently);
+    const next = await start([], folder.path);
+    expect(next.serves, next.output()).toBe(true);
+  });
+
+  test('stays with a suspended broker, and the error names its process', async () => {
+    const first = await start([], folder.path);
+    process.kill(first.pid, 'SIGSTOP');
+    expect((await start([], folder.path)).output()).toContain(`is in use by Ottla (process ${first.pid})`);
+  });
+
+  test('has the process id and start time that the first release uses to detect a live holder', async () => {
+    const { pid } = await start([], folder.path);
+    const bootId = readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
+    const startTicks = readFileSync(`/proc/${pid}/stat`, 'latin1').split(') ')[1]!.split(' ')[19];
+    expect(holderOf(folder.path)).toMatchObject({ pid, startTime: `${bootId} ${startTicks}` });
+  });
+});
