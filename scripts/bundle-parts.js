@@ -14,7 +14,7 @@ const PARTS = {
     'cli/v8-flags',
     'toolkit/control-api/(backend|kdc/refusals|seeds/(seed-journal|load-seeds|startup-schemas))',
     'releases/emulation/emulated-release',
-    'toolkit/public/(?!chaos-handle|copied-record).*',
+    'toolkit/public/(?!chaos-handle|copied-record|definition|operations).*',
     'npm/crc-32',
     'releases/old-clients/removed-versions',
     'security/(authorization/(acl-types|permissions)|tokens/delegation-tokens)',
@@ -91,7 +91,7 @@ const PARTS = {
     'node/broker-testkit',
     'local/snapshot-.*',
     'replication/partition-reset',
-    'toolkit/public/(chaos-handle|copied-record)',
+    'toolkit/public/(chaos-handle|copied-record|definition|operations)',
     'npm/valibot',
   ],
   client: ['toolkit/client', 'toolkit/json'],
@@ -111,7 +111,11 @@ const PARTS = {
     'raft/raft-wire',
     'replication/replica-fetcher',
   ],
-  monitoring: ['node/monitoring/.*', 'metrics/telemetry', 'metrics/(exposition|histogram|metric-table|request-metrics)'],
+  monitoring: [
+    'node/monitoring/.*',
+    'metrics/telemetry',
+    'metrics/(exposition|histogram|metric-table|request-metrics)',
+  ],
 };
 
 /** Every start compiles the core, so a feature that joins it by mistake must fail the build. */

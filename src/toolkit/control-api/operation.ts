@@ -1,6 +1,5 @@
-/** The definition of one operation of the control API. */
+/** The implementation of one operation of the control API. */
 import type { GenericSchema } from 'valibot';
-import type { Operation as AclOperation } from '../../security/authorization/acl-types.ts';
 import type { ClientSession } from '../client/client-session.ts';
 import type { Input, OperationName, Output } from '../public/operations.ts';
 import type { Session } from './session.ts';
@@ -8,11 +7,6 @@ import type { Session } from './session.ts';
 export interface Operation<Name extends OperationName, Context extends ClientSession = Session> {
   /** Builds the schema of the input. It is a function, so that a broker that never uses it does not pay for it. */
   readonly input: () => GenericSchema;
-  /**
-   * The permission that the caller needs on the cluster. It is null if the operation only sends Kafka requests on the
-   * caller's behalf, because the brokers authorize each of those.
-   */
-  readonly clusterAccess: AclOperation | null;
   run(session: Context, input: Input<Name>): Promise<Output<Name>>;
 }
 

@@ -3,7 +3,7 @@
 import { CLUSTER_RESOURCE_NAME, displayName } from '../../security/authorization/acl-types.ts';
 import { checkedInput } from '../client/checked-input.ts';
 import { TestkitError } from '../public/errors.ts';
-import type { OperationName, Output } from '../public/operations.ts';
+import { DEFINITIONS, type OperationName, type Output } from '../public/operations.ts';
 import { adviceOperations } from './advice/operations.ts';
 import { brokerOperations } from './brokers/operations.ts';
 import { browseOperations } from './browse/operations.ts';
@@ -22,7 +22,7 @@ import type { Session } from './session.ts';
 import { copyOperations } from './snapshots/operations.ts';
 import { timeOperations } from './time/operations.ts';
 
-export const OPERATIONS = {
+export const OPERATIONS: OperationTable<OperationName> = {
   ...recordOperations,
   ...browseOperations,
   ...CLIENT_OPERATIONS,
@@ -38,7 +38,7 @@ export const OPERATIONS = {
   ...eventOperations,
   ...clientOperations,
   ...adviceOperations,
-} as OperationTable<OperationName>;
+};
 
 export async function runOperation<Name extends OperationName>(
   session: Session,
@@ -46,7 +46,9 @@ export async function runOperation<Name extends OperationName>(
   input: unknown,
 ): Promise<Output<Name>> {
   const operation = OPERATIONS[name];
-  const { clusterAccess } = operation;
+  const [first, ...alternatives] = DEFINITIONS[name].permissions;
+  // Any other operation sends Kafka requests on the caller's behalf, and the brokers authorize each of those.
+  const clusterAccess = first?.[1] === 'CLUSTER' && alternatives.length === 0 ? first[0] : null;
   if (clusterAccess !== null && !session.permissions().allows(clusterAccess, 'CLUSTER', CLUSTER_RESOURCE_NAME)) {
     const message = `This call needs the ${displayName(clusterAccess)} permission on the cluster.`;
     throw new TestkitError('OTTLA_NOT_AUTHORIZED', message, { kafkaError: 'CLUSTER_AUTHORIZATION_FAILED' });

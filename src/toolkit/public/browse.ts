@@ -4,11 +4,15 @@ import type { RecordSchema } from './schemas.ts';
 import type { TopicSummary } from './topics.ts';
 
 /** A key, a value or a header value, or the start of one. */
-export interface Content {
+export interface ContentBytes {
   readonly base64: string;
   /** The size of the stored bytes. */
   readonly size: number;
   readonly truncated: boolean;
+}
+
+/** A key or a value, or the start of one, with its decoded form. */
+export interface Content extends ContentBytes {
   /** With `decode`, the schema that a key or a value names. */
   readonly schema?: RecordSchema;
   /** With `decode`, the decoded form as JSON text, or the start of it. */
@@ -19,11 +23,13 @@ export interface Content {
   readonly decodeError?: string;
 }
 
+/** An offset in a partition. */
 export interface RecordAddress {
   readonly partition: number;
   readonly offset: number;
 }
 
+/** A record whose content may be truncated. */
 export interface BrowsedRecord extends RecordAddress {
   /** Milliseconds since the epoch, or -1. */
   readonly timestamp: number;
@@ -32,7 +38,7 @@ export interface BrowsedRecord extends RecordAddress {
   readonly key: Content | null;
   /** Null for a tombstone. */
   readonly value: Content | null;
-  readonly headers: readonly { readonly name: string; readonly value: Content | null }[];
+  readonly headers: readonly BrowsedHeader[];
   /** The number of stored headers. A preview may list fewer. */
   readonly headerCount: number;
   /** The size of the key, the value and the headers. */
@@ -104,6 +110,7 @@ export interface PageProgress {
   readonly failures?: FilterFailures;
 }
 
+/** A page of records. */
 export interface RecordPage extends PageProgress {
   /** In the requested order. The records of one partition are always sorted by their offsets. */
   readonly records: readonly BrowsedRecord[];
@@ -111,6 +118,7 @@ export interface RecordPage extends PageProgress {
   readonly position: string;
 }
 
+/** A page of records as JSON Lines. */
 export interface ExportPage extends PageProgress {
   /** Whole records as JSON Lines, in the requested order. Every line ends with a line feed. */
   readonly lines: string;
@@ -124,6 +132,7 @@ export interface TailOptions extends RecordFilter {
   readonly open?: readonly RecordAddress[] | undefined;
 }
 
+/** The changes to a topic since a position. */
 export interface RecordTail {
   /** The newest records after the position, newest first. */
   readonly records: readonly BrowsedRecord[];
@@ -137,10 +146,15 @@ export interface RecordTail {
   /** The log start offset of each partition that was read. Retention or a reset has deleted the records below it. */
   readonly starts: readonly RecordAddress[];
   /** The records of `open` whose transaction has ended. */
-  readonly settled: readonly (RecordAddress & { readonly aborted: boolean })[];
+  readonly settled: readonly SettledRecord[];
   /** With `filter`, the records of this call on which it failed. */
   readonly failures?: FilterFailures;
   readonly unavailable: readonly number[];
+}
+
+/** A record whose transaction has ended. */
+export interface SettledRecord extends RecordAddress {
+  readonly aborted: boolean;
 }
 
 export interface ReadRecordOptions extends RecordAddress {
@@ -150,6 +164,7 @@ export interface ReadRecordOptions extends RecordAddress {
   readonly decode?: boolean | undefined;
 }
 
+/** A topic with its size and health. */
 export interface TopicStatistics extends TopicSummary {
   readonly id: string;
   /** Null if the caller lacks the DescribeConfigs permission. */
@@ -164,4 +179,10 @@ export interface TopicStatistics extends TopicSummary {
   readonly underReplicated: number;
   /** The number of partitions without a leader. */
   readonly leaderless: number;
+}
+
+/** A header of a browsed record. */
+export interface BrowsedHeader {
+  readonly name: string;
+  readonly value: ContentBytes | null;
 }

@@ -47,6 +47,7 @@ export interface CrashMoment {
   readonly group: string | null;
 }
 
+/** The result of waiting for a moment to crash the application. */
 export interface CrashWait {
   /** Null if no moment came in time, or if chaos has stopped. */
   readonly moment: CrashMoment | null;
@@ -68,6 +69,7 @@ export interface ChaosFault {
   readonly call: string;
 }
 
+/** The settings of a run of chaos, and the faults that hit. */
 export interface ChaosReport {
   readonly id: string;
   readonly state: 'running' | 'stopped';
@@ -85,6 +87,7 @@ export interface ChaosReport {
   readonly faults: readonly ChaosFault[];
 }
 
+/** The state of chaos in a cluster. */
 export interface ChaosStatus {
   /** The current run, or else the last one since the start or the last reset. */
   readonly run: ChaosReport | null;

@@ -18,6 +18,7 @@ export interface ConnectedClient {
   readonly lastActiveTime: number;
 }
 
+/** The connected Kafka clients. */
 export interface ClientList {
   /** The clients in the order of their IDs. */
   readonly clients: readonly ConnectedClient[];

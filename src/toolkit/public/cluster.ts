@@ -8,6 +8,7 @@ export interface BrokerTraffic {
 /** What has been done to a broker of a local cluster. */
 export type LocalState = 'running' | 'down' | 'paused' | 'isolated';
 
+/** The address and the state of a broker. */
 export interface BrokerStatus {
   readonly nodeId: number;
   /** The address on the caller's listener. Both parts are `null` if the broker does not have that listener. */
@@ -22,6 +23,7 @@ export interface BrokerStatus {
   readonly traffic: BrokerTraffic | null;
 }
 
+/** The brokers, controllers and features of a cluster. */
 export interface ClusterStatus {
   /** All registered brokers, in ascending order of ID. */
   readonly brokers: readonly BrokerStatus[];
@@ -40,6 +42,7 @@ export interface ClusterStatus {
   readonly emulatedRelease: string | null;
 }
 
+/** The leader, replicas and ISR of a partition. */
 export interface PartitionState {
   readonly topic: string;
   readonly partition: number;
@@ -52,6 +55,12 @@ export interface PartitionState {
 /** The names that a fault rule accepts. */
 export interface FaultChoices {
   /** Each API comes with the matchers that its requests support, apart from `clientId` and `nodeId`. */
-  readonly apis: readonly { readonly name: string; readonly matchers: readonly string[] }[];
+  readonly apis: readonly FaultApiChoice[];
   readonly errors: readonly string[];
+}
+
+/** A Kafka API with the matchers that its requests support. */
+export interface FaultApiChoice {
+  readonly name: string;
+  readonly matchers: readonly string[];
 }

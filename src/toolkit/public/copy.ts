@@ -50,8 +50,9 @@ export interface CopyStepOptions {
   readonly cursor?: string;
 }
 
-/** The counts include those of the earlier steps. */
+/** The result of one step of a copy. The counts include those of the earlier steps. */
 export interface CopyStep extends CopyResult {
+  /** Says which records were left out so far, and whether the default partitioner looks wrong. */
   readonly notes: readonly string[];
   /** The number of offsets that are left. */
   readonly remaining: number;

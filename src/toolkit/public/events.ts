@@ -74,6 +74,7 @@ export interface EventOptions extends EventFilter {
   readonly waitMs?: number;
 }
 
+/** A page of events. */
 export interface EventPage {
   readonly events: readonly KafkaEvent[];
   /** Pass this as `after` to read the events that follow. It is valid on every broker, also after a restart. */

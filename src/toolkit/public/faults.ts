@@ -34,6 +34,7 @@ export interface FaultRule {
   readonly disk?: 'full' | 'slow';
 }
 
+/** A fault with its rule and its hits. */
 export interface FaultStatus {
   readonly id: string;
   readonly rule: FaultRule;

@@ -2,5 +2,11 @@
 export interface FilterFailures {
   readonly count: number;
   /** The first five distinct reasons, the most frequent first. */
-  readonly reasons: readonly { readonly reason: string; readonly count: number }[];
+  readonly reasons: readonly FilterFailure[];
+}
+
+/** One reason why a filter failed, with the number of records. */
+export interface FilterFailure {
+  readonly reason: string;
+  readonly count: number;
 }

@@ -1,3 +1,4 @@
+/** A group in a list. */
 export interface GroupSummary {
   readonly id: string;
   /** The group protocol in lower case: `classic`, `consumer`, `share` or `streams`. */
@@ -8,6 +9,7 @@ export interface GroupSummary {
   readonly state: string;
 }
 
+/** A group with its topics and total lag. */
 export interface GroupOverview extends GroupSummary {
   /** `null` if the group could not be described. */
   readonly memberCount: number | null;
@@ -20,6 +22,7 @@ export interface GroupOverview extends GroupSummary {
   readonly lag: number | null;
 }
 
+/** A member of a group. */
 export interface GroupMember {
   readonly memberId: string;
   readonly instanceId: string | null;
@@ -29,11 +32,12 @@ export interface GroupMember {
    * It is empty while a classic group rebalances, and for members that are not consumers. In a streams group, it has the
    * input partitions of the member's active tasks.
    */
-  readonly assignment: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+  readonly assignment: readonly MemberAssignment[];
   /** The IDs of the member's tasks, such as `0_3`. Only the members of a streams group have them. */
-  readonly tasks?: { readonly active: readonly string[]; readonly standby: readonly string[] };
+  readonly tasks?: MemberTasks;
 }
 
+/** A group's progress in one partition. */
 export interface GroupPartition {
   readonly topic: string;
   readonly partition: number;
@@ -53,6 +57,7 @@ export interface GroupPartition {
   readonly memberId: string | null;
 }
 
+/** A group with its members and offsets. */
 export interface GroupDetails extends GroupSummary {
   readonly members: readonly GroupMember[];
   /** Every partition that the group subscribes to or has committed an offset for. */
@@ -103,3 +108,15 @@ export type WaitCondition = (
       readonly atLeast?: number;
     }
 ) & { readonly timeoutMs?: number };
+
+/** The partitions of one topic that are assigned to a member. */
+export interface MemberAssignment {
+  readonly topic: string;
+  readonly partitions: readonly number[];
+}
+
+/** The task IDs of a member of a streams group. */
+export interface MemberTasks {
+  readonly active: readonly string[];
+  readonly standby: readonly string[];
+}

@@ -36,7 +36,7 @@ export interface KdcChange {
   readonly clockOffsetMs?: number | undefined;
 }
 
-/** {@link KdcChange} describes the settings. */
+/** The state and the settings of the test KDC. */
 export interface KdcStatus {
   readonly realm: string;
   /** The KDC's address as `host:port`. */

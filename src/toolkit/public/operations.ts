@@ -1,4 +1,8 @@
-/** The operations of the control API, with their inputs and outputs. Every front end calls them through a `Backend`. */
+/**
+ * The definitions of the control API's operations. The routes, the permission checks and the OpenAPI description follow
+ * from them. Run `npm run generate` after a change. The console bundles this file, so it must not import the broker.
+ */
+
 import type {
   BrowsedRecord,
   ExportPage,
@@ -14,6 +18,7 @@ import type { ClientList } from './clients.ts';
 import type { ClusterStatus, FaultChoices, PartitionState } from './cluster.ts';
 import type { ConfigChanges, ConfigEntry, GroupConfigEntry } from './configs.ts';
 import type { CopyOptions, CopyStep, CopyStepOptions } from './copy.ts';
+import { type Details, define, type Need, type RequestLine } from './definition.ts';
 import type { Advice, DeliveryCheck, DeliveryReport } from './delivery.ts';
 import type { EventOptions, EventPage } from './events.ts';
 import type { FaultRule, FaultStatus } from './faults.ts';
@@ -61,104 +66,442 @@ import type {
 import type { OpenTransaction, TransactionTarget } from './transactions.ts';
 
 type NoInput = Readonly<Record<string, never>>;
-type BrokerChange = { input: { broker: number | string }; output: null };
+type BrokerInput = { broker: number | string };
 
-export interface Operations {
-  produce: { input: ProduceOptions & { topic: string; records: readonly NewRecord[] }; output: RecordPosition[] };
-  records: { input: RecordsOptions & { topic: string; encoding?: RecordEncoding }; output: RecordData[] };
-  copyRecords: { input: CopyOptions & CopyStepOptions & { topic: string }; output: CopyStep };
+/** A subject need not name a topic, so the schema registry is open to the users of any topic. */
+const SCHEMA_WRITER: readonly Need[] = ['WRITE TOPIC', 'ALTER CLUSTER'];
+const SCHEMA_READER: readonly Need[] = ['READ TOPIC', ...SCHEMA_WRITER];
 
-  browseRecords: { input: PageOptions; output: RecordPage };
-  tailRecords: { input: TailOptions; output: RecordTail };
-  exportRecords: { input: Omit<PageOptions, 'columns'> & { encoding?: RecordEncoding }; output: ExportPage };
-  readRecord: { input: ReadRecordOptions; output: BrowsedRecord };
-  topicStatistics: { input: { internal?: boolean; topic?: string }; output: TopicStatistics[] };
-
-  listTopics: { input: { internal?: boolean }; output: TopicSummary[] };
-  describeTopic: { input: { topic: string }; output: TopicDetails };
-  createTopic: { input: TopicOptions & { name: string }; output: TopicDetails };
-  deleteTopic: { input: { topic: string }; output: null };
-  addPartitions: { input: NewPartitions & { topic: string }; output: TopicDetails };
-  trimTopic: { input: TrimOptions & { topic: string }; output: TrimmedPartition[] };
-
-  listSchemas: { input: NoInput; output: SubjectSummary[] };
-  describeSchema: { input: { subject: string; version?: number | undefined }; output: SchemaDetails };
-  registerSchema: { input: NewSchema & { subject: string }; output: RegisteredSchema };
-  checkSchema: { input: NewSchema & { subject: string }; output: SchemaCheck };
-  deleteSubject: { input: DeleteSubjectOptions & { subject: string }; output: null };
-  setCompatibility: { input: { subject: string; level: CompatibilityLevel | null }; output: null };
-
-  listGroups: { input: NoInput; output: GroupSummary[] };
-  groupOverviews: { input: NoInput; output: GroupOverview[] };
-  describeGroup: { input: { group: string }; output: GroupDetails };
-  seekGroup: { input: SeekOptions & { group: string }; output: GroupPartition[] };
-  deleteGroup: { input: { group: string }; output: null };
-  wait: { input: WaitCondition; output: null };
-
-  describeCluster: { input: NoInput; output: ClusterStatus };
-  listPartitions: { input: NoInput; output: PartitionState[] };
-  topicConfigs: { input: { topic: string }; output: ConfigEntry[] };
-  setTopicConfigs: { input: { topic: string; configs: ConfigChanges }; output: null };
-  brokerConfigs: { input: { broker: number | string }; output: ConfigEntry[] };
-  setBrokerConfigs: { input: { broker: number | string; configs: ConfigChanges }; output: null };
-  groupConfigs: { input: { group: string }; output: GroupConfigEntry[] };
-  setGroupConfigs: { input: { group: string; configs: ConfigChanges }; output: null };
-
-  listTransactions: { input: NoInput; output: OpenTransaction[] };
-  abortTransaction: { input: TransactionTarget; output: null };
-
-  listAcls: { input: AclFilter; output: Acl[] };
-  addAcls: { input: { acls: readonly AclRule[] }; output: Acl[] };
-  removeAcls: { input: { acls: readonly AclRule[] }; output: Acl[] };
-  checkAcl: { input: AclQuery; output: AclDecision };
-  listUsers: { input: NoInput; output: ScramUser[] };
-  setUser: { input: UserOptions & { user: string }; output: null };
-  deleteUser: { input: { user: string }; output: null };
-  listQuotas: { input: NoInput; output: ClientQuota[] };
-  setQuotas: { input: QuotaEntity & { quotas: QuotaChanges }; output: null };
-
-  killBroker: BrokerChange;
-  restartBroker: BrokerChange;
-  pauseBroker: BrokerChange;
-  isolateBroker: BrokerChange;
-  healBroker: BrokerChange;
-
-  faultChoices: { input: NoInput; output: FaultChoices };
-  addFault: { input: FaultRule; output: FaultStatus };
-  listFaults: { input: NoInput; output: FaultStatus[] };
-  describeFault: { input: { id: string }; output: FaultStatus };
-  waitForFault: { input: { id: string; timeoutMs?: number }; output: FaultStatus };
-  releaseFault: { input: { id: string }; output: null };
-  removeFault: { input: { id: string }; output: null };
-  verifyFaults: { input: NoInput; output: null };
-
-  /** With `crash`, the caller alternates between `waitForCrash` and `finishCrash` until the run ends. */
-  startChaos: { input: ChaosSettings & { crash?: boolean }; output: ChaosReport };
-  chaosStatus: { input: NoInput; output: ChaosStatus };
-  describeChaos: { input: { id: string }; output: ChaosReport };
-  stopChaos: { input: StopChaosOptions & { id: string }; output: ChaosReport };
-  waitForCrash: { input: { id: string; timeoutMs?: number }; output: CrashWait };
-  finishCrash: { input: { id: string; number: number }; output: null };
-  verifyDelivery: { input: DeliveryCheck; output: DeliveryReport };
-  advice: { input: NoInput; output: Advice[] };
-
-  advance: { input: { duration: string | number }; output: null };
-  kdc: { input: NoInput; output: KdcStatus };
-  changeKdc: { input: KdcChange; output: KdcStatus };
-  expireMember: { input: { group: string; memberId: string }; output: null };
-
-  snapshot: { input: NoInput; output: Snapshot };
-  listSnapshots: { input: NoInput; output: Snapshot[] };
-  exportSnapshot: { input: { id: string }; output: ExportedSnapshot };
-  deleteSnapshot: { input: { id: string }; output: null };
-  reset: { input: ResetOptions & { snapshot?: string }; output: null };
-
-  listClients: { input: NoInput; output: ClientList };
-  /** With `waitMs`, the call waits that long for an event if there is none after the cursor. */
-  events: { input: EventOptions & { after?: string }; output: EventPage };
+function brokerChange(action: string, summary: string): [RequestLine, Details<BrokerInput, null>] {
+  return [
+    `POST /brokers/{broker}/${action}`,
+    { summary, needs: ['ALTER CLUSTER'], command: `broker ${action}`, status: 204, outlivesBroker: true },
+  ];
 }
 
-export type OperationName = keyof Operations;
+export const DEFINITIONS = {
+  listTopics: define<{ internal?: boolean }, TopicSummary[]>('GET /topics', {
+    summary: 'List the topics',
+    needs: [],
+    command: 'topics list',
+  }),
+  createTopic: define<TopicOptions & { name: string }, TopicDetails>('POST /topics', {
+    summary: 'Create a topic',
+    needs: ['CREATE TOPIC', 'CREATE CLUSTER'],
+    command: 'topics create',
+    status: 201,
+  }),
+  describeTopic: define<{ topic: string }, TopicDetails>('GET /topics/{topic}', {
+    summary: 'Describe a topic',
+    needs: ['DESCRIBE TOPIC'],
+    command: 'topics describe',
+  }),
+  deleteTopic: define<{ topic: string }, null>('DELETE /topics/{topic}', {
+    summary: 'Delete a topic',
+    needs: ['DELETE TOPIC', 'DELETE CLUSTER'],
+    command: 'topics delete',
+    status: 204,
+  }),
+  addPartitions: define<NewPartitions & { topic: string }, TopicDetails>('POST /topics/{topic}/partitions', {
+    summary: 'Add partitions to a topic',
+    needs: ['ALTER TOPIC'],
+    command: 'topics add-partitions',
+  }),
+  trimTopic: define<TrimOptions & { topic: string }, TrimmedPartition[]>('POST /topics/{topic}/trim', {
+    summary: 'Delete the oldest records, or all of them',
+    needs: ['DELETE TOPIC'],
+    command: 'topics trim',
+  }),
+  records: define<RecordsOptions & { topic: string; encoding?: RecordEncoding }, RecordData[]>(
+    'GET /topics/{topic}/records',
+    {
+      summary: 'Read or wait for records',
+      needs: ['READ TOPIC'],
+      command: 'consume',
+      waits: true,
+    },
+  ),
+  produce: define<ProduceOptions & { topic: string; records: readonly NewRecord[] }, RecordPosition[]>(
+    'POST /topics/{topic}/records',
+    {
+      summary: 'Write records',
+      needs: ['WRITE TOPIC'],
+      command: 'produce',
+      bodyField: 'records',
+    },
+  ),
+  copyRecords: define<CopyOptions & CopyStepOptions & { topic: string }, CopyStep>('POST /topics/{topic}/copy', {
+    summary: 'Copy records to another topic',
+    needs: ['READ TOPIC'],
+    command: 'copy',
+  }),
+
+  browseRecords: define<PageOptions, RecordPage>('POST /topics/{topic}/browse', {
+    summary: 'Read or search a page',
+    needs: ['READ TOPIC'],
+    waits: true,
+  }),
+  tailRecords: define<TailOptions, RecordTail>('POST /topics/{topic}/tail', {
+    summary: 'Read the newest records',
+    needs: ['READ TOPIC'],
+    waits: true,
+  }),
+  exportRecords: define<Omit<PageOptions, 'columns'> & { encoding?: RecordEncoding }, ExportPage>(
+    'POST /topics/{topic}/export',
+    {
+      summary: 'Read a page as JSON Lines',
+      needs: ['READ TOPIC'],
+      waits: true,
+    },
+  ),
+  readRecord: define<ReadRecordOptions, BrowsedRecord>('GET /topics/{topic}/record-at', {
+    summary: 'Read one record',
+    needs: ['READ TOPIC'],
+    waits: true,
+  }),
+  topicStatistics: define<{ internal?: boolean; topic?: string }, TopicStatistics[]>('GET /topic-statistics', {
+    summary: 'List the topics with their sizes',
+    needs: [],
+  }),
+
+  listSchemas: define<NoInput, SubjectSummary[]>('GET /schemas', {
+    summary: 'List the subjects with their latest versions',
+    needs: SCHEMA_READER,
+    command: 'schemas list',
+  }),
+  describeSchema: define<{ subject: string; version?: number | undefined }, SchemaDetails>('GET /schemas/{subject}', {
+    summary: 'Describe a version of a subject',
+    needs: SCHEMA_READER,
+    command: 'schemas get',
+  }),
+  registerSchema: define<NewSchema & { subject: string }, RegisteredSchema>('POST /schemas/{subject}', {
+    summary: 'Register a schema',
+    needs: SCHEMA_WRITER,
+    command: 'schemas register',
+  }),
+  deleteSubject: define<DeleteSubjectOptions & { subject: string }, null>('DELETE /schemas/{subject}', {
+    summary: 'Delete a subject or one of its versions',
+    needs: ['ALTER CLUSTER'],
+    command: 'schemas delete',
+    status: 204,
+  }),
+  checkSchema: define<NewSchema & { subject: string }, SchemaCheck>('POST /schemas/{subject}/check', {
+    summary: 'Check a schema without registering it',
+    needs: SCHEMA_READER,
+    command: 'schemas check',
+  }),
+  setCompatibility: define<{ subject: string; level: CompatibilityLevel | null }, null>(
+    'POST /schemas/{subject}/compatibility',
+    {
+      summary: "Change a subject's compatibility level",
+      needs: SCHEMA_WRITER,
+      command: 'schemas compatibility',
+      status: 204,
+    },
+  ),
+
+  listGroups: define<NoInput, GroupSummary[]>('GET /groups', {
+    summary: 'List the groups',
+    needs: [],
+    command: 'groups list',
+  }),
+  groupOverviews: define<NoInput, GroupOverview[]>('GET /group-overviews', {
+    summary: 'List the groups with their topics and lag',
+    needs: [],
+  }),
+  describeGroup: define<{ group: string }, GroupDetails>('GET /groups/{group}', {
+    summary: 'Describe a group, with its members and lag',
+    needs: ['DESCRIBE GROUP'],
+    command: 'groups describe',
+  }),
+  deleteGroup: define<{ group: string }, null>('DELETE /groups/{group}', {
+    summary: 'Delete a group',
+    needs: ['DELETE GROUP'],
+    command: 'groups delete',
+    status: 204,
+  }),
+  seekGroup: define<SeekOptions & { group: string }, GroupPartition[]>('POST /groups/{group}/seek', {
+    summary: "Change a group's offsets",
+    needs: ['READ GROUP'],
+    command: 'groups seek',
+  }),
+  expireMember: define<{ group: string; memberId: string }, null>('POST /groups/{group}/members/{memberId}/expire', {
+    summary: 'Remove a member as if its session had timed out',
+    needs: ['ALTER CLUSTER'],
+    command: 'groups expire',
+    status: 204,
+  }),
+  wait: define<WaitCondition, null>('POST /wait', {
+    summary: 'Wait for a state of a group or topic',
+    needs: ['DESCRIBE TOPIC', 'DESCRIBE GROUP'],
+    command: 'wait',
+    status: 204,
+    waits: true,
+  }),
+
+  describeCluster: define<NoInput, ClusterStatus>('GET /cluster', {
+    summary: 'Describe the brokers and controllers',
+    needs: ['DESCRIBE CLUSTER'],
+    command: 'cluster',
+  }),
+  listPartitions: define<NoInput, PartitionState[]>('GET /partitions', {
+    summary: 'List the leaders and ISRs of all partitions',
+    needs: [],
+  }),
+  topicConfigs: define<{ topic: string }, ConfigEntry[]>('GET /topics/{topic}/configs', {
+    summary: "Read a topic's settings",
+    needs: ['DESCRIBE_CONFIGS TOPIC'],
+    command: 'configs show',
+  }),
+  setTopicConfigs: define<{ topic: string; configs: ConfigChanges }, null>('POST /topics/{topic}/configs', {
+    summary: "Change a topic's settings",
+    needs: ['ALTER_CONFIGS TOPIC'],
+    command: 'configs set',
+    status: 204,
+  }),
+  brokerConfigs: define<{ broker: number | string }, ConfigEntry[]>('GET /brokers/{broker}/configs', {
+    summary: "Read a broker's settings",
+    needs: ['DESCRIBE_CONFIGS CLUSTER'],
+    command: 'configs show',
+  }),
+  setBrokerConfigs: define<{ broker: number | string; configs: ConfigChanges }, null>(
+    'POST /brokers/{broker}/configs',
+    {
+      summary: 'Change the settings of one broker or of all brokers',
+      needs: ['ALTER_CONFIGS CLUSTER'],
+      command: 'configs set',
+      status: 204,
+    },
+  ),
+  groupConfigs: define<{ group: string }, GroupConfigEntry[]>('GET /groups/{group}/configs', {
+    summary: "Read a group's settings",
+    needs: ['DESCRIBE_CONFIGS GROUP'],
+    command: 'configs show',
+  }),
+  setGroupConfigs: define<{ group: string; configs: ConfigChanges }, null>('POST /groups/{group}/configs', {
+    summary: "Change a group's settings",
+    needs: ['ALTER_CONFIGS GROUP'],
+    command: 'configs set',
+    status: 204,
+  }),
+
+  listTransactions: define<NoInput, OpenTransaction[]>('GET /transactions', {
+    summary: 'List the open transactions',
+    needs: [],
+    command: 'transactions list',
+  }),
+  abortTransaction: define<TransactionTarget, null>('POST /transactions/abort', {
+    summary: 'Abort a transaction',
+    needs: ['WRITE TRANSACTIONAL_ID', 'ALTER CLUSTER'],
+    command: 'transactions abort',
+    status: 204,
+  }),
+
+  listAcls: define<AclFilter, Acl[]>('GET /acls', {
+    summary: 'List the ACLs',
+    needs: ['DESCRIBE CLUSTER'],
+    command: 'acls list',
+  }),
+  addAcls: define<{ acls: readonly AclRule[] }, Acl[]>('POST /acls', {
+    summary: 'Add ACLs',
+    needs: ['ALTER CLUSTER'],
+    command: 'acls add',
+  }),
+  removeAcls: define<{ acls: readonly AclRule[] }, Acl[]>('POST /acls/remove', {
+    summary: 'Remove ACLs',
+    needs: ['ALTER CLUSTER'],
+    command: 'acls remove',
+  }),
+  checkAcl: define<AclQuery, AclDecision>('GET /acls/check', {
+    summary: 'Check whether a principal may do something',
+    needs: ['DESCRIBE CLUSTER'],
+    command: 'acls check',
+  }),
+  listUsers: define<NoInput, ScramUser[]>('GET /users', {
+    summary: 'List the SCRAM users',
+    needs: ['DESCRIBE CLUSTER'],
+    command: 'users list',
+  }),
+  setUser: define<UserOptions & { user: string }, null>('POST /users/{user}', {
+    summary: 'Add a SCRAM user or change its password',
+    needs: ['ALTER CLUSTER'],
+    command: 'users set',
+    status: 204,
+  }),
+  deleteUser: define<{ user: string }, null>('DELETE /users/{user}', {
+    summary: 'Delete a SCRAM user',
+    needs: ['ALTER CLUSTER'],
+    command: 'users delete',
+    status: 204,
+  }),
+  listQuotas: define<NoInput, ClientQuota[]>('GET /quotas', {
+    summary: 'List the client quotas',
+    needs: ['DESCRIBE_CONFIGS CLUSTER'],
+    command: 'quotas list',
+  }),
+  setQuotas: define<QuotaEntity & { quotas: QuotaChanges }, null>('POST /quotas', {
+    summary: 'Change client quotas',
+    needs: ['ALTER_CONFIGS CLUSTER'],
+    command: 'quotas set',
+    status: 204,
+  }),
+
+  killBroker: define<BrokerInput, null>(...brokerChange('kill', 'Crash a broker of a local cluster')),
+  restartBroker: define<BrokerInput, null>(...brokerChange('restart', 'Restart a broker with its data')),
+  pauseBroker: define<BrokerInput, null>(...brokerChange('pause', 'Freeze a broker, whose connections stay open')),
+  isolateBroker: define<BrokerInput, null>(
+    ...brokerChange('isolate', 'Disconnect a broker from clients and other brokers'),
+  ),
+  healBroker: define<BrokerInput, null>(...brokerChange('heal', "End a broker's pause or isolation")),
+
+  faultChoices: define<NoInput, FaultChoices>('GET /fault-choices', {
+    summary: 'List the APIs and errors that a fault can name',
+    needs: ['ALTER CLUSTER'],
+  }),
+  listFaults: define<NoInput, FaultStatus[]>('GET /faults', {
+    summary: 'List the faults',
+    needs: ['ALTER CLUSTER'],
+    command: 'fault list',
+  }),
+  addFault: define<FaultRule, FaultStatus>('POST /faults', {
+    summary: 'Install a fault',
+    needs: ['ALTER CLUSTER'],
+    command: 'fault add',
+    status: 201,
+  }),
+  verifyFaults: define<NoInput, null>('POST /faults/verify', {
+    summary: 'Check that every fault was hit',
+    needs: ['ALTER CLUSTER'],
+    command: 'fault verify',
+    status: 204,
+  }),
+  describeFault: define<{ id: string }, FaultStatus>('GET /faults/{id}', {
+    summary: 'Describe a fault',
+    needs: ['ALTER CLUSTER'],
+  }),
+  removeFault: define<{ id: string }, null>('DELETE /faults/{id}', {
+    summary: 'Remove a fault',
+    needs: ['ALTER CLUSTER'],
+    command: 'fault remove',
+    status: 204,
+  }),
+  waitForFault: define<{ id: string; timeoutMs?: number }, FaultStatus>('POST /faults/{id}/wait', {
+    summary: "Wait for a fault's first hit",
+    needs: ['ALTER CLUSTER'],
+    command: 'fault wait',
+    waits: true,
+  }),
+  releaseFault: define<{ id: string }, null>('POST /faults/{id}/release', {
+    summary: 'Release the held requests',
+    needs: ['ALTER CLUSTER'],
+    command: 'fault release',
+    status: 204,
+  }),
+
+  /** With `crash`, the caller alternates between `waitForCrash` and `finishCrash` until the run ends. */
+  startChaos: define<ChaosSettings & { crash?: boolean }, ChaosReport>('POST /chaos', {
+    summary: 'Start chaos',
+    needs: ['ALTER CLUSTER'],
+    command: 'chaos start',
+    status: 201,
+  }),
+  chaosStatus: define<NoInput, ChaosStatus>('GET /chaos', {
+    summary: 'Describe the current or the last run of chaos',
+    needs: ['ALTER CLUSTER'],
+    command: 'chaos status',
+  }),
+  describeChaos: define<{ id: string }, ChaosReport>('GET /chaos/{id}', {
+    summary: 'List the faults that hit in a run of chaos',
+    needs: ['ALTER CLUSTER'],
+  }),
+  stopChaos: define<StopChaosOptions & { id: string }, ChaosReport>('POST /chaos/{id}/stop', {
+    summary: 'Stop chaos',
+    needs: ['ALTER CLUSTER'],
+    command: 'chaos stop',
+  }),
+  waitForCrash: define<{ id: string; timeoutMs?: number }, CrashWait>('POST /chaos/{id}/wait', {
+    summary: 'Wait for a moment to crash the application',
+    needs: ['ALTER CLUSTER'],
+    waits: true,
+  }),
+  finishCrash: define<{ id: string; number: number }, null>('POST /chaos/{id}/crashed', {
+    summary: 'Report that the application has been crashed',
+    needs: ['ALTER CLUSTER'],
+    status: 204,
+  }),
+  verifyDelivery: define<DeliveryCheck, DeliveryReport>('POST /delivery/verify', {
+    summary: 'Check for lost, repeated and reordered records',
+    needs: ['READ TOPIC'],
+    command: 'verify',
+  }),
+  advice: define<NoInput, Advice[]>('GET /advice', {
+    summary: 'List the risks in how the clients behave',
+    needs: ['DESCRIBE CLUSTER'],
+    command: 'advice',
+  }),
+
+  advance: define<{ duration: string | number }, null>('POST /advance', {
+    summary: 'Age the existing data',
+    needs: ['ALTER CLUSTER'],
+    command: 'advance',
+    status: 204,
+  }),
+  kdc: define<NoInput, KdcStatus>('GET /kdc', {
+    summary: 'Describe the test KDC',
+    needs: ['ALTER CLUSTER'],
+    command: 'kdc status',
+  }),
+  changeKdc: define<KdcChange, KdcStatus>('POST /kdc', {
+    summary: 'Stop, start or configure the test KDC',
+    needs: ['ALTER CLUSTER'],
+    command: 'kdc set',
+  }),
+  snapshot: define<NoInput, Snapshot>('POST /snapshots', {
+    summary: 'Save the state of the cluster',
+    needs: ['ALTER CLUSTER'],
+    command: 'snapshot create',
+    status: 201,
+  }),
+  listSnapshots: define<NoInput, Snapshot[]>('GET /snapshots', {
+    summary: 'List the snapshots that this broker holds',
+    needs: ['ALTER CLUSTER'],
+    command: 'snapshot list',
+  }),
+  exportSnapshot: define<{ id: string }, ExportedSnapshot>('GET /snapshots/{id}', {
+    summary: 'Download a snapshot, for Broker.start({ from })',
+    needs: ['ALTER CLUSTER'],
+    command: 'snapshot export',
+  }),
+  deleteSnapshot: define<{ id: string }, null>('DELETE /snapshots/{id}', {
+    summary: 'Delete a snapshot',
+    needs: ['ALTER CLUSTER'],
+    command: 'snapshot delete',
+    status: 204,
+  }),
+  reset: define<ResetOptions & { snapshot?: string }, null>('POST /reset', {
+    summary: 'Return to a snapshot or to the state at startup',
+    needs: ['ALTER CLUSTER'],
+    command: 'reset',
+    status: 204,
+  }),
+
+  listClients: define<NoInput, ClientList>('GET /clients', {
+    summary: 'List the connected Kafka clients',
+    needs: ['DESCRIBE CLUSTER'],
+    command: 'clients',
+  }),
+  /** With `waitMs`, the call waits that long for an event if there is none after the cursor. */
+  events: define<EventOptions & { after?: string }, EventPage>('GET /events', {
+    summary: 'Read or follow the events',
+    needs: ['DESCRIBE CLUSTER'],
+    command: 'events',
+    waits: true,
+  }),
+};
+
+export type Operations = { [Name in OperationName]: NonNullable<(typeof DEFINITIONS)[Name]['types']> };
+
+export type OperationName = keyof typeof DEFINITIONS;
 export type Input<Name extends OperationName> = Operations[Name]['input'];
 export type Output<Name extends OperationName> = Operations[Name]['output'];
 

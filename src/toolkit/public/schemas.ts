@@ -11,6 +11,7 @@ export type CompatibilityLevel =
   | 'FULL'
   | 'FULL_TRANSITIVE';
 
+/** A schema's reference to a version of another subject. */
 export interface SchemaReference {
   /** The full name of an Avro type, the path of a Protobuf import, or the `$ref` of a JSON schema. */
   readonly name: string;
@@ -50,13 +51,14 @@ export interface SubjectSummary {
   readonly type: SchemaType;
 }
 
+/** A version of a subject, with the subject's other versions and its compatibility level. */
 export interface SchemaDetails extends RegisteredSchema {
   /** All versions of the subject that are not deleted, in ascending order. */
   readonly versions: readonly number[];
   /** The subject's own level, or else the global one. */
   readonly compatibility: CompatibilityLevel;
   /** The versions that refer to this one. */
-  readonly referencedBy: readonly { readonly subject: string; readonly version: number }[];
+  readonly referencedBy: readonly SubjectVersion[];
 }
 
 /** Says whether a registration would be accepted. */
@@ -127,4 +129,10 @@ export interface DecodedFields {
   /** The reason why a key that seems to name a schema could not be decoded. */
   readonly keyError?: string;
   readonly valueError?: string;
+}
+
+/** Identifies a version of a subject. */
+export interface SubjectVersion {
+  readonly subject: string;
+  readonly version: number;
 }

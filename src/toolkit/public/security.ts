@@ -69,6 +69,7 @@ export interface AclQuery extends AclResources {
   readonly host?: string;
 }
 
+/** Says whether an operation is allowed, and why. */
 export interface AclDecision {
   readonly allowed: boolean;
   /** With `no-acl`, no ACL matches, so `allow.everyone.if.no.acl.found` may still allow the operation. */
@@ -81,9 +82,10 @@ export interface AclDecision {
 
 export type ScramMechanism = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
+/** A user that has SCRAM credentials. */
 export interface ScramUser {
   readonly name: string;
-  readonly credentials: readonly { readonly mechanism: ScramMechanism; readonly iterations: number }[];
+  readonly credentials: readonly ScramCredential[];
 }
 
 export interface UserOptions {
@@ -101,6 +103,7 @@ export interface QuotaEntity {
   readonly ip?: string;
 }
 
+/** The quotas of a user, a client ID, both, or an IP address. */
 export interface ClientQuota extends QuotaEntity {
   /** The limits by Kafka's names, such as `producer_byte_rate`. */
   readonly quotas: Readonly<Record<string, number>>;
@@ -108,3 +111,9 @@ export interface ClientQuota extends QuotaEntity {
 
 /** The limits to change. `null` removes a limit. */
 export type QuotaChanges = Readonly<Record<string, number | null>>;
+
+/** A user's credential for one SCRAM mechanism. */
+export interface ScramCredential {
+  readonly mechanism: ScramMechanism;
+  readonly iterations: number;
+}

@@ -7,6 +7,7 @@ export interface TopicOptions {
   readonly configs?: Readonly<Record<string, string | number | boolean>>;
 }
 
+/** A topic in a list. */
 export interface TopicSummary {
   readonly name: string;
   readonly internal: boolean;
@@ -14,6 +15,7 @@ export interface TopicSummary {
   readonly replicas: number;
 }
 
+/** A partition with its replicas and offsets. */
 export interface PartitionDetails {
   readonly partition: number;
   /** `null` if the partition has no leader. Its offsets are then unknown too. */
@@ -24,6 +26,7 @@ export interface PartitionDetails {
   readonly endOffset: number | null;
 }
 
+/** A topic with its partitions and settings. */
 export interface TopicDetails extends TopicSummary {
   readonly id: string;
   readonly partitions: readonly PartitionDetails[];
@@ -43,6 +46,7 @@ export interface TrimOptions {
   readonly dryRun?: boolean;
 }
 
+/** The result of trimming one partition. */
 export interface TrimmedPartition {
   readonly partition: number;
   /** The new log start offset. */

@@ -1,3 +1,4 @@
+/** A transaction that has not ended. */
 export interface OpenTransaction {
   /** `null` if no coordinator knows the producer. */
   readonly transactionalId: string | null;
@@ -15,6 +16,7 @@ export interface OpenTransaction {
   readonly partitions: readonly TransactionPartition[];
 }
 
+/** A partition of an open transaction. */
 export interface TransactionPartition {
   readonly topic: string;
   readonly partition: number;

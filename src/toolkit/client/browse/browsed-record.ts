@@ -37,7 +37,7 @@ export function browsedRecord(record: RecordData, limits: RecordLimits): Browsed
     headers.push({ name, value: contentOf(item, Math.min(freeBytes, valueBytesMax)) });
     freeBytes -= Math.min(item?.length ?? 0, valueBytesMax);
   }
-  const contents = [key, value, ...headers.map((item) => item.value)];
+  const contents: (Content | null)[] = [key, value, ...headers.map((item) => item.value)];
   return {
     partition,
     offset,

@@ -37,12 +37,10 @@ const groupId = () => v.pipe(text(), v.description('The ID of the group.'));
 export const adminOperations: OperationTable<AdminOperationName, ClientSession> = {
   listTopics: {
     input: () => v.strictObject({ internal: optional(flag(), "Whether to include Kafka's internal topics.") }),
-    clusterAccess: null,
     run: listTopics,
   },
   describeTopic: {
     input: () => v.strictObject({ topic: topicName() }),
-    clusterAccess: null,
     run: describeTopic,
   },
   createTopic: {
@@ -60,12 +58,10 @@ export const adminOperations: OperationTable<AdminOperationName, ClientSession> 
           'Topic-level settings, such as cleanup.policy.',
         ),
       }),
-    clusterAccess: null,
     run: createTopic,
   },
   deleteTopic: {
     input: () => v.strictObject({ topic: topicName() }),
-    clusterAccess: null,
     run: deleteTopic,
   },
   addPartitions: {
@@ -75,7 +71,6 @@ export const adminOperations: OperationTable<AdminOperationName, ClientSession> 
         count: optional(integer(1, INT32_MAX), 'The number of partitions to add. Give either this or total.'),
         total: optional(integer(1, INT32_MAX), 'The number of partitions that the topic has afterwards.'),
       }),
-    clusterAccess: null,
     run: addPartitions,
   },
   trimTopic: {
@@ -92,22 +87,18 @@ export const adminOperations: OperationTable<AdminOperationName, ClientSession> 
         partition: optional(integer(0, INT32_MAX), 'Defaults to every partition of the topic.'),
         dryRun: optional(flag(), 'Whether to return the result without deleting anything.'),
       }),
-    clusterAccess: null,
     run: trimTopic,
   },
   listGroups: {
     input: () => v.strictObject({}),
-    clusterAccess: null,
     run: ({ client }) => client.retrying(() => listGroups(client)),
   },
   groupOverviews: {
     input: () => v.strictObject({}),
-    clusterAccess: null,
     run: groupOverviews,
   },
   describeGroup: {
     input: () => v.strictObject({ group: groupId() }),
-    clusterAccess: null,
     run: describeGroup,
   },
   seekGroup: {
@@ -135,12 +126,10 @@ export const adminOperations: OperationTable<AdminOperationName, ClientSession> 
         share: optional(flag(), 'Whether a group that does not exist is created as a share group.'),
         dryRun: optional(flag(), 'Whether to return the new offsets without committing them.'),
       }),
-    clusterAccess: null,
     run: seekGroup,
   },
   deleteGroup: {
     input: () => v.strictObject({ group: groupId() }),
-    clusterAccess: null,
     run: deleteGroup,
   },
   wait: {
@@ -155,7 +144,6 @@ export const adminOperations: OperationTable<AdminOperationName, ClientSession> 
         atLeast: optional(integer(0), 'Waits until the topic has this many committed records, or matches of filter.'),
         timeoutMs: timeoutField(),
       }),
-    clusterAccess: null,
     run: waitFor,
   },
 };

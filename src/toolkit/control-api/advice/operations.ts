@@ -5,7 +5,7 @@ import { advice, readHabits } from './cluster-advice.ts';
 import { findAbortedTopics, readKeys } from './log-evidence.ts';
 
 export const adviceOperations: OperationTable<'advice'> = {
-  advice: { input: () => v.strictObject({}), clusterAccess: 'DESCRIBE', run: (session) => advice(session) },
+  advice: { input: () => v.strictObject({}), run: (session) => advice(session) },
 };
 
 export const adviceNodeOperations = (): NodeOperations => [readHabits, readKeys, findAbortedTopics];

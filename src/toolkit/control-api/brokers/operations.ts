@@ -21,7 +21,6 @@ const input = () =>
 function operationFor<Action extends BrokerAction>(action: Action): Operation<`${Action}Broker`> {
   return {
     input,
-    clusterAccess: 'ALTER',
     async run({ cluster: { control } }, { broker }) {
       if (control === null) {
         throw new TestkitError(

@@ -50,12 +50,10 @@ const pageFields = () => ({
 export const browseOperations: OperationTable<Names> = {
   browseRecords: {
     input: () => v.strictObject({ ...pageFields(), columns: columnsField() }),
-    clusterAccess: null,
     run: browseRecords,
   },
   exportRecords: {
     input: () => v.strictObject({ ...pageFields(), encoding: encodingField() }),
-    clusterAccess: null,
     run: exportRecords,
   },
   tailRecords: {
@@ -75,7 +73,6 @@ export const browseOperations: OperationTable<Names> = {
           'Records of open transactions. The response lists those whose transaction has ended.',
         ),
       }),
-    clusterAccess: null,
     run: tailRecords,
   },
   readRecord: {
@@ -86,7 +83,6 @@ export const browseOperations: OperationTable<Names> = {
         maxBytes: optional(integer(0, RECORD_BYTES_MAX), 'The limit on the key, the value and the headers, each.'),
         decode: decodeField(),
       }),
-    clusterAccess: null,
     run: readRecord,
   },
   topicStatistics: {
@@ -95,7 +91,6 @@ export const browseOperations: OperationTable<Names> = {
         internal: optional(v.boolean('must be true or false'), 'Includes the internal topics.'),
         topic: optional(v.string('must be the name of a topic'), 'Returns only this topic.'),
       }),
-    clusterAccess: null,
     run: (session, input) => topicStatistics(session, input, cleanupPolicies(session)),
   },
 };

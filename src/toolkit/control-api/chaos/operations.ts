@@ -31,26 +31,23 @@ const settings = () =>
   });
 
 export const chaosOperations: OperationTable<ChaosOperationName> = {
-  startChaos: { input: settings, clusterAccess: 'ALTER', run: (session, input) => startChaos(session, input) },
-  chaosStatus: { input: () => v.strictObject({}), clusterAccess: 'ALTER', run: (session) => chaosStatus(session) },
-  describeChaos: { input: ofRun, clusterAccess: 'ALTER', run: (session, input) => describeChaos(session, input) },
+  startChaos: { input: settings, run: (session, input) => startChaos(session, input) },
+  chaosStatus: { input: () => v.strictObject({}), run: (session) => chaosStatus(session) },
+  describeChaos: { input: ofRun, run: (session, input) => describeChaos(session, input) },
   stopChaos: {
     input: () =>
       ofRun({
         afterFaults: optional(integer(0), 'Waits until this many faults have hit.'),
         timeoutMs: timeout('How long to wait for them. Defaults to 60000.'),
       }),
-    clusterAccess: 'ALTER',
     run: (session, input) => stopChaos(session, input),
   },
   waitForCrash: {
     input: () => ofRun({ timeoutMs: timeout('How long to wait for a moment. Defaults to 4000.') }),
-    clusterAccess: 'ALTER',
     run: (session, input) => waitForCrash(session, input),
   },
   finishCrash: {
     input: () => ofRun({ number: v.pipe(integer(1), v.description('The number of the moment.')) }),
-    clusterAccess: 'ALTER',
     run: (session, input) => finishCrash(session, input),
   },
 };

@@ -4,7 +4,7 @@ import type { OperationTable } from '../operation.ts';
 import { listClients, readClients } from './connected-clients.ts';
 
 export const clientOperations: OperationTable<'listClients'> = {
-  listClients: { input: () => v.strictObject({}), clusterAccess: 'DESCRIBE', run: listClients },
+  listClients: { input: () => v.strictObject({}), run: listClients },
 };
 
 export const clientNodeOperations: NodeOperations = [readClients];

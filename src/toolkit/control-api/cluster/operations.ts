@@ -11,9 +11,9 @@ import { describeCluster, listPartitions, readTraffic } from './cluster-status.t
 const noInput = () => v.strictObject({});
 
 export const clusterOperations: OperationTable<'describeCluster' | 'listPartitions' | 'faultChoices'> = {
-  describeCluster: { input: noInput, clusterAccess: 'DESCRIBE', run: describeCluster },
-  listPartitions: { input: noInput, clusterAccess: null, run: listPartitions },
-  faultChoices: { input: noInput, clusterAccess: 'ALTER', run: faultChoices },
+  describeCluster: { input: noInput, run: describeCluster },
+  listPartitions: { input: noInput, run: listPartitions },
+  faultChoices: { input: noInput, run: faultChoices },
 };
 
 export const clusterNodeOperations: NodeOperations = [readTraffic];

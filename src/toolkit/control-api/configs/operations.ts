@@ -38,32 +38,26 @@ const changes = () =>
 export const configOperations: OperationTable<ConfigOperationName, ClientSession> = {
   topicConfigs: {
     input: () => v.strictObject({ topic: topic() }),
-    clusterAccess: null,
     run: async (session, input) => describeConfigs(session, await topicTarget(session, input.topic)),
   },
   setTopicConfigs: {
     input: () => v.strictObject({ topic: topic(), configs: changes() }),
-    clusterAccess: null,
     run: async (session, input) => alterConfigs(session, await topicTarget(session, input.topic), input.configs),
   },
   brokerConfigs: {
     input: () => v.strictObject({ broker: broker() }),
-    clusterAccess: 'DESCRIBE_CONFIGS',
     run: async (session, input) => describeConfigs(session, await brokerTarget(session, input.broker)),
   },
   setBrokerConfigs: {
     input: () => v.strictObject({ broker: broker(), configs: changes() }),
-    clusterAccess: 'ALTER_CONFIGS',
     run: async (session, input) => alterConfigs(session, await brokerTarget(session, input.broker), input.configs),
   },
   groupConfigs: {
     input: () => v.strictObject({ group: group() }),
-    clusterAccess: null,
     run: async (session, input) => describeConfigs(session, groupTarget(input.group)),
   },
   setGroupConfigs: {
     input: () => v.strictObject({ group: group(), configs: changes() }),
-    clusterAccess: null,
     run: async (session, input) => alterConfigs(session, groupTarget(input.group), input.configs),
   },
 };

@@ -31,7 +31,6 @@ export const replayOperations: OperationTable<'copyRecords', ClientSession> = {
         stepMs: optional(integer(0), 'Returns after about this long, with a cursor if records are left.'),
         cursor: optional(v.string('must be the cursor of a step'), 'Continues a copy. Repeat its other fields too.'),
       }),
-    clusterAccess: null,
     run: copyRecords,
   },
 };

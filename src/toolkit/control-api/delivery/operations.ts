@@ -39,7 +39,6 @@ export const deliveryOperations: OperationTable<'verifyDelivery', ClientSession>
         filter: optional(expression(), 'A CEL expression. Only the inputs that match it must have an output.'),
         ordered: optional(flag(), 'Whether a change of order within a key is a violation. Defaults to true with to.'),
       }),
-    clusterAccess: null,
     run: (session, input) => verifyDelivery(session, input),
   },
 };

@@ -9,7 +9,7 @@ import { clusterEvents } from './cluster-events.ts';
 import { clearEvidence, readEvents, watchEvents } from './node-events.ts';
 
 export const eventOperations: OperationTable<'events'> = {
-  events: { input: eventsInput, clusterAccess: 'DESCRIBE', run: clusterEvents },
+  events: { input: eventsInput, run: clusterEvents },
 };
 
 export const eventNodeOperations: NodeOperations = [readEvents, watchEvents, clearEvidence];

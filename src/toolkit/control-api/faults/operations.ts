@@ -36,21 +36,20 @@ const onlyId = () => v.strictObject({ id: faultId() });
 const noInput = () => v.strictObject({});
 
 export const faultOperations: OperationTable<FaultOperationName> = {
-  addFault: { input: ruleSchema, clusterAccess: 'ALTER', run: addFault },
-  listFaults: { input: noInput, clusterAccess: 'ALTER', run: listFaults },
-  describeFault: { input: onlyId, clusterAccess: 'ALTER', run: describeFault },
+  addFault: { input: ruleSchema, run: addFault },
+  listFaults: { input: noInput, run: listFaults },
+  describeFault: { input: onlyId, run: describeFault },
   waitForFault: {
     input: () =>
       v.strictObject({
         id: faultId(),
         timeoutMs: v.pipe(timeoutField(), v.description('How long to wait for the first hit. Defaults to 4000.')),
       }),
-    clusterAccess: 'ALTER',
     run: waitForFault,
   },
-  releaseFault: { input: onlyId, clusterAccess: 'ALTER', run: releaseFault },
-  removeFault: { input: onlyId, clusterAccess: 'ALTER', run: removeFault },
-  verifyFaults: { input: noInput, clusterAccess: 'ALTER', run: verifyFaults },
+  releaseFault: { input: onlyId, run: releaseFault },
+  removeFault: { input: onlyId, run: removeFault },
+  verifyFaults: { input: noInput, run: verifyFaults },
 };
 
 export const faultNodeOperations: NodeOperations = [

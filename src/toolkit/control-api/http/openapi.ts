@@ -1,12 +1,14 @@
-/** Generates the OpenAPI 3.1 description from the route table and the operations' schemas. */
+/** Generates the OpenAPI 3.1 description from the operations' definitions and validators. */
 import { type ConversionConfig, type JsonSchema, toJsonSchema, toJsonSchemaDefs } from '@valibot/to-json-schema';
 import * as v from 'valibot';
 import { version } from '../../../base/version.ts';
 import { inputSchema } from '../../client/checked-input.ts';
+import type { OperationName } from '../../public/operations.ts';
 import { OPERATIONS } from '../operations.ts';
-import { responseSchemas } from './response-schemas.ts';
+import { OUTPUTS, TYPES } from './outputs.generated.ts';
 import { accessDescription } from './route-access.ts';
 import { API_ROOT, allRoutes, isInQuery, pathFields, type Route } from './routes.ts';
+import type { TrueOutputs } from './true-outputs.ts';
 
 const COMPONENTS = '#/components/schemas/';
 
@@ -15,8 +17,11 @@ const DESCRIPTION =
   'application/json", even without a body. A SASL listener requires HTTP Basic authentication, and a TLS listener ' +
   'uses HTTPS and the principal of the client certificate.';
 
+const WARNING = 'Says why the result may be incomplete, as when a filter failed on some records.';
+
 export function openApiDocument(): object {
-  const { named, outputs } = responseSchemas(inputSchema(OPERATIONS.addFault));
+  const named = { FaultRule: inputSchema(OPERATIONS.addFault) };
+  const outputs: Record<OperationName, object | null> = OUTPUTS satisfies TrueOutputs;
   // JSON Schema cannot express checks that are functions. Leaving them out only makes a schema more permissive.
   const config = {
     target: 'draft-2020-12',
@@ -40,15 +45,18 @@ export function openApiDocument(): object {
       get: {
         operationId: 'index',
         summary: 'Identify the broker and the caller',
-        responses: responsesOf(200, json(convert(named.Index))),
+        responses: responsesOf(200, json({ $ref: `${COMPONENTS}Index` })),
       },
     },
   };
   for (const [name, route] of allRoutes()) {
     const input = convert(inputSchema(OPERATIONS[name]));
-    const body = name === 'produce' ? convert(v.array(named.NewRecord)) : without(input, pathFields(route));
+    const body =
+      name === 'produce'
+        ? { type: 'array', items: { $ref: `${COMPONENTS}NewRecord` } }
+        : without(input, pathFields(route));
     const output = outputs[name];
-    const content = output && { ...json(convert(output)), ...(name === 'events' ? eventStream() : {}) };
+    const content = output && { ...json(output), ...(name === 'events' ? eventStream() : {}) };
     const path = `${API_ROOT}${route.path}`;
     paths[path] = {
       ...paths[path],
@@ -56,6 +64,8 @@ export function openApiDocument(): object {
         operationId: name,
         summary: route.summary,
         description: accessDescription(name),
+        'x-permissions': route.permissions.map(([operation, resourceType]) => ({ operation, resourceType })),
+        'x-command': route.command && `ottla ${route.command}`,
         parameters: parametersOf(route, input),
         ...(route.method === 'POST' ? { requestBody: { required: true, content: json(body) } } : {}),
         responses: responsesOf(route.status ?? 200, content),
@@ -68,7 +78,8 @@ export function openApiDocument(): object {
     security: [{}, { basic: [] }, { clientCertificate: [] }],
     paths,
     components: {
-      schemas: toJsonSchemaDefs(named, config),
+      schemas: { ...TYPES, FaultRule: { ...TYPES.FaultRule, ...toJsonSchemaDefs(named, config).FaultRule } },
+      headers: { Warning: { description: WARNING, schema: { type: 'string' } } },
       securitySchemes: { basic: { type: 'http', scheme: 'basic' }, clientCertificate: { type: 'mutualTLS' } },
     },
   };
@@ -83,9 +94,13 @@ function eventStream(): object {
   return { 'text/event-stream': { schema: { type: 'string', description } } };
 }
 
-function responsesOf(status: number, content: object | undefined): object {
+function responsesOf(status: number, content: object | null): object {
   return {
-    [status]: { description: 'The call succeeded.', ...(content === undefined ? {} : { content }) },
+    [status]: {
+      description: 'The call succeeded.',
+      headers: { 'Ottla-Warning': { $ref: '#/components/headers/Warning' } },
+      ...(content && { content }),
+    },
     default: { description: 'The call failed.', content: json({ $ref: `${COMPONENTS}Error` }) },
   };
 }

@@ -8,7 +8,7 @@ import { KDC_DURATION_MAX_MS, TICKET_LIFETIME_MIN_MS } from './kdc-durations.ts'
 const duration = (minMs: number, description: string) => optional(integer(minMs, KDC_DURATION_MAX_MS), description);
 
 export const kdcOperations: OperationTable<'kdc' | 'changeKdc'> = {
-  kdc: { input: () => v.strictObject({}), clusterAccess: 'ALTER', run: ({ cluster }) => changeKdc(cluster, {}) },
+  kdc: { input: () => v.strictObject({}), run: ({ cluster }) => changeKdc(cluster, {}) },
   changeKdc: {
     input: () =>
       v.strictObject({
@@ -17,7 +17,6 @@ export const kdcOperations: OperationTable<'kdc' | 'changeKdc'> = {
         renewLifetimeMs: duration(0, 'How long a new ticket can be renewed. With 0, tickets are not renewable.'),
         clockOffsetMs: duration(-KDC_DURATION_MAX_MS, "How far the KDC's clock is ahead of the machine's."),
       }),
-    clusterAccess: 'ALTER',
     run: ({ cluster }, change) => changeKdc(cluster, change),
   },
 };

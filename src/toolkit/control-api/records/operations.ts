@@ -42,7 +42,6 @@ export const recordOperations: OperationTable<'produce' | 'records', ClientSessi
         records: newRecordsSchema(),
         ...produceOptionFields(),
       }),
-    clusterAccess: null,
     async run(session, { topic, records, ...options }) {
       const encoded = await runTimeSliced(encodeAll(records, options), timeSlices(session));
       return produceWithSchemas(session, { topic, records: encoded }, options);
@@ -64,7 +63,6 @@ export const recordOperations: OperationTable<'produce' | 'records', ClientSessi
         encoding: encodingField(),
         decode: decodeField(),
       }),
-    clusterAccess: null,
     run: readTopic,
   },
 };

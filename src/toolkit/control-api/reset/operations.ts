@@ -17,15 +17,13 @@ const described = (schema: v.GenericSchema, text: string): v.GenericSchema => v.
 
 /** A snapshot holds the clients and copies every topic, so it needs the same permission as a reset. */
 export const resetOperations: OperationTable<'snapshot' | 'listSnapshots' | 'deleteSnapshot' | 'reset'> = {
-  snapshot: { input: () => v.strictObject({}), clusterAccess: 'ALTER', run: takeSnapshot },
+  snapshot: { input: () => v.strictObject({}), run: takeSnapshot },
   listSnapshots: {
     input: () => v.strictObject({}),
-    clusterAccess: 'ALTER',
     run: async ({ cluster }) => cluster.home.service(SnapshotStore).list(),
   },
   deleteSnapshot: {
     input: () => v.strictObject({ id: described(v.string(), 'The ID of the snapshot.') }),
-    clusterAccess: 'ALTER',
     async run({ cluster }, { id }) {
       if (!(await callReachable(cluster, dropSnapshot, id)).includes(true)) throw unknownSnapshot(id);
       await cluster.control?.keepSnapshot?.({ id, snapshot: null, knownTo: [] });
@@ -49,7 +47,6 @@ export const resetOperations: OperationTable<'snapshot' | 'listSnapshots' | 'del
           ),
         ),
       }),
-    clusterAccess: 'ALTER',
     run: resetCluster,
   },
 };

@@ -82,24 +82,21 @@ export const decodeField = () =>
   );
 
 export const schemaOperations: OperationTable<Names, ClientSession> = {
-  listSchemas: { input: () => v.strictObject({}), clusterAccess: null, run: listSchemas },
+  listSchemas: { input: () => v.strictObject({}), run: listSchemas },
   describeSchema: {
     input: () =>
       v.strictObject({
         subject: subjectField(),
         version: optional(integer(1, INT32_MAX), 'Defaults to the latest version.'),
       }),
-    clusterAccess: null,
     run: describeSchema,
   },
   registerSchema: {
     input: () => v.strictObject({ subject: subjectField(), ...newSchemaFields() }),
-    clusterAccess: null,
     run: registerSchema,
   },
   checkSchema: {
     input: () => v.strictObject({ subject: subjectField(), ...newSchemaFields() }),
-    clusterAccess: null,
     run: checkSchema,
   },
   deleteSubject: {
@@ -112,7 +109,6 @@ export const schemaOperations: OperationTable<Names, ClientSession> = {
           'Also removes the schemas, so that their ids are gone.',
         ),
       }),
-    clusterAccess: null,
     run: deleteSubject,
   },
   setCompatibility: {
@@ -121,7 +117,6 @@ export const schemaOperations: OperationTable<Names, ClientSession> = {
         subject: subjectField(),
         level: described(v.nullable(v.picklist(COMPATIBILITY_LEVELS)), 'null returns to the global level.'),
       }),
-    clusterAccess: null,
     run: setCompatibility,
   },
 };

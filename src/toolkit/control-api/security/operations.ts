@@ -52,10 +52,9 @@ function credentialFields() {
 }
 
 export const securityOperations: OperationTable<SecurityOperationName, ClientSession> = {
-  listAcls: { input: aclFilterSchema, clusterAccess: 'DESCRIBE', run: listAcls },
+  listAcls: { input: aclFilterSchema, run: listAcls },
   addAcls: {
     input: rules,
-    clusterAccess: 'ALTER',
     async run(session, input) {
       const acls = await expanded(session, input.acls, 'add');
       await addAcls(session, acls);
@@ -64,19 +63,16 @@ export const securityOperations: OperationTable<SecurityOperationName, ClientSes
   },
   removeAcls: {
     input: rules,
-    clusterAccess: 'ALTER',
     run: async (session, input) => removeAcls(session, await expanded(session, input.acls, 'remove')),
   },
   checkAcl: {
     input: aclQuerySchema,
-    clusterAccess: 'DESCRIBE',
     run: async (session, query) =>
       isInBroker(session) ? checkWithAuthorizer(session, query) : checkWithListedAcls(session, query),
   },
-  listUsers: { input: () => v.strictObject({}), clusterAccess: 'DESCRIBE', run: listUsers },
+  listUsers: { input: () => v.strictObject({}), run: listUsers },
   setUser: {
     input: () => v.strictObject({ user: user(), ...credentialFields() }),
-    clusterAccess: 'ALTER',
     async run(session, input) {
       refuseStartupUser(session, input.user, 'that password would stay valid for PLAIN and HTTP. Change it there.');
       await setUser(session, input.user, input);
@@ -85,7 +81,6 @@ export const securityOperations: OperationTable<SecurityOperationName, ClientSes
   },
   deleteUser: {
     input: () => v.strictObject({ user: user() }),
-    clusterAccess: 'ALTER',
     async run(session, input) {
       const wasStored = await deleteCredentials(session, input.user);
       const outcome = wasStored ? ' Its stored credentials were deleted.' : '';
@@ -94,7 +89,7 @@ export const securityOperations: OperationTable<SecurityOperationName, ClientSes
       return null;
     },
   },
-  listQuotas: { input: () => v.strictObject({}), clusterAccess: 'DESCRIBE_CONFIGS', run: listQuotas },
+  listQuotas: { input: () => v.strictObject({}), run: listQuotas },
   setQuotas: {
     input: () =>
       v.strictObject({
@@ -106,7 +101,6 @@ export const securityOperations: OperationTable<SecurityOperationName, ClientSes
           v.description('The new limits by name, such as producer_byte_rate. Null removes a limit.'),
         ),
       }),
-    clusterAccess: 'ALTER_CONFIGS',
     async run(session, input) {
       await setQuotas(session, input, input.quotas);
       return null;

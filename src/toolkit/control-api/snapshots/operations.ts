@@ -11,7 +11,6 @@ import { exportedSnapshot } from './exported-snapshot.ts';
 export const copyOperations: OperationTable<'exportSnapshot'> = {
   exportSnapshot: {
     input: () => v.strictObject({ id: v.pipe(v.string(), v.description('The ID of the snapshot.')) }),
-    clusterAccess: 'ALTER',
     run: async (session, { id }) => exportedSnapshot(await exportableSnapshot(session, id)),
   },
 };

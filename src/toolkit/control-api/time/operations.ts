@@ -33,7 +33,6 @@ export const timeOperations: OperationTable<'advance' | 'expireMember'> = {
           v.description('A duration such as `8d`, `1h30m` or `500ms`, or a number of milliseconds. At most 3650 days.'),
         ),
       }),
-    clusterAccess: 'ALTER',
     run: async ({ cluster }, { duration }) => advance(cluster, parseDuration(duration, { subject: 'The duration' })),
   },
   expireMember: {
@@ -42,7 +41,6 @@ export const timeOperations: OperationTable<'advance' | 'expireMember'> = {
         group: name('The ID of the group.'),
         memberId: name('The ID of the member, or the `group.instance.id` of a static member.'),
       }),
-    clusterAccess: 'ALTER',
     run: expireMember,
   },
 };

@@ -9,7 +9,7 @@ import type { OperationTable } from '../operation.ts';
 const INT32_MAX = 0x7fff_ffff;
 
 export const transactionOperations: OperationTable<'listTransactions' | 'abortTransaction', ClientSession> = {
-  listTransactions: { input: () => v.strictObject({}), clusterAccess: null, run: listTransactions },
+  listTransactions: { input: () => v.strictObject({}), run: listTransactions },
   abortTransaction: {
     input: () =>
       v.strictObject({
@@ -18,7 +18,6 @@ export const transactionOperations: OperationTable<'listTransactions' | 'abortTr
         partition: optional(integer(0, INT32_MAX), 'The partition of the hanging transaction.'),
         startOffset: optional(integer(0), 'The first offset of the hanging transaction.'),
       }),
-    clusterAccess: null,
     run: abortTransaction,
   },
 };
