@@ -5,6 +5,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
+import './generate-operations.js';
 import { isInstalled } from './is-installed.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
