@@ -4,12 +4,11 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { TOOLS } from '../../src/cli/kafka-tools/tools.ts';
+import { writeTar, writeZip } from './archive-formats.ts';
 import { manifest, root } from './checkout.ts';
 import { runtimeWithCaches } from './code-caches.ts';
 import { moveInto, readTree, type TreeFile, writeTree } from './file-tree.ts';
 import { isWindows } from './node-runtime.ts';
-import { writeTar } from './tar.ts';
-import { writeZip } from './zip.ts';
 
 function fillTemplate(name: string, platform: string): Buffer {
   const text = readFileSync(join(root, 'packages', 'archives', name), 'utf8')

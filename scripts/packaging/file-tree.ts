@@ -9,9 +9,6 @@ export interface TreeFile {
   readonly isExecutable?: boolean;
 }
 
-/** Every file in an archive gets this time, so that the same input gives the same archive. */
-export const MODIFIED = new Date('2020-01-01T00:00:00Z');
-
 export const modeOf = (file: TreeFile): number => (file.isExecutable === true ? 0o755 : 0o644);
 
 export function moveInto(folder: string, files: readonly TreeFile[]): TreeFile[] {

@@ -6,11 +6,11 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { writeZip } from './archive-formats.ts';
 import { manifest, root } from './checkout.ts';
 import { runtimeWithCaches } from './code-caches.ts';
 import { moveInto, readTree, type TreeFile, writeTree } from './file-tree.ts';
 import { NODE_VERSION, type Platform } from './node-runtime.ts';
-import { writeZip } from './zip.ts';
 
 const sources = join(root, 'packages', 'java');
 

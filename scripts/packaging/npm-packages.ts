@@ -5,9 +5,9 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { readTar } from './archive-formats.ts';
 import { root } from './checkout.ts';
 import type { TreeFile } from './file-tree.ts';
-import { readTar } from './tar.ts';
 
 export interface PinnedPackage {
   readonly name: string;
