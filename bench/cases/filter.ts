@@ -5,10 +5,10 @@ import { SocketBrokers } from '../../src/cli/client/socket-brokers.ts';
 import { createTopic } from '../../src/toolkit/client/admin/topics.ts';
 import type { ClientSession } from '../../src/toolkit/client/client-session.ts';
 import { ClusterClient } from '../../src/toolkit/client/cluster-client.ts';
+import { TopicsReader } from '../../src/toolkit/client/consumer/topics-reader.ts';
 import { RecordMatcher } from '../../src/toolkit/client/filter/record-matcher.ts';
 import type { EncodedRecord } from '../../src/toolkit/client/records/encoded-record.ts';
 import { Producer } from '../../src/toolkit/client/records/producer.ts';
-import { streamRecords } from '../../src/toolkit/client/records/reader.ts';
 import type { RecordPage } from '../../src/toolkit/public/browse.ts';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
 import { type BenchOptions, type BenchRow, median } from '../harness/bench.ts';
@@ -121,7 +121,9 @@ function orderAt(id: number): EncodedRecord {
 
 async function parseAll(session: ClientSession): Promise<number> {
   let count = 0;
-  for await (const records of streamRecords(session, { topic: TOPIC })) {
+  const reader = await TopicsReader.open(session, [{ topic: TOPIC }], {});
+  while (!reader.isDone) {
+    const { records } = await reader.poll();
     for (const { value } of records) if (JSON.parse(value!.toString()).id === 0) count++;
   }
   return count;
@@ -130,7 +132,11 @@ async function parseAll(session: ClientSession): Promise<number> {
 async function consume(session: ClientSession, filter: string): Promise<number> {
   const matcher = new RecordMatcher(session, { filter });
   let count = 0;
-  for await (const records of streamRecords(session, { topic: TOPIC })) count += (await matcher.select(records)).length;
+  const reader = await TopicsReader.open(session, [{ topic: TOPIC }], {});
+  while (!reader.isDone) {
+    const { records } = await reader.poll();
+    count += (await matcher.select(records)).length;
+  }
   return count;
 }
 

@@ -100,18 +100,6 @@ const POLL_BYTES_MAX = 16 * 1024 * 1024;
  */
 const COUNTED_POLL = { bytesMin: 128 * 1024, fraction: 1 / 4 } as const;
 
-/**
- * Yields records as they arrive, in offset order within each partition. It never yields an empty list. To end it early,
- * leave the loop or abort the session.
- */
-export async function* streamRecords(session: ClientSession, options: ReadOptions): AsyncGenerator<RecordData[]> {
-  const reader = await Reader.open(session, options);
-  while (options.follow === true || !reader.isCaughtUp) {
-    const records = await reader.poll();
-    if (records.length > 0) yield records;
-  }
-}
-
 export class Reader {
   readonly isolation: Isolation;
   /** The number of records that were skipped because their transaction was aborted. */

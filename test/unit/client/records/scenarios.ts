@@ -8,7 +8,7 @@ import { systemPlatform } from '../../../../src/node/platform.ts';
 import { checkedInput } from '../../../../src/toolkit/client/checked-input.ts';
 import type { ClientSession } from '../../../../src/toolkit/client/client-session.ts';
 import { ClusterClient } from '../../../../src/toolkit/client/cluster-client.ts';
-import { Reader, streamRecords } from '../../../../src/toolkit/client/records/reader.ts';
+import { Reader } from '../../../../src/toolkit/client/records/reader.ts';
 import { adminOperations } from '../../../../src/toolkit/control-api/admin/operations.ts';
 import { recordOperations } from '../../../../src/toolkit/control-api/records/operations.ts';
 import { Testkit } from '../../../../src/toolkit/public/testkit.ts';
@@ -221,7 +221,8 @@ export function recordScenarios(start: () => Promise<number>): void {
       );
       const read = async (from) => {
         const records = [];
-        for await (const chunk of streamRecords(session, { topic: 'starts', from })) records.push(...chunk);
+        const reader = await Reader.open(session, { topic: 'starts', from });
+        while (!reader.isCaughtUp) records.push(...(await reader.poll()));
         return texts(records);
       };
       expect(await read({ offset: 2 })).toEqual(['2', '3']);
