@@ -167,7 +167,7 @@ import { writeShareGroupStateHandler } from './write-share-group-state.ts';
 import { writeTxnMarkersHandler } from './write-txn-markers.ts';
 
 export { type ControllerApiServices, createControllerApiTable, createForwardedApiTable } from './controller-table.ts';
-export { type Api, type ApiTable, createDispatch, type DispatchOptions } from './pipeline/dispatch.ts';
+export { type Api, type ApiTable, createDispatch } from './pipeline/dispatch.ts';
 export { configsView } from './shared/configs-view.ts';
 
 /** The services that a handler factory requires. */

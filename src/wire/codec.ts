@@ -117,4 +117,3 @@ export function encode<S extends MessageSchema>(schema: S, version: number, valu
 }
 
 export type { InputOf, ValueOf } from './schema.ts';
-export { WireError } from './wire-error.ts';

@@ -3,9 +3,6 @@ import type { ConsumerGroupConfig } from './consumer/consumer-group-config.ts';
 import type { ShareGroupConfig } from './share/share-group-config.ts';
 import type { StreamsGroupConfig } from './streams/streams-group-config.ts';
 
-/** The value of `newMemberJoinTimeoutMs`. Kafka fixes it at five minutes. */
-export const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000;
-
 /** The settings of the group state machine. `src/config` defines their names, ranges and defaults. */
 export interface GroupConfig {
   /** `group.min.session.timeout.ms` and `group.max.session.timeout.ms`. */

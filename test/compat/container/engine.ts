@@ -107,5 +107,3 @@ export function useEngine(toolchain: Toolchain<EngineName>) {
     },
   };
 }
-
-export type Engine = ReturnType<typeof useEngine>;

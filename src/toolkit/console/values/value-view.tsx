@@ -9,8 +9,6 @@ import { CopyButton, Switch } from './controls.tsx';
 import { isJson } from './json-nodes.ts';
 import { JsonTree, type JsonTreeProps } from './json-tree.tsx';
 
-export { previewOf } from './bytes.ts';
-
 export interface ValueViewProps {
   readonly bytes: Uint8Array | null;
   /** The full size, if `bytes` is only the beginning. */
