@@ -1,5 +1,5 @@
 /** Generates the parts of the language packages that follow from the OpenAPI description. */
-import { openApiDocument } from '../../src/control-api/http/openapi.ts';
+import { openApiDocument } from '../../src/toolkit/control-api/http/openapi.ts';
 import { type Api, type Files, readApi } from './model.ts';
 
 const GENERATORS: readonly ((api: Api) => Files)[] = [];
