@@ -11,7 +11,7 @@ import {
 } from '../../../wire/schema/describe-groups.ts';
 import { WireError } from '../../../wire/wire-error.ts';
 import { assertSuccess } from '../request-errors.ts';
-import { type GroupAddress, type GroupBatch, type Membership, sortedAssignment } from './group-type.ts';
+import { type GroupAddress, type GroupBatch, type Membership, memberIdentity, sortedAssignment } from './group-type.ts';
 import { partitionName } from './phrases.ts';
 
 const VERSION_BYTES = 2;
@@ -39,10 +39,7 @@ function membershipOf(group: DescribeGroupsResponse['groups'][number]): Membersh
   const members = group.members.map((member) => {
     const assignment = isReadable ? unlessMalformed(() => decodeAssignment(member.memberAssignment)) : null;
     return {
-      memberId: member.memberId,
-      instanceId: member.groupInstanceId,
-      clientId: member.clientId,
-      host: member.clientHost.replace(/^\//, ''),
+      ...memberIdentity(member, member.groupInstanceId),
       assignment: sortedAssignment(assignment?.assignedPartitions ?? []),
     };
   });

@@ -6,7 +6,7 @@ import {
   consumerGroupDescribeResponse,
 } from '../../../wire/schema/consumer-group-describe.ts';
 import type { ClusterClient } from '../cluster-client.ts';
-import { type GroupAddress, type GroupBatch, type Membership, sortedAssignment } from './group-type.ts';
+import { type GroupAddress, type GroupBatch, type Membership, memberIdentity, sortedAssignment } from './group-type.ts';
 import { describedIfPresent } from './optional-api.ts';
 
 const EXCHANGE = { request: consumerGroupDescribeRequest, response: consumerGroupDescribeResponse };
@@ -30,11 +30,8 @@ function membershipOf(group: ConsumerGroupDescribeResponse['groups'][number], ma
     type: 'consumer',
     protocolType: 'consumer',
     state: group.groupState,
-    members: group.members.map(({ memberId, instanceId, clientId, clientHost, assignment }) => ({
-      memberId,
-      instanceId,
-      clientId,
-      host: clientHost.replace(/^\//, ''),
+    members: group.members.map(({ assignment, ...member }) => ({
+      ...memberIdentity(member, member.instanceId),
       assignment: sortedAssignment(
         assignment.topicPartitions.map(({ topicName, partitions }) => ({ topic: topicName, partitions })),
       ),

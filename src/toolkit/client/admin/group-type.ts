@@ -34,3 +34,11 @@ export function sortedAssignment(assignment: GroupMember['assignment']): GroupMe
     .map(({ topic, partitions }) => ({ topic, partitions: [...partitions].sort((a, b) => a - b) }))
     .sort((a, b) => (a.topic < b.topic ? -1 : 1));
 }
+
+/** A broker reports the host as Java prints an address, with a leading slash. */
+export function memberIdentity(
+  { memberId, clientId, clientHost }: { memberId: string; clientId: string; clientHost: string },
+  instanceId: string | null,
+): Pick<GroupMember, 'memberId' | 'instanceId' | 'clientId' | 'host'> {
+  return { memberId, instanceId, clientId, host: clientHost.replace(/^\//, '') };
+}

@@ -4,7 +4,7 @@ import {
   shareGroupDescribeRequest,
   shareGroupDescribeResponse,
 } from '../../../wire/schema/share-group-describe.ts';
-import { type GroupAddress, type GroupBatch, type Membership, sortedAssignment } from './group-type.ts';
+import { type GroupAddress, type GroupBatch, type Membership, memberIdentity, sortedAssignment } from './group-type.ts';
 import { describedIfPresent } from './optional-api.ts';
 
 const EXCHANGE = { request: shareGroupDescribeRequest, response: shareGroupDescribeResponse };
@@ -21,11 +21,8 @@ export async function describeShareGroups({ client, ids, coordinator }: GroupBat
 }
 
 function membershipOf(group: ShareGroupDescribeResponse['groups'][number]): Membership {
-  const members = group.members.map(({ memberId, clientId, clientHost, assignment }) => ({
-    memberId,
-    instanceId: null,
-    clientId,
-    host: clientHost.replace(/^\//, ''),
+  const members = group.members.map(({ assignment, ...member }) => ({
+    ...memberIdentity(member, null),
     assignment: sortedAssignment(
       assignment.topicPartitions.map(({ topicName, partitions }) => ({ topic: topicName, partitions })),
     ),

@@ -6,7 +6,7 @@ import {
   streamsGroupDescribeRequest,
   streamsGroupDescribeResponse,
 } from '../../../wire/schema/streams-group-describe.ts';
-import { type GroupAddress, type GroupBatch, type Membership, sortedAssignment } from './group-type.ts';
+import { type GroupAddress, type GroupBatch, type Membership, memberIdentity, sortedAssignment } from './group-type.ts';
 import { locate } from './log-offsets.ts';
 import { describedIfPresent } from './optional-api.ts';
 import { partitionName } from './phrases.ts';
@@ -57,11 +57,8 @@ function membershipOf(group: DescribedGroup, exists: (partition: TopicPartition)
     type: 'streams',
     protocolType: 'streams',
     state: group.groupState,
-    members: group.members.map(({ memberId, instanceId, clientId, clientHost, assignment }) => ({
-      memberId,
-      instanceId,
-      clientId,
-      host: clientHost.replace(/^\//, ''),
+    members: group.members.map(({ assignment, ...member }) => ({
+      ...memberIdentity(member, member.instanceId),
       assignment: sortedAssignment(assignmentOf(assignment.activeTasks)),
       tasks: {
         active: taskIds(assignment.activeTasks),

@@ -4,14 +4,14 @@ import { useState } from 'preact/hooks';
 import type { PartitionState } from '../../public/cluster.ts';
 import { call } from '../shell/api.ts';
 import { usePoll } from '../shell/polling.ts';
-import { href, setQuery, useRoute } from '../shell/route.ts';
+import { setQuery, useRoute } from '../shell/route.ts';
 import { CreateTopicDialog } from '../topics/create-topic-dialog.tsx';
 import { askToDeleteTopic } from '../topics/delete-topic.tsx';
+import { TOPIC_COLUMN } from '../topics/topic-column.tsx';
 import { plural } from '../ui/format.ts';
 import { Badge, Empty, Loaded } from '../ui/layout.tsx';
 import { PrincipalNote } from '../ui/principal-note.tsx';
 import { type Column, Table } from '../ui/table.tsx';
-import { Text } from '../ui/text.tsx';
 import { healthOf, severityOf } from './partition-health.ts';
 
 export function LeadersTab(): JSX.Element {
@@ -82,15 +82,7 @@ function columnsFor(rows: readonly PartitionState[]): Column<PartitionState>[] {
   // Only a topic's first row offers to delete it, so that the button is not mistaken for one that deletes a partition.
   const firstRows = new Map(rows.toReversed().map((row) => [row.topic, row]));
   return [
-    {
-      title: 'Topic',
-      sortBy: ({ topic }) => topic,
-      cell: ({ topic }) => (
-        <a href={href(['topics', topic])}>
-          <Text value={topic} />
-        </a>
-      ),
-    },
+    TOPIC_COLUMN,
     { title: 'Partition', isNumeric: true, cell: ({ partition }) => partition },
     { title: 'Leader', isNumeric: true, sortBy: ({ leader }) => leader ?? -1, cell: ({ leader }) => leader ?? '–' },
     { title: 'Replicas', isMinor: true, cell: ({ replicas }) => replicas.join(', ') },

@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
 import { holdersOf } from '../../client/admin/holders.ts';
 import type { GroupDetails, GroupPartition } from '../../public/groups.ts';
-import { href, setQuery, useRoute } from '../shell/route.ts';
+import { setQuery, useRoute } from '../shell/route.ts';
+import { TOPIC_COLUMN } from '../topics/topic-column.tsx';
 import { Chart } from '../ui/chart.tsx';
 import { formatCount } from '../ui/format.ts';
 import { Badge, Empty, Section } from '../ui/layout.tsx';
@@ -96,15 +97,7 @@ function columnsOf({ type, members }: GroupDetails, onSeek: LagTabProps['onSeek'
     ),
   };
   return [
-    {
-      title: 'Topic',
-      sortBy: ({ topic }) => topic,
-      cell: ({ topic }) => (
-        <a href={href(['topics', topic])}>
-          <Text value={topic} />
-        </a>
-      ),
-    },
+    TOPIC_COLUMN,
     { title: 'Partition', isNumeric: true, sortBy: ({ partition }) => partition, cell: ({ partition }) => partition },
     {
       title: isShare ? 'Start offset' : 'Committed',
