@@ -3,7 +3,7 @@
  * the same awkward URLs, headers and bodies, and then the rows for its own fields and results.
  */
 
-import { inputSchema } from '../../src/toolkit/client/checked-input.ts';
+import { inputValidator } from '../../src/toolkit/client/checked-input.ts';
 import { bodyBytesMax } from '../../src/toolkit/control-api/http/request-handler.ts';
 import {
   BODY_LIMITS,
@@ -130,7 +130,7 @@ const REQUIRED: { readonly [Name in OperationName]?: Readonly<Record<string, str
 };
 
 function fieldsOf(name: OperationName, route: Route): string[] {
-  const { entries = {} } = inputSchema(OPERATIONS[name]) as { entries?: object };
+  const { entries = {} } = inputValidator(OPERATIONS[name]) as { entries?: object };
   return Object.keys(entries).filter((field) => !pathFields(route).includes(field));
 }
 

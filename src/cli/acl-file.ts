@@ -5,7 +5,7 @@ import { decodeTextFile, undecodableLine } from '../base/text-file.ts';
 import { readFailure } from '../config/sources/read-failure.ts';
 import { readLimited } from '../io/limited-read.ts';
 import { checked } from '../toolkit/client/checked-input.ts';
-import { aclRuleSchema } from '../toolkit/control-api/security/acl-fields.ts';
+import { aclRuleValidator } from '../toolkit/control-api/security/acl-fields.ts';
 import { type Expansion, expandRules, invalid } from '../toolkit/control-api/security/acl-rules.ts';
 import { JsonLimitError, JsonReader, JsonSyntaxError, OPEN_ARRAY, OPEN_OBJECT } from '../toolkit/json/json-reader.ts';
 import { TestkitError } from '../toolkit/public/errors.ts';
@@ -37,7 +37,7 @@ export function parseAclFile(path: string, bytes: Buffer, purpose: Expansion['pu
   if (decoded === '') throw invalid(`${path} is empty. For no ACLs, write [].`);
   // A byte order mark is at the start of a later line if files were concatenated.
   const text = Buffer.from(decoded.replace(/^\ufeff/gm, ''));
-  const schema = aclRuleSchema();
+  const schema = aclRuleValidator();
   let position = 0;
   function* rules(): Generator<AclRule> {
     for (const source of items(new JsonReader(text, JSON_LIMITS))) {

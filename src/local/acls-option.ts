@@ -3,7 +3,7 @@ import { runToCompletion } from '../base/steps.ts';
 import { authorizerSettings } from '../config/definitions/authorizer-settings.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
 import { checked } from '../toolkit/client/checked-input.ts';
-import { aclRuleSchema } from '../toolkit/control-api/security/acl-fields.ts';
+import { aclRuleValidator } from '../toolkit/control-api/security/acl-fields.ts';
 import { expandRules } from '../toolkit/control-api/security/acl-rules.ts';
 import type { Acl, AclRule } from '../toolkit/public/security.ts';
 import type { BrokerOptions } from './broker-options.ts';
@@ -23,7 +23,7 @@ export function aclsOption({ acls, acl, authorizer }: BrokerOptions, settings: R
       "'acls' would not be enforced. Set 'acl' to true and give 'users', or set authorizer.class.name",
     );
   }
-  const schema = aclRuleSchema();
+  const schema = aclRuleValidator();
   const placeOf = (index: number): string => `acls[${index}]`;
   try {
     const rules = Array.from(acls, (rule, index) => checked(placeOf(index), schema, rule) as AclRule);

@@ -3,12 +3,12 @@ import type { Readable } from 'node:stream';
 import type { Endpoint } from '../../config/listeners.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
 import type { RegistryTransport } from '../../toolkit/client/schemas/registry-transport.ts';
-import type { CLIENT_OPERATIONS } from '../../toolkit/control-api/client-operations.ts';
+import type { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts';
 import type { Backend, Input, Output as Result } from '../../toolkit/public/operations.ts';
 import type { ClientProperties } from './client-properties.ts';
 import type { Output } from './output.ts';
 
-export type KafkaOperation = keyof typeof CLIENT_OPERATIONS;
+export type KafkaOperation = keyof typeof KAFKA_OPERATIONS;
 
 export interface Context {
   readonly bootstrap: readonly Endpoint[];

@@ -5,7 +5,7 @@ import { isLoopback } from '../../config/listeners.ts';
 import { checkedInput } from '../../toolkit/client/checked-input.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
 import { ClusterClient } from '../../toolkit/client/cluster-client.ts';
-import { CLIENT_OPERATIONS } from '../../toolkit/control-api/client-operations.ts';
+import { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts';
 import type { OperationTable } from '../../toolkit/control-api/operation.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
@@ -58,7 +58,7 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
       ...session,
       registry: httpRegistry({ bootstrap, properties, session, url: command.registryUrl }),
     };
-    const operations: OperationTable<KafkaOperation, ClientSession> = CLIENT_OPERATIONS;
+    const operations: OperationTable<KafkaOperation, ClientSession> = KAFKA_OPERATIONS;
     await command.run({
       bootstrap,
       properties,

@@ -6,7 +6,7 @@ import type { Endpoint } from '../../config/listeners.ts';
 import { checkedInput } from '../../toolkit/client/checked-input.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
 import { ClusterClient } from '../../toolkit/client/cluster-client.ts';
-import { CLIENT_OPERATIONS } from '../../toolkit/control-api/client-operations.ts';
+import { KAFKA_OPERATIONS } from '../../toolkit/control-api/kafka-operations.ts';
 import type { OperationTable } from '../../toolkit/control-api/operation.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { loadClientProperties } from '../client/client-properties.ts';
@@ -74,7 +74,7 @@ export async function connect(
   const timeoutMs = timeout === undefined ? DEFAULT_API_TIMEOUT_MS : parseInteger(timeout, 'default.api.timeout.ms');
   if (waitMs !== 0) await waitForBrokers(client, { count: 1, timeoutMs: waitMs ?? timeoutMs });
   const kafka: Context['kafka'] = async (name, input) => {
-    const operations: OperationTable<KafkaOperation, ClientSession> = CLIENT_OPERATIONS;
+    const operations: OperationTable<KafkaOperation, ClientSession> = KAFKA_OPERATIONS;
     return operations[name].run(session, checkedInput<typeof name>(operations[name], input));
   };
   return { bootstrap, properties, settings, timeoutMs, session, client, kafka };

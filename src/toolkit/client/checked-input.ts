@@ -7,20 +7,20 @@ import { QUOTED_LENGTH_MAX, quoted } from '../../base/phrases.ts';
 import { TestkitError } from '../public/errors.ts';
 import type { Input, OperationName } from '../public/operations.ts';
 
-type Definition = { readonly input: () => v.GenericSchema };
+type Implementation = { readonly input: () => v.GenericSchema };
 
 const PREFIX_LENGTH_MIN = 3;
 const LISTED_CHOICES_MAX = 20;
-const schemas = new WeakMap<Definition, v.GenericSchema>();
+const validators = new WeakMap<Implementation, v.GenericSchema>();
 
-export function checkedInput<Name extends OperationName>(operation: Definition, input: unknown): Input<Name> {
-  return checked(null, inputSchema(operation), input) as Input<Name>;
+export function checkedInput<Name extends OperationName>(operation: Implementation, input: unknown): Input<Name> {
+  return checked(null, inputValidator(operation), input) as Input<Name>;
 }
 
-/** Returns an operation's schema, which is built on first use. */
-export function inputSchema(operation: Definition): v.GenericSchema {
-  const schema = schemas.get(operation) ?? operation.input();
-  schemas.set(operation, schema);
+/** Returns an operation's validator, which is built on first use. */
+export function inputValidator(operation: Implementation): v.GenericSchema {
+  const schema = validators.get(operation) ?? operation.input();
+  validators.set(operation, schema);
   return schema;
 }
 

@@ -1,4 +1,4 @@
-/** The parts that the input schemas of many operations share. */
+/** The parts that the validators of many operations share. */
 import * as v from 'valibot';
 import { EXPRESSION_LENGTH_MAX } from '../client/filter/expression.ts';
 
@@ -6,28 +6,30 @@ import { EXPRESSION_LENGTH_MAX } from '../client/filter/expression.ts';
 const TEXT_BYTES_MAX = 0x7fff;
 const SEARCH_LENGTH_MAX = 1000;
 
-type Schema = v.GenericSchema;
-
-export const optional = (schema: Schema, description: string): Schema =>
-  v.optional(v.pipe(schema, v.description(description)));
-export const flag = (): Schema => v.boolean('must be true or false');
+export const noInput = () => v.strictObject({});
+export const described = <Value>(
+  validator: v.GenericSchema<unknown, Value>,
+  description: string,
+): v.GenericSchema<unknown, Value> => v.pipe(validator, v.description(description));
+export const optional = <Value>(validator: v.GenericSchema<unknown, Value>, description: string) =>
+  v.optional(described(validator, description));
+export const flag = () => v.boolean('must be true or false');
 export const text = (): v.GenericSchema<string> =>
   v.pipe(v.string('must be a string'), v.maxBytes(TEXT_BYTES_MAX, `must have at most ${TEXT_BYTES_MAX} bytes`));
-export const name = (description: string): Schema =>
-  v.pipe(text(), v.nonEmpty('must be a name'), v.description(description));
+export const name = (description: string) => v.pipe(text(), v.nonEmpty('must be a name'), v.description(description));
 
-export const expression = (): Schema =>
+export const expression = () =>
   v.pipe(
     v.string('must be an expression in a string'),
     v.maxLength(EXPRESSION_LENGTH_MAX, `must have at most ${EXPRESSION_LENGTH_MAX} characters`),
   );
-export const filterField = (): Schema =>
+export const filterField = () =>
   optional(
     expression(),
     'A CEL expression that a record must match, such as value.total > 10 && headers.source == "test".',
   );
 
-export const searchField = (): Schema =>
+export const searchField = () =>
   optional(
     v.pipe(
       v.string('must be text'),
@@ -35,5 +37,5 @@ export const searchField = (): Schema =>
     ),
     'Plain text that a key, a value or a header must contain, in upper or lower case.',
   );
-export const topicField = (): Schema =>
+export const topicField = () =>
   v.pipe(v.string('must be the name of a topic'), v.description('The name of the topic.'));

@@ -8,24 +8,24 @@ import { adviceOperations } from './advice/operations.ts';
 import { brokerOperations } from './brokers/operations.ts';
 import { browseOperations } from './browse/operations.ts';
 import { chaosOperations } from './chaos/operations.ts';
-import { CLIENT_OPERATIONS } from './client-operations.ts';
-import { clientOperations } from './clients/operations.ts';
+import { connectedClientOperations } from './clients/operations.ts';
 import { clusterOperations } from './cluster/operations.ts';
 import { explainedDeliveryOperations } from './delivery/broker-operations.ts';
 import { eventOperations } from './events/operations.ts';
 import { faultOperations } from './faults/operations.ts';
+import { KAFKA_OPERATIONS } from './kafka-operations.ts';
 import { kdcOperations } from './kdc/operations.ts';
-import type { OperationTable } from './operation.ts';
+import type { Complete, OperationTable } from './operation.ts';
 import { recordOperations } from './records/operations.ts';
 import { resetOperations } from './reset/operations.ts';
 import type { Session } from './session.ts';
-import { copyOperations } from './snapshots/operations.ts';
+import { snapshotOperations } from './snapshots/operations.ts';
 import { timeOperations } from './time/operations.ts';
 
-export const OPERATIONS: OperationTable<OperationName> = {
+export const IMPLEMENTATIONS = {
   ...recordOperations,
   ...browseOperations,
-  ...CLIENT_OPERATIONS,
+  ...KAFKA_OPERATIONS,
   ...explainedDeliveryOperations,
   ...clusterOperations,
   ...brokerOperations,
@@ -34,11 +34,13 @@ export const OPERATIONS: OperationTable<OperationName> = {
   ...timeOperations,
   ...kdcOperations,
   ...resetOperations,
-  ...copyOperations,
+  ...snapshotOperations,
   ...eventOperations,
-  ...clientOperations,
+  ...connectedClientOperations,
   ...adviceOperations,
 };
+
+export const OPERATIONS: OperationTable<OperationName> = IMPLEMENTATIONS satisfies Complete<typeof IMPLEMENTATIONS>;
 
 export async function runOperation<Name extends OperationName>(
   session: Session,

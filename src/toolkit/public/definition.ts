@@ -31,6 +31,14 @@ export type Details<Input, Output> = Traits & {
   /** The caller must meet one of these. An operation without any lists only what the caller may describe. */
   readonly needs: readonly Need[];
   readonly bodyField?: keyof Input;
+  /**
+   * Generates a method of `Broker`, `Cluster` and `connect()`, such as `createTopic(name, options?)`. Each parameter is a
+   * field that the input type lists inline, except for one that may hold all other fields. The method's comment is that
+   * of the definition, or else the summary.
+   */
+  readonly signature?: `${string}(${string})`;
+  /** The method's error message shows this if its options are not an object. */
+  readonly example?: string;
 } & ([Output] extends [null] ? { readonly status: 204 } : { readonly status?: 201 });
 
 export interface Definition<Input = unknown, Output = unknown> extends Traits {

@@ -1,6 +1,7 @@
 /**
- * The definitions of the control API's operations. The routes, the permission checks and the OpenAPI description follow
- * from them. Run `npm run generate` after a change. The console bundles this file, so it must not import the broker.
+ * The definitions of the control API's operations. The routes, the permission checks, the plain methods and the OpenAPI
+ * description follow from them. Run `npm run generate` after a change. The console bundles this file, so it
+ * must not import the broker.
  */
 
 import type {
@@ -82,28 +83,36 @@ function brokerChange(action: string, summary: string): [RequestLine, Details<Br
 export const DEFINITIONS = {
   listTopics: define<{ internal?: boolean }, TopicSummary[]>('GET /topics', {
     summary: 'List the topics',
+    signature: 'topics(options?)',
     needs: [],
     command: 'topics list',
   }),
+  /** Creates a topic, and resolves when every partition has a leader. */
   createTopic: define<TopicOptions & { name: string }, TopicDetails>('POST /topics', {
     summary: 'Create a topic',
+    signature: 'createTopic(name, options?)',
     needs: ['CREATE TOPIC', 'CREATE CLUSTER'],
     command: 'topics create',
     status: 201,
   }),
   describeTopic: define<{ topic: string }, TopicDetails>('GET /topics/{topic}', {
     summary: 'Describe a topic',
+    signature: 'topic(topic)',
     needs: ['DESCRIBE TOPIC'],
     command: 'topics describe',
   }),
   deleteTopic: define<{ topic: string }, null>('DELETE /topics/{topic}', {
     summary: 'Delete a topic',
+    signature: 'deleteTopic(topic)',
     needs: ['DELETE TOPIC', 'DELETE CLUSTER'],
     command: 'topics delete',
     status: 204,
   }),
+  /** Adds partitions, and resolves when each has a leader. A key may afterwards go to another partition. */
   addPartitions: define<NewPartitions & { topic: string }, TopicDetails>('POST /topics/{topic}/partitions', {
     summary: 'Add partitions to a topic',
+    signature: 'addPartitions(topic, partitions)',
+    example: '{ count: 2 }',
     needs: ['ALTER TOPIC'],
     command: 'topics add-partitions',
   }),
@@ -164,13 +173,17 @@ export const DEFINITIONS = {
     needs: [],
   }),
 
+  /** Lists the subjects of the schema registry, each with its latest version. */
   listSchemas: define<NoInput, SubjectSummary[]>('GET /schemas', {
     summary: 'List the subjects with their latest versions',
+    signature: 'schemas()',
     needs: SCHEMA_READER,
     command: 'schemas list',
   }),
+  /** Describes a version of a subject, by default the latest. */
   describeSchema: define<{ subject: string; version?: number | undefined }, SchemaDetails>('GET /schemas/{subject}', {
     summary: 'Describe a version of a subject',
+    signature: 'schema(subject, options?)',
     needs: SCHEMA_READER,
     command: 'schemas get',
   }),
@@ -179,8 +192,10 @@ export const DEFINITIONS = {
     needs: SCHEMA_WRITER,
     command: 'schemas register',
   }),
+  /** Deletes a subject or one of its versions. Their ids still resolve, unless the deletion is permanent. */
   deleteSubject: define<DeleteSubjectOptions & { subject: string }, null>('DELETE /schemas/{subject}', {
     summary: 'Delete a subject or one of its versions',
+    signature: 'deleteSubject(subject, options?)',
     needs: ['ALTER CLUSTER'],
     command: 'schemas delete',
     status: 204,
@@ -190,10 +205,12 @@ export const DEFINITIONS = {
     needs: SCHEMA_READER,
     command: 'schemas check',
   }),
+  /** Sets the compatibility level of a subject, which need not exist yet. `null` returns to the global level. */
   setCompatibility: define<{ subject: string; level: CompatibilityLevel | null }, null>(
     'POST /schemas/{subject}/compatibility',
     {
       summary: "Change a subject's compatibility level",
+      signature: 'setCompatibility(subject, level)',
       needs: SCHEMA_WRITER,
       command: 'schemas compatibility',
       status: 204,
@@ -202,6 +219,7 @@ export const DEFINITIONS = {
 
   listGroups: define<NoInput, GroupSummary[]>('GET /groups', {
     summary: 'List the groups',
+    signature: 'groups()',
     needs: [],
     command: 'groups list',
   }),
@@ -209,13 +227,16 @@ export const DEFINITIONS = {
     summary: 'List the groups with their topics and lag',
     needs: [],
   }),
+  /** Describes a group, with its members and its lag. */
   describeGroup: define<{ group: string }, GroupDetails>('GET /groups/{group}', {
     summary: 'Describe a group, with its members and lag',
+    signature: 'group(group)',
     needs: ['DESCRIBE GROUP'],
     command: 'groups describe',
   }),
   deleteGroup: define<{ group: string }, null>('DELETE /groups/{group}', {
     summary: 'Delete a group',
+    signature: 'deleteGroup(group)',
     needs: ['DELETE GROUP'],
     command: 'groups delete',
     status: 204,
@@ -225,22 +246,28 @@ export const DEFINITIONS = {
     needs: ['READ GROUP'],
     command: 'groups seek',
   }),
+  /** Removes a member from its group, as if its session had timed out. */
   expireMember: define<{ group: string; memberId: string }, null>('POST /groups/{group}/members/{memberId}/expire', {
     summary: 'Remove a member as if its session had timed out',
+    signature: 'expireMember(group, memberId)',
     needs: ['ALTER CLUSTER'],
     command: 'groups expire',
     status: 204,
   }),
+  /** Waits until a group or a topic meets a condition. After a timeout, the error says what was seen instead. */
   wait: define<WaitCondition, null>('POST /wait', {
     summary: 'Wait for a state of a group or topic',
+    signature: 'waitFor(condition)',
     needs: ['DESCRIBE TOPIC', 'DESCRIBE GROUP'],
     command: 'wait',
     status: 204,
     waits: true,
   }),
 
+  /** Describes the brokers and the controllers. */
   describeCluster: define<NoInput, ClusterStatus>('GET /cluster', {
     summary: 'Describe the brokers and controllers',
+    signature: 'describeCluster()',
     needs: ['DESCRIBE CLUSTER'],
     command: 'cluster',
   }),
@@ -248,13 +275,17 @@ export const DEFINITIONS = {
     summary: 'List the leaders and ISRs of all partitions',
     needs: [],
   }),
+  /** Returns all settings of a topic, including the inherited ones. */
   topicConfigs: define<{ topic: string }, ConfigEntry[]>('GET /topics/{topic}/configs', {
     summary: "Read a topic's settings",
+    signature: 'topicConfigs(topic)',
     needs: ['DESCRIBE_CONFIGS TOPIC'],
     command: 'configs show',
   }),
+  /** Changes settings of a topic, and resolves when the running brokers have them. `null` removes a setting. */
   setTopicConfigs: define<{ topic: string; configs: ConfigChanges }, null>('POST /topics/{topic}/configs', {
     summary: "Change a topic's settings",
+    signature: 'setTopicConfigs(topic, configs)',
     needs: ['ALTER_CONFIGS TOPIC'],
     command: 'configs set',
     status: 204,
@@ -273,25 +304,33 @@ export const DEFINITIONS = {
       status: 204,
     },
   ),
+  /** Returns all settings of a group, which need not exist yet. */
   groupConfigs: define<{ group: string }, GroupConfigEntry[]>('GET /groups/{group}/configs', {
     summary: "Read a group's settings",
+    signature: 'groupConfigs(group)',
     needs: ['DESCRIBE_CONFIGS GROUP'],
     command: 'configs show',
   }),
+  /** Changes settings of a group, which need not exist yet. `null` removes a setting. */
   setGroupConfigs: define<{ group: string; configs: ConfigChanges }, null>('POST /groups/{group}/configs', {
     summary: "Change a group's settings",
+    signature: 'setGroupConfigs(group, configs)',
     needs: ['ALTER_CONFIGS GROUP'],
     command: 'configs set',
     status: 204,
   }),
 
+  /** Lists the open transactions, oldest first, including hanging ones. */
   listTransactions: define<NoInput, OpenTransaction[]>('GET /transactions', {
     summary: 'List the open transactions',
+    signature: 'transactions()',
     needs: [],
     command: 'transactions list',
   }),
   abortTransaction: define<TransactionTarget, null>('POST /transactions/abort', {
     summary: 'Abort a transaction',
+    signature: 'abortTransaction(target)',
+    example: "{ transactionalId: 'billing-1' }",
     needs: ['WRITE TRANSACTIONAL_ID', 'ALTER CLUSTER'],
     command: 'transactions abort',
     status: 204,
@@ -299,6 +338,8 @@ export const DEFINITIONS = {
 
   listAcls: define<AclFilter, Acl[]>('GET /acls', {
     summary: 'List the ACLs',
+    signature: 'acls(filter?)',
+    example: "{ principal: 'bob' }",
     needs: ['DESCRIBE CLUSTER'],
     command: 'acls list',
   }),
@@ -312,35 +353,48 @@ export const DEFINITIONS = {
     needs: ['ALTER CLUSTER'],
     command: 'acls remove',
   }),
+  /** Reports whether a principal may do something, and which ACL decides. */
   checkAcl: define<AclQuery, AclDecision>('GET /acls/check', {
     summary: 'Check whether a principal may do something',
+    signature: 'checkAcl(query)',
     needs: ['DESCRIBE CLUSTER'],
     command: 'acls check',
   }),
+  /** Lists the users that have SCRAM credentials. */
   listUsers: define<NoInput, ScramUser[]>('GET /users', {
     summary: 'List the SCRAM users',
+    signature: 'users()',
     needs: ['DESCRIBE CLUSTER'],
     command: 'users list',
   }),
+  /** Adds a SCRAM user, or changes the password of one. */
   setUser: define<UserOptions & { user: string }, null>('POST /users/{user}', {
     summary: 'Add a SCRAM user or change its password',
+    signature: 'setUser(user, options)',
+    example: "{ password: 'secret' }",
     needs: ['ALTER CLUSTER'],
     command: 'users set',
     status: 204,
   }),
+  /** Deletes a user's SCRAM credentials. Its ACLs and its open connections remain. */
   deleteUser: define<{ user: string }, null>('DELETE /users/{user}', {
     summary: 'Delete a SCRAM user',
+    signature: 'deleteUser(user)',
     needs: ['ALTER CLUSTER'],
     command: 'users delete',
     status: 204,
   }),
   listQuotas: define<NoInput, ClientQuota[]>('GET /quotas', {
     summary: 'List the client quotas',
+    signature: 'quotas()',
     needs: ['DESCRIBE_CONFIGS CLUSTER'],
     command: 'quotas list',
   }),
+  /** Changes client quotas, such as `{ producer_byte_rate: 1024 }`. `null` removes a quota. */
   setQuotas: define<QuotaEntity & { quotas: QuotaChanges }, null>('POST /quotas', {
     summary: 'Change client quotas',
+    signature: 'setQuotas(entity, quotas)',
+    example: "{ user: 'bob' }",
     needs: ['ALTER_CONFIGS CLUSTER'],
     command: 'quotas set',
     status: 204,
@@ -360,6 +414,7 @@ export const DEFINITIONS = {
   }),
   listFaults: define<NoInput, FaultStatus[]>('GET /faults', {
     summary: 'List the faults',
+    signature: 'faults()',
     needs: ['ALTER CLUSTER'],
     command: 'fault list',
   }),
@@ -369,8 +424,10 @@ export const DEFINITIONS = {
     command: 'fault add',
     status: 201,
   }),
+  /** Rejects if an installed fault was never hit, and names the request that came closest to matching it. */
   verifyFaults: define<NoInput, null>('POST /faults/verify', {
     summary: 'Check that every fault was hit',
+    signature: 'verifyFaults()',
     needs: ['ALTER CLUSTER'],
     command: 'fault verify',
     status: 204,
@@ -407,6 +464,7 @@ export const DEFINITIONS = {
   }),
   chaosStatus: define<NoInput, ChaosStatus>('GET /chaos', {
     summary: 'Describe the current or the last run of chaos',
+    signature: 'chaosStatus()',
     needs: ['ALTER CLUSTER'],
     command: 'chaos status',
   }),
@@ -429,30 +487,43 @@ export const DEFINITIONS = {
     needs: ['ALTER CLUSTER'],
     status: 204,
   }),
+  /** Compares an application's output with its input. Rejects with OTTLA_DELIVERY_VIOLATED if it breaks the guarantee. */
   verifyDelivery: define<DeliveryCheck, DeliveryReport>('POST /delivery/verify', {
     summary: 'Check for lost, repeated and reordered records',
+    signature: 'verifyDelivery(check)',
     needs: ['READ TOPIC'],
     command: 'verify',
   }),
+  /** Lists what is risky in how the clients behave, with the setting to change. */
   advice: define<NoInput, Advice[]>('GET /advice', {
     summary: 'List the risks in how the clients behave',
+    signature: 'advice()',
     needs: ['DESCRIBE CLUSTER'],
     command: 'advice',
   }),
 
+  /**
+   * Ages the existing data by a duration, such as `'8d'` or a number of milliseconds. Resolves when the retention,
+   * compaction and expiry that became due are done. The broker must be ephemeral.
+   */
   advance: define<{ duration: string | number }, null>('POST /advance', {
     summary: 'Age the existing data',
+    signature: 'advance(duration)',
     needs: ['ALTER CLUSTER'],
     command: 'advance',
     status: 204,
   }),
+  /** Describes the test KDC. Rejects with `OTTLA_NOT_ENABLED` unless the broker was started with `kerberos`. */
   kdc: define<NoInput, KdcStatus>('GET /kdc', {
     summary: 'Describe the test KDC',
+    signature: 'kdc()',
     needs: ['ALTER CLUSTER'],
     command: 'kdc status',
   }),
+  /** Stops or starts the test KDC, or changes its clock or the lifetimes of new tickets. `reset` undoes all changes. */
   changeKdc: define<KdcChange, KdcStatus>('POST /kdc', {
     summary: 'Stop, start or configure the test KDC',
+    signature: 'changeKdc(change)',
     needs: ['ALTER CLUSTER'],
     command: 'kdc set',
   }),

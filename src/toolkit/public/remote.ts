@@ -35,6 +35,12 @@ export class RemoteBroker extends Testkit {
     this.schemaRegistryUrl = identity.schemaRegistryUrl;
   }
 
+  /** Returns the node ID of a partition's leader, or `null` if it has none or does not exist, like `Cluster.leaderOf`. */
+  async leaderOf(topic: string, partition = 0): Promise<number | null> {
+    const states = await this.#backend('listPartitions', {});
+    return states.find((state) => state.topic === topic && state.partition === partition)?.leader ?? null;
+  }
+
   /** Crashes a broker of a local cluster, like `Cluster.kill`. It stays down until it is restarted. */
   async kill(nodeId: number): Promise<void> {
     await this.#backend('killBroker', { broker: nodeId });

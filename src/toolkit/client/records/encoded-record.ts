@@ -21,15 +21,15 @@ export const RECORDS_MAX = 100_000;
 export const PARTITION_MAX = 2 ** 31 - 1;
 export const NO_HEADERS: RecordData['rawHeaders'] = [];
 
-export function newRecordsSchema(): v.GenericSchema {
+export function newRecordsValidator(): v.GenericSchema {
   return v.pipe(
-    v.array(newRecordSchema(), 'must be an array, such as [{ key: "a", value: "text" }]'),
+    v.array(newRecordValidator(), 'must be an array, such as [{ key: "a", value: "text" }]'),
     v.maxLength(RECORDS_MAX, `must have at most ${RECORDS_MAX} records`),
     v.description('The records to write. Each partition receives its records in this order.'),
   );
 }
 
-export function newRecordSchema(): v.GenericSchema {
+export function newRecordValidator(): v.GenericSchema {
   const content = 'A string is written as UTF-8, null as null, and anything else as JSON.';
   const described = (schema: v.GenericSchema, text: string) => v.pipe(schema, v.description(text));
   return v.strictObject(
@@ -70,7 +70,7 @@ function isHeaders(headers: unknown): boolean {
   return headers.every((pair) => Array.isArray(pair) && pair.length === 2 && typeof pair[0] === 'string');
 }
 
-/** Encodes a record that matches `newRecordSchema`. `index` and `subject` name it in error messages. */
+/** Encodes a record that matches `newRecordValidator`. `index` and `subject` name it in error messages. */
 export function encodeRecord(record: NewRecord, index: number, subject?: string): EncodedRecord {
   const { key, value, headers, partition, timestamp } = record;
   const place = { subject, index };

@@ -10,22 +10,8 @@ import { trimTopic } from '../../client/admin/trim.ts';
 import { integer } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { timeoutField } from '../../client/wait-timeouts.ts';
-import { filterField, flag, name, optional, text } from '../input-fields.ts';
-import type { OperationTable } from '../operation.ts';
-
-type AdminOperationName =
-  | 'listTopics'
-  | 'describeTopic'
-  | 'createTopic'
-  | 'deleteTopic'
-  | 'addPartitions'
-  | 'trimTopic'
-  | 'listGroups'
-  | 'groupOverviews'
-  | 'describeGroup'
-  | 'seekGroup'
-  | 'deleteGroup'
-  | 'wait';
+import { filterField, flag, name, noInput, optional, text } from '../input-fields.ts';
+import type { Implementations } from '../operation.ts';
 
 const INT16_MAX = 0x7fff;
 const INT32_MAX = 0x7fff_ffff;
@@ -34,7 +20,7 @@ const topicName = () => name('The name of the topic.');
 /** Kafka accepts offsets for an empty group ID, so such a group can exist. */
 const groupId = () => v.pipe(text(), v.description('The ID of the group.'));
 
-export const adminOperations: OperationTable<AdminOperationName, ClientSession> = {
+export const adminOperations = {
   listTopics: {
     input: () => v.strictObject({ internal: optional(flag(), "Whether to include Kafka's internal topics.") }),
     run: listTopics,
@@ -90,11 +76,11 @@ export const adminOperations: OperationTable<AdminOperationName, ClientSession> 
     run: trimTopic,
   },
   listGroups: {
-    input: () => v.strictObject({}),
+    input: noInput,
     run: ({ client }) => client.retrying(() => listGroups(client)),
   },
   groupOverviews: {
-    input: () => v.strictObject({}),
+    input: noInput,
     run: groupOverviews,
   },
   describeGroup: {
@@ -146,4 +132,4 @@ export const adminOperations: OperationTable<AdminOperationName, ClientSession> 
       }),
     run: waitFor,
   },
-};
+} satisfies Implementations<ClientSession>;

@@ -3,10 +3,8 @@ import { errorMessage } from '../../../base/error-text.ts';
 import { OttlaError } from '../../../base/ottla-error.ts';
 import { integer } from '../../client/checked-input.ts';
 import { TestkitError } from '../../public/errors.ts';
-import type { Operation, OperationTable } from '../operation.ts';
+import type { Implementations, Operation } from '../operation.ts';
 import type { BrokerAction } from './broker-control.ts';
-
-type BrokerOperationName = `${BrokerAction}Broker`;
 
 const BROKER_MESSAGE = 'must be the ID of a broker';
 
@@ -18,7 +16,7 @@ const input = () =>
     ),
   });
 
-function operationFor<Action extends BrokerAction>(action: Action): Operation<`${Action}Broker`> {
+function operationFor(action: BrokerAction) {
   return {
     input,
     async run({ cluster: { control } }, { broker }) {
@@ -35,13 +33,13 @@ function operationFor<Action extends BrokerAction>(action: Action): Operation<`$
       });
       return null;
     },
-  };
+  } satisfies Operation<`${BrokerAction}Broker`>;
 }
 
-export const brokerOperations: OperationTable<BrokerOperationName> = {
+export const brokerOperations = {
   killBroker: operationFor('kill'),
   restartBroker: operationFor('restart'),
   pauseBroker: operationFor('pause'),
   isolateBroker: operationFor('isolate'),
   healBroker: operationFor('heal'),
-};
+} satisfies Implementations;

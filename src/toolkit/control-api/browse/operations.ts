@@ -5,12 +5,10 @@ import { topicStatistics } from '../../client/browse/topic-statistics.ts';
 import { integer } from '../../client/checked-input.ts';
 import { PARTITION_MAX } from '../../client/records/encoded-record.ts';
 import { expression, filterField, optional, searchField, topicField } from '../input-fields.ts';
-import type { OperationTable } from '../operation.ts';
+import type { Implementations } from '../operation.ts';
 import { encodingField } from '../records/operations.ts';
 import { decodeField } from '../schemas/operations.ts';
 import type { Session } from '../session.ts';
-
-type Names = 'browseRecords' | 'tailRecords' | 'exportRecords' | 'readRecord' | 'topicStatistics';
 
 const CLEANUP_POLICY = 'cleanup.policy';
 const LIMIT_MAX = 500;
@@ -47,7 +45,7 @@ const pageFields = () => ({
   ),
 });
 
-export const browseOperations: OperationTable<Names> = {
+export const browseOperations = {
   browseRecords: {
     input: () => v.strictObject({ ...pageFields(), columns: columnsField() }),
     run: browseRecords,
@@ -93,7 +91,7 @@ export const browseOperations: OperationTable<Names> = {
       }),
     run: (session, input) => topicStatistics(session, input, cleanupPolicies(session)),
   },
-};
+} satisfies Implementations;
 
 /** DescribeConfigs would work out every setting of every topic, so this one is read from the metadata image. */
 function cleanupPolicies(session: Session): (topic: string) => string | null {

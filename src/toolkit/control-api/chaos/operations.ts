@@ -2,18 +2,17 @@ import * as v from 'valibot';
 import { CHAOS_SEED_MAX } from '../../../base/chaos-seed.ts';
 import { integer } from '../../client/checked-input.ts';
 import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
-import { flag, name, optional, text } from '../input-fields.ts';
+import { flag, name, noInput, optional, text } from '../input-fields.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
-import type { OperationTable } from '../operation.ts';
+import type { Implementations } from '../operation.ts';
 import { assignRun, expireDeadMembers, leaveRun } from './agent.ts';
 import { awaitMetadata, quiesceBroker, resumeClients } from './cluster-changes.ts';
 import { chaosStatus, describeChaos, finishCrash, startChaos, stopChaos, waitForCrash } from './cluster-chaos.ts';
 import { director, lastDirectedRun } from './director.ts';
 import { allKinds } from './lanes.ts';
 
-type ChaosOperationName = 'startChaos' | 'chaosStatus' | 'describeChaos' | 'stopChaos' | 'waitForCrash' | 'finishCrash';
-
-const ofRun = (fields: v.ObjectEntries = {}) => v.strictObject({ id: name('The ID of the run.'), ...fields });
+const ofRun = <Fields extends v.ObjectEntries>(fields: Fields) =>
+  v.strictObject({ id: name('The ID of the run.'), ...fields });
 const timeout = (description: string) => optional(integer(0, WAIT_MAX_MS), description);
 
 const settings = () =>
@@ -30,10 +29,10 @@ const settings = () =>
     crash: optional(flag(), 'Whether the caller waits for the moments at which to crash the application.'),
   });
 
-export const chaosOperations: OperationTable<ChaosOperationName> = {
+export const chaosOperations = {
   startChaos: { input: settings, run: (session, input) => startChaos(session, input) },
-  chaosStatus: { input: () => v.strictObject({}), run: (session) => chaosStatus(session) },
-  describeChaos: { input: ofRun, run: (session, input) => describeChaos(session, input) },
+  chaosStatus: { input: noInput, run: (session) => chaosStatus(session) },
+  describeChaos: { input: () => ofRun({}), run: (session, input) => describeChaos(session, input) },
   stopChaos: {
     input: () =>
       ofRun({
@@ -50,7 +49,7 @@ export const chaosOperations: OperationTable<ChaosOperationName> = {
     input: () => ofRun({ number: v.pipe(integer(1), v.description('The number of the moment.')) }),
     run: (session, input) => finishCrash(session, input),
   },
-};
+} satisfies Implementations;
 
 export const chaosNodeOperations = (): NodeOperations => [
   ...Object.values(director),

@@ -1,10 +1,10 @@
-import * as v from 'valibot';
+import { noInput } from '../input-fields.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
-import type { OperationTable } from '../operation.ts';
+import type { Implementations } from '../operation.ts';
 import { listClients, readClients } from './connected-clients.ts';
 
-export const clientOperations: OperationTable<'listClients'> = {
-  listClients: { input: () => v.strictObject({}), run: listClients },
-};
+export const connectedClientOperations = {
+  listClients: { input: noInput, run: listClients },
+} satisfies Implementations;
 
-export const clientNodeOperations: NodeOperations = [readClients];
+export const connectedClientNodeOperations: NodeOperations = [readClients];

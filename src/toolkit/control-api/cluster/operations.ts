@@ -1,20 +1,18 @@
-import * as v from 'valibot';
 import { errors } from '../../../wire/errors.ts';
 import type { FaultChoices } from '../../public/cluster.ts';
 import { subjectKeysOf } from '../faults/request-subjects.ts';
 import { apiExemption } from '../faults/rule.ts';
+import { noInput } from '../input-fields.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
-import type { OperationTable } from '../operation.ts';
+import type { Implementations } from '../operation.ts';
 import type { Session } from '../session.ts';
 import { describeCluster, listPartitions, readTraffic } from './cluster-status.ts';
 
-const noInput = () => v.strictObject({});
-
-export const clusterOperations: OperationTable<'describeCluster' | 'listPartitions' | 'faultChoices'> = {
+export const clusterOperations = {
   describeCluster: { input: noInput, run: describeCluster },
   listPartitions: { input: noInput, run: listPartitions },
   faultChoices: { input: noInput, run: faultChoices },
-};
+} satisfies Implementations;
 
 export const clusterNodeOperations: NodeOperations = [readTraffic];
 

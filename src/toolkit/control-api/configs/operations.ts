@@ -5,15 +5,7 @@ import { alterConfigs } from '../../client/configs/alter-configs.ts';
 import { brokerTarget, groupTarget, topicTarget } from '../../client/configs/config-target.ts';
 import { describeConfigs } from '../../client/configs/describe-configs.ts';
 import { name, text } from '../input-fields.ts';
-import type { OperationTable } from '../operation.ts';
-
-type ConfigOperationName =
-  | 'topicConfigs'
-  | 'setTopicConfigs'
-  | 'brokerConfigs'
-  | 'setBrokerConfigs'
-  | 'groupConfigs'
-  | 'setGroupConfigs';
+import type { Implementations } from '../operation.ts';
 
 const NAME_LENGTH_MAX = 300;
 const BROKER_MESSAGE = 'must be the ID of a broker, or "all"';
@@ -35,7 +27,7 @@ const changes = () =>
     v.description('The new values by name. Null removes a setting, so that it inherits its value again.'),
   );
 
-export const configOperations: OperationTable<ConfigOperationName, ClientSession> = {
+export const configOperations = {
   topicConfigs: {
     input: () => v.strictObject({ topic: topic() }),
     run: async (session, input) => describeConfigs(session, await topicTarget(session, input.topic)),
@@ -60,4 +52,4 @@ export const configOperations: OperationTable<ConfigOperationName, ClientSession
     input: () => v.strictObject({ group: group(), configs: changes() }),
     run: async (session, input) => alterConfigs(session, groupTarget(input.group), input.configs),
   },
-};
+} satisfies Implementations<ClientSession>;

@@ -4,10 +4,10 @@ import type { ClientSession } from '../../client/client-session.ts';
 import { copyRecords } from '../../client/copy/copy-records.ts';
 import { PARTITION_MAX } from '../../client/records/encoded-record.ts';
 import { filterField, flag, name, optional, searchField, topicField } from '../input-fields.ts';
-import type { OperationTable } from '../operation.ts';
+import type { Implementations } from '../operation.ts';
 import { partitionerField } from '../schemas/operations.ts';
 
-export const replayOperations: OperationTable<'copyRecords', ClientSession> = {
+export const copyOperations = {
   copyRecords: {
     input: () =>
       v.strictObject({
@@ -33,4 +33,4 @@ export const replayOperations: OperationTable<'copyRecords', ClientSession> = {
       }),
     run: copyRecords,
   },
-};
+} satisfies Implementations<ClientSession>;

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import type { ClientSession } from '../../client/client-session.ts';
 import { verifyDelivery } from '../../client/delivery/verify-delivery.ts';
 import { expression, flag, name, optional } from '../input-fields.ts';
-import type { OperationTable } from '../operation.ts';
+import type { Implementations } from '../operation.ts';
 
 const TOPICS_MAX = 100;
 export const IDS_MAX = 1_000_000;
@@ -22,7 +22,7 @@ const identity = () =>
     'must be an object with a header or an expression',
   );
 
-export const deliveryOperations: OperationTable<'verifyDelivery', ClientSession> = {
+export const deliveryOperations = {
   verifyDelivery: {
     input: () =>
       v.strictObject({
@@ -41,4 +41,4 @@ export const deliveryOperations: OperationTable<'verifyDelivery', ClientSession>
       }),
     run: (session, input) => verifyDelivery(session, input),
   },
-};
+} satisfies Implementations<ClientSession>;

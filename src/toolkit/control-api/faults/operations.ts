@@ -1,7 +1,8 @@
 import * as v from 'valibot';
 import { timeoutField } from '../../client/wait-timeouts.ts';
+import { noInput } from '../input-fields.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
-import type { OperationTable } from '../operation.ts';
+import type { Implementations } from '../operation.ts';
 import {
   hasLostFaults,
   installFault,
@@ -20,23 +21,13 @@ import {
   verifyFaults,
   waitForFault,
 } from './cluster-faults.ts';
-import { ruleSchema } from './rule.ts';
-
-type FaultOperationName =
-  | 'addFault'
-  | 'listFaults'
-  | 'describeFault'
-  | 'waitForFault'
-  | 'releaseFault'
-  | 'removeFault'
-  | 'verifyFaults';
+import { ruleValidator } from './rule.ts';
 
 const faultId = () => v.pipe(v.string('must be a string'), v.description('The ID of the fault.'));
 const onlyId = () => v.strictObject({ id: faultId() });
-const noInput = () => v.strictObject({});
 
-export const faultOperations: OperationTable<FaultOperationName> = {
-  addFault: { input: ruleSchema, run: addFault },
+export const faultOperations = {
+  addFault: { input: ruleValidator, run: addFault },
   listFaults: { input: noInput, run: listFaults },
   describeFault: { input: onlyId, run: describeFault },
   waitForFault: {
@@ -50,7 +41,7 @@ export const faultOperations: OperationTable<FaultOperationName> = {
   releaseFault: { input: onlyId, run: releaseFault },
   removeFault: { input: onlyId, run: removeFault },
   verifyFaults: { input: noInput, run: verifyFaults },
-};
+} satisfies Implementations;
 
 export const faultNodeOperations: NodeOperations = [
   installFault,

@@ -7,6 +7,7 @@ import { integer } from '../../client/checked-input.ts';
 import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { FaultRule } from '../../public/faults.ts';
+import { optional } from '../input-fields.ts';
 import type { ClusterLinks } from '../link/cluster-links.ts';
 import { MATCHER_KEYS } from './matching.ts';
 import { SUBJECT_KEYS, subjectKeysOf } from './request-subjects.ts';
@@ -14,9 +15,7 @@ import { SUBJECT_KEYS, subjectKeysOf } from './request-subjects.ts';
 const INT32_MAX = 0x7fff_ffff;
 const TEXT_LENGTH_MAX = 1000;
 
-export function ruleSchema(): v.GenericSchema {
-  const field = (schema: v.GenericSchema, description: string) =>
-    v.optional(v.pipe(schema, v.description(description)));
+export function ruleValidator() {
   const text = () =>
     v.pipe(
       v.string('must be a string'),
@@ -25,27 +24,27 @@ export function ruleSchema(): v.GenericSchema {
   const name = () => v.pipe(text(), v.nonEmpty('must be a name'));
   const flag = () => v.boolean('must be true or false');
   return v.strictObject({
-    api: field(name(), 'Matches the requests of a Kafka API, such as Produce.'),
-    topic: field(name(), 'Matches requests that name this topic.'),
-    partition: field(integer(0, INT32_MAX), 'Matches requests that name this partition.'),
-    group: field(name(), 'Matches requests that name this group.'),
-    transactionalId: field(name(), 'Matches requests that name this transactional ID.'),
-    clientId: field(text(), 'Matches requests with this client ID.'),
-    nodeId: field(integer(0, INT32_MAX), 'Limits the fault to one broker.'),
-    skip: field(integer(0), 'The number of matching requests to let through first. Defaults to 0.'),
-    times: field(
+    api: optional(name(), 'Matches the requests of a Kafka API, such as Produce.'),
+    topic: optional(name(), 'Matches requests that name this topic.'),
+    partition: optional(integer(0, INT32_MAX), 'Matches requests that name this partition.'),
+    group: optional(name(), 'Matches requests that name this group.'),
+    transactionalId: optional(name(), 'Matches requests that name this transactional ID.'),
+    clientId: optional(text(), 'Matches requests with this client ID.'),
+    nodeId: optional(integer(0, INT32_MAX), 'Limits the fault to one broker.'),
+    skip: optional(integer(0), 'The number of matching requests to let through first. Defaults to 0.'),
+    times: optional(
       v.union(
         [integer(1, undefined, '"always"'), v.literal('always')],
         'must be a whole number of at least 1, or "always"',
       ),
       'The number of requests to affect, or "always". Defaults to 1.',
     ),
-    when: field(v.picklist(['before', 'after']), 'Whether the effect comes before or after the request is applied.'),
-    error: field(name(), 'Responds with this Kafka error, such as NOT_ENOUGH_REPLICAS.'),
-    disconnect: field(flag(), 'Closes the connection instead of responding.'),
-    delayMs: field(integer(0, WAIT_MAX_MS), 'Delays the request, or each write to a slow disk.'),
-    hold: field(flag(), 'Holds the request until the fault is released or removed.'),
-    disk: field(v.picklist(['full', 'slow']), 'Makes the disk full or slow until the fault is removed.'),
+    when: optional(v.picklist(['before', 'after']), 'Whether the effect comes before or after the request is applied.'),
+    error: optional(name(), 'Responds with this Kafka error, such as NOT_ENOUGH_REPLICAS.'),
+    disconnect: optional(flag(), 'Closes the connection instead of responding.'),
+    delayMs: optional(integer(0, WAIT_MAX_MS), 'Delays the request, or each write to a slow disk.'),
+    hold: optional(flag(), 'Holds the request until the fault is released or removed.'),
+    disk: optional(v.picklist(['full', 'slow']), 'Makes the disk full or slow until the fault is removed.'),
   });
 }
 

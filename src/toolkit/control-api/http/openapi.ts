@@ -2,7 +2,7 @@
 import { type ConversionConfig, type JsonSchema, toJsonSchema, toJsonSchemaDefs } from '@valibot/to-json-schema';
 import * as v from 'valibot';
 import { version } from '../../../base/version.ts';
-import { inputSchema } from '../../client/checked-input.ts';
+import { inputValidator } from '../../client/checked-input.ts';
 import type { OperationName } from '../../public/operations.ts';
 import { OPERATIONS } from '../operations.ts';
 import { OUTPUTS, TYPES } from './outputs.generated.ts';
@@ -20,7 +20,7 @@ const DESCRIPTION =
 const WARNING = 'Says why the result may be incomplete, as when a filter failed on some records.';
 
 export function openApiDocument(): object {
-  const named = { FaultRule: inputSchema(OPERATIONS.addFault) };
+  const named = { FaultRule: inputValidator(OPERATIONS.addFault) };
   const outputs: Record<OperationName, object | null> = OUTPUTS satisfies TrueOutputs;
   // JSON Schema cannot express checks that are functions. Leaving them out only makes a schema more permissive.
   const config = {
@@ -50,7 +50,7 @@ export function openApiDocument(): object {
     },
   };
   for (const [name, route] of allRoutes()) {
-    const input = convert(inputSchema(OPERATIONS[name]));
+    const input = convert(inputValidator(OPERATIONS[name]));
     const body =
       name === 'produce'
         ? { type: 'array', items: { $ref: `${COMPONENTS}NewRecord` } }

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { quoted } from '../../../base/phrases.ts';
 import { printable } from '../../../base/printable.ts';
 import type { Steps } from '../../../base/steps.ts';
-import { checkedInput, inputSchema } from '../../client/checked-input.ts';
+import { checkedInput, inputValidator } from '../../client/checked-input.ts';
 import { partsOf } from '../../client/records/json-source.ts';
 import { HttpError } from '../../http/responses.ts';
 import { isWhitespace } from '../../json/json-literals.ts';
@@ -37,7 +37,7 @@ export function queryOf(search: string): URLSearchParams {
 }
 
 export function inputOfQuery(match: RouteMatch, query: URLSearchParams): object {
-  const { entries = {} } = inputSchema(OPERATIONS[match.name]) as { entries?: v.ObjectEntries };
+  const { entries = {} } = inputValidator(OPERATIONS[match.name]) as { entries?: v.ObjectEntries };
   const fields = [...new Set(query.keys())].map((field) => {
     const schema = Object.hasOwn(entries, field) ? entries[field] : undefined;
     const texts = query.getAll(field);

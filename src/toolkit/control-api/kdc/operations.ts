@@ -1,14 +1,14 @@
 import * as v from 'valibot';
 import { integer } from '../../client/checked-input.ts';
-import { flag, optional } from '../input-fields.ts';
-import type { OperationTable } from '../operation.ts';
+import { flag, noInput, optional } from '../input-fields.ts';
+import type { Implementations } from '../operation.ts';
 import { changeKdc } from './cluster-kdc.ts';
 import { KDC_DURATION_MAX_MS, TICKET_LIFETIME_MIN_MS } from './kdc-durations.ts';
 
 const duration = (minMs: number, description: string) => optional(integer(minMs, KDC_DURATION_MAX_MS), description);
 
-export const kdcOperations: OperationTable<'kdc' | 'changeKdc'> = {
-  kdc: { input: () => v.strictObject({}), run: ({ cluster }) => changeKdc(cluster, {}) },
+export const kdcOperations = {
+  kdc: { input: noInput, run: ({ cluster }) => changeKdc(cluster, {}) },
   changeKdc: {
     input: () =>
       v.strictObject({
@@ -19,4 +19,4 @@ export const kdcOperations: OperationTable<'kdc' | 'changeKdc'> = {
       }),
     run: ({ cluster }, change) => changeKdc(cluster, change),
   },
-};
+} satisfies Implementations;

@@ -12,7 +12,7 @@ import { TestkitError } from '../../public/errors.ts';
 import { adviceNodeOperations } from '../advice/operations.ts';
 import { insightNodeOperations } from '../broker-insight.ts';
 import { chaosNodeOperations } from '../chaos/operations.ts';
-import { clientNodeOperations } from '../clients/operations.ts';
+import { connectedClientNodeOperations } from '../clients/operations.ts';
 import { clusterNodeOperations } from '../cluster/operations.ts';
 import { eventNodeOperations } from '../events/operations.ts';
 import { faultNodeOperations } from '../faults/operations.ts';
@@ -32,7 +32,7 @@ function* nodeOperations(): Generator<NodeOperations[number]> {
   yield* timeNodeOperations;
   yield* resetNodeOperations;
   yield* eventNodeOperations;
-  yield* clientNodeOperations;
+  yield* connectedClientNodeOperations;
   yield* registryNodeOperations;
   yield* insightNodeOperations();
   yield* chaosNodeOperations();

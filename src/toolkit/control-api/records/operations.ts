@@ -5,7 +5,7 @@ import { integer } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import {
   type EncodedRecord,
-  newRecordsSchema,
+  newRecordsValidator,
   PARTITION_MAX,
   RECORDS_MAX,
   recordForSchemas,
@@ -17,7 +17,7 @@ import { timeoutField } from '../../client/wait-timeouts.ts';
 import type { NewRecord, RecordPosition } from '../../public/records.ts';
 import type { ProduceOptions } from '../../public/schemas.ts';
 import { expression, optional, topicField } from '../input-fields.ts';
-import type { OperationTable } from '../operation.ts';
+import type { Implementations } from '../operation.ts';
 import { decodeField, produceOptionFields } from '../schemas/operations.ts';
 
 /** The field affects only JSON output, so the `records` operation leaves it to the HTTP handler. */
@@ -28,18 +28,18 @@ export const encodingField = () =>
   );
 
 /** Only a caller in Node.js can pass a function. */
-function filterOrFunction(): v.GenericSchema {
+function filterOrFunction() {
   const text = expression();
   const schema = v.lazy((input) => (typeof input === 'function' ? v.function() : text));
   return optional(schema, 'A CEL expression that a record must match. atLeast and max count the matches.');
 }
 
-export const recordOperations: OperationTable<'produce' | 'records', ClientSession> = {
+export const recordOperations = {
   produce: {
     input: () =>
       v.strictObject({
         topic: topicField(),
-        records: newRecordsSchema(),
+        records: newRecordsValidator(),
         ...produceOptionFields(),
       }),
     async run(session, { topic, records, ...options }) {
@@ -65,7 +65,7 @@ export const recordOperations: OperationTable<'produce' | 'records', ClientSessi
       }),
     run: readTopic,
   },
-};
+} satisfies Implementations<ClientSession>;
 
 /** A key or value that has a schema holds JSON text. */
 export async function produceWithSchemas(

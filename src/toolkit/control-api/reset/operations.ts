@@ -1,7 +1,8 @@
 import * as v from 'valibot';
 import { listParticipants, readPresence } from '../clients/disconnected-clients.ts';
+import { described, noInput } from '../input-fields.ts';
 import { callReachable, type NodeOperations } from '../link/cluster-links.ts';
-import type { OperationTable } from '../operation.ts';
+import type { Implementations } from '../operation.ts';
 import { readChaosUse } from './chaos-use.ts';
 import { checkResetEnabled, holdClients, lockBroker, releaseClients, renewHold } from './client-hold.ts';
 import { removeClients } from './dead-clients.ts';
@@ -13,13 +14,11 @@ import { dropSnapshot, getSnapshot, putSnapshot, SnapshotStore, unknownSnapshot 
 import { readStartupConfigs } from './startup-snapshot.ts';
 import { readBroker, takeSnapshot } from './take-snapshot.ts';
 
-const described = (schema: v.GenericSchema, text: string): v.GenericSchema => v.pipe(schema, v.description(text));
-
 /** A snapshot holds the clients and copies every topic, so it needs the same permission as a reset. */
-export const resetOperations: OperationTable<'snapshot' | 'listSnapshots' | 'deleteSnapshot' | 'reset'> = {
-  snapshot: { input: () => v.strictObject({}), run: takeSnapshot },
+export const resetOperations = {
+  snapshot: { input: noInput, run: takeSnapshot },
   listSnapshots: {
-    input: () => v.strictObject({}),
+    input: noInput,
     run: async ({ cluster }) => cluster.home.service(SnapshotStore).list(),
   },
   deleteSnapshot: {
@@ -49,7 +48,7 @@ export const resetOperations: OperationTable<'snapshot' | 'listSnapshots' | 'del
       }),
     run: resetCluster,
   },
-};
+} satisfies Implementations;
 
 export const resetNodeOperations: NodeOperations = [
   readChaosUse,

@@ -7,12 +7,9 @@ import { PARTITIONERS } from '../../client/records/partitioner.ts';
 import { INT32_MAX, SCHEMA_TYPES } from '../../client/schemas/registry-entries.ts';
 import { checkSchema, deleteSubject, registerSchema, setCompatibility } from '../../client/schemas/subject-changes.ts';
 import { describeSchema, listSchemas } from '../../client/schemas/subjects.ts';
-import type { OperationTable } from '../operation.ts';
+import { described, noInput, optional } from '../input-fields.ts';
+import type { Implementations } from '../operation.ts';
 
-type Names = 'listSchemas' | 'describeSchema' | 'registerSchema' | 'checkSchema' | 'deleteSubject' | 'setCompatibility';
-
-const described = (schema: v.GenericSchema, description: string) => v.pipe(schema, v.description(description));
-const optional = (schema: v.GenericSchema, description: string) => v.optional(described(schema, description));
 const subjectName = (rule = 'must be the name of a subject') => v.pipe(v.string(rule), v.nonEmpty(rule));
 const subjectField = () => described(subjectName(), 'The name of the subject, such as orders-value.');
 
@@ -81,8 +78,8 @@ export const decodeField = () =>
     'Decodes the keys and values that name a registered schema, and those of internal topics.',
   );
 
-export const schemaOperations: OperationTable<Names, ClientSession> = {
-  listSchemas: { input: () => v.strictObject({}), run: listSchemas },
+export const schemaOperations = {
+  listSchemas: { input: noInput, run: listSchemas },
   describeSchema: {
     input: () =>
       v.strictObject({
@@ -119,4 +116,4 @@ export const schemaOperations: OperationTable<Names, ClientSession> = {
       }),
     run: setCompatibility,
   },
-};
+} satisfies Implementations<ClientSession>;

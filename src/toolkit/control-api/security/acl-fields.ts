@@ -1,4 +1,4 @@
-/** The input schemas of ACL rules, filters and queries. */
+/** The validators of ACL rules, filters and queries. */
 import * as v from 'valibot';
 import { OPERATION_CODES, RESOURCE_TYPE_CODES } from '../../../security/authorization/acl-types.ts';
 import { flag, name, optional } from '../input-fields.ts';
@@ -14,7 +14,7 @@ const resourceFields = () => ({
   resourceName: v.optional(name('The name of a resource of any type.')),
 });
 
-export function aclRuleSchema(): v.GenericSchema {
+export function aclRuleValidator() {
   const operation = v.picklist(['ALL', ...Object.keys(OPERATION_CODES)]);
   return v.strictObject(
     {
@@ -35,11 +35,11 @@ export function aclRuleSchema(): v.GenericSchema {
   );
 }
 
-export function aclFilterSchema(): v.GenericSchema {
+export function aclFilterValidator() {
   return v.strictObject({ principal: v.optional(principal()), ...resourceFields() });
 }
 
-export function aclQuerySchema(): v.GenericSchema {
+export function aclQueryValidator() {
   return v.strictObject({
     principal: principal(),
     operation: v.pipe(v.picklist(Object.keys(OPERATION_CODES)), v.description('The operation to check.')),

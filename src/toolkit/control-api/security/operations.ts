@@ -6,31 +6,20 @@ import { scramMechanisms } from '../../../metadata/scram-credential.ts';
 import { integer } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import type { Acl, AclRule } from '../../public/security.ts';
-import { name, optional } from '../input-fields.ts';
-import type { OperationTable } from '../operation.ts';
+import { name, noInput, optional } from '../input-fields.ts';
+import type { Implementations } from '../operation.ts';
 import type { Session } from '../session.ts';
-import { aclFilterSchema, aclQuerySchema, aclRuleSchema } from './acl-fields.ts';
+import { aclFilterValidator, aclQueryValidator, aclRuleValidator } from './acl-fields.ts';
 import { ACLS_MAX, type Expansion, expandRules, invalid } from './acl-rules.ts';
 import { addAcls, listAcls, removeAcls } from './acls.ts';
 import { checkWithAuthorizer, checkWithListedAcls } from './check-acl.ts';
 import { DEFAULT_ENTITY, listQuotas, setQuotas } from './quotas.ts';
 import { deleteCredentials, listUsers, setUser, unknownUser } from './users.ts';
 
-type SecurityOperationName =
-  | 'listAcls'
-  | 'addAcls'
-  | 'removeAcls'
-  | 'checkAcl'
-  | 'listUsers'
-  | 'setUser'
-  | 'deleteUser'
-  | 'listQuotas'
-  | 'setQuotas';
-
 const rules = () =>
   v.strictObject({
     acls: v.pipe(
-      v.array(aclRuleSchema(), 'must be an array of rules'),
+      v.array(aclRuleValidator(), 'must be an array of rules'),
       v.description(`Each rule stands for one ACL per operation and resource, up to ${ACLS_MAX} ACLs in all.`),
     ),
   });
@@ -51,8 +40,8 @@ function credentialFields() {
   };
 }
 
-export const securityOperations: OperationTable<SecurityOperationName, ClientSession> = {
-  listAcls: { input: aclFilterSchema, run: listAcls },
+export const securityOperations = {
+  listAcls: { input: aclFilterValidator, run: listAcls },
   addAcls: {
     input: rules,
     async run(session, input) {
@@ -66,11 +55,11 @@ export const securityOperations: OperationTable<SecurityOperationName, ClientSes
     run: async (session, input) => removeAcls(session, await expanded(session, input.acls, 'remove')),
   },
   checkAcl: {
-    input: aclQuerySchema,
+    input: aclQueryValidator,
     run: async (session, query) =>
       isInBroker(session) ? checkWithAuthorizer(session, query) : checkWithListedAcls(session, query),
   },
-  listUsers: { input: () => v.strictObject({}), run: listUsers },
+  listUsers: { input: noInput, run: listUsers },
   setUser: {
     input: () => v.strictObject({ user: user(), ...credentialFields() }),
     async run(session, input) {
@@ -89,7 +78,7 @@ export const securityOperations: OperationTable<SecurityOperationName, ClientSes
       return null;
     },
   },
-  listQuotas: { input: () => v.strictObject({}), run: listQuotas },
+  listQuotas: { input: noInput, run: listQuotas },
   setQuotas: {
     input: () =>
       v.strictObject({
@@ -106,7 +95,7 @@ export const securityOperations: OperationTable<SecurityOperationName, ClientSes
       return null;
     },
   },
-};
+} satisfies Implementations<ClientSession>;
 
 async function expanded(
   session: ClientSession,

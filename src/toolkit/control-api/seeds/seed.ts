@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { quoted } from '../../../base/phrases.ts';
 import { checked } from '../../client/checked-input.ts';
-import { type EncodedRecord, newRecordsSchema, recordForSchemas } from '../../client/records/encoded-record.ts';
+import { type EncodedRecord, newRecordsValidator, recordForSchemas } from '../../client/records/encoded-record.ts';
 import { partitionOf } from '../../client/records/partitioner.ts';
 import { withCopiedRecords } from '../../public/copied-record.ts';
 import type { NewRecord } from '../../public/records.ts';
@@ -47,7 +47,7 @@ export function seedOf(topic: string, given: unknown, options: ProduceOptions = 
   const seed = { topic, files: [], partitioner: options.partitioner, ...(hasSchema(options) && { encoding: options }) };
   if (given instanceof ParsedRecords) return { ...seed, records: given.records };
   const records = withCopiedRecords(given as readonly NewRecord[], options);
-  checked(subject, v.object({ records: newRecordsSchema() }), { records });
+  checked(subject, v.object({ records: newRecordsValidator() }), { records });
   return { ...seed, records: records.map((record, index) => recordForSchemas(record, index, options, subject)) };
 }
 

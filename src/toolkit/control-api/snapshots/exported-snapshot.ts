@@ -42,7 +42,7 @@ export function importSnapshot(subject: string, { version, content }: ExportedSn
   const invalid = (problem: string) => new TestkitError('OTTLA_INVALID_ARGUMENT', `${subject}: ${problem}`);
   if (!Number.isInteger(version) || version < 1) throw invalid('the snapshot has no valid version. Export it again.');
   if (version !== VERSION) throw invalid('the snapshot is in the format of a later release. Upgrade Ottla.');
-  const stored = snapshotFromJson(checked(subject, contentSchema(), content, { abortEarly: true }));
+  const stored = snapshotFromJson(checked(subject, contentValidator(), content, { abortEarly: true }));
   if (new Set(stored.topics.map(({ name }) => name)).size < stored.topics.length) throw invalid('a topic is repeated.');
   for (const { name, partitions } of stored.topics) {
     const index = partitions.findIndex((partition) => !isWellFormed(partition));
@@ -65,7 +65,7 @@ function isWellFormed({ batches, startOffset, endOffset }: StoredPartition): boo
   return nextOffset <= endOffset;
 }
 
-function contentSchema() {
+function contentValidator() {
   const configs = v.record(v.string(), v.string());
   const partition = v.strictObject({ startOffset: integer(0), endOffset: integer(0), batches: v.string() });
   const offset = v.strictObject({

@@ -2,18 +2,18 @@ import * as v from 'valibot';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
 import type { Permissions } from '../../../security/authorization/permissions.ts';
 import { TestkitError } from '../../public/errors.ts';
-import type { OperationTable } from '../operation.ts';
+import type { Implementations } from '../operation.ts';
 import { findSnapshot, SNAPSHOT_BYTES_MAX, SnapshotStore, unknownSnapshot } from '../reset/snapshot-store.ts';
 import type { StoredSnapshot } from '../reset/stored-snapshot.ts';
 import type { Session } from '../session.ts';
 import { exportedSnapshot } from './exported-snapshot.ts';
 
-export const copyOperations: OperationTable<'exportSnapshot'> = {
+export const snapshotOperations = {
   exportSnapshot: {
     input: () => v.strictObject({ id: v.pipe(v.string(), v.description('The ID of the snapshot.')) }),
     run: async (session, { id }) => exportedSnapshot(await exportableSnapshot(session, id)),
   },
-};
+} satisfies Implementations;
 
 /** A snapshot from another broker is in memory as a frame, as text, as parsed base64 and as bytes. */
 const TRANSFER_BYTES = 4 * SNAPSHOT_BYTES_MAX;

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { NodeOperations } from '../link/cluster-links.ts';
-import type { OperationTable } from '../operation.ts';
+import type { Implementations } from '../operation.ts';
 import { advance, leadAdvance } from './advance.ts';
 import {
   ageLocks,
@@ -24,7 +24,7 @@ const name = (description: string) =>
     v.description(description),
   );
 
-export const timeOperations: OperationTable<'advance' | 'expireMember'> = {
+export const timeOperations = {
   advance: {
     input: () =>
       v.strictObject({
@@ -43,7 +43,7 @@ export const timeOperations: OperationTable<'advance' | 'expireMember'> = {
       }),
     run: expireMember,
   },
-};
+} satisfies Implementations;
 
 export const timeNodeOperations: NodeOperations = [
   leadAdvance,

@@ -3,13 +3,13 @@ import { abortTransaction } from '../../client/admin/transactions/abort.ts';
 import { listTransactions } from '../../client/admin/transactions/list.ts';
 import { integer } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
-import { name, optional } from '../input-fields.ts';
-import type { OperationTable } from '../operation.ts';
+import { name, noInput, optional } from '../input-fields.ts';
+import type { Implementations } from '../operation.ts';
 
 const INT32_MAX = 0x7fff_ffff;
 
-export const transactionOperations: OperationTable<'listTransactions' | 'abortTransaction', ClientSession> = {
-  listTransactions: { input: () => v.strictObject({}), run: listTransactions },
+export const transactionOperations = {
+  listTransactions: { input: noInput, run: listTransactions },
   abortTransaction: {
     input: () =>
       v.strictObject({
@@ -20,4 +20,4 @@ export const transactionOperations: OperationTable<'listTransactions' | 'abortTr
       }),
     run: abortTransaction,
   },
-};
+} satisfies Implementations<ClientSession>;

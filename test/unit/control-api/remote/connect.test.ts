@@ -120,6 +120,15 @@ describe('connect', () => {
     await expect.poll(sockets, { timeout: 30_000 }).toBeLessThanOrEqual(before);
   });
 
+  it('returns the same leaders as the cluster', async () => {
+    const cluster = await startTestkit('cluster', { topics: [{ name: 'orders', partitions: 2 }] });
+    const testkit = await connect(cluster.bootstrapServers);
+    expect(await testkit.leaderOf('orders')).toBe(cluster.leaderOf('orders'));
+    expect(await testkit.leaderOf('orders', 1)).toBe(cluster.leaderOf('orders', 1));
+    expect(await testkit.leaderOf('orders', 2)).toBeNull();
+    expect(await testkit.leaderOf('absent')).toBeNull();
+  });
+
   it('moves to the next address when a broker is isolated or killed', async () => {
     const cluster = await startTestkit('cluster', { topics: [{ name: 'orders', replicas: 3 }] });
     const testkit = await connect(cluster.bootstrapServers.split(','));

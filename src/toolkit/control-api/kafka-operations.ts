@@ -2,17 +2,17 @@
 
 import { adminOperations } from './admin/operations.ts';
 import { configOperations } from './configs/operations.ts';
-import { replayOperations } from './copy/operations.ts';
+import { copyOperations } from './copy/operations.ts';
 import { deliveryOperations } from './delivery/operations.ts';
 import { schemaOperations } from './schemas/operations.ts';
 import { securityOperations } from './security/operations.ts';
 import { transactionOperations } from './transactions/operations.ts';
 
-export const CLIENT_OPERATIONS = {
+export const KAFKA_OPERATIONS = {
   ...adminOperations,
   ...configOperations,
   ...deliveryOperations,
-  ...replayOperations,
+  ...copyOperations,
   ...schemaOperations,
   ...securityOperations,
   ...transactionOperations,
