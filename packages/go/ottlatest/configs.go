@@ -56,28 +56,6 @@ func settingText(name string, value any) (string, error) {
 	return "", fmt.Errorf("the setting %s must be a string, a number, a bool, a []string or a time.Duration, not a %T", name, value)
 }
 
-// ConfigEntry is one setting of a topic, a group or a broker.
-type ConfigEntry struct {
-	Name string `json:"name"`
-	// Value is nil if the setting has no value or is sensitive.
-	Value *string `json:"value"`
-	// Source is topic, group, broker, cluster, startup or default.
-	Source       string  `json:"source"`
-	DefaultValue *string `json:"defaultValue"`
-	// InheritedValue would apply if the setting were removed from its source.
-	InheritedValue *string `json:"inheritedValue"`
-	// Type is Kafka's name for the type, such as LONG or LIST.
-	Type        string `json:"type"`
-	ValidValues string `json:"validValues"`
-	ReadOnly    bool   `json:"readOnly"`
-	// PerBroker is true if the setting can be changed only for one broker at a time.
-	PerBroker bool `json:"perBroker"`
-	Sensitive bool `json:"sensitive"`
-	// Ignored is true if Ottla accepts the setting without acting on it.
-	Ignored       bool   `json:"ignored"`
-	Documentation string `json:"documentation"`
-}
-
 // ConfigEntries holds all settings of a topic, a group or a broker.
 type ConfigEntries []ConfigEntry
 
@@ -101,16 +79,6 @@ func brokerSegment(nodeID int) any {
 	return nodeID
 }
 
-// TopicConfigs returns all settings of a topic, including the inherited ones.
-func (b *Broker) TopicConfigs(ctx context.Context, topic string) (ConfigEntries, error) {
-	return fetch[ConfigEntries](ctx, b, get("topics", topic, "configs"))
-}
-
-// SetTopicConfigs changes settings of a topic, and returns when the running brokers have them.
-func (b *Broker) SetTopicConfigs(ctx context.Context, topic string, changes Settings) error {
-	return b.run(ctx, post("topics", topic, "configs").withBody(map[string]any{"configs": changes}))
-}
-
 // BrokerConfigs returns the settings of one broker or of [AllBrokers].
 func (b *Broker) BrokerConfigs(ctx context.Context, nodeID int) (ConfigEntries, error) {
 	return fetch[ConfigEntries](ctx, b, get("brokers", brokerSegment(nodeID), "configs"))
@@ -119,14 +87,4 @@ func (b *Broker) BrokerConfigs(ctx context.Context, nodeID int) (ConfigEntries, 
 // SetBrokerConfigs changes dynamic settings of one broker or of [AllBrokers].
 func (b *Broker) SetBrokerConfigs(ctx context.Context, nodeID int, changes Settings) error {
 	return b.run(ctx, post("brokers", brokerSegment(nodeID), "configs").withBody(map[string]any{"configs": changes}))
-}
-
-// GroupConfigs returns all settings of a group, which need not exist yet.
-func (b *Broker) GroupConfigs(ctx context.Context, group string) (ConfigEntries, error) {
-	return fetch[ConfigEntries](ctx, b, get("groups", group, "configs"))
-}
-
-// SetGroupConfigs changes settings of a group, which need not exist yet.
-func (b *Broker) SetGroupConfigs(ctx context.Context, group string, changes Settings) error {
-	return b.run(ctx, post("groups", group, "configs").withBody(map[string]any{"configs": changes}))
 }

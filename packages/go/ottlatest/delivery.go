@@ -12,12 +12,6 @@ const (
 	ExactlyOnce Guarantee = "exactly-once"
 )
 
-// RecordIdentity says how to identify a record. [ByHeader] and [ByExpression] create one.
-type RecordIdentity struct {
-	Header     string `json:"header,omitempty"`
-	Expression string `json:"expression,omitempty"`
-}
-
 // ByHeader identifies a record by the value of a header.
 func ByHeader(name string) *RecordIdentity { return &RecordIdentity{Header: name} }
 
@@ -42,34 +36,6 @@ type DeliveryCheck struct {
 	Ordered *bool `json:"ordered,omitempty"`
 }
 
-// DeliveryReport has the numbers of records in a check that found no violation.
-type DeliveryReport struct {
-	// Inputs counts the records that had to be delivered, and Excluded those that the filter excluded.
-	Inputs    int `json:"inputs"`
-	Excluded  int `json:"excluded"`
-	Outputs   int `json:"outputs"`
-	Repeated  int `json:"repeated"`
-	Reordered int `json:"reordered"`
-	// Unmatched counts the outputs that belong to none of the Inputs.
-	Unmatched int `json:"unmatched"`
-	// Notes says what an open transaction, retention or compaction hid from the check.
-	Notes []string `json:"notes"`
-}
-
-// Advice is a risk that the broker can see in how a client behaves.
-type Advice struct {
-	// Kind is a stable name, such as acks-below-all.
-	Kind     string `json:"kind"`
-	ClientID string `json:"clientId"`
-	Topic    string `json:"topic"`
-	Group    string `json:"group"`
-	Evidence string `json:"evidence"`
-	Risk     string `json:"risk"`
-	// Setting is the setting to change, by its name in the Java client.
-	Setting string `json:"setting"`
-	Remedy  string `json:"remedy"`
-}
-
 // VerifyDelivery compares an application's output with its input. A violation has the code [CodeDeliveryViolated].
 func (b *Broker) VerifyDelivery(ctx context.Context, check DeliveryCheck) (DeliveryReport, error) {
 	body := struct {
@@ -81,9 +47,4 @@ func (b *Broker) VerifyDelivery(ctx context.Context, check DeliveryCheck) (Deliv
 		body.IDs = Ptr(append([]string{}, check.IDs...))
 	}
 	return fetch[DeliveryReport](ctx, b, post("delivery", "verify").withBody(body))
-}
-
-// Advice lists what is risky in how the clients behave.
-func (b *Broker) Advice(ctx context.Context) ([]Advice, error) {
-	return fetch[[]Advice](ctx, b, get("advice"))
 }

@@ -91,69 +91,7 @@ func (r *FaultRule) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// FaultStatus describes an installed fault.
-type FaultStatus struct {
-	ID   string    `json:"id"`
-	Rule FaultRule `json:"rule"`
-	// State is active, exhausted or removed.
-	State string `json:"state"`
-	Hits  int    `json:"hits"`
-	// Held is the number of requests that are being held.
-	Held int `json:"held"`
-	// NodeIDs lists the brokers on which the fault is in force. A broker that is down is not among them.
-	NodeIDs []int `json:"nodeIds"`
-	// NearestMiss describes the request that came closest to matching, until the first hit.
-	NearestMiss string `json:"nearestMiss"`
-}
-
-// FaultChoices lists the names that a [FaultRule] accepts.
-type FaultChoices struct {
-	APIs   []FaultAPI `json:"apis"`
-	Errors []string   `json:"errors"`
-}
-
-// FaultAPI is a Kafka API with the matchers that its requests support, apart from the client ID and the node ID.
-type FaultAPI struct {
-	Name     string   `json:"name"`
-	Matchers []string `json:"matchers"`
-}
-
 // AddFault installs a fault.
 func (b *Broker) AddFault(ctx context.Context, rule FaultRule) (FaultStatus, error) {
 	return fetch[FaultStatus](ctx, b, post("faults").withBody(rule))
-}
-
-// Faults lists the installed faults with their hits.
-func (b *Broker) Faults(ctx context.Context) ([]FaultStatus, error) {
-	return fetch[[]FaultStatus](ctx, b, get("faults"))
-}
-
-// FaultStatus describes a fault, also after it has been removed.
-func (b *Broker) FaultStatus(ctx context.Context, id string) (FaultStatus, error) {
-	return fetch[FaultStatus](ctx, b, get("faults", id))
-}
-
-// WaitForFault waits for the first hit. With a timeout of 0, the [WaitTimeout] option applies.
-func (b *Broker) WaitForFault(ctx context.Context, id string, timeout time.Duration) (FaultStatus, error) {
-	return fetch[FaultStatus](ctx, b, post("faults", id, "wait").withTimeout(b.timeoutOr(timeout)))
-}
-
-// ReleaseFault lets the requests that are held at this moment continue. The fault stays installed.
-func (b *Broker) ReleaseFault(ctx context.Context, id string) error {
-	return b.run(ctx, post("faults", id, "release"))
-}
-
-// RemoveFault removes a fault, and lets its held and delayed requests continue.
-func (b *Broker) RemoveFault(ctx context.Context, id string) error {
-	return b.run(ctx, remove("faults", id))
-}
-
-// VerifyFaults fails if an installed fault was never hit, and names the request that came closest.
-func (b *Broker) VerifyFaults(ctx context.Context) error {
-	return b.run(ctx, post("faults", "verify"))
-}
-
-// FaultChoices returns the API and error names that a rule accepts.
-func (b *Broker) FaultChoices(ctx context.Context) (FaultChoices, error) {
-	return fetch[FaultChoices](ctx, b, get("fault-choices"))
 }

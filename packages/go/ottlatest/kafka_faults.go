@@ -1,9 +1,6 @@
 package ottlatest
 
-import (
-	"context"
-	"time"
-)
+import "context"
 
 // Fault installs a fault, which affects the matching requests of Kafka clients.
 func (k *Kafka) Fault(rule FaultRule) *Fault {
@@ -11,26 +8,6 @@ func (k *Kafka) Fault(rule FaultRule) *Fault {
 	status, err := k.broker.AddFault(context.Background(), rule)
 	k.check(err)
 	return &Fault{ID: status.ID, kafka: k}
-}
-
-// Faults lists the installed faults with their hits.
-func (k *Kafka) Faults() []FaultStatus {
-	k.t.Helper()
-	faults, err := k.broker.Faults(context.Background())
-	k.check(err)
-	return faults
-}
-
-// VerifyFaults fails the test if an installed fault was never hit.
-func (k *Kafka) VerifyFaults() {
-	k.t.Helper()
-	k.check(k.broker.VerifyFaults(context.Background()))
-}
-
-// Advance makes the existing data older, and returns when the retention, compaction and expiry that became due are done.
-func (k *Kafka) Advance(duration time.Duration) {
-	k.t.Helper()
-	k.check(k.broker.Advance(context.Background(), duration))
 }
 
 // Fault is a fault that [Kafka.Fault] installed. Its methods call t.Fatal on an error.

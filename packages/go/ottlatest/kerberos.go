@@ -51,32 +51,6 @@ func (c KDCChange) MarshalJSON() ([]byte, error) {
 	}{c.Running, optionalMs(c.TicketLifetime), optionalMs(c.RenewLifetime), optionalMs(c.ClockOffset)})
 }
 
-// KDCStatus is the state of the test KDC. [KDCChange] describes its settings.
-type KDCStatus struct {
-	Realm          string        `json:"realm"`
-	KDCAddress     string        `json:"kdcAddress"`
-	Running        bool          `json:"running"`
-	TicketLifetime time.Duration `json:"-"`
-	RenewLifetime  time.Duration `json:"-"`
-	ClockOffset    time.Duration `json:"-"`
-}
-
-// UnmarshalJSON reads the form of the HTTP API.
-func (s *KDCStatus) UnmarshalJSON(data []byte) error {
-	type fields KDCStatus
-	decoded := struct {
-		*fields
-		TicketLifetimeMs int64 `json:"ticketLifetimeMs"`
-		RenewLifetimeMs  int64 `json:"renewLifetimeMs"`
-		ClockOffsetMs    int64 `json:"clockOffsetMs"`
-	}{fields: (*fields)(s)}
-	err := json.Unmarshal(data, &decoded)
-	s.TicketLifetime = time.Duration(decoded.TicketLifetimeMs) * time.Millisecond
-	s.RenewLifetime = time.Duration(decoded.RenewLifetimeMs) * time.Millisecond
-	s.ClockOffset = time.Duration(decoded.ClockOffsetMs) * time.Millisecond
-	return err
-}
-
 // Kerberos returns the settings for a GSSAPI login, or nil without the [Kerberos] option.
 func (b *Broker) Kerberos() *KerberosFiles {
 	if b.ready.Kerberos == nil {
@@ -85,11 +59,6 @@ func (b *Broker) Kerberos() *KerberosFiles {
 	files := *b.ready.Kerberos
 	files.Users = slices.Clone(files.Users)
 	return &files
-}
-
-// KDC returns the state of the test KDC. It needs the [Kerberos] option.
-func (b *Broker) KDC(ctx context.Context) (KDCStatus, error) {
-	return fetch[KDCStatus](ctx, b, get("kdc"))
 }
 
 // ChangeKDC changes the test KDC until the next reset. Tickets that it has already issued do not change.

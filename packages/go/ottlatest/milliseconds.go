@@ -49,3 +49,17 @@ func timeOf(ms int64) time.Time {
 	}
 	return time.UnixMilli(ms)
 }
+
+func timeOrZero(ms *int64) time.Time {
+	if ms == nil {
+		return time.Time{}
+	}
+	return timeOf(*ms)
+}
+
+func durationOrZero(ms *int64) time.Duration {
+	if ms == nil {
+		return 0
+	}
+	return time.Duration(*ms) * time.Millisecond
+}

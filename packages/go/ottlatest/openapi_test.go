@@ -127,10 +127,13 @@ func (d description) sample(s *schema, prefix, omitted string) any {
 	return "1234"
 }
 
+// mapKey distinguishes the entries of a map from the fields of an input.
+const mapKey = "text"
+
 // filled returns a value of the type that has no zero field.
 func filled(kind reflect.Type, target SeekTarget) reflect.Value {
-	topicOption := TopicOption(func(o *topicOptions) { Replicas(1)(o); TopicConfig("text", 1)(o) })
-	for _, known := range []any{time.UnixMilli(1), Settings{"text": 1}, Quotas{"text": 1}, topicOption, target} {
+	topicOption := TopicOption(func(o *topicOptions) { Replicas(1)(o); TopicConfig(mapKey, 1)(o) })
+	for _, known := range []any{time.UnixMilli(1), topicOption, target} {
 		if reflect.TypeOf(known) == kind {
 			return reflect.ValueOf(known)
 		}
@@ -143,6 +146,9 @@ func filled(kind reflect.Type, target SeekTarget) reflect.Value {
 		}
 	case reflect.Pointer:
 		value.Set(filled(kind.Elem(), target).Addr())
+	case reflect.Map:
+		value.Set(reflect.MakeMap(kind))
+		value.SetMapIndex(reflect.ValueOf(mapKey), filled(kind.Elem(), target))
 	case reflect.Slice:
 		value.Set(reflect.Append(value, filled(kind.Elem(), target)))
 	case reflect.String, reflect.Interface:
@@ -213,7 +219,7 @@ func TestEveryOperationAndInputIsSent(t *testing.T) {
 				for name := range r.URL.Query() {
 					names = append(names, "?"+name)
 				}
-				names = slices.DeleteFunc(names, func(name string) bool { return name == "configs.text" || name == "quotas.text" })
+				names = slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, "."+mapKey) })
 				sent[found.OperationID] = append(sent[found.OperationID], names...)
 				if method.Name == "CopyRecords" && !slices.Contains(names, "cursor") {
 					return copyStep{Cursor: "next"}

@@ -10,6 +10,7 @@ import (
 	"log"
 	"net/http"
 	"net/url"
+	"reflect"
 	"time"
 )
 
@@ -64,37 +65,20 @@ func (r request) waiting(wait time.Duration) request {
 	return r
 }
 
-// withTimeout completes a wait whose only input is its timeout.
-func (r request) withTimeout(timeout time.Duration) request {
-	body := struct {
-		TimeoutMs *int64 `json:"timeoutMs,omitempty"`
-	}{durationMs(timeout)}
-	return r.withBody(body).waiting(timeout)
-}
-
 // query holds parameters by name. It omits zero values and nil pointers, so a 0 that must be sent needs a pointer.
 type query map[string]any
 
 func (q query) encode() string {
 	values := url.Values{}
 	for name, value := range q {
-		switch value := value.(type) {
-		case *int:
-			if value != nil {
-				values.Set(name, fmt.Sprint(*value))
-			}
-		case *int64:
-			if value != nil {
-				values.Set(name, fmt.Sprint(*value))
-			}
-		case []EventKind:
-			for _, kind := range value {
-				values.Add(name, string(kind))
+		switch value := reflect.ValueOf(value); {
+		case !value.IsValid() || value.IsZero():
+		case value.Kind() == reflect.Slice:
+			for i := range value.Len() {
+				values.Add(name, fmt.Sprint(value.Index(i)))
 			}
 		default:
-			if value != "" && value != 0 && value != false {
-				values.Set(name, fmt.Sprint(value))
-			}
+			values.Set(name, fmt.Sprint(reflect.Indirect(value)))
 		}
 	}
 	return values.Encode()

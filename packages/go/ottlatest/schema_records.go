@@ -70,16 +70,6 @@ func (b Bytes) MarshalJSON() ([]byte, error) {
 	return json.Marshal(map[string][]byte{"$ottlaBytes": b})
 }
 
-// RecordSchema is the schema that a key or a value names.
-type RecordSchema struct {
-	ID   int        `json:"id"`
-	Type SchemaType `json:"type"`
-	// Message is the full name of the Protobuf message.
-	Message string `json:"message"`
-	// IDIn is "header" if a header names the schema, and empty otherwise.
-	IDIn string `json:"idIn"`
-}
-
 // DecodeKey is like [Record.DecodeValue], for the key.
 func (r Record) DecodeKey(target any) error {
 	return r.decode("key", r.Key, r.DecodedKey, r.KeyError, target)

@@ -63,71 +63,8 @@ func SeedWith(options ProduceOptions, records ...NewRecord) TopicOption {
 	return func(o *topicOptions) { o.Records, o.Encoding = append(o.Records, records...), options }
 }
 
-// TopicSummary is an entry of the topic list.
-type TopicSummary struct {
-	Name           string `json:"name"`
-	Internal       bool   `json:"internal"`
-	PartitionCount int    `json:"partitionCount"`
-	Replicas       int    `json:"replicas"`
-}
-
-// TopicDetails describes a topic and its partitions.
-type TopicDetails struct {
-	TopicSummary
-	ID         string             `json:"id"`
-	Partitions []PartitionDetails `json:"partitions"`
-	// Configs holds the settings that are set on the topic itself.
-	Configs map[string]string `json:"configs"`
-}
-
-// PartitionDetails describes a partition. Its leader and its offsets are nil if it has no leader.
-type PartitionDetails struct {
-	Partition   int    `json:"partition"`
-	Leader      *int   `json:"leader"`
-	Replicas    []int  `json:"replicas"`
-	ISR         []int  `json:"isr"`
-	StartOffset *int64 `json:"startOffset"`
-	EndOffset   *int64 `json:"endOffset"`
-}
-
-// TopicStatistics holds the size and the health of a topic.
-type TopicStatistics struct {
-	TopicSummary
-	ID            string `json:"id"`
-	CleanupPolicy string `json:"cleanupPolicy"`
-	// Records counts offsets, so it includes transaction markers and the gaps that compaction leaves.
-	Records int64 `json:"records"`
-	Bytes   int64 `json:"bytes"`
-	// EndOffsetSum is nil if an end offset is unknown. Records and Bytes are then too low.
-	EndOffsetSum    *int64 `json:"endOffsetSum"`
-	UnderReplicated int    `json:"underReplicated"`
-	Leaderless      int    `json:"leaderless"`
-}
-
-// TopicsOptions selects the topics to list.
-type TopicsOptions struct {
-	// Internal includes Kafka's own topics, such as __consumer_offsets.
-	Internal bool
-}
-
-// StatisticsOptions selects the topics of [Broker.TopicStatistics].
-type StatisticsOptions struct {
-	Internal bool
-	// Topic limits the result to one topic.
-	Topic string
-}
-
-// Topics lists the topics.
-func (b *Broker) Topics(ctx context.Context, options TopicsOptions) ([]TopicSummary, error) {
-	return fetch[[]TopicSummary](ctx, b, get("topics").withQuery(query{"internal": options.Internal}))
-}
-
-// Topic describes a topic.
-func (b *Broker) Topic(ctx context.Context, name string) (TopicDetails, error) {
-	return fetch[TopicDetails](ctx, b, get("topics", name))
-}
-
-// CreateTopic returns when every partition has a leader. With 0 partitions, the broker's num.partitions applies.
+// CreateTopic creates a topic, and returns when every partition has a leader. With 0 partitions, the broker's
+// num.partitions applies.
 func (b *Broker) CreateTopic(ctx context.Context, name string, partitions int, options ...TopicOption) (TopicDetails, error) {
 	topic := applyTopicOptions(name, partitions, options)
 	seed := topic.Records
@@ -142,11 +79,6 @@ func (b *Broker) CreateTopic(ctx context.Context, name string, partitions int, o
 	return b.Topic(ctx, name)
 }
 
-// DeleteTopic deletes a topic with its records.
-func (b *Broker) DeleteTopic(ctx context.Context, name string) error {
-	return b.run(ctx, remove("topics", name))
-}
-
 // AddPartitions adds this many partitions, and returns when each has a leader. A key may afterwards go to another partition.
 func (b *Broker) AddPartitions(ctx context.Context, topic string, count int) (TopicDetails, error) {
 	return fetch[TopicDetails](ctx, b, post("topics", topic, "partitions").withBody(map[string]int{"count": count}))
@@ -155,10 +87,4 @@ func (b *Broker) AddPartitions(ctx context.Context, topic string, count int) (To
 // IncreasePartitionsTo adds partitions until the topic has this many, and returns when each has a leader.
 func (b *Broker) IncreasePartitionsTo(ctx context.Context, topic string, total int) (TopicDetails, error) {
 	return fetch[TopicDetails](ctx, b, post("topics", topic, "partitions").withBody(map[string]int{"total": total}))
-}
-
-// TopicStatistics returns the record count and the size of each topic.
-func (b *Broker) TopicStatistics(ctx context.Context, options StatisticsOptions) ([]TopicStatistics, error) {
-	parameters := query{"internal": options.Internal, "topic": options.Topic}
-	return fetch[[]TopicStatistics](ctx, b, get("topic-statistics").withQuery(parameters))
 }
