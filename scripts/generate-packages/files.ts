@@ -2,10 +2,13 @@
 import { openApiDocument } from '../../src/toolkit/control-api/http/openapi.ts';
 import { goFiles } from './go.ts';
 import { type Api, type Files, readApi } from './model.ts';
+import { pythonFiles } from './python.ts';
+import { referenceFiles } from './reference.ts';
 
-const GENERATORS: readonly ((api: Api) => Files)[] = [goFiles];
+const GENERATORS: readonly ((api: Api) => Files)[] = [pythonFiles, goFiles];
 
 export function generatedFiles(document: object = openApiDocument()): Files {
   const api = readApi(document);
-  return Object.assign({}, ...GENERATORS.map((generate) => generate(api)));
+  const files: Files = Object.assign({}, ...GENERATORS.map((generate) => generate(api)));
+  return { ...files, ...referenceFiles(api, files) };
 }

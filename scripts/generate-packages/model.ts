@@ -31,7 +31,8 @@ export interface Operation {
   /** An imperative sentence without a full stop. */
   readonly summary: string;
   readonly description: string;
-  readonly permission: string;
+  /** A phrase such as `the Describe permission on the cluster`. */
+  readonly permission: string | undefined;
   readonly command: string | undefined;
   /** The fields of the path come first. A body that is not an object is the one input `body`. */
   readonly inputs: readonly (Field & { readonly in: 'path' | 'query' | 'body' })[];
@@ -66,7 +67,6 @@ interface Endpoint {
   operationId: string;
   summary: string;
   description?: string;
-  'x-permission'?: string;
   'x-command'?: string;
   parameters?: { name: string; in: 'path' | 'query'; description?: string; required: boolean; schema: Schema }[];
   requestBody?: Body;
@@ -122,7 +122,7 @@ export function readApi(document: object): Api {
       path: path.replace('/api/v1', ''),
       summary,
       description,
-      permission: endpoint['x-permission'] ?? description,
+      permission: /It needs (.*?)\./.exec(description)?.[1],
       command: endpoint['x-command'],
       inputs: [
         ...parameters.map(({ schema, ...parameter }) => ({

@@ -15,19 +15,14 @@ from ottla._routes import ROUTES
 
 # The parameters that the client converts. Any other parameter is sent as it is given.
 SAMPLES = {
-    "records": [],
-    "open": [],
     "snapshot": "id",
     "kind": "reset",
     "keep_topics": ["a"],
     "rules": [],
-    "columns": [],
     "password": "a",
     "crash": lambda _: None,
-    "kinds": [],
     "from_": "a",
     "to": "a",
-    "ids": [],
 }
 # These parameters are other forms of the field `to`, of which a call takes only one.
 ALTERNATIVES = {"seek": ["offset", "timestamp", "shift", "to_group"], "trim_topic": ["timestamp"]}
@@ -79,7 +74,8 @@ def sent():
         chaos._crash_when_due(SAMPLES["crash"])
     for target in (ControlApi(port), chaos, Fault("id", port, lambda _: 1)):
         for method in (getattr(target, name) for name in public(type(target))):
-            arguments = {name: SAMPLES.get(name, 1) for name in inspect.signature(method).parameters}
+            parameters = inspect.signature(method).parameters.items()
+            arguments = {name: SAMPLES.get(name, [] if "Iterable" in str(each) else 1) for name, each in parameters}
             for name in ALTERNATIVES.get(method.__name__, []):
                 del arguments[name]
             with contextlib.suppress(Intercepted):

@@ -7,8 +7,8 @@ with ottla.Broker.start(topics=["orders"]) as broker:
 
 from . import models
 from ._acls import AclRule
-from ._aio import AsyncBroker, AsyncChaos, AsyncFault
-from ._broker import Broker
+from ._aio import AsyncChaos, AsyncFault
+from ._broker import AsyncBroker, Broker
 from ._chaos import Chaos
 from ._control.delivery import RecordIdentity
 from ._errors import OttlaError, StartError

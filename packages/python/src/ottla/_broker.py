@@ -1,21 +1,22 @@
-"""Starts and stops a broker or a cluster."""
+"""Starts and stops a broker or a cluster. `Broker` and `AsyncBroker` are both here, as each returns the other."""
 
-from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING, Any
+import functools
+from collections.abc import Callable, Coroutine, Iterable, Mapping
+from typing import Any
 
 from ._acls import AclRules, encode_acls
+from ._aio import AsyncControlApi
 from ._client_configs import ClientSettings
 from ._control import ControlApi
 from ._conversions import Duration, Settings, decode, duration_ms, exact_settings, to_json, without_none
+from ._counterpart import Arguments, awaitable
 from ._errors import OttlaError, StartError
+from ._event_loop import run_in_thread
 from ._http import ControlPort
 from ._options import FilePath, NewTopic, encode_path, encode_snapshot, encode_topics, encode_users
 from ._process import BrokerProcess
 from ._schemas import NewSchema, encode_schemas
 from .models import ExportedSnapshot, KerberosFiles
-
-if TYPE_CHECKING:
-    from ._aio import AsyncBroker
 
 __tracebackhide__ = True
 
@@ -136,8 +137,6 @@ class Broker(ControlApi):
     @property
     def aio(self) -> "AsyncBroker":
         """The same broker, with coroutines as methods."""
-        from ._aio import AsyncBroker
-
         return AsyncBroker(self)
 
     @property
@@ -196,3 +195,59 @@ class Broker(ControlApi):
 
     def __repr__(self) -> str:
         return f"<Broker {self.bootstrap_servers}>"
+
+
+def _with_async_broker(start: Callable[Arguments, Broker]) -> Callable[Arguments, Coroutine[Any, Any, "AsyncBroker"]]:
+    @functools.wraps(start)
+    async def call(*args: Arguments.args, **kwargs: Arguments.kwargs) -> "AsyncBroker":
+        return AsyncBroker(await run_in_thread(lambda: start(*args, **kwargs), discard=Broker.stop))
+
+    return call
+
+
+class AsyncBroker(AsyncControlApi[Broker]):
+    """A `Broker` with coroutines as methods. Get one from `await AsyncBroker.start()`, or from `Broker.aio`."""
+
+    def __init__(self, sync: Broker) -> None:
+        super().__init__(sync)
+        self.bootstrap_servers = sync.bootstrap_servers
+        self.addresses = sync.addresses
+        self.http_url = sync.http_url
+        self.schema_registry_url = sync.schema_registry_url
+        self.cluster_id = sync.cluster_id
+        self.version = sync.version
+        self.pid = sync.pid
+        self.metrics_port = sync.metrics_port
+        self.ca_certificate = sync.ca_certificate
+        self.ca_file = sync.ca_file
+        self.kerberos = sync.kerberos
+        self.kerberos_environment = sync.kerberos_environment
+        self.confluent_kafka_config = sync.confluent_kafka_config
+        self.kafka_python_config = sync.kafka_python_config
+        self.aiokafka_config = sync.aiokafka_config
+        self.schema_registry_config = sync.schema_registry_config
+        self.log = sync.log
+
+    @property
+    def running(self) -> bool:
+        return self.sync.running
+
+    @property
+    def timeout(self) -> Duration:
+        return self.sync.timeout
+
+    @timeout.setter
+    def timeout(self, timeout: Duration) -> None:
+        self.sync.timeout = timeout
+
+    start = staticmethod(_with_async_broker(Broker.start))
+    stop = awaitable(Broker.stop)
+
+    async def __aenter__(self) -> "AsyncBroker":
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.stop()
+
+    def __repr__(self) -> str:
+        return f"<AsyncBroker {self.bootstrap_servers}>"

@@ -9,7 +9,7 @@ from ._conversions import Duration
 from ._errors import OttlaError, invalid_argument
 from ._event_loop import refuse_to_block
 from ._http import ControlPort
-from .models._chaos import ChaosReport, CrashMoment, CrashWait
+from .models import ChaosReport, CrashMoment, CrashWait
 
 __tracebackhide__ = True
 

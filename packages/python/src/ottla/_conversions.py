@@ -83,8 +83,11 @@ def decode(kind: Any, value: Any) -> Any:
     if origin is list:
         [item] = get_args(kind)
         return [decode(item, each) for each in value]
+    if origin is dict:
+        return {name: decode(get_args(kind)[1], each) for name, each in value.items()}
     if origin in (Union, UnionType):
         return decode(next(each for each in get_args(kind) if each is not NoneType), value)
     if isinstance(kind, type) and dataclasses.is_dataclass(kind):
-        return kind(*(decode(field.type, value.get(camel_case(field.name))) for field in dataclasses.fields(kind)))
+        fields = dataclasses.fields(kind)
+        return kind(**{field.name: decode(field.type, value.get(camel_case(field.name))) for field in fields})
     return value

@@ -6,8 +6,7 @@ from typing import Any
 
 import pytest
 
-from ._aio import AsyncBroker
-from ._broker import Broker
+from ._broker import AsyncBroker, Broker
 from ._control.base import DEFAULT_TIMEOUT_SECONDS
 from ._options import NewTopic, topic_list
 from ._pool import BrokerPool

@@ -45,9 +45,6 @@ class ChaosApi(BaseApi):
         self._last_chaos = Chaos(run, self._port, self._timeout_ms, crash)
         return self._last_chaos
 
-    def chaos_status(self) -> models.ChaosStatus:
-        return self._port.call("chaosStatus", models.ChaosStatus)
-
     def _end_chaos(self) -> None:
         if self._last_chaos is not None:
             self._last_chaos._end()

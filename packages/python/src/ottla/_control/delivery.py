@@ -1,4 +1,4 @@
-"""Checks an application's output, and its clients' settings."""
+"""Checks an application's output."""
 
 from collections.abc import Iterable
 from typing import Literal, TypedDict
@@ -56,10 +56,6 @@ class DeliveryApi(BaseApi):
             filter=filter,
             ordered=ordered,
         )
-
-    def advice(self) -> list[models.Advice]:
-        """Lists what is risky in how the clients behave, with the setting to change."""
-        return self._port.call("advice", list[models.Advice])
 
 
 def _exact_ids(ids: Iterable[object]) -> list[object]:

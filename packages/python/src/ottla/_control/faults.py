@@ -52,17 +52,6 @@ class FaultsApi(BaseApi):
         )
         return Fault(status.id, self._port, self._timeout_ms)
 
-    def faults(self) -> list[models.FaultStatus]:
-        return self._port.call("listFaults", list[models.FaultStatus])
-
-    def fault_choices(self) -> models.FaultChoices:
-        """Returns the API and error names that a fault accepts."""
-        return self._port.call("faultChoices", models.FaultChoices)
-
-    def verify_faults(self) -> None:
-        """Raises if a fault was never hit, and names the request that came closest to matching it."""
-        self._port.call("verifyFaults", object)
-
     def advance(self, duration: str | Duration) -> None:
         """Ages the existing data, such as by "8d", and returns when the retention, compaction and expiry are done."""
         value = duration if isinstance(duration, str) else duration_ms("duration", duration)

@@ -1,4 +1,4 @@
-"""Manages groups and their offsets."""
+"""Changes a group's offsets."""
 
 from typing import Literal
 
@@ -11,20 +11,6 @@ __tracebackhide__ = True
 
 
 class GroupsApi(BaseApi):
-    def groups(self) -> list[models.GroupSummary]:
-        return self._port.call("listGroups", list[models.GroupSummary])
-
-    def group_overviews(self) -> list[models.GroupOverview]:
-        """Lists the groups with their member counts, topics and lag."""
-        return self._port.call("groupOverviews", list[models.GroupOverview])
-
-    def group(self, group: str) -> models.GroupDetails:
-        """Describes a group, with its members and its lag."""
-        return self._port.call("describeGroup", models.GroupDetails, group=group)
-
-    def delete_group(self, group: str) -> None:
-        self._port.call("deleteGroup", object, group=group)
-
     def seek(
         self,
         group: str,
@@ -58,7 +44,3 @@ class GroupsApi(BaseApi):
             share=share,
             dry_run=dry_run,
         )
-
-    def expire_member(self, group: str, member_id: str) -> None:
-        """Removes a member from its group, as if its session had timed out."""
-        self._port.call("expireMember", object, group=group, member_id=member_id)

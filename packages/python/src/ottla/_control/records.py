@@ -1,4 +1,4 @@
-"""Writes and reads records, and waits for topics and groups."""
+"""Writes, reads and copies records."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass
@@ -142,37 +142,5 @@ class RecordsApi(BaseApi):
                 cursor=cursor,
             )
             if step.cursor is None:
-                return models.CopyResult(step.copied, step.scanned, step.failures, step.notes)
+                return models.CopyResult(**{name: getattr(step, name) for name in models.CopyResult.__annotations__})
             cursor = step.cursor
-
-    def wait_for(
-        self,
-        *,
-        group: str | None = None,
-        members: int | None = None,
-        lag: int | None = None,
-        topic: str | None = None,
-        leaders: bool | None = None,
-        filter: str | None = None,
-        at_least: int | None = None,
-        timeout: Duration | None = None,
-    ) -> None:
-        """Waits until a group is stable or has at most this lag, or until a topic exists or has leaders.
-
-        With `filter` or `at_least`, the topic must have a committed record that matches, or that many.
-        After a timeout, the error says what was seen instead.
-        """
-        refuse_to_block("wait_for()", "ottla.aio.wait_for(...)")
-        timeout_ms = self._timeout_ms(timeout)
-        self._port.call(
-            "wait",
-            object,
-            group=group,
-            members=members,
-            lag=lag,
-            topic=topic,
-            leaders=leaders,
-            filter=filter,
-            at_least=at_least,
-            timeout_ms=timeout_ms,
-        )

@@ -14,13 +14,6 @@ class SnapshotsApi(BaseApi):
     # What `reset` returns to, if not to the state at startup.
     _baseline: models.Snapshot | None = None
 
-    def snapshot(self) -> models.Snapshot:
-        """Saves the topics, records, configs and committed offsets."""
-        return self._port.call("snapshot", models.Snapshot)
-
-    def snapshots(self) -> list[models.Snapshot]:
-        return self._port.call("listSnapshots", list[models.Snapshot])
-
     def export_snapshot(self, snapshot: models.Snapshot | str) -> models.ExportedSnapshot:
         """Returns a snapshot as plain JSON, for `Broker.start(from_snapshot=...)` in any process."""
         return self._port.call("exportSnapshot", models.ExportedSnapshot, id=_id_of(snapshot))

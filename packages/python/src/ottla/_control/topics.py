@@ -1,7 +1,7 @@
-"""Manages topics."""
+"""Deletes a topic's records."""
 
 from .. import models
-from .._conversions import Settings, Time, epoch_ms, exact_settings, without_none
+from .._conversions import Time, epoch_ms, without_none
 from .._errors import invalid_argument
 from .base import BaseApi
 
@@ -9,37 +9,6 @@ __tracebackhide__ = True
 
 
 class TopicsApi(BaseApi):
-    def topics(self, *, internal: bool | None = None) -> list[models.TopicSummary]:
-        return self._port.call("listTopics", list[models.TopicSummary], internal=internal)
-
-    def topic(self, name: str) -> models.TopicDetails:
-        return self._port.call("describeTopic", models.TopicDetails, topic=name)
-
-    def topic_statistics(
-        self, *, topic: str | None = None, internal: bool | None = None
-    ) -> list[models.TopicStatistics]:
-        return self._port.call("topicStatistics", list[models.TopicStatistics], topic=topic, internal=internal)
-
-    def create_topic(
-        self, name: str, *, partitions: int | None = None, replicas: int | None = None, configs: Settings | None = None
-    ) -> models.TopicDetails:
-        """Creates a topic, and returns when every partition has a leader."""
-        return self._port.call(
-            "createTopic",
-            models.TopicDetails,
-            name=name,
-            partitions=partitions,
-            replicas=replicas,
-            configs=exact_settings(configs),
-        )
-
-    def delete_topic(self, name: str) -> None:
-        self._port.call("deleteTopic", object, topic=name)
-
-    def add_partitions(self, topic: str, *, count: int | None = None, total: int | None = None) -> models.TopicDetails:
-        """Adds `count` partitions, or as many as make `total`. A key may afterwards go to another partition."""
-        return self._port.call("addPartitions", models.TopicDetails, topic=topic, count=count, total=total)
-
     def trim_topic(
         self,
         topic: str,

@@ -1,6 +1,7 @@
-"""The test KDC, and the files that clients need to log in with it."""
+"""The types that are not generated: the files for Kerberos clients, and an exported snapshot."""
 
 from dataclasses import dataclass
+from typing import Any, TypedDict
 
 
 @dataclass(frozen=True)
@@ -25,11 +26,9 @@ class KerberosFiles:
     users: list[KerberosUser]
 
 
-@dataclass(frozen=True)
-class KdcStatus:
-    realm: str
-    kdc_address: str
-    running: bool
-    ticket_lifetime_ms: int
-    renew_lifetime_ms: int
-    clock_offset_ms: int
+class ExportedSnapshot(TypedDict):
+    """A snapshot with its content. Save it with `json.dump`, or pass it to `Broker.start(from_snapshot=...)`."""
+
+    format: str
+    version: int
+    content: Any

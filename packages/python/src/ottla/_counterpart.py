@@ -1,0 +1,30 @@
+"""Derives a coroutine from a blocking method, with the same signature and docstring."""
+
+import functools
+from collections.abc import Callable, Coroutine
+from typing import Any, Concatenate, Generic, ParamSpec, TypeVar
+
+from ._event_loop import run_in_thread
+
+__tracebackhide__ = True
+
+Arguments = ParamSpec("Arguments")
+Result = TypeVar("Result")
+Target = TypeVar("Target")
+Target_co = TypeVar("Target_co", covariant=True)
+
+
+class Counterpart(Generic[Target_co]):
+    def __init__(self, sync: Target_co) -> None:
+        self.sync = sync
+        """The same object with blocking methods."""
+
+
+def awaitable(
+    method: Callable[Concatenate[Target, Arguments], Result],
+) -> Callable[Concatenate[Counterpart[Target], Arguments], Coroutine[Any, Any, Result]]:
+    @functools.wraps(method)
+    async def call(self: Counterpart[Target], /, *args: Arguments.args, **kwargs: Arguments.kwargs) -> Result:
+        return await run_in_thread(lambda: method(self.sync, *args, **kwargs))
+
+    return call

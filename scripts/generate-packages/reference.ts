@@ -1,0 +1,85 @@
+/** Generates docs/operations-reference.md. It shows a method only if the package's source declares it. */
+import { readdirSync, readFileSync } from 'node:fs';
+import type { Api, Files, Operation } from './model.ts';
+import { methodName } from './python/methods.ts';
+import { MARK, wrap } from './text.ts';
+
+/** The files that declare each language's methods, and the pattern that finds their names. */
+const LANGUAGES: Record<string, readonly [folder: string, file: RegExp, method: RegExp]> = {
+  JavaScript: ['src/toolkit/public', /(testkit|remote|methods[\w.-]*)\.ts$/, /^ {2}(?:async )?(\w+)[(<]/gm],
+  Python: ['packages/python/src/ottla/_control', /\.py$/, /^ {4}def ([a-z]\w*)\(/gm],
+  Java: ['packages/java/ottla/src/main', /\.java$/, /^ {2}default [^(]* (\w+)\(/gm],
+  Go: ['packages/go/ottlatest', /(?<!_test)\.go$/, /^func \(\w+ \*Broker\) ([A-Z]\w*)\(/gm],
+};
+
+/** Further names of an operation's methods, besides its own and Python's. */
+const OTHER_NAMES: Record<string, readonly string[]> = {
+  addPartitions: ['increasePartitionsTo'],
+  trimTopic: ['emptyTopic'],
+  records: ['awaitRecords'],
+  readRecord: ['recordAt'],
+  abortTransaction: ['abortHangingTransaction'],
+  setQuotas: ['removeQuotas'],
+  describeFault: ['faultStatus'],
+  describeChaos: ['chaosReport'],
+  events: ['eventPage'],
+};
+
+/** What JavaScript, Python and Java offer in place of a method of the broker. */
+const HANDLES: Record<string, readonly string[]> = {
+  describeFault: ['fault.hits', 'fault.status', 'fault.status'],
+  removeFault: ['fault.remove', 'fault.remove', 'fault.remove'],
+  waitForFault: ['fault.hit', 'fault.hit', 'fault.awaitHit'],
+  releaseFault: ['fault.release', 'fault.release', 'fault.release'],
+  describeChaos: ['chaos.report', 'chaos.report', 'chaos.report'],
+  stopChaos: ['chaos.stop', 'chaos.stop', 'chaos.stop'],
+};
+
+const INTRODUCTION = `<!-- ${MARK} -->
+# Operations reference
+
+This page lists each operation of the control API with its route, its permission, its command, and its methods in
+[JavaScript](testing-with-ottla.md), [Python](python.md), [Java](java.md) and [Go](go.md). A method belongs to the broker, unless it starts with
+\`fault.\` or \`chaos.\`, which are the handles that \`fault()\` and \`chaos()\` return. A dash means that there is no dedicated method or command.
+Inputs have the names and units of the [HTTP API](http-api.md). The permission is the one that is checked first; some operations
+[need more, or filter their results](http-api.md#login-and-permissions).`;
+
+const normalized = (name: string): string => name.replaceAll('_', '').toLowerCase();
+const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+const code = (names: readonly (string | undefined)[]): string =>
+  names.flatMap((name) => (name ? `\`${name}\`` : [])).join(', ') || '–';
+
+/** `generated` holds the packages' new files, which are not on disk yet. */
+export function referenceFiles(api: Api, generated: Files): Files {
+  const declared = Object.values(LANGUAGES).map(([folder, file, method]) => {
+    const stored = readdirSync(folder, { recursive: true }).map((name) => `${folder}/${name}`.replaceAll('\\', '/'));
+    const paths = [...stored, ...Object.keys(generated)].filter((path) => path.startsWith(folder) && file.test(path));
+    const source = paths.map((path) => generated[path] ?? readFileSync(path, 'utf8')).join('\n');
+    return new Map([...source.matchAll(method)].map(([, name = '']) => [normalized(name), name]));
+  });
+  const sections = api.operations.map((operation) => section(operation, declared));
+  return { 'docs/operations-reference.md': `${[INTRODUCTION, ...sections].join('\n\n')}\n` };
+}
+
+function section(operation: Operation, declared: readonly ReadonlyMap<string, string>[]): string {
+  const { name, summary, method, path, permission, command } = operation;
+  const names = [...new Set([name, methodName(operation), ...(OTHER_NAMES[name] ?? [])].map(normalized))];
+  const methods = declared.map((known, index) =>
+    code([...names.map((each) => known.get(each)), HANDLES[name]?.[index]]),
+  );
+  const head = [...Object.keys(LANGUAGES), 'Command'];
+  const inputs = operation.inputs.flatMap(({ name, required, description }) => {
+    const text = description.replace(/`[^`]*`|([<*])/g, (found, markup) => (markup ? `\\${markup}` : found));
+    return wrap(`\`${name}\`${required ? ' (required)' : ''}${text && `: ${text}`}`, '  ', 160)
+      .join('\n')
+      .replace(' ', '-');
+  });
+  return [
+    `## ${name}`,
+    `${summary}: \`${method} /api/v1${path}\`.${permission ? `\nIt needs ${permission}.` : ''}`,
+    [head, head.map(() => '---'), [...methods, code([command])]].map(row).join('\n'),
+    inputs.join('\n'),
+  ]
+    .join('\n\n')
+    .trimEnd();
+}
