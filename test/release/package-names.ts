@@ -41,7 +41,7 @@ async function java(): Promise<NameLister> {
 }
 
 /** Maven cannot resolve the project itself until Ottla's jars are built. */
-async function thirdPartyJars(pomPath: string): Promise<string> {
+export async function thirdPartyJars(pomPath: string): Promise<string> {
   const dependencies = readFileSync(pomPath, 'utf8').match(/<dependency>.*?<\/dependency>/gs) ?? [];
   const folder = temporaryFolder('release-jars');
   try {

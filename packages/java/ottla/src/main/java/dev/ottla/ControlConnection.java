@@ -63,13 +63,14 @@ final class ControlConnection {
     return send("POST", path, bytes, body instanceof Map<?, ?> fields ? waitMs(fields) : 0);
   }
 
-  void delete(String path) {
-    send("DELETE", path, null, 0);
+  Object delete(String path) {
+    return send("DELETE", path, null, 0);
   }
 
   /** Encodes a name for a path. The API takes those that a path cannot carry in square brackets. */
-  static String segment(String name) {
-    return List.of("", ".", "..").contains(Objects.requireNonNull(name, "name")) ? "[" + name + "]" : encode(name);
+  static String segment(Object value) {
+    String name = Objects.requireNonNull(value, "name").toString();
+    return List.of("", ".", "..").contains(name) ? "[" + name + "]" : encode(name);
   }
 
   static String topicPath(String topic) {

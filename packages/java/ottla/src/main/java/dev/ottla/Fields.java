@@ -21,6 +21,22 @@ abstract class Fields {
     return new LinkedHashMap<>(values);
   }
 
+  /** Returns {@link #toJson()} with further fields. */
+  final Map<String, Object> with(Object... namesAndValues) {
+    Map<String, Object> json = toJson();
+    json.putAll(json(namesAndValues));
+    return json;
+  }
+
+  /** Unlike {@code Map.of}, this allows null values. */
+  static Map<String, Object> json(Object... namesAndValues) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      json.put((String) namesAndValues[i], namesAndValues[i + 1]);
+    }
+    return json;
+  }
+
   /** Converts a setting to Kafka's text form, which keeps a long exact. */
   static String configValue(Object value) {
     if (value instanceof Collection<?> items) {

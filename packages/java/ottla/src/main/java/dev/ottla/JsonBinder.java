@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Converts parsed JSON to records whose components are named after its fields. Unknown fields are ignored. */
+/** Converts parsed JSON to records and results whose components are named after its fields. Unknown fields are ignored. */
 final class JsonBinder {
   private JsonBinder() {}
 
@@ -29,16 +29,16 @@ final class JsonBinder {
     return Collections.unmodifiableList(items);
   }
 
-  private static Object convert(Object json, Type type) {
+  static Object convert(Object json, Type type) {
     if (json == null) {
       return null;
     } else if (type instanceof ParameterizedType generic && generic.getRawType() == List.class) {
-      return bindList(json, (Class<?>) generic.getActualTypeArguments()[0]);
+      return ((List<?>) json).stream().map(item -> convert(item, generic.getActualTypeArguments()[0])).toList();
     } else if (type instanceof ParameterizedType generic && generic.getRawType() == Map.class) {
       Map<Object, Object> entries = new LinkedHashMap<>((Map<?, ?>) json);
       entries.replaceAll((name, value) -> convert(value, generic.getActualTypeArguments()[1]));
       return Collections.unmodifiableMap(entries);
-    } else if (type == Double.class) {
+    } else if (type == double.class || type == Double.class) {
       return ((Number) json).doubleValue();
     } else if (type == int.class || type == Integer.class) {
       return Math.toIntExact(toLong(json));
@@ -50,6 +50,8 @@ final class JsonBinder {
       return Instant.ofEpochMilli(toLong(json));
     } else if (type instanceof Class<?> target && target.isRecord()) {
       return toRecord((Map<?, ?>) json, target);
+    } else if (type instanceof Class<?> target && target.getSuperclass() == Result.class) {
+      return Result.fromJson((Map<?, ?>) json, target);
     } else if (type instanceof Class<?> target && target.isEnum()) {
       return Arrays.stream(target.getEnumConstants()).filter(constant -> constant.toString().equals(json)).findFirst()
           .orElseThrow(() -> new OttlaException("OTTLA_REQUEST_FAILED", json + " is not a " + target.getSimpleName() + "."));

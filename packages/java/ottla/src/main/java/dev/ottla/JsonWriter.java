@@ -30,6 +30,8 @@ final class JsonWriter {
     } else if (value instanceof byte[] bytes) {
       // Inside a value that a schema encodes, the broker replaces this object with the format's own form of bytes.
       object(Map.of("$ottlaBytes", Base64.getEncoder().encodeToString(bytes)));
+    } else if (value instanceof Fields builder) {
+      object(builder.toJson());
     } else if (value instanceof Map<?, ?> fields) {
       object(fields);
     } else if (value instanceof Iterable<?> items) {

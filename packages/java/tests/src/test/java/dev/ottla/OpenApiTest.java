@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -108,9 +109,13 @@ class OpenApiTest {
       Map<?, ?> responses = at(operations().get(route), "responses");
       Map<?, ?> schema = at(responses, responses.containsKey("201") ? "201" : "200", "content", "application/json", "schema");
       Type item = itemOf(call.result());
+      // A released record cannot grow, so it may lack fields once another method returns a generated class for the route.
+      if (CALLS.stream().anyMatch(other -> itemOf(other.result()) instanceof Class<?> type
+          && type.getSuperclass() == Result.class && routeOf(other.request()).equals(route))) {
+        continue;
+      }
       // These are not plain copies of a response: they decode it, keep its text, or are a part of it.
-      if (!Set.of(KafkaRecord.class, ExportedSnapshot.class, ConnectedClient.class, KafkaEvent.class, CopyResult.class)
-          .contains(item)) {
+      if (!Set.of(KafkaRecord.class, ExportedSnapshot.class, ConnectedClient.class, KafkaEvent.class).contains(item)) {
         compare(route, item, schema, differences);
       }
     }
@@ -130,11 +135,8 @@ class OpenApiTest {
           differences.add(place + " has no field " + component.getName());
         }
       }
-      // A copy returns only after its last step, which has no progress to report.
-      if (result == CopyReport.class) {
-        fields.keySet().removeAll(Set.of("cursor", "remaining"));
-      }
-      fields.keySet().forEach(name -> differences.add(result.getSimpleName() + " lacks " + name));
+      fields.keySet().forEach(name -> differences.add(result.getSimpleName() + " lacks " + name
+          + ". Add a method with a new result to METHODS in scripts/generate-packages/java/exceptions.ts."));
     }
   }
 
@@ -225,25 +227,29 @@ class OpenApiTest {
       return (ChaosOptions.Crash) moment -> {};
     } else if (type == NewRecord[].class) {
       return new NewRecord[] {NewRecord.of(null, null)};
+    } else if (type instanceof Class<?> array && array.isArray()) {
+      Object items = Array.newInstance(array.getComponentType(), 1);
+      Array.set(items, 0, sampleOf(array.getComponentType()));
+      return items;
     } else if (type instanceof Class<?> choices && choices.isEnum()) {
       return choices.getEnumConstants()[0];
     }
     Fields topicCondition = WaitCondition.topic("name");
     topicCondition.set("group", "name");
-    List<Object> samples = List.of("name", new String[] {"name"}, new byte[1], Duration.ZERO, Instant.EPOCH,
+    List<Object> samples = List.of("name", Duration.ZERO, Instant.EPOCH, 1, 1L, 1.0, true,
         new Snapshot("id", 0, 0, 0), new RecordAddress(0, 0), NewRecord.of("1", "2"), new NewTopic("name"),
-        new RecordQuery(), new PageQuery(), new TailQuery("position"), new EventQuery(), new FaultRule(),
-        new ResetOptions(), Seek.toEarliest(), topicCondition, NewSchema.avro("text"), new ProduceOptions(),
-        new DeleteSubjectOptions(), Trim.toLatest(), CopyOptions.to("name"), new UserOptions(), new QuotaEntity(),
-        new ChaosOptions(), new ChaosKind[0], DeliveryCheck.from("name"), new KdcChange(),
-        new AclRule[0], new AclFilter(), new AclQuery("name", Acl.Operation.READ),
+        new TailQuery("position"), Seek.toEarliest(), topicCondition, NewSchema.avro("text"), Trim.toLatest(),
+        CopyOptions.to("name"), DeliveryCheck.from("name"), AclRule.allow("name"), new AclQuery("name", Acl.Operation.READ),
         new Acl("name", "*", Acl.Permission.ALLOW, Acl.Operation.READ, Acl.ResourceType.TOPIC, "*", Acl.PatternType.LITERAL));
     for (Object sample : samples) {
       if (sample.getClass() == type) {
         return sample instanceof Fields options ? withEveryOption(options) : sample;
       }
     }
-    return Map.<Type, Object>of(Object.class, "value", int.class, 1, long.class, 1L, boolean.class, true).get(type);
+    if (type instanceof Class<?> builder && Fields.class.isAssignableFrom(builder)) {
+      return withEveryOption((Fields) builder.getConstructor().newInstance());
+    }
+    return Map.<Type, Object>of(Object.class, "value", boolean.class, true).getOrDefault(type, (byte) 1);
   }
 
   private static Object withEveryOption(Fields options) throws ReflectiveOperationException {
