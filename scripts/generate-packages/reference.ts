@@ -8,7 +8,7 @@ import { MARK, wrap } from './text.ts';
 const LANGUAGES: Record<string, readonly [folder: string, file: RegExp, method: RegExp]> = {
   JavaScript: ['src/toolkit/public', /(testkit|remote|methods[\w.-]*)\.ts$/, /^ {2}(?:async )?(\w+)[(<]/gm],
   Python: ['packages/python/src/ottla/_control', /\.py$/, /^ {4}def ([a-z]\w*)\(/gm],
-  Java: ['packages/java/ottla/src/main', /\.java$/, /^ {2}default [^(]* (\w+)\(/gm],
+  Java: ['packages/java/ottla/src/main', /Api\.java$/, /^ {2}(?:default|public) [^(]* (\w+)\(/gm],
   Go: ['packages/go/ottlatest', /(?<!_test)\.go$/, /^func \(\w+ \*Broker\) ([A-Z]\w*)\(/gm],
 };
 
