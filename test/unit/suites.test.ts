@@ -85,7 +85,7 @@ test('property tests use the fixed seed', () => {
 });
 
 test('a shard covers each source folder and package, and each covered path exists', () => {
-  const files = ['.ci', 'bench', 'docs', 'examples', 'packages', 'scripts', 'src', 'test'].flatMap((folder) =>
+  const files = ['.ci', 'bench', 'docs', 'examples', 'image', 'packages', 'scripts', 'src', 'test'].flatMap((folder) =>
     filesIn(folder, /./),
   );
   const paths = [...files, ...readdirSync(repositoryPath)];
