@@ -41,6 +41,7 @@ const INTRODUCTION = `<!-- ${MARK} -->
 This page lists each operation of the control API with its route, its permission, its command, and its methods in
 [JavaScript](testing-with-ottla.md), [Python](python.md), [Java](java.md) and [Go](go.md). A method belongs to the broker, unless it starts with
 \`fault.\` or \`chaos.\`, which are the handles that \`fault()\` and \`chaos()\` return. A dash means that there is no dedicated method or command.
+In JavaScript, \`kill\`, \`restart\`, \`pause\`, \`isolate\` and \`heal\` belong to \`Cluster\` and \`connect()\`, but not to \`Broker\`.
 Inputs have the names and units of the [HTTP API](http-api.md). The permission is the one that is checked first; some operations
 [need more, or filter their results](http-api.md#login-and-permissions).`;
 

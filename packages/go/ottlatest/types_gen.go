@@ -139,9 +139,11 @@ type CopyOptions struct {
 
 // CopyResult holds the counts of a copy.
 type CopyResult struct {
+	// Copied is the number of records that were written, or that a dry run selected.
 	Copied int64 `json:"copied"`
 	// Scanned is the number of offsets that were passed.
-	Scanned  int64          `json:"scanned"`
+	Scanned int64 `json:"scanned"`
+	// Failures is the records on which the filter could not be evaluated. They are not copied.
 	Failures FilterFailures `json:"failures"`
 	// Notes say which records were left out, and whether the default partitioner looks wrong.
 	Notes []string `json:"notes"`

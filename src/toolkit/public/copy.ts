@@ -32,9 +32,11 @@ export interface CopyOptions {
 }
 
 export interface CopyResult {
+  /** The number of records that were written, or that a dry run selected. */
   readonly copied: number;
   /** The number of offsets that were passed. */
   readonly scanned: number;
+  /** The records on which the filter could not be evaluated. They are not copied. */
   readonly failures: FilterFailures;
   /**
    * Present only if records were left out, because they were deleted or an open transaction hid them, or if the default

@@ -128,7 +128,7 @@ export const adminOperations = {
         leaders: optional(flag(), 'Also waits until every partition of the topic has a live leader.'),
         filter: filterField(),
         atLeast: optional(integer(0), 'Waits until the topic has this many committed records, or matches of filter.'),
-        timeoutMs: timeoutField(),
+        timeoutMs: v.pipe(timeoutField(), v.description('How long to wait for the condition. Defaults to 4000.')),
       }),
     run: waitFor,
   },

@@ -379,9 +379,12 @@ export const TYPES = {
     type: 'object',
     description: 'The result of one step of a copy. The counts include those of the earlier steps.',
     properties: {
-      copied: { type: 'integer' },
+      copied: { type: 'integer', description: 'The number of records that were written, or that a dry run selected.' },
       scanned: { type: 'integer', description: 'The number of offsets that were passed.' },
-      failures: { $ref: '#/components/schemas/FilterFailures' },
+      failures: {
+        $ref: '#/components/schemas/FilterFailures',
+        description: 'The records on which the filter could not be evaluated. They are not copied.',
+      },
       notes: {
         type: 'array',
         items: { type: 'string' },

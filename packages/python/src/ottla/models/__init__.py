@@ -167,9 +167,11 @@ class CopyResult:
     """The result of one step of a copy. The counts include those of the earlier steps."""
 
     copied: int
+    """The number of records that were written, or that a dry run selected."""
     scanned: int
     """The number of offsets that were passed."""
     failures: FilterFailures
+    """The records on which the filter could not be evaluated. They are not copied."""
     notes: list[str] = dataclasses.field(default_factory=list, kw_only=True)
     """Says which records were left out, and whether the default partitioner looks wrong."""
 

@@ -12,7 +12,7 @@ public final class CopyReport extends Result {
 
   CopyReport() {}
 
-  /** The {@code copied} field. */
+  /** The number of records that were written, or that a dry run selected. */
   public long copied() {
     return copied;
   }
@@ -22,7 +22,7 @@ public final class CopyReport extends Result {
     return scanned;
   }
 
-  /** The {@code failures} field. */
+  /** The records on which the filter could not be evaluated. They are not copied. */
   public FilterFailures failures() {
     return failures;
   }
