@@ -16,15 +16,13 @@ interface Column {
   readonly medians: Map<string, number>;
 }
 
-/** Runs a scenario on every build that supports it, and adds its medians to their columns. */
+/** Runs a scenario on every build, and adds its medians to their columns. */
 async function measure(
   scenario: Scenario,
   columns: readonly Column[],
   { warmUps, runs, scratch }: { warmUps: number; runs: number; scratch: string },
 ): Promise<void> {
-  const subjects = columns
-    .filter(({ build }) => !build.lacks.some((feature) => feature === scenario.needs))
-    .map((column) => ({ ...column, results: [] as number[][] }));
+  const subjects = columns.map((column) => ({ ...column, results: [] as number[][] }));
   const runOnce = async ({ build, results }: (typeof subjects)[number]) =>
     results.push(await scenario.measure(build, scratch));
   // Memory hardly varies and each run waits for seconds, so there are fewer runs and the builds idle concurrently.

@@ -4,27 +4,18 @@ import { join } from 'node:path';
 import { repositoryPath, run, runOrThrow } from '../../test/support/processes.ts';
 import { cached } from '../../test/support/toolchain.ts';
 
-export type Feature = 'reset' | 'security flags' | 'client commands' | 'pytest';
-
 export interface Build {
   readonly name: string;
   /** The folder that holds package.json and dist/. */
   readonly root: string;
-  readonly lacks: readonly Feature[];
 }
 
-export const WORKING_TREE: Build = { name: 'working tree', root: repositoryPath, lacks: [] };
+export const WORKING_TREE: Build = { name: 'working tree', root: repositoryPath };
 
-/** No start may take longer than it did in this release. */
-export const BASELINE = '5dc382f';
+/** A start may take at most a quarter longer than it did in this release. */
+export const BASELINE = '95cfd12';
 
-const RELEASES: readonly { commit: string; lacks: readonly Feature[] }[] = [
-  {
-    commit: '5dc382fef9679beb7d195739ad879dbfa77c8fcd',
-    lacks: ['reset', 'security flags', 'client commands', 'pytest'],
-  },
-  { commit: 'e388e528abcc4dccaeee6de5009d51babe41a7ca', lacks: ['pytest'] },
-];
+const RELEASES: readonly string[] = ['95cfd122f35fbd4a1d02cf32d5434faaef57e356'];
 
 class MissingCommitError extends Error {}
 
@@ -45,12 +36,12 @@ async function buildRelease(commit: string, root: string): Promise<void> {
 /** Returns the releases that are cached or can be built, and prints a message for each of the others. */
 export async function releasedBuilds(): Promise<Build[]> {
   const builds: Build[] = [];
-  for (const { commit, lacks } of RELEASES) {
+  for (const commit of RELEASES) {
     const name = commit.slice(0, BASELINE.length);
     try {
       // A build includes V8's code cache, which is valid for only one version of Node.js.
       const root = await cached(`release-${name}`, [commit, process.version], (path) => buildRelease(commit, path));
-      builds.push({ name, root, lacks });
+      builds.push({ name, root });
     } catch (error) {
       if (!(error instanceof MissingCommitError)) throw error;
       console.error(

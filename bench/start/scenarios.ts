@@ -8,7 +8,7 @@ import { waitUntilServing } from '../../src/net/wait-until-serving.ts';
 import { runOrThrow, startProcess } from '../../test/support/processes.ts';
 import { profileArguments } from '../harness/profile.ts';
 import { residentMegabytes } from '../harness/watch.ts';
-import { type Build, type Feature, mainOf } from './builds.ts';
+import { type Build, mainOf } from './builds.ts';
 import { fixtureTimes } from './pytest.ts';
 import { inFlightMs } from './relay.ts';
 
@@ -16,8 +16,7 @@ export interface Scenario {
   readonly name: string;
   readonly rows: readonly string[];
   readonly unit: 'ms' | 'MB';
-  readonly needs?: Feature;
-  /** Returns a figure for each row, in order. It omits the last rows if the build lacks their feature. */
+  /** Returns a figure for each row, in order. */
   readonly measure: (build: Build, scratch: string) => Promise<number[]>;
 }
 
@@ -118,9 +117,9 @@ export const SCENARIOS: readonly Scenario[] = [
       ROWS.secondReset,
     ],
     unit: 'ms',
-    measure({ root, lacks }) {
+    measure({ root }) {
       const entry = join(root, 'dist', 'bundle', 'index.cjs');
-      return timesOf(...profileArguments(), PROGRAM, 'embedded', entry, lacks.includes('reset') ? '' : 'reset');
+      return timesOf(...profileArguments(), PROGRAM, 'embedded', entry, 'reset');
     },
   },
   {
@@ -147,14 +146,12 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'security',
     rows: ['--tls --user --acl, from spawn to the banner'],
     unit: 'ms',
-    needs: 'security flags',
     measure: async (build) => [await bannerMsOf(build, '--tls', '--user', 'admin:admin-secret', '--acl')],
   },
   {
     name: 'client',
     rows: ['ottla topics list, from spawn to exit'],
     unit: 'ms',
-    needs: 'client commands',
     measure: (build) =>
       withBroker(build, ['--ephemeral', '--topic', 'orders'], async ({ port }) => [
         await elapsedMs(() => node(...profileArguments(), mainOf(build), 'topics', 'list', '--port', String(port))),
@@ -164,7 +161,6 @@ export const SCENARIOS: readonly Scenario[] = [
     name: 'pytest',
     rows: ['the pytest fixture, first test', 'the pytest fixture, second test'],
     unit: 'ms',
-    needs: 'pytest',
     measure: fixtureTimes,
   },
   {

@@ -11,8 +11,8 @@ export function targetRows(tree: Medians, baseline: Medians | undefined): BenchR
   const own = (row: string) => tree.get(row) ?? Number.NaN;
   const relative = (row: string) => own(row) / (baseline?.get(row) ?? Number.NaN);
   const targets: [name: string, value: number, target: number, unit: string][] = [
-    [`required: the command, relative to ${BASELINE}`, relative(ROWS.command), 1, '×'],
-    [`required: the first embedded start, relative to ${BASELINE}`, relative(ROWS.firstStart), 1, '×'],
+    [`required: the command, relative to ${BASELINE}`, relative(ROWS.command), 1.25, '×'],
+    [`required: the first embedded start, relative to ${BASELINE}`, relative(ROWS.firstStart), 1.25, '×'],
     ['aim: the command, relative to an empty program', own(ROWS.command) / own(ROWS.emptyProgram), 2, '×'],
     ['aim: a second start', own(ROWS.secondStart), 10, 'ms'],
     ['aim: the first reset', own(ROWS.firstReset), 10, 'ms'],

@@ -13,17 +13,17 @@ const tree = new Map([
 const verdicts = (baseline?: Medians) =>
   Object.fromEntries(targetRows(tree, baseline).map((row) => [row.name, isMet(row)]));
 
-test('requires each start to take no longer than in the baseline release', () => {
+test('requires each start to take at most a quarter longer than in the baseline release', () => {
   expect(
     verdicts(
       new Map([
-        [ROWS.command, 110],
-        [ROWS.firstStart, 89],
+        [ROWS.command, 88],
+        [ROWS.firstStart, 71],
       ]),
     ),
   ).toMatchObject({
-    'required: the command, relative to 5dc382f': true,
-    'required: the first embedded start, relative to 5dc382f': false,
+    'required: the command, relative to 95cfd12': true,
+    'required: the first embedded start, relative to 95cfd12': false,
   });
 });
 
