@@ -30,19 +30,17 @@ async function roundTripMs(config: KafkaConfig, value: string): Promise<number> 
   return ms;
 }
 
-async function embedded(entry: string, resets: boolean): Promise<number[]> {
+async function embedded(entry: string): Promise<number[]> {
   const start = () => (require(entry) as Library).Broker.start({ port: 0, ephemeral: true, topics: [{ name: TOPIC }] });
   const [firstMs, first] = await timed(start);
   await first.stop();
   const [secondMs, broker] = await timed(start);
   const use = () => roundTripMs({ brokers: [broker.bootstrapServers] }, 'paid');
   const times = [firstMs, secondMs, await use()];
-  if (resets) {
-    const [firstResetMs] = await timed(() => broker.reset());
-    await use();
-    const [secondResetMs] = await timed(() => broker.reset());
-    times.push(firstResetMs, secondResetMs);
-  }
+  const [firstResetMs] = await timed(() => broker.reset());
+  await use();
+  const [secondResetMs] = await timed(() => broker.reset());
+  times.push(firstResetMs, secondResetMs);
   await broker.stop();
   return times;
 }
@@ -58,6 +56,6 @@ async function relayed(port: number, value: string): Promise<number[]> {
 }
 
 const [mode, target = '', option = ''] = process.argv.slice(2);
-void (mode === 'embedded' ? embedded(target, option === 'reset') : relayed(Number(target), option)).then((times) =>
+void (mode === 'embedded' ? embedded(target) : relayed(Number(target), option)).then((times) =>
   console.log(JSON.stringify(times)),
 );

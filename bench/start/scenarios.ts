@@ -119,7 +119,7 @@ export const SCENARIOS: readonly Scenario[] = [
     unit: 'ms',
     measure({ root }) {
       const entry = join(root, 'dist', 'bundle', 'index.cjs');
-      return timesOf(...profileArguments(), PROGRAM, 'embedded', entry, 'reset');
+      return timesOf(...profileArguments(), PROGRAM, 'embedded', entry);
     },
   },
   {
