@@ -44,6 +44,20 @@ export function patternsOf(options: ToolOptions): Pattern[] {
   return patterns;
 }
 
+/** Describes the flags that Kafka's tool accepts without applying them. */
+export function ineffectiveFlags(options: ToolOptions): string[] {
+  const flags = ['allow', 'deny']
+    .filter((kind) => options.has(`${kind}-host`) && !options.has(`${kind}-principal`))
+    .map((kind) => `--${kind}-host has no effect without --${kind}-principal`);
+  if (options.has('operation') && !options.has('allow-principal') && !options.has('deny-principal')) {
+    flags.push('--operation has no effect without --allow-principal or --deny-principal');
+  }
+  if (options.has('cluster') && !patternsOf(options).some(({ resourceType }) => resourceType === 'CLUSTER')) {
+    flags.push('--cluster has no effect unless --resource-pattern-type is literal');
+  }
+  return flags;
+}
+
 /** Leaves out a resource that the role of `--producer` or `--consumer` does not use. */
 export function entriesByPattern(options: ToolOptions): Map<Pattern, Entry[]> {
   assertRoles(options);

@@ -8,7 +8,14 @@ import { bindingOf } from '../../toolkit/control-api/security/acl-codes.ts';
 import { addAcls, listAcls, removeAcls } from '../../toolkit/control-api/security/acls.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Acl } from '../../toolkit/public/security.ts';
-import { type Entry, entriesByPattern, type Pattern, patternsOf, principalsOf } from './acl-options.ts';
+import {
+  type Entry,
+  entriesByPattern,
+  ineffectiveFlags,
+  type Pattern,
+  patternsOf,
+  principalsOf,
+} from './acl-options.ts';
 import type { Tool, ToolContext } from './tool.ts';
 import { CONNECTION_OPTIONS } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
@@ -57,6 +64,7 @@ export const kafkaAcls: Tool = {
       'allow-host',
       'deny-host',
     ]);
+    for (const flag of ineffectiveFlags(options)) output.warn(`As in Kafka, ${flag}.`);
     try {
       await { list, add, remove }[action](context);
       return 0;

@@ -93,3 +93,10 @@ test.each([
 ])('the process title of %s has no secret', (...args) => {
   expect(maskedArguments(args).join(' ')).not.toContain('hunter2');
 });
+
+test('kafka-acls warns of the flags that Kafka ignores', async () => {
+  const { bootstrapServers } = await started({ port: 0 });
+  const flags = '--remove --force --topic t --cluster --resource-pattern-type prefixed --deny-host h --operation Read';
+  const { stderr } = await start(`kafka-acls --bootstrap-server ${bootstrapServers} ${flags}`).result;
+  expect(stderr.match(/\S+(?= has no effect)/g)).toEqual(['--deny-host', '--operation', '--cluster']);
+});
