@@ -12,7 +12,7 @@ useradd --non-unique --uid 1000 --gid 1000 --create-home appuser
 # Docker gives a new volume the owner and mode of the image's folder, so these modes let any user id run the image.
 # There is no sticky bit, because Testcontainers replaces files with `sed -i`.
 install -d -o 1000 -g 1000 -m 777 \
-  /var/lib/ottla /var/lib/kafka{,/data} /var/log/kafka /tmp/{kafka-logs,kraft-combined-logs} /kafka \
+  /var/lib/ottla{,/data} /var/lib/kafka{,/data} /var/log/kafka /tmp/{kafka-logs,kraft-combined-logs} /kafka{,/kafka-logs} \
   /etc/kafka{,/docker,/secrets,/kraft} /etc/confluent/docker /mnt/shared/config \
   /opt/kafka{,/config,/config/kraft,/data,/logs} /bitnami{,/kafka,/kafka/data,/kafka/config} /opt/bitnami/kafka/config
 mkdir -p /opt/kafka/bin /opt/bitnami/{kafka/bin,scripts/kafka}

@@ -11,6 +11,8 @@ import { chooseDirectory, holdsData, ownData, unusedVolumes } from './volumes.ts
 
 /** This is the default of Apache's image, so a new node can join nodes that it formatted. */
 const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
+/** An edited copy of the image's properties file still names this directory, although the user did not choose it. */
+const STOCK_LOG_DIRS = '/tmp/kraft-combined-logs';
 
 export function adaptStart(typed: StartCommand): StartCommand {
   const command = { ...typed, host: typed.host ?? '0.0.0.0', propertiesFile: chooseFile(typed) };
@@ -27,7 +29,8 @@ export function adaptStart(typed: StartCommand): StartCommand {
   const settings = new Map([...inFile, ...direct]);
 
   // A file that the user did not name must not hide the data that Ottla already has.
-  const named = logDirsOf(typed.propertiesFile === null && ownData() !== undefined ? direct : settings);
+  const fileYields = typed.propertiesFile === null && (ownData() !== undefined || logDirsOf(inFile) === STOCK_LOG_DIRS);
+  const named = logDirsOf(fileYields ? direct : settings);
   if (named === undefined) command.dataDir = chooseDirectory();
   const logDirs = elementsOf(named ?? command.dataDir!);
   const directories = [...elementsOf(settings.get('metadata.log.dir') ?? ''), ...logDirs];
@@ -39,6 +42,13 @@ export function adaptStart(typed: StartCommand): StartCommand {
   // The first directory has the metadata log. The broker can run while any other directory is offline.
   const [first] = directories;
   if (first === undefined) return command;
+  const [formatted] = elementsOf(logDirsOf(inFile) ?? '').filter(holdsData);
+  if (formatted !== undefined && !holdsData(first)) {
+    log(
+      'warn',
+      `the data and users in ${formatted} are not used, because ${first} overrides log.dirs in ${command.propertiesFile}; name the same directory in both`,
+    );
+  }
   const stored = storedIdentity(first);
   const problem = accessProblem(first);
   if (problem !== null) throw new Error(problem);

@@ -29,7 +29,8 @@ function readVolumes(): Volume[] {
       const path = escaped.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)));
       const isScratch = path === '/tmp' && line.includes(' - tmpfs ');
       if (isScratch || NOT_FOR_DATA.test(path) || !existsSync(`${path}/`)) return [];
-      return [{ path, isAnonymous: /\/[0-9a-f]{64}\/_data$/.test(source) }];
+      // The first form is Docker's and Podman's, and the second is containerd's.
+      return [{ path, isAnonymous: /\/[0-9a-f]{64}\/_data$|\/volumes\/[0-9a-f]{64}$/.test(source) }];
     })
     .sort((a, b) => b.path.length - a.path.length);
 }

@@ -1,5 +1,5 @@
 // Tests the image's own decisions: which program runs, where the data goes, which file is read, and when it is healthy.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { TOOLS } from '../../../src/cli/kafka-tools/tools.ts';
@@ -93,7 +93,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the image', toolchain)
   });
 
   test('lets any user write the folders from which Docker initializes volumes', async () => {
-    const folders = `${DATA} /bitnami/kafka{,/data} /tmp/kraft-combined-logs /opt/kafka /etc/confluent/docker`;
+    const folders = `${DATA} /bitnami/kafka{,/data} /tmp/kraft-combined-logs /kafka/kafka-logs /var/lib/ottla/data /opt/kafka /etc/confluent/docker`;
     await shell(['--user=4321:4321'], `for folder in ${folders}; do touch $folder/file; done`);
   });
 
@@ -111,6 +111,26 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the image', toolchain)
   test('prefers a named volume to an anonymous one, and that to its own', async () => {
     expect((await start([`--volume=${DATA}`, await mount('/kafka')])).data).toBe('/kafka/kafka-logs');
     expect((await start([`--volume=${DATA}`])).data).toBe(DATA);
+  });
+
+  test("prefers the user's volume to the one that containerd creates for the image", async () => {
+    const folder = temporaryFolder('image');
+    onTestFinished(folder.remove);
+    const source = join(folder.path, 'volumes', 'a'.repeat(64));
+    mkdirSync(source, { recursive: true });
+    expect((await start([`--volume=${source}:/var/lib/ottla`, await mount(DATA)])).data).toBe(DATA);
+  });
+
+  test("keeps the data on the volume when a script edits the image's properties file", async () => {
+    const script = 'echo num.partitions=3 >>/opt/kafka/config/kraft/server.properties; /etc/kafka/docker/run';
+    expect((await start([await mount(DATA)], ['bash', '-ec', script])).data).toBe(DATA);
+  });
+
+  test('warns if a variable overrides the directory that a script has formatted', async () => {
+    const file = '/opt/kafka/config/kraft/server.properties';
+    const script = `kafka-storage format -t $(kafka-storage random-uuid) -c ${file}; kafka-server-start ${file}`;
+    const { log } = await start([`--env=KAFKA_LOG_DIRS=${DATA}`], ['bash', '-ec', script]);
+    expect(log).toContain('in /tmp/kraft-combined-logs are not used');
   });
 
   test('prefers its existing data to another volume and to a mounted file, and keeps the node id', async () => {
