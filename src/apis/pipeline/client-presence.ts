@@ -21,11 +21,11 @@ export interface ConnectionUse {
 /** A member that has no ID yet is noted under an empty one. */
 export function memberKey(groupId: string, memberId: string): string {
   // A classic member's ID begins with its client ID, so its end is what identifies it.
-  return JSON.stringify([fieldText(groupId), memberId.slice(-100)]);
+  return `${groupId.length} ${fieldText(groupId)} ${memberId.slice(-100)}`;
 }
 
 export function producerKey(transactionalId: string): string {
-  return JSON.stringify(fieldText(transactionalId));
+  return `producer ${fieldText(transactionalId)}`;
 }
 
 export function clientKey(clientId: string | null, clientHost: string): string {
@@ -44,6 +44,7 @@ export class ClientPresence {
   }
 
   saw(apiKey: number, request: Readonly<Record<string, unknown>>, context: RequestContext): void {
+    if (request['transactionalId'] === null) return;
     const { groupId, memberId, transactionalId = request['v3AndBelowTransactionalId'] } = request;
     // TxnOffsetCommit names a member too, but it arrives on the producer's connection.
     if (typeof transactionalId === 'string') {

@@ -65,10 +65,11 @@ export async function disconnectedClients(brokers: AllBrokers): Promise<Disconne
     const uses = candidates.find(({ length }) => length > 0) ?? [];
     if (uses.some(({ closedBy }) => closedBy === null)) return [];
     const [last] = uses.sort((a, b) => b.lastUsedMs - a.lastUsedMs);
-    const client = 'groupId' in participant ? clientKey(participant.clientId, participant.clientHost) : last?.client;
-    // If a broker's process has restarted, nothing is known about a producer, so any client may be the one.
-    const hasLookalike = client === undefined ? clients.size > 0 : clients.has(client);
-    return { participant, coordinatorId, hasLeft: last?.closedBy === 'client', hasLookalike };
+    const hasLeft = last?.closedBy === 'client';
+    // A producer sends no heartbeats, so an idle one that the broker disconnected may be alive without reconnecting.
+    if ('transactionalId' in participant && !hasLeft) return [];
+    const client = 'groupId' in participant ? clientKey(participant.clientId, participant.clientHost) : last!.client;
+    return { participant, coordinatorId, hasLeft, hasLookalike: clients.has(client) };
   });
 }
 

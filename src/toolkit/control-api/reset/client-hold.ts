@@ -48,10 +48,10 @@ export class ClientHold {
   }
 
   /** Call this only once every broker holds its clients. The exemption ends with the hold. */
-  exemptFromPolicies(): void {
+  exemptFromPolicies(topics: readonly string[]): void {
     if (this.#lease?.isHolding !== true) return;
     this.#exemption = this.#node.lasting(PolicyExemption);
-    this.#exemption.isActive = true;
+    this.#exemption.topics = new Set(topics);
   }
 
   renew(key: string): void {
@@ -76,7 +76,7 @@ export class ClientHold {
   }
 
   close(): void {
-    if (this.#exemption !== null) this.#exemption.isActive = false;
+    if (this.#exemption !== null) this.#exemption.topics = null;
     this.#lease?.expiry.cancel();
     this.#lease = null;
   }

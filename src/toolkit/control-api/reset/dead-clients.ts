@@ -7,17 +7,25 @@ import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { ClientHold } from './client-hold.ts';
 import { allFinished, notReady, untilClear } from './step-waits.ts';
 
-/** The time for a client to reconnect after a restart or a fault. It is the default `heartbeat.interval.ms`. */
+/** The time for a member to reconnect after a restart or a fault. It is the default `heartbeat.interval.ms`. */
 const RECONNECT_MS = 3000;
 /** The time for a client that has closed its connection to use another one, as after its coordinator has moved. */
 const SWITCH_MS = 250;
 const POLL_MS = 25;
-const REMOVED_MAX = 1000;
 
-/** The keys of the members that resets removed most recently. */
+/** The keys of the members that the latest reset removed, in any of its attempts. */
 class RemovedMembers {
   keys: readonly string[] = [];
 }
+
+export const forgetRemovedMembers: NodeOperation<null, null> = {
+  name: 'reset.forgetMembers',
+  worksWhileDown: true,
+  run(node) {
+    node.lasting(RemovedMembers).keys = [];
+    return null;
+  },
+};
 
 /** Waits for the clients that may be alive. This must precede the hold, which would keep them from returning. */
 export async function awaitReconnections(cluster: AllBrokers & { readonly home: TestkitNode }): Promise<void> {
@@ -44,7 +52,7 @@ export const removeClients: NodeOperation<{ key: string; dead: readonly Disconne
     const keys = dead.flatMap(({ participant: each }) =>
       'groupId' in each ? [each.memberId, each.instanceId ?? []].flat().map((id) => memberKey(each.groupId, id)) : [],
     );
-    removed.keys = [...removed.keys.slice(-REMOVED_MAX), ...keys];
+    removed.keys = [...removed.keys, ...keys];
     await allFinished(
       dead.map(async ({ participant, coordinatorId }) => {
         if (coordinatorId !== node.nodeId) return;

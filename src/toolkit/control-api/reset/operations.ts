@@ -5,7 +5,7 @@ import { callReachable, type NodeOperations } from '../link/cluster-links.ts';
 import type { Implementations } from '../operation.ts';
 import { readChaosUse } from './chaos-use.ts';
 import { checkResetEnabled, holdClients, lockBroker, releaseClients, renewHold } from './client-hold.ts';
-import { removeClients } from './dead-clients.ts';
+import { forgetRemovedMembers, removeClients } from './dead-clients.ts';
 import { finishReset } from './finish-reset.ts';
 import { KEEP_TOPICS_MAX } from './kept-topics.ts';
 import { prepareReset, resetCluster } from './reset-cluster.ts';
@@ -65,6 +65,7 @@ export const resetNodeOperations: NodeOperations = [
   prepareReset,
   listParticipants,
   readPresence,
+  forgetRemovedMembers,
   removeClients,
   restoreLogs,
   finishReset,

@@ -16,25 +16,23 @@ export function discountSavedTime(
 ): void {
   const { topicsByName, topicsById } = image();
   ages.retainDiscounts((topicId) => topicsById.has(topicId));
-  // An export does not say when it was taken, so its newest record stands in for that.
-  const newestMs = newestTimestamp(topics, clock.nowMs());
   for (const { name, partitions } of topics) {
     const topicId = topicsByName.get(name)?.topicId;
     if (topicId === undefined) continue;
     for (const [partition, stored] of partitions.entries()) {
-      const durationMs = Math.max(0, clock.nowMs() - (stored.savedAtMs ?? newestMs));
+      // An export does not say when it was taken, so each partition's newest record stands in for that.
+      const savedAtMs = stored.savedAtMs ?? newestTimestamp(stored, clock.nowMs());
+      const durationMs = Math.max(0, clock.nowMs() - savedAtMs);
       ages.discount(logKey(topicId, partition), { topicId, endOffset: endOf(stored, name, partition), durationMs });
     }
   }
 }
 
-function newestTimestamp(topics: StoredSnapshot['topics'], nowMs: number): number {
+function newestTimestamp({ batches }: StoredPartition, nowMs: number): number {
   let newestMs = -1;
-  for (const { batches, savedAtMs } of topics.flatMap(({ partitions }) => partitions)) {
-    for (const position of savedAtMs === undefined ? batchPositions(batches) : []) {
-      const timestampMs = clampLong(batch.maxTimestamp(batches, position));
-      if (timestampMs <= nowMs) newestMs = Math.max(newestMs, timestampMs);
-    }
+  for (const position of batchPositions(batches)) {
+    const timestampMs = clampLong(batch.maxTimestamp(batches, position));
+    if (timestampMs <= nowMs) newestMs = Math.max(newestMs, timestampMs);
   }
   return newestMs < 0 ? nowMs : newestMs;
 }

@@ -19,7 +19,7 @@ import { assertRegistryOn } from '../registry/call-registry.ts';
 import { inSession, type Session } from '../session.ts';
 import { hasUsedChaos } from './chaos-use.ts';
 import { assertResetEnabled, ClientHold } from './client-hold.ts';
-import { removeDeadClients } from './dead-clients.ts';
+import { forgetRemovedMembers, removeDeadClients } from './dead-clients.ts';
 import { finishReset } from './finish-reset.ts';
 import { assertAllCoordinated, type HeldCluster, resultsOf, whileHeld } from './held-cluster.ts';
 import { topicsToKeep } from './kept-topics.ts';
@@ -35,7 +35,7 @@ import {
   unknownSnapshot,
 } from './snapshot-store.ts';
 import { startupSnapshot } from './startup-snapshot.ts';
-import { allFinished, notReady } from './step-waits.ts';
+import { allFinished, notReady, STEP_TIMEOUT_MS } from './step-waits.ts';
 import type { StoredSnapshot } from './stored-snapshot.ts';
 
 export async function resetCluster(session: Session, input: Input<'reset'>): Promise<null> {
@@ -50,7 +50,10 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
   const found = await findSnapshot(links, id);
   if (found === undefined && id !== STARTUP_ID) throw unknownSnapshot(id);
   // This comes first, because chaos may be restarting a broker.
-  const endsChaos = await hasUsedChaos(links);
+  const [endsChaos] = await Promise.all([
+    hasUsedChaos(links),
+    callReachable(links, forgetRemovedMembers, null, STEP_TIMEOUT_MS),
+  ]);
   if (endsChaos) await resetChaos(session);
   await resetKdc(links);
   // The reset has a session of its own. It is completed even if its caller goes away, and it needs no further ACLs.
@@ -79,11 +82,14 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
   return null;
 }
 
-/** Suspends the broker's policies, and reports what the other steps need to know about it. */
-export const prepareReset: NodeOperation<string, { hasSnapshot: boolean; deletedEndOffsets: [string, number][] }> = {
+/** Exempts what is restored from the policies, and reports what the other steps need to know about the broker. */
+export const prepareReset: NodeOperation<
+  { snapshotId: string; restoredTopics: readonly string[] },
+  { hasSnapshot: boolean; deletedEndOffsets: [string, number][] }
+> = {
   name: 'reset.prepare',
-  run(node, snapshotId) {
-    node.service(ClientHold).exemptFromPolicies();
+  run(node, { snapshotId, restoredTopics }) {
+    node.service(ClientHold).exemptFromPolicies(restoredTopics);
     return {
       hasSnapshot: node.service(SnapshotStore).get(snapshotId) !== undefined,
       deletedEndOffsets: [...node.partitions.deletedEndOffsets],
@@ -98,7 +104,11 @@ async function restore(
   { snapshotId, deleteTopics, keptTopics }: TopicChoices & { readonly snapshotId: string },
 ): Promise<void> {
   const { home, key, brokerIds } = cluster;
-  const prepared = await cluster.callAll(prepareReset, snapshotId);
+  const restoredTopics = [
+    home.config.registry.topic,
+    ...snapshot.topics.map(({ name }) => name).filter((name) => !keptTopics.includes(name)),
+  ];
+  const prepared = await cluster.callAll(prepareReset, { snapshotId, restoredTopics });
   const lacking = brokerIds.filter((_, index) => !prepared[index]!.hasSnapshot);
   const stored = { id: snapshotId, snapshot: new SnapshotInTransit(snapshot) };
   await allFinished(lacking.map((nodeId) => cluster.call(nodeId, putSnapshot, stored)));

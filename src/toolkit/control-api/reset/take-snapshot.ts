@@ -95,8 +95,8 @@ export const readBroker: NodeOperation<{ key: string; metadataOffset: number }, 
     for (const led of userPartitions(node).filter(({ isLeader }) => isLeader)) {
       assertDone(led, await untilCommitted(node, led, STEP_TIMEOUT_MS));
       const read = await committedBatches(led, { timeBudget: node.timeBudget, count });
-      const { topic, topicId, partition, highWatermark } = led;
-      const savedAtMs = node.clock.nowMs() - node.ages.discountOf(topicId, partition, highWatermark - 1);
+      const { topic, topicId, partition, log } = led;
+      const savedAtMs = node.clock.nowMs() - node.ages.discountOf(topicId, partition, log.logStartOffset);
       if (typeof read === 'string') assertDone(led, read);
       else partitions.push({ ...read, topic, partition, savedAtMs, batches: bytesOf(read.batches) });
     }

@@ -67,6 +67,13 @@ describe.each([1, 3])('a reset of %i brokers', (brokers) => {
     await expect(kafka.expireMember(type, 'other')).rejects.toMatchObject({ code: 'OTTLA_NOT_FOUND' });
   });
 
+  it('forgets the members that an earlier reset removed', async () => {
+    (await join(kafka, 'static classic', 'earlier')).client.close();
+    await kafka.reset();
+    await kafka.reset();
+    await expect(kafka.expireMember('earlier', 'instance')).rejects.toMatchObject({ code: 'OTTLA_NOT_FOUND' });
+  });
+
   it('removes only the dead members of a group', async () => {
     await join(kafka, 'consumer', 'mixed', { memberId: 'live' });
     (await join(kafka, 'consumer', 'mixed')).client.close();
@@ -120,4 +127,14 @@ it('aborts the transaction of a dead producer, so that its timeout is no event o
   expect(await live.producer.end(true)).toBe('NONE');
   await kafka.advance('1h');
   expect(JSON.stringify(await kafka.events())).not.toContain('dead');
+});
+
+it('keeps the transaction of an idle producer that a restart disconnected', async () => {
+  const kafka = await start();
+  await (await transactionalProducer(await clientOf(kafka.bootstrapServers), 'idle', 'orders')).begin();
+  await kafka.restart(1);
+  await kafka.reset();
+  const client = await clientOf(kafka.bootstrapServers);
+  const { transactionStates } = await client.send('ListTransactions', 0, { stateFilters: ['Ongoing'] });
+  expect(transactionStates).toMatchObject([{ transactionalId: 'idle' }]);
 });

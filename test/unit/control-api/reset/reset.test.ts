@@ -1,5 +1,6 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Broker, type BrokerOptions, connect } from '../../../../src/index.ts';
+import { restoreLogs } from '../../../../src/toolkit/control-api/reset/restore-logs.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
 import { errorOf, first } from '../../../support/clients/plain-client.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
@@ -239,6 +240,23 @@ describe('reset', () => {
     expect(await read(cluster, 'users')).toEqual([]);
     expect((await cluster.topic('orders')).configs).toEqual({ 'retention.ms': '1000000' });
     await expect(cluster.createTopic('other')).rejects.toThrow('not today');
+  });
+
+  it('applies the policies meanwhile to the topics that it does not restore', async () => {
+    const judge = vi.fn();
+    const broker = await start({ ephemeral: true, policies: { createTopic: judge, alterConfig: judge } });
+    judge.mockImplementation(() => {
+      throw new Error('not today');
+    });
+    const { run } = restoreLogs;
+    const step = vi.spyOn(restoreLogs, 'run').mockImplementation(async (node, args) => {
+      await expect(broker.createTopic('other')).rejects.toThrow('not today');
+      await expect(broker.setTopicConfigs('users', { 'retention.ms': 5 })).rejects.toThrow('not today');
+      return run(node, args);
+    });
+    onTestFinished(() => step.mockRestore());
+    await broker.reset({ keepTopics: ['users'] });
+    expect(step).toHaveBeenCalled();
   });
 
   it('releases the clients and keeps the records when it fails', async () => {

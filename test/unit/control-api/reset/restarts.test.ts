@@ -65,3 +65,27 @@ it('does not count the time that records spent in a snapshot towards retention',
     expect(await read(kafka, 'orders')).toEqual([]);
   }
 });
+
+async function startWithOldRecord() {
+  const original = await start(1, { topics: [{ name: 'orders' }, { name: 'users' }] });
+  await original.produce('orders', [{ value: 'old', timestamp: Date.now() - 10 * 86_400_000 }]);
+  return start(1, { from: await original.exportSnapshot(await original.snapshot()), topics: [] });
+}
+
+it('keeps the old records of an export in which another topic has new ones', async () => {
+  const kafka = await startWithOldRecord();
+  await write(kafka, 'users', 'new');
+  const copy = await start(1, { from: await kafka.exportSnapshot(await kafka.snapshot()), topics: [] });
+  await copy.advance('1s');
+  expect(await read(copy, 'orders')).toEqual(['old']);
+});
+
+it('keeps the old records of a restored partition in a snapshot that follows an append', async () => {
+  const kafka = await startWithOldRecord();
+  // This record fills a segment, so the old one is alone in its own.
+  await kafka.setTopicConfigs('orders', { 'segment.bytes': 2 ** 20 });
+  await write(kafka, 'orders', 'x'.repeat(2 ** 20 - 100));
+  await kafka.reset(await kafka.snapshot());
+  await kafka.advance('1s');
+  expect((await read(kafka, 'orders')).length).toBe(2);
+});
