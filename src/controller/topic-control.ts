@@ -563,8 +563,5 @@ const COORDINATOR_STATE = new Map([
   ],
 ]);
 
-const quotaExceeded = failure(
-  'THROTTLING_QUOTA_EXCEEDED',
-  'The client has exceeded its controller_mutation_rate quota. Retry after the throttle time, or raise the quota.',
-);
+const quotaExceeded: ControlFailure = { error: 'THROTTLING_QUOTA_EXCEEDED', message: null };
 const tooManyRecords = failure('POLICY_VIOLATION', OPERATION_TOO_LARGE);
