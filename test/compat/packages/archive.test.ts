@@ -112,7 +112,10 @@ test("Kafka's commands are in a folder of their own, and run through a link", as
   const link = join(folder.path, 'topics');
   symlinkSync(join(installation, 'kafka-bin', 'kafka-topics.sh'), link);
   for (const script of [link, join(installation, 'kafka-bin', 'kafka-topics')]) {
-    expect(await runOrThrow(script, ['--help'], options)).toContain('Usage: kafka-topics ');
+    expect(await run(script, ['--help'], options)).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining('Usage: kafka-topics '),
+    });
   }
 });
 
