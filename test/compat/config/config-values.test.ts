@@ -138,6 +138,12 @@ const meant: readonly {
     documented: 'a bad `node.id`',
   },
   {
+    setting: /^(broker\.id=-2|log\.retention\.(hours|minutes)=0)$/,
+    apache: /must be set to the same value|log\.retention\.ms must be/,
+    ottla: /broker\.id cannot be|log\.retention\.(hours|minutes) is too low/,
+    documented: 'a `broker.id`, `log.retention.hours` or `log.retention.minutes` that is too low',
+  },
+  {
     setting: /^listener\.security\.protocol\.map=/,
     apache: /begin 0, end -1/,
     ottla: /not of the form NAME:PROTOCOL/,
