@@ -115,6 +115,11 @@ const benches: Record<string, Bench> = {
     title: 'groups: 100 members join; 1,000 groups commit',
     run: async (options) => (await import('./cases/groups.ts')).benchGroups(options),
   },
+  rejoin: {
+    title: 'rejoin: from the restart of a killed consumer to its next record; --runs <count> (run separately)',
+    run: async (options) => (await import('./cases/rejoin.ts')).benchRejoin(options),
+    isLong: true,
+  },
   offsets: {
     title: 'offsets: a restart with a million committed offsets (run separately)',
     run: async (options) => (await import('./cases/offsets.ts')).benchOffsets(options),

@@ -43,6 +43,7 @@ export const ALONE: readonly string[] = [
   'clients',
   'cluster',
   'groups',
+  'rejoin',
   'transactions',
   'log',
   'workloads',
