@@ -1,5 +1,7 @@
 // One run of a service under chaos. It makes the calls of examples/chaos/check.js, and also counts the damage by itself.
+
 import { Broker, type Chaos, type DeliveryGuarantee, type KafkaRecord, TestkitError } from 'ottla';
+import { SHARD_CONFIG } from '../../support/clusters/short-waits.ts';
 import { type Command, startService, TOPICS } from './services.ts';
 
 export interface TrialSettings {
@@ -35,7 +37,7 @@ export async function runTrial(
   seed: number,
   brokers = 1,
 ): Promise<Trial> {
-  const options = { port: 0, ephemeral: true, topics: TOPICS };
+  const options = { port: 0, ephemeral: true, topics: TOPICS, config: SHARD_CONFIG };
   const kafka = await (brokers === 1 ? Broker.start(options) : Broker.start({ ...options, brokers }));
   const start = () => startService(command, variant, kafka.bootstrapServers);
   const services = [start()];

@@ -14,6 +14,7 @@ import {
 } from '../processes.ts';
 import { type JavaToolchain, javaArguments } from '../toolchain.ts';
 import { ottlaMainPath, REFERENCE_RELEASE, type RunningBroker } from './brokers.ts';
+import { SHARD_CONFIG } from './short-waits.ts';
 
 const NODE_IDS = [1, 2, 3];
 /** Three Java brokers that open ten thousand partitions each, on two cores, take minutes. */
@@ -174,7 +175,7 @@ export function startOttlaCluster(properties: Readonly<Record<string, string>>):
     format: (args) => runOrThrow(process.execPath, [mainPath, ...args, '--release-version', REFERENCE_RELEASE]),
     launch: (configPath) => startProcess(process.execPath, [mainPath, 'start', configPath]),
   };
-  return BrokerCluster.start(server, properties);
+  return BrokerCluster.start(server, { ...SHARD_CONFIG, ...properties });
 }
 
 export function startApacheCluster(

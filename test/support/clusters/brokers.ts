@@ -13,6 +13,7 @@ import {
   waitUntilServing,
 } from '../processes.ts';
 import { type JavaToolchain, javaArguments, prepareJava, programArguments, toolsOf } from '../toolchain.ts';
+import { SHARD_CONFIG } from './short-waits.ts';
 
 /** This allows for a JVM on a busy machine. */
 const START_TIMEOUT_MS = 180_000;
@@ -142,6 +143,7 @@ export async function startBroker(
   const properties = {
     ...baseProperties({ broker: port, controller: controllerPort }, dataPath),
     ...(options.joins === undefined ? {} : memberProperties(options.joins, port)),
+    ...(kind === 'ottla' && SHARD_CONFIG),
     ...options.properties,
   };
   writeFileSync(

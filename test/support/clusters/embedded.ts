@@ -2,6 +2,7 @@
 // OTTLA_COMPAT_SELFTEST=apache starts Apache Kafka.
 
 import { selfTest, startTested } from './brokers.ts';
+import { SHARD_CONFIG } from './short-waits.ts';
 
 export interface EmbeddedBroker {
   /** host:port */
@@ -17,7 +18,7 @@ export async function startEmbedded(config: Readonly<Record<string, string>> = {
     return { bootstrap: broker.bootstrap, stop: () => broker.remove() };
   }
   const { Broker } = await import('../../../src/index.ts');
-  const broker = await Broker.start({ port: 0, ephemeral: true, config });
+  const broker = await Broker.start({ port: 0, ephemeral: true, config: { ...SHARD_CONFIG, ...config } });
   return { bootstrap: broker.bootstrapServers, stop: () => broker.stop() };
 }
 

@@ -4,6 +4,7 @@ import { Broker, connect } from '../../../../src/index.ts';
 import { errorName } from '../../../../src/wire/errors.ts';
 import { buildBatch } from '../../../../src/wire/records/records.ts';
 import { RawConnection } from '../../../support/clients/raw-client.ts';
+import { SHARD_CONFIG } from '../../../support/clusters/short-waits.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -13,6 +14,7 @@ async function started(options = {}) {
     port: 0,
     topics: [{ name: 'orders' }, { name: 'other' }],
     ...options,
+    config: { ...SHARD_CONFIG, ...options.config },
   });
   onTestFinished(() => kafka.stop());
   return kafka;

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { errorOf } from '../../../support/clients/plain-client.ts';
+import { SHARD_CONFIG } from '../../../support/clusters/short-waits.ts';
 import { until } from '../../../support/until.ts';
 import { started } from '../delivery/fixtures.ts';
 import { joinClassicGroup, openClient } from '../time/group-members.ts';
@@ -33,7 +34,7 @@ async function joined(client, type) {
 test.each(['Classic', ...Object.keys(JOINS)])(
   'the events of a %s group say that chaos removed a member',
   async (type) => {
-    const kafka = await started();
+    const kafka = await started({ config: SHARD_CONFIG });
     const [memberId, heartbeat] = await joined(await openClient(kafka.bootstrapServers), type);
     await kafka.chaos({ seed: 7, kinds: ['expire-member'], intensity: 'harsh' });
     await until(heartbeat, (response) => errorOf(response) === 'UNKNOWN_MEMBER_ID');
