@@ -40,6 +40,7 @@ import type { Permissions } from '../security/authorization/permissions.ts';
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type FetchRequest, fetchRequest, fetchResponse } from '../wire/schema/fetch.ts';
+import type { BlockedReaderWatch } from './events/blocked-reader-watch.ts';
 import type { StaleFetchWatch } from './events/stale-fetch-watch.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
@@ -59,12 +60,15 @@ export interface FetchServices {
   readonly timeBudget: SliceBudget;
   /** `fetch.max.bytes` */
   readonly fetchMaxBytes: () => number;
+  /** Returns how long a consumer's fetch may wait, after `ottla.fetch.max.wait.ms`. */
+  readonly consumerWaitMs: (request: Pick<FetchRequest, 'maxWaitMs' | 'minBytes'>) => number;
   /** The selector that `replica.selector.class` configures. If it is null, consumers always fetch from the leader. */
   readonly replicaSelector: ReplicaSelector | null;
   readonly quotas: Pick<ClientQuotas, 'chargeFetched' | 'refundFetched' | 'chargeTime' | 'fetchBytesMax'>;
   readonly monitor?: Pick<RequestMonitor, 'alsoAs'>;
   /** Called for each partition for which a consumer receives OFFSET_OUT_OF_RANGE. */
   readonly onOffsetOutOfRange?: (fetch: FetchResult['request'], context: RequestContext) => void;
+  readonly blockedReaders?: Pick<BlockedReaderWatch, 'fetchedCommitted'>;
   readonly staleFetches?: Pick<StaleFetchWatch, 'failed'>;
 }
 
@@ -104,8 +108,10 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
     const session = sessions.begin(sessionRequest(request, context, reader, metadata, clock.nowMs()));
     const { interesting, erroneous } = splitUnreadable(session.partitions, context, reader, metadata);
     const complete = (read: readonly FetchResult[]): Response | Promise<Response> => {
-      if (replicaId === consumerReplicaId)
+      if (replicaId === consumerReplicaId) {
         services.habits?.fetched(context, read, request.isolationLevel === readCommitted);
+        if (request.isolationLevel === readCommitted) services.blockedReaders?.fetchedCommitted(read, context);
+      }
       const results = erroneous.length === 0 ? read : [...read, ...erroneous];
       const outcome = { session, results, fromFollower: reader === 'follower' };
       return results.length < PARTITIONS_PER_BUDGET_CHECK
@@ -121,7 +127,7 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
       replicaEpoch: version >= firstVersionWithReplicaState ? request.replicaState.replicaEpoch : -1,
       leaderOnly: replicaId >= 0 || (replicaId === consumerReplicaId && version < firstVersionWithRack),
       isolation: isolationOf(replicaId, request.isolationLevel),
-      maxWaitMs: request.maxWaitMs,
+      maxWaitMs: replicaId === consumerReplicaId ? services.consumerWaitMs(request) : request.maxWaitMs,
       minBytes: Math.min(request.minBytes, maxBytes),
       maxBytes,
       partitions: interesting,

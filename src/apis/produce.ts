@@ -27,6 +27,7 @@ import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, errors, KafkaError } from '../wire/errors.ts';
 import { ATTRIBUTES_POSITION, attributes, isTransactional, MAGIC_POSITION } from '../wire/records/record-batch.ts';
 import { type ProduceRequest, produceRequest, produceResponse } from '../wire/schema/produce.ts';
+import type { BlockedReaderWatch } from './events/blocked-reader-watch.ts';
 import type { RejectedBatch } from './events/produce-events.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import { onResource, perItem } from './pipeline/access.ts';
@@ -46,6 +47,7 @@ export interface ProduceServices extends ProduceOrderServices {
   readonly onBatchRejected?: (batch: RejectedBatch, context: RequestContext) => void;
   readonly partitions: Pick<HostedPartitions, 'append'>;
   readonly metadata: MetadataView;
+  readonly blockedReaders?: Pick<BlockedReaderWatch, 'appended'>;
   readonly habits?: Pick<ClientHabits, 'produced'>;
   readonly quotas: Pick<ClientQuotas, 'chargeProduced'>;
 }
@@ -95,7 +97,10 @@ export function produceHandler(services: ProduceServices): Handler<typeof produc
         const finish = (known: readonly EntryResult[]) => {
           for (let i = 0; i < known.length; i++) {
             const { error, baseOffset } = known[i]!;
-            if (error === 'NONE') services.habits?.produced(context, entries.known[i]!, request.acks, baseOffset);
+            if (error !== 'NONE') continue;
+            services.habits?.produced(context, entries.known[i]!, request.acks, baseOffset);
+            if (request.transactionalId !== null)
+              services.blockedReaders?.appended(request.transactionalId, entries.known[i]!.records, context);
           }
           for (let i = 0; i < known.length; i++) {
             const result = known[i]!;

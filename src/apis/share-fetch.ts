@@ -26,6 +26,7 @@ import {
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type ShareFetchRequest, shareFetchRequest, shareFetchResponse } from '../wire/schema/share-fetch.ts';
+import type { FetchServices } from './fetch.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
@@ -40,7 +41,7 @@ import {
   type ShareServices,
 } from './shared/share-requests.ts';
 
-export interface ShareFetchServices extends ShareServices {
+export interface ShareFetchServices extends ShareServices, Pick<FetchServices, 'consumerWaitMs'> {
   /** `fetch.max.bytes`, or less while many responses are unsent. */
   readonly fetchMaxBytes: () => number;
   readonly timeBudget: SliceBudget;
@@ -158,7 +159,7 @@ async function fetch(
     if (error === 'NONE') partitions.push(partition);
     else failed.push(emptyResult(partition, error));
   }
-  const { maxRecords, batchSize, maxWaitMs } = request;
+  const { maxRecords, batchSize } = request;
   if (maxRecords <= 0 || request.maxBytes <= 0) return failed;
   // One batch is always returned, so even the smallest quota lets the consumer make progress.
   const quotaBytes = Math.max(1, services.quotas.fetchBytesMax(context));
@@ -171,7 +172,7 @@ async function fetch(
     mode,
     maxRecords,
     batchSize,
-    maxWaitMs,
+    maxWaitMs: services.consumerWaitMs(request),
     minBytes,
     maxBytes,
   });

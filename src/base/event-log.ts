@@ -40,6 +40,8 @@ const KINDS = {
   'address-unreachable': ['net', 'warn'],
   'internal-topic-unavailable': ['coordinator', 'warn'],
   'streams-group-blocked': ['coordinator', 'warn'],
+  'partitions-unassigned': ['coordinator', 'warn'],
+  'consumer-blocked': ['apis', 'warn'],
   'old-client': ['apis', 'warn'],
   'feature-unavailable': ['apis', 'warn'],
   reset: ['node', 'info'],

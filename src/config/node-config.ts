@@ -122,6 +122,8 @@ export class NodeConfig extends BrokerSettings {
   /** `ottla.reset.enable` */
   readonly isResetEnabled: boolean;
   readonly isGcTuningEnabled: boolean;
+  /** `ottla.fetch.max.wait.ms`, which is infinite if there is no cap. */
+  readonly fetchWaitCapMs: number;
   /** The maximum numbers of groups and committed offsets in a metrics scrape. */
   readonly groupMetricsLimits: { readonly groups: number; readonly offsets: number };
   /** `ottla.ephemeral.max.bytes`, or null to derive the limit from the available memory. */
@@ -218,6 +220,7 @@ export class NodeConfig extends BrokerSettings {
     this.registryHostNames = variables.hostNames;
     this.isResetEnabled = resolve(ottlaConfigs, 'ottla.reset.enable', this.settings).value === true;
     this.isGcTuningEnabled = resolve(ottlaConfigs, 'ottla.gc.tuning.enable', this.settings).value === true;
+    this.fetchWaitCapMs = Number(resolve(ottlaConfigs, 'ottla.fetch.max.wait.ms', this.settings).value) || Infinity;
     this.groupMetricsLimits = {
       groups: Number(resolve(ottlaConfigs, 'ottla.metrics.max.groups', this.settings).value),
       offsets: Number(resolve(ottlaConfigs, 'ottla.metrics.max.group.offsets', this.settings).value),

@@ -6,10 +6,12 @@ import type { LoggerLevels } from '../apis/admin/logger-levels.ts';
 import { StreamsTopicCreation } from '../apis/admin/streams-topic-creation.ts';
 import { AutoTopics, LocalTopicController, newRegistryTopic } from '../apis/admin/topic-service.ts';
 import { AdvertisedAddressWatch } from '../apis/events/advertised-address-watch.ts';
+import { BlockedReaderWatch } from '../apis/events/blocked-reader-watch.ts';
 import { reportOffsetOutOfRange } from '../apis/events/fetch-events.ts';
 import { reportRejectedBatch } from '../apis/events/produce-events.ts';
 import { producerObservers } from '../apis/events/producer-events.ts';
 import { rejectionObservers } from '../apis/events/rejection-events.ts';
+import { withObservers } from '../apis/events/response-observer.ts';
 import { StaleFetchWatch } from '../apis/events/stale-fetch-watch.ts';
 import { metadataObserver, topicObservers } from '../apis/events/topic-events.ts';
 import type { ReplicaSelector } from '../apis/fetch.ts';
@@ -206,8 +208,12 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
         brokerConfig.current.number('fetch.max.bytes'),
         options.responseSizeLimit(FETCH_RESPONSE_BYTES_MIN, FETCH_RESPONSE_BYTES_MAX),
       ),
+    // A consumer that asks for more than one byte relies on its wait for batching.
+    consumerWaitMs: ({ maxWaitMs, minBytes }) =>
+      minBytes <= 1 ? Math.min(maxWaitMs, config.fetchWaitCapMs) : maxWaitMs,
     onBatchRejected: (batch, client) => reportRejectedBatch(eventServices, batch, client),
     onOffsetOutOfRange: (fetch, client) => reportOffsetOutOfRange(eventServices, fetch, client),
+    blockedReaders: new BlockedReaderWatch({ events, clock, partitions: parts.partitions }),
     staleFetches: new StaleFetchWatch(events, clock),
     habits,
     waitForNewTopics: (entries) =>
@@ -285,7 +291,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     connection.isOwner === true ? ALL_PERMISSIONS : options.authorizer.permissionsOf(connection, apiName, clientId);
   const interception = new Interception();
   const watch = new AdvertisedAddressWatch({ events, metadata, clock });
-  const observers = watch.observing(shared.observers);
+  const observers = withObservers(watch.observing(shared.observers), coordinators.unassigned.missedTopics.observers());
   const oldClients = oldClientDispatch(config, table, {
     ...services,
     events,

@@ -9,6 +9,7 @@ import {
   offsetsTopicConfigs,
   transactionTopicConfigs,
 } from '../apis/admin/internal-topic-creation.ts';
+import { UnassignedPartitionWatch } from '../apis/events/unassigned-partition-watch.ts';
 import type { Ages } from '../base/ages.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { EventLog } from '../base/event-log.ts';
@@ -81,6 +82,7 @@ export class BrokerCoordinators {
   readonly internalTopics: InternalTopicCreation;
   /** Tracks the leaders of new internal topics, which are the coordinators. */
   readonly newLeaders: NewLeaders;
+  readonly unassigned: UnassignedPartitionWatch;
   readonly #shareState: ReturnType<typeof newShareState>['store'];
   readonly #options: BrokerCoordinatorsOptions;
   readonly #partitions: HostedPartitions;
@@ -105,6 +107,7 @@ export class BrokerCoordinators {
     this.#shareState = store;
     const streams = streamsGroupConfig(options, image);
     this.groups = this.#newGroups(streams);
+    this.unassigned = new UnassignedPartitionWatch({ ...options, groups: this.groups, image });
     this.streamsHeartbeats = new StreamsHeartbeatService(streams, this.groups.shards, options.timer);
     this.streamsDescriptions = new StreamsDescriptions({
       shards: this.groups.shards,
@@ -176,6 +179,7 @@ export class BrokerCoordinators {
       ...changedPartitions.filter(({ previous }) => previous === null).map(({ topic }) => topic.name),
     ]);
     this.groups.topicsChanged([...changedTopics], createdTopics.length > 0 ? image.highestOffset : null);
+    this.unassigned.partitionsChanged(changedPartitions);
     for (const topic of createdTopics) {
       if (this.#coordinatorOf(topic.name) !== null) this.newLeaders.topicCreated(topic);
     }
@@ -187,6 +191,7 @@ export class BrokerCoordinators {
 
   /** Completes all pending requests. */
   close(): void {
+    this.unassigned.close();
     this.transactions.close();
     this.groups.close();
     this.shareGroups.close();

@@ -109,6 +109,8 @@ const (
 	EventAddressUnreachable       EventKind = "address-unreachable"
 	EventInternalTopicUnavailable EventKind = "internal-topic-unavailable"
 	EventStreamsGroupBlocked      EventKind = "streams-group-blocked"
+	EventPartitionsUnassigned     EventKind = "partitions-unassigned"
+	EventConsumerBlocked          EventKind = "consumer-blocked"
 	EventOldClient                EventKind = "old-client"
 	EventFeatureUnavailable       EventKind = "feature-unavailable"
 	EventReset                    EventKind = "reset"

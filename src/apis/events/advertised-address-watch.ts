@@ -14,7 +14,7 @@ import { findCoordinatorRequest, findCoordinatorResponse } from '../../wire/sche
 import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
 import type { RequestContext } from '../handler.ts';
 import { endpointFor, type MetadataView } from '../shared/metadata-view.ts';
-import { clientFields, clientName, observerOf, type ResponseObserver } from './response-observer.ts';
+import { clientFields, clientName, observerOf, type ResponseObserver, withObservers } from './response-observer.ts';
 
 export interface AdvertisedAddressOptions {
   readonly events: EventSink;
@@ -79,14 +79,7 @@ export class AdvertisedAddressWatch {
           this.#lookedUp('coordinator', context);
       }),
     ];
-    const all = new Map(others);
-    for (const [apiKey, observe] of own) {
-      all.set(apiKey, (...exchange) => {
-        others.get(apiKey)?.(...exchange);
-        observe(...exchange);
-      });
-    }
-    return all;
+    return withObservers(others, own);
   }
 
   /** Clears the client that sent a request. It may arrive from another of its addresses, so its id also clears it. */

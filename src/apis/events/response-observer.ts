@@ -22,6 +22,21 @@ export function observerOf<Req extends MessageSchema, Res extends MessageSchema>
   return [request.apiKey ?? -1, observe as ResponseObserver];
 }
 
+/** Adds observers, which run after those that `others` has for the same APIs. */
+export function withObservers(
+  others: ReadonlyMap<number, ResponseObserver>,
+  added: readonly (readonly [apiKey: number, ResponseObserver])[],
+): Map<number, ResponseObserver> {
+  const all = new Map(others);
+  for (const [apiKey, observe] of added) {
+    all.set(apiKey, (...exchange) => {
+      others.get(apiKey)?.(...exchange);
+      observe(...exchange);
+    });
+  }
+  return all;
+}
+
 /** The client that sent a request. */
 export interface Client {
   readonly clientId: string | null;

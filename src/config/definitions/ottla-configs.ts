@@ -14,6 +14,11 @@ export const ottlaConfigs = {
     acts: true,
     doc: 'Maximum bytes that an ephemeral broker keeps in memory; above it, producers get KAFKA_STORAGE_ERROR. The default depends on the memory available to the process.',
   }),
+  'ottla.fetch.max.wait.ms': key('INT', '0', 'LOW', 'read-only', {
+    valid: '[0,...]',
+    acts: true,
+    doc: 'The longest wait of an empty fetch of a consumer or share consumer whose fetch.min.bytes is at most 1, so that idle consumers close sooner. 0 means no cap.',
+  }),
   'ottla.gc.tuning.enable': key('BOOLEAN', 'true', 'LOW', 'read-only', {
     acts: true,
     doc: "Lets the CLI adjust V8's heap growth, which saves CPU time with large batches and uses more memory. An embedded broker never changes V8's flags.",

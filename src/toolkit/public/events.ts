@@ -15,6 +15,8 @@ export type EventKind =
   | 'producer-fenced'
   | 'transactional-id-expired'
   | 'offsets-expired'
+  | 'partitions-unassigned'
+  | 'consumer-blocked'
   | 'leader-changed'
   | 'schema-rejected'
   | 'login-denied'

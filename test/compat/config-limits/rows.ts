@@ -197,6 +197,7 @@ const requestRows: Rows = {
   'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms': always(probes.produce, 'stored'),
   'sasl.server.max.receive.size': always(probes.produce, 'stored'),
   'ottla.ephemeral.max.bytes': [probes.fillMemory, 'KAFKA_STORAGE_ERROR', 'stored'],
+  'ottla.fetch.max.wait.ms': always(probes.fetch, 'fetched'),
   'ottla.metrics.max.group.offsets': [probes.groupMetrics, 'omitted', 'shown'],
   'ottla.metrics.max.groups': [probes.groupMetrics, 'omitted', 'shown'],
   // Tests bind no fixed port, so the maximum is only parsed.

@@ -36,6 +36,7 @@ class Fixture {
       metadata,
       clock: this.hosted.time,
       timeBudget: this.timeBudget,
+      consumerWaitMs: ({ maxWaitMs }) => maxWaitMs,
       fetchMaxBytes: () => 57_671_680,
       replicaSelector: null,
       quotas,

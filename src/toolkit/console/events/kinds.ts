@@ -20,6 +20,8 @@ export const KINDS: Readonly<Record<EventKind, readonly [label: string, severity
   'streams-group-blocked': ['Streams group blocked', 'bad'],
   'dead-letter-failed': ['Dead letter failed', 'bad'],
   'feature-unavailable': ['Feature unavailable', 'bad'],
+  'partitions-unassigned': ['Partitions unassigned', 'warn'],
+  'consumer-blocked': ['Consumer blocked', 'warn'],
   'old-client': ['Old client', 'warn'],
   'client-throttled': ['Client throttled', 'warn'],
   'member-timed-out': ['Member timed out', 'warn'],

@@ -1,0 +1,77 @@
+/** The cap on empty fetches, and the events that explain the waits that remain. */
+import { Kafka, logLevel } from 'kafkajs';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { ShareClient } from '../../../support/clients/share-client.ts';
+import { startTestkit } from '../../../support/clusters/front-ends.ts';
+import { until } from '../../../support/until.ts';
+import { CONFIG, clientOf, fetchFrom, transactionalProducer } from '../reset/clients.ts';
+
+const HOUR_MS = 3_600_000;
+const start = (config = {}) =>
+  startTestkit('broker', { topics: [{ name: 'a' }, { name: 'b' }], config: { ...CONFIG, ...config } });
+
+describe('ottla.fetch.max.wait.ms', () => {
+  const CAP = { 'ottla.fetch.max.wait.ms': 10 };
+
+  test('ends the empty fetch of a consumer and of a share consumer', async () => {
+    const client = await clientOf((await start(CAP)).bootstrapServers);
+    expect(await fetchFrom(client, 'a', 0, { maxWaitMs: HOUR_MS })).toMatchObject({ error: 'NONE', firstOffset: null });
+    const share = await ShareClient.open(client, { groupId: 'g', memberId: 'm', topic: 'a' });
+    await share.join();
+    for (let i = 0; i < 2; i++) {
+      expect(await share.fetch({ fields: { maxWaitMs: HOUR_MS } })).toMatchObject({ error: 'NONE', acquired: [] });
+    }
+  });
+
+  test.each([
+    ['by default', {}, {}],
+    ['for batching', CAP, { minBytes: 2 }],
+    ['for a reader that is not a consumer', CAP, { replicaId: -2 }],
+  ])('keeps the whole wait %s', async (_name, config, fields) => {
+    const client = await clientOf((await start(config)).bootstrapServers);
+    const startMs = performance.now();
+    await fetchFrom(client, 'a', 0, { maxWaitMs: 300, ...fields });
+    expect(performance.now() - startMs).toBeGreaterThan(280);
+  });
+});
+
+test('added partitions are reported only for the group that has not assigned them', async () => {
+  const kafka = await start({ 'ottla.fetch.max.wait.ms': 100 });
+  const client = new Kafka({ brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING });
+  const join = async (groupId, topic) => {
+    const consumer = client.consumer({ groupId });
+    onTestFinished(() => consumer.disconnect());
+    await consumer.connect();
+    await consumer.subscribe({ topic });
+    await consumer.run({ eachMessage: async () => {} });
+  };
+  await Promise.all([join('stale', 'a'), join('other', 'b')]);
+  const admin = await clientOf(kafka.bootstrapServers);
+  await admin.send('CreatePartitions', 3, { topics: [{ name: 'a', count: 3, assignments: null }], timeoutMs: 30_000 });
+  await join('fresh', 'a');
+  const events = () => kafka.events({ kind: 'partitions-unassigned' });
+  await until(async () => (await events()).length);
+  expect(await events()).toMatchObject([
+    { group: 'stale', topic: 'a', details: { cause: 'partitions-added', partitionCount: 2 } },
+  ]);
+});
+
+test('a consumer behind an open transaction is reported only if the producer has disconnected', async () => {
+  const kafka = await start();
+  const open = async (transactionalId, topic) => {
+    const client = await clientOf(kafka.bootstrapServers);
+    const producer = await transactionalProducer(client, transactionalId, topic);
+    await producer.begin();
+    expect(await producer.write('v')).toBe('NONE');
+    return client;
+  };
+  await open('slow', 'a');
+  (await open('dead', 'b')).close();
+  const reader = await clientOf(kafka.bootstrapServers);
+  const poll = async () => {
+    for (const topic of ['a', 'b']) await fetchFrom(reader, topic, 0, { isolationLevel: 1, maxWaitMs: 100 });
+    return kafka.events({ kind: 'consumer-blocked' });
+  };
+  await until(async () => (await poll()).length);
+  expect(await poll()).toMatchObject([{ topic: 'b', transactionalId: 'dead', details: { partition: 0, offset: 0 } }]);
+});
