@@ -1,5 +1,5 @@
 /**
- * Generates docs/metrics.md from `src/metrics/metric-table.ts`. Run `npm run docs` in the repository root. A test
+ * Generates docs/reference/metrics.md from `src/metrics/metric-table.ts`. Run `npm run docs` in the repository root. A test
  * checks that the page is up to date.
  */
 import { writeFileSync } from 'node:fs';
@@ -35,7 +35,7 @@ On loopback, the port refuses a foreign \`Host\` header with 403, so that a web 
 The names are those that the JMX exporter usually gives Kafka's MBeans. Kafka's \`…PerSec\` metrics are counters here, so use
 Prometheus's \`rate()\` on them. Times and sizes are histograms. Each \`BrokerTopicMetrics\` metric also has a series without a
 topic label, which holds the total of all topics, including deleted ones. Exclude that series when you sum over topics.
-[grafana/ottla.json](grafana/ottla.json) is a Grafana dashboard.
+[grafana/ottla.json](../grafana/ottla.json) is a Grafana dashboard.
 
 A scrape shows at most 2,000 groups (\`ottla.metrics.max.groups\`) and 20,000 committed offsets (\`ottla.metrics.max.group.offsets\`).
 \`ottla_metrics_omitted_groups\` is above 0 when either limit leaves something out. Topics and partitions have no limit.`;
@@ -76,5 +76,5 @@ function row(cells: readonly string[]): string {
 
 const started = process.argv[1];
 if (started !== undefined && import.meta.url === pathToFileURL(started).href) {
-  writeFileSync('docs/metrics.md', renderMetrics());
+  writeFileSync('docs/reference/metrics.md', renderMetrics());
 }

@@ -1,5 +1,5 @@
 // npm run generate -- [part of a path…]
-// Writes the generated files of the language packages and docs/operations-reference.md, or those whose path contains an argument.
+// Writes the generated files of the language packages and docs/reference/operations-reference.md, or those whose path contains an argument.
 // The generator is bundled from its source, so it needs no build.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

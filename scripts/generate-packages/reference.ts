@@ -1,4 +1,4 @@
-/** Generates docs/operations-reference.md. It shows a method only if the package's source declares it. */
+/** Generates docs/reference/operations-reference.md. It shows a method only if the package's source declares it. */
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Api, Files, Operation } from './model.ts';
 import { methodName } from './python/methods.ts';
@@ -39,7 +39,7 @@ const INTRODUCTION = `<!-- ${MARK} -->
 # Operations reference
 
 This page lists each operation of the control API with its route, its permission, its command, and its methods in
-[JavaScript](testing-with-ottla.md), [Python](python.md), [Java](java.md) and [Go](go.md). A method belongs to the broker, unless it starts with
+[JavaScript](../testing/testing-with-ottla.md), [Python](../start/python.md), [Java](../start/java.md) and [Go](../start/go.md). A method belongs to the broker, unless it starts with
 \`fault.\` or \`chaos.\`, which are the handles that \`fault()\` and \`chaos()\` return. A dash means that there is no dedicated method or command.
 In JavaScript, \`kill\`, \`restart\`, \`pause\`, \`isolate\` and \`heal\` belong to \`Cluster\` and \`connect()\`, but not to \`Broker\`.
 Inputs have the names and units of the [HTTP API](http-api.md). The permission is the one that is checked first; some operations
@@ -59,7 +59,7 @@ export function referenceFiles(api: Api, generated: Files): Files {
     return new Map([...source.matchAll(method)].map(([, name = '']) => [normalized(name), name]));
   });
   const sections = api.operations.map((operation) => section(operation, declared));
-  return { 'docs/operations-reference.md': `${[INTRODUCTION, ...sections].join('\n\n')}\n` };
+  return { 'docs/reference/operations-reference.md': `${[INTRODUCTION, ...sections].join('\n\n')}\n` };
 }
 
 function section(operation: Operation, declared: readonly ReadonlyMap<string, string>[]): string {

@@ -1,6 +1,6 @@
 /**
  * The values of `OttlaError.code`. A code never changes its meaning, and an embedded broker and an embedded cluster use
- * the same codes. `docs/embedding.md` lists them.
+ * the same codes. `docs/testing/embedding.md` lists them.
  */
 export type OttlaErrorCode =
   | 'OTTLA_INVALID_CONFIG'

@@ -1,7 +1,7 @@
 /**
  * The definition of one setting: its type, default and constraints in Kafka, and whether it has an effect in Ottla.
  *
- * These definitions are the single source for DescribeConfigs, parsing, validation, `docs/settings.md` and the
+ * These definitions are the single source for DescribeConfigs, parsing, validation, `docs/reference/settings.md` and the
  * typed getters. A test compares every field with the repository's copy of `configs.json` (Apache Kafka 4.4.0).
  */
 import { OttlaError } from '../base/ottla-error.ts';

@@ -612,7 +612,7 @@ function recordErrorResult(error: unknown): InvalidBatch {
     case 'corrupt-batch':
       return corrupt(error.message);
     case 'invalid-record':
-    // Apache Kafka returns the uninformative UNKNOWN_SERVER_ERROR here; see docs/deviations.md.
+    // Apache Kafka returns the uninformative UNKNOWN_SERVER_ERROR here; see docs/reference/deviations.md.
     case 'broken-compression':
       return invalidRecord(error.message);
     case 'oversized-record':

@@ -1,6 +1,6 @@
 /**
  * The name, type, labels and help text of every metric in `/metrics`. The collectors are typed by these names,
- * `docs/metrics.md` is generated from this table, and a test compares the dashboard with it.
+ * `docs/reference/metrics.md` is generated from this table, and a test compares the dashboard with it.
  *
  * The names are those that the JMX exporter usually gives Kafka's MBeans, so that existing dashboards work. A metric
  * that Kafka lacks has the name used by a well-known exporter, or the prefix `ottla_`. Kafka's `…PerSec` metrics are

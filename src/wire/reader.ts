@@ -4,7 +4,7 @@ import { readInt64, readLong } from './int64.ts';
 import { WireError } from './wire-error.ts';
 
 /**
- * Size limits for decoding, far above what any real Kafka message needs. docs/deviations.md lists them as a deviation
+ * Size limits for decoding, far above what any real Kafka message needs. docs/reference/deviations.md lists them as a deviation
  * from Apache Kafka.
  */
 export const MAX_COLLECTION_ELEMENTS = 1_000_000;

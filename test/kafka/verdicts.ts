@@ -6,7 +6,7 @@ export type FailureKind = 'wording' | 'hash order' | 'inspects the JVM' | 'devia
 
 export interface ExpectedFailure {
   readonly kind: FailureKind;
-  /** For a deviation, this names the section of docs/deviations.md that lists it. */
+  /** For a deviation, this names the section of docs/reference/deviations.md that lists it. */
   readonly reason: string;
   /** Every error of the case must match the pattern of an entry that lists it, so a new fault cannot hide behind a known one. */
   readonly error: RegExp;

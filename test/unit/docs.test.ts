@@ -8,12 +8,12 @@ import { renderTools } from '../compat/tools/results.ts';
 
 const page = (name: string): string => readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
 
-test('docs/apis.md lists the implemented APIs (npm run docs)', () => {
-  expect(page('apis.md')).toBe(renderApis());
+test('docs/reference/apis.md lists the implemented APIs (npm run docs)', () => {
+  expect(page('reference/apis.md')).toBe(renderApis());
 });
 
-test('docs/tools.md matches the recorded run of the current scripts (OTTLA_RECORD=1)', () => {
-  expect(page('tools.md')).toBe(renderTools());
+test('docs/reference/tools.md matches the recorded run of the current scripts (OTTLA_RECORD=1)', () => {
+  expect(page('reference/tools.md')).toBe(renderTools());
 });
 
 const root = join(import.meta.dirname, '../..');

@@ -34,9 +34,12 @@ test.each([
   expect(() => stepsOf(page)).toThrow('Cannot run');
 });
 
-test.each(['README.md', 'docs/cluster.md', 'docs/embedding.md', 'docs/test-frameworks.md', 'docs/migrating.md'])(
-  'every code block of %s can be run',
-  (page) => {
-    expect(stepsOf(readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8'))).not.toEqual([]);
-  },
-);
+test.each([
+  'README.md',
+  'docs/guides/cluster.md',
+  'docs/testing/embedding.md',
+  'docs/start/test-frameworks.md',
+  'docs/migrate/migrating.md',
+])('every code block of %s can be run', (page) => {
+  expect(stepsOf(readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8'))).not.toEqual([]);
+});

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// launcherProtocol is the version of the contract in docs/launchers.md.
+// launcherProtocol is the version of the contract in docs/reference/launchers.md.
 const launcherProtocol = 1
 
 const stopTimeout = time.Minute

@@ -1,5 +1,5 @@
 /**
- * Runs `ottla --managed`, the contract with launchers in other languages (docs/launchers.md). The process prints one
+ * Runs `ottla --managed`, the contract with launchers in other languages (docs/reference/launchers.md). The process prints one
  * line when it serves or has failed, and stops when its standard input closes.
  */
 import { errorStack } from '../../base/error-text.ts';

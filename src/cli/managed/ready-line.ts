@@ -1,4 +1,4 @@
-/** The one line that a managed process prints on standard output. docs/launchers.md describes its fields. */
+/** The one line that a managed process prints on standard output. docs/reference/launchers.md describes its fields. */
 import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import { OttlaError, type OttlaErrorCode } from '../../base/ottla-error.ts';

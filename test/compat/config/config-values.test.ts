@@ -100,7 +100,7 @@ function ottlaVerdict(settings: Readonly<Record<string, string>>): Verdict {
   }
 }
 
-/** Intentional differences. The reasons are in docs/deviations.md, under Settings and under Clearer errors. */
+/** Intentional differences. The reasons are in docs/reference/deviations.md, under Settings and under Clearer errors. */
 const meant: readonly {
   readonly setting: RegExp;
   readonly apache: RegExp;
@@ -196,7 +196,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Settings, compared wit
   });
 
   test('each difference is documented', () => {
-    const page = readFileSync(join(repositoryPath, 'docs', 'deviations.md'), 'utf8');
+    const page = readFileSync(join(repositoryPath, 'docs', 'reference/deviations.md'), 'utf8');
     expect(meant.map(({ documented }) => documented).filter((text) => !page.includes(text))).toEqual([]);
   });
 });

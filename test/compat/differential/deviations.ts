@@ -1,4 +1,4 @@
-// The known, intentional differences from Apache Kafka. Each is also in docs/deviations.md. The test fails on a difference that is not
+// The known, intentional differences from Apache Kafka. Each is also in docs/reference/deviations.md. The test fails on a difference that is not
 // listed here, and on a listed one that no longer occurs.
 
 import type { Difference } from './compare.ts';
@@ -10,7 +10,7 @@ export interface Deviation {
   /** The expected values, for when the path alone is not specific enough. */
   readonly apache?: unknown;
   readonly ottla?: unknown;
-  /** Text from docs/deviations.md, which has the reason. */
+  /** Text from docs/reference/deviations.md, which has the reason. */
   readonly documented: string;
 }
 

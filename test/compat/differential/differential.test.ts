@@ -28,7 +28,7 @@ describeDifferential({
   title: 'Requests to both brokers',
   scripts,
   deviations,
-  pages: ['deviations.md'],
+  pages: ['reference/deviations.md'],
   startOttla: () => startTested({ properties, releaseVersion: REFERENCE_RELEASE }),
   startApache: (java) => startApacheKafka(java, { properties }),
 });

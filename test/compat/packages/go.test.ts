@@ -50,8 +50,8 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
     expect(await goTest('examples/go-franz', { PATH })).toMatch(/^ok\s+billing\s+[\d.]+s$/m);
   });
 
-  test('installs and runs as docs/go.md says, without a download', async () => {
-    const page = readFileSync(join(repositoryPath, 'docs', 'go.md'), 'utf8');
+  test('installs and runs as docs/start/go.md says, without a download', async () => {
+    const page = readFileSync(join(repositoryPath, 'docs', 'start/go.md'), 'utf8');
     const cwd = join(root, 'shop');
     mkdirSync(cwd);
     writeFileSync(join(cwd, 'go.mod'), 'module shop\n\ngo 1.22\n');

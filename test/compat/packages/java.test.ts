@@ -46,7 +46,7 @@ describe.skipIf(missing !== null)(title, { timeout: TIMEOUT_MS }, () => {
   });
 });
 
-test.for([`${EXAMPLE}/build.gradle.kts`, 'docs/java.md'])('%s has the current versions', (path) => {
+test.for([`${EXAMPLE}/build.gradle.kts`, 'docs/start/java.md'])('%s has the current versions', (path) => {
   expect(read(path)).toContain(`"dev.ottla:ottla-junit:${JSON.parse(read('package.json')).version}"`);
   expect(/"dev\.ottla:ottla-node-.*:([\d.]+)"\)/.exec(read(path))?.[1]).toBe(NODE_VERSION);
 });

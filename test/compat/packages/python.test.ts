@@ -64,8 +64,8 @@ print(json.dumps({"requires": m.requires("ottla"), "files": [str(file) for file 
     expect(await run(join(home, 'venv', 'bin', 'pytest'), [], project)).toMatch(/= 3 passed in /);
   });
 
-  test('runs the code in docs/python.md', async () => {
-    const code = [...textOf('docs/python.md').matchAll(/^```python\n(.*?)^```$/gms)]
+  test('runs the code in docs/start/python.md', async () => {
+    const code = [...textOf('docs/start/python.md').matchAll(/^```python\n(.*?)^```$/gms)]
       .map(([, block]) => block)
       .join('\n');
     writeFileSync(join(home, 'test_docs.py'), code);

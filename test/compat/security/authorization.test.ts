@@ -53,7 +53,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Authorization on both 
   });
 
   test('each listed deviation is documented', () => {
-    const documented = readFileSync(join(repositoryPath, 'docs', 'deviations.md'), 'utf8');
+    const documented = readFileSync(join(repositoryPath, 'docs', 'reference/deviations.md'), 'utf8');
     expect(deviations.map((each) => each.documented).filter((text) => !documented.includes(text))).toEqual([]);
   });
 });

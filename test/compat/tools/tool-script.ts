@@ -75,7 +75,7 @@ export type Normaliser =
 
 export interface Listed {
   readonly script: string;
-  /** Text from docs/deviations.md, which has the reason. */
+  /** Text from docs/reference/deviations.md, which has the reason. */
   readonly documented: string;
   /** Matches what only Apache Kafka's side prints. The rest of the output must be equal. */
   readonly onlyKafka: RegExp;

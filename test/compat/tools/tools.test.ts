@@ -1,7 +1,7 @@
 // Runs Apache Kafka's unmodified tools against Apache Kafka 4.4.0 and against Ottla, which have the same settings. Both must print the
 // same, unless the difference is listed. Most cases are scripts (cases/); those that need code (suites/) use the same two brokers.
 //
-// OTTLA_RECORD=1 regenerates results.json and docs/tools.md. OTTLA_TOOLS_ONLY=<text>,… selects scripts and suites by name.
+// OTTLA_RECORD=1 regenerates results.json and docs/reference/tools.md. OTTLA_TOOLS_ONLY=<text>,… selects scripts and suites by name.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -105,11 +105,12 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Official tools beside 
   }
 
   test('each listed difference is documented', () => {
-    const documented = readFileSync(join(repositoryPath, 'docs', 'deviations.md'), 'utf8');
+    const documented = readFileSync(join(repositoryPath, 'docs', 'reference/deviations.md'), 'utf8');
     expect(listed.map((each) => each.documented).filter((text) => !documented.includes(text))).toEqual([]);
   });
 
   if (isRecording) {
-    test('regenerates docs/tools.md', () => writeFileSync(join(repositoryPath, 'docs', 'tools.md'), renderTools()));
+    test('regenerates docs/reference/tools.md', () =>
+      writeFileSync(join(repositoryPath, 'docs', 'reference/tools.md'), renderTools()));
   }
 });

@@ -17,7 +17,7 @@ function subcommandsOf(command: string): string[] {
 }
 
 test('every command on the page about other tools is accepted', () => {
-  const page = readFileSync(join(repositoryPath, 'docs/other-tools.md'), 'utf8');
+  const page = readFileSync(join(repositoryPath, 'docs/migrate/other-tools.md'), 'utf8');
   const lines = page.match(/(?<=`ottla )[^`]+/g)!;
   expect(lines.length).toBeGreaterThan(40);
   for (const line of lines) expect(parse(line), line).toMatchObject({ command: { kind: 'client' }, output: '' });

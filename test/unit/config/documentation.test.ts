@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { renderSettings } from '../../../scripts/generate-config-table.ts';
 import { brokerConfigs } from '../../../src/config/definitions/broker-configs.ts';
 
-test('docs/settings.md matches the definitions (npm run docs)', () => {
-  const page = readFileSync(new URL('../../../docs/settings.md', import.meta.url), 'utf8');
+test('docs/reference/settings.md matches the definitions (npm run docs)', () => {
+  const page = readFileSync(new URL('../../../docs/reference/settings.md', import.meta.url), 'utf8');
   expect(page).toBe(renderSettings());
 });
 

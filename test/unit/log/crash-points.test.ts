@@ -1,6 +1,6 @@
 /**
  * Crashes every log operation that changes files, before each change and in the middle of each write (exhaustively), in each mode of
- * `CRASHES`. The recovered log must keep the guarantees of docs/durability.md, and keep them again if the power fails right after the
+ * `CRASHES`. The recovered log must keep the guarantees of docs/guides/durability.md, and keep them again if the power fails right after the
  * recovery.
  */
 import { describe, expect, test } from 'vitest';

@@ -94,7 +94,7 @@ function optionsOf(topic: string, config: { readonly [config: string]: string })
   });
 }
 
-/** This error is clearer than Apache Kafka's UNKNOWN_SERVER_ERROR (see docs/deviations.md). */
+/** This error is clearer than Apache Kafka's UNKNOWN_SERVER_ERROR (see docs/reference/deviations.md). */
 const deviations: { readonly [name: string]: string } = {
   'length-field-max': 'CORRUPT_MESSAGE',
   'gzip-record-deltas-0-2-1': 'INVALID_RECORD',

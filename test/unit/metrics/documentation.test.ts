@@ -5,8 +5,8 @@ import { type MetricRow, metricTable } from '../../../src/metrics/metric-table.t
 
 const root = new URL('../../../', import.meta.url);
 
-test('docs/metrics.md matches the definitions (npm run docs)', () => {
-  expect(readFileSync(new URL('docs/metrics.md', root), 'utf8')).toBe(renderMetrics());
+test('docs/reference/metrics.md matches the definitions (npm run docs)', () => {
+  expect(readFileSync(new URL('docs/reference/metrics.md', root), 'utf8')).toBe(renderMetrics());
 });
 
 test('each metric of the table is collected somewhere', () => {

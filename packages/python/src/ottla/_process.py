@@ -1,4 +1,4 @@
-"""Runs `ottla --managed` as a child process, as docs/launchers.md describes."""
+"""Runs `ottla --managed` as a child process, as docs/reference/launchers.md describes."""
 
 import atexit
 import contextlib

@@ -208,7 +208,7 @@ export function deadLetterScenario(bootstrap: () => string): void {
   const { ok, json } = commandsAt(bootstrap);
 
   test("with the dead-letter page's commands, a rejected record reaches the queue and is delivered again", async () => {
-    const page = readFileSync(new URL('../../../../docs/dead-letters.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../../../docs/guides/dead-letters.md', import.meta.url), 'utf8');
     const run = async (pattern: RegExp) => {
       for (const step of stepsOf(page)) {
         if (step.kind !== 'command' || !pattern.test(step.text)) continue;

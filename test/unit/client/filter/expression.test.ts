@@ -146,7 +146,7 @@ describe('an expression', () => {
   });
 
   it('matches in each example of the manual', () => {
-    const page = readFileSync(new URL('../../../../docs/filters.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../../../docs/guides/filters.md', import.meta.url), 'utf8');
     const examples = [...page.split('## Examples')[1]!.matchAll(/^\| .* \| `(.*)` \|$/gm)].map(([, text]) => text!);
     const order = {
       status: 'paid',

@@ -7,7 +7,7 @@ import { repositoryPath, run, temporaryFolder } from '../../../support/processes
 
 test("a rule's types offer exactly the broker's names, and accept any string", async () => {
   // The page is generated from the broker's handlers, including those that a setting enables.
-  const page = readFileSync(join(repositoryPath, 'docs/apis.md'), 'utf8');
+  const page = readFileSync(join(repositoryPath, 'docs/reference/apis.md'), 'utf8');
   const apis = page.match(/(?<=^\| \d+ \| )\w+/gm)!.filter((name) => apiExemption(name) === null);
   const errorNames = Object.keys(errors).filter((name) => name !== 'NONE');
   const keys = (names: string[]) => JSON.stringify(Object.fromEntries(names.map((name) => [name, 1])));
