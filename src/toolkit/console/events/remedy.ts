@@ -42,6 +42,7 @@ const DEAD_LETTER_GROUP_SETTINGS = ['errors.deadletterqueue.topic.name', 'errors
 /** For these kinds, the application is a more likely cause than the setting. */
 const ADVICE_WITH_SETTING: Partial<Record<KafkaEvent['kind'], string>> = {
   'old-client': 'Upgrade the client, or remove the broker version to which it is pinned.',
+  'consumer-blocked': 'Restart the producer with the same transactional.id, or abort its transaction.',
   'lock-expired': 'Acknowledge records sooner, or renew their locks.',
   'record-archived': 'Find out why the consumers release these records or do not acknowledge them.',
 };
@@ -95,6 +96,8 @@ function adviceOf({ kind, error, details }: KafkaEvent): string | undefined {
       return 'Remove the cause that the message names. Records that are already archived are not written later.';
     case 'schema-rejected':
       return "Change the schema as the message says, or change the subject's compatibility level.";
+    case 'partitions-unassigned':
+      return 'Restart the consumers, or create the topic and its partitions before they start.';
     case 'login-denied':
       return "Check the client's credentials, and that its TLS and SASL settings match the listener.";
     case 'streams-group-blocked':
