@@ -102,6 +102,11 @@ const PARTS = {
     'npm/get-east-asian-width',
   ],
   'kafka-tools': ['cli/kafka-tools/(?!tool-names).*'],
+  run: [
+    'cli/run/(?!run-arguments).*',
+    'toolkit/console/events/kinds',
+    'npm/(cross-spawn|which|isexe|path-key|shebang-.*)',
+  ],
   supervisor: ['cli/cluster'],
   managed: ['cli/managed/(?!managed-arguments).*'],
   cli: ['main', 'cli', 'npm'],

@@ -312,7 +312,7 @@ export class Cluster extends Testkit implements AsyncDisposable {
  * testing methods as {@link Broker}. Rejects with a {@link TestkitError} if no address serves the API.
  *
  * @param bootstrap One `host:port` or HTTP URL, or several as an array or a comma-separated list. If a broker is down,
- * calls move to the next address.
+ * calls move to the next address. The default is `OTTLA_BOOTSTRAP`, which `ottla run` sets.
  *
  * @example
  * ```ts
@@ -320,6 +320,6 @@ export class Cluster extends Testkit implements AsyncDisposable {
  * await kafka.produce('orders', [{ key: 'a', value: { total: 12 } }]);
  * ```
  */
-export function connect(bootstrap: string | readonly string[], options: ConnectOptions = {}): Promise<RemoteBroker> {
-  return connectTo(bootstrap, options, { clock: systemClock, timer: systemTimer });
+export function connect(bootstrap?: string | readonly string[], options: ConnectOptions = {}): Promise<RemoteBroker> {
+  return connectTo(bootstrap, options, { clock: systemClock, timer: systemTimer, environment: process.env });
 }

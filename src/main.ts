@@ -20,6 +20,7 @@ import { namesKafkaTool } from './cli/kafka-tools/tool-names.ts';
 import { createLogger } from './cli/logger.ts';
 import { reportUsageError, runManaged } from './cli/managed/managed-command.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
+import { runWithBroker } from './cli/run/run-command.ts';
 import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
 import { hideSecrets } from './cli/secret-arguments.ts';
 import {
@@ -210,6 +211,8 @@ async function runOwnCommand(args: readonly string[], adaptStart: AdaptStart): P
   switch (command.kind) {
     case 'start':
       return start(adaptStart(command));
+    case 'run':
+      return runWithBroker(command);
     case 'status':
     case 'stop':
       process.exitCode = await runControlCommand(command);

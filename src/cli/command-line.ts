@@ -20,6 +20,7 @@ import type { StatusCommand, StopCommand } from './control-commands.ts';
 import type { FormatArguments } from './format-command.ts';
 import { configureHelp } from './help-text.ts';
 import { addManagedOptions, type ManagedArguments, managedArguments } from './managed/managed-arguments.ts';
+import { addRunCommand, type RunArguments } from './run/run-arguments.ts';
 import type { Selector } from './running-brokers.ts';
 import { collectSchema, type SchemaArgument } from './schema-arguments.ts';
 import { parseSecurityArguments, type SecurityArguments } from './security-arguments.ts';
@@ -68,6 +69,10 @@ export interface StartCommand {
   readonly managed: ManagedArguments | null;
 }
 
+export interface RunCommand extends RunArguments {
+  readonly start: StartCommand;
+}
+
 /** The arguments of `kafka-storage.sh format`. */
 export interface FormatCommand extends FormatArguments {
   readonly kind: 'format';
@@ -82,6 +87,7 @@ export interface MemberCommandLine {
 /** `exit` means that the parser has already printed the help, the version or a usage error. */
 export type CommandLine =
   | StartCommand
+  | RunCommand
   | StatusCommand
   | StopCommand
   | WaitCommand
@@ -271,6 +277,10 @@ export function parseCommandLine(
   };
   // A start that has only flags does not pay for defining the other commands.
   if (!isPlainStart(args)) {
+    program.enablePositionalOptions(args[0] === 'run');
+    addRunCommand(program, startCommand, (run) => {
+      if (command.kind === 'start') command = { ...run, start: command };
+    });
     addOtherCommands(program, args, (parsed) => {
       command = parsed;
     });
@@ -288,7 +298,8 @@ export function parseCommandLine(
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { kind: 'exit', code: 0 };
-    if (args.includes('--managed')) return { kind: 'exit', code: USAGE_EXIT_CODE, managedError: usageError };
+    if (args[0] !== 'run' && args.includes('--managed'))
+      return { kind: 'exit', code: USAGE_EXIT_CODE, managedError: usageError };
     return { kind: 'exit', code: args[0] === 'format' ? FORMAT_EXIT_CODE : USAGE_EXIT_CODE };
   }
   return command;

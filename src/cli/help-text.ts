@@ -17,6 +17,11 @@ const EXAMPLES: Readonly<Record<string, Examples>> = {
     ['ottla start server.properties', 'with a Kafka configuration file'],
     ['ottla --host 0.0.0.0 --advertise localhost:29092', 'behind a port mapping'],
   ],
+  run: [
+    ['ottla run -- npm test', 'in memory, on a free port'],
+    ['ottla run --topic orders:3 -- cargo test', 'with a topic'],
+    ['ottla run --env Kafka__Servers -- dotnet test', 'with the address in another variable'],
+  ],
   status: [
     ['ottla status', 'the broker started in this directory'],
     ['ottla status --port 9092 --json', 'for a script'],

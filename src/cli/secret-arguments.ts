@@ -25,7 +25,7 @@ export function maskedValue(flag: string, value: string): string {
   if (flag === '--user') return value.replace(/:.*/s, `:${MASK}`);
   if (/^--([\w-]+-)?password$/.test(flag)) return MASK;
   if (flag === '--registry') return value.replace(/^(\w+:\/\/)?.*@/s, `$1${MASK}@`);
-  if (flag === '--add-scram' || flag === '-S') return value.replace(/=.*/s, `=${MASK}`);
+  if (flag === '--env' || flag === '--add-scram' || flag === '-S') return value.replace(/=.*/s, `=${MASK}`);
   if (flag !== '--override') return value;
   const [, name = '', text] = /^\s*([\w.-]*)\s*(?:=(.*))?/s.exec(value) ?? [];
   if (text === undefined || !isPublic(name)) return `${name}=${MASK}`;

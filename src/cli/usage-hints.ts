@@ -7,7 +7,7 @@ import { clientFlagAdvice } from './client/flag-hints.ts';
 import { shellWord, withRunnableCommands } from './invocation.ts';
 import { hasSecrets, maskedArguments, maskedValue } from './secret-arguments.ts';
 
-const BROKER_COMMANDS = ['start', 'status', 'stop', 'format'];
+const BROKER_COMMANDS = ['start', 'status', 'stop', 'run', 'format'];
 export const COMMAND_NAMES = [...BROKER_COMMANDS, ...Object.keys(CLIENT_COMMANDS), 'help'];
 
 /** Windows PowerShell has neither `&&` nor a trailing `&`. */
@@ -15,7 +15,7 @@ const IS_WINDOWS = process.platform === 'win32';
 
 /** What other tools call these commands. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map([
-  ...['run', 'up', 'serve', 'server'].map((word) => [word, 'ottla start'] as const),
+  ...['up', 'serve', 'server'].map((word) => [word, 'ottla start'] as const),
   ...['down', 'kill', 'shutdown', 'quit'].map((word) => [word, 'ottla stop'] as const),
   ...['ps', 'ls', 'list', 'info'].map((word) => [word, 'ottla status'] as const),
   ['send', 'ottla produce'],

@@ -39,7 +39,7 @@ export { DEFAULT_ADDRESS };
 export function addConnectionFlags(command: Command): void {
   const aliases = ['bootstrap', 'bootstrapServer'];
   command
-    .option('-b, --bootstrap <host:port>', "the broker's address, or a list (default localhost:9092)", addresses)
+    .option('-b, --bootstrap <host:port>', 'addresses (default $OTTLA_BOOTSTRAP or localhost:9092)', addresses)
     .addOption(new Option('--bootstrap-server <host:port>').argParser(addresses).conflicts('bootstrap').hideHelp())
     .addOption(
       new Option('--port <port>', "the broker's port on localhost")

@@ -5,6 +5,7 @@ import { usesSasl, usesTls } from '../../config/listener-protocols.ts';
 import { type Endpoint, isLoopback } from '../../config/listeners.ts';
 import type { ClientTls } from '../../net/tls-context.ts';
 import { suggestion } from '../../toolkit/client/checked-input.ts';
+import { type EnclosingBroker, enclosingBroker } from '../../toolkit/control-api/remote/enclosing-broker.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { type ClientSasl, loadSasl } from './client-sasl.ts';
 import { type ClientSettings, readClientSettings } from './client-settings.ts';
@@ -15,7 +16,7 @@ import { readAuthorities } from './pem-files.ts';
 import { loginOfFlag, type SecurityFlags } from './security-flags.ts';
 
 export interface ConnectionArguments {
-  /** If null, the address comes from the properties file or is the default. */
+  /** If null, the address comes from the properties file or OTTLA_BOOTSTRAP, or is the default. */
   readonly bootstrap: readonly Endpoint[] | null;
   readonly propertiesFile: string | null;
   readonly security: SecurityFlags;
@@ -30,6 +31,8 @@ export interface ClientProperties {
   readonly bootstrap: readonly Endpoint[];
   readonly tls: ClientTls | null;
   readonly sasl: ClientSasl | null;
+  /** It is set inside `ottla run`, unless the user chose an address or an identity. */
+  readonly control?: EnclosingBroker['control'] | undefined;
   readonly registry: RegistryProperties;
   /** librdkafka's `partitioner` and Java's `partitioner.class`, not yet validated. */
   readonly partitioner: string | undefined;
@@ -56,17 +59,23 @@ export async function loadClientProperties(
 ): Promise<ClientProperties> {
   const { propertiesFile: path, security: flags } = command;
   const { user, saslMechanism: mechanism, ca } = flags;
-  if (mechanism !== undefined && user === undefined && path === null) {
-    throw new TestkitError('OTTLA_INVALID_ARGUMENT', '--sasl-mechanism needs --user.');
-  }
-  const login = user === undefined ? undefined : loginOfFlag(user, environment);
+  const givenLogin = user === undefined ? undefined : loginOfFlag(user, environment);
   const authorities = ca === undefined ? ca : await reading(null, () => readAuthorities({ name: '--ca', path: ca }));
   return reading(path, async () => {
     const values: ClientSettings = command.settings ?? (path === null ? new Map() : readClientSettings(path));
     const protocol = protocolOf(values);
-    const bootstrap = command.bootstrap ?? bootstrapIn(values);
-    const findAuthorities = flags.tls === true ? () => localAuthorities(bootstrap) : undefined;
-    const hasTls = usesTls(protocol) || flags.tls === true || ca !== undefined;
+    const named = command.bootstrap ?? bootstrapIn(values);
+    const bootstrap = named ?? defaultBootstrap(environment);
+    const enclosing = named === null ? enclosingBroker(environment) : null;
+    const { username, password, caCertificate } = enclosing?.client ?? {};
+    const hasIdentity = user !== undefined || [...values.keys()].some((name) => /^(sasl|security)\./.test(name));
+    const login = !hasIdentity && username && password ? { username, password } : givenLogin;
+    if (mechanism !== undefined && login === undefined && path === null) {
+      throw new TestkitError('OTTLA_INVALID_ARGUMENT', '--sasl-mechanism needs --user.');
+    }
+    const findLocal = flags.tls === true ? () => localAuthorities(bootstrap) : undefined;
+    const findAuthorities = caCertificate ? () => [caCertificate] : findLocal;
+    const hasTls = usesTls(protocol) || findAuthorities !== undefined || ca !== undefined;
     const hasSasl = usesSasl(protocol) || login !== undefined || mechanism !== undefined;
     return {
       path,
@@ -74,6 +83,7 @@ export async function loadClientProperties(
       bootstrap,
       tls: hasTls ? await loadTls(values, { authorities, findAuthorities }) : null,
       sasl: hasSasl ? await loadSasl(values, { login, mechanism, environment }) : null,
+      control: hasIdentity ? undefined : enclosing?.control,
       registry: registryProperties(values, path),
       partitioner: values.get('partitioner') || values.get('topic.partitioner') || undefined,
       partitionerClass: values.get('partitioner.class') || undefined,
@@ -96,9 +106,17 @@ async function reading<Result>(path: string | null, read: () => Result | Promise
   }
 }
 
-function bootstrapIn(values: ClientSettings): readonly Endpoint[] {
+function defaultBootstrap({ OTTLA_BOOTSTRAP }: NodeJS.ProcessEnv): readonly Endpoint[] {
+  try {
+    return OTTLA_BOOTSTRAP ? addresses(OTTLA_BOOTSTRAP) : [DEFAULT_ADDRESS];
+  } catch {
+    throw new TestkitError('OTTLA_INVALID_CONFIG', 'OTTLA_BOOTSTRAP must be a list of host:port.');
+  }
+}
+
+function bootstrapIn(values: ClientSettings): readonly Endpoint[] | null {
   const name = ['bootstrap.servers', 'metadata.broker.list'].find((each) => values.has(each));
-  if (name === undefined) return [DEFAULT_ADDRESS];
+  if (name === undefined) return null;
   // librdkafka also separates addresses with spaces, and makes the protocol and the port optional.
   const entries = (values.get(name)!.match(/[^,\s]+/g) ?? [])
     .map((entry) => entry.replace(/^\w+:\/\//, ''))

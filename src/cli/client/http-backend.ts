@@ -18,7 +18,8 @@ export interface HttpBackendOptions {
 
 export function httpBackend(options: HttpBackendOptions): Backend {
   const { session } = options;
-  const backend = remoteBackend(brokerApiClient(options));
+  const { control } = options.properties;
+  const backend = remoteBackend(control ? new ApiClient({ ...control, timer: systemTimer }) : brokerApiClient(options));
   return async (name, input) => withKafkaDiagnosis(session, backend(name, input, session.signal));
 }
 

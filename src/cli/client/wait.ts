@@ -54,7 +54,8 @@ export function defineWait(wait: Command, select: Select, selectPlainWait: (comm
       const [address = DEFAULT_ADDRESS, ...others] = bootstrapOf(flags) ?? [];
       const hasSettings =
         (flags.commandConfig ?? flags.user ?? flags.tls ?? flags.ca ?? flags.saslMechanism) !== undefined;
-      if (condition === null && others.length === 0 && flags.json !== true && !hasSettings) {
+      const usesVariable = bootstrapOf(flags) === null && Boolean(process.env['OTTLA_BOOTSTRAP']);
+      if (condition === null && others.length === 0 && flags.json !== true && !hasSettings && !usesVariable) {
         selectPlainWait({ kind: 'wait', ...address, timeoutMs: flags.timeout });
       } else select((context) => waitFor(context, condition, flags.timeout));
     });

@@ -103,7 +103,7 @@ function expectedValue(
   { prefix, typed }: { prefix: string; typed: string },
 ): Expectation {
   const placeholder = 'flags' in definition ? (/<(.*)>/.exec(definition.flags)?.[1] ?? '') : definition.name();
-  if (/(file|folder|\.properties)$/.test(placeholder)) return { kind: 'files' };
+  if (/(^command|file|folder|\.properties)$/.test(placeholder)) return { kind: 'files' };
   const subject = placeholder === 'name' || placeholder === 'id' ? definition.name() : placeholder;
   const [, kind, list] = /(?:^|-)(topic|group)s?(,…)?$/.exec(subject) ?? [];
   if (kind !== undefined) {

@@ -7,36 +7,44 @@ import { fieldSuggestion } from '../../client/checked-input.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { type ConnectOptions, RemoteBroker } from '../../public/remote.ts';
 import { ApiClient, type ApiClientOptions } from './api-client.ts';
+import { enclosingBroker } from './enclosing-broker.ts';
 import { withFunctionFilters } from './function-filter.ts';
 import { remoteBackend } from './remote-backend.ts';
 
 const OPTION_NAMES = ['tls', 'ca', 'cert', 'key', 'username', 'password'] satisfies (keyof ConnectOptions)[];
 
 export async function connectTo(
-  bootstrap: string | readonly string[],
+  bootstrap: string | readonly string[] | undefined,
   options: ConnectOptions,
-  { clock, timer }: { clock: Clock; timer: Timer },
+  { clock, timer, environment = {} }: { clock: Clock; timer: Timer; environment?: NodeJS.ProcessEnv },
 ): Promise<RemoteBroker> {
-  const entries = entriesOf(bootstrap);
+  const entries = entriesOf(bootstrap === undefined ? environment['OTTLA_BOOTSTRAP'] || null : bootstrap);
   const addresses = entries.map(addressOf);
   if (typeof options !== 'object' || options === null) throw invalid('the options must be an object.');
   const unknown = Object.keys(options).find((name) => !(OPTION_NAMES as string[]).includes(name));
   if (unknown !== undefined)
     throw invalid(`there is no option ${quoted(unknown)}.${fieldSuggestion(unknown, OPTION_NAMES)}`);
-  const client = new ApiClient({ addresses, tls: tlsOf(withScheme(options, entries)), login: loginOf(options), timer });
+  const enclosing = bootstrap === undefined ? enclosingBroker(environment) : null;
+  const tls = tlsOf(withScheme({ ca: enclosing?.client.caCertificate ?? null, ...options }, entries));
+  const login = loginOf(options);
+  // A caller that names an identity must get its permissions, and not the owner's.
+  const control = login === undefined && options.cert === undefined ? enclosing?.control : undefined;
+  const client = new ApiClient({ ...(control ?? { addresses, tls, login }), timer });
   const { clusterId } = await client.index();
   const bootstrapServers = addresses.map(formatEndpoint).join(',');
   return new RemoteBroker(withFunctionFilters(remoteBackend(client), clock), {
     bootstrapServers,
     clusterId,
-    schemaRegistryUrl: client.origin,
+    schemaRegistryUrl: enclosing?.schemaRegistryUrl ?? client.origin,
   });
 }
 
 function entriesOf(bootstrap: unknown): string[] {
   const lists: unknown[] = [bootstrap].flat();
   if (lists.length === 0 || !lists.every((list) => typeof list === 'string')) {
-    throw invalid("the first argument must be the broker's address, such as 'localhost:9092', or a list of addresses.");
+    throw invalid(
+      "the first argument must be the broker's address, such as 'localhost:9092', or a list of addresses. It is optional only if OTTLA_BOOTSTRAP is set, as it is inside 'ottla run'.",
+    );
   }
   return lists.flatMap((list) => list.split(',')).map((entry) => entry.trim());
 }

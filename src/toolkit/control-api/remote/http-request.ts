@@ -13,6 +13,8 @@ export interface HttpTarget {
   readonly address: Endpoint;
   readonly tls?: ClientTls | undefined;
   readonly login?: { readonly username: string; readonly password: string } | undefined;
+  /** The secret of a control port. */
+  readonly token?: string;
   readonly timer: Timer;
   /** Whether this may be another server than a broker. It gets its real name in `Host`, and a body without waiting. */
   readonly isForeign?: boolean;
@@ -131,12 +133,13 @@ export function sendHttp(
   });
 }
 
-function headersOf({ login, isForeign = false }: HttpTarget, { body }: HttpCall): Record<string, string> {
+function headersOf({ login, token, isForeign = false }: HttpTarget, { body }: HttpCall): Record<string, string> {
   return {
     // The broker checks this header to stop DNS rebinding in browsers. A program may reach it under any name that a
     // Kafka client can use, such as the name of a container.
     ...(!isForeign && { host: 'localhost' }),
     accept: 'application/json',
+    ...(token && { authorization: `Bearer ${token}` }),
     ...(login && { authorization: `Basic ${Buffer.from(`${login.username}:${login.password}`).toString('base64')}` }),
     ...(body !== undefined && {
       'content-type': 'application/json',

@@ -1,0 +1,55 @@
+/** `ottla run` on the command line. */
+import type { Command } from 'commander';
+
+export interface BrokerArguments {
+  /** Whether `--brokers` was given. */
+  readonly isCluster: boolean;
+  /** The template of each variable of `--env`. */
+  readonly env: Readonly<Record<string, string>>;
+}
+
+export interface RunArguments extends BrokerArguments {
+  readonly kind: 'run';
+  /** The program and its arguments. */
+  readonly words: readonly string[];
+}
+
+const ONLY_FOR_START = ['--data-dir', '--no-format', '--managed', '--options'];
+
+/** `select` is called after the action of `start`, which validates the flags that both commands have. */
+export function addRunCommand(program: Command, start: Command, select: (command: RunArguments) => void): void {
+  const run: Command = program
+    .command('run')
+    .description('run a command with a temporary broker, and exit with its code')
+    .usage('[options] -- <command...>')
+    .argument('[command...]', 'it gets the address in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS')
+    .option(
+      '--env <name[=template]>',
+      'also set this variable, to the address or to a template such as {host}:{port}; repeatable',
+      (text: string, texts: string[] = []) => [...texts, text],
+    );
+  for (const option of start.options.filter(({ long }) => !ONLY_FOR_START.includes(long!))) {
+    // The defaults of these flags differ from those of `start`.
+    const description = option.description.replace(/ \(default (9092|info|127.*)\)$/, '');
+    run.addOption(Object.assign(Object.create(option), { description, hidden: option.long === '--ephemeral' }));
+  }
+  // Flags after the program's name are its own, even if PowerShell or npx has removed the `--`.
+  program.hook('preSubcommand', (_, chosen) => {
+    if (chosen !== run) return;
+    program.enablePositionalOptions();
+    run.passThroughOptions();
+  });
+  run.action((words: string[], { env = [], ...flags }: { env?: string[] }) => {
+    if (!words[0]) run.error('error: name the command to run, as in: ottla run -- npm test');
+    const variables = env.map((text) => {
+      const [, name, template = '{bootstrapServers}'] = /^([\w.:-]+)(?:=(.*))?$/s.exec(text) ?? [];
+      return [name ?? run.error('error: --env takes NAME or NAME=TEMPLATE, such as BROKER={host}:{port}.'), template];
+    });
+    for (const [name, value] of Object.entries(flags)) {
+      start.setOptionValueWithSource(name, value, run.getOptionValueSource(name));
+    }
+    start.setOptionValueWithSource('ephemeral', true, 'cli').parse([], { from: 'user' });
+    const isCluster = run.getOptionValueSource('brokers') === 'cli';
+    select({ kind: 'run', words, isCluster, env: Object.fromEntries(variables) });
+  });
+}

@@ -1,0 +1,99 @@
+import { spawnSync } from 'node:child_process';
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { ottlaMainPath } from '../support/clusters/brokers.ts';
+import { repositoryPath, run, startProcess, temporaryFolder } from '../support/processes.ts';
+import { until } from '../support/until.ts';
+
+const node = process.execPath;
+const load = (path: string) => `require(${JSON.stringify(join(repositoryPath, path))})`;
+const CONNECT = `const { connect } = ${load('dist/bundle/index.cjs')};`;
+
+function project(files: Record<string, string> = {}) {
+  const { path: cwd, remove } = temporaryFolder('run');
+  onTestFinished(remove);
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+  const env = { ...process.env, TMPDIR: cwd, MAIN: ottlaMainPath(), KAFKA_NUM_PARTITIONS: 'invalid' };
+  const ottla = (flags: string, ...words: string[]) =>
+    run(node, [ottlaMainPath(), 'run', ...flags.split(' '), ...words], { cwd, env, input: 'input' });
+  return { cwd, env, ottla };
+}
+
+test('npm test passes in a project that knows only a variable', async () => {
+  const { ottla } = project({
+    'package.json': '{"scripts":{"test":"node test.cjs"}}',
+    'test.cjs': `const { Kafka } = ${load('node_modules/kafkajs')};
+      const producer = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(',') }).producer();
+      producer.connect().then(() => producer.send({ topic: 'orders', messages: [{ value: 'a' }] }))
+        .then(([{ baseOffset }]) => { console.log('offset ' + baseOffset); return producer.disconnect(); });`,
+  });
+  expect(await ottla('-- npm test')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('offset 0') });
+});
+
+test.each([
+  ['--', 2, 'name the command'],
+  ['--acl -- node', 2, '--acl needs --user'],
+  ['--env A={prot} -- node', 1, 'unknown placeholder {prot}'],
+  ['--chaos -- no-such-command', 127, 'command not found'],
+])('run %s exits with %i', async (flags, exitCode, text) => {
+  expect(await project().ottla(flags)).toEqual({ exitCode, stdout: '', stderr: expect.stringContaining(text) });
+});
+
+describe.skipIf(process.platform === 'win32')('with a POSIX shell', () => {
+  test('the streams, later flags and the exit code belong to the command', async () => {
+    const { ottla } = project({ plain: '' });
+    const script = 'sleep 600 & cat; test "$A $B" = "$KAFKA_BROKERS $SCHEMA_REGISTRY_URL" && echo " $0 $1"; exit 42';
+    const result = await ottla('--env A --env B=http://{host}:{port} sh -c', script, '-v', '--help');
+    expect(result).toMatchObject({ exitCode: 42, stdout: 'input -v --help\n' });
+    expect((await ottla('-- sh -c', 'kill -9 $$')).exitCode).toBe(137);
+    expect((await ottla('-- ./plain')).exitCode).toBe(126);
+  });
+
+  test('clients find a secured cluster, a failure lists problems, and no file is left', async () => {
+    const { ottla, cwd } = project({
+      'read.cjs': `${CONNECT} (async () => {
+        console.log((await (await connect()).records('t')).length);
+        await (await connect(undefined, { username: 'b', password: 'y' })).records('t').catch(() => console.log('denied'));
+      })();`,
+    });
+    const { stdout, stderr } = await ottla(
+      '--brokers 3 --tls --user a:x --user b:y --acl --topic t:1 -- sh -ec',
+      `test -n "$OTTLA_BOOTSTRAP"; node "$MAIN" wait; node "$MAIN" produce t one >&2; node "$MAIN" events >/dev/null
+       node read.cjs; node "$MAIN" produce t two --user b:y`,
+    );
+    expect(stdout, stderr).toBe('1\ndenied\n');
+    expect(stderr).toMatch(/these problems:\n {2}access-denied/);
+    expect(readdirSync(cwd)).toEqual(['read.cjs']);
+  });
+
+  const TERMINAL = 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))';
+  const SERVICE = `${CONNECT} let count = 0;
+    if (process.stdin.isTTY) require('fs').openSync('/dev/tty');
+    for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => count++ || setTimeout(async () => {
+      await connect(); console.log('served after ' + count); process.exit();
+    }, 300));
+    setTimeout(() => {}, 600000); console.log('ready ' + JSON.parse(process.env.OTTLA_BROKER_INFO).pid + '.');`;
+
+  test.for([
+    ['Ctrl-C', 'terminal', 130],
+    ['SIGINT', 'terminal', 130],
+    ['SIGTERM', 'terminal', 143],
+    ['SIGTERM', 'pipe', 143],
+    ['SIGKILL', 'pipe', null],
+  ] as const)('%s on a %s ends the grandchildren', async ([signal, kind, code], { skip }) => {
+    if (kind === 'terminal' && spawnSync('python3', ['-V']).status !== 0) skip();
+    const { cwd, env } = project({ 'service.cjs': SERVICE });
+    const wrapper = `child_process.spawn('sh', ['-c', 'sleep 600 & exec node service.cjs'], { stdio: 'inherit' })`;
+    const words = [node, ottlaMainPath(), 'run', '--', node, '-e', wrapper];
+    const [program, ...args] = kind === 'terminal' ? ['python3', '-c', TERMINAL, ...words] : words;
+    const running = startProcess(program!, args, { cwd, env, stdin: true, ownSession: true });
+    onTestFinished(() => running.stop());
+    const pid = await until(() => /ready (\d+)\./.exec(running.output())?.[1]);
+    if (signal === 'Ctrl-C') running.child.stdin!.write('\x03');
+    else process.kill(Number(pid), signal);
+    // A surviving process would keep the output open.
+    expect(await running.exited).toBe(code);
+    if (code !== null) expect(running.output()).toContain('served after 1');
+  });
+});
