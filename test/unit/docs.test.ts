@@ -35,16 +35,45 @@ function anchorsOf(path: string): string[] {
   );
 }
 
-test.each(pages)('every relative link in %s has a target', (path) => {
+function isDead(target: string, anchor: string | undefined): boolean {
+  return !existsSync(join(root, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+}
+
+function filesIn(folder: string): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true })
+    .filter(({ name }) => !/^(\..*|node_modules|target|build|dist|venv)$/.test(name))
+    .flatMap((entry) => (entry.isDirectory() ? filesIn(`${folder}/${entry.name}`) : `${folder}/${entry.name}`));
+}
+
+const otherPages = ['examples', 'packages', 'test/golden', 'test/unit']
+  .flatMap(filesIn)
+  .filter((path) => path.endsWith('.md'));
+
+test.each([...pages, ...otherPages])('every relative link in %s has a target', (path) => {
   const broken = [
     ...read(path)
       .replace(/^```.*?^```/gms, '')
       .matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g),
   ].filter(([, file, anchor]) => {
     const target = file === '' ? path : join(dirname(path), file!);
-    return !existsSync(join(root, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+    return isDead(target, anchor);
   });
   expect(broken.map(([link]) => link)).toEqual([]);
+});
+
+test('every page and anchor that a message or a comment names exists', () => {
+  const sources = ['src', 'scripts', 'packages', 'examples', 'image']
+    .flatMap(filesIn)
+    .filter((path) => /\.(tsx?|c?js|html|py|java|go|sh|md)$/.test(path));
+  const mentions = sources.flatMap((path) =>
+    [...read(path).matchAll(/\b(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g)].map(([, file, anchor]) => ({
+      path,
+      file,
+      anchor,
+    })),
+  );
+  expect(mentions).not.toEqual([]);
+  expect(mentions.filter(({ file, anchor }) => isDead(file!, anchor))).toEqual([]);
 });
 
 // Test files are left out, because the README test runs this file in a copy of the repository without them.
