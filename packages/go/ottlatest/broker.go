@@ -13,11 +13,12 @@ import (
 	"time"
 )
 
-// Broker is a running broker or cluster. Its methods are safe for concurrent use, need no login and are not subject to
-// ACLs. Their errors have the type [*Error].
+// Broker is a running broker or cluster. Its methods are safe for concurrent use, and are subject to ACLs only after
+// [Connect] with an address or a login. Their errors have the type [*Error].
 type Broker struct {
 	ready       readyLine
-	process     *process
+	process     *process // It is nil after Connect.
+	tls         *tls.Config
 	client      *http.Client
 	waitTimeout time.Duration
 
@@ -42,6 +43,8 @@ type readyLine struct {
 	Client           struct {
 		ClientSettings
 		CACertificate string `json:"caCertificate"`
+		// Password shadows the field of ClientSettings, which JSON leaves out.
+		Password string `json:"password"`
 	} `json:"client"`
 	Kerberos *KerberosFiles `json:"kerberos"`
 }
@@ -94,21 +97,26 @@ func Launch(ctx context.Context, options ...Option) (*Broker, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Broker{process: child, client: newHTTPClient(), waitTimeout: applied.waitTimeout, disrupted: map[int]bool{}}
+	b := &Broker{process: child, client: newHTTPClient(nil), waitTimeout: applied.waitTimeout, disrupted: map[int]bool{}}
 	if err := json.Unmarshal(line, &b.ready); err != nil || b.ready.ControlURL == "" {
 		child.kill()
 		return nil, newError(CodeStartFailed, err, "%s printed a ready line that is not Ottla's. %s", path, installAdvice)
 	}
-	if users := applied.broker.Users; len(users) > 0 {
-		b.ready.Client.Password = users[0].Password
+	for _, user := range applied.broker.Users {
+		if user.Username == b.ready.Client.Username {
+			b.ready.Client.Password = user.Password
+		}
 	}
 	return b, nil
 }
 
 // Stop shuts the broker down and waits for its process to end. It returns an error if the process had crashed or had to be
-// killed. It can be called more than once.
+// killed. It can be called more than once. After [Connect], it only closes the connections.
 func (b *Broker) Stop() error {
 	b.client.CloseIdleConnections()
+	if b.process == nil {
+		return nil
+	}
 	return b.process.stop()
 }
 
@@ -141,10 +149,17 @@ func (b *Broker) Version() string { return b.ready.Version }
 func (b *Broker) PID() int { return b.ready.PID }
 
 // ClientSettings returns the security settings for a Kafka client.
-func (b *Broker) ClientSettings() ClientSettings { return b.ready.Client.ClientSettings }
+func (b *Broker) ClientSettings() ClientSettings {
+	settings := b.ready.Client.ClientSettings
+	settings.Password = b.ready.Client.Password
+	return settings
+}
 
 // TLSConfig returns a new client configuration that trusts the broker, or nil without the [TLS] option.
 func (b *Broker) TLSConfig() *tls.Config {
+	if b.tls != nil {
+		return b.tls.Clone()
+	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM([]byte(b.ready.Client.CACertificate)) {
 		return nil
@@ -153,7 +168,12 @@ func (b *Broker) TLSConfig() *tls.Config {
 }
 
 // Log returns the last lines of the broker's log.
-func (b *Broker) Log() string { return b.process.log.String() }
+func (b *Broker) Log() string {
+	if b.process == nil {
+		return ""
+	}
+	return b.process.log.String()
+}
 
 // String shows only the addresses, because the fields hold a password and a token.
 func (b *Broker) String() string { return "Ottla[" + b.ready.BootstrapServers + "]" }

@@ -20,6 +20,7 @@ type launchOptions struct {
 
 // brokerOptions is the document that ottla --options reads.
 type brokerOptions struct {
+	Project        *string        `json:"project,omitempty"`
 	Port           int            `json:"port"`
 	Host           string         `json:"host,omitempty"`
 	Ephemeral      bool           `json:"ephemeral,omitempty"`
@@ -57,6 +58,9 @@ func applyOptions(options []Option) launchOptions {
 	}
 	return applied
 }
+
+// Project reads an ottla.yaml file. The other options take precedence, and the file's port and storage do not apply.
+func Project(path string) Option { return func(o *launchOptions) { o.broker.Project = &path } }
 
 // Topic creates a topic at startup, unless it exists. With 0 partitions, the broker's num.partitions applies.
 func Topic(name string, partitions int, options ...TopicOption) Option {

@@ -3,6 +3,7 @@ package ottlatest
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -85,9 +86,9 @@ func (q query) encode() string {
 }
 
 // newHTTPClient avoids the default transport, which uses proxies and which tests often replace with a mock.
-func newHTTPClient() *http.Client {
+func newHTTPClient(config *tls.Config) *http.Client {
 	// A POST is not repeated if the server closes an idle connection at the same moment, so the client closes it first.
-	return &http.Client{Transport: &http.Transport{IdleConnTimeout: time.Second}}
+	return &http.Client{Transport: &http.Transport{IdleConnTimeout: time.Second, TLSClientConfig: config}}
 }
 
 // fetch runs a call and decodes its result.
@@ -128,7 +129,11 @@ func (b *Broker) send(ctx context.Context, r request) ([]byte, error) {
 	if err != nil {
 		return nil, newError(CodeInvalidArgument, err, "%v", err)
 	}
-	httpRequest.Header.Set("Authorization", "Bearer "+b.ready.ControlToken)
+	if b.ready.ControlToken != "" {
+		httpRequest.Header.Set("Authorization", "Bearer "+b.ready.ControlToken)
+	} else if login := b.ready.Client; login.Username != "" {
+		httpRequest.SetBasicAuth(login.Username, login.Password)
+	}
 	if r.body != nil {
 		httpRequest.Header.Set("Content-Type", "application/json")
 	}
@@ -157,6 +162,9 @@ func (b *Broker) send(ctx context.Context, r request) ([]byte, error) {
 func (b *Broker) transportError(ctx context.Context, r request, cause error) error {
 	if ctx.Err() != nil {
 		return contextError(ctx, r.method+" "+r.path)
+	}
+	if b.process == nil {
+		return newError(CodeUnreachable, cause, "%v. Check that Ottla runs there. For TLS, set ConnectOptions.TLS.", cause)
 	}
 	// The connections of a crashed process close shortly before its exit is reported.
 	if b.process.exitsWithin(2 * time.Second) {

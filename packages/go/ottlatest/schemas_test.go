@@ -98,7 +98,7 @@ func TestSchemasAtStartup(t *testing.T) {
 	equal(t, len(kafka.Schemas()), 3)
 	kafka.ResetWith(ResetOptions{Schemas: true})
 	equal(t, kafka.SchemaRegistryURL() == kafka.HTTPURL(), false)
-	response := must(newHTTPClient().Get(kafka.SchemaRegistryURL() + "/subjects"))
+	response := must(newHTTPClient(nil).Get(kafka.SchemaRegistryURL() + "/subjects"))
 	defer response.Body.Close()
 	equal(t, string(must(io.ReadAll(response.Body))), `["a","z"]`)
 }

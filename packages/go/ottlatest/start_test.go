@@ -33,7 +33,7 @@ func TestCleanupStopsTheBroker(t *testing.T) {
 		equal(t, must(broker.Topic(ctx, "orders")).PartitionCount, 4)
 		equal(t, must(broker.Info(ctx)).ClusterID, broker.ClusterID())
 		equal(t, broker.TLSConfig(), nil)
-		response := must(newHTTPClient().Get(fmt.Sprintf("http://127.0.0.1:%d/readyz", broker.MetricsPort())))
+		response := must(newHTTPClient(nil).Get(fmt.Sprintf("http://127.0.0.1:%d/readyz", broker.MetricsPort())))
 		defer response.Body.Close()
 		equal(t, response.StatusCode, http.StatusOK)
 	})

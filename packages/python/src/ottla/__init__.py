@@ -17,6 +17,8 @@ from ._options import NewTopic
 from ._records import NewRecord, Record
 from ._schemas import NewReference, NewSchema
 
+connect = Broker.connect
+
 __all__ = [
     "AclRule",
     "AsyncBroker",
@@ -33,5 +35,6 @@ __all__ = [
     "Record",
     "RecordIdentity",
     "StartError",
+    "connect",
     "models",
 ]

@@ -25,6 +25,9 @@ def _launcher() -> list[str]:
 
 def _run(command: list[str]) -> int:
     environment = {**broker_environment(), "OTTLA_LAUNCHER": "\n".join(_launcher())}
+    # `ottla run` gives these back to its command.
+    changed = {name for name, _ in os.environ.items() ^ environment.items()}
+    environment |= {f"OTTLA_SAVED_{name}": os.environ.get(name, "") for name in changed}
     try:
         if sys.platform == "win32":
             # Windows cannot replace a process. Its console sends Ctrl-C to the child too, which then stops cleanly.

@@ -1,7 +1,7 @@
 """Starts and stops a broker or a cluster. `Broker` and `AsyncBroker` are both here, as each returns the other."""
 
 import functools
-from collections.abc import Callable, Coroutine, Iterable, Mapping
+from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
 from typing import Any
 
 from ._acls import AclRules, encode_acls
@@ -15,6 +15,7 @@ from ._event_loop import run_in_thread
 from ._http import ControlPort
 from ._options import FilePath, NewTopic, encode_path, encode_snapshot, encode_topics, encode_users
 from ._process import BrokerProcess
+from ._remote import Found, find_broker
 from ._schemas import NewSchema, encode_schemas
 from .models import ExportedSnapshot, KerberosFiles
 
@@ -22,12 +23,20 @@ __tracebackhide__ = True
 
 
 class Broker(ControlApi):
-    """A broker or a cluster in a child process, which never outlives this one. Create it with `Broker.start`."""
+    """A broker or a cluster. `start` runs one in a child process that never outlives this one. See also `connect`."""
 
-    def __init__(self, process: BrokerProcess, users: Mapping[str, str]) -> None:
-        super().__init__(ControlPort(process))
-        self._process = process
-        ready, client = process.ready, process.ready["client"]
+    def __init__(self, process: BrokerProcess | Found, users: Mapping[str, str]) -> None:
+        self._process: BrokerProcess | None = None
+        if isinstance(process, BrokerProcess):
+            self._process, ready = process, process.ready
+            port = ControlPort(ready["controlUrl"], f"Bearer {ready['controlToken']}", process=process)
+        else:
+            port, ready = process
+        super().__init__(port)
+        client = ready["client"]
+        # The broker decides who the first user is, because a project file may have users too.
+        if (password := client.get("password") or users.get(client["username"])) is not None:
+            users = {client["username"]: password, **users}
         self.bootstrap_servers: str = ready["bootstrapServers"]
         """The addresses of all brokers, separated by commas."""
         self.addresses: dict[int, str] = {broker["nodeId"]: broker["address"] for broker in ready["brokers"]}
@@ -59,6 +68,7 @@ class Broker(ControlApi):
     @staticmethod
     def start(
         *,
+        project: FilePath | None = None,
         topics: Iterable[str | NewTopic] | None = None,
         schemas: Mapping[str, NewSchema] | None = None,
         brokers: int | None = None,
@@ -84,6 +94,7 @@ class Broker(ControlApi):
         """Returns when the broker serves, or raises a `StartError`. Use the result in a `with` block, or call `stop`.
 
         Args:
+            project: An ottla.yaml file. The other options take precedence, and its port and storage do not apply.
             topics: The topics to create, each as a name or a `NewTopic`.
             schemas: The schemas to register by subject, in this order and before the topics' records are written.
             brokers: Starts a cluster of this size. Only the brokers of a cluster can be killed, paused and isolated.
@@ -108,6 +119,7 @@ class Broker(ControlApi):
         """
         try:
             options = {
+                "project": encode_path(project),
                 "topics": encode_topics(topics),
                 "schemas": encode_schemas(schemas),
                 "brokers": brokers,
@@ -134,6 +146,26 @@ class Broker(ControlApi):
             raise StartError("OTTLA_INVALID_OPTION", error.message) from None
         return Broker(BrokerProcess(line, log_level=log_level, timeout=timeout), dict(users or {}))
 
+    @staticmethod
+    def connect(
+        bootstrap: str | Sequence[str] | None = None,
+        *,
+        tls: bool = False,
+        ca: str | None = None,
+        username: str | None = None,
+        password: str | None = None,
+    ) -> "Broker":
+        """Returns a broker that is already running. `stop` leaves it running, and `log` is empty.
+
+        Args:
+            bootstrap: Addresses as host:port or HTTP URLs. Inside `ottla run`, it defaults to that broker.
+            tls: Uses TLS. It is implied by `ca` and by an https URL.
+            ca: The certificates to trust, as PEM text. They default to those of the system.
+            username: A PLAIN or SCRAM user, whose ACLs then apply to every call.
+            password: The password of that user.
+        """
+        return Broker(find_broker(bootstrap, tls=tls, ca=ca, username=username, password=password), {})
+
     @property
     def aio(self) -> "AsyncBroker":
         """The same broker, with coroutines as methods."""
@@ -141,7 +173,13 @@ class Broker(ControlApi):
 
     @property
     def running(self) -> bool:
-        return self._process.running
+        if self._process is not None:
+            return self._process.running
+        try:
+            self._port.request("GET", "")
+        except OttlaError:
+            return False
+        return True
 
     def confluent_kafka_config(
         self, settings: Mapping[str, Any] | None = None, *, user: str | None = None, kerberos: bool = False
@@ -181,11 +219,12 @@ class Broker(ControlApi):
 
     def log(self) -> list[str]:
         """Returns the last 1,000 lines of the broker's log."""
-        return self._process.log()
+        return self._process.log() if self._process else []
 
     def stop(self) -> None:
-        """Stops the broker, and returns when its process has ended. Further calls have no effect."""
-        self._process.stop()
+        """Stops a broker from `start`, and returns when its process has ended. Further calls have no effect."""
+        if self._process is not None:
+            self._process.stop()
 
     def __enter__(self) -> "Broker":
         return self
@@ -241,6 +280,7 @@ class AsyncBroker(AsyncControlApi[Broker]):
         self.sync.timeout = timeout
 
     start = staticmethod(_with_async_broker(Broker.start))
+    connect = staticmethod(_with_async_broker(Broker.connect))
     stop = awaitable(Broker.stop)
 
     async def __aenter__(self) -> "AsyncBroker":

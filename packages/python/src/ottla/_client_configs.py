@@ -55,7 +55,7 @@ class ClientSettings:
             {
                 "bootstrap_servers": self.bootstrap_servers.split(","),
                 "security_protocol": self.security_protocol,
-                "ssl_context": None if trusted is None else ssl.create_default_context(cadata=trusted),
+                "ssl_context": ssl.create_default_context(cadata=trusted) if "SSL" in self.security_protocol else None,
                 "sasl_mechanism": login.mechanism or self.sasl_mechanism,
                 "sasl_plain_username": login.username,
                 "sasl_plain_password": login.password,

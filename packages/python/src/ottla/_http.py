@@ -7,6 +7,7 @@ import contextlib
 import http.client
 import json
 import re
+import ssl
 import warnings
 from typing import Any, TypeVar, cast
 from urllib.parse import quote, urlencode, urlsplit
@@ -30,10 +31,18 @@ NULL = object()
 
 
 class ControlPort:
-    def __init__(self, process: BrokerProcess) -> None:
+    def __init__(
+        self,
+        url: str,
+        authorization: str | None,
+        *,
+        process: BrokerProcess | None = None,
+        tls: ssl.SSLContext | None = None,
+    ) -> None:
         self._process = process
-        self._address: str = urlsplit(process.ready["controlUrl"]).netloc
-        self._headers = {"Authorization": f"Bearer {process.ready['controlToken']}", "Content-Type": "application/json"}
+        self._tls = tls
+        self._address = urlsplit(url).netloc
+        self._headers = without_none({"Authorization": authorization, "Content-Type": "application/json"})
 
     def call(self, operation: str, result: type[Result], /, **fields: Any) -> Result:
         """Runs an operation. Its fields are given in snake case, and those that are None are left out."""
@@ -53,7 +62,7 @@ class ControlPort:
 
     def request(self, method: str, path: str, body: bytes | None = None, wait: float = 0) -> Any:
         # Another process may have taken the port of a broker that has ended.
-        if not self._process.running:
+        if self._process is not None and not self._process.running:
             raise self._failure("the process has ended")
         try:
             status, content = self._exchange(method, f"/api/v1{path}", body, wait + _RESPONSE_TIMEOUT_SECONDS)
@@ -62,12 +71,16 @@ class ControlPort:
             raise self._failure(str(error)) from error
         if status < 300:
             return parsed
-        if not isinstance(parsed, dict):
+        if not isinstance(parsed, dict) or not {"code", "message"} <= parsed.keys():
             raise self._failure(f"status {status}")
         raise OttlaError(parsed["code"], parsed["message"], parsed.get("kafkaError"))
 
     def _exchange(self, method: str, path: str, body: bytes | None, timeout: float) -> tuple[int, bytes]:
-        with contextlib.closing(http.client.HTTPConnection(self._address, timeout=timeout)) as connection:
+        if self._tls is None:
+            connection = http.client.HTTPConnection(self._address, timeout=timeout)
+        else:
+            connection = http.client.HTTPSConnection(self._address, timeout=timeout, context=self._tls)
+        with contextlib.closing(connection):
             connection.connect()
             close_on_cancel(connection.sock)
             # The broker refuses a body above its limit without reading it. Its response then explains the failure.
@@ -79,8 +92,8 @@ class ControlPort:
                 return response.status, response.read()
 
     def _failure(self, cause: str) -> OttlaError:
-        end = self._process.describe_end(wait=1)
-        log = self._process.last_log_lines()
+        end = self._process.describe_end(wait=1) if self._process else None
+        log = self._process.last_log_lines() if self._process else []
         if end is not None:
             return OttlaError("OTTLA_NOT_RUNNING", with_log(f"The broker {end}.", log))
         return OttlaError("OTTLA_UNREACHABLE", with_log(f"The call to {self._address} failed: {cause}.", log))

@@ -122,7 +122,7 @@ def _recover(broker: Broker) -> None:
             return
         time.sleep(_POLL_SECONDS)
     message = "The cluster did not recover from the previous test."
-    raise OttlaError("OTTLA_TIMEOUT", with_log(message, broker._process.last_log_lines()))
+    raise OttlaError("OTTLA_TIMEOUT", with_log(message, broker.log()[-20:]))
 
 
 def _is_healthy(broker: Broker) -> bool:

@@ -3,11 +3,11 @@ package dev.ottla;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What a Kafka client needs to connect, apart from the addresses and the password. */
-record ClientSettings(
-    String securityProtocol, String saslMechanism, String username, String caFile, String caCertificate) {
+/** What a Kafka client needs to connect, apart from the addresses. The password is null if the launcher gave it. */
+record ClientSettings(String securityProtocol, String saslMechanism, String username, String password,
+    String caFile, String caCertificate) {
   ClientSettings withMechanism(String mechanism) {
-    return new ClientSettings(securityProtocol, mechanism, username, caFile, caCertificate);
+    return new ClientSettings(securityProtocol, mechanism, username, password, caFile, caCertificate);
   }
 
   Map<String, Object> toProperties(String bootstrapServers, String user, String password) {

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Sends requests to the control port. It uses HttpURLConnection, because java.net.http.HttpClient initializes TLS even
@@ -25,13 +27,19 @@ final class ControlConnection {
   private static final int RESPONSE_TIMEOUT_MS = 120_000;
 
   private final String url;
-  private final String token;
+  private final String authorization;
+  private final SSLSocketFactory tls;
   private final BrokerProcess process;
 
   /** The process is null if it is not a child of this JVM. */
   ControlConnection(String url, String token, BrokerProcess process) {
+    this(url, "Bearer " + token, null, process);
+  }
+
+  ControlConnection(String url, String authorization, SSLSocketFactory tls, BrokerProcess process) {
     this.url = url;
-    this.token = token;
+    this.authorization = authorization;
+    this.tls = tls;
     this.process = process;
   }
 
@@ -99,7 +107,12 @@ final class ControlConnection {
       http.setInstanceFollowRedirects(false);
       http.setConnectTimeout(RESPONSE_TIMEOUT_MS);
       http.setReadTimeout((int) Math.min(Integer.MAX_VALUE, waitMs + RESPONSE_TIMEOUT_MS));
-      http.setRequestProperty("Authorization", "Bearer " + token);
+      if (authorization != null) {
+        http.setRequestProperty("Authorization", authorization);
+      }
+      if (tls != null) {
+        ((HttpsURLConnection) http).setSSLSocketFactory(tls);
+      }
       http.setRequestProperty("Accept", "application/json");
       // A new connection for each call cannot have been closed by the broker while it was idle.
       http.setRequestProperty("Connection", "close");

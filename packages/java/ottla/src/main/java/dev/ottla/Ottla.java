@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 
 /**
  * A Kafka broker or cluster in a child process. It stops on {@link #close()}, or when the JVM ends in any way.
+ * {@link #connect()} instead returns one that is already running, and never stops it.
  *
  * <pre>{@code
  * try (Ottla kafka = Ottla.builder().topic("orders", 3).start()) {
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
 public final class Ottla extends ControlApi implements AutoCloseable {
   private static final String SERIALIZATION = "org.apache.kafka.common.serialization.";
 
+  /** It is null after {@link #connect()}. */
   private final BrokerProcess process;
   private final BrokerProcess.Ready ready;
   private final Map<String, String> passwords;
@@ -33,11 +35,33 @@ public final class Ottla extends ControlApi implements AutoCloseable {
   /** The client properties of each user that {@link #setUser} has added. */
   private final Map<String, Map<String, Object>> scramLogins = new ConcurrentHashMap<>();
 
-  private Ottla(BrokerProcess process, BrokerProcess.Ready ready, Map<String, String> passwords) {
-    super(new ControlConnection(ready.controlUrl(), ready.controlToken(), process));
+  Ottla(BrokerProcess process, BrokerProcess.Ready ready, Map<String, String> passwords) {
+    this(new ControlConnection(ready.controlUrl(), ready.controlToken(), process), process, ready, passwords);
+  }
+
+  Ottla(ControlConnection http, BrokerProcess process, BrokerProcess.Ready ready, Map<String, String> passwords) {
+    super(http);
     this.process = process;
     this.ready = ready;
-    this.passwords = passwords;
+    this.passwords = new LinkedHashMap<>(passwords);
+    if (ready.client().password() != null) {
+      this.passwords.put(ready.client().username(), ready.client().password());
+    }
+  }
+
+  /** Returns the broker of the enclosing {@code ottla run}. {@link #close()} leaves it running. */
+  public static Ottla connect() {
+    return Connector.connect(System.getenv());
+  }
+
+  /** Returns the broker at these addresses, which are host:port or HTTP URLs, separated by commas. */
+  public static Ottla connect(String bootstrap) {
+    return connect(bootstrap, new ConnectOptions());
+  }
+
+  /** Returns the broker at these addresses, with a login or a CA. {@link #close()} leaves it running. */
+  public static Ottla connect(String bootstrap, ConnectOptions options) {
+    return Connector.connect(Objects.requireNonNull(bootstrap, "bootstrap"), options);
   }
 
   /** Starts one broker on a free port, with its data in memory. */
@@ -179,28 +203,34 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     return properties;
   }
 
-  /** Returns the last 1,000 lines of the broker's log. */
+  /** Returns the last 1,000 lines of the broker's log, or none after {@link #connect()}. */
   public List<String> log() {
-    return process.log();
+    return process == null ? List.of() : process.log();
   }
 
-  /** Returns the ID of the child process. */
+  /** Returns the ID of the child process, or 0 after {@link #connect()}. */
   public long pid() {
-    return process.pid();
+    return process == null ? 0 : process.pid();
   }
 
-  /** Returns whether the child process is running. */
+  /** Returns whether the child process is running, or after {@link #connect()} whether the broker responds. */
   public boolean isRunning() {
-    return process.isAlive();
+    try {
+      return process == null ? info() != null : process.isAlive();
+    } catch (OttlaException e) {
+      return false;
+    }
   }
 
-  /** Stops all brokers, and waits until the process has ended. Further calls have no effect. */
+  /** Stops the child process, if there is one, and waits until it has ended. Further calls have no effect. */
   @Override
   public void close() {
     if (kerberos() != null) {
       KerberosLogins.release(kerberos());
     }
-    process.stop();
+    if (process != null) {
+      process.stop();
+    }
   }
 
   @Override
@@ -220,6 +250,12 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     private Consumer<String> logListener;
 
     private Builder() {}
+
+    /** Reads an ottla.yaml file. The other options take precedence, and the file's port and storage do not apply. */
+    public Builder project(Path file) {
+      set("project", file.toAbsolutePath().toString());
+      return this;
+    }
 
     /** Starts a cluster, whose brokers have the IDs 1, 2 and so on. Even a cluster of one can be killed and restarted. */
     public Builder brokers(int count) {
@@ -393,7 +429,7 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     Ottla start(Installation installation) {
       String options = JsonWriter.write(toJson());
       BrokerProcess process = new BrokerProcess(installation, logLevel, logListener);
-      return new Ottla(process, process.awaitReady(options, startTimeout), new LinkedHashMap<>(passwords));
+      return new Ottla(process, process.awaitReady(options, startTimeout), passwords);
     }
 
     @Override

@@ -53,7 +53,7 @@ final class BrokerUse {
     }
     // A run that the test has left would keep restarting its application until the next reset.
     broker.stopChaos();
-    if (options.brokers() != 0 || options.customizers().length > 0) {
+    if (options.brokers() != 0 || !options.project().isEmpty() || options.customizers().length > 0) {
       ClusterRecovery.recover(broker);
     }
     for (TopicSummary topic : broker.topics()) {

@@ -25,6 +25,9 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ExtendWith(OttlaExtension.class)
 @ResourceLock("dev.ottla.junit.OttlaTest")
 public @interface OttlaTest {
+  /** The path of an ottla.yaml file. Attributes take precedence over it, unless they have their default values. */
+  String project() default "";
+
   /** The topics to create at startup. */
   String[] topics() default {};
 

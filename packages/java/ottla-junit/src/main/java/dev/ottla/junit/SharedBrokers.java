@@ -2,6 +2,7 @@ package dev.ottla.junit;
 
 import dev.ottla.NewTopic;
 import dev.ottla.Ottla;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -28,7 +29,20 @@ final class SharedBrokers {
   }
 
   private static Ottla.Builder builderOf(OttlaTest options) {
-    Ottla.Builder builder = Ottla.builder().tls(options.tls()).kerberos(options.kerberos()).acl(options.acl());
+    Ottla.Builder builder = Ottla.builder();
+    if (!options.project().isEmpty()) {
+      builder.project(Path.of(options.project()));
+    }
+    // An attribute's default must not override the project file.
+    if (options.tls()) {
+      builder.tls(true);
+    }
+    if (options.kerberos()) {
+      builder.kerberos(true);
+    }
+    if (options.acl()) {
+      builder.acl(true);
+    }
     if (!options.emulate().isEmpty()) {
       builder.emulate(options.emulate());
     }

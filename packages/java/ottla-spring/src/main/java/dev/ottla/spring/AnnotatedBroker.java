@@ -2,6 +2,7 @@ package dev.ottla.spring;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,6 +18,9 @@ final class AnnotatedBroker {
   static EmbeddedOttlaBroker start(EmbeddedOttla annotation, UnaryOperator<String> placeholders) {
     String[] topics = Arrays.stream(annotation.topics()).map(placeholders).toArray(String[]::new);
     EmbeddedOttlaBroker broker = new EmbeddedOttlaBroker(annotation.count(), annotation.partitions(), topics);
+    if (!annotation.project().isBlank()) {
+      broker.project(Path.of(placeholders.apply(annotation.project())));
+    }
     // The default is a single 0, which stands for any number of brokers.
     if (!Arrays.equals(annotation.ports(), new int[] {0})) {
       broker.kafkaPorts(annotation.ports());

@@ -39,11 +39,14 @@ public @interface EmbeddedOttla {
   @AliasFor("value")
   int count() default 1;
 
+  /** The path of an ottla.yaml file. Attributes take precedence over it, unless they have their default values. */
+  String project() default "";
+
   /** One port for each broker. 0 takes a free port. */
   int[] ports() default {0};
 
   /** The number of partitions of {@link #topics()}, and the default for topics that are created later. */
-  int partitions() default 2;
+  int partitions() default EmbeddedOttlaBroker.DEFAULT_PARTITIONS;
 
   /** The topics to create, with a replica on every broker. Names may contain placeholders. */
   String[] topics() default {};

@@ -1,6 +1,7 @@
 package dev.ottla.spring;
 
 import dev.ottla.Ottla;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ import org.springframework.util.Assert;
 public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
   static final String BOOTSTRAP_SERVERS_PROPERTY = "spring.kafka.bootstrap-servers";
   static final String REGISTRY_URL_PROPERTY = "ottla.schema.registry.url";
+  static final int DEFAULT_PARTITIONS = 2;
   static final Log LOGGER = LogFactory.getLog(EmbeddedOttlaBroker.class);
 
   private final int count;
@@ -42,6 +44,7 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
   private final Set<String> topics = new CopyOnWriteArraySet<>();
   private final Map<String, String> properties = new HashMap<>();
   private int[] ports;
+  private volatile Path project;
   private String brokerListProperty = BOOTSTRAP_SERVERS_PROPERTY;
   private volatile Duration adminTimeout = Duration.ofSeconds(DEFAULT_ADMIN_TIMEOUT);
   private volatile RunningBrokers running;
@@ -56,7 +59,12 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
     if (topics != null) {
       this.topics.addAll(List.of(topics));
     }
-    properties.put("num.partitions", String.valueOf(partitions));
+  }
+
+  /** Reads an ottla.yaml file. A count of 1 and 2 partitions are Spring's defaults, and leave the choice to the file. */
+  public EmbeddedOttlaBroker project(Path file) {
+    project = file;
+    return this;
   }
 
   /** Returns the control API of the running broker. */
@@ -105,7 +113,14 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
   @Override
   public synchronized void afterPropertiesSet() {
     if (running == null) {
-      running = RunningBrokers.start(count, BrokerSettings.of(properties, ports), topics, partitions);
+      if (setsPartitions()) {
+        properties.putIfAbsent("num.partitions", String.valueOf(partitions));
+      }
+      BrokerSettings settings = BrokerSettings.of(properties, ports);
+      running = RunningBrokers.start(count, settings, topics.stream().map(this::startupTopic).toList(), project);
+      if (project != null) {
+        ottla().topics().stream().filter(topic -> !topic.name().startsWith("_")).forEach(topic -> topics.add(topic.name()));
+      }
       System.getProperties().putAll(addressProperties());
     }
   }
@@ -131,7 +146,12 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
 
   @Override
   public int getPartitionsPerTopic() {
-    return partitions;
+    if (setsPartitions()) {
+      return partitions;
+    }
+    return ottla().brokerConfigs(ottla().brokers().get(0).nodeId()).stream()
+        .filter(entry -> "num.partitions".equals(entry.name()))
+        .map(entry -> Integer.valueOf(entry.value())).findFirst().orElseThrow();
   }
 
   @Override
@@ -146,16 +166,19 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
 
   @Override
   public Map<String, Exception> addTopicsWithResults(String... names) {
-    return create(Arrays.stream(names).distinct().map(name -> new NewTopic(name, partitions, (short) count)).toList());
+    int perTopic = getPartitionsPerTopic();
+    short replicas = (short) ottla().brokers().size();
+    return create(Arrays.stream(names).distinct().map(name -> new NewTopic(name, perTopic, replicas)).toList());
   }
 
   @Override
   public Map<String, Exception> addTopicsWithResults(NewTopic... newTopics) {
+    int brokers = ottla().brokers().size();
     for (NewTopic topic : newTopics) {
       Assert.isTrue(!topics.contains(topic.name()), () -> "topic already exists: " + topic.name());
       Assert.isTrue(
-          topic.replicationFactor() <= count,
-          () -> "Topic " + topic.name() + " needs " + topic.replicationFactor() + " replicas, but count is " + count);
+          topic.replicationFactor() <= brokers,
+          () -> "Topic " + topic.name() + " needs " + topic.replicationFactor() + " replicas, but count is " + brokers);
     }
     return create(List.of(newTopics));
   }
@@ -221,6 +244,25 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
     return addresses;
   }
 
+  /** Returns the TLS and login settings that a project file calls for. */
+  Map<String, Object> securityProperties() {
+    Map<String, Object> security = project == null ? new HashMap<>() : ottla().clientProperties();
+    security.remove(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG);
+    return security;
+  }
+
+  private boolean setsPartitions() {
+    return project == null || partitions != DEFAULT_PARTITIONS;
+  }
+
+  private dev.ottla.NewTopic startupTopic(String name) {
+    dev.ottla.NewTopic topic = new dev.ottla.NewTopic(name);
+    if (setsPartitions()) {
+      topic.partitions(partitions);
+    }
+    return project == null || count > 1 ? topic.replicas(count) : topic;
+  }
+
   private RunningBrokers running() {
     RunningBrokers current = running;
     Assert.state(current != null, "The broker is not running. Call afterPropertiesSet() to start it.");
@@ -228,7 +270,9 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
   }
 
   private AdminClient newAdmin() {
-    return AdminClient.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, getBrokersAsString()));
+    Map<String, Object> settings = securityProperties();
+    settings.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, getBrokersAsString());
+    return AdminClient.create(settings);
   }
 
   /** Uses Kafka's client, because tests expect its exceptions and can pass replica assignments. */

@@ -1,5 +1,6 @@
 package dev.ottla.spring;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
@@ -18,7 +19,7 @@ import org.springframework.test.context.TestContextAnnotationUtils;
 /** Adds the broker to the application context of a test. Spring finds this class in META-INF/spring.factories. */
 final class EmbeddedOttlaContextCustomizerFactory implements ContextCustomizerFactory {
   private static final String OTTLA_BEAN_NAME = "embeddedOttla";
-  private static final String SERIALIZER_REGISTRY_PROPERTY = "spring.kafka.properties.schema.registry.url";
+  private static final String CLIENT_PREFIX = "spring.kafka.properties.";
 
   @Override
   public ContextCustomizer createContextCustomizer(Class<?> testClass, List<ContextConfigurationAttributes> unused) {
@@ -57,18 +58,19 @@ final class EmbeddedOttlaContextCustomizerFactory implements ContextCustomizerFa
       } else {
         sources.addFirst(addresses);
       }
-      if (broker.ottla().schemaRegistryUrl() != null) {
-        addDefaultRegistry(context, broker.ottla().schemaRegistryUrl());
-      }
+      Map<String, Object> defaults = new HashMap<>();
+      broker.securityProperties().forEach((name, value) -> defaults.put(CLIENT_PREFIX + name, value));
+      broker.ottla().schemaRegistryProperties().forEach((name, value) -> defaults.put(CLIENT_PREFIX + name, value));
+      addDefaults(context, defaults);
     }
 
-    /** A test may use a mock or another registry beside this broker, so the URL has the lowest precedence. */
-    private static void addDefaultRegistry(ConfigurableApplicationContext context, String url) {
+    /** A test may use another registry or another login, so these settings have the lowest precedence. */
+    private static void addDefaults(ConfigurableApplicationContext context, Map<String, Object> defaults) {
       MutablePropertySources sources = context.getEnvironment().getPropertySources();
-      MapPropertySource registry = new MapPropertySource("embeddedOttlaDefaults", Map.of(SERIALIZER_REGISTRY_PROPERTY, url));
-      sources.addLast(registry);
+      MapPropertySource source = new MapPropertySource("embeddedOttlaDefaults", defaults);
+      sources.addLast(source);
       // The files of @PropertySource are appended later, while the configuration classes are parsed.
-      context.addBeanFactoryPostProcessor(unused -> sources.addLast(registry));
+      context.addBeanFactoryPostProcessor(unused -> sources.addLast(source));
     }
   }
 }

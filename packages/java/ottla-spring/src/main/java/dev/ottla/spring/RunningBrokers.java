@@ -3,8 +3,8 @@ package dev.ottla.spring;
 import dev.ottla.NewTopic;
 import dev.ottla.Ottla;
 import dev.ottla.OttlaException;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,19 +34,21 @@ final class RunningBrokers implements AutoCloseable {
     FIXED_PORTS.addAll(fixedPorts);
   }
 
-  static RunningBrokers start(int count, BrokerSettings wanted, Collection<String> topics, int partitions) {
+  static RunningBrokers start(int count, BrokerSettings wanted, List<NewTopic> topics, Path project) {
     BrokerSettings settings = withoutTakenPorts(wanted);
     List<Integer> ports = settings.listeners().stream().map(Listener::port).toList();
     boolean isConsecutive =
         ports.get(0) != 0 && IntStream.range(0, count).allMatch(i -> ports.get(i) == ports.get(0) + i);
 
     Map<String, String> config = new TreeMap<>(settings.config());
-    if (count == 1) {
+    boolean hasOwnListeners = settings.listeners().size() > 1 || !"PLAINTEXT".equals(settings.listeners().get(0).name());
+    if (project != null && !hasOwnListeners) {
+      // The file may describe a cluster or a secure listener, which the defaults of a single broker would contradict.
+      config.remove("node.id", "0");
+    } else if (count == 1) {
       config.put("listeners", Listener.format(settings.listeners()));
     }
-    List<NewTopic> newTopics =
-        topics.stream().map(name -> new NewTopic(name).partitions(partitions).replicas(count)).toList();
-    Ottla ottla = launch(count, isConsecutive ? ports.get(0) : 0, config, newTopics);
+    Ottla ottla = launch(count, isConsecutive ? ports.get(0) : 0, config, topics, project);
     RunningBrokers running = new RunningBrokers(ottla, settings.fixedPorts());
     if (count > 1 && !isConsecutive) {
       running.forward(ports);
@@ -86,11 +88,17 @@ final class RunningBrokers implements AutoCloseable {
   }
 
   /** Kafka ignores unknown settings, whereas Ottla rejects them. Only the broker knows which names it has. */
-  private static Ottla launch(int count, int firstPort, Map<String, String> config, List<NewTopic> topics) {
+  private static Ottla launch(int count, int firstPort, Map<String, String> config, List<NewTopic> topics, Path project) {
     while (true) {
       Ottla.Builder builder = Ottla.builder();
       if (count > 1) {
-        builder.brokers(count).port(firstPort);
+        builder.brokers(count);
+      }
+      if (!config.containsKey("listeners")) {
+        builder.port(firstPort);
+      }
+      if (project != null) {
+        builder.project(project);
       }
       config.forEach(builder::config);
       topics.forEach(builder::topic);
