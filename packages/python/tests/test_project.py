@@ -22,7 +22,7 @@ def test_a_marker_starts_a_project_to_which_others_connect(project, request):
     request.applymarker(pytest.mark.ottla(project=project, users={"bob": "other"}))
     broker = request.getfixturevalue("ottla")
     assert (len(broker.addresses), broker.cluster().ephemeral) == (3, True)
-    assert broker.describe_topic("orders").partition_count == 3
+    assert broker.topic("orders").partition_count == 3
     assert send(broker, "orders", "a") is None
     login = {"ca": broker.ca_certificate, "username": "alice", "password": "secret"}
     with connect(broker.bootstrap_servers, **login) as remote:

@@ -31,6 +31,7 @@ export function brokerVariables(
     }),
   ]);
   return {
+    ...savedVariables(),
     KAFKA_BOOTSTRAP_SERVERS: bootstrapServers,
     KAFKA_BROKERS: bootstrapServers,
     SPRING_KAFKA_BOOTSTRAP_SERVERS: bootstrapServers,
@@ -39,4 +40,16 @@ export function brokerVariables(
     OTTLA_BROKER_INFO: JSON.stringify({ ...ready, client }),
     ...Object.fromEntries(mapped),
   };
+}
+
+/** A launcher saves the variables that it changes for Ottla, such as NODE_OPTIONS. A blank one was not set. */
+function savedVariables(): NodeJS.ProcessEnv {
+  const restored: NodeJS.ProcessEnv = {};
+  for (const [name, value] of Object.entries(process.env)) {
+    const original = /^OTTLA_SAVED_(.+)/.exec(name)?.[1];
+    if (original === undefined) continue;
+    restored[name] = undefined;
+    restored[original] = value?.trim() ? value : undefined;
+  }
+  return restored;
 }

@@ -22,7 +22,7 @@ class ProjectFileTest {
   void theFileReplacesTheDefaults(@Autowired EmbeddedOttlaBroker broker, @Autowired Environment environment) {
     broker.addTopics("added");
     assertThat(broker.ottla().brokers()).hasSize(3);
-    assertThat(broker.ottla().describeTopic("orders").partitionCount()).isEqualTo(3);
+    assertThat(broker.ottla().topic("orders").partitionCount()).isEqualTo(3);
     assertThat(broker.getPartitionsPerTopic()).isEqualTo(4);
     assertThat(environment.getProperty("spring.kafka.properties.security.protocol")).isEqualTo("SASL_SSL");
   }
