@@ -30,7 +30,7 @@ export function addRunCommand(program: Command, start: Command, select: (command
     );
   for (const option of start.options.filter(({ long }) => !ONLY_FOR_START.includes(long!))) {
     // The defaults of these flags differ from those of `start`.
-    const description = option.description.replace(/ \(default (9092|info|127.*)\)$/, '');
+    const description = option.description.replace(/ \(default .*\)$|, one process each/, '');
     run.addOption(Object.assign(Object.create(option), { description, hidden: option.long === '--ephemeral' }));
   }
   // Flags after the program's name are its own, even if PowerShell or npx has removed the `--`.
