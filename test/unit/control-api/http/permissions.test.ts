@@ -1,4 +1,4 @@
-// The cases are generated from the table of permissions in docs/reference/http-api.md.
+// The cases are generated from the table of permissions in docs/reference/permissions.md.
 
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -28,7 +28,7 @@ const EVERY_PERMISSION = Object.keys(RESOURCES).flatMap((resource) =>
 
 const SCHEMA_WRITERS: Permission[] = ['Write on the topic', 'Alter on the cluster'];
 
-const page = readFileSync(new URL('../../../../docs/reference/http-api.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../docs/reference/permissions.md', import.meta.url), 'utf8');
 const documented = page
   .slice(page.indexOf('| Route | Permissions |'))
   .split('\n\n')[0]!
