@@ -56,6 +56,7 @@ function sourcesOf(command: StartCommand): NodeConfigSources {
     flags,
     listenerFlags: { host, port, advertise },
     overrides: command.overrides,
+    isStandalone: command.managed === null,
     providerAccess,
     isFormatted: command.ephemeral ? undefined : isFormatted,
     ...(brokers > 1 ? { clusterSize: brokers } : {}),

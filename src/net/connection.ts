@@ -264,7 +264,9 @@ export class Connection implements SlowReader {
 
   #noteEnd(side: 'client' | 'broker'): void {
     const { fate } = this.peer;
-    if (fate !== undefined) fate.closedBy ??= this.#closed || this.#draining ? 'broker' : side;
+    if (fate === undefined) return;
+    fate.closedAtMs ??= this.#clock.nowMs();
+    fate.closedBy ??= this.#closed || this.#draining ? 'broker' : side;
   }
 
   #onEnd(): void {

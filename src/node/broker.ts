@@ -7,6 +7,7 @@
 
 import { ClusterChanges } from '../apis/admin/cluster-changes.ts';
 import { ClientPresence } from '../apis/pipeline/client-presence.ts';
+import { ConnectionHistory } from '../apis/pipeline/connection-history.ts';
 import { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
 import type { SchemaChecks } from '../apis/produce/schema-checks.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
@@ -40,6 +41,7 @@ import { ReplicaFetchers } from '../replication/replica-fetchers.ts';
 import { ReplicaMoves } from '../replication/replica-moves.ts';
 import type { DeadLetterWriter } from '../share-delivery/dead-letter/dead-letter-writer.ts';
 import { ShareDelivery } from '../share-delivery/share-delivery.ts';
+import { FastRejoin } from '../toolkit/control-api/clients/fast-rejoin.ts';
 import { LINK_API_KEY } from '../toolkit/control-api/link/peer-protocol.ts';
 import { schemaRejection } from '../toolkit/control-api/registry/batch-check.ts';
 import { KafkaError } from '../wire/errors.ts';
@@ -162,12 +164,25 @@ export class BrokerParts {
     });
     // The first request creates the APIs, and so loads their part of the bundle.
     let created: BrokerApis | undefined;
+    let history: ConnectionHistory | undefined;
+    const nowMs = () => options.clock.nowMs();
     const apis = (): BrokerApis => {
-      created ??= newBrokerApis(options, parts());
-      created.interception.presence ??= options.lasting(ClientPresence);
+      if (created !== undefined) return created;
+      created = newBrokerApis(options, parts());
+      created.interception.presence = options.lasting(ClientPresence);
+      if (options.config.isFastRejoinEnabled) {
+        history = options.lasting(ConnectionHistory);
+        created.interception.presence.onJoin = (groupId) => {
+          if (!this.#stopped && !this.testkit.stopped.aborted) this.testkit.service(FastRejoin).joined(groupId);
+        };
+      }
       return created;
     };
-    this.dispatch = (frame, connection) => apis().dispatch(frame, connection);
+    this.dispatch = (frame, connection) => {
+      const reply = apis().dispatch(frame, connection);
+      history?.note(connection, nowMs);
+      return reply;
+    };
     this.#newTestkit = () => new BrokerTestkit(options, parts(), apis());
   }
 

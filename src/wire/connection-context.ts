@@ -61,6 +61,8 @@ export interface ConnectionContext {
 /** How a connection ended. Unlike its context, this can be kept afterwards without retaining the socket. */
 export interface ConnectionFate {
   closedBy: 'client' | 'broker' | null;
+  /** The wall-clock time, which the brokers of a local cluster can compare. */
+  closedAtMs?: number;
 }
 
 /**

@@ -38,6 +38,10 @@ export function identifiesClient({ fields }: MessageSchema): boolean {
 
 export class ClientPresence {
   readonly #uses = new Map<string, ConnectionUse[]>();
+  /** The connections on which some group member has sent a request. */
+  readonly memberConnections = new WeakSet<ConnectionFate>();
+  /** Called when a member joins a group that has had other members. */
+  onJoin: ((groupId: string) => void) | null = null;
 
   usesOf(key: string): readonly ConnectionUse[] {
     return this.#uses.get(key) ?? [];
@@ -57,7 +61,17 @@ export class ClientPresence {
       const joining = (isNew && memberId !== '' && this.#uses.get(memberKey(groupId, ''))) || [];
       const index = joining.findIndex(({ fate }) => fate === context.connection.fate);
       if (index >= 0) joining.splice(index, 1);
+      if (isNew) this.memberConnections.add(context.connection.fate!);
+      const isJoin = 'protocols' in request || request['memberEpoch'] === 0;
+      if (isJoin && this.onJoin !== null && this.#hasSeenOthers(groupId, memberId)) this.onJoin(groupId);
     }
+  }
+
+  #hasSeenOthers(groupId: string, memberId: string): boolean {
+    const prefix = memberKey(groupId, '');
+    const own = memberKey(groupId, memberId);
+    for (const key of this.#uses.keys()) if (key.startsWith(prefix) && key !== prefix && key !== own) return true;
+    return false;
   }
 
   /** Returns true if the connection is new to the key. */

@@ -253,6 +253,7 @@ function newBroker(
         environment: process.env,
         flags: new Map(flags),
         overrides: new Map(overrides),
+        isStandalone: true,
         securityFlags: member.security,
         providerAccess,
         clusterSize,

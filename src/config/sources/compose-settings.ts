@@ -46,6 +46,8 @@ export interface NodeConfigSources {
    * though its flags set `process.roles`.
    */
   readonly clusterSize?: number;
+  /** Whether the node belongs to `ottla start` without `--managed`, and so not to a test. */
+  readonly isStandalone?: boolean;
   /** Omit this to skip the directory checks, as for an ephemeral broker. */
   readonly isFormatted?: IsFormatted | undefined;
   /**
@@ -117,6 +119,7 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
     : isBitnami(variables)
       ? bitnamiSettings(given)
       : new Map<string, string>();
+  if (!isKraft && sources.isStandalone) defaults.set('ottla.fast.rejoin.enable', 'true');
   if (image.logLevel !== null) defaults.set('ottla.log.level', image.logLevel);
   const settings = withDefaults(defaults, new Map([...given].map(([name, { text }]) => [name, text])));
   const { securityFlags, providerAccess: access } = sources;

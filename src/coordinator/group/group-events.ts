@@ -6,7 +6,7 @@ import { clientPhrase, counted } from '../../base/phrases.ts';
 
 type TimeoutCause = 'session-timeout' | 'rebalance-timeout';
 /** Chaos or a reset ends a session as its timeout would, but the events must not blame the client or a setting. */
-export type ExpiryCause = 'session-timeout' | 'chaos' | 'reset';
+export type ExpiryCause = 'session-timeout' | 'chaos' | 'reset' | 'disconnected';
 export type LeaveCause = 'left' | TimeoutCause | ExpiryCause;
 
 export type RebalanceCause =
@@ -17,6 +17,7 @@ export type RebalanceCause =
   | 'rebalance-timeout'
   | 'chaos'
   | 'reset'
+  | 'disconnected'
   | 'subscription-changed'
   | 'member-changed'
   | 'config-changed'
@@ -82,6 +83,18 @@ export function memberLeft(groupId: string, member: EventMember, departure: Depa
     const explanation = text`member ${plain(member.memberId)} left group ${groupName(groupId)}${givenReason(reason)}`;
     return { kind: 'member-left', message: 'member left', explanation, fields };
   }
+  if (cause === 'disconnected') {
+    return {
+      kind: 'member-timed-out',
+      message: 'member removed: its client disconnected without leaving the group',
+      explanation: text`member ${plain(member.memberId)} disconnected without leaving group ${groupName(groupId)}, so ottla.fast.rejoin.enable removed it when another member joined; in production, its partitions would wait for its session timeout of ${plain(String(timeoutMs))} ms`,
+      fields: {
+        ...fields,
+        setting: timeoutSetting('session-timeout', { ...member, isNew: false }, hasOwnSessionTimeout),
+        limit: timeoutMs,
+      },
+    };
+  }
   if (cause === 'chaos' || cause === 'reset') {
     const explanation = text`${plain(cause)} removed member ${plain(member.memberId)} from group ${groupName(groupId)}`;
     return { kind: 'member-timed-out', message: `member removed by ${cause}`, explanation, fields };
@@ -107,7 +120,7 @@ export function rebalanceStarted(groupId: string, trigger: RebalanceTrigger): Br
       clientId: member?.clientId,
       reason,
       setting: settingOf(trigger),
-      limit: cause === 'chaos' || cause === 'reset' ? undefined : timeoutMs,
+      limit: cause === 'chaos' || cause === 'reset' || cause === 'disconnected' ? undefined : timeoutMs,
     },
   };
 }
@@ -144,6 +157,8 @@ function causeOf({ cause, member, timeoutMs }: RebalanceTrigger): string {
     case 'chaos':
     case 'reset':
       return `${cause} removed ${who}`;
+    case 'disconnected':
+      return `${who} disconnected without leaving`;
     case 'subscription-changed':
       return `${who} changed its subscription`;
     case 'member-changed':

@@ -193,7 +193,8 @@ export class Rebalance {
     decision: DecisionBuilder,
     cause: ExpiryCause = 'session-timeout',
   ): void {
-    const timeoutMs = member.isNew ? this.#config.newMemberJoinTimeoutMs : member.sessionTimeoutMs;
+    const timeoutMs =
+      member.isNew && cause !== 'disconnected' ? this.#config.newMemberJoinTimeoutMs : member.sessionTimeoutMs;
     this.removeMember(group, member, { cause, timeoutMs }, decision);
     if (group.state === 'Stable' || group.state === 'CompletingRebalance') {
       this.maybePrepareOrCompleteJoin(group, { cause, member, timeoutMs }, decision);

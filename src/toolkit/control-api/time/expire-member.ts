@@ -8,6 +8,7 @@ import { suggestion } from '../../client/checked-input.ts';
 import { requestError } from '../../client/request-errors.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
+import { FastRejoin } from '../clients/fast-rejoin.ts';
 import type { NodeOperation } from '../link/cluster-links.ts';
 import { wasRemovedByReset } from '../reset/dead-clients.ts';
 import type { Session } from '../session.ts';
@@ -19,7 +20,8 @@ export const expireInGroup: NodeOperation<Member, MemberExpiry | ErrorName> = {
   async run(node, { group, memberId }) {
     const result = await node.groups.expireMember(group, memberId);
     // Tests written for releases whose reset kept dead members expire them after the reset.
-    return typeof result !== 'string' && wasRemovedByReset(node, group, memberId) ? { kind: 'expired' } : result;
+    const wasRemoved = wasRemovedByReset(node, group, memberId) || node.service(FastRejoin).hasRemoved(group, memberId);
+    return typeof result !== 'string' && wasRemoved ? { kind: 'expired' } : result;
   },
 };
 

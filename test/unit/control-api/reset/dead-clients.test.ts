@@ -29,9 +29,9 @@ const JOINS = {
 type Type = keyof typeof JOINS;
 
 /** All members have the same client ID, as they have by default in most libraries. */
-async function join(kafka: Cluster, type: Type, groupId: string, fields = {}) {
+async function join(kafka: Cluster, type: Type, groupId: string, fields = {}, address?: string) {
   const [api, version, body] = JOINS[type];
-  const client = await clientOf(await coordinatorOf(kafka.bootstrapServers, groupId));
+  const client = await clientOf(address ?? (await coordinatorOf(kafka.bootstrapServers, groupId)));
   const response = await until(
     () => client.send(api, version, { ...body, groupId, ...fields }),
     (each) => !isCoordinatorStarting(errorOf(each)),
@@ -137,4 +137,46 @@ it('keeps the transaction of an idle producer that a restart disconnected', asyn
   const client = await clientOf(kafka.bootstrapServers);
   const { transactionStates } = await client.send('ListTransactions', 0, { stateFilters: ['Ongoing'] });
   expect(transactionStates).toMatchObject([{ transactionalId: 'idle' }]);
+});
+
+it.each([1, 3])('fast rejoin removes only the dead dynamic members, with %i brokers', async (brokers) => {
+  const kafka = await Broker.start({ ...options, brokers, config: { ...config, 'ottla.fast.rejoin.enable': true } });
+  onTestFinished(() => kafka.stop());
+  await kafka.reset();
+  const enter = async (type: Type, key: string, fields = {}) => {
+    const finder = await clientOf(kafka.bootstrapServers);
+    const { host, port } = await until(
+      () => finder.send('FindCoordinator', 0, { key }),
+      (each) => errorOf(each) === 'NONE',
+    );
+    finder.close();
+    return join(kafka, type, key, fields, `${host}:${port}`);
+  };
+  const types = ['classic', 'consumer', 'share', 'streams'] as const;
+  await enter('consumer', 'kept', { memberId: 'live' });
+  (await enter('consumer', 'kept', { instanceId: 'static' })).client.close();
+  await enter('consumer', 'kept', { memberId: 'next' });
+  for (const type of types) {
+    const { client, memberId } = await enter(type, type);
+    if (type === 'classic') await client.send('Heartbeat', 0, { groupId: type, memberId, generationId: 1 });
+    client.close();
+    await enter(type, type, type === 'classic' ? {} : { memberId: 'next' });
+    await vi.waitFor(async () => expect((await kafka.group(type)).members).toHaveLength(1), 10_000);
+    await kafka.expireMember(type, memberId);
+  }
+  const events = await kafka.events({ kind: 'member-timed-out' });
+  expect(events.map(({ message }) => message)).toEqual(
+    types.map(() => expect.stringMatching(/in production.* \d+ ms/)),
+  );
+  expect((await kafka.group('kept')).members).toHaveLength(3);
+
+  // This client closes its coordinator connection, but keeps another one.
+  const { client } = await enter('consumer', 'fetching');
+  await coordinatorOf(kafka.bootstrapServers.split(',').at(-1)!, 'fetching');
+  await new Promise((resolve) => setTimeout(resolve, 300));
+  client.close();
+  await new Promise((resolve) => setTimeout(resolve, 300));
+  await enter('consumer', 'fetching', { memberId: 'next' });
+  await new Promise((resolve) => setTimeout(resolve, 1000));
+  expect((await kafka.group('fetching')).members).toHaveLength(2);
 });
