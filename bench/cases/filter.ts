@@ -1,4 +1,4 @@
-// Compares filters with reading and parsing the same records. docs/reference/benchmarks.md describes the method.
+// Compares filters with reading and parsing the same records. bench/README.md describes the method.
 import { systemClock, systemRandom, systemTimer } from '../../src/base/system.ts';
 import { loadClientProperties } from '../../src/cli/client/client-properties.ts';
 import { SocketBrokers } from '../../src/cli/client/socket-brokers.ts';

@@ -1,6 +1,6 @@
 /**
  * The headline benchmark: franz-go against Apache Kafka, kfake and Ottla, warm and cold. franz-go needs little CPU time,
- * so the results depend on the server more than they do with a JVM client. docs/reference/benchmarks.md describes the method.
+ * so the results depend on the server more than they do with a JVM client. bench/README.md describes the method.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runOrThrow } from '../../test/support/processes.ts';

@@ -1,4 +1,4 @@
-// Times the schema registry of one broker process. docs/reference/benchmarks.md describes the method.
+// Times the schema registry of one broker process. bench/README.md describes the method.
 import { idPrefix } from '../../src/toolkit/client/schemas/schema-ids.ts';
 import { parseExactJson } from '../../src/toolkit/json/exact-json.ts';
 import type { RecordPage } from '../../src/toolkit/public/browse.ts';
