@@ -56,6 +56,7 @@ const PARTS = {
     'controller/acl-candidates',
   ],
   embedded: ['local/(embedded-start|start-options|checked-options|(acls|schemas)-option)'],
+  project: ['local/project', 'cli/project-flags', 'npm/yaml'],
   sandbox: ['local/caller-realm'],
   terminal: ['cli/terminal-format'],
   disk: [

@@ -34,6 +34,7 @@ import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { startBroker, startCluster } from './local/embedded-start.ts';
 import type { LocalCluster } from './local/local-cluster.ts';
 import type { LocalSecurity } from './local/local-security.ts';
+import { startWithProject } from './local/project/project-option.ts';
 import { checkStartOptions, isCluster } from './local/start-options.ts';
 import type { Node } from './node/node.ts';
 import { localBackend } from './toolkit/control-api/backend.ts';
@@ -124,6 +125,7 @@ export class Broker extends Testkit implements AsyncDisposable {
   static start(options?: BrokerOptions): Promise<Broker>;
   static async start(options: BrokerOptions | ClusterOptions = {}): Promise<Broker | Cluster> {
     checkStartOptions(options);
+    if (options.project !== undefined) return startWithProject(options, (merged) => Broker.start(merged));
     if (isCluster(options)) return newCluster(await startCluster(options).catch(rejectStart));
     const { node, security } = await startBroker(options).catch(rejectStart);
     return new Broker(node, security);

@@ -20,6 +20,7 @@ import { namesKafkaTool } from './cli/kafka-tools/tool-names.ts';
 import { createLogger } from './cli/logger.ts';
 import { reportUsageError, runManaged } from './cli/managed/managed-command.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
+import { withProject } from './cli/project-flags.ts';
 import { runWithBroker } from './cli/run/run-command.ts';
 import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
 import { hideSecrets } from './cli/secret-arguments.ts';
@@ -51,12 +52,15 @@ const STARTING_GRACE_MS = 2000;
  */
 const DEFERRED_INIT_DELAY_MS = 50;
 
-async function start(command: StartCommand): Promise<void> {
-  if (command.managed !== null) return runManaged(command);
+async function start(typed: StartCommand, adaptStart: AdaptStart): Promise<void> {
+  if (typed.managed !== null) return runManaged(adaptStart(typed));
+  let command = typed;
   try {
+    command = adaptStart(typed.projectFlags ? withProject(typed) : typed);
     await (command.brokers > 1 ? startCluster(command) : startBroker(command));
   } catch (error) {
     if (!isForUser(error)) throw error;
+    command.project?.locate(error);
     console.error(`ottla: ${withRunnableCommands(error.message)}`);
     process.exitCode = 1;
   }
@@ -210,7 +214,7 @@ async function runOwnCommand(args: readonly string[], adaptStart: AdaptStart): P
   const command = parseCommandLine(args, version, process.env);
   switch (command.kind) {
     case 'start':
-      return start(adaptStart(command));
+      return start(command, adaptStart);
     case 'run':
       return runWithBroker(command);
     case 'status':

@@ -1,5 +1,6 @@
 // Parses the command line into a command object, which main.ts runs.
 
+import { existsSync } from 'node:fs';
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { CHAOS_SEED_MAX } from '../base/chaos-seed.ts';
 import { errorMessage } from '../base/error-text.ts';
@@ -9,6 +10,7 @@ import { REGISTRY_ENABLE, REGISTRY_PORT } from '../config/registry-settings.ts';
 import { parseTopicSpec, type TopicSpec } from '../config/sources/topic-spec.ts';
 import { BROKERS_MAX } from '../local/cluster-layout.ts';
 import type { SecurityOptions } from '../local/local-security.ts';
+import type { Project } from '../local/project/project.ts';
 import { DEFAULT_METADATA_VERSION, metadataVersionLevel, releaseChoices, releaseOf } from '../metadata/features.ts';
 import { EMULATE_RELEASE, expectedRelease, parseRelease } from '../releases/emulation/emulated-release.ts';
 import type { Partitioner } from '../toolkit/public/schemas.ts';
@@ -65,6 +67,10 @@ export interface StartCommand {
   readonly security: SecurityOptions;
   readonly aclFiles?: readonly string[] | undefined;
   readonly chaos?: StartupChaos | undefined;
+  /** Present if a project file was named or found. `hasBrokers` says whether `--brokers` was given. */
+  readonly projectFlags?: { readonly paths: readonly string[]; readonly hasBrokers: boolean };
+  /** The project file, once `withProject` has merged it. */
+  readonly project?: Project;
   /** Null without `--managed`. */
   readonly managed: ManagedArguments | null;
 }
@@ -121,6 +127,8 @@ interface StartFlags extends SecurityArguments {
   seed?: SeedArgument[];
   partitioner?: Partitioner;
   from?: string;
+  project?: string | false;
+  managed?: boolean;
   aclFile?: string[];
   chaos?: StartupChaos | true;
   brokers: number;
@@ -204,6 +212,8 @@ export function parseCommandLine(
     );
   // The bundle has one line for each statement, and Node prints the whole line above an uncaught error.
   startCommand
+    .option('--project <file>', 'read options from this file (default ./ottla.yaml, if it exists)')
+    .option('--no-project', 'ignore ./ottla.yaml')
     .option('--emulate <release>', 'behave like this Kafka release towards clients, such as 3.9', parseEmulated)
     .option('--chaos [seed]', 'inject occasional faults that a correct application survives', parseChaos)
     .option('--http', 'serve the HTTP API on every broker listener (default: only on loopback)')
@@ -228,7 +238,8 @@ export function parseCommandLine(
     .option('--acl', 'enforce ACLs, with the first --user as a super user')
     .option('--acl-file <file>', 'add the ACLs in this JSON file; repeatable', collectText)
     .action((propertiesFile: string | undefined, flags: StartFlags) => {
-      const security = parseSecurityArguments(flags);
+      const paths = projectPaths(flags, propertiesFile);
+      const security = parseSecurityArguments(flags, paths.length > 0);
       if (typeof security === 'string') return program.error(`error: ${security}`);
       if (flags.registry === false && flags.registryPort !== undefined) {
         return program.error('error: --registry-port cannot be used with --no-registry');
@@ -236,6 +247,8 @@ export function parseCommandLine(
       if (flags.partitioner !== undefined && flags.seed === undefined) {
         return program.error('error: --partitioner needs --seed, because clients choose their own partitions');
       }
+      if (/(^|[\\/])ottla\.ya?ml$/.test(propertiesFile ?? ''))
+        program.error('error: name a project file with --project');
       if (propertiesFile !== undefined) refuseMistypedArgument(propertiesFile);
       command = {
         kind: 'start',
@@ -264,6 +277,9 @@ export function parseCommandLine(
         from: flags.from ?? null,
         brokers: flags.brokers,
         security,
+        ...(paths.length > 0 && {
+          projectFlags: { paths, hasBrokers: startCommand.getOptionValueSource('brokers') === 'cli' },
+        }),
         aclFiles: flags.aclFile,
         chaos: flags.chaos === true ? {} : flags.chaos,
         managed: managedArguments(startCommand),
@@ -303,6 +319,13 @@ export function parseCommandLine(
     return { kind: 'exit', code: args[0] === 'format' ? FORMAT_EXIT_CODE : USAGE_EXIT_CODE };
   }
   return command;
+}
+
+/** A launcher's options and a properties file each describe a whole broker, so no file is looked for beside them. */
+function projectPaths({ project, managed }: StartFlags, propertiesFile: string | undefined): string[] {
+  if (typeof project === 'string') return [project];
+  if (project === false || managed || propertiesFile !== undefined) return [];
+  return ['ottla.yaml', 'ottla.yml'].filter((path) => existsSync(path));
 }
 
 function isPlainStart(args: readonly string[]): boolean {

@@ -14,7 +14,7 @@ export interface SecurityArguments {
 const NAMES = { tls: '--tls', sasl: '--user', kerberos: '--kerberos', acl: '--acl' };
 
 /** Returns the parsed options, or an error message if the arguments are invalid. */
-export function parseSecurityArguments(given: SecurityArguments): SecurityOptions | string {
+export function parseSecurityArguments(given: SecurityArguments, hasProject = false): SecurityOptions | string {
   const { tls = false, user = [], kerberos = false, acl = false } = given;
   if (user.some((text) => !text.includes(':'))) return '--user takes name:password, such as --user alice:secret.';
   const users = user.map((text) => {
@@ -22,6 +22,8 @@ export function parseSecurityArguments(given: SecurityArguments): SecurityOption
     return { username: text.slice(0, colon), password: text.slice(colon + 1) };
   });
   const options = { tls, users, kerberos, acl, names: NAMES };
+  // The users that --acl and --kerberos need may be in the project file.
+  if (hasProject && users.length === 0) return options;
   return securityOptionsProblem(options) ?? options;
 }
 

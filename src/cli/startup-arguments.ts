@@ -1,15 +1,19 @@
 /** Combines `--topic`, `--schema`, `--seed`, `--from` and `--acl-file` into what the brokers start with. */
+
 import { runToCompletion } from '../base/steps.ts';
 import { authorizerSettings } from '../config/definitions/authorizer-settings.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { invalidOption } from '../local/checked-options.ts';
+import { mergedBy } from '../local/project/project-option.ts';
+import { schemasOption } from '../local/schemas-option.ts';
 import { loadSnapshotFile } from '../local/snapshot-file.ts';
 import { usedDirectory } from '../local/snapshot-option.ts';
-import { startupOfCopy } from '../local/start-options.ts';
+import { seedsOf, startupOfCopy } from '../local/start-options.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
 import type { StartupState } from '../toolkit/control-api/reset/startup-state.ts';
 import { expandRules } from '../toolkit/control-api/security/acl-rules.ts';
 import type { Seed } from '../toolkit/control-api/seeds/seed.ts';
+import type { StartupSchema } from '../toolkit/control-api/seeds/startup-schemas.ts';
 import { fittedTo } from '../toolkit/control-api/snapshots/copy-snapshot.ts';
 import type { Acl } from '../toolkit/public/security.ts';
 import { readAclFile } from './acl-file.ts';
@@ -24,11 +28,14 @@ export function readStartup(
   config: NodeConfig,
   directories: readonly string[],
 ): StartupState & { readonly seeds: readonly Seed[] } {
-  const schemas = readSchemas(command.schemas);
-  const seeds = readSeeds(
+  const file = command.project?.options;
+  let schemas = readSchemas(command.schemas);
+  if (file) schemas = schemasUnder(schemasOption(file.schemas), schemas);
+  let seeds: Seed[] = readSeeds(
     command.seeds,
     schemas.map(({ subject }) => subject),
   ).map((seed) => ({ ...seed, partitioner: command.partitioner }));
+  if (file) seeds = mergedBy('topic', seedsOf(file), seeds);
   const topics = withSeedTopics(startTopics(command, config), seeds);
   if (command.from === null) return { topics, schemas, seeds };
   refuseCopy(command, config, directories);
@@ -38,8 +45,9 @@ export function readStartup(
 }
 
 /** Throws a StartError. */
-export function readStartupAcls({ aclFiles }: StartCommand, config: NodeConfig): Acl[] {
-  if (aclFiles === undefined) return [];
+export function readStartupAcls({ aclFiles = [], project }: StartCommand, config: NodeConfig): Acl[] {
+  const listed = project?.options.acls ?? [];
+  if (aclFiles.length + listed.length === 0) return [];
   if (!authorizerSettings(config.settings).enforcesAcls) {
     throw invalidOption(
       '--acl-file would not be enforced. Add --acl and --user NAME:PASSWORD, or set authorizer.class.name.',
@@ -49,10 +57,17 @@ export function readStartupAcls({ aclFiles }: StartCommand, config: NodeConfig):
   try {
     // The files are added in one request, so the limits also apply to their sum.
     const acls = aclFiles.flatMap((path) => readAclFile(path, 'add'));
-    return runToCompletion(expandRules(acls, { purpose: 'add', placeOf: () => '--acl-file' }));
+    return runToCompletion(expandRules([...listed, ...acls], { purpose: 'add', placeOf: () => '--acl-file' }));
   } catch (error) {
     return rejectSeeds(error);
   }
+}
+
+/** The flags may give several versions of a subject. They take its place in the file's order. */
+function schemasUnder(file: StartupSchema[], flags: StartupSchema[]): StartupSchema[] {
+  return mergedBy('subject', file, flags).flatMap((last) =>
+    flags.includes(last) ? flags.filter(({ subject }) => subject === last.subject) : last,
+  );
 }
 
 function refuseCopy({ brokers, format }: StartCommand, config: NodeConfig, directories: readonly string[]): void {

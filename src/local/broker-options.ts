@@ -42,6 +42,8 @@ export interface BrokerUser {
 
 /** The options of `Broker.start` for a single broker. Unknown options are rejected. */
 export interface BrokerOptions {
+  /** The path of an `ottla.yaml`. The other options win over it, and maps and lists are merged by name. */
+  readonly project?: string;
   /** The port to listen on. Pass 0 to pick a free port, and read it from `bootstrapServers`. Defaults to 9092. */
   readonly port?: number;
   /** The address to listen on. Defaults to `127.0.0.1`. */

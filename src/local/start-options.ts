@@ -39,6 +39,7 @@ const OPTION_TYPES = {
   schemaRegistry: 'boolean',
   registryPort: 'number',
   logger: 'object',
+  project: 'string',
 } satisfies Record<keyof (BrokerOptions & ClusterOptions), OptionType>;
 
 const TOPIC_OPTION_TYPES = {
@@ -156,7 +157,7 @@ export function startupOfCopy(
   };
 }
 
-function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {
+export function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {
   if (!Array.isArray(topics)) throw invalidOption("'topics' must be an array, such as [{ name: 'orders' }]");
   return topics.map((topic: BrokerTopic) => {
     if (typeof topic === 'string') {
@@ -170,7 +171,7 @@ function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {
 }
 
 /** Call this after `topicsOf`, which checks the other fields. */
-function seedsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): Seed[] {
+export function seedsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): Seed[] {
   try {
     return topics.flatMap(({ name, partitions, replicas, configs, records, ...encoding }) => {
       checkEncoding(name, encoding, records !== undefined);

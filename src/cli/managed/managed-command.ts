@@ -2,6 +2,7 @@
  * Runs `ottla --managed`, the contract with launchers in other languages (docs/reference/launchers.md). The process prints one
  * line when it serves or has failed, and stops when its standard input closes.
  */
+
 import { errorStack } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
@@ -12,6 +13,7 @@ import type { StartCommand } from '../command-line.ts';
 import { openOutput, STDERR } from '../descriptor-output.ts';
 import { createLogger } from '../logger.ts';
 import { prepareForLoad } from '../process-tuning.ts';
+import { withProject } from '../project-flags.ts';
 import { startGentleChaos } from '../startup-chaos.ts';
 import { onStopSignals } from '../stop-signals.ts';
 import { parseJsonOptions, readOptionsFile } from './json-options.ts';
@@ -55,7 +57,7 @@ export async function runManaged(command: StartCommand): Promise<void> {
 
 async function start(command: StartCommand, logger: Logger): Promise<Managed> {
   const path = command.managed?.options ?? null;
-  if (path === null) return startFromFlags(command, logger);
+  if (path === null) return startFromFlags(command.projectFlags ? withProject(command) : command, logger);
   const bytes = path === '-' ? await firstLine(process.stdin) : readOptionsFile(path);
   return startFromOptions(parseJsonOptions(bytes), { logLevel: command.logLevel, logger });
 }

@@ -1,4 +1,5 @@
 /** Starts what `ottla --managed` runs: one broker or an in-process cluster, from flags or from JSON options. */
+
 import { resolve } from 'node:path';
 import type { Logger } from '../../base/logger.ts';
 import { DEFAULT_PORT } from '../../config/sources/developer-profile.ts';
@@ -7,6 +8,7 @@ import { invalidOption } from '../../local/checked-options.ts';
 import { startBroker, startCluster } from '../../local/embedded-start.ts';
 import { LocalCluster } from '../../local/local-cluster.ts';
 import type { LocalSecurity } from '../../local/local-security.ts';
+import { startWithProject } from '../../local/project/project-option.ts';
 import { isCluster } from '../../local/start-options.ts';
 import type { Node } from '../../node/node.ts';
 import type { ClusterLinks } from '../../toolkit/control-api/link/cluster-links.ts';
@@ -28,6 +30,8 @@ export interface Managed {
   readonly metricsPort: number | null;
   readonly schemaRegistryUrl: string;
   readonly security: LocalSecurity;
+  /** Whether a project file was read, whose passwords the launcher does not know. */
+  readonly hasProject?: boolean;
   links(): ClusterLinks;
   stop(): Promise<void>;
 }
@@ -36,6 +40,10 @@ export async function startFromOptions(
   given: BrokerOptions | ClusterOptions,
   { logLevel, logger }: { readonly logLevel: string | null; readonly logger: Logger },
 ): Promise<Managed> {
+  if (given.project !== undefined) {
+    const managed = await startWithProject(given, (merged) => startFromOptions(merged, { logLevel, logger }));
+    return { ...managed, hasProject: true };
+  }
   const options = logLevel === null ? given : { ...given, config: { ...given.config, 'ottla.log.level': logLevel } };
   const isEphemeral = options.ephemeral === true;
   if (isCluster(options)) return ofCluster(await startCluster(options, logger), isEphemeral, logger);
@@ -45,6 +53,14 @@ export async function startFromOptions(
 }
 
 export async function startFromFlags(command: StartCommand, logger: Logger): Promise<Managed> {
+  try {
+    return { ...(await startCommand(command, logger)), hasProject: command.project !== undefined };
+  } catch (error) {
+    throw command.project?.locate(error) ?? error;
+  }
+}
+
+async function startCommand(command: StartCommand, logger: Logger): Promise<Managed> {
   if (command.managed?.isCluster === true) {
     return ofCluster(await startClusterFromFlags(command, logger), command.ephemeral, logger);
   }

@@ -29,6 +29,7 @@ export async function readyLine(managed: Managed, logger: Logger): Promise<objec
   const brokerUrl = bootstrapUrl(config, brokers[0]!.address);
   const registryUrl = isOpen && config.registry.port === null ? control.url : managed.schemaRegistryUrl;
   const { saslMechanism = null, username = null, caFile = null } = security.client ?? {};
+  const password = managed.hasProject ? security.flags?.sasl?.users[0]?.password : undefined;
   return {
     event: 'ready',
     protocol: PROTOCOL,
@@ -42,7 +43,7 @@ export async function readyLine(managed: Managed, logger: Logger): Promise<objec
     clusterId,
     brokers,
     metricsPort,
-    client: { securityProtocol, saslMechanism, username, caFile, caCertificate: security.caCertificate },
+    client: { securityProtocol, saslMechanism, username, password, caFile, caCertificate: security.caCertificate },
     kerberos: security.kerberos,
   };
 }

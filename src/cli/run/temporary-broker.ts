@@ -1,4 +1,5 @@
 /** Starts a broker for a user's command. The broker and its client files last until this process exits. */
+
 import type { Logger } from '../../base/logger.ts';
 import { localBackend } from '../../toolkit/control-api/backend.ts';
 import type { BrokerInfo } from '../../toolkit/control-api/remote/enclosing-broker.ts';
@@ -8,6 +9,7 @@ import { STDERR } from '../descriptor-output.ts';
 import { createLogger } from '../logger.ts';
 import { type Managed, startFromFlags } from '../managed/managed-start.ts';
 import { readyLine } from '../managed/ready-line.ts';
+import { withProject } from '../project-flags.ts';
 import { startGentleChaos } from '../startup-chaos.ts';
 import { brokerVariables } from './environment.ts';
 import type { BrokerArguments } from './run-arguments.ts';
@@ -24,9 +26,10 @@ const SHORT_WAITS = { 'ottla.fast.rejoin.enable': 'true', 'ottla.fetch.max.wait.
 
 /** Rejects with an OttlaError, after which the process must exit. */
 export async function startTemporaryBroker(
-  command: StartCommand,
+  typed: StartCommand,
   { isCluster, env }: BrokerArguments,
 ): Promise<TemporaryBroker> {
+  const command = typed.projectFlags ? withProject(typed, { isTemporary: true }) : typed;
   let hasStarted = false;
   const log = createLogger({ pretty: true, descriptor: STDERR });
   const hasLogLevel = command.logLevel !== null || command.overrides.has('ottla.log.level');
@@ -36,7 +39,7 @@ export async function startTemporaryBroker(
       ...command,
       port: command.port ?? (command.overrides.has('listeners') ? null : 0),
       overrides: new Map([...Object.entries(SHORT_WAITS), ...command.overrides]),
-      managed: { options: null, isCluster },
+      managed: { options: null, isCluster: isCluster || command.project?.options.brokers !== undefined },
     },
     logger,
   );
@@ -46,7 +49,7 @@ export async function startTemporaryBroker(
   return {
     managed,
     backend: localBackend(managed.links, 'owner'),
-    environment: { ...process.env, ...brokerVariables(ready, managed.security, env) },
+    environment: { ...process.env, ...brokerVariables(ready, managed.security, { ...command.project?.env, ...env }) },
   };
 }
 

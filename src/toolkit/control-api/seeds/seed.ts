@@ -28,11 +28,13 @@ export interface SeedFile {
   readonly lines: readonly number[] | null;
 }
 
-/** The records of `--options` that have a schema. Their keys and values are JSON text, which a Buffer would not be. */
+/** Records from `--options` or a project file. With a schema, a key or value is JSON text, which a Buffer would not be. */
 export class ParsedRecords {
   readonly records: readonly EncodedRecord[];
+  readonly files: readonly SeedFile[];
 
-  constructor(records: readonly EncodedRecord[]) {
+  constructor(records: readonly EncodedRecord[], files: readonly SeedFile[] = []) {
+    this.files = files;
     this.records = records;
   }
 }
@@ -45,7 +47,7 @@ export function hasSchema({ keySchema, valueSchema }: ProduceOptions): boolean {
 export function seedOf(topic: string, given: unknown, options: ProduceOptions = {}): Seed {
   const subject = `topic ${quoted(topic)}`;
   const seed = { topic, files: [], partitioner: options.partitioner, ...(hasSchema(options) && { encoding: options }) };
-  if (given instanceof ParsedRecords) return { ...seed, records: given.records };
+  if (given instanceof ParsedRecords) return { ...seed, records: given.records, files: given.files };
   const records = withCopiedRecords(given as readonly NewRecord[], options);
   checked(subject, v.object({ records: newRecordsValidator() }), { records });
   return { ...seed, records: records.map((record, index) => recordForSchemas(record, index, options, subject)) };

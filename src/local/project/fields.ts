@@ -1,0 +1,115 @@
+/** The fields of ottla.yaml as a JSON Schema. The reader follows it, and ottla.schema.json is a copy for editors. */
+import { OPERATION_CODES, RESOURCE_TYPE_CODES } from '../../security/authorization/acl-types.ts';
+import { PARTITIONERS } from '../../toolkit/client/records/partitioner.ts';
+import type { NewSchema } from '../../toolkit/public/schemas.ts';
+import type { AclRule } from '../../toolkit/public/security.ts';
+import type { BrokerOptions, BrokerTopic, ClusterOptions } from '../broker-options.ts';
+import { BROKERS_MAX } from '../cluster-layout.ts';
+
+/** A shape without a type takes any value, which is read as JSON text. */
+export interface Shape {
+  readonly type?: 'object' | 'array' | 'integer' | 'boolean' | readonly string[];
+  readonly description?: string;
+  readonly anyOf?: readonly Shape[];
+  readonly enum?: readonly string[];
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly items?: Shape;
+  readonly properties?: Readonly<Record<string, Shape>>;
+  readonly additionalProperties?: Shape | false;
+  readonly required?: readonly string[];
+}
+
+const text: Shape = { type: ['string', 'number', 'boolean'] };
+/** The reader resolves every field that has this shape. */
+export const PATH: Shape = { ...text, description: 'A path, relative to this file.' };
+const flag: Shape = { type: 'boolean' };
+const integer = (minimum: number, maximum = 2 ** 31 - 1): Shape => ({ type: 'integer', minimum, maximum });
+const port = integer(0, 65_535);
+const choice = (names: readonly string[]): Shape => ({ ...text, enum: names });
+const either = (...anyOf: Shape[]): Shape => ({ anyOf });
+const list = (items: Shape): Shape => ({ type: 'array', items });
+const map = (additionalProperties: Shape): Shape => ({ type: 'object', additionalProperties });
+const settings = map(either(text, list(text)));
+const operation = choice(['ALL', ...Object.keys(OPERATION_CODES)]);
+
+function fields<Name extends string>(properties: Record<Name, Shape>, ...required: Name[]): Shape {
+  return { type: 'object', properties, required, additionalProperties: false };
+}
+
+const topic = fields<keyof BrokerTopic | 'seed'>(
+  {
+    name: text,
+    partitions: integer(1),
+    replicas: integer(1, 32_767),
+    configs: settings,
+    seed: PATH,
+    records: list({}),
+    keySchema: either(integer(1), text),
+    valueSchema: either(integer(1), text),
+    keyMessage: text,
+    valueMessage: text,
+    schemaIdIn: text,
+    partitioner: choice(PARTITIONERS),
+  },
+  'name',
+);
+
+const schema = fields<keyof NewSchema>(
+  {
+    type: choice(['AVRO', 'PROTOBUF', 'JSON']),
+    schema: either(text, {}),
+    normalize: flag,
+    references: list(fields({ name: text, subject: text, version: integer(-1) }, 'name', 'subject', 'version')),
+  },
+  'schema',
+);
+
+const rule = fields<keyof AclRule>(
+  {
+    principal: text,
+    host: text,
+    permission: choice(['ALLOW', 'DENY']),
+    patternType: choice(['LITERAL', 'PREFIXED']),
+    operation,
+    operations: list(operation),
+    producer: flag,
+    consumer: flag,
+    topic: text,
+    group: text,
+    transactionalId: text,
+    cluster: flag,
+    resourceType: choice(Object.keys(RESOURCE_TYPE_CODES)),
+    resourceName: text,
+  },
+  'principal',
+);
+
+/** A new option of `Broker.start` does not compile until it is in the table or excluded here. */
+export type FileOption = Exclude<
+  keyof (BrokerOptions & ClusterOptions),
+  'authorizer' | 'policies' | 'logger' | 'project'
+>;
+
+export const PROJECT_SHAPE = fields<FileOption | 'env'>({
+  brokers: integer(1, BROKERS_MAX),
+  port,
+  host: text,
+  ephemeral: flag,
+  dataDir: PATH,
+  releaseVersion: text,
+  emulate: text,
+  config: settings,
+  tls: flag,
+  users: list(fields({ username: text, password: text }, 'username', 'password')),
+  kerberos: flag,
+  acl: flag,
+  acls: either(PATH, list(either(PATH, rule))),
+  topics: list(either(text, topic)),
+  schemas: map(either(PATH, schema)),
+  from: PATH,
+  metricsPort: port,
+  schemaRegistry: flag,
+  registryPort: port,
+  env: map(text),
+});
