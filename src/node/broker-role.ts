@@ -32,7 +32,7 @@ import type { NodeOptions } from './node-options.ts';
 import type { NodeStorage } from './node-storage.ts';
 import { hasThreads } from './platform.ts';
 import type { PeerListener } from './security/peers.ts';
-import { createWantedTopics } from './wanted-topics.ts';
+import { createWantedTopics, warnOfDifferences } from './wanted-topics.ts';
 
 export const NO_BROKER_EPOCH = -1;
 
@@ -127,6 +127,9 @@ export class BrokerRole {
     reports.open();
     started.push({ name: 'directory reports', stop: () => reports.close() });
     this.addControlledShutdown();
+    // Every broker of a local cluster has the startup topics, and the first one reports for all.
+    const declared = this.#node.config.nodeId === 1 ? (this.#options.startup?.topics ?? topics) : topics;
+    warnOfDifferences(declared, quorum.image, this.#node.logger);
     await createWantedTopics(broker.changes, topics, platform);
     const { configs, highestOffset, topicsByName } = quorum.image;
     this.#node.lasting.get(FirstStart).metadata ??= { configs, highestOffset, topicsByName };

@@ -1,9 +1,12 @@
 /** Creates the topics that the user asked for at startup, with `--topic` or the `topics` option. */
+
 import type { ClusterChanges } from '../apis/admin/cluster-changes.ts';
 import { createMissingTopics, isRetriable, TopicCreationError } from '../apis/admin/topic-service.ts';
 import type { Clock, Timer } from '../base/clock.ts';
+import type { Logger } from '../base/logger.ts';
 import { sleep } from '../base/sleep.ts';
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { WantedTopicError } from './public-errors.ts';
 
 /** How long to wait for an active controller. Brokers that start together may have to wait for each other. */
@@ -36,5 +39,24 @@ export async function createWantedTopics(
       }
       await sleep(timer, RETRY_MS);
     }
+  }
+}
+
+/** A start never changes a stored topic, so the user must learn that it is not what they asked for. */
+export function warnOfDifferences(wanted: readonly TopicSpec[], image: MetadataImage, logger: Logger): void {
+  for (const { name, partitions, replicationFactor, configs } of wanted) {
+    const stored = image.topicsByName.get(name)?.partitions;
+    if (stored === undefined) continue;
+    const differences = [
+      ['partitions', stored.size, partitions],
+      ['replicas', stored.get(0)?.replicas.length, replicationFactor],
+      ...[...configs].map(([key, value]) => [key, image.configs.topic(name).get(key) ?? 'unset', value]),
+    ].flatMap(([what, actual, asked]) =>
+      asked === -1 || asked === actual ? [] : `${what} is ${actual}, not ${asked}`,
+    );
+    if (differences.length === 0) continue;
+    logger.warn(
+      `the stored topic ${name} is left unchanged: ${differences.join('; ')}. Alter it, or delete it and restart`,
+    );
   }
 }

@@ -1,6 +1,6 @@
 /** Loads ottla.yaml and the files that it names as options of `Broker.start`. */
-import { existsSync, readdirSync } from 'node:fs';
-import { basename, dirname } from 'node:path';
+
+import { dirname } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { runToCompletion } from '../../base/steps.ts';
@@ -11,7 +11,7 @@ import { topicConfigs } from '../../config/definitions/topic-configs.ts';
 import { readFailure } from '../../config/sources/read-failure.ts';
 import { parseTopicSpec } from '../../config/sources/topic-spec.ts';
 import { readLimited } from '../../io/limited-read.ts';
-import { WantedTopicError } from '../../node/public-errors.ts';
+import { missingPart } from '../../io/missing-path.ts';
 import { newRecordsInSteps } from '../../toolkit/client/records/record-json.ts';
 import { ParsedRecords } from '../../toolkit/control-api/seeds/seed.ts';
 import type { NewSchema } from '../../toolkit/public/schemas.ts';
@@ -94,8 +94,8 @@ export class Project {
     if (!(error instanceof OttlaError)) return error;
     const words = error.message.match(/[\w.-]*\w/g) ?? [];
     const named = (prefix: string): string[] => words.map((word) => prefix + word);
-    const index = this.options.topics!.findIndex(({ name }) =>
-      error instanceof WantedTopicError ? error.topic === name : error.message.includes(`"${name}"`),
+    const index = this.options.topics!.findIndex(
+      ({ name }) => error.message.includes(`topic ${name} cannot`) || error.message.includes(`"${name}"`),
     );
     const topic = `topics/${index}`;
     const keys = [
@@ -109,7 +109,8 @@ export class Project {
     const key = keys.find((each) => each !== undefined && this.#file.lines.has(each));
     if (key === undefined) return error;
     const setting = key.split('/configs/')[1];
-    const isUnknown = setting !== undefined && !Object.hasOwn(topicConfigs, setting) && /unknown/i.test(error.message);
+    const isUnknown =
+      setting !== undefined && !Object.hasOwn(topicConfigs, setting) && /is not a topic config/.test(error.message);
     const message = isUnknown ? unknownName('topic setting', setting, Object.keys(topicConfigs)) : error.message;
     error.message = `${this.path}, line ${this.#file.lines.get(key)}: ${message}`;
     return error;
@@ -156,9 +157,9 @@ function shortTopic(text: string): FileTopic {
 }
 
 function existing(path: string): string {
-  if (existsSync(path)) return path;
-  const folder = existing(dirname(path));
-  throw invalidOption(unknownName(`file in ${folder} named`, basename(path), readdirSync(folder)));
+  const missing = missingPart(path);
+  if (missing === null) return path;
+  throw invalidOption(unknownName(`file in ${missing.folder} named`, missing.name, missing.names));
 }
 
 function readBytes(path: string): Buffer {

@@ -1,0 +1,105 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { parseCommandLine, type StartCommand } from '../../../src/cli/command-line.ts';
+import { withProject } from '../../../src/cli/project-flags.ts';
+import { Broker } from '../../../src/index.ts';
+import { PROJECT_SHAPE } from '../../../src/local/project/fields.ts';
+import { Project } from '../../../src/local/project/project.ts';
+
+function saved(content: string | Buffer): string {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-project-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'orders.jsonl'), '{"key":"a","value":{"id":1}}\n');
+  writeFileSync(join(folder, 'order.avsc'), '{"type":"record","name":"O","fields":[{"name":"id","type":"int"}]}');
+  writeFileSync(join(folder, 'ottla.yaml'), content);
+  return join(folder, 'ottla.yaml');
+}
+
+test('ottla.schema.json equals the table of fields (vitest -u rewrites it)', async () => {
+  const schema = {
+    $schema: 'http://json-schema.org/draft-07/schema#',
+    ...PROJECT_SHAPE,
+    patternProperties: { '^(x-|\\$schema$)': {} },
+  };
+  await expect(`${JSON.stringify(schema, null, 2)}\n`).toMatchFileSnapshot('../../../ottla.schema.json');
+});
+
+test.each(['utf8', 'utf16le'] as const)('keeps values as typed in %s with a BOM and CRLF', (encoding) => {
+  const lines = [
+    '\ufeffemulate: 4.0',
+    'users: [{username: a, password: 007}]',
+    'env: {A: 3.10}',
+    'x-long: &long {configs: {retention.ms: 9223372036854775807}}',
+    'topics: [orders:3, {<<: *long, name: no}]',
+  ];
+  expect(new Project(saved(Buffer.from(lines.join('\r\n'), encoding)))).toMatchObject({
+    env: { A: '3.10' },
+    options: {
+      emulate: '4.0',
+      users: [{ password: '007' }],
+      topics: [
+        { name: 'orders', partitions: 3 },
+        { name: 'no', configs: { 'retention.ms': '9223372036854775807' } },
+      ],
+    },
+  });
+});
+
+test.each(['', '# Nothing yet.', '---', 'topics:'])('accepts %j', (text) => {
+  expect(new Project(saved(text)).options.topics).toEqual([]);
+});
+
+const bomb = Array.from({ length: 30 }, (_, n) => `&a${n + 1} [*a${n}, *a${n}]`);
+test.each([
+  ['\ntopcs: []', /line 2: .*'topics'/],
+  ['\nemulate: 3.10', /line 2: .*"3.10"/],
+  ['topics:\n\t- a', /line 2: .*tabs/],
+  ['tls: true\ntls: false', /line 2: .*line 1/],
+  ['topics:\n- a\n- a:2', /line 3: .*twice/],
+  ['config:\n  num.partitons: 2', /line 2: .*'num.partitions'/],
+  ['config:\n  num.partitions: many', /line 2: .*many/s],
+  ['topics:\n- name: a\n  seed: order.jsonl', /line 3: .*'orders.jsonl'/],
+  ['topics:\n- name: a\n  configs: {retension.ms: 1}', /line 3: .*'retention.ms'/],
+  ['topics:\n- a\n- b:1:3', /line 3: topic b/],
+  ['topics:\n- {name: a, records: [{value: x, partition: 9}]}', /line 2: /],
+  ['topics:\n- {name: a, seed: orders.jsonl, valueSchema: gone}', /line 2: /],
+  ['topics:\n- {name: a, seed: orders.jsonl, partitions: 0}', /line 2: .*whole number/],
+  ['schemas:\n  a-value: {schema: {type: nope}}', /line 2: /],
+  ['\nacl: true', /line 2: .*'users'/],
+  ['\nfrom: orders.jsonl', /ottla.yaml, line 2: /],
+  ['\nusers:', /line 2: .*list/],
+  ['\nacls: [{principal: b, producer: true, topic: a}]', /line 2: .*not be enforced/],
+  ['topics: [&a {<<: *a}]', /own anchor/],
+  [`topics: [{name: a, records: [&a0 x, ${bomb}]}]`, /Aliases are limited/],
+])('names the line of mistake %#', async (text, message) => {
+  await expect(Broker.start({ project: saved(text), port: 0, ephemeral: true })).rejects.toThrow(message);
+});
+
+test('flags win, and merge by name', () => {
+  const path = saved('brokers: 3\nport: 1\ndataDir: d\ntopics: [a:2:1, b]\nusers: [{username: u, password: p}]');
+  const args = ['--project', path, ...'--brokers 1 --port 0 --ephemeral --topic a:5 --acl'.split(' ')];
+  expect(withProject(parseCommandLine(args, '0') as StartCommand)).toMatchObject({
+    brokers: 1,
+    port: 0,
+    dataDir: null,
+    topics: [{ partitions: 5, replicationFactor: 1 }, { name: 'b' }],
+    security: { acl: true, users: [{ username: 'u' }] },
+  });
+});
+
+test.each(['', 'brokers: 3'])('seeds once, and reports a stored topic that differs: %s', async (extra) => {
+  const project = saved(
+    `dataDir: d\nschemas: {orders-value: order.avsc}\ntopics: [{name: orders, partitions: 2, seed: orders.jsonl}]\n${extra}`,
+  );
+  const warnings: string[] = [];
+  const logger = { warn: (message: string) => void warnings.push(message) };
+  for (const topics of [[], [{ name: 'orders', partitions: 5 }]]) {
+    const broker = await Broker.start({ project, port: 0, topics, logger });
+    expect(await broker.records('orders').finally(() => broker.stop())).toHaveLength(1);
+  }
+  expect(warnings.filter((text) => text.includes('stored topic'))).toEqual([
+    expect.stringContaining('partitions is 2, not 5'),
+  ]);
+});
