@@ -97,3 +97,14 @@ describe.skipIf(process.platform === 'win32')('with a POSIX shell', () => {
     if (code !== null) expect(running.output()).toContain('served after 1');
   });
 });
+
+test('the project file applies under the flags, except for its port and data directory', async () => {
+  const { ottla, cwd } = project({
+    'ottla.yaml': `port: 1\ndataDir: kept\nusers: [{ username: a, password: x }]
+env: { A: "{username}:{password}", B: file, PORT: "{port}" }`,
+  });
+  const { stdout, stderr } = await ottla('--env B=flag -- node -p', 'e = process.env, [e.A, e.B, e.PORT > 1].join()');
+  expect(stdout, stderr).toBe('a:x,flag,true\n');
+  expect(stderr).toMatch(/^ottla: using .*ottla.yaml\n$/);
+  expect(readdirSync(cwd)).toEqual(['ottla.yaml']);
+});
