@@ -63,3 +63,8 @@ raise SystemExit(7)"""
     with open(controller), open(terminal) as stdin:
         done = subprocess.run(command, cwd=project.parent, env=env, stdin=stdin, capture_output=True, text=True)
     assert (done.returncode, done.stdout) == (7, "[] secret --require=./missing.js test True\n"), done.stderr
+
+
+def test_a_markers_topic_takes_precedence_over_the_file(project, request):
+    request.applymarker(pytest.mark.ottla(project=project, topics=[{"name": "orders", "partitions": 5}]))
+    assert request.getfixturevalue("ottla").topic("orders").partition_count == 5

@@ -97,6 +97,9 @@ def _options_of(item: pytest.Item, session: dict[str, Any]) -> tuple[dict[str, A
     options["topics"] = [
         topic for topic in session["topics"] if topics.get(topic["name"], topic) in (topic, {"name": topic["name"]})
     ]
+    if options.get("project") is not None:
+        # The file may define the same topics, and only the start can override it.
+        options["topics"] += [topic for topic in topics.values() if len(topic) > 1 and topic not in options["topics"]]
     at_startup = {topic["name"] for topic in options["topics"]}
     return options, [topic for name, topic in topics.items() if name not in at_startup]
 
