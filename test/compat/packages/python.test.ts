@@ -64,10 +64,10 @@ print(json.dumps({"requires": m.requires("ottla"), "files": [str(file) for file 
     expect(await run(join(home, 'venv', 'bin', 'pytest'), [], project)).toMatch(/= 3 passed in /);
   });
 
-  test('runs the code in docs/start/python.md', async () => {
-    const code = [...textOf('docs/start/python.md').matchAll(/^```python\n(.*?)^```$/gms)]
-      .map(([, block]) => block)
-      .join('\n');
+  test('runs the Python code in the manual', async () => {
+    const pages = ['docs/start/python.md', 'docs/guides/security.md', 'docs/guides/kerberos.md'];
+    const text = pages.map((page) => textOf(page)).join('\n');
+    const code = [...text.matchAll(/^```python\n(.*?)^```$/gms)].map(([, block]) => block).join('\n');
     writeFileSync(join(home, 'test_docs.py'), code);
     const count = code.match(/def test_/g)?.length;
     expect(await run(python, ['-m', 'pytest', 'test_docs.py'], home)).toContain(`= ${count} passed in `);
