@@ -46,11 +46,15 @@ export async function startTemporaryBroker(
   const chaosSeed = command.chaos && (await startGentleChaos(managed.links(), command.chaos));
   const ready = { ...((await readyLine(managed, logger)) as BrokerInfo), chaosSeed };
   hasStarted = true;
-  return {
-    managed,
-    backend: localBackend(managed.links, 'owner'),
-    environment: { ...process.env, ...brokerVariables(ready, managed.security, { ...command.project?.env, ...env }) },
-  };
+  try {
+    return {
+      managed,
+      backend: localBackend(managed.links, 'owner'),
+      environment: { ...process.env, ...brokerVariables(ready, managed.security, { ...command.project?.env, ...env }) },
+    };
+  } catch (error) {
+    throw command.project?.locate(error) ?? error;
+  }
 }
 
 /** The terminal belongs to the command, so this logs only errors, and the warnings of the start. */

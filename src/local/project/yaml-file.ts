@@ -35,6 +35,8 @@ export class YamlFile {
     this.#path = path;
     const text = decodeTextFile(bytes)?.replace(/\r*\n|\r/g, '\n');
     if (text === undefined) this.fail(undecodableLine(bytes), 'This is not UTF-8 or UTF-16. Save the file as UTF-8.');
+    const pasted = text.split('\n').findIndex((line) => /^(```|[ -]*([\w.]+:)?\u00a0)/.test(line));
+    if (pasted >= 0) this.fail(pasted + 1, 'Remove the Markdown fence or the non-breaking space from this line.');
     const options = { lineCounter: this.#counter, prettyErrors: false, uniqueKeys: false };
     this.#document = parseDocument(`${text}\n`, options);
     const [error] = [...this.#document.errors, ...this.#document.warnings];
@@ -62,6 +64,8 @@ export class YamlFile {
     const shapes = wanted.anyOf ?? [wanted];
     const shape = shapes.find((each) => fits(node, each));
     const name = keys.length === 0 ? 'The file' : `'${keys.join('.')}'`;
+    if (shape === undefined && isEmpty(node))
+      this.fail(line, `${name} has no value. It must be ${expected(shapes[0]!)}.`);
     if (shape === undefined) this.fail(line, `${name} must be ${shapes.map(expected).join(', or ')}.`);
     if (shape.type === undefined) return this.#json(node);
     if (isSeq(node)) return node.items.map((item, index) => this.#value(item, shape.items!, [...keys, `${index}`]));

@@ -35,7 +35,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the image', toolchain)
     const name = await engine.start(['--network=none', '--no-healthcheck', ...flags], args);
     const log = await until(
       () => engine.logs(name),
-      (text) => text.includes(awaited) || /^(ottla|\w*[eE]rror): /m.test(text),
+      (text) => text.includes(awaited) || /^(ottla|\w*[eE]rror): (?!using )/m.test(text),
     );
     expect(log).toContain(awaited);
     const exec = (...command: string[]) => engine.docker(['exec', name, ...command]);
@@ -66,6 +66,17 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the image', toolchain)
     expect(await exec('ottla', 'status')).toContain('serving');
     await engine.docker(['stop', name]);
     expect(await engine.logs(name)).toContain('"stopped"');
+  });
+
+  test('starts from a mounted project file and its seed', async () => {
+    const mounts = [
+      mountFile('/project/ottla.yaml', 'topics: [{ name: orders, seed: orders.jsonl }]'),
+      mountFile('/project/orders.jsonl', '{"value":"first"}'),
+    ];
+    const { log, exec, data } = await start(mounts, ['--project', '/project/ottla.yaml']);
+    expect(data).toBe('/var/lib/ottla/data');
+    expect(log).toContain('loaded the seed');
+    expect(await exec('ottla', 'topics', 'list')).toContain('orders');
   });
 
   test("prefers Ottla's commands to Debian's, and passes on another program's exit code", async () => {

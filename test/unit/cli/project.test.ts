@@ -56,6 +56,8 @@ test.each([
   ['\ntopcs: []', /line 2: .*'topics'/],
   ['\nemulate: 3.10', /line 2: .*"3.10"/],
   ['topics:\n\t- a', /line 2: .*tabs/],
+  ['\ntls:\u00a0true', /line 2: .*non-breaking/],
+  ['```yaml', /line 1: .*Markdown/],
   ['tls: true\ntls: false', /line 2: .*line 1/],
   ['topics:\n- a\n- a:2', /line 3: .*twice/],
   ['config:\n  num.partitons: 2', /line 2: .*'num.partitions'/],
