@@ -67,6 +67,17 @@ export class ClientPresence {
     }
   }
 
+  /** Notes the ID that a new member was given, because its client may die before it uses the ID. */
+  responded(
+    apiKey: number,
+    request: Readonly<Record<string, unknown>>,
+    response: object | null,
+    context: RequestContext,
+  ): void {
+    if (this.onJoin === null || request['memberId'] !== '' || response === null || !('memberId' in response)) return;
+    if (response.memberId) this.saw(apiKey, { ...request, memberId: response.memberId }, context);
+  }
+
   #hasSeenOthers(groupId: string, memberId: string): boolean {
     const prefix = memberKey(groupId, '');
     const own = memberKey(groupId, memberId);

@@ -297,6 +297,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(
     dependencies: DispatchDependencies,
   ): Reply | Promise<Reply> => {
     try {
+      if (isIdentifying) dependencies.interception.presence?.responded(apiKey, requestBody, body, context);
       if (body !== null) dependencies.observers?.get(apiKey)?.(requestBody, body, context);
       const reply = respond(body, context, dependencies);
       return reply instanceof Promise

@@ -395,6 +395,17 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     return error === 'NONE' ? { error, groups } : { error: toGroupError(error), groups: [] };
   }
 
+  /** Returns none if this broker does not coordinate the group. */
+  async dynamicMemberIds(groupId: string): Promise<string[]> {
+    const ids: string[][] = [];
+    const listing = this.#runtime.readInSteps(
+      () => [groupId],
+      (shard, committed) => ids.push(shard.dynamicMemberIds(groupId, committed)),
+    );
+    await runTimeSliced(listing, this.#options.timeBudget);
+    return ids.flat();
+  }
+
   async listMembers(): Promise<ListedMember[] | ErrorName> {
     const members: ListedMember[][] = [];
     const listing = this.#runtime.readInSteps(

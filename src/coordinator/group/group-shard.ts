@@ -259,6 +259,10 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     if (this.share.has(groupId)) return this.share.expireMember(groupId, memberId, decision, cause);
     const consumerGroup = this.#consumer.get(groupId);
     const classicGroup = consumerGroup === undefined ? this.#classic.get(groupId) : undefined;
+    if (cause === 'disconnected' && classicGroup?.pendingJoinMembers.has(memberId)) {
+      this.#classic.rebalance.memberExpired(classicGroup, memberId, decision);
+      return { kind: 'expired' };
+    }
     const classicMembers = [...(classicGroup?.members.values() ?? [])];
     const streamsGroup = this.#streams.get(groupId);
     const otherGroup = consumerGroup ?? streamsGroup;
@@ -382,6 +386,13 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     return members.map(({ memberId, instanceId = null, clientId, clientHost }) => {
       return { groupId, memberId, instanceId, clientId, clientHost };
     });
+  }
+
+  /** Includes the IDs that were handed out with MEMBER_ID_REQUIRED, because a rebalance waits for them too. */
+  dynamicMemberIds(groupId: string, committedOffset: Offset): string[] {
+    const pending = this.#groups.get(groupId)?.kind === 'classic' ? this.#classic.get(groupId)?.pendingJoinMembers : [];
+    const members = this.members(groupId, committedOffset).filter(({ instanceId }) => instanceId === null);
+    return [...members.map(({ memberId }) => memberId), ...(pending ?? [])];
   }
 
   lastSubscription(groupId: string, committedOffset: Offset): readonly string[] | null {

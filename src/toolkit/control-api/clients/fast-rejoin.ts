@@ -1,8 +1,7 @@
 /** Implements `ottla.fast.rejoin.enable`: after a join, it removes the group's members whose clients have ended. */
-import { ClientPresence, clientKey, memberKey } from '../../../apis/pipeline/client-presence.ts';
+import { ClientPresence, memberKey } from '../../../apis/pipeline/client-presence.ts';
 import { ConnectionHistory } from '../../../apis/pipeline/connection-history.ts';
 import { pause } from '../../../base/abortable-waits.ts';
-import type { ListedMember } from '../../../coordinator/group/group-coordinator.ts';
 import { ClientGate } from '../faults/client-gate.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 
@@ -75,9 +74,8 @@ export class FastRejoin {
       const startMs = clock.monotonicMs();
       try {
         await pause({ timer, signal: stopped }, POLL_MS);
-        const members = await groups.listMembers();
-        for (const member of typeof members === 'string' ? [] : members) {
-          if (member.instanceId === null && this.#watched.has(member.groupId)) await this.#removeIfDead(member);
+        for (const groupId of this.#watched.keys()) {
+          for (const memberId of await groups.dynamicMemberIds(groupId)) await this.#removeIfDead(groupId, memberId);
         }
       } catch (error) {
         // A broker that does not respond may have a connection of the client, so the session timeout decides.
@@ -88,12 +86,12 @@ export class FastRejoin {
     this.#isRunning = false;
   }
 
-  async #removeIfDead({ groupId, memberId, clientId, clientHost }: ListedMember): Promise<void> {
+  async #removeIfDead(groupId: string, memberId: string): Promise<void> {
     const { clock, cluster, groups } = this.#node;
     const key = memberKey(groupId, memberId);
     const leftAtMs = this.#leftAtMs(key);
     if (leftAtMs === null || clock.nowMs() - leftAtMs < GRACE_MS) return;
-    const args = { key, client: clientKey(clientId, clientHost), leftAtMs };
+    const args = { key, client: this.#node.lasting(ClientPresence).usesOf(key)[0]!.client, leftAtMs };
     const doubts = await Promise.all(cluster.memberIds().map((nodeId) => cluster.call(nodeId, mayBeAlive, args)));
     if (doubts.includes(true) || this.#leftAtMs(key) !== leftAtMs) return;
     this.#removed = [...this.#removed.slice(1 - REMEMBERED_MAX), key];

@@ -158,7 +158,8 @@ it.each([1, 3])('fast rejoin removes only the dead dynamic members, with %i brok
   await enter('consumer', 'kept', { memberId: 'next' });
   for (const type of types) {
     const { client, memberId } = await enter(type, type);
-    if (type === 'classic') await client.send('Heartbeat', 0, { groupId: type, memberId, generationId: 1 });
+    // This leaves an ID that was handed out and never used, for which a rebalance would wait.
+    if (type === 'classic') await client.send('JoinGroup', 5, { ...classic, groupId: type, groupInstanceId: null });
     client.close();
     await enter(type, type, type === 'classic' ? {} : { memberId: 'next' });
     await vi.waitFor(async () => expect((await kafka.group(type)).members).toHaveLength(1), 10_000);
