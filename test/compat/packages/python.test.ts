@@ -65,7 +65,13 @@ print(json.dumps({"requires": m.requires("ottla"), "files": [str(file) for file 
   });
 
   test('runs the Python code in the manual', async () => {
-    const pages = ['docs/start/python.md', 'docs/guides/security.md', 'docs/guides/kerberos.md'];
+    const pages = [
+      'docs/start/python.md',
+      'docs/guides/security.md',
+      'docs/guides/kerberos.md',
+      'docs/guides/schema-registry.md',
+      'docs/testing/chaos.md',
+    ];
     const text = pages.map((page) => textOf(page)).join('\n');
     const code = [...text.matchAll(/^```python\n(.*?)^```$/gms)].map(([, block]) => block).join('\n');
     writeFileSync(join(home, 'test_docs.py'), code);

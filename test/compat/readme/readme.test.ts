@@ -88,7 +88,7 @@ describe('the documented commands', { timeout: 900_000 }, () => {
     'the complete programs of %s',
     async (page) => {
       const text = readFileSync(join(repositoryPath, page), 'utf8');
-      const steps = stepsOf(text.replace(/^```(ts|sh)\n[\s\S]*?^```$/gm, ''));
+      const steps = stepsOf(text.replace(/^```(ts|sh|python|java|go)\n[\s\S]*?^```$/gm, ''));
       expect(steps).not.toEqual([]);
       reader.directory = join(folder.path, 'my-app');
       await reader.follow(steps);
