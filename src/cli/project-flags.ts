@@ -5,7 +5,7 @@ import { aclsOption } from '../local/acls-option.ts';
 import { invalidOption } from '../local/checked-options.ts';
 import type { FileOption } from '../local/project/fields.ts';
 import { Project } from '../local/project/project.ts';
-import { mergedBy } from '../local/project/project-option.ts';
+import { mergedBy, optionsForPort } from '../local/project/project-option.ts';
 import { securityOf, settingsOf, topicsOf } from '../local/start-options.ts';
 import type { StartCommand } from './command-line.ts';
 import { openOutput, STDERR } from './descriptor-output.ts';
@@ -25,7 +25,7 @@ export function withProject(command: StartCommand, { isTemporary = false } = {})
 }
 
 function merged(command: StartCommand, project: Project, isTemporary: boolean): StartCommand {
-  const file = project.options;
+  const file = optionsForPort(project, command.port);
   const { brokers, port, host, ephemeral, dataDir, metricsPort, releaseVersion, tls, users, kerberos, acl, ...rest } =
     file;
   // A new field does not compile until it is merged here, or is listed as one that other functions read.

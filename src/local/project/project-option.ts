@@ -6,6 +6,8 @@ import { readSnapshotFile } from '../snapshot-file.ts';
 import { checkStartOptions, topicsOf } from '../start-options.ts';
 import { Project } from './project.ts';
 
+const METRICS_PORT = 'ottla.metrics.port';
+
 /** Calls `start` with the merged options, which have no `project`. */
 export async function startWithProject<T>(
   { project: path, ...explicit }: BrokerOptions,
@@ -14,7 +16,7 @@ export async function startWithProject<T>(
   const project = new Project(path!);
   const given = defined(explicit);
   topicsOf(given);
-  const file = { ...project.options, config: { ...project.options.config } };
+  const file = optionsForPort(project, given.port);
   if (given.ephemeral === true) delete file.dataDir;
   if (given.dataDir !== undefined) delete file.ephemeral;
   if (given.schemaRegistry === false) delete file.registryPort;
@@ -22,6 +24,8 @@ export async function startWithProject<T>(
   if (given.emulate !== undefined) delete file.config[EMULATE_RELEASE];
   if (given.schemaRegistry !== undefined) delete file.config[REGISTRY_ENABLE];
   if (given.registryPort !== undefined) delete file.config[REGISTRY_PORT];
+  if (given.metricsPort !== undefined) delete file.config[METRICS_PORT];
+  if (given.dataDir !== undefined) delete file.config['log.dirs'];
   const topics = given.topics?.map((topic) => {
     const base = file.topics?.find(({ name }) => name === topic.name);
     return { ...base, ...defined(topic), configs: { ...base?.configs, ...defined(topic.configs ?? {}) } };
@@ -42,6 +46,15 @@ export async function startWithProject<T>(
   } catch (error) {
     throw project.locate(error);
   }
+}
+
+/** Copies the file's options. A caller that asks for port 0 may run beside others, so its other ports become 0 too. */
+export function optionsForPort({ options }: Project, port: number | null | undefined) {
+  const file = { ...options, config: { ...options.config } };
+  if (port !== 0) return file;
+  for (const name of ['registryPort', 'metricsPort'] as const) if (name in file) file[name] = 0;
+  for (const name of [REGISTRY_PORT, METRICS_PORT]) if (name in file.config) file.config[name] = 0;
+  return file;
 }
 
 /** The file's order is kept, so that its first user remains the super user. */

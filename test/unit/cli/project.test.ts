@@ -7,6 +7,7 @@ import { withProject } from '../../../src/cli/project-flags.ts';
 import { Broker } from '../../../src/index.ts';
 import { PROJECT_SHAPE } from '../../../src/local/project/fields.ts';
 import { Project } from '../../../src/local/project/project.ts';
+import { startWithProject } from '../../../src/local/project/project-option.ts';
 
 function saved(content: string | Buffer): string {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-project-'));
@@ -104,4 +105,32 @@ test.each(['', 'brokers: 3'])('seeds once, and reports a stored topic that diffe
   expect(warnings.filter((text) => text.includes('stored topic'))).toEqual([
     expect.stringContaining('partitions is 2, not 5'),
   ]);
+});
+
+test.each([
+  'registryPort: PORT\nmetricsPort: PORT',
+  'config: {ottla.schema.registry.port: PORT, ottla.metrics.port: PORT}',
+])("port 0 also frees the file's other ports: %j", async (text) => {
+  const other = await Broker.start({ port: 0, ephemeral: true });
+  onTestFinished(() => other.stop());
+  const taken = other.bootstrapServers.split(':').at(-1)!;
+  const project = saved(text.replaceAll('PORT', taken));
+  const broker = await Broker.start({ project, port: 0, ephemeral: true });
+  onTestFinished(() => broker.stop());
+  expect(broker.metricsPort).toBeGreaterThan(0);
+  const ports = (...flags: string[]) => {
+    const { overrides, metricsPort } = withProject(
+      parseCommandLine(['--project', project, ...flags], '0') as StartCommand,
+    );
+    return [overrides.get('ottla.schema.registry.port'), String(metricsPort ?? overrides.get('ottla.metrics.port'))];
+  };
+  expect(ports()).toEqual([taken, taken]);
+  expect(ports('--port', '0')).toEqual(['0', '0']);
+  expect(ports('--port', '0', '--registry-port', '1', '--metrics-port', '2')).toEqual(['1', '2']);
+});
+
+test("options win over the file's settings of the same meaning", async () => {
+  const project = saved('config: {log.dirs: stored, ottla.metrics.port: 1}');
+  const { config } = await startWithProject({ project, dataDir: 'other', metricsPort: 2 }, async (merged) => merged);
+  expect(config).toEqual({});
 });
