@@ -108,3 +108,48 @@ env: { A: "{username}:{password}", B: file, PORT: "{port}" }`,
   expect(stderr).toMatch(/^ottla: using .*ottla.yaml\n$/);
   expect(readdirSync(cwd)).toEqual(['ottla.yaml']);
 });
+
+test('ottla.yml is found too, but not beside ottla.yaml or with --no-project', async () => {
+  const { ottla, cwd } = project({ 'ottla.yml': 'env: { FOUND: yml }' });
+  const print = '-- node -p String(process.env.FOUND)';
+  expect((await ottla(print)).stdout).toBe('yml\n');
+  writeFileSync(join(cwd, 'ottla.yaml'), '');
+  expect(await ottla(print)).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('Both') });
+  expect((await ottla(`--no-project ${print}`)).stdout).toBe('undefined\n');
+});
+
+test.skipIf(process.platform === 'win32')(
+  'fast rejoin on a secured cluster removes a killed consumer, and keeps a suspended one',
+  async () => {
+    const { ottla } = project({
+      'service.cjs': `const { Kafka } = ${load('node_modules/kafkajs')};
+        const sasl = { mechanism: 'plain', username: 'a', password: 'x' };
+        const consumer = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(','), ssl: { ca: process.env.CA }, sasl })
+          .consumer({ groupId: 'g', sessionTimeout: 600000, rebalanceTimeout: 600000 });
+        consumer.connect().then(() => consumer.subscribe({ topic: 'orders' }))
+          .then(() => consumer.run({ eachMessage() {} })).then(() => process.send('joined'));`,
+      'test.cjs': `${CONNECT}
+        const { setTimeout: sleep } = require('node:timers/promises');
+        const start = () => require('node:child_process').fork('service.cjs', { silent: true });
+        const joined = (child) => new Promise((resolve) => child.once('message', () => resolve(child)));
+        (async () => {
+          const kafka = await connect();
+          const members = async () => (await kafka.group('g')).members.map(({ memberId }) => memberId);
+          (await joined(start())).kill('SIGKILL');
+          const suspended = await joined(start());
+          const [id] = await members();
+          suspended.kill('SIGSTOP');
+          start();
+          while ((await members()).every((each) => each === id)) await sleep(50);
+          await sleep(1500);
+          const events = await kafka.events({ kind: 'member-timed-out' });
+          console.log([(await members()).includes(id), events.length].join());
+          suspended.kill('SIGKILL');
+          process.exit();
+        })();`,
+    });
+    const flags = '--brokers 3 --tls --user a:x --acl --topic orders:3 --env CA={caCertificate}';
+    const { stdout, stderr } = await ottla(`${flags} -- node test.cjs`);
+    expect(stdout, stderr).toBe('true,1\n');
+  },
+);

@@ -181,3 +181,12 @@ it.each([1, 3])('fast rejoin removes only the dead dynamic members, with %i brok
   await new Promise((resolve) => setTimeout(resolve, 1000));
   expect((await kafka.group('fetching')).members).toHaveLength(2);
 });
+
+it('fast rejoin keeps a member whose connection the broker closed', async () => {
+  const kafka = await start({ 'ottla.fast.rejoin.enable': true });
+  await join(kafka, 'consumer', 'cut');
+  await kafka.restart(1);
+  await join(kafka, 'consumer', 'cut', { memberId: 'next' });
+  await new Promise((resolve) => setTimeout(resolve, 1200));
+  expect((await kafka.group('cut')).members).toHaveLength(2);
+});
