@@ -17,6 +17,24 @@ export type ChaosKind =
 /** `gentle` suits a day of development, and `normal` suits a test. */
 export type ChaosIntensity = 'gentle' | 'normal' | 'harsh';
 
+/** A fault that is aimed at the application's work, and so needs no luck. `leader-change` needs a cluster. */
+export type ChaosExperimentName =
+  | 'commit-overtakes-output'
+  | 'crash-before-commit'
+  | 'lost-write-response'
+  | 'retriable-write-error'
+  | 'rebalance-in-flight'
+  | 'leader-change';
+
+/** The outcome of a directed experiment. */
+export interface ChaosExperiment {
+  readonly name: ChaosExperimentName;
+  /** `met` means that the experiment met real work, and not that the application survived it. */
+  readonly state: 'pending' | 'met' | 'missed';
+  /** One sentence that says what happened, or what was missing. */
+  readonly description: string;
+}
+
 export interface ChaosSettings {
   /** An integer from 0 to 2^31 - 1. The same seed gives the same schedule. Defaults to a random one. */
   readonly seed?: number;
@@ -30,6 +48,8 @@ export interface ChaosSettings {
   readonly kinds?: readonly ChaosKind[];
   /** Defaults to `normal`. */
   readonly intensity?: ChaosIntensity;
+  /** Runs only these experiments, in this order, and no random faults. An empty list only measures the commit interval. */
+  readonly experiments?: readonly ChaosExperimentName[];
 }
 
 export interface ChaosOptions extends ChaosSettings {
@@ -85,6 +105,10 @@ export interface ChaosReport {
   readonly faultCount: number;
   /** The latest 1,000 faults that hit, oldest first. */
   readonly faults: readonly ChaosFault[];
+  /** The directed experiments. A run has them only with the option `crash` or `experiments`. */
+  readonly experiments: readonly ChaosExperiment[];
+  /** The time between the application's commits, or null if no run since the last reset could measure it. */
+  readonly commitIntervalMs: number | null;
 }
 
 /** The state of chaos in a cluster. */

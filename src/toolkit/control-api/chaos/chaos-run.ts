@@ -12,7 +12,7 @@ import { type Hit, hitWithRule, requestHit } from './hit-reports.ts';
 import { Schedule, type Step } from './schedule.ts';
 import { remember, Scope, type Sighting } from './sighting.ts';
 
-export type RunSettings = Omit<ChaosReport, 'state' | 'faultCount' | 'faults'>;
+export type RunSettings = Omit<ChaosReport, 'state' | 'faultCount' | 'faults' | 'experiments' | 'commitIntervalMs'>;
 
 /** With `spare`, the request is outside the scope. With `hold`, a crash is in progress, and the broker asks again shortly. */
 export type Verdict =
@@ -55,7 +55,7 @@ export class ChaosRun {
   }
 
   report(): ChaosReport {
-    return { ...this.settings, ...this.progress, faults: [...this.#faults] };
+    return { ...this.settings, ...this.progress, faults: [...this.#faults], experiments: [], commitIntervalMs: null };
   }
 
   /** Starts no further fault. The run has stopped when the crash or the change in progress is complete. */
