@@ -1,0 +1,50 @@
+/** Recognizes a client's library. The result only selects the words of a remedy, and never decides a verdict. */
+
+export interface ClientIdentity {
+  readonly clientId: string;
+  /** The name from ApiVersions (KIP-511), which kafkajs and kafka-go do not send. */
+  readonly softwareName?: string | null | undefined;
+  /** The assignor of its group, which reveals kafkajs under any client ID. */
+  readonly assignor?: string | null | undefined;
+}
+
+/** `java` includes Spring Kafka, which a broker cannot tell from it. `confluent-kafka` is the Python package. */
+export type Library =
+  | 'kafkajs'
+  | 'nestjs'
+  | 'java'
+  | 'streams'
+  | 'confluent-kafka'
+  | 'librdkafka'
+  | 'aiokafka'
+  | 'sarama'
+  | 'franz-go'
+  | 'kafka-go'
+  | 'unnamed'
+  | 'other';
+
+const SOFTWARE_NAMES: readonly (readonly [RegExp, Library])[] = [
+  [/^apache-kafka-java$/, 'java'],
+  [/^confluent-kafka-python$/, 'confluent-kafka'],
+  [/rdkafka|^confluent-kafka-/, 'librdkafka'],
+  [/^aiokafka/, 'aiokafka'],
+  [/^sarama$/, 'sarama'],
+  [/^kgo$/, 'franz-go'],
+];
+
+const DEFAULT_CLIENT_IDS: readonly (readonly [RegExp, Library])[] = [
+  [/^nestjs-consumer/, 'nestjs'],
+  [/^kafkajs$/, 'kafkajs'],
+  [/^aiokafka-/, 'aiokafka'],
+  [/^sarama$/, 'sarama'],
+  [/segmentio\/kafka-go/, 'kafka-go'],
+];
+
+export function libraryOf({ clientId, softwareName, assignor }: ClientIdentity): Library {
+  if (softwareName && softwareName !== 'unknown') {
+    const library = SOFTWARE_NAMES.find(([pattern]) => pattern.test(softwareName))?.[1] ?? 'other';
+    return library === 'java' && clientId.includes('-StreamThread-') ? 'streams' : library;
+  }
+  const byDefaultId = DEFAULT_CLIENT_IDS.find(([pattern]) => pattern.test(clientId))?.[1];
+  return byDefaultId ?? (assignor === 'RoundRobinAssigner' ? 'kafkajs' : 'unnamed');
+}
