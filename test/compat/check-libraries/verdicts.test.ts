@@ -1,0 +1,17 @@
+// One run of the matrix that scripts/check-matrix.js repeats.
+import { describe, test } from 'vitest';
+import { suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { runCheck } from './run-check.ts';
+import { prepareService } from './services.ts';
+import { LIBRARIES, variantsOf } from './variants.ts';
+
+for (const library of LIBRARIES) {
+  const service = await prepareService(library);
+
+  describe.skipIf(service.kind === 'missing').concurrent(suiteTitle(`ottla check with ${library}`, service), () => {
+    test.for(variantsOf(library))('$form gets $expected', { timeout: 660_000 }, async (variant, { expect }) => {
+      const { verdict, output } = await runCheck(toolsOf(service), variant);
+      expect(verdict, output).toBe(variant.expected);
+    });
+  });
+}
