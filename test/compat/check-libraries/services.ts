@@ -19,6 +19,8 @@ import type { Library } from './variants.ts';
 
 export type Command = readonly [string, ...string[]];
 
+export const TOPICS = ['orders', 'paid'].map((name) => ({ name, partitions: 1 }));
+
 const here = join(repositoryPath, 'test', 'compat', 'check-libraries');
 const textOf = (path: string): string => readFileSync(path, 'utf8');
 const ready = (...tools: Command): Toolchain<Command> => ({ kind: 'ready', tools });
@@ -92,7 +94,7 @@ async function prepareJvm(name: string): Promise<Toolchain<Command>> {
 }
 
 async function runUntilFirstOutput(command: Command): Promise<void> {
-  const kafka = await Broker.start({ port: 0, ephemeral: true, topics: ['orders', 'paid'] });
+  const kafka = await Broker.start({ port: 0, ephemeral: true, topics: TOPICS });
   const service = startService(command, 'quick-start', kafka);
   try {
     await until(async () => {

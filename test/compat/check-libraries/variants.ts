@@ -2,11 +2,11 @@
 
 /** Each form has the fault that makes it lose records, or null if it is safe. */
 const FORMS = {
-  kafkajs: { 'quick-start': null, unawaited: 'crash' },
+  kafkajs: { 'quick-start': null, unawaited: 'crash', 'logged-errors': 'write-error' },
   nestjs: { 'quick-start': 'crash', safe: null },
   'confluent-kafka': { 'quick-start': 'crash', safe: null },
   aiokafka: { 'quick-start': 'crash', safe: null },
-  sarama: { 'quick-start': null, async: 'crash' },
+  sarama: { 'quick-start': null, async: 'crash', 'logged-errors': 'write-error' },
   java: { 'quick-start': 'crash', safe: null },
   spring: { 'quick-start': 'crash', safe: null },
   streams: { 'quick-start': null, 'own-producer': 'crash', 'exactly-once': null },
@@ -27,7 +27,7 @@ export interface Variant {
 
 function commitIntervalOf(library: Library, form: string): number {
   if (library === 'streams') return form === 'exactly-once' ? 100 : 30_000;
-  if (library === 'sarama') return form === 'exactly-once' ? 0 : 1000;
+  if (library === 'sarama') return 1000;
   return form === 'quick-start' && ['confluent-kafka', 'aiokafka', 'java'].includes(library) ? 5000 : 0;
 }
 

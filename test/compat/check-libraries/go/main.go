@@ -41,6 +41,10 @@ func newBilling(form string, brokers []string) billing {
 	exitOn(err)
 	return func(payment *sarama.ProducerMessage) {
 		_, _, err := producer.SendMessage(payment)
+		if err != nil && form == "logged-errors" {
+			log.Print(err)
+			return
+		}
 		exitOn(err)
 	}
 }

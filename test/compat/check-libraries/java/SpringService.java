@@ -23,7 +23,7 @@ public class SpringService {
     @KafkaListener(id = "billing", topics = "orders")
     void pay(ConsumerRecord<String, String> order) throws Exception {
         var sent = template.send("paid", order.key(), order.value());
-        if (form.equals("safe")) sent.get();
+        if (!form.equals("quick-start")) sent.get();
     }
 
     /** The default handler skips a record after ten failed attempts. */

@@ -9,7 +9,8 @@ const consumer = kafka.consumer({ groupId: 'billing' });
 /** @param {import('kafkajs').EachMessagePayload} payload */
 async function eachMessage({ message: { key, value } }) {
   const sent = producer.send({ topic: 'paid', messages: [{ key, value }] });
-  if (form !== 'unawaited') await sent;
+  if (form === 'logged-errors') await sent.catch(console.error);
+  else if (form !== 'unawaited') await sent;
 }
 
 async function main() {
