@@ -1,15 +1,17 @@
 /** A run of chaos as each broker sees it: it shows the director the requests that a fault could hit. */
 import { setMaxListeners } from 'node:events';
 import { pause } from '../../../base/abortable-waits.ts';
+import type { ConnectionContext } from '../../../wire/connection-context.ts';
 import type { OffsetCommitRequest } from '../../../wire/schema/offset-commit.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { clearHistory, startHistory, stopHistory } from '../delivery/history.ts';
 import { ClientGate, type ClientRequest, type FaultPlan, type FaultSource } from '../faults/client-gate.ts';
-import { subjectsOf } from '../faults/request-subjects.ts';
+import { subjectsOf, topicNameOf } from '../faults/request-subjects.ts';
 import { callAll, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
 import { ChaosUse } from '../reset/chaos-use.ts';
 import { type Agent, ChaosPlan } from './chaos-plan.ts';
 import type { RunSettings } from './chaos-run.ts';
+import { CrashWitness } from './crash-witness.ts';
 import { GroupMembers, type KnownMember } from './group-members.ts';
 import { allLanes } from './lanes.ts';
 import type { Sighting } from './sighting.ts';
@@ -22,12 +24,15 @@ export interface Assignment extends Pick<RunSettings, 'id' | 'clientId' | 'group
 const DIRECTOR_TIMEOUT_MS = 2000;
 /** Reports keep the names of a request, so one with a longer name is spared. `fault()` has the same limit. */
 const NAME_LENGTH_MAX = 1000;
+const OFFSETS_MAX = 1000;
 
 class BrokerAgent implements Agent, FaultSource {
   readonly node: TestkitNode;
   readonly runId: string;
   readonly hurriesFetches: boolean;
   readonly members: GroupMembers;
+  readonly witness = new CrashWitness();
+  readonly #memberConnections = new WeakSet<ConnectionContext>();
   readonly #assignment: Assignment;
   readonly #apis = new Set(allLanes().flatMap(({ apis }) => apis));
   readonly #ended = new AbortController();
@@ -52,6 +57,7 @@ class BrokerAgent implements Agent, FaultSource {
       return null;
     const api = handler.request.name.replace(/Request$/, '');
     if (groupId && memberId && groupId.length + memberId.length <= NAME_LENGTH_MAX) {
+      if (api !== 'TxnOffsetCommit') this.#memberConnections.add(context.connection);
       this.members.saw(groupId, memberId, context.connection);
     }
     if (!this.#apis.has(api)) return null;
@@ -65,11 +71,15 @@ class BrokerAgent implements Agent, FaultSource {
       api,
       clientId: context.clientId ?? '',
       nodeId: this.node.nodeId,
+      sharesConnection: this.#memberConnections.has(context.connection),
       memberId: memberId || undefined,
       position: api === 'OffsetCommit' ? positionOf(body as object as OffsetCommitRequest) : undefined,
     };
     if (Object.values(sighting).some((value) => String(value).length > NAME_LENGTH_MAX)) return null;
-    return async () => new ChaosPlan(this, request, sighting, subjects);
+    const offsets = api.endsWith('OffsetCommit')
+      ? offsetsOf(body as object as OffsetCommitRequest, this.node)
+      : undefined;
+    return async () => new ChaosPlan(this, request, { ...sighting, offsets }, subjects);
   }
 
   async ask<Args, Result>(
@@ -101,6 +111,10 @@ class BrokerAgent implements Agent, FaultSource {
     await callAll(this.node.cluster, expireDeadMembers, null, DIRECTOR_TIMEOUT_MS).catch(() => undefined);
   }
 
+  async watchConnections(): Promise<void> {
+    await callAll(this.node.cluster, watchConnections, 'start', DIRECTOR_TIMEOUT_MS).catch(() => undefined);
+  }
+
   end(): void {
     this.#ended.abort();
     if (agentOf(this.node) !== this || this.node.stopped.aborted) return;
@@ -113,6 +127,17 @@ function positionOf({ topics }: OffsetCommitRequest): number {
   return topics
     .flatMap(({ partitions }) => partitions)
     .reduce((sum, each) => sum + Math.max(0, Number(each.committedOffset)), 0);
+}
+
+function offsetsOf({ topics }: OffsetCommitRequest, node: TestkitNode): Sighting['offsets'] {
+  const offsets: [string, number][] = [];
+  for (const { name, topicId, partitions } of topics) {
+    const topic = topicNameOf(name, topicId, node);
+    if (!node.image().topicsByName.has(topic)) continue;
+    for (const { partitionIndex, committedOffset } of partitions.slice(0, OFFSETS_MAX - offsets.length))
+      offsets.push([`${topic}-${partitionIndex}`, Number(committedOffset)]);
+  }
+  return offsets;
 }
 
 function agentOf({ interception: { interceptor } }: TestkitNode): BrokerAgent | null {
@@ -164,5 +189,14 @@ export const expireDeadMembers: NodeOperation<null, null> = {
   async run(node) {
     await agentOf(node)?.members.expireDead();
     return null;
+  },
+};
+
+export const watchConnections: NodeOperation<'start' | 'read', CrashWitness['state']> = {
+  name: 'chaos.watchConnections',
+  run(node, step) {
+    const witness = agentOf(node)?.witness;
+    if (step === 'start') witness?.start();
+    return witness?.state ?? null;
   },
 };

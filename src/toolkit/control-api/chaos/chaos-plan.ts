@@ -8,6 +8,7 @@ import { RequestPlan } from '../faults/request-plan.ts';
 import type { Subject } from '../faults/request-subjects.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { Verdict } from './chaos-run.ts';
+import type { CrashWitness } from './crash-witness.ts';
 import { director } from './director.ts';
 import type { Hit } from './hit-reports.ts';
 import type { Sighting } from './sighting.ts';
@@ -16,6 +17,9 @@ export interface Agent {
   readonly node: TestkitNode;
   readonly runId: string;
   readonly hurriesFetches: boolean;
+  readonly witness: CrashWitness;
+  /** Has every broker note the connections that are open before a crash. */
+  watchConnections(): Promise<void>;
   /** Returns null if the run has ended, or if its director cannot be reached. */
   ask<Args, Result>(step: NodeOperation<Args & { readonly id: string }, Result>, args: Args): Promise<Result | null>;
   /** Resolves early if the run ends. */
@@ -52,9 +56,13 @@ export class ChaosPlan implements FaultPlan {
 
   async before(): Promise<void> {
     const [agent, sighting] = [this.#agent, this.#sighting];
-    for (;;) {
-      this.#verdict = await agent.ask(director.decide, { sighting });
-      if (this.#verdict?.action !== 'hold') break;
+    for (let wasWithheld = false; ; ) {
+      this.#verdict = await agent.ask(director.decide, { sighting, wasWithheld });
+      const action = this.#verdict?.action;
+      if (action !== 'spare') agent.witness.saw(this.#request.context.connection);
+      if (action === 'drop') return this.#inject({ disconnect: true });
+      if (action !== 'hold' && action !== 'withhold') break;
+      wasWithheld ||= action === 'withhold';
       await agent.wait(POLL_MS);
       // The application would not have sent this request if the crash had been instant.
       if (this.#request.context.connection.hasClientLeft === true) return this.#inject({ disconnect: true });
@@ -83,13 +91,15 @@ export class ChaosPlan implements FaultPlan {
     const { usage } = this.#request.context;
     if (step.kind === 'throttle') usage.throttleTimeMs = Math.max(usage.throttleTimeMs, step.durationMs);
     if (step.kind === 'crash' && step.when === 'after' && (await this.#crash(hit))) {
+      this.#agent.witness.ignore(this.#request.context.connection);
       throw new ReplacedResponse('chaos crashed its application', { original: response });
     }
     return response;
   }
 
   #inject(rule: FaultRule): void {
-    const { node, runId } = this.#agent;
+    const { node, runId, witness } = this.#agent;
+    if (rule.disconnect === true) witness.ignore(this.#request.context.connection);
     this.#faults.add({
       fault: new InstalledFault({ id: runId, rule, nodeIds: [] }, node.timer),
       subjects: this.#subjects,
@@ -116,6 +126,7 @@ export class ChaosPlan implements FaultPlan {
    */
   async #crash(hit: Hit): Promise<boolean> {
     const agent = this.#agent;
+    await agent.watchConnections();
     const number = await agent.ask(director.offerCrash, { hit, sighting: this.#sighting });
     if (number === null) return false;
     for (let wasTaken = false, latePolls = 0; ; ) {

@@ -11,17 +11,21 @@ import type { Input } from '../../public/operations.ts';
 import { type ClusterLinks, callReachable, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
 import { ChaosUse } from '../reset/chaos-use.ts';
 import { inSession, type Session } from '../session.ts';
-import { assignRun, expireDeadMembers, leaveRun } from './agent.ts';
+import { assignRun, expireDeadMembers, leaveRun, watchConnections } from './agent.ts';
 import { ChaosRun } from './chaos-run.ts';
 import { unavailability } from './cluster-changes.ts';
 import { DirectedRuns, director, lastDirectedRun, unknownRun } from './director.ts';
+import type { ExperimentPlan } from './experiments.ts';
 import { existingMembers, type KnownMember } from './group-members.ts';
-import { allKinds } from './lanes.ts';
+import { allExperiments, allKinds, EXPERIMENT_KINDS } from './lanes.ts';
 
 const ID_BYTES = 4;
 /** A seed that Ottla chooses is short enough to type. */
 const CHOSEN_SEED_LIMIT = 1_000_000;
 const STOP_TIMEOUT_MS = 60_000;
+/** A caller may report a crash before the process has ended. */
+const DEATH_WAIT_MS = 3000;
+const EXTRA_WAIT_MS_MAX = 25_000;
 const POLL_MS = 10;
 const ASSIGN_INTERVAL_MS = 250;
 const CALL_TIMEOUT_MS = 5000;
@@ -39,9 +43,24 @@ function availableKinds(cluster: ClusterLinks): ChaosKind[] {
   return allKinds().filter((kind) => kind !== 'crash' && unavailability(cluster, kind) === null);
 }
 
-function kindsOf(cluster: ClusterLinks, { kinds, crash, clientId, group, topic }: Input<'startChaos'>): ChaosKind[] {
+function kindsOf(
+  cluster: ClusterLinks,
+  { kinds, experiments, crash, clientId, group, topic }: Input<'startChaos'>,
+): ChaosKind[] {
+  const needOf = (kind: ChaosKind): string | null =>
+    kind === 'crash' && crash !== true ? 'the option crash' : unavailability(cluster, kind);
+  for (const name of experiments ?? []) {
+    for (const kind of EXPERIMENT_KINDS[name]) {
+      const need = needOf(kind) ?? (kind === 'crash' || (kinds?.includes(kind) ?? true) ? null : `the kind ${kind}`);
+      if (need !== null)
+        throw new TestkitError(
+          'OTTLA_INVALID_ARGUMENT',
+          `The experiment ${name} needs ${need}. Add that, or leave the experiment out.`,
+        );
+    }
+  }
   for (const kind of kinds ?? []) {
-    const need = kind === 'crash' && crash !== true ? 'the option crash' : unavailability(cluster, kind);
+    const need = needOf(kind);
     if (need !== null)
       throw new TestkitError(
         'OTTLA_INVALID_ARGUMENT',
@@ -51,9 +70,27 @@ function kindsOf(cluster: ClusterLinks, { kinds, crash, clientId, group, topic }
   // A change of the cluster would also affect the clients that the caller has excluded.
   const isNarrowed = (clientId ?? group ?? topic) !== undefined;
   const chosen =
+    experiments?.flatMap((name) => EXPERIMENT_KINDS[name]) ??
     kinds ??
     availableKinds(cluster).filter((kind) => !isNarrowed || (kind !== 'leader-change' && kind !== 'broker-restart'));
   return allKinds().filter((kind) => chosen.includes(kind) || (kind === 'crash' && crash === true));
+}
+
+function planOf({ experiments, crash, intensity }: Input<'startChaos'>, kinds: readonly ChaosKind[]): ExperimentPlan {
+  if (experiments !== undefined) return { names: [...new Set(experiments)], isChosen: true };
+  const allowed = allExperiments().filter(
+    (name) => name !== 'leader-change' && EXPERIMENT_KINDS[name].every((kind) => kinds.includes(kind)),
+  );
+  return { names: crash === true && intensity !== 'gentle' ? allowed : [], isChosen: false };
+}
+
+/** Returns what the latest run measured, unless that run was about other clients. */
+function earlierIntervalMs(runs: readonly ChaosReport[], { settings }: ChaosRun): number | null {
+  const [last] = runs.filter(({ id }) => id !== settings.id).sort((a, b) => b.startTime - a.startTime);
+  if (last === undefined) return null;
+  const differs = (key: 'clientId' | 'group' | 'topic'): boolean =>
+    last[key] !== null && settings[key] !== null && last[key] !== settings[key];
+  return differs('clientId') || differs('group') || differs('topic') ? null : last.commitIntervalMs;
 }
 
 export async function startChaos(
@@ -69,28 +106,39 @@ export async function startChaos(
     topic = null,
   } = input;
   const id = `c${home.nodeId}-${random.bytes(ID_BYTES).toString('hex')}`;
-  const run = new ChaosRun(home, {
-    id,
-    seed,
-    clientId,
-    group,
-    topic,
-    kinds: kindsOf(cluster, input),
-    intensity,
-    startTime: clock.nowMs(),
-  });
+  const kinds = kindsOf(cluster, input);
+  const run = new ChaosRun(
+    home,
+    {
+      id,
+      seed,
+      clientId,
+      group,
+      topic,
+      kinds,
+      intensity,
+      startTime: clock.nowMs(),
+    },
+    planOf(input, kinds),
+  );
   const refuseIfRunning = (other: ChaosReport | undefined): void => {
     if (other?.state !== 'running' || other.id === id) return;
     const message = `Chaos is already running as ${other.id}, with seed ${other.seed}. Stop it first.`;
     throw new TestkitError('OTTLA_ALREADY_EXISTS', message);
   };
   const directed = home.lasting(DirectedRuns);
-  refuseIfRunning(directed.runs.at(-1)?.report());
+  const previous = directed.runs.at(-1);
+  refuseIfRunning(previous?.report());
   // The run is added before the other brokers are checked, so that two concurrent starts cannot both succeed.
   directed.add(run);
   home.lasting(ChaosUse).isUsed = true;
   try {
-    for (const other of await callReachable(cluster, lastDirectedRun, null, CALL_TIMEOUT_MS)) refuseIfRunning(other);
+    const others = await callReachable(cluster, lastDirectedRun, null, CALL_TIMEOUT_MS);
+    for (const other of others) refuseIfRunning(other);
+    run.experiments.earlierIntervalMs = earlierIntervalMs(
+      previous?.wasReset === false ? [previous.report(), ...others] : others,
+      run,
+    );
     const findMembers = ({ client }: Session) => client.retrying(() => existingMembers(client, run.settings));
     await assign(home, run, input.crash === true ? await inSession({ cluster, caller: 'owner' }, findMembers) : []);
   } catch (error) {
@@ -156,9 +204,13 @@ export async function stopChaos(
   { id, afterFaults = 0, timeoutMs = STOP_TIMEOUT_MS }: Input<'stopChaos'>,
 ): Promise<ChaosReport> {
   const { cluster, clock } = session;
-  for (const deadlineMs = clock.monotonicMs() + timeoutMs; clock.monotonicMs() < deadlineMs; ) {
+  for (const deadlineMs = clock.monotonicMs() + timeoutMs; afterFaults > 0; ) {
     const { state, faultCount } = await callDirector(cluster, director.progress, { id });
-    if (state === 'stopped' || faultCount >= afterFaults) break;
+    const { isActive, heldMs } = await callDirector(cluster, director.hold, { id });
+    if (state === 'stopped' || (faultCount >= afterFaults && !isActive)) break;
+    // No fault hits while output is held, so that time does not count.
+    const extraMs = faultCount < afterFaults ? Math.min(heldMs, EXTRA_WAIT_MS_MAX) : 0;
+    if (clock.monotonicMs() >= deadlineMs + extraMs) break;
     await pause(session, POLL_MS);
   }
   const wasEnded = (await callDirector(cluster, director.progress, { id })).state === 'stopped';
@@ -209,7 +261,26 @@ export async function waitForCrash(
   }
 }
 
-export async function finishCrash({ cluster }: Session, { id, number }: Input<'finishCrash'>): Promise<null> {
+async function hasSurvived(session: Session, crash: Input<'finishCrash'>): Promise<boolean> {
+  const { cluster, clock } = session;
+  for (const deadlineMs = clock.monotonicMs() + DEATH_WAIT_MS; ; await pause(session, POLL_MS)) {
+    const { isCurrent, wasTaken } = await callDirector(cluster, director.crashState, crash);
+    const states = await callReachable(cluster, watchConnections, 'read', CALL_TIMEOUT_MS);
+    if (!isCurrent || !wasTaken || states.includes('closed') || !states.includes('open')) return false;
+    if (clock.monotonicMs() >= deadlineMs) return true;
+  }
+}
+
+export async function finishCrash(session: Session, { id, number }: Input<'finishCrash'>): Promise<null> {
+  const { cluster } = session;
+  if (await hasSurvived(session, { id, number })) {
+    await callDirector(cluster, director.refuteCrash, { id });
+    throw new TestkitError(
+      'OTTLA_REQUEST_FAILED',
+      `Chaos has stopped, because the application survived crash ${number}: its connections stayed open. ` +
+        'If a wrapper such as "sh -c" or "npm start" runs it, kill the whole process group.',
+    );
+  }
   await callReachable(cluster, expireDeadMembers, null, CALL_TIMEOUT_MS);
   if (await callDirector(cluster, director.finishCrash, { id, number })) return null;
   throw new TestkitError(

@@ -48,7 +48,11 @@ type Reported = { readonly hit: Hit; readonly sighting: Sighting };
 type Numbered = { readonly number: number };
 
 export const director = {
-  decide: onRun('decide', (run, { sighting }: { sighting: Sighting }): Verdict => run.decide(sighting)),
+  decide: onRun(
+    'decide',
+    (run, { sighting, wasWithheld }: { sighting: Sighting; wasWithheld: boolean }): Verdict =>
+      run.decide(sighting, wasWithheld),
+  ),
   record: onRun('record', (run, { hit, sighting }: Reported) => {
     run.record(hit, sighting);
     return null;
@@ -56,10 +60,13 @@ export const director = {
   offerCrash: onRun('offerCrash', (run, { hit, sighting }: Reported) => run.offerCrash(hit, sighting)),
   crashState: onRun('crashState', ({ crashes }, { number }: Numbered) => ({
     isHeld: crashes.current === number && crashes.holdsRequests,
+    isCurrent: crashes.current === number,
     wasTaken: crashes.wasTaken(number),
   })),
   takeCrash: onRun('takeCrash', (run) => ({ moment: run.crashes.take(), running: run.progress.state === 'running' })),
   finishCrash: onRun('finishCrash', (run, { number }: Numbered) => run.crashes.finish(number)),
+  refuteCrash: onRun('refuteCrash', (run) => run.refuteCrash()),
+  hold: onRun('hold', (run) => run.hold),
   progress: onRun('progress', (run) => run.progress),
   report: onRun('report', (run) => run.report()),
   end: onRun('end', (run, how: { isReset: boolean }) => {

@@ -1,5 +1,5 @@
 /** The faults from which a schedule draws. A healthy cluster causes each of them too, for example during a rolling restart. */
-import type { ChaosKind } from '../../public/chaos.ts';
+import type { ChaosExperimentName, ChaosKind } from '../../public/chaos.ts';
 import type { FaultRule } from '../../public/faults.ts';
 
 export interface Effect extends Pick<FaultRule, 'when' | 'error' | 'disconnect'> {
@@ -75,4 +75,18 @@ export function allLanes(): Lane[] {
 
 export function allKinds(): ChaosKind[] {
   return [...new Set(allLanes().flatMap(({ effects }) => effects.map(({ kind }) => kind)))].sort();
+}
+
+/** The kinds of faults that each experiment uses, in the order of a seeded run. */
+export const EXPERIMENT_KINDS: Readonly<Record<ChaosExperimentName, readonly ChaosKind[]>> = {
+  'commit-overtakes-output': ['delay', 'crash'],
+  'crash-before-commit': ['crash'],
+  'lost-write-response': ['lost-response'],
+  'retriable-write-error': ['error'],
+  'rebalance-in-flight': ['rebalance', 'expire-member'],
+  'leader-change': ['leader-change'],
+};
+
+export function allExperiments(): ChaosExperimentName[] {
+  return Object.keys(EXPERIMENT_KINDS) as ChaosExperimentName[];
 }

@@ -5,11 +5,11 @@ import { WAIT_MAX_MS } from '../../client/wait-timeouts.ts';
 import { flag, name, noInput, optional, text } from '../input-fields.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { Implementations } from '../operation.ts';
-import { assignRun, expireDeadMembers, leaveRun } from './agent.ts';
+import { assignRun, expireDeadMembers, leaveRun, watchConnections } from './agent.ts';
 import { awaitMetadata, quiesceBroker, resumeClients } from './cluster-changes.ts';
 import { chaosStatus, describeChaos, finishCrash, startChaos, stopChaos, waitForCrash } from './cluster-chaos.ts';
 import { director, lastDirectedRun } from './director.ts';
-import { allKinds } from './lanes.ts';
+import { allExperiments, allKinds } from './lanes.ts';
 
 const ofRun = <Fields extends v.ObjectEntries>(fields: Fields) =>
   v.strictObject({ id: name('The ID of the run.'), ...fields });
@@ -26,6 +26,10 @@ const settings = () =>
       'The kinds of faults. Defaults to all that the cluster allows.',
     ),
     intensity: optional(v.picklist(['gentle', 'normal', 'harsh']), 'How often faults hit. Defaults to normal.'),
+    experiments: optional(
+      v.array(v.picklist(allExperiments()), 'must be a list of experiments'),
+      'Runs only these experiments, in this order, and no random faults. An empty list only measures the commit interval.',
+    ),
     crash: optional(flag(), 'Whether the caller waits for the moments at which to crash the application.'),
   });
 
@@ -56,6 +60,7 @@ export const chaosNodeOperations = (): NodeOperations => [
   lastDirectedRun,
   assignRun,
   leaveRun,
+  watchConnections,
   expireDeadMembers,
   quiesceBroker,
   resumeClients,

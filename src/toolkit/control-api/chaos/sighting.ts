@@ -10,6 +10,10 @@ export interface Sighting extends Subject {
   readonly memberId?: string | undefined;
   /** The sum of the offsets of an OffsetCommit. It shows whether the consumer has advanced. */
   readonly position?: number | undefined;
+  /** The offsets of a commit, each after its partition, as in `orders-0`. */
+  readonly offsets?: readonly (readonly [partition: string, offset: number])[] | undefined;
+  /** The request's connection also carries the requests of a group member. */
+  readonly sharesConnection?: boolean;
 }
 
 const NAMES_MAX = 1000;

@@ -10,6 +10,15 @@ import type { Session } from '../session.ts';
 import { byTime, OBSERVATIONS_MAX, type Observation, readHistory, readTransactionEnds } from './history.ts';
 import { timelineOf } from './timeline.ts';
 
+/** Says what the latest run of chaos did not test, so that a pass is not taken for more than it shows. */
+export async function untestedNotes({ cluster, caller }: Session): Promise<string[]> {
+  if (!cluster.home.permissionsOf(caller).allowsSilently('ALTER', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return [];
+  const run = await latestRun(cluster).catch(nullIfRefused);
+  return (run?.experiments ?? [])
+    .filter(({ state }) => state !== 'met')
+    .map(({ name, description }) => `The chaos experiment ${name} did not meet real work. ${description}`);
+}
+
 export async function explainDelivery(
   { cluster, caller }: Session,
   paths: readonly RecordPath[],

@@ -1,0 +1,76 @@
+/** What the requests of a run show of the application: which writes are its output, and when it commits. */
+import { remember, type Sighting } from './sighting.ts';
+
+const GAPS_MAX = 9;
+
+export class Workload {
+  hasWritten = false;
+  hasUncommittedOutput = false;
+  /** The latest commit, or else the first request that named a group. */
+  consumer: Sighting | null = null;
+  #commitsInTransactions = false;
+  readonly #readers = new Map<string, { readonly clientId: string; readonly topic: string }>();
+  /** These two are keyed by group and partition. */
+  readonly #offsets = new Map<string, number>();
+  readonly #advancedAtMs = new Map<string, number>();
+  #gapsMs: number[] = [];
+
+  /** The median time between two commits that advanced the same partition. */
+  get commitIntervalMs(): number | null {
+    return this.#gapsMs.toSorted((a, b) => a - b)[this.#gapsMs.length >> 1] ?? null;
+  }
+
+  /** A write to a consumed topic is a test's input, unless its client consumes another topic. */
+  isOutput({ api, topic, clientId }: Sighting): boolean {
+    if (api !== 'Produce') return false;
+    const readers = [...this.#readers.values()];
+    return (
+      readers.every((each) => each.topic !== topic) ||
+      readers.some((each) => each.clientId === clientId && each.topic !== topic)
+    );
+  }
+
+  advances({ api, group, offsets = [] }: Sighting): boolean {
+    return (
+      api === 'ShareAcknowledge' ||
+      offsets.some(([key, offset]) => offset > (this.#offsets.get(`${key} ${group}`) ?? 0))
+    );
+  }
+
+  /** Whether the request would make work final. The first commit that a run sees may only repeat old offsets. */
+  completesWork(sighting: Sighting): boolean {
+    if (sighting.api === 'EndTxn') return this.#commitsInTransactions;
+    return this.advances(sighting) && (this.hasWritten || this.#offsets.size > 0);
+  }
+
+  saw(sighting: Sighting): void {
+    const { api, clientId, topic, group } = sighting;
+    if (group !== undefined && (this.consumer === null || this.advances(sighting))) this.consumer = sighting;
+    if (api !== 'Produce' && api !== 'AddPartitionsToTxn' && topic !== undefined && !api.endsWith('Heartbeat'))
+      remember(this.#readers, `${topic} ${clientId}`, { clientId, topic });
+  }
+
+  applied(sighting: Sighting, nowMs: number): void {
+    if (this.isOutput(sighting)) this.hasWritten = this.hasUncommittedOutput = true;
+    this.#commitsInTransactions ||= sighting.api === 'TxnOffsetCommit';
+    let gapMs = Number.POSITIVE_INFINITY;
+    const advance = (key: string): void => {
+      gapMs = Math.min(gapMs, nowMs - (this.#advancedAtMs.get(key) ?? Number.NEGATIVE_INFINITY));
+      remember(this.#advancedAtMs, key, nowMs);
+      this.hasUncommittedOutput = false;
+    };
+    if (sighting.api === 'ShareAcknowledge') advance(`${sighting.nodeId} ${sighting.group}`);
+    for (const [partition, offset] of sighting.offsets ?? []) {
+      const key = `${partition} ${sighting.group}`;
+      if (offset > (this.#offsets.get(key) ?? 0)) advance(key);
+      remember(this.#offsets, key, offset);
+    }
+    if (Number.isFinite(gapMs)) this.#gapsMs = [...this.#gapsMs, Math.round(gapMs)].slice(-GAPS_MAX);
+  }
+
+  /** A gap that spans a hold, a crash or a rebalance is not the application's own interval. */
+  interrupt(): void {
+    this.#advancedAtMs.clear();
+    this.hasUncommittedOutput = false;
+  }
+}
