@@ -28,11 +28,13 @@ import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type ListOffsetsRequest, listOffsetsRequest, listOffsetsResponse } from '../wire/schema/list-offsets.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
+import type { ClientHabits } from './shared/client-habits.ts';
 
 export interface ListOffsetsServices {
   readonly partitions: Pick<HostedPartitions, 'listOffset'>;
   /** The event-loop time budget for handling requests. A request for thousands of partitions is time-sliced. */
   readonly timeBudget: SliceBudget;
+  readonly habits?: Pick<ClientHabits, 'habitOf'>;
 }
 
 type Partition = ListOffsetsRequest['topics'][number]['partitions'][number];
@@ -65,7 +67,8 @@ export function listOffsetsHandler(
     response: listOffsetsResponse,
     access: [perItem('DESCRIBE', 'TOPIC')],
 
-    handle(request, { apiVersion, permissions }) {
+    handle(request, context) {
+      const { apiVersion, permissions } = context;
       const { replicaId, isolationLevel } = request;
       if (isolationLevel !== readUncommitted && isolationLevel !== readCommitted) {
         throw new KafkaError(
@@ -81,6 +84,8 @@ export function listOffsetsHandler(
         if (timestamp < 0 && apiVersion < (firstVersionOf.get(timestamp) ?? Number.POSITIVE_INFINITY)) {
           return unlistedOffset('UNSUPPORTED_VERSION');
         }
+        const habit = services.habits?.habitOf(context, topic);
+        if (habit) habit[timestamp === latestTimestamp ? 'listedLatestOffset' : 'listedOtherOffset'] = true;
         return services.partitions.listOffset({
           topic,
           partition: partitionIndex,

@@ -17,6 +17,7 @@ import { type ErrorName, errorCode } from '../wire/errors.ts';
 import { type OffsetFetchRequest, offsetFetchRequest, offsetFetchResponse } from '../wire/schema/offset-fetch.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
+import type { ClientHabits } from './shared/client-habits.ts';
 import { visibleItems } from './shared/item-access.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
@@ -25,6 +26,7 @@ export interface OffsetFetchServices {
   readonly metadata: MetadataView;
   /** The event-loop time budget for handling requests. A response about thousands of groups is time-sliced. */
   readonly timeBudget: SliceBudget;
+  readonly habits?: Pick<ClientHabits, 'habitOf'>;
 }
 
 type Response = InputOf<typeof offsetFetchResponse>;
@@ -89,8 +91,9 @@ async function fetchGroup(
   services: OffsetFetchServices,
   group: RequestGroup,
   requireStable: boolean,
-  { apiVersion, permissions }: RequestContext,
+  context: RequestContext,
 ): Promise<ResponseGroup> {
+  const { apiVersion, permissions } = context;
   if (!permissions.allows('DESCRIBE', 'GROUP', group.groupId))
     return failedGroup(group, 'GROUP_AUTHORIZATION_FAILED', apiVersion);
   const { image } = services.metadata;
@@ -119,6 +122,10 @@ async function fetchGroup(
   const visible =
     group.topics === null ? visibleItems(permissions, 'TOPIC', result.topics, ({ name }) => name) : result.topics;
   for (const topic of visible) {
+    if (topic.partitions.some(({ committedOffset, error }) => committedOffset < 0 && error === 'NONE')) {
+      const habit = services.habits?.habitOf(context, topic.name);
+      if (habit) habit.foundNoCommit = true;
+    }
     const topicId = useTopicIds ? image.topicsByName.get(topic.name)?.topicId : ZERO_UUID;
     // A request for all topics may find offsets of a deleted topic. Such a topic has no id to report, so it is omitted.
     if (topicId !== undefined)

@@ -20,6 +20,9 @@ const STALE_METADATA_MS = 300_000;
 export interface Habit {
   readonly clientId: string;
   readonly topicId: string;
+  /** The name that its first connection reported. */
+  readonly softwareName: string;
+  produceVersion: number;
   wrote: boolean;
   wroteWithAcks0: boolean;
   wroteWithAcks1: boolean;
@@ -29,6 +32,12 @@ export interface Habit {
   readCommitted: boolean;
   readUncommitted: boolean;
   receivedTransaction: boolean;
+  /** These three reveal `auto.offset.reset`, which no request carries. */
+  foundNoCommit: boolean;
+  listedLatestOffset: boolean;
+  listedOtherOffset: boolean;
+  /** Where the first batch is whose sequence numbers it used again for other records. Only chaos looks for that. */
+  reusedSequenceAt: { readonly partition: number; readonly offset: Offset } | null;
   /** Up to two groups in which it committed offsets, which is enough to know whether there is only one. */
   readonly groups: string[];
 }
@@ -54,7 +63,7 @@ interface TopicNotes {
   samplesFromMs: number;
 }
 
-type Client = Pick<RequestContext, 'clientId' | 'connection' | 'receivedAtMs'>;
+type Client = Pick<RequestContext, 'clientId' | 'connection' | 'receivedAtMs' | 'apiVersion'>;
 
 export class ClientHabits {
   /** The notes outlive a restart, so each incarnation of the broker sets this. */
@@ -83,6 +92,7 @@ export class ClientHabits {
     const note = this.#noteOf(client, topic);
     const { habit, samples } = note;
     habit.wrote = true;
+    habit.produceVersion = client.apiVersion;
     habit.wroteWithAcks0 ||= acks === 0;
     habit.wroteWithAcks1 ||= acks === 1;
     habit.wroteWithoutIdempotence ||= acks !== 0 && batch.producerId(records, 0) < 0;
@@ -118,6 +128,12 @@ export class ClientHabits {
     if (groups.length < 2 && groups[0] !== groupId) groups.push(groupId);
   }
 
+  /** Returns the habit for the caller to update, or undefined if the client or the topic is not noted. */
+  habitOf(client: Client, topicName: string): Habit | undefined {
+    const topic = this.#topicOf(client, topicName);
+    return topic && this.#noteOf(client, topic).habit;
+  }
+
   /** Returns undefined for Ottla's own clients: other brokers, the CLI and the control API. */
   #topicOf({ connection }: Client, name: string): TopicImage | undefined {
     const isOwn = connection.clientSoftwareName === 'ottla' || connection.isOwner !== undefined;
@@ -135,7 +151,10 @@ export class ClientHabits {
       for (const note of topic.byClientId.values()) Object.assign(note, { samples: [], nextSample: 0 });
     }
     const clientId = fieldText(client.clientId ?? '');
-    return topic.byClientId.get(clientId) ?? this.#add(topic, newHabit({ clientId, topicId }));
+    return (
+      topic.byClientId.get(clientId) ??
+      this.#add(topic, newHabit({ clientId, topicId, softwareName: fieldText(client.connection.clientSoftwareName) }))
+    );
   }
 
   #add(topic: TopicNotes, habit: Habit): HabitNote {
@@ -151,10 +170,12 @@ export class ClientHabits {
   }
 }
 
-function newHabit({ clientId, topicId }: Pick<Habit, 'clientId' | 'topicId'>): Habit {
+function newHabit({ clientId, topicId, softwareName }: Pick<Habit, 'clientId' | 'topicId' | 'softwareName'>): Habit {
   return {
     clientId,
     topicId,
+    softwareName,
+    produceVersion: -1,
     wrote: false,
     wroteWithAcks0: false,
     wroteWithAcks1: false,
@@ -163,6 +184,10 @@ function newHabit({ clientId, topicId }: Pick<Habit, 'clientId' | 'topicId'>): H
     readCommitted: false,
     readUncommitted: false,
     receivedTransaction: false,
+    foundNoCommit: false,
+    listedLatestOffset: false,
+    listedOtherOffset: false,
+    reusedSequenceAt: null,
     groups: [],
   };
 }

@@ -32,7 +32,7 @@ describe.skipIf(needed.kind !== 'ready')(suiteTitle('ottla advice', needed), () 
     expect(await advice()).toMatchObject([
       { clientId: 'console-consumer', kind: 'read-uncommitted', group: 'billing' },
       { clientId: 'kcat', kind: 'acks-below-all' },
-      { clientId: 'kcat', kind: 'no-idempotence' },
+      { clientId: 'kcat', kind: 'no-idempotence', remedy: expect.stringMatching(/^Set enable.idempotence/) },
       { clientId: 'kcat', kind: 'partitioners-disagree' },
     ]);
   });

@@ -7,14 +7,16 @@ import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { Advice } from '../../public/delivery.ts';
+import { askAll } from '../broker-insight.ts';
 import { callReachable, type NodeOperation } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';
 import { type BrokerGap, brokerGap, keysGap } from './gaps.ts';
 import { findAbortedTopics, readKeys } from './log-evidence.ts';
 import { partitionerAdvice } from './partitioners.ts';
-import { consumerAdvice, producerAdvice, transactionEvidence } from './settings-advice.ts';
+import { clientOf, consumerAdvice, producerAdvice, sequenceAdvice, transactionEvidence } from './settings-advice.ts';
 
 const CALL_TIMEOUT_MS = 20_000;
+const NOTES_MAX = 5;
 
 interface BrokerNotes {
   readonly nodeId: number;
@@ -64,7 +66,8 @@ export async function advice(session: Session): Promise<Advice[]> {
       return [...producerAdvice(usage), ...consumerAdvice(usage, transactions, mayDescribeGroup)];
     });
     found.push((await runTimeSliced(ofClients, budget)).flat());
-    found.push(await runTimeSliced(partitionerAdvice(topic, keys.get(id) ?? []), budget));
+    const identify = (clientId: string) => clientOf(byClientId.get(clientId) ?? []);
+    found.push(await runTimeSliced(partitionerAdvice(topic, keys.get(id) ?? [], identify), budget));
     const sampled = new Set(all.flatMap(({ isSampled, clientId }) => (isSampled ? clientId : [])));
     if (sampled.size < 2) continue;
     for (const { clientId } of keys.get(id) ?? []) sampled.delete(clientId);
@@ -72,6 +75,17 @@ export async function advice(session: Session): Promise<Advice[]> {
   }
   const order = (a: string, b: string): number => Number(a > b) - Number(a < b);
   return found.flat().sort((a, b) => order(a.clientId, b.clientId) || order(a.topic ?? '', b.topic ?? ''));
+}
+
+/** Explains a loss of which a record's timeline shows no cause. */
+export async function reusedSequenceNotes({ cluster, client }: Session): Promise<string[]> {
+  const habits = (await askAll(cluster, readHabits, null)).flatMap((broker) => broker?.habits ?? []);
+  const found = habits.flatMap((habit) => {
+    const topic = habit.reusedSequenceAt && cluster.home.image().topicsById.get(habit.topicId)?.name;
+    if (!topic || client.isDenied('DESCRIBE', 'TOPIC', topic)) return [];
+    return [...sequenceAdvice({ clientId: habit.clientId, topic, habits: [habit] })];
+  });
+  return found.slice(0, NOTES_MAX).map(({ evidence, risk, remedy }) => `${evidence} ${risk} ${remedy}`);
 }
 
 async function fromBrokers<Args, Item>(

@@ -1,4 +1,5 @@
 /** Recognizes a client's library. The result only selects the words of a remedy, and never decides a verdict. */
+import { rewindsWholeRequest } from '../../../apis/produce/whole-request-rewind.ts';
 
 export interface ClientIdentity {
   readonly clientId: string;
@@ -6,6 +7,7 @@ export interface ClientIdentity {
   readonly softwareName?: string | null | undefined;
   /** The assignor of its group, which reveals kafkajs under any client ID. */
   readonly assignor?: string | null | undefined;
+  readonly produceVersion?: number;
 }
 
 /** `java` includes Spring Kafka, which a broker cannot tell from it. `confluent-kafka` is the Python package. */
@@ -20,6 +22,7 @@ export type Library =
   | 'sarama'
   | 'franz-go'
   | 'kafka-go'
+  | 'possibly-kafkajs'
   | 'unnamed'
   | 'other';
 
@@ -40,11 +43,14 @@ const DEFAULT_CLIENT_IDS: readonly (readonly [RegExp, Library])[] = [
   [/segmentio\/kafka-go/, 'kafka-go'],
 ];
 
-export function libraryOf({ clientId, softwareName, assignor }: ClientIdentity): Library {
+export function libraryOf({ clientId, softwareName, assignor, produceVersion = -1 }: ClientIdentity): Library {
   if (softwareName && softwareName !== 'unknown') {
     const library = SOFTWARE_NAMES.find(([pattern]) => pattern.test(softwareName))?.[1] ?? 'other';
     return library === 'java' && clientId.includes('-StreamThread-') ? 'streams' : library;
   }
   const byDefaultId = DEFAULT_CLIENT_IDS.find(([pattern]) => pattern.test(clientId))?.[1];
-  return byDefaultId ?? (assignor === 'RoundRobinAssigner' ? 'kafkajs' : 'unnamed');
+  if (byDefaultId !== undefined) return byDefaultId;
+  if (assignor === 'RoundRobinAssigner') return 'kafkajs';
+  // The Writer of kafka-go has no name and no default client ID, but it sends a later version than kafkajs.
+  return rewindsWholeRequest(produceVersion) ? 'possibly-kafkajs' : 'unnamed';
 }

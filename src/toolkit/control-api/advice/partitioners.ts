@@ -3,7 +3,9 @@ import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { Steps } from '../../../base/steps.ts';
 import type { Advice } from '../../public/delivery.ts';
+import type { ClientIdentity } from './libraries.ts';
 import type { KeyPlacement, ProducerKeys } from './log-evidence.ts';
+import { remedyFor } from './remedies.ts';
 
 /** With two partitions, this many keys match a hash function by chance once in a million times. */
 const RECOGNIZED_KEYS_MIN = 20;
@@ -21,7 +23,11 @@ interface Write extends KeyPlacement {
 }
 
 /** The Java client's murmur2 is the common ground, so the entries name the clients that depart from it. */
-export function* partitionerAdvice(topic: string, sampled: readonly ProducerKeys[]): Steps<Advice[]> {
+export function* partitionerAdvice(
+  topic: string,
+  sampled: readonly ProducerKeys[],
+  identify: (clientId: string) => ClientIdentity | null,
+): Steps<Advice[]> {
   const [partitionCount, otherCount] = new Set(sampled.map((each) => each.partitionCount));
   // Adding partitions moves keys even if all producers agree.
   if (partitionCount === undefined || otherCount !== undefined) return [];
@@ -67,9 +73,7 @@ export function* partitionerAdvice(topic: string, sampled: readonly ProducerKeys
       evidence,
       risk: 'Records of one key in different partitions have no order, and neither compaction nor a join brings them together.',
       setting: 'partitioner.class',
-      remedy:
-        "Choose the partition in the same way in all producers. The Java client's default is partitioner=murmur2_random " +
-        'in librdkafka, and Partitioners.DefaultPartitioner in kafkajs 2.',
+      remedy: remedyFor('partitioners-disagree', identify(clientId)),
     });
   }
   return advice;

@@ -54,7 +54,7 @@ const REMEDIES = {
   'no-idempotence': {
     principle: DEDUPLICATE,
     other: `${DEDUPLICATE} If the library has an idempotent producer, you can enable that instead.`,
-    unnamed: `${DEDUPLICATE} If the library has an idempotent producer, you can enable that instead. If it is kafkajs, also ${ONE_SEND}`,
+    'possibly-kafkajs': `${DEDUPLICATE} If the library has an idempotent producer, you can enable that instead. If it is kafkajs, set idempotent: true, and ${ONE_SEND}`,
     java: 'Set enable.idempotence=true. It needs acks=all and retries above 0.',
     librdkafka: 'Set enable.idempotence=true. It needs acks=all and retries above 0.',
     kafkajs: `Set idempotent: true, and ${ONE_SEND}`,

@@ -2,6 +2,7 @@
 
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
 import type { DeliveryHistory, RecordPath } from '../../client/delivery/record-path.ts';
+import { reusedSequenceNotes } from '../advice/cluster-advice.ts';
 import { askAll, nullIfRefused } from '../broker-insight.ts';
 import { latestRun } from '../chaos/cluster-chaos.ts';
 import { readEvents } from '../events/node-events.ts';
@@ -19,10 +20,8 @@ export async function untestedNotes({ cluster, caller }: Session): Promise<strin
     .map(({ name, description }) => `The chaos experiment ${name} did not meet real work. ${description}`);
 }
 
-export async function explainDelivery(
-  { cluster, caller }: Session,
-  paths: readonly RecordPath[],
-): Promise<DeliveryHistory> {
+export async function explainDelivery(session: Session, paths: readonly RecordPath[]): Promise<DeliveryHistory> {
+  const { cluster, caller } = session;
   const permissions = cluster.home.permissionsOf(caller);
   if (!permissions.allowsSilently('ALTER', 'CLUSTER', CLUSTER_RESOURCE_NAME)) {
     return { timelines: [], notes: ['The history of these records needs the Alter permission on the cluster.'] };
@@ -46,6 +45,7 @@ export async function explainDelivery(
     return timelineOf({ observations, ends, groupEvents, run, isLost: outputs.length === 0 });
   });
   const notes = [`Times count from the start of chaos with seed ${run.seed}. Nothing outside that run was recorded.`];
+  notes.push(...(await reusedSequenceNotes(session)));
   if (histories.some((history) => history?.hasDropped)) {
     notes.push(`The history is incomplete, because a broker keeps only its last ${OBSERVATIONS_MAX} observations.`);
   }

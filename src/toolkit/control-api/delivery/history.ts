@@ -1,7 +1,9 @@
 /** What one broker saw clients fetch, write and commit during the latest run of chaos. */
 
 import { RecordError } from '../../../wire/records/record-error.ts';
+import type { ProduceRequest, ProduceResponse } from '../../../wire/schema/produce.ts';
 import type { Place, RecordPath } from '../../client/delivery/record-path.ts';
+import { ReusedSequences } from '../advice/reused-sequences.ts';
 import { ClientGate, type ClientRequest } from '../faults/client-gate.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { type Fact, factsOf, type TopicFields } from './observations.ts';
@@ -68,7 +70,12 @@ export function startHistory(node: TestkitNode, runId: string): void {
   const history = node.lasting(History);
   if (history.runId !== runId) history.clear();
   history.runId = runId;
-  node.service(ClientGate).observer = (request, response) => history.record(node, request, response);
+  const sequences = new ReusedSequences(node);
+  node.service(ClientGate).observer = (request, response) => {
+    history.record(node, request, response);
+    if (response === null || request.handler.request.name !== 'ProduceRequest') return;
+    sequences.compare(request.context, request.body as object as ProduceRequest, response as object as ProduceResponse);
+  };
 }
 
 export function stopHistory({ interception: { interceptor } }: TestkitNode): void {

@@ -141,7 +141,7 @@ export interface TestkitNode {
   readonly transactions: TransactionCoordinatorService;
   readonly fetchSessions: FetchSessionCache;
   readonly apis: ApiTable;
-  readonly habits: Pick<ClientHabits, 'notes' | 'hasDropped' | 'clear'>;
+  readonly habits: Pick<ClientHabits, 'notes' | 'hasDropped' | 'clear' | 'habitOf'>;
   readonly authorizer: Pick<Authorizer, 'acls' | 'explain'>;
   /** The interception point for requests that arrive on the listeners. Use it through `faults/client-gate.ts`. */
   readonly interception: Interception;

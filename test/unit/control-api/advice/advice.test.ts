@@ -3,6 +3,7 @@ import kafkajs from 'kafkajs';
 import { expect, onTestFinished, test } from 'vitest';
 import { ClientHabits, HABITS_MAX, SAMPLES_MAX } from '../../../../src/apis/shared/client-habits.ts';
 import { Broker, connect } from '../../../../src/index.ts';
+import { remedyFor } from '../../../../src/toolkit/control-api/advice/remedies.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
@@ -155,13 +156,72 @@ test("ottla advice prints the entries as text, and ignores Ottla's own clients",
   expect(JSON.parse(await outputOf(cli('advice --json')))).toEqual(await kafka.advice());
 });
 
+test.each(['broker', 'cluster'])('names a consumer that starts at the latest offset of a %s', async (kind) => {
+  const kafka = await startTestkit(kind, { topics });
+  const consumer = client(kafka, 'kafkajs').consumer({ groupId: 'late', maxWaitTimeInMs: 20 });
+  const next = (event) => new Promise((resolve) => consumer.on(consumer.events[event], resolve));
+  await consumer.subscribe({ topic: 'orders' });
+  await Promise.all([next('FETCH'), consumer.run({ eachMessage: async () => undefined })]);
+  await Promise.all([next('COMMIT_OFFSETS'), write(kafka, 'careful')]);
+  await consumer.disconnect();
+  await read(kafka, 'early');
+  expect(await kafka.advice()).toMatchObject([
+    { kind: 'offset-reset-latest', group: 'late', remedy: expect.stringContaining('fromBeginning: true') },
+  ]);
+});
+
+test.each([CompressionTypes.None, CompressionTypes.GZIP])(
+  'reports other records that pass for a duplicate during chaos, but not a retry (codec %i)',
+  async (compression) => {
+    const kafka = await startTestkit('broker', { topics: [{ name: 'in' }, { name: 'out', partitions: 1 }] });
+    await kafka.produce(
+      'in',
+      [...'xabc'].map((key) => ({ key, value: 'v' })),
+    );
+    await kafka.chaos({ kinds: ['delay'], clientId: 'nobody' });
+    const producer = client(kafka, 'shop').producer({
+      idempotent: true,
+      createPartitioner: Partitioners.DefaultPartitioner,
+    });
+    await producer.connect();
+    const send = (key) => producer.send({ topic: 'out', compression, messages: [{ key, value: 'v' }] });
+    const loseResponse = () => kafka.fault({ api: 'Produce', disconnect: true, when: 'after', times: 1 });
+    await loseResponse();
+    await send('x');
+    expect(await kafka.advice()).toEqual([]);
+    await loseResponse();
+    await Promise.all([...'abc'].map(send));
+    await producer.disconnect();
+    expect(await summary(kafka)).toEqual(['shop sequence-reused']);
+    await expect(kafka.verifyDelivery({ from: 'in', to: 'out' })).rejects.toThrow(/acknowledged as a duplicate/);
+    await kafka.reset();
+    expect(await kafka.advice()).toEqual([]);
+  },
+);
+
+test('names only remedies that the library has', () => {
+  const idempotence = (identity) => remedyFor('no-idempotence', { clientId: '', ...identity });
+  expect(idempotence({ produceVersion: 8 })).not.toMatch(/idempot/i);
+  expect(idempotence({ produceVersion: 7 })).toContain('kafkajs 2.2.4 can lose');
+  expect(idempotence({ clientId: 'nestjs-consumer-client' })).toMatch(/^Set idempotent: true.*can lose/);
+  expect(idempotence({ clientId: 'kafkajs', softwareName: 'librdkafka' })).toMatch(/^Set enable.idempotence/);
+  for (const softwareName of ['kgo', 'librdkafka', 'confluent-kafka-go', 'constructor']) {
+    expect(remedyFor('commit-overtakes-output', { clientId: '', softwareName })).toMatch(/^Commit the offset/);
+  }
+});
+
 test('keeps a bounded number of notes and samples', () => {
   const topic = { topicId: 'id', partitions: new Map([0, 1].map((index) => [index, { leaderEpoch: 0 }])) };
   const habits = new ClientHabits();
   habits.image = () => ({ topicsByName: new Map([['orders', topic]]) });
   const entry = { topic: 'orders', partition: 0, records: Buffer.alloc(100) };
   for (let n = 0; n < 3 * HABITS_MAX; n++) {
-    habits.produced({ clientId: `c${Math.min(n, 2 * HABITS_MAX)}`, connection: {}, receivedAtMs: 1 }, entry, 1, n);
+    habits.produced(
+      { clientId: `c${Math.min(n, 2 * HABITS_MAX)}`, connection: { clientSoftwareName: 'unknown' }, receivedAtMs: 1 },
+      entry,
+      1,
+      n,
+    );
   }
   const newest = habits.notes.find(({ habit }) => habit.clientId === `c${2 * HABITS_MAX}`);
   expect([habits.notes.length, newest.topic.byClientId.size]).toEqual([HABITS_MAX, HABITS_MAX]);

@@ -1,0 +1,79 @@
+/**
+ * Finds batches that were acknowledged as duplicates of different records. Like Apache Kafka, the broker recognizes a
+ * duplicate by its sequence numbers alone. Comparing the records takes time, so it happens only during chaos.
+ */
+import type { RequestContext } from '../../../apis/handler.ts';
+import { isIdempotentBatch } from '../../../apis/produce/whole-request-rewind.ts';
+import { SAMPLE_BYTES_MAX } from '../../../apis/shared/client-habits.ts';
+import * as header from '../../../wire/records/record-batch.ts';
+import { RecordCursor } from '../../../wire/records/record-cursor.ts';
+import { RecordError } from '../../../wire/records/record-error.ts';
+import { recordBytes } from '../../../wire/records/records.ts';
+import type { ProduceRequest, ProduceResponse } from '../../../wire/schema/produce.ts';
+import type { TestkitNode } from '../link/cluster-links.ts';
+
+const BATCHES_MAX = 10_000;
+const RECORDS_PER_BATCH_MAX = 100;
+/** The comparison cannot yield, so it skips the rest of a request after this time. */
+const REQUEST_MS_MAX = 20;
+
+export class ReusedSequences {
+  readonly #node: TestkitNode;
+  readonly #checksums = new Map<string, number>();
+
+  constructor(node: TestkitNode) {
+    this.#node = node;
+  }
+
+  compare(context: RequestContext, { topicData }: ProduceRequest, { responses = [] }: ProduceResponse): void {
+    const { clock, habits } = this.#node;
+    const nameOf = ({ name, topicId }: { name: string; topicId: string }): string =>
+      name || (this.#node.image().topicsById.get(topicId)?.name ?? '');
+    const sent = new Map(
+      topicData.flatMap((topic) =>
+        topic.partitionData.map(({ index, records }) => [`${nameOf(topic)} ${index}`, records]),
+      ),
+    );
+    const deadlineMs = clock.monotonicMs() + REQUEST_MS_MAX;
+    for (const topic of responses) {
+      for (const { index: partition, errorCode = 0, baseOffset: offset } of topic.partitionResponses) {
+        const batch = sent.get(`${nameOf(topic)} ${partition}`) ?? null;
+        if (errorCode !== 0 || !isIdempotentBatch(batch)) continue;
+        const habit = habits.habitOf(context, nameOf(topic));
+        if (habit && this.#differs(`${habit.topicId} ${partition} ${offset}`, batch))
+          habit.reusedSequenceAt ??= { partition, offset };
+        if (clock.monotonicMs() > deadlineMs) return;
+      }
+    }
+  }
+
+  /** A duplicate is acknowledged with the offset of the original. */
+  #differs(place: string, batch: Buffer): boolean {
+    const checksum = checksumOf(batch);
+    if (checksum === null) return false;
+    const key = `${place} ${header.producerId(batch, 0)} ${header.producerEpoch(batch, 0)} ${header.baseSequence(batch, 0)}`;
+    const original = this.#checksums.get(key);
+    if (original !== undefined) return original !== checksum;
+    this.#checksums.set(key, checksum);
+    if (this.#checksums.size > BATCHES_MAX) this.#checksums.delete(this.#checksums.keys().next().value!);
+    return false;
+  }
+}
+
+/** Covers keys, values and headers, but not timestamps, which kafkajs sets again in a retry. Returns null for a large batch. */
+function checksumOf(batch: Buffer): number | null {
+  const { crc32 } = process.getBuiltinModule('node:zlib');
+  try {
+    const bytes = recordBytes(batch, 0, SAMPLE_BYTES_MAX);
+    const cursor = new RecordCursor(bytes, 0, bytes.length);
+    let checksum = 0;
+    for (let count = 0; count < RECORDS_PER_BATCH_MAX && cursor.hasRemaining; count++) {
+      cursor.next();
+      checksum = crc32(bytes.subarray(cursor.keyLengthPosition, cursor.end), checksum);
+    }
+    return checksum;
+  } catch (error) {
+    if (error instanceof RecordError) return null;
+    throw error;
+  }
+}
