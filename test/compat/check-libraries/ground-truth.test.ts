@@ -1,0 +1,93 @@
+// Establishes which variants lose records with plain faults and SIGKILL. It uses neither the check, chaos nor verifyDelivery.
+import { Broker, type FaultRule } from 'ottla';
+import { describe, test } from 'vitest';
+import { suiteTitle, toolsOf } from '../../support/toolchain.ts';
+import { until } from '../../support/until.ts';
+import { type Command, prepareService, startService, TOPICS } from './services.ts';
+import { LIBRARIES, variantsOf } from './variants.ts';
+
+const OUTAGES = {
+  // The disconnect discards the held writes when the fault is removed.
+  crash: { hold: true, disconnect: true },
+  'write-error': { error: 'NOT_ENOUGH_REPLICAS' },
+} as const;
+
+/** kafkajs has the longest limited retries, which take about 10 seconds. */
+const OUTAGE_MS = 20_000;
+
+/**
+ * Blocks the output of three orders until the service commits one of them or `outageMs` has passed, and returns the orders that
+ * are never paid. A service is killed if its writes are held, and is restarted whenever it exits.
+ */
+async function lostOrders(command: Command, form: string, rule: FaultRule, outageMs: number): Promise<string[]> {
+  const config = { 'ottla.fast.rejoin.enable': 'true' };
+  const kafka = await Broker.start({ port: 0, ephemeral: true, topics: TOPICS, config });
+  let service = startService(command, form, kafka);
+  const runUntil = (isDone: () => Promise<boolean>) =>
+    until(() => {
+      if (service.child.exitCode !== null || service.child.signalCode !== null)
+        service = startService(command, form, kafka);
+      return isDone();
+    });
+  let ordered = 0;
+  const order = async (...ids: string[]) => {
+    await kafka.produce(
+      'orders',
+      ids.map((id) => ({ key: id, value: JSON.stringify({ id }) })),
+    );
+    ordered += ids.length;
+  };
+  const paid = async () => (await kafka.records('paid')).map(({ key }) => String(key));
+  const group = async () => (await kafka.groups()).find(({ id }) => /^billing(-server)?$/.test(id))?.id;
+  const committed = async () => (await kafka.group((await group())!)).partitions[0]?.committedOffset ?? 0;
+  try {
+    // A first commit rules out the offset reset as the cause of a loss.
+    await runUntil(async () => (await group()) !== undefined);
+    await runUntil(() => order('first').then(async () => (await paid()).length > 0));
+    await order('ready');
+    await runUntil(async () => (await paid()).includes('ready') && (await committed()) === ordered);
+
+    const before = ordered;
+    const ids = ['a', 'b', 'c'];
+    const fault = await kafka.fault({ api: 'Produce', topic: 'paid', times: 'always', ...rule });
+    await order(...ids);
+    await fault.hit({ timeoutMs: 60_000 });
+    const endMs = performance.now() + outageMs;
+    await runUntil(async () => performance.now() > endMs || (await committed()) > before);
+    if (rule.hold) await service.stop('SIGKILL');
+    await fault.remove();
+
+    // Each topic has one partition, so no earlier order can arrive after this one.
+    await order('last');
+    await runUntil(async () => (await paid()).includes('last'));
+    const arrived = await paid();
+    return ids.filter((id) => !arrived.includes(id));
+  } finally {
+    await service.stop('SIGKILL');
+    await kafka.stop();
+  }
+}
+
+const services = await Promise.all(LIBRARIES.map(prepareService));
+
+for (const [index, library] of LIBRARIES.entries()) {
+  const service = services[index]!;
+
+  describe.skipIf(service.kind === 'missing').concurrent(suiteTitle(library, service), () => {
+    for (const { form, losesOn, commitIntervalMs } of variantsOf(library)) {
+      const outages = Object.entries(OUTAGES).filter(([name]) => losesOn === null || losesOn === name);
+      test.for(outages)(`${form} loses ${losesOn ? 'records' : 'nothing'} after a %s`, async ([, rule], { expect }) => {
+        const lost = await lostOrders(toolsOf(service), form, rule, OUTAGE_MS + commitIntervalMs);
+        if (losesOn === null) expect(lost).toEqual([]);
+        else expect(lost).toContain('a');
+      });
+    }
+
+    if (library !== 'spring') return;
+    test('get() survives rejected writes only with unlimited attempts', async ({ expect }) => {
+      const lostBy = (form: string) => lostOrders(toolsOf(service), form, { error: 'INVALID_RECORD' }, OUTAGE_MS);
+      expect(await lostBy('default-error-handler')).toContain('a');
+      expect(await lostBy('safe')).toEqual([]);
+    });
+  });
+}
