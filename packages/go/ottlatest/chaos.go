@@ -15,6 +15,9 @@ type ChaosOptions struct {
 	Topic     string         `json:"topic,omitempty"`
 	Kinds     []ChaosKind    `json:"kinds,omitempty"`
 	Intensity ChaosIntensity `json:"intensity,omitempty"`
+	// Experiments runs only these, in this order, and no random faults, as in &[]string{"commit-overtakes-output"}.
+	// An empty list only measures the commit interval.
+	Experiments *[]string `json:"experiments,omitempty"`
 	// Crash kills the application without a clean shutdown, and starts it again. [Kafka.Chaos] calls it on another
 	// goroutine. An error ends the run and fails the test.
 	Crash func(CrashMoment) error `json:"-"`

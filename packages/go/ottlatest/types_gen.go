@@ -779,6 +779,18 @@ type ChaosStatus struct {
 	AvailableKinds []ChaosKind `json:"availableKinds"`
 }
 
+// ChaosExperiment is the outcome of a directed experiment.
+type ChaosExperiment struct {
+	// Name is commit-overtakes-output, crash-before-commit, lost-write-response, retriable-write-error,
+	// rebalance-in-flight or leader-change.
+	Name string `json:"name"`
+	// State: met means that the experiment met real work, and not that the application survived it. It can be pending, met
+	// or missed.
+	State string `json:"state"`
+	// Description is one sentence that says what happened, or what was missing.
+	Description string `json:"description"`
+}
+
 // ChaosReport describes a run of chaos.
 type ChaosReport struct {
 	ID string `json:"id"`
@@ -795,6 +807,11 @@ type ChaosReport struct {
 	FaultCount int `json:"faultCount"`
 	// Faults is the latest 1,000 faults that hit, oldest first.
 	Faults []ChaosFault `json:"faults"`
+	// Experiments is the directed experiments. A run has them only with the option crash or experiments.
+	Experiments []ChaosExperiment `json:"experiments"`
+	// CommitInterval is the time between the application's commits, or zero if no run since the last reset could measure
+	// it.
+	CommitInterval time.Duration `json:"-"`
 }
 
 // UnmarshalJSON reads the form of the HTTP API.
@@ -802,10 +819,12 @@ func (v *ChaosReport) UnmarshalJSON(data []byte) error {
 	type fields ChaosReport
 	decoded := struct {
 		*fields
-		StartTime *int64 `json:"startTime"`
+		StartTime      *int64 `json:"startTime"`
+		CommitInterval *int64 `json:"commitIntervalMs"`
 	}{fields: (*fields)(v)}
 	err := json.Unmarshal(data, &decoded)
 	v.StartTime = timeOrZero(decoded.StartTime)
+	v.CommitInterval = durationOrZero(decoded.CommitInterval)
 	return err
 }
 

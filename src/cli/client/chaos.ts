@@ -5,7 +5,7 @@ import { pause } from '../../base/abortable-waits.ts';
 import { CHAOS_SEED_MAX } from '../../base/chaos-seed.ts';
 import { counted, quoted } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
-import { allKinds } from '../../toolkit/control-api/chaos/lanes.ts';
+import { allExperiments, allKinds } from '../../toolkit/control-api/chaos/lanes.ts';
 import type { ChaosKind, ChaosReport, ChaosSettings, CrashMoment } from '../../toolkit/public/chaos.ts';
 import { startChaos } from '../../toolkit/public/chaos-handle.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
@@ -43,6 +43,9 @@ export function defineChaos(chaos: Command, select: Select): void {
     .option('--group <group>', 'affect only this group and its clients')
     .option('--topic <topic>', 'affect only this topic and its groups')
     .addOption(kinds)
+    .option('--experiments <name,…>', 'only these directed experiments, and no random faults', (text) =>
+      text === '' ? [] : text.split(',').map((name) => oneOf(allExperiments())(name.trim())),
+    )
     .option(
       '--intensity <gentle|normal|harsh>',
       'how often faults hit (default normal)',
@@ -156,6 +159,11 @@ function reportLines(report: ChaosReport): string[] {
     comment(
       `${counted(faultCount, 'fault')} hit.${faults.length < faultCount ? ` These are the last ${faults.length}.` : ''}`,
     ),
+    ...(typeof report.commitIntervalMs === 'number'
+      ? [comment(`The application commits every ${report.commitIntervalMs} ms.`)]
+      : []),
+    // A broker of an earlier release reports no experiments.
+    ...(report.experiments ?? []).map((each) => comment(`Experiment ${each.name}, ${each.state}: ${each.description}`)),
     ...faults.flatMap(({ number, time, description, call }) => [
       comment(`${number}. After ${((time - startTime) / 1000).toFixed(1)} s: ${description}`),
       call,

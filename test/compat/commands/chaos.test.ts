@@ -3,6 +3,7 @@ import kafkajs from 'kafkajs';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../../src/index.ts';
 import { clientCli, outputOf } from '../../support/clients/client-cli.ts';
+import { RawConnection } from '../../support/clients/raw-client.ts';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { startManaged } from '../../support/clusters/managed.ts';
@@ -51,15 +52,37 @@ test('starts and stops a run, and prints a report that runs as JavaScript', asyn
 });
 
 test.each(['stop', 'reset', 'Ctrl-C'])('--crash runs its command until %s', async (end) => {
-  const kafka = await brokerWithApplication();
+  const kafka = await startTestkit('broker', { topics: [{ name: 'loop', partitions: 1 }] });
   const flags = ['--seed', '1', '--kinds', 'crash', '--crash', 'echo "ran $CRASH_CLIENT_ID"'];
   const attached = ottla('chaos', 'start', '-b', kafka.bootstrapServers, ...flags);
+  await expect.poll(async () => (await kafka.chaosStatus()).run, PATIENT).not.toBeNull();
+  const application = await RawConnection.open({
+    host: '127.0.0.1',
+    port: Number(kafka.bootstrapServers.split(':')[1]),
+  });
+  onTestFinished(() => application.close());
+  const body = {
+    groupId: 'billing',
+    topics: [{ name: 'loop', partitions: [{ partitionIndex: 0, committedOffset: 1 }] }],
+  };
+  const commit = () => application.send({ api: 'OffsetCommit', version: 5, body, clientId: 'app' }, PATIENT.timeout);
+  // A commit gets a response only if it arrives before the run has reached the broker.
+  void (async () => {
+    while ((await commit()).body !== undefined);
+  })();
   await expect.poll(attached.output, PATIENT).toContain('ran app\n');
+  application.close();
   if (end === 'stop') await outputOf(clientCli('-b', kafka.bootstrapServers)('chaos stop'));
   else await (end === 'reset' ? kafka.reset() : attached.stop('SIGINT'));
   expect(await attached.exited, attached.output()).toBe(end === 'Ctrl-C' ? null : 0);
   expect(attached.output()).toContain('// Chaos has stopped: seed 1');
   expect((await kafka.chaosStatus()).run?.state).not.toBe('running');
+});
+
+test('a crash command that kills nothing ends the run', async () => {
+  const kafka = await brokerWithApplication();
+  const result = await clientCli('-b', kafka.bootstrapServers, '--crash', 'exit 0')('chaos start --kinds crash');
+  expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('survived crash 1') });
 });
 
 test('a crash command that fails ends the run', async () => {

@@ -94,8 +94,12 @@ class Chaos:
                 if inspect.iscoroutine(result := crash(wait.moment)):
                     result.close()
                     raise invalid_argument("crash returned a coroutine. Use `await broker.aio.chaos(...)` to run it.")
-            finally:
-                self._port.call("finishCrash", object, id=self.id, number=wait.moment.number)
+            except BaseException:
+                # The broker would only add that the application has survived.
+                with contextlib.suppress(OttlaError):
+                    self._port.call("finishCrash", object, id=self.id, number=wait.moment.number)
+                raise
+            self._port.call("finishCrash", object, id=self.id, number=wait.moment.number)
 
     def __enter__(self) -> "Chaos":
         return self

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ChaosFault, ChaosIntensity, ChaosKind, ChaosReport } from '../../public/chaos.ts';
+import type { ChaosExperiment, ChaosFault, ChaosIntensity, ChaosKind, ChaosReport } from '../../public/chaos.ts';
 import { call } from '../shell/api.ts';
 import { refresh, usePoll } from '../shell/polling.ts';
 import { Dialog, Field } from '../ui/dialog.tsx';
@@ -23,6 +23,12 @@ const COLUMNS: readonly Column<ChaosFault>[] = [
   { title: 'Kind', isMinor: true, cell: ({ kind }) => <Badge>{kind}</Badge> },
   { title: 'Latest faults', cell: ({ description }) => <Text value={description} /> },
   { title: 'Call', cell: (fault) => <CopyButton text={() => fault.call} /> },
+];
+
+const EXPERIMENT_COLUMNS: readonly Column<ChaosExperiment>[] = [
+  { title: 'Experiment', cell: ({ name }) => name },
+  { title: 'State', cell: ({ state }) => <Badge tone={state === 'missed' ? 'warn' : 'neutral'}>{state}</Badge> },
+  { title: 'Outcome', isMinor: true, cell: ({ description }) => <Text value={description} /> },
 ];
 
 export function ChaosSection(): JSX.Element {
@@ -49,6 +55,14 @@ export function ChaosSection(): JSX.Element {
                 {run?.state === 'running' ? 'Stop chaos' : 'Start chaos'}
               </button>
             </div>
+            {run !== null && run.experiments.length > 0 && (
+              <Table
+                label="Experiments"
+                columns={EXPERIMENT_COLUMNS}
+                rows={run.experiments}
+                keyOf={({ name }) => name}
+              />
+            )}
             {run !== null && run.faults.length > 0 && (
               <Table
                 label="Hits of chaos"

@@ -14,9 +14,10 @@ import type { RunSettings } from './chaos-run.ts';
 import { CrashWitness } from './crash-witness.ts';
 import { GroupMembers, type KnownMember } from './group-members.ts';
 import { allLanes } from './lanes.ts';
+import { skippablePartitions } from './offset-reset.ts';
 import type { Sighting } from './sighting.ts';
 
-export interface Assignment extends Pick<RunSettings, 'id' | 'clientId' | 'group' | 'topic' | 'intensity'> {
+export interface Assignment extends Pick<RunSettings, 'id' | 'clientId' | 'group' | 'topic' | 'intensity' | 'kinds'> {
   readonly directorId: number;
   readonly members: readonly KnownMember[];
 }
@@ -79,7 +80,12 @@ class BrokerAgent implements Agent, FaultSource {
     const offsets = api.endsWith('OffsetCommit')
       ? offsetsOf(body as object as OffsetCommitRequest, this.node)
       : undefined;
-    return async () => new ChaosPlan(this, request, { ...sighting, offsets }, subjects);
+    return async () => {
+      const skippable = this.#assignment.kinds.includes('crash')
+        ? await skippablePartitions(this.node, sighting)
+        : undefined;
+      return new ChaosPlan(this, request, { ...sighting, offsets, skippable }, subjects);
+    };
   }
 
   async ask<Args, Result>(

@@ -58,7 +58,7 @@ export class ChaosPlan implements FaultPlan {
     const [agent, sighting] = [this.#agent, this.#sighting];
     for (let wasWithheld = false; ; ) {
       this.#verdict = await agent.ask(director.decide, { sighting, wasWithheld });
-      const action = this.#verdict?.action;
+      const action: Verdict['action'] | undefined = this.#verdict?.action;
       if (action !== 'spare') agent.witness.saw(this.#request.context.connection);
       if (action === 'drop') return this.#inject({ disconnect: true });
       if (action !== 'hold' && action !== 'withhold') break;

@@ -145,10 +145,11 @@ export class ChaosRun {
   }
 
   #due(sighting: Sighting, isWork: boolean, nowMs: number): Step | 'withhold' | null {
-    const mayCrash = true;
+    const mayCrash = !this.experiments.workload.wouldSkipInput(sighting.group);
     const held = this.experiments.duringHold(sighting, nowMs, mayCrash);
     if (held === 'pass') return null;
     if (held !== null) return held === 'withhold' ? held : stepOf(held);
+    if (!mayCrash && sighting.api !== 'Produce' && sighting.api !== 'Fetch') return null;
     const step = this.#schedule.take(sighting.api, isWork, this.#scheduleMs);
     const aimed = this.experiments.aim(sighting);
     return step ?? (aimed && stepOf(aimed));

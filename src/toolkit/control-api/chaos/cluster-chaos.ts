@@ -151,13 +151,13 @@ export async function startChaos(
 
 function assign(
   { cluster, nodeId }: TestkitNode,
-  { settings: { id, clientId, group, topic, intensity } }: ChaosRun,
+  { settings: { id, clientId, group, topic, intensity, kinds } }: ChaosRun,
   members: readonly KnownMember[] = [],
 ): Promise<unknown> {
   return callReachable(
     cluster,
     assignRun,
-    { id, clientId, group, topic, intensity, directorId: nodeId, members },
+    { id, clientId, group, topic, intensity, kinds, directorId: nodeId, members },
     CALL_TIMEOUT_MS,
   );
 }

@@ -75,8 +75,8 @@ export class Experiments {
     if (workload.advances(sighting) && !(hold?.isActive && sighting.api === 'TxnOffsetCommit')) hold?.sawCommit(nowMs);
     if (!hold?.isActive) return null;
     workload.interrupt();
-    const next = hold.next(nowMs);
-    if (next === 'release' || (next === 'crash' && !mayCrash)) {
+    const next = hold.next(nowMs, mayCrash);
+    if (next === 'release') {
       hold.end(nowMs);
       return null;
     }
@@ -138,6 +138,11 @@ export class Experiments {
     if (name === HOLD && this.workload.hasWritten && this.commitIntervalMs === null)
       return { state: 'pending', description: 'There were too few commits to measure their interval.' };
     const description = this.#met.get(name);
+    if (description === undefined && !name.includes('write') && this.workload.wouldSkipInput())
+      return {
+        state: 'pending',
+        description: 'A partition had no commit yet, so auto.offset.reset=latest would have skipped its input.',
+      };
     return { state: description === undefined ? 'pending' : 'met', description: description ?? MISSING[name] };
   }
 }

@@ -10,6 +10,7 @@ import { awaitMetadata, quiesceBroker, resumeClients } from './cluster-changes.t
 import { chaosStatus, describeChaos, finishCrash, startChaos, stopChaos, waitForCrash } from './cluster-chaos.ts';
 import { director, lastDirectedRun } from './director.ts';
 import { allExperiments, allKinds } from './lanes.ts';
+import { partitionsReadFromEnd } from './offset-reset.ts';
 
 const ofRun = <Fields extends v.ObjectEntries>(fields: Fields) =>
   v.strictObject({ id: name('The ID of the run.'), ...fields });
@@ -60,6 +61,7 @@ export const chaosNodeOperations = (): NodeOperations => [
   lastDirectedRun,
   assignRun,
   leaveRun,
+  partitionsReadFromEnd,
   watchConnections,
   expireDeadMembers,
   quiesceBroker,

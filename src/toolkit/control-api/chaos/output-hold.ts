@@ -57,8 +57,9 @@ export class OutputHold {
   }
 
   /** A chosen experiment always ends in a crash, because the commit may also have come before the write. */
-  next(nowMs: number): 'hold' | 'crash' | 'release' {
+  next(nowMs: number, mayCrash: boolean): 'hold' | 'crash' | 'release' {
     const heldMs = this.heldMs(nowMs);
+    if (!mayCrash) return heldMs >= this.#limitMs ? 'release' : 'hold';
     if (heldMs >= this.#limitMs) return this.#isChosen || this.#sawCommit ? 'crash' : 'release';
     const isOvertaken = this.#overtakenAtMs !== null && nowMs - this.#overtakenAtMs >= APPLY_MS;
     return isOvertaken && heldMs > this.#intervalMs + 2 * RACE_MS ? 'crash' : 'hold';

@@ -14,6 +14,8 @@ export interface Sighting extends Subject {
   readonly offsets?: readonly (readonly [partition: string, offset: number])[] | undefined;
   /** The request's connection also carries the requests of a group member. */
   readonly sharesConnection?: boolean;
+  /** The partitions whose input the group would skip if it restarted now. */
+  readonly skippable?: readonly string[] | undefined;
 }
 
 const NAMES_MAX = 1000;

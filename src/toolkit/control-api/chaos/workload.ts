@@ -14,6 +14,12 @@ export class Workload {
   readonly #offsets = new Map<string, number>();
   readonly #advancedAtMs = new Map<string, number>();
   #gapsMs: number[] = [];
+  readonly #skippable = new Map<string, Set<string>>();
+
+  /** Whether a crash or a rebalance would make a group skip input. It defaults to the group that committed last. */
+  wouldSkipInput(group = this.consumer?.group): boolean {
+    return (this.#skippable.get(group ?? '')?.size ?? 0) > 0;
+  }
 
   /** The median time between two commits that advanced the same partition. */
   get commitIntervalMs(): number | null {
@@ -44,7 +50,8 @@ export class Workload {
   }
 
   saw(sighting: Sighting): void {
-    const { api, clientId, topic, group } = sighting;
+    const { api, clientId, topic, group, skippable } = sighting;
+    if (group !== undefined && skippable !== undefined) remember(this.#skippable, group, new Set(skippable));
     if (group !== undefined && (this.consumer === null || this.advances(sighting))) this.consumer = sighting;
     if (api !== 'Produce' && api !== 'AddPartitionsToTxn' && topic !== undefined && !api.endsWith('Heartbeat'))
       remember(this.#readers, `${topic} ${clientId}`, { clientId, topic });
@@ -64,6 +71,7 @@ export class Workload {
       const key = `${partition} ${sighting.group}`;
       if (offset > (this.#offsets.get(key) ?? 0)) advance(key);
       remember(this.#offsets, key, offset);
+      if (sighting.api === 'OffsetCommit') this.#skippable.get(sighting.group ?? '')?.delete(partition);
     }
     if (Number.isFinite(gapMs)) this.#gapsMs = [...this.#gapsMs, Math.round(gapMs)].slice(-GAPS_MAX);
   }

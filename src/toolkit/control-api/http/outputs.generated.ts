@@ -1234,6 +1234,30 @@ export const TYPES = {
     },
     required: ['number', 'time', 'kind', 'description', 'rule', 'call'],
   },
+  ChaosExperiment: {
+    type: 'object',
+    description: 'The outcome of a directed experiment.',
+    properties: {
+      name: {
+        type: 'string',
+        enum: [
+          'commit-overtakes-output',
+          'crash-before-commit',
+          'lost-write-response',
+          'retriable-write-error',
+          'rebalance-in-flight',
+          'leader-change',
+        ],
+      },
+      state: {
+        type: 'string',
+        enum: ['pending', 'met', 'missed'],
+        description: '`met` means that the experiment met real work, and not that the application survived it.',
+      },
+      description: { type: 'string', description: 'One sentence that says what happened, or what was missing.' },
+    },
+    required: ['name', 'state', 'description'],
+  },
   ChaosReport: {
     type: 'object',
     description: 'The settings of a run of chaos, and the faults that hit.',
@@ -1271,6 +1295,16 @@ export const TYPES = {
         items: { $ref: '#/components/schemas/ChaosFault' },
         description: 'The latest 1,000 faults that hit, oldest first.',
       },
+      experiments: {
+        type: 'array',
+        items: { $ref: '#/components/schemas/ChaosExperiment' },
+        description: 'The directed experiments. A run has them only with the option `crash` or `experiments`.',
+      },
+      commitIntervalMs: {
+        anyOf: [{ type: 'integer' }, { type: 'null' }],
+        description:
+          "The time between the application's commits, or null if no run since the last reset could measure it.",
+      },
     },
     required: [
       'id',
@@ -1284,6 +1318,8 @@ export const TYPES = {
       'startTime',
       'faultCount',
       'faults',
+      'experiments',
+      'commitIntervalMs',
     ],
   },
   ChaosStatus: {

@@ -205,6 +205,9 @@ test.each([
   [{ kinds: [] }, /at least one/],
   [{ kinds: ['crash'] }, /needs the option crash/],
   [{ kinds: ['broker-restart'] }, /at least 3 brokers/],
+  [{ experiments: ['crash-before-commit'] }, /needs the option crash/],
+  [{ experiments: ['leader-change'] }, /several brokers/],
+  [{ experiments: ['lost-write-response'], kinds: ['delay'] }, /needs the kind lost-response/],
   [{ crash: true }, /must be a function/],
 ])('chaos(%j) is refused', async (options, message) => {
   const kafka = await started();
@@ -271,4 +274,57 @@ test('only the fetches within the scope return early', async () => {
   expect(await repeated(3, client.fetchedBytes)).toEqual([0, 0, 0]);
   await kafka.produce('orders', [{ value: '0' }]);
   expect(await waiting).toBeGreaterThan(0);
+});
+
+describe('experiments', () => {
+  const statesOf = ({ experiments }) => experiments.map(({ state }) => state);
+
+  test('that are chosen run in order, and a pass notes those that met no work', async () => {
+    const kafka = await started();
+    const client = clientOf(kafka);
+    const chaos = await kafka.chaos({
+      experiments: ['retriable-write-error', 'lost-write-response', 'rebalance-in-flight'],
+    });
+    for (const result of ['NOT_LEADER_OR_FOLLOWER', 'closed', 'NONE'])
+      expect(await client.produce(1, 'other')).toBe(result);
+    expect(statesOf(await chaos.stop())).toEqual(['met', 'met', 'missed']);
+    await kafka.produce('orders', [{ key: 'a', value: '1' }]);
+    const { notes } = await kafka.verifyDelivery({ from: 'orders', ids: ['a'] });
+    expect(notes).toEqual([expect.stringContaining('rebalance-in-flight did not meet real work')]);
+  });
+
+  test('use the interval of an earlier run until a reset, and held output dies with the application', async () => {
+    const kafka = await started();
+    const [consumer, producer] = [clientOf(kafka), clientOf(kafka, 'writer')];
+    const member = await consumer.join();
+    const observed = await kafka.chaos({ experiments: [] });
+    for (const offset of [1, 2]) await consumer.commit(member, offset);
+    expect(await observed.stop()).toMatchObject({ faultCount: 0, commitIntervalMs: expect.any(Number) });
+    const chaos = await kafka.chaos({ experiments: ['commit-overtakes-output'], crash: producer.kill });
+    expect(await producer.produce(1, 'other')).toBe('closed');
+    expect([statesOf(await chaos.stop()), await kafka.records('other')]).toEqual([['met'], []]);
+    await kafka.reset();
+    const gentle = await kafka.chaos({ intensity: 'gentle', crash() {} });
+    expect(await gentle.stop()).toMatchObject({ commitIntervalMs: null, experiments: [] });
+  });
+
+  test('do not count a crash that the application survives', async () => {
+    const kafka = await started();
+    const client = clientOf(kafka);
+    const chaos = await kafka.chaos({ kinds: ['crash'], crash() {} });
+    await client.commit(await client.join(), 5);
+    await expect(chaos.stop({ afterFaults: 1 })).rejects.toThrow('survived crash 1');
+    expect(await chaos.report()).toMatchObject({
+      faults: [{ kind: 'disconnect' }],
+      experiments: [{ state: 'missed' }],
+    });
+  });
+
+  test('do not use up the timeout of stop', async () => {
+    const kafka = await started();
+    const chaos = await (await connect(kafka.bootstrapServers)).chaos({ crash() {} });
+    const written = clientOf(kafka).produce(1);
+    await chaos.stop({ afterFaults: 1, timeoutMs: 4000 });
+    expect(await written).toBe('NOT_LEADER_OR_FOLLOWER');
+  });
 });

@@ -23,6 +23,7 @@ class ChaosApi(BaseApi):
         topic: str | None = None,
         kinds: models.ChaosKind | Iterable[models.ChaosKind] | None = None,
         intensity: models.ChaosIntensity | None = None,
+        experiments: str | Iterable[str] | None = None,
     ) -> Chaos:
         """Starts a seeded schedule of the faults that a healthy production cluster also has.
 
@@ -41,6 +42,7 @@ class ChaosApi(BaseApi):
             topic=topic,
             kinds=names(kinds),
             intensity=intensity,
+            experiments=names(experiments),
         )
         self._last_chaos = Chaos(run, self._port, self._timeout_ms, crash)
         return self._last_chaos

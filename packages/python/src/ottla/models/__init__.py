@@ -774,6 +774,17 @@ class ChaosFault:
 
 
 @dataclasses.dataclass(frozen=True)
+class ChaosExperiment:
+    """The outcome of a directed experiment."""
+
+    name: Literal["commit-overtakes-output", "crash-before-commit", "lost-write-response", "retriable-write-error", "rebalance-in-flight", "leader-change"]  # noqa: E501
+    state: Literal["pending", "met", "missed"]
+    """`met` means that the experiment met real work, and not that the application survived it."""
+    description: str
+    """One sentence that says what happened, or what was missing."""
+
+
+@dataclasses.dataclass(frozen=True)
 class ChaosReport:
     """The settings of a run of chaos, and the faults that hit."""
 
@@ -791,6 +802,10 @@ class ChaosReport:
     """The number of faults that hit."""
     faults: list[ChaosFault]
     """The latest 1,000 faults that hit, oldest first."""
+    experiments: list[ChaosExperiment] = dataclasses.field(default_factory=list, kw_only=True)
+    """The directed experiments. A run has them only with the option `crash` or `experiments`."""
+    commit_interval_ms: int | None = dataclasses.field(default=None, kw_only=True)
+    """The time between the application's commits, or None if no run since the last reset could measure it."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -972,6 +987,7 @@ __all__ = [
     "BrokerTraffic",
     "BrowsedHeader",
     "BrowsedRecord",
+    "ChaosExperiment",
     "ChaosFault",
     "ChaosIntensity",
     "ChaosKind",

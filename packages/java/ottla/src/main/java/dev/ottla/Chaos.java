@@ -42,6 +42,11 @@ public final class Chaos implements AutoCloseable {
     return run.seed();
   }
 
+  /** Returns which directed experiments have met real work. It also works after the run. */
+  public ChaosExperiments experiments() {
+    return JsonBinder.bind(http.get(path), ChaosExperiments.class);
+  }
+
   /** Returns the faults that have hit so far. It also works after the run. */
   public ChaosReport report() {
     return JsonBinder.bind(http.get(path), ChaosReport.class);
@@ -127,9 +132,15 @@ public final class Chaos implements AutoCloseable {
       if (wait.moment() != null) {
         try {
           crash.killAndRestart(wait.moment());
-        } finally {
-          finishCrash(wait.moment().number());
+        } catch (Exception | Error failure) {
+          try {
+            finishCrash(wait.moment().number());
+          } catch (OttlaException consequence) {
+            failure.addSuppressed(consequence);
+          }
+          throw failure;
         }
+        finishCrash(wait.moment().number());
       }
     }
   }

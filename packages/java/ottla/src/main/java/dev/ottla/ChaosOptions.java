@@ -23,6 +23,12 @@ public final class ChaosOptions extends Fields {
     return this;
   }
 
+  /** Runs only these experiments, such as {@code commit-overtakes-output}, in this order, and no random faults. */
+  public ChaosOptions experiments(String... names) {
+    set("experiments", List.of(names));
+    return this;
+  }
+
   /** Sets how often faults hit. The default is {@code NORMAL}. */
   public ChaosOptions intensity(ChaosIntensity intensity) {
     set("intensity", intensity);

@@ -125,6 +125,10 @@ class OpenApiTest {
   private static void compare(String place, Type type, Map<?, ?> schema, List<String> differences) {
     if (itemOf(type) instanceof Class<?> result && result.isRecord()) {
       Map<String, Map<?, ?>> fields = fieldsOf(schema);
+      // A released record cannot grow, so these two divide the fields of a report.
+      if (result == ChaosReport.class || result == ChaosExperiments.class) {
+        fields.keySet().removeIf(name -> name.matches("experiments|commitIntervalMs") == (result == ChaosReport.class));
+      }
       for (RecordComponent component : result.getRecordComponents()) {
         Map<?, ?> field = fields.remove(component.getName());
         // A header shares its class with keys and values, but is never decoded.
