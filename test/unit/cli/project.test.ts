@@ -1,13 +1,16 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseCommandLine, type StartCommand } from '../../../src/cli/command-line.ts';
 import { withProject } from '../../../src/cli/project-flags.ts';
 import { Broker } from '../../../src/index.ts';
 import { PROJECT_SHAPE } from '../../../src/local/project/fields.ts';
 import { Project } from '../../../src/local/project/project.ts';
 import { startWithProject } from '../../../src/local/project/project-option.ts';
+
+// The CLI names the file on standard error, which Vitest does not capture.
+vi.mock('../../../src/cli/descriptor-output.ts', () => ({ STDERR: 2, openOutput: () => ({ write: vi.fn() }) }));
 
 function saved(content: string | Buffer): string {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-project-'));
