@@ -10,6 +10,7 @@ import type { Advice } from '../../public/delivery.ts';
 import { askAll } from '../broker-insight.ts';
 import { callReachable, type NodeOperation } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';
+import { CommitWatches, commitAdvice, type EarlyCommit } from './early-commits.ts';
 import { type BrokerGap, brokerGap, keysGap } from './gaps.ts';
 import { findAbortedTopics, readKeys } from './log-evidence.ts';
 import { partitionerAdvice } from './partitioners.ts';
@@ -21,16 +22,18 @@ const NOTES_MAX = 5;
 interface BrokerNotes {
   readonly nodeId: number;
   readonly habits: readonly (Habit & { readonly isSampled: boolean })[];
+  readonly earlyCommits: readonly EarlyCommit[];
   readonly gap: BrokerGap | null;
 }
 
 export const readHabits: NodeOperation<null, BrokerNotes> = {
   name: 'advice.notes',
   worksWhileDown: true,
-  run: ({ nodeId, habits, events }) => ({
-    nodeId,
-    habits: habits.notes.map(({ habit, samples }) => ({ ...habit, isSampled: samples.length > 0 })),
-    gap: habits.hasDropped ? 'dropped' : events.recent.lostUntilMs === null ? null : 'lost',
+  run: (node) => ({
+    nodeId: node.nodeId,
+    earlyCommits: node.lasting(CommitWatches).all.flatMap(({ finding }) => finding ?? []),
+    habits: node.habits.notes.map(({ habit, samples }) => ({ ...habit, isSampled: samples.length > 0 })),
+    gap: node.habits.hasDropped ? 'dropped' : node.events.recent.lostUntilMs === null ? null : 'lost',
   }),
 };
 
@@ -42,6 +45,7 @@ export async function advice(session: Session): Promise<Advice[]> {
     return gap === null ? [] : brokerGap(nodeId, gap);
   });
   const habits = brokers.flatMap((broker) => broker.habits);
+  const earlyCommits = brokers.flatMap((broker) => broker.earlyCommits);
   const { topicsById } = cluster.home.image();
   const topics = [...groupedBy(habits, ({ topicId }) => topicId)].flatMap(([id, all]) => {
     const name = topicsById.get(id)?.name;
@@ -63,7 +67,14 @@ export async function advice(session: Session): Promise<Advice[]> {
     const transactions = transactionEvidence(all, aborted.has(id));
     const ofClients = mapInSteps(byClientId, ([clientId, own]) => {
       const usage = { clientId, topic, habits: own };
-      return [...producerAdvice(usage), ...consumerAdvice(usage, transactions, mayDescribeGroup)];
+      const early = earlyCommits.find((each) => each.topic === topic && each.clientId === clientId);
+      return [
+        ...producerAdvice(usage),
+        ...consumerAdvice(usage, transactions, mayDescribeGroup),
+        ...(early
+          ? [commitAdvice({ ...early, group: mayDescribeGroup(early.group) ? early.group : null }, clientOf(own))]
+          : []),
+      ];
     });
     found.push((await runTimeSliced(ofClients, budget)).flat());
     const identify = (clientId: string) => clientOf(byClientId.get(clientId) ?? []);

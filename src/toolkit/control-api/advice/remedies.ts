@@ -23,12 +23,13 @@ const LOSS: Remedies = {
   nestjs: 'In the handler, await lastValueFrom(client.emit(...)), and do not catch its error.',
   java:
     'Set enable.auto.commit=false, and call commitSync() only after get() has succeeded for every send(). ' +
-    'With Spring Kafka, call get() on the result of KafkaTemplate.send() inside the listener instead.',
+    'With Spring Kafka, call get() on the result of KafkaTemplate.send() inside the listener instead, and give DefaultErrorHandler unlimited attempts.',
   streams: 'Write the output with to(), and not with a producer or a thread of your own.',
   'confluent-kafka':
     'Set enable.auto.commit=false. Call flush() on the producer, and call commit() only if no delivery report has an error.',
   aiokafka: 'Set enable_auto_commit=False, and call commit() only after awaiting send_and_wait().',
-  sarama: 'Write with a SyncProducer, and call MarkMessage only after SendMessage has succeeded.',
+  sarama:
+    'Write with a SyncProducer, and call MarkMessage only after SendMessage has succeeded. If it fails, exit without marking a later record.',
 };
 
 const REMEDIES = {

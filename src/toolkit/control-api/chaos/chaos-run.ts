@@ -4,6 +4,7 @@ import { quoted } from '../../../base/phrases.ts';
 import { GROUP_METADATA_TOPIC } from '../../../coordinator/group/group-coordinator.ts';
 import type { ChaosFault, ChaosReport } from '../../public/chaos.ts';
 import type { FaultRule } from '../../public/faults.ts';
+import { CommitWatch } from '../advice/early-commits.ts';
 import type { TestkitNode } from '../link/cluster-links.ts';
 import { inSession, type Session } from '../session.ts';
 import { moveLeader, restartBroker } from './cluster-changes.ts';
@@ -40,6 +41,7 @@ export class ChaosRun {
   node: TestkitNode;
   readonly #schedule: Schedule;
   readonly #scope: Scope;
+  readonly #commits = new CommitWatch();
   readonly #faults: ChaosFault[] = [];
   /** By API and client, the number of requests that a pasted rule must skip. */
   readonly #passed = new Map<string, number>();
@@ -147,6 +149,7 @@ export class ChaosRun {
   #due(sighting: Sighting, isWork: boolean, nowMs: number): Step | 'withhold' | null {
     const mayCrash = !this.experiments.workload.wouldSkipInput(sighting.group);
     const held = this.experiments.duringHold(sighting, nowMs, mayCrash);
+    this.#commits.saw(this.node, sighting, this.experiments.hold);
     if (held === 'pass') return null;
     if (held !== null) return held === 'withhold' ? held : stepOf(held);
     if (!mayCrash && sighting.api !== 'Produce' && sighting.api !== 'Fetch') return null;

@@ -7,6 +7,7 @@ import { remedyFor } from '../../../../src/toolkit/control-api/advice/remedies.t
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
+import { until } from '../../../support/until.ts';
 
 const { Kafka, Partitioners, CompressionTypes, logLevel } = kafkajs;
 const topics = [{ name: 'orders', partitions: 6 }];
@@ -31,10 +32,10 @@ async function write(kafka, clientId, { idempotent = true, end = null, ...send }
   await producer.disconnect();
 }
 
-async function read(kafka, clientId, { groupId = clientId, readUncommitted = true } = {}) {
+async function read(kafka, clientId, { groupId = clientId, readUncommitted = true, topic = 'orders' } = {}) {
   const consumer = client(kafka, clientId).consumer({ groupId, readUncommitted, maxWaitTimeInMs: 20 });
   const committed = new Promise((resolve) => consumer.on(consumer.events.COMMIT_OFFSETS, resolve));
-  await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+  await consumer.subscribe({ topic, fromBeginning: true });
   await consumer.run({ eachMessage: async () => undefined });
   await committed;
   await consumer.disconnect();
@@ -198,6 +199,42 @@ test.each([CompressionTypes.None, CompressionTypes.GZIP])(
     expect(await kafka.advice()).toEqual([]);
   },
 );
+
+test.each([
+  ['broker', 1, []],
+  ['broker', 2, [{ clientId: 'shop', topic: 'in', group: 'billing', kind: 'commit-before-output' }]],
+  ['cluster', 2, [{ kind: 'commit-before-output' }]],
+])('on a %s, judges a commit of %i of 2 records while the last output is held', async (kind, offset, expected) => {
+  const kafka = await startTestkit(kind, { topics: [{ name: 'in', partitions: 2 }, { name: 'out' }] });
+  const consumer = client(kafka, 'shop').consumer({ groupId: 'billing', maxWaitTimeInMs: 20, heartbeatInterval: 20 });
+  const producer = client(kafka, 'shop').producer({
+    idempotent: true,
+    createPartitioner: Partitioners.DefaultPartitioner,
+  });
+  const send = () => producer.send({ topic: 'out', messages: [{ value: 'v' }] });
+  await kafka.produce('in', [
+    { partition: 0, value: 'a' },
+    { partition: 0, value: 'b' },
+  ]);
+  await consumer.subscribe({ topic: 'in', fromBeginning: true });
+  await consumer.run({ autoCommit: false, eachMessage: async () => undefined });
+  await producer.connect();
+  await send();
+  const chaos = await kafka.chaos({ seed: 1, kinds: ['delay', 'crash'], crash: () => undefined });
+  const sent = send();
+  await until(async () => /^Output was held for (?!0\.[01])/.test((await chaos.report()).experiments[0].description));
+  await consumer.commitOffsets([{ topic: 'in', partition: 0, offset: String(offset) }]);
+  await until(async () => (await kafka.advice()).length >= expected.length);
+  // On a slow machine, the hold may already have ended in a crash, which this application survives.
+  await chaos.stop().catch(() => undefined);
+  await sent;
+  await Promise.all([consumer.disconnect(), producer.disconnect()]);
+  expect(await kafka.advice()).toMatchObject(expected);
+  await kafka.reset();
+  await kafka.produce('in', [{ value: 'c' }]);
+  await read(kafka, 'shop', { topic: 'in' });
+  expect(await kafka.advice()).toEqual([]);
+});
 
 test('names only remedies that the library has', () => {
   const idempotence = (identity) => remedyFor('no-idempotence', { clientId: '', ...identity });
