@@ -108,6 +108,7 @@ const PARTS = {
     'toolkit/console/events/kinds',
     'npm/(cross-spawn|which|isexe|path-key|shebang-.*)',
   ],
+  check: ['cli/check'],
   supervisor: ['cli/cluster'],
   managed: ['cli/managed/(?!managed-arguments).*'],
   cli: ['main', 'cli', 'npm'],

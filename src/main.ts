@@ -6,6 +6,7 @@ import type { Logger } from './base/logger.ts';
 import { systemClock, systemRandom, systemTimer } from './base/system.ts';
 import { version } from './base/version.ts';
 import { banner } from './cli/banner.ts';
+import { runCheck } from './cli/check/check-command.ts';
 import { runClientCommand } from './cli/client/run-client-command.ts';
 import type { WaitCommand } from './cli/client/wait.ts';
 import { startCluster } from './cli/cluster/cluster-command.ts';
@@ -217,6 +218,8 @@ async function runOwnCommand(args: readonly string[], adaptStart: AdaptStart): P
       return start(command, adaptStart);
     case 'run':
       return runWithBroker(command);
+    case 'check':
+      return runCheck(command);
     case 'status':
     case 'stop':
       process.exitCode = await runControlCommand(command);

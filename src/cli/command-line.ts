@@ -14,6 +14,7 @@ import type { Project } from '../local/project/project.ts';
 import { DEFAULT_METADATA_VERSION, metadataVersionLevel, releaseChoices, releaseOf } from '../metadata/features.ts';
 import { EMULATE_RELEASE, expectedRelease, parseRelease } from '../releases/emulation/emulated-release.ts';
 import type { Partitioner } from '../toolkit/public/schemas.ts';
+import { type CheckArguments, defineCheck } from './check/check-arguments.ts';
 import type { ClientCommand } from './client/client-command.ts';
 import { isClientCommand } from './client/command-names.ts';
 import { addClientCommand } from './client/commands.ts';
@@ -75,6 +76,10 @@ export interface StartCommand {
   readonly managed: ManagedArguments | null;
 }
 
+export interface CheckCommand extends CheckArguments {
+  readonly start: StartCommand;
+}
+
 export interface RunCommand extends RunArguments {
   readonly start: StartCommand;
 }
@@ -94,6 +99,7 @@ export interface MemberCommandLine {
 export type CommandLine =
   | StartCommand
   | RunCommand
+  | CheckCommand
   | StatusCommand
   | StopCommand
   | WaitCommand
@@ -293,10 +299,16 @@ export function parseCommandLine(
   };
   // A start that has only flags does not pay for defining the other commands.
   if (!isPlainStart(args)) {
-    program.enablePositionalOptions(args[0] === 'run');
+    program.enablePositionalOptions(args[0] === 'run' || args[0] === 'check');
     addRunCommand(program, startCommand, (run) => {
       if (command.kind === 'start') command = { ...run, start: command };
     });
+    const check = program.command('check').description('find out whether a service loses records');
+    if (args.slice(0, 2).includes('check')) {
+      defineCheck(check, { start: startCommand, args }, (parsed) => {
+        if (command.kind === 'start') command = { ...parsed, start: command };
+      });
+    }
     addOtherCommands(program, args, (parsed) => {
       command = parsed;
     });
@@ -314,7 +326,7 @@ export function parseCommandLine(
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { kind: 'exit', code: 0 };
-    if (args[0] !== 'run' && args.includes('--managed'))
+    if (args[0] !== 'run' && args[0] !== 'check' && args.includes('--managed'))
       return { kind: 'exit', code: USAGE_EXIT_CODE, managedError: usageError };
     return { kind: 'exit', code: args[0] === 'format' ? FORMAT_EXIT_CODE : USAGE_EXIT_CODE };
   }

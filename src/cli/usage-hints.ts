@@ -7,7 +7,7 @@ import { clientFlagAdvice } from './client/flag-hints.ts';
 import { shellWord, withRunnableCommands } from './invocation.ts';
 import { hasSecrets, maskedArguments, maskedValue } from './secret-arguments.ts';
 
-const BROKER_COMMANDS = ['start', 'status', 'stop', 'run', 'format'];
+const BROKER_COMMANDS = ['start', 'status', 'stop', 'run', 'check', 'format'];
 export const COMMAND_NAMES = [...BROKER_COMMANDS, ...Object.keys(CLIENT_COMMANDS), 'help'];
 
 /** Windows PowerShell has neither `&&` nor a trailing `&`. */

@@ -12,8 +12,7 @@ import { NegativeResultError } from './exit-codes.ts';
 import { given, oneOf } from './flag-values.ts';
 import { readInput } from './read-input.ts';
 
-interface Flags {
-  ids?: string;
+export interface DeliveryFlags {
   guarantee?: DeliveryGuarantee;
   id?: string;
   idHeader?: string;
@@ -21,6 +20,10 @@ interface Flags {
   outputIdHeader?: string;
   filter?: string;
   ordered?: boolean;
+}
+
+interface Flags extends DeliveryFlags {
+  ids?: string;
 }
 
 const FILE_MIB_MAX = 64;
@@ -34,18 +37,10 @@ export function defineVerify(verify: Command, select: Select): void {
         'outputId',
         'outputIdHeader',
       ]),
-    )
-    .option('--guarantee <name>', 'at-least-once (default) or exactly-once', oneOf(['at-least-once', 'exactly-once']))
-    .option('--id <expression>', "what identifies a record, such as 'value.id' (default: its key)")
-    .addOption(new Option('--id-header <name>', 'the header that identifies a record').conflicts('id'))
-    .option('--output-id <expression>', 'what identifies an output, if that differs')
-    .addOption(new Option('--output-id-header <name>', 'the header that identifies an output').conflicts('outputId'))
-    .option('--filter <expression>', 'only the inputs that match need an output')
-    .option('--ordered', 'check the order within each key (default, except with --ids)')
-    .option('--no-ordered', 'allow any order')
-    .action((from: string, to: string[], flags: Flags) =>
-      select(async (context) => report(context, await checkOf(context, { from, to }, flags))),
     );
+  addDeliveryOptions(verify).action((from: string, to: string[], flags: Flags) =>
+    select(async (context) => report(context, await checkOf(context, { from, to }, flags))),
+  );
   addRegistryFlag(verify);
   addExamples(
     verify,
@@ -58,21 +53,38 @@ export function defineVerify(verify: Command, select: Select): void {
   );
 }
 
-async function checkOf(context: Context, topics: { from: string; to: string[] }, flags: Flags): Promise<DeliveryCheck> {
-  const { ids, guarantee, filter, ordered } = flags;
-  if ((topics.to.length === 0) === (ids === undefined)) {
-    throw invalid('Give either the output topics, as in "ottla verify orders paid", or --ids.');
-  }
+export function addDeliveryOptions(command: Command): Command {
+  return command
+    .option('--guarantee <name>', 'at-least-once (default) or exactly-once', oneOf(['at-least-once', 'exactly-once']))
+    .option('--id <expression>', "what identifies a record, such as 'value.id' (default: its key)")
+    .addOption(new Option('--id-header <name>', 'the header that identifies a record').conflicts('id'))
+    .option('--output-id <expression>', 'what identifies an output, if that differs')
+    .addOption(new Option('--output-id-header <name>', 'the header that identifies an output').conflicts('outputId'))
+    .option('--filter <expression>', 'only the inputs that match need an output')
+    .option('--ordered', 'check the order within each key (default, if the output is a topic)')
+    .option('--no-ordered', 'allow any order');
+}
+
+export function deliveryRules(flags: DeliveryFlags): Omit<DeliveryCheck, 'from' | 'to' | 'ids'> {
+  const { guarantee, filter, ordered } = flags;
   const identity = (fields: Record<'expression' | 'header', string | undefined>) =>
     (fields.expression ?? fields.header) === undefined ? undefined : given(fields);
   const id = identity({ expression: flags.id, header: flags.idHeader });
   const outputId = identity({ expression: flags.outputId, header: flags.outputIdHeader });
+  return given({ guarantee, filter, ordered, id, outputId });
+}
+
+async function checkOf(context: Context, topics: { from: string; to: string[] }, flags: Flags): Promise<DeliveryCheck> {
+  const { ids } = flags;
+  if ((topics.to.length === 0) === (ids === undefined)) {
+    throw invalid('Give either the output topics, as in "ottla verify orders paid", or --ids.');
+  }
   return {
     from: topics.from.split(','),
     ...(ids === undefined
       ? { to: topics.to.flatMap((each) => each.split(',')) }
       : { ids: await readIds(context, ids) }),
-    ...given({ guarantee, filter, ordered, id, outputId }),
+    ...deliveryRules(flags),
   };
 }
 

@@ -22,34 +22,44 @@ export function addRunCommand(program: Command, start: Command, select: (command
     .command('run')
     .description('run a command with a temporary broker, and exit with its code')
     .usage('[options] -- <command...>')
-    .argument('[command...]', 'it gets the address in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS')
-    .option(
-      '--env <name[=template]>',
-      'also set this variable, to the address or to a template such as {host}:{port}; repeatable',
-      (text: string, texts: string[] = []) => [...texts, text],
-    );
-  for (const option of start.options.filter(({ long }) => !ONLY_FOR_START.includes(long!))) {
-    // The defaults of these flags differ from those of `start`.
-    const description = option.description.replace(/ \(default .*\)$|, one process each/, '');
-    run.addOption(Object.assign(Object.create(option), { description, hidden: option.long === '--ephemeral' }));
-  }
+    .argument('[command...]', 'it gets the address in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS');
+  addBrokerOptions(run, start);
   // Flags after the program's name are its own, even if PowerShell or npx has removed the `--`.
   program.hook('preSubcommand', (_, chosen) => {
     if (chosen !== run) return;
     program.enablePositionalOptions();
     run.passThroughOptions();
   });
-  run.action((words: string[], { env = [], ...flags }: { env?: string[] }) => {
+  run.action((words: string[]) => {
     if (!words[0]) run.error('error: name the command to run, as in: ottla run -- npm test');
-    const variables = env.map((text) => {
-      const [, name, template = '{bootstrapServers}'] = /^([\w.:-]+)(?:=(.*))?$/s.exec(text) ?? [];
-      return [name ?? run.error('error: --env takes NAME or NAME=TEMPLATE, such as BROKER={host}:{port}.'), template];
-    });
-    for (const [name, value] of Object.entries(flags)) {
-      start.setOptionValueWithSource(name, value, run.getOptionValueSource(name));
-    }
-    start.setOptionValueWithSource('ephemeral', true, 'cli').parse([], { from: 'user' });
-    const isCluster = run.getOptionValueSource('brokers') === 'cli';
-    select({ kind: 'run', words, isCluster, env: Object.fromEntries(variables) });
+    select({ kind: 'run', words, ...brokerArguments(run, start) });
   });
+}
+
+export function addBrokerOptions(command: Command, start: Command): void {
+  command.option(
+    '--env <name[=template]>',
+    'also set this variable, to the address or to a template such as {host}:{port}; repeatable',
+    (text: string, texts: string[] = []) => [...texts, text],
+  );
+  for (const option of start.options.filter(({ long }) => !ONLY_FOR_START.includes(long!))) {
+    // The defaults of these flags differ from those of `start`.
+    const description = option.description.replace(/ \(default .*\)$|, one process each/, '');
+    command.addOption(Object.assign(Object.create(option), { description, hidden: option.long === '--ephemeral' }));
+  }
+}
+
+/** Runs the action of `start` with the flags of `addBrokerOptions`. */
+export function brokerArguments(command: Command, start: Command): BrokerArguments {
+  const { env = [], ...flags } = command.opts<{ env?: string[] }>();
+  const variables = env.map((text) => {
+    const [, name, template = '{bootstrapServers}'] = /^([\w.:-]+)(?:=(.*))?$/s.exec(text) ?? [];
+    return [name ?? command.error('error: --env takes NAME or NAME=TEMPLATE, such as BROKER={host}:{port}.'), template];
+  });
+  for (const [name, value] of Object.entries(flags)) {
+    start.setOptionValueWithSource(name, value, command.getOptionValueSource(name));
+  }
+  start.setOptionValueWithSource('ephemeral', true, 'cli').parse([], { from: 'user' });
+  const isCluster = command.getOptionValueSource('brokers') === 'cli';
+  return { isCluster, env: Object.fromEntries(variables) };
 }

@@ -11,9 +11,11 @@ import { RecordMatcher } from '../filter/record-matcher.ts';
 import { memoryOf } from '../records/read-topic.ts';
 import type { Reader } from '../records/reader.ts';
 import { RecordDecoder } from '../schemas/record-decoder.ts';
-import { type Findings, ID_LIST, Ledger, placeName } from './ledger.ts';
+import { type Case, type Findings, ID_LIST, Ledger, placeName } from './ledger.ts';
 import { idOfBytes, idOfValue, RecordIds, shownId } from './record-ids.ts';
 import type { Place } from './record-path.ts';
+
+type Source = Pick<Reader, 'isCaughtUp' | 'poll'>;
 
 export class Comparison {
   readonly counts = { inputs: 0, excluded: 0, outputs: 0, unmatched: 0 };
@@ -38,16 +40,21 @@ export class Comparison {
     this.#keepsKeys = id !== undefined;
   }
 
-  readInputs(reader: Reader): Promise<void> {
+  readInputs(reader: Source): Promise<void> {
     return this.#read(reader, (records) => this.#addInputs(records));
   }
 
-  readOutputs(reader: Reader): Promise<void> {
+  readOutputs(reader: Source): Promise<void> {
     return this.#read(reader, (records) => this.#addOutputs(records));
   }
 
   async readIds(ids: readonly unknown[]): Promise<void> {
     await runTimeSliced(this.#addIds(ids), this.#budget);
+  }
+
+  /** Returns every input that needs an output. */
+  cases(): Case[] {
+    return this.#ledger.cases();
   }
 
   async findings(): Promise<Findings> {
@@ -60,7 +67,7 @@ export class Comparison {
     return [`${counted(this.counts.unmatched, 'output')} matched no input. ${this.#firstUnmatched}`];
   }
 
-  async #read(reader: Reader, add: (records: readonly RecordData[]) => Steps<void>): Promise<void> {
+  async #read(reader: Source, add: (records: readonly RecordData[]) => Steps<void>): Promise<void> {
     while (!reader.isCaughtUp) {
       const records = await reader.poll();
       this.#session.onResultBytes?.(this.#ledger.memoryBytes + memoryOf(records));

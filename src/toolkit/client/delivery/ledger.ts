@@ -101,6 +101,10 @@ export class Ledger {
     return true;
   }
 
+  cases(): Case[] {
+    return this.#entries.map((entry) => this.#caseOf(entry));
+  }
+
   *findings(): Steps<Findings> {
     const positions: Record<ViolationKind, number[]> = { lost: [], repeated: [], reordered: [] };
     const overtakers: Entry[] = [];

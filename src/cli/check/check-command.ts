@@ -1,0 +1,110 @@
+/** Runs `ottla check`. Standard output has only the result. */
+import { isatty } from 'node:tty';
+import { errorStack } from '../../base/error-text.ts';
+import { OttlaError } from '../../base/ottla-error.ts';
+import { counted } from '../../base/phrases.ts';
+import { printable } from '../../base/printable.ts';
+import { isProblem } from '../../toolkit/console/events/kinds.ts';
+import { inSession } from '../../toolkit/control-api/session.ts';
+import { exitCodeOf } from '../client/exit-codes.ts';
+import type { CheckCommand } from '../command-line.ts';
+import { openOutput, STDERR, STDOUT } from '../descriptor-output.ts';
+import { exitCodeOfSignal } from '../run/foreground.ts';
+import { startTemporaryBroker } from '../run/temporary-broker.ts';
+import { STOP_SIGNALS } from '../stop-signals.ts';
+import { runExperiments } from './experiments.ts';
+import { Trial } from './trial.ts';
+import {
+  type CheckResult,
+  EXIT_CODES,
+  type ExperimentResult,
+  type Finding,
+  Inconclusive,
+  resultText,
+} from './verdict.ts';
+import { createTopics } from './warm-up.ts';
+
+const REDRAW_MS = 250;
+const CLEAR_LINE = '\r\x1b[K';
+const PROBLEMS_MAX = 5;
+
+export async function runCheck(command: CheckCommand): Promise<never> {
+  const print = (text: string) => openOutput(STDOUT).write(`${text}\n`);
+  // Unlike death by a signal, an exit removes the temporary files.
+  for (const signal of STOP_SIGNALS) process.on(signal, () => process.exit(exitCodeOfSignal(signal)));
+  try {
+    const broker = await startTemporaryBroker(command.start, command);
+    const result = await inSession({ cluster: broker.managed.links(), caller: 'owner' }, (session) =>
+      check(new Trial(session, broker, command)),
+    );
+    print(command.flags.json ? JSON.stringify(result) : resultText(result));
+    process.exit(EXIT_CODES[result.verdict]);
+  } catch (error) {
+    const isForUser = error instanceof OttlaError;
+    if (isForUser && command.flags.json) print(JSON.stringify({ error: { code: error.code, message: error.message } }));
+    const lines = (isForUser ? error.message : errorStack(error)).split('\n');
+    openOutput(STDERR).write(`ottla: ${lines.map(printable).join('\n')}\n`);
+    process.exit(isForUser ? exitCodeOf(error.code) : 1);
+  }
+}
+
+async function check(trial: Trial): Promise<CheckResult> {
+  const { service, backend, session } = trial;
+  const startMs = session.clock.monotonicMs();
+  await createTopics(trial);
+  await trial.feeder.prepare(backend, trial.command);
+  process.on('exit', () => void service.kill().catch(() => undefined));
+  const experiments: ExperimentResult[] = [];
+  const hideProgress = showProgress(trial, startMs);
+  const finding = await runExperiments(trial, experiments)
+    .catch((error: unknown): Finding => {
+      if (!(error instanceof Inconclusive)) throw error;
+      return { verdict: 'INCONCLUSIVE', cause: error.missing, summary: error.message, timeline: [], remedy: null };
+    })
+    .finally(hideProgress);
+  const isInconclusive = finding.verdict === 'INCONCLUSIVE';
+  const events = isInconclusive && experiments.length === 0 ? (await backend('events', {})).events : [];
+  const notes = events
+    .filter(isProblem)
+    .slice(-PROBLEMS_MAX)
+    .map(({ message }) => `The broker saw: ${message}`);
+  if (service.exitCount > 0 && !isInconclusive) {
+    notes.push(
+      `The service exited ${counted(service.exitCount, 'time')} and was restarted, so it needs a supervisor in production.`,
+    );
+  }
+  if (finding.verdict === 'PASS') {
+    const risk = (await backend('advice', {})).find(({ kind }) => kind === 'acks-below-all');
+    if (risk !== undefined) notes.push(`No broker was crashed. ${risk.evidence} ${risk.risk} ${risk.remedy}`);
+  }
+  await service.kill().catch(() => notes.push('A process of the service could not be ended.'));
+  return {
+    ...finding,
+    experiments,
+    groups: trial.progress.groups.map(({ id }) => id),
+    commitIntervalMs: trial.commitIntervalMs,
+    durationMs: Math.round(session.clock.monotonicMs() - startMs),
+    notes,
+    output: isInconclusive ? service.lastLines : [],
+  };
+}
+
+/** Returns a function that removes the line. */
+function showProgress(trial: Trial, startMs: number): () => void {
+  if (!isatty(STDERR) || process.env['TERM'] === 'dumb') return () => undefined;
+  const terminal = openOutput(STDERR);
+  let isShown = true;
+  const draw = (): void => {
+    if (!isShown) return;
+    const { step, progress, session } = trial;
+    const seconds = Math.round((session.clock.monotonicMs() - startMs) / 1000);
+    const line = `${seconds} s: ${step} (${progress.arrivedCount} of ${progress.cases.length} records arrived)`;
+    terminal.write(CLEAR_LINE + line.slice(0, (process.stderr.columns || 80) - 1));
+    session.timer.schedule(REDRAW_MS, draw);
+  };
+  draw();
+  return () => {
+    isShown = false;
+    terminal.write(CLEAR_LINE);
+  };
+}

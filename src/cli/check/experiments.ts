@@ -1,0 +1,94 @@
+/** Runs the experiments one by one. Each is judged before the next, whose replay could otherwise repair its loss. */
+import { counted } from '../../base/phrases.ts';
+import type { ChaosExperimentName, ChaosReport } from '../../toolkit/public/chaos.ts';
+import { failure, type Stage } from './failure.ts';
+import { crashAfterCommit, type Outcome, restartInstance } from './process-experiments.ts';
+import { settle } from './settle.ts';
+import type { Trial } from './trial.ts';
+import { type ExperimentResult, type Finding, Inconclusive } from './verdict.ts';
+import { warmUp } from './warm-up.ts';
+
+const ATTEMPTS_MAX = 3;
+const NEED_TOPIC: readonly Stage[] = ['commit-overtakes-output', 'retriable-write-error', 'lost-write-response'];
+
+/** Adds to `results` as it goes, because it may reject with Inconclusive. */
+export async function runExperiments(trial: Trial, results: ExperimentResult[]): Promise<Finding> {
+  const { delivery, flags } = trial.command;
+  const hasTopic = delivery.to.length > 0;
+  const stages: Stage[] = ['no-faults', ...NEED_TOPIC];
+  if (!hasTopic) stages.push('crash-after-commit');
+  stages.push('crash-before-commit', 'rebalance-in-flight');
+  if (flags.instances > 1) stages.push('instance-restart');
+  if (trial.session.cluster.memberIds().length > 1) stages.push('leader-change');
+
+  for (const name of stages) {
+    if (!hasTopic && NEED_TOPIC.includes(name)) {
+      results.push({ name, state: 'not-tried', description: 'Ottla cannot hold or fail a write outside Kafka.' });
+      continue;
+    }
+    let result = await runStage(trial, name);
+    for (let attempt = 1; result.state === 'missed' && attempt < ATTEMPTS_MAX; attempt++)
+      result = await runStage(trial, name);
+    results.push({ name, state: result.state, description: result.description });
+    if (result.finding !== null) return result.finding;
+  }
+  const named = (wanted: ExperimentResult['state']) =>
+    results.filter(({ state }) => state === wanted).map(({ name }) => name);
+  if (named('missed').length > 0) {
+    throw new Inconclusive(
+      'experiment-missed',
+      `nothing was lost, but ${named('missed').join(' and ')} met no real work.`,
+    );
+  }
+  const harm = delivery.guarantee === 'exactly-once' ? 'lost or repeated' : 'lost';
+  const limit = hasTopic
+    ? ''
+    : ' Slow and failed writes could not be tried, so it may still lose records in those cases.';
+  const summary = `it ${harm} none of ${counted(trial.progress.arrivedCount, 'record')} in ${counted(named('met').length, 'experiment')}.${limit}`;
+  return { verdict: 'PASS', cause: null, summary, timeline: [], remedy: null };
+}
+
+/** Every stage has a run of chaos, which measures the commit interval and records the history of each record. */
+async function runStage(
+  trial: Trial,
+  name: Stage,
+): Promise<Omit<ExperimentResult, 'name'> & { finding: Finding | null }> {
+  const own: Partial<Record<Stage, (trial: Trial) => Promise<Outcome>>> = {
+    'no-faults': async () => {
+      await warmUp(trial);
+      await trial.until(async () => (await trial.backend('chaosStatus', {})).run?.commitIntervalMs !== null);
+      return { isMet: true, description: 'The service processed input and committed in every partition.' };
+    },
+    'crash-after-commit': crashAfterCommit,
+    'instance-restart': restartInstance,
+  };
+  if (name !== 'no-faults') trial.step = name;
+  const { killTime } = trial.service;
+  const experiments = name in own ? [] : [name as ChaosExperimentName];
+  const { id } = await trial.backend('startChaos', { experiments, crash: true });
+  const { isMet, description } = await (own[name]?.(trial) ?? directed(trial, id));
+  const violation = await settle(trial, { hasCrashed: trial.service.killTime !== killTime });
+  trial.pace!.isMeasuring = false;
+  trial.commitIntervalMs = (await trial.backend('stopChaos', { id })).commitIntervalMs;
+  if (violation === null) return { state: isMet ? 'met' : 'missed', description, finding: null };
+  return { state: 'failed', description, finding: await failure(trial, name, violation) };
+}
+
+async function directed(trial: Trial, id: string): Promise<Outcome> {
+  const { backend } = trial;
+  let report!: ChaosReport;
+  await trial.until(async () => {
+    const { moment } = await backend('waitForCrash', { id, timeoutMs: 0 });
+    if (moment !== null) {
+      await trial.crash();
+      await backend('finishCrash', { id, number: moment.number });
+    }
+    report = await backend('describeChaos', { id });
+    trial.commitIntervalMs = report.commitIntervalMs;
+    return report.experiments[0]!.state !== 'pending';
+  });
+  // An experiment that is still pending must not strike while its outcome is judged.
+  if (report.experiments[0]!.state === 'pending') report = await backend('stopChaos', { id });
+  const { state, description } = report.experiments[0]!;
+  return { isMet: state === 'met', description };
+}

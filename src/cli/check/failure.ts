@@ -1,0 +1,73 @@
+/** Explains a FAIL: what was observed, one record's timeline, and the remedy. */
+import { placeName } from '../../toolkit/client/delivery/ledger.ts';
+import { shownId } from '../../toolkit/client/delivery/record-ids.ts';
+import { remedyFor } from '../../toolkit/control-api/advice/remedies.ts';
+import { explainDelivery } from '../../toolkit/control-api/delivery/explain-delivery.ts';
+import type { ChaosExperimentName } from '../../toolkit/public/chaos.ts';
+import type { Violation } from './settle.ts';
+import type { Trial } from './trial.ts';
+import type { Finding } from './verdict.ts';
+
+export type Stage = ChaosExperimentName | 'no-faults' | 'crash-after-commit' | 'instance-restart';
+
+const VERBS = { lost: 'loses', repeated: 'repeats', reordered: 'reorders' };
+const OCCASIONS: Record<Stage, string> = {
+  'no-faults': 'without any fault',
+  'commit-overtakes-output': 'when its output is acknowledged late',
+  'crash-before-commit': 'when it crashes before a commit',
+  'crash-after-commit': 'when it crashes after a commit',
+  'lost-write-response': 'when the response to a write is lost',
+  'retriable-write-error': 'when a write gets a retriable error',
+  'rebalance-in-flight': 'when its group rebalances',
+  'instance-restart': 'when an instance is restarted',
+  'leader-change': 'when a partition gets a new leader',
+};
+
+export async function failure(
+  trial: Trial,
+  stage: Stage,
+  { kind, count, total, example }: Violation,
+): Promise<Finding> {
+  const observed =
+    kind === 'lost' && stage === 'commit-overtakes-output'
+      ? 'it commits offsets before its output is acknowledged'
+      : `it ${VERBS[kind]} records ${OCCASIONS[stage]}`;
+  const { timelines } = await explainDelivery(trial.session, [example]);
+  return {
+    verdict: 'FAIL',
+    cause: stage,
+    summary: `${observed}: ${count} of ${total} ${kind}.`,
+    timeline: [
+      `Record ${shownId(example.id)} (${placeName(example.input)}) was ${kind}:`,
+      ...(timelines[0]?.lines ?? []).map((line) => `  ${line}`),
+    ],
+    remedy: await remedyOf(trial, stage, kind),
+  };
+}
+
+async function remedyOf(
+  { backend, clients, progress, command }: Trial,
+  stage: Stage,
+  kind: Violation['kind'],
+): Promise<string> {
+  if (kind === 'reordered') {
+    return 'Wait for the output of a record before writing the next one with its key. If the order does not matter, pass --no-ordered.';
+  }
+  const consumerIds = progress.groups.flatMap(({ members }) => members.map(({ clientId }) => clientId));
+  // The remedies of the libraries are about their producers.
+  const client =
+    command.delivery.to.length === 0
+      ? null
+      : (clients.find(({ clientId }) => consumerIds.includes(clientId)) ?? clients[0]);
+  if (kind === 'repeated') return remedyFor('repeated', client);
+  const causes = (await backend('advice', {})).filter((each) =>
+    ['acks-below-all', 'sequence-reused'].includes(each.kind),
+  );
+  return [
+    ...(stage === 'no-faults'
+      ? ['If it skips such records on purpose, exclude them with --filter, or name the topic that gets them.']
+      : []),
+    remedyFor('commit-overtakes-output', client),
+    ...new Set(causes.map(({ remedy }) => remedy)),
+  ].join(' ');
+}

@@ -1,0 +1,60 @@
+/** The experiments that only the owner of the service's processes can run. */
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import { hasArrived, isBelow } from './progress.ts';
+import type { Trial } from './trial.ts';
+
+export interface Outcome {
+  readonly isMet: boolean;
+  readonly description: string;
+}
+
+const WAITS = 20;
+const WAIT_MS = 50;
+/** A service within these limits gets extra input, so that it is busy when it commits. */
+const FAST = { gapMs: 1000, backlog: 8 };
+
+/** Output outside Kafka cannot be held, but it may still be missing at the moment of a commit. */
+export async function crashAfterCommit(trial: Trial): Promise<Outcome> {
+  const { backend, feeder } = trial;
+  const before = trial.progress.committed;
+  const hasCrashed = await trial.until(async ({ cases, committed, backlog, groups }) => {
+    let isDue = cases.some((each) => isBelow(each.input, committed) && !hasArrived(each));
+    const isFast = trial.pace!.longestGapMs < FAST.gapMs && backlog < FAST.backlog;
+    const { id } = await backend('addFault', {
+      api: 'OffsetCommit',
+      when: 'after',
+      hold: true,
+      ...(groups.length === 1 && { group: groups[0]!.id }),
+    });
+    for (let wait = 0; wait < WAITS && !isDue; wait++) {
+      if (isFast) await feeder.feed(1);
+      isDue = await backend('waitForFault', { id, timeoutMs: WAIT_MS }).then(Boolean, (error: unknown) => {
+        if (error instanceof TestkitError && error.code === 'OTTLA_TIMEOUT') return false;
+        throw error;
+      });
+    }
+    if (isDue) await trial.crash();
+    await backend('removeFault', { id });
+    return isDue;
+  });
+  await trial.until(() => true);
+  return hasCrashed && [...trial.progress.committed].some(([name, offset]) => offset > (before.get(name) ?? 0))
+    ? { isMet: true, description: 'The service was killed just after it had committed new offsets.' }
+    : { isMet: false, description: 'The service committed no new offsets.' };
+}
+
+export async function restartInstance(trial: Trial): Promise<Outcome> {
+  const { instances } = trial.command.flags;
+  const isWhole = () =>
+    trial.progress.isStable && trial.progress.groups.some(({ members }) => members.length >= instances);
+  if (!(await trial.until(isWhole))) return { isMet: false, description: `No group had ${instances} members.` };
+  const before = trial.progress.memberIds;
+  await trial.feeder.feed(2);
+  await trial.service.stop(0);
+  return (await trial.until(({ memberIds }) => isWhole() && memberIds.some((id) => !before.includes(id))))
+    ? {
+        isMet: true,
+        description: 'One instance got SIGTERM while input arrived, and its replacement joined the group.',
+      }
+    : { isMet: false, description: 'The replacement of a stopped instance did not join the group.' };
+}

@@ -1,0 +1,90 @@
+/** The records from which the check makes its input. */
+import { errorMessage } from '../../base/error-text.ts';
+import { quoted } from '../../base/phrases.ts';
+import { invalid } from '../../toolkit/client/delivery/comparison.ts';
+import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
+import { type Json, JsonNumber, parseExactJson, printExactJson } from '../../toolkit/json/exact-json.ts';
+import type { ProduceOptions } from '../../toolkit/public/schemas.ts';
+import { asUtf8 } from '../client/input-encoding.ts';
+import { splitJson } from '../client/json-input.ts';
+import { recordParser } from '../client/record-input.ts';
+import type { CheckArguments } from './check-arguments.ts';
+
+export interface Sample {
+  /** Names the sample in an error message. */
+  readonly name: string;
+  withId(id: string): EncodedRecord;
+}
+
+type Flags = CheckArguments['flags'];
+
+const PLACEHOLDER = '{id}';
+const SAMPLES_MAX = 1000;
+const DEPTH_MAX = 100;
+
+export async function readSamples(flags: Flags, schemas: ProduceOptions): Promise<Sample[]> {
+  const { input, value = '{"id":"{id}"}', header = [] } = flags;
+  const parse = recordParser({ ...schemas, header, json: input !== undefined });
+  const samples: Sample[] = [];
+  const add = (piece: Buffer, name: string): void => {
+    const record = parse(piece, name);
+    if (record !== null) samples.push({ name, withId: (id) => withId(record, id, flags) });
+  };
+  if (input === undefined) add(Buffer.from(value), '--value');
+  else {
+    try {
+      const stream = process.getBuiltinModule('node:fs').createReadStream(input);
+      const { pieces, isArray } = await splitJson(asUtf8(stream, { isJson: true }));
+      let index = 0;
+      for await (const group of pieces) {
+        for (const piece of group) add(piece, isArray ? `records[${index++}]` : `line ${++index}`);
+        if (samples.length > SAMPLES_MAX) throw invalid(`it has more than ${SAMPLES_MAX} records. A few are enough.`);
+      }
+    } catch (error) {
+      throw invalid(`Cannot read --input ${quoted(input)}: ${errorMessage(error)}`);
+    }
+  }
+  if (samples.length === 0) throw invalid(`${input === undefined ? '--value' : quoted(input)} holds no record.`);
+  return samples;
+}
+
+/** A sample is sent many times, so the part that identifies it is replaced even if it has no placeholder. */
+function withId(sample: EncodedRecord, id: string, flags: Flags): EncodedRecord {
+  const filled = (bytes: Buffer | null): Buffer | null =>
+    bytes && Buffer.from(bytes.toString('latin1').replaceAll(PLACEHOLDER, id), 'latin1');
+  const isKeyTheId = (flags.id ?? 'key') === 'key' && flags.idHeader === undefined;
+  const ownKey = isKeyTheId && !sample.key?.includes(PLACEHOLDER) ? null : sample.key;
+  const key = filled(flags.key === undefined ? ownKey : Buffer.from(flags.key)) ?? Buffer.from(id);
+  const headers = sample.headers
+    .filter(([name, bytes]) => name !== flags.idHeader || bytes?.includes(PLACEHOLDER))
+    .map(([name, bytes]) => [name, filled(bytes)] as const);
+  if (flags.idHeader !== undefined && !headers.some(([name]) => name === flags.idHeader)) {
+    headers.push([flags.idHeader, Buffer.from(id)]);
+  }
+  const path = /^value\.([\w.]+)$/.exec(flags.id ?? '')?.[1]?.split('.');
+  const { value } = sample;
+  return {
+    key,
+    headers,
+    value: path && value?.includes(PLACEHOLDER) === false ? withField(value, path, id) : filled(value),
+  };
+}
+
+/** Leaves a value without that field as it is. The comparison then reports that it has no ID. */
+function withField(value: Buffer, path: readonly string[], id: string): Buffer {
+  let root: Json;
+  try {
+    root = parseExactJson(value.toString(), { depthMax: DEPTH_MAX });
+  } catch {
+    return value;
+  }
+  let parent: Json | undefined = root;
+  for (const name of path.slice(0, -1)) parent = parent instanceof Map ? parent.get(name) : undefined;
+  const field = path.at(-1)!;
+  if (!(parent instanceof Map && parent.has(field))) return value;
+  const old = parent.get(field);
+  // A service may parse a UUID, so it stays one.
+  const prefix = typeof old === 'string' && /^\w{8}(-\w{4}){3}-\w{12}$/.test(old) ? old.slice(0, -id.length) : '';
+  parent.set(field, old instanceof JsonNumber ? new JsonNumber(id) : prefix + id);
+  return Buffer.from(printExactJson(root));
+}

@@ -1,0 +1,122 @@
+/** The processes of the service under test. An instance that exits is started again, as an orchestrator would do. */
+import { once } from 'node:events';
+import { stripVTControlCharacters } from 'node:util';
+import { pause } from '../../base/abortable-waits.ts';
+import { quoted, shortened } from '../../base/phrases.ts';
+import type { Session } from '../../toolkit/control-api/session.ts';
+import { IS_WINDOWS, ProcessTree } from '../run/process-tree.ts';
+import { Inconclusive } from './verdict.ts';
+
+const OUTPUT_LENGTH_MAX = 16_384;
+const OUTPUT_LINES = 20;
+const LINE_LENGTH_MAX = 500;
+const POLL_MS = 20;
+const GRACE_MS = 10_000;
+
+export class Service {
+  /** How often the service has exited by itself. */
+  exitCount = 0;
+  lastExit = '';
+  /** When all instances were last dead, in milliseconds since the epoch. */
+  killTime = 0;
+  readonly #session: Session;
+  readonly #words: readonly string[];
+  readonly #environment: NodeJS.ProcessEnv;
+  readonly #trees: (ProcessTree | null)[];
+  #output = '';
+
+  constructor(session: Session, words: readonly string[], environment: NodeJS.ProcessEnv, instances: number) {
+    this.#session = session;
+    this.#words = words;
+    this.#environment = environment;
+    this.#trees = Array.from({ length: instances }, () => null);
+  }
+
+  get lastLines(): string[] {
+    const lines = stripVTControlCharacters(this.#output)
+      .replaceAll('\t', '  ')
+      .split(/[\r\n]+/);
+    return lines
+      .filter((line) => line.trim() !== '')
+      .slice(-OUTPUT_LINES)
+      .map((line) => shortened(line, LINE_LENGTH_MAX));
+  }
+
+  async keepRunning(): Promise<void> {
+    for (const [index, tree] of this.#trees.entries()) {
+      if (tree !== null) {
+        if (!hasExited(tree)) continue;
+        this.exitCount++;
+        this.lastExit = tree.child.signalCode ?? `code ${tree.child.exitCode}`;
+        await this.#end(index);
+      }
+      await this.#start(index);
+    }
+  }
+
+  /** The signals are sent before this returns. */
+  async kill(): Promise<void> {
+    await Promise.all(this.#trees.map((_, index) => this.#end(index)));
+    this.killTime = this.#session.clock.nowMs();
+  }
+
+  /** Stops one instance as a deployment does: with SIGTERM, and with SIGKILL after a grace period. */
+  async stop(index: number): Promise<void> {
+    const tree = this.#trees[index];
+    if (!tree) return;
+    tree.signal('SIGTERM');
+    await this.#hasEnded(tree);
+    await this.#end(index);
+  }
+
+  async #start(index: number): Promise<void> {
+    // Python would otherwise keep its last lines in a buffer when it is killed.
+    const env = { PYTHONUNBUFFERED: '1', ...this.#environment, OTTLA_INSTANCE: String(index) };
+    // Standard input stays open, because some services run until it ends.
+    const tree = new ProcessTree(this.#words, { env, stdio: 'pipe', detached: !IS_WINDOWS });
+    await once(tree.child, 'spawn').catch(({ code }: NodeJS.ErrnoException) => {
+      const problem = `${quoted(this.#words[0]!)} cannot be run (${code === 'ENOENT' ? 'command not found' : code})`;
+      throw new Inconclusive(
+        'never-connected',
+        `${problem}. Check its name and permissions. For shell syntax, use sh -c.`,
+      );
+    });
+    this.#trees[index] = tree;
+    const append = (text: string): void => {
+      this.#output = (this.#output + text).slice(-OUTPUT_LENGTH_MAX);
+    };
+    tree.child.on('error', ({ message }) => append(`${message}\n`));
+    for (const stream of [tree.child.stdout, tree.child.stderr]) stream?.setEncoding('utf8').on('data', append);
+  }
+
+  async #end(index: number): Promise<void> {
+    const tree = this.#trees[index];
+    if (!tree) return;
+    // Stopped processes cannot react to each other's death with a clean shutdown.
+    if (!IS_WINDOWS) tree.signal('SIGSTOP');
+    if (!(await this.#hasEnded(tree, 'SIGKILL'))) throw survived();
+    tree.release();
+    this.#trees[index] = null;
+  }
+
+  async #hasEnded(tree: ProcessTree, signal?: NodeJS.Signals): Promise<boolean> {
+    const { clock } = this.#session;
+    for (const deadlineMs = clock.monotonicMs() + GRACE_MS; !hasExited(tree) || tree.members().length > 0; ) {
+      if (clock.monotonicMs() > deadlineMs) return false;
+      if (signal !== undefined) tree.signal(signal);
+      await pause(this.#session, POLL_MS);
+    }
+    return true;
+  }
+}
+
+export function survived(): Inconclusive {
+  return new Inconclusive(
+    'survived-kill',
+    'it survived a kill, and may still be running. Run the service itself, not a command that hands it to a daemon such as Docker or Gradle.',
+  );
+}
+
+function hasExited({ child }: ProcessTree): boolean {
+  return (child.exitCode ?? child.signalCode) !== null;
+}

@@ -1,0 +1,126 @@
+/** Keeps the service running and supplied with input while the check waits for something. */
+import { pause } from '../../base/abortable-waits.ts';
+import { counted } from '../../base/phrases.ts';
+import type { Session } from '../../toolkit/control-api/session.ts';
+import type { ConnectedClient } from '../../toolkit/public/clients.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { GroupDetails } from '../../toolkit/public/groups.ts';
+import type { Backend } from '../../toolkit/public/operations.ts';
+import type { TemporaryBroker } from '../run/temporary-broker.ts';
+import type { CheckArguments } from './check-arguments.ts';
+import { Feeder, type Offsets } from './feeder.ts';
+import { listIds } from './ids-command.ts';
+import type { Pace } from './pace.ts';
+import { Progress } from './progress.ts';
+import { Service, survived } from './service.ts';
+import { Inconclusive } from './verdict.ts';
+
+const POLL_MS = 150;
+const EXITS_MAX = 5;
+/** The broker may notice a closed connection only when it has responded to a request that it holds. */
+const DISCONNECT_MS = 10_000;
+
+export class Trial {
+  readonly session: Session;
+  readonly backend: Backend;
+  readonly command: CheckArguments;
+  readonly service: Service;
+  readonly feeder: Feeder;
+  /** Earlier inputs are not judged. */
+  startOffsets: Offsets = new Map();
+  /** No input is written while this is null. */
+  pace: Pace | null = null;
+  progress: Progress;
+  /** The service's clients when it was last connected. */
+  clients: readonly ConnectedClient[] = [];
+  /** Whether a connection from before the latest kill is still open. */
+  hasOldConnection = false;
+  commitIntervalMs: number | null = null;
+  step = 'starting the service';
+  readonly #environment: NodeJS.ProcessEnv;
+  #idsFailure: Inconclusive | null = null;
+
+  constructor(session: Session, { backend, environment }: TemporaryBroker, command: CheckArguments) {
+    this.session = session;
+    this.backend = backend;
+    this.command = command;
+    this.#environment = environment;
+    this.service = new Service(session, command.words, environment, command.flags.instances);
+    this.feeder = new Feeder(session);
+    this.progress = new Progress(session, command.delivery, []);
+  }
+
+  /** Returns false if the service has stopped working on the input that it had when the wait began. */
+  async until(isDone: (progress: Progress) => boolean | Promise<boolean>, extraMs = 0): Promise<boolean> {
+    const { session, service, feeder } = this;
+    const offsets = new Map(feeder.endOffsets);
+    for (let last = { work: -1, timeMs: 0, exitCount: 0 }; ; await pause(session, POLL_MS)) {
+      await service.keepRunning();
+      await this.#observe();
+      if (this.#idsFailure === null && (await isDone(this.progress))) return true;
+      const [work, timeMs] = [this.progress.workBelow(offsets), session.clock.monotonicMs()];
+      if (work > last.work) last = { work, timeMs, exitCount: service.exitCount };
+      const exits = service.exitCount - last.exitCount;
+      const isLate = timeMs - last.timeMs > this.command.flags.timeout + 2 * (this.commitIntervalMs ?? 0) + extraMs;
+      if (exits >= (isLate ? 2 : EXITS_MAX)) throw this.#crashLoop();
+      if (isLate && this.#idsFailure !== null) throw this.#idsFailure;
+      if (isLate) return false;
+      const count = this.pace?.take(this.progress, timeMs) ?? 0;
+      if (count > 0) await feeder.feed(count);
+    }
+  }
+
+  async groups(): Promise<GroupDetails[]> {
+    const described = (await this.backend('listGroups', {})).map(({ id }) =>
+      this.backend('describeGroup', { group: id }).catch(ignoreMissing),
+    );
+    return (await Promise.all(described)).flat();
+  }
+
+  /** Kills every instance. The next wait starts them again. */
+  async crash(): Promise<void> {
+    await this.service.kill();
+    // The new processes would otherwise wait for the sessions of the old ones to time out.
+    for (const { id: group, members } of await this.groups()) {
+      for (const { memberId } of members) await this.backend('expireMember', { group, memberId }).catch(ignoreMissing);
+    }
+  }
+
+  async #observe(): Promise<void> {
+    const { session, service } = this;
+    const { delivery, flags } = this.command;
+    const clients = (await this.backend('listClients', {})).clients.filter(
+      ({ softwareName }) => softwareName !== 'ottla',
+    );
+    if (clients.length > 0) this.clients = clients;
+    this.hasOldConnection = clients.some(({ connectedTime }) => connectedTime < service.killTime);
+    if (this.hasOldConnection && session.clock.nowMs() - service.killTime > DISCONNECT_MS) throw survived();
+    // The commits are read before the outputs, so that a commit never seems to have come first.
+    const progress = new Progress(session, delivery, await this.groups());
+    if (this.pace !== null) {
+      const ids =
+        flags.idsCommand === undefined ? [] : await listIds(flags.idsCommand, this.#environment, flags.timeout);
+      this.#idsFailure = ids instanceof Inconclusive ? ids : null;
+      if (ids instanceof Inconclusive) return;
+      await progress.read(this.startOffsets, ids);
+    }
+    this.progress = progress;
+  }
+
+  #crashLoop(): Inconclusive {
+    const exits = `it exited ${counted(this.service.exitCount, 'time')}, last with ${this.service.lastExit}.`;
+    if (this.clients.length === 0 && this.pace === null)
+      return new Inconclusive('never-connected', `it never connected: ${exits}`);
+    if (this.pace === null) return new Inconclusive('crashes', `it crashes before it gets any input: ${exits}`);
+    if (!this.pace.isMeasuring) return new Inconclusive('crashes', `it keeps crashing after ${this.step}: ${exits}`);
+    return new Inconclusive(
+      'crashes',
+      `it crashes on the input: ${exits} Describe valid input with --value or --input.`,
+    );
+  }
+}
+
+function ignoreMissing(error: unknown): [] {
+  if (error instanceof TestkitError && error.code === 'OTTLA_NOT_FOUND') return [];
+  throw error;
+}

@@ -1,0 +1,33 @@
+// A service that copies "orders" to "paid" or to a file. Its arguments select its habits.
+const { appendFileSync } = require('node:fs');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { Kafka, logLevel } = require('kafkajs');
+
+const has = (habit) => process.argv.includes(habit);
+const kafka = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(','), logLevel: logLevel.ERROR });
+const producer = kafka.producer(has('fragile') ? { retry: { retries: 0 } } : {});
+const consumer = kafka.consumer({ groupId: 'billing' });
+
+async function write({ key, value, headers }) {
+  if (has('slow')) await sleep(600);
+  if (has('file')) return appendFileSync('ids', `${key}\n`);
+  await producer.send({ topic: 'paid', messages: [{ key: has('rekeys') ? 'other' : key, value, headers }] });
+}
+
+async function eachMessage({ message }) {
+  if (has('crashes') || (has('avro') && message.value[0] !== 0)) {
+    console.error('\x1b[31mcannot parse the order');
+    process.exit(3);
+  }
+  if (has('hangs')) await sleep(600_000);
+  if (message.value.includes('skip')) return;
+  const written = write(message).catch(() => has('swallows') || process.exit(1));
+  if (!has('hasty')) await written;
+}
+
+(async () => {
+  appendFileSync('pids', `${process.pid}\n`);
+  await producer.connect();
+  await consumer.subscribe({ topic: has('elsewhere') ? 'paid' : 'orders' });
+  await consumer.run({ eachMessage, autoCommit: !has('uncommitted') });
+})();
