@@ -12,8 +12,10 @@ const OUTAGES = {
   'write-error': { error: 'NOT_ENOUGH_REPLICAS' },
 } as const;
 
-/** kafkajs has the longest limited retries, which take about 10 seconds. */
+/** kafkajs has the longest limited retries, which take a random time of about 10 seconds. */
 const OUTAGE_MS = 20_000;
+/** A faulty service ends the outage with its commit, so it gets enough time for a busy machine. */
+const FAULTY_OUTAGE_MS = 120_000;
 
 /**
  * Blocks the output of three orders until the service commits one of them or `outageMs` has passed, and returns the orders that
@@ -77,7 +79,12 @@ for (const [index, library] of LIBRARIES.entries()) {
     for (const { form, losesOn, commitIntervalMs } of variantsOf(library)) {
       const outages = Object.entries(OUTAGES).filter(([name]) => losesOn === null || losesOn === name);
       test.for(outages)(`${form} loses ${losesOn ? 'records' : 'nothing'} after a %s`, async ([, rule], { expect }) => {
-        const lost = await lostOrders(toolsOf(service), form, rule, OUTAGE_MS + commitIntervalMs);
+        const lost = await lostOrders(
+          toolsOf(service),
+          form,
+          rule,
+          losesOn ? FAULTY_OUTAGE_MS : OUTAGE_MS + commitIntervalMs,
+        );
         if (losesOn === null) expect(lost).toEqual([]);
         else expect(lost).toContain('a');
       });
@@ -85,9 +92,10 @@ for (const [index, library] of LIBRARIES.entries()) {
 
     if (library !== 'spring') return;
     test('get() survives rejected writes only with unlimited attempts', async ({ expect }) => {
-      const lostBy = (form: string) => lostOrders(toolsOf(service), form, { error: 'INVALID_RECORD' }, OUTAGE_MS);
-      expect(await lostBy('default-error-handler')).toContain('a');
-      expect(await lostBy('safe')).toEqual([]);
+      const lostBy = (form: string, outageMs: number) =>
+        lostOrders(toolsOf(service), form, { error: 'INVALID_RECORD' }, outageMs);
+      expect(await lostBy('default-error-handler', FAULTY_OUTAGE_MS)).toContain('a');
+      expect(await lostBy('safe', OUTAGE_MS)).toEqual([]);
     });
   });
 }
