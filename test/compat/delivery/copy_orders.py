@@ -2,8 +2,9 @@
 
 import os
 import sys
+from contextlib import suppress
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaException, Producer
 
 is_careful = sys.argv[1] == "latest"
 client = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
@@ -20,4 +21,5 @@ while True:
             producer.produce("paid", order.value(), order.key())
     if is_careful and any(not order.error() for order in orders):
         producer.flush()
-        consumer.commit()
+        with suppress(KafkaException):
+            consumer.commit(asynchronous=False)

@@ -89,13 +89,12 @@ export class Experiments {
 
   /** Returns the fault with which the current experiment would meet this request's work. */
   aim(sighting: Sighting): Effect | null {
-    const name = this.#current;
+    const name = this.plan.isChosen ? this.#current : this.#unscheduled;
     if (name === undefined || name === HOLD || !this.#meetsWork(name, sighting)) return null;
     if (name === 'rebalance-in-flight')
       return sighting.api === 'Heartbeat'
         ? { kind: 'rebalance', error: 'REBALANCE_IN_PROGRESS' }
         : { kind: 'expire-member' };
-    if (!this.plan.isChosen) return null;
     if (name === 'crash-before-commit') return { kind: 'crash', when: 'before' };
     if (name === 'lost-write-response') return { kind: 'lost-response', when: 'after', disconnect: true };
     return name === 'leader-change' ? { kind: name } : NOT_LEADER;
@@ -119,6 +118,12 @@ export class Experiments {
 
   get #current(): ChaosExperimentName | undefined {
     return this.plan.names.find((name) => (name === HOLD ? (this.hold?.isActive ?? true) : !this.#met.has(name)));
+  }
+
+  /** The one experiment that no opening fault carries out. It must not take the commit that the first crash needs. */
+  get #unscheduled(): ChaosExperimentName | undefined {
+    if (!this.#met.has('crash-before-commit')) return undefined;
+    return this.plan.names.find((name) => name === 'rebalance-in-flight' && !this.#met.has(name));
   }
 
   #meetsWork(name: ChaosExperimentName, sighting: Sighting): boolean {

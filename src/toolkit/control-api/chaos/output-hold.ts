@@ -3,7 +3,8 @@ import type { ChaosExperiment } from '../../public/chaos.ts';
 import type { Sighting } from './sighting.ts';
 
 /** Most clients commit every 5 seconds by default. */
-const UNMEASURED_HOLD_MS = 7500;
+const USUAL_INTERVAL_MS = 5000;
+const SEEDED_HOLD_MS_MIN = 7500;
 /** A commit can be this late on a busy machine. */
 const MARGIN_MS = 3000;
 /** These stay below the defaults of request.timeout.ms and delivery.timeout.ms. */
@@ -33,11 +34,11 @@ export class OutputHold {
     this.first = first;
     this.#startMs = start.nowMs;
     this.#isChosen = start.isChosen;
-    this.#intervalMs = start.intervalMs ?? 0;
+    this.#intervalMs = start.intervalMs ?? USUAL_INTERVAL_MS;
     const wantedMs = this.#intervalMs + MARGIN_MS;
     this.#limitMs = start.isChosen
       ? Math.min(wantedMs, HOLD_MS_MAX.chosen)
-      : Math.min(Math.max(wantedMs, UNMEASURED_HOLD_MS), HOLD_MS_MAX.seeded);
+      : Math.min(Math.max(wantedMs, SEEDED_HOLD_MS_MIN), HOLD_MS_MAX.seeded);
   }
 
   get isActive(): boolean {
