@@ -99,7 +99,7 @@ const PARTS = {
   commands: [
     'cli/(client/(?!command-names).*|completion|control-commands|format-command|scram-argument)',
     'net/wait-until-serving',
-    'cli/(acl-file|schema-file)',
+    'local/(acl-file|schema-file)',
     'npm/get-east-asian-width',
   ],
   'kafka-tools': ['cli/kafka-tools/(?!tool-names).*'],
@@ -111,7 +111,7 @@ const PARTS = {
   check: ['cli/check'],
   supervisor: ['cli/cluster'],
   managed: ['cli/managed/(?!managed-arguments).*'],
-  cli: ['main', 'cli', 'npm'],
+  cli: ['main', 'cli', 'local/seed-files', 'npm'],
   cluster: [
     'local/(local-cluster|local-broker|cluster-.*|embedded-links|own-connections|pausable-platform)',
     'net/(free-ports|severable-network|node-connection)',

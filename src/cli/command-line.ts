@@ -11,6 +11,7 @@ import { parseTopicSpec, type TopicSpec } from '../config/sources/topic-spec.ts'
 import { BROKERS_MAX } from '../local/cluster-layout.ts';
 import type { SecurityOptions } from '../local/local-security.ts';
 import type { Project } from '../local/project/project.ts';
+import type { SeedArgument } from '../local/seed-files.ts';
 import { DEFAULT_METADATA_VERSION, metadataVersionLevel, releaseChoices, releaseOf } from '../metadata/features.ts';
 import { EMULATE_RELEASE, expectedRelease, parseRelease } from '../releases/emulation/emulated-release.ts';
 import type { Partitioner } from '../toolkit/public/schemas.ts';
@@ -27,7 +28,7 @@ import { addRunCommand, type RunArguments } from './run/run-arguments.ts';
 import type { Selector } from './running-brokers.ts';
 import { collectSchema, type SchemaArgument } from './schema-arguments.ts';
 import { parseSecurityArguments, type SecurityArguments } from './security-arguments.ts';
-import { collectSeed, parsePartitioner, type SeedArgument } from './seed-arguments.ts';
+import { collectSeed, parsePartitioner } from './seed-arguments.ts';
 import type { StartupChaos } from './startup-chaos.ts';
 import {
   adviceForArgument,

@@ -1,8 +1,8 @@
 /** Parses `--schema subject=file`, and reads the files. */
 import { InvalidArgumentError } from 'commander';
+import { readSchemaFile } from '../local/schema-file.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
 import type { StartupSchema } from '../toolkit/control-api/seeds/startup-schemas.ts';
-import { readSchemaFile } from './schema-file.ts';
 
 export interface SchemaArgument {
   readonly subject: string;

@@ -3,9 +3,11 @@
 import { runToCompletion } from '../base/steps.ts';
 import { authorizerSettings } from '../config/definitions/authorizer-settings.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { readAclFile } from '../local/acl-file.ts';
 import { invalidOption } from '../local/checked-options.ts';
 import { mergedBy } from '../local/project/project-option.ts';
 import { schemasOption } from '../local/schemas-option.ts';
+import { readSeeds } from '../local/seed-files.ts';
 import { loadSnapshotFile } from '../local/snapshot-file.ts';
 import { usedDirectory } from '../local/snapshot-option.ts';
 import { seedsOf, startupOfCopy } from '../local/start-options.ts';
@@ -16,10 +18,9 @@ import type { Seed } from '../toolkit/control-api/seeds/seed.ts';
 import type { StartupSchema } from '../toolkit/control-api/seeds/startup-schemas.ts';
 import { fittedTo } from '../toolkit/control-api/snapshots/copy-snapshot.ts';
 import type { Acl } from '../toolkit/public/security.ts';
-import { readAclFile } from './acl-file.ts';
 import type { StartCommand } from './command-line.ts';
 import { readSchemas } from './schema-arguments.ts';
-import { readSeeds, withSeedTopics } from './seed-arguments.ts';
+import { withSeedTopics } from './seed-arguments.ts';
 import { startTopics } from './start-config.ts';
 
 /** Reads the files. `directories` is empty if the brokers are ephemeral. Throws a StartError. */

@@ -2,11 +2,11 @@
 import type { Command } from 'commander';
 import { counted } from '../../base/phrases.ts';
 import { runToCompletion } from '../../base/steps.ts';
+import { ACL_FILE_BYTES_MAX, parseAclFile, readAclFile } from '../../local/acl-file.ts';
 import { likelyMistake } from '../../toolkit/control-api/security/acl-mistakes.ts';
 import { type Expansion, expandRules, invalid } from '../../toolkit/control-api/security/acl-rules.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Acl } from '../../toolkit/public/security.ts';
-import { ACL_FILE_BYTES_MAX, parseAclFile, readAclFile } from '../acl-file.ts';
 import {
   type AclFlags,
   addRuleFlags,

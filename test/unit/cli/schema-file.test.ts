@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseSchemaFile, readSchemaFile } from '../../../src/cli/schema-file.ts';
+import { parseSchemaFile, readSchemaFile } from '../../../src/local/schema-file.ts';
 
 const TEXT = '\n// Größe\nsyntax = "proto3";\nmessage A {}';
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');

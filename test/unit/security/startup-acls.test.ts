@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { parseAclFile } from '../../../src/cli/acl-file.ts';
 import { Broker } from '../../../src/index.ts';
+import { parseAclFile } from '../../../src/local/acl-file.ts';
 import { sendOne } from '../../support/clients/secured-client.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 

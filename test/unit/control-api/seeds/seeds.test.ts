@@ -1,7 +1,8 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { collectSeed, readSeeds } from '../../../../src/cli/seed-arguments.ts';
+import { collectSeed } from '../../../../src/cli/seed-arguments.ts';
 import { Broker } from '../../../../src/index.ts';
+import { readSeeds } from '../../../../src/local/seed-files.ts';
 import { recordName } from '../../../../src/toolkit/control-api/seeds/seed.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
 import { numbered, texts } from '../../client/records/scenarios.ts';
