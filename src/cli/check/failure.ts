@@ -1,6 +1,7 @@
 /** Explains a FAIL: what was observed, one record's timeline, and the remedy. */
 import { placeName } from '../../toolkit/client/delivery/ledger.ts';
 import { shownId } from '../../toolkit/client/delivery/record-ids.ts';
+import { assignorOf } from '../../toolkit/control-api/advice/libraries.ts';
 import { remedyFor } from '../../toolkit/control-api/advice/remedies.ts';
 import { explainDelivery } from '../../toolkit/control-api/delivery/explain-delivery.ts';
 import type { ChaosExperimentName } from '../../toolkit/public/chaos.ts';
@@ -46,7 +47,7 @@ export async function failure(
 }
 
 async function remedyOf(
-  { backend, clients, progress, command }: Trial,
+  { backend, clients, progress, command, session }: Trial,
   stage: Stage,
   kind: Violation['kind'],
 ): Promise<string> {
@@ -60,6 +61,10 @@ async function remedyOf(
       ? null
       : (clients.find(({ clientId }) => consumerIds.includes(clientId)) ?? clients[0]);
   if (kind === 'repeated') return remedyFor('repeated', client);
+  const assignor = await assignorOf(
+    session,
+    progress.groups.map(({ id }) => id),
+  );
   const causes = (await backend('advice', {})).filter((each) =>
     ['acks-below-all', 'sequence-reused'].includes(each.kind),
   );
@@ -67,7 +72,7 @@ async function remedyOf(
     ...(stage === 'no-faults'
       ? ['If it skips such records on purpose, exclude them with --filter, or name the topic that gets them.']
       : []),
-    remedyFor('commit-overtakes-output', client),
+    remedyFor('commit-overtakes-output', client && { ...client, assignor }),
     ...new Set(causes.map(({ remedy }) => remedy)),
   ].join(' ');
 }

@@ -1,5 +1,8 @@
 /** Recognizes a client's library. The result only selects the words of a remedy, and never decides a verdict. */
 import { rewindsWholeRequest } from '../../../apis/produce/whole-request-rewind.ts';
+import { describeGroupsRequest, describeGroupsResponse } from '../../../wire/schema/describe-groups.ts';
+import { unlessUnreachable } from '../../client/request-errors.ts';
+import type { Session } from '../session.ts';
 
 export interface ClientIdentity {
   readonly clientId: string;
@@ -14,6 +17,7 @@ export interface ClientIdentity {
 export type Library =
   | 'kafkajs'
   | 'nestjs'
+  | 'possibly-nestjs'
   | 'java'
   | 'streams'
   | 'confluent-kafka'
@@ -43,6 +47,18 @@ const DEFAULT_CLIENT_IDS: readonly (readonly [RegExp, Library])[] = [
   [/segmentio\/kafka-go/, 'kafka-go'],
 ];
 
+/** Returns null unless one of the groups is a stable classic group. Only its coordinator names the assignor. */
+export async function assignorOf({ client, cluster }: Session, groups: readonly string[]): Promise<string | null> {
+  const exchange = { request: describeGroupsRequest, response: describeGroupsResponse };
+  const responses = await Promise.all(
+    cluster.brokerIds().map((nodeId) => client.send(nodeId, exchange, { body: { groups } }).catch(unlessUnreachable)),
+  );
+  return (
+    responses.flatMap((response) => response?.body.groups ?? []).find(({ protocolData }) => protocolData)
+      ?.protocolData ?? null
+  );
+}
+
 export function libraryOf({ clientId, softwareName, assignor, produceVersion = -1 }: ClientIdentity): Library {
   if (softwareName && softwareName !== 'unknown') {
     const library = SOFTWARE_NAMES.find(([pattern]) => pattern.test(softwareName))?.[1] ?? 'other';
@@ -50,7 +66,8 @@ export function libraryOf({ clientId, softwareName, assignor, produceVersion = -
   }
   const byDefaultId = DEFAULT_CLIENT_IDS.find(([pattern]) => pattern.test(clientId))?.[1];
   if (byDefaultId !== undefined) return byDefaultId;
-  if (assignor === 'RoundRobinAssigner') return 'kafkajs';
+  // NestJS appends this suffix to the client ID of a microservice.
+  if (assignor === 'RoundRobinAssigner') return clientId.endsWith('-server') ? 'possibly-nestjs' : 'kafkajs';
   // The Writer of kafka-go has no name and no default client ID, but it sends a later version than kafkajs.
   return rewindsWholeRequest(produceVersion) ? 'possibly-kafkajs' : 'unnamed';
 }

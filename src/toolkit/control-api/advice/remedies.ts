@@ -20,6 +20,8 @@ const LOSS: Remedies = {
   principle:
     'Commit the offset of a record only after its output has been acknowledged. If a write fails, retry it, or stop without committing.',
   kafkajs: 'Await producer.send() inside eachMessage, and do not catch its error.',
+  'possibly-nestjs':
+    'In the handler, await producer.send(), or with NestJS lastValueFrom(client.emit(...)), and do not catch its error.',
   nestjs: 'In the handler, await lastValueFrom(client.emit(...)), and do not catch its error.',
   java:
     'Set enable.auto.commit=false, and call commitSync() only after get() has succeeded for every send(). ' +
