@@ -4,6 +4,7 @@ import { pause } from '../../../base/abortable-waits.ts';
 import type { ConnectionContext } from '../../../wire/connection-context.ts';
 import type { OffsetCommitRequest } from '../../../wire/schema/offset-commit.ts';
 import { TestkitError } from '../../public/errors.ts';
+import { CommitWatches } from '../advice/early-commits.ts';
 import { clearHistory, startHistory, stopHistory } from '../delivery/history.ts';
 import { ClientGate, type ClientRequest, type FaultPlan, type FaultSource } from '../faults/client-gate.ts';
 import { subjectsOf, topicNameOf } from '../faults/request-subjects.ts';
@@ -185,7 +186,10 @@ export const leaveRun: NodeOperation<string | null, null> = {
     if (id === null || agentOf(node)?.runId === id) agentOf(node)?.end();
     const participation = node.lasting(Participation);
     if (id === null || participation.assignment?.id === id) participation.assignment = null;
-    if (id === null) clearHistory(node);
+    if (id === null) {
+      clearHistory(node);
+      node.lasting(CommitWatches).all = [];
+    }
     return null;
   },
 };

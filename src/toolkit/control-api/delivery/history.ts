@@ -3,7 +3,6 @@
 import { RecordError } from '../../../wire/records/record-error.ts';
 import type { ProduceRequest, ProduceResponse } from '../../../wire/schema/produce.ts';
 import type { Place, RecordPath } from '../../client/delivery/record-path.ts';
-import { CommitWatches } from '../advice/early-commits.ts';
 import { ReusedSequences } from '../advice/reused-sequences.ts';
 import { ClientGate, type ClientRequest } from '../faults/client-gate.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
@@ -86,7 +85,6 @@ export function stopHistory({ interception: { interceptor } }: TestkitNode): voi
 export function clearHistory(node: TestkitNode): void {
   stopHistory(node);
   node.lasting(History).clear();
-  node.lasting(CommitWatches).all = [];
 }
 
 /** Returns the first observations about each record, or null if the broker has no history of the run. */
