@@ -111,7 +111,7 @@ async function readIds({ input }: Context, path: string): Promise<string[]> {
 async function report(context: Context, check: DeliveryCheck): Promise<void> {
   const { kafka, output } = context;
   let result = await kafka('verifyDelivery', check).catch(asViolation);
-  if (result instanceof TestkitError || result.notes.length > 0)
+  if (result instanceof TestkitError || result.notes.length > 0 || (await hasUnmetExperiments(context)))
     result = await withBrokerDetail(context, check, result);
   if (result instanceof TestkitError) {
     const { code, message, kafkaError } = result;
@@ -123,6 +123,12 @@ async function report(context: Context, check: DeliveryCheck): Promise<void> {
   await output.result(result, [
     `Delivered ${counted(inputs, 'input')} in ${counted(outputs, 'output')}: 0 lost, ${repeated} repeated, ${reordered} reordered, ${excluded} excluded, ${unmatched} unmatched.`,
   ]);
+}
+
+async function hasUnmetExperiments({ http, session }: Context): Promise<boolean> {
+  if (session.client.insight === undefined) return false;
+  const status = await http('chaosStatus', {}).catch(() => null);
+  return status?.run?.experiments?.some(({ state }) => state !== 'met') === true;
 }
 
 type Outcome = DeliveryReport | TestkitError;
