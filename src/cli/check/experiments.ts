@@ -2,14 +2,19 @@
 import { counted } from '../../base/phrases.ts';
 import type { ChaosExperimentName, ChaosReport } from '../../toolkit/public/chaos.ts';
 import { failure, type Stage } from './failure.ts';
-import { crashAfterCommit, type Outcome, restartInstance } from './process-experiments.ts';
+import { crashAfterCommit, type Outcome, restartInstance, writeOutage } from './own-experiments.ts';
 import { settle } from './settle.ts';
 import type { Trial } from './trial.ts';
 import { type ExperimentResult, type Finding, Inconclusive } from './verdict.ts';
 import { warmUp } from './warm-up.ts';
 
 const ATTEMPTS_MAX = 3;
-const NEED_TOPIC: readonly Stage[] = ['commit-overtakes-output', 'retriable-write-error', 'lost-write-response'];
+const NEED_TOPIC: readonly Stage[] = [
+  'commit-overtakes-output',
+  'retriable-write-error',
+  'lost-write-response',
+  'write-outage',
+];
 
 /** Adds to `results` as it goes, because it may reject with Inconclusive. */
 export async function runExperiments(trial: Trial, results: ExperimentResult[]): Promise<Finding> {
@@ -59,6 +64,7 @@ async function runStage(
       await trial.until(async () => (await trial.backend('chaosStatus', {})).run?.commitIntervalMs !== null);
       return { isMet: true, description: 'The service processed input and committed in every partition.' };
     },
+    'write-outage': writeOutage,
     'crash-after-commit': crashAfterCommit,
     'instance-restart': restartInstance,
   };

@@ -9,7 +9,7 @@ import type { Violation } from './settle.ts';
 import type { Trial } from './trial.ts';
 import type { Finding } from './verdict.ts';
 
-export type Stage = ChaosExperimentName | 'no-faults' | 'crash-after-commit' | 'instance-restart';
+export type Stage = ChaosExperimentName | 'no-faults' | 'write-outage' | 'crash-after-commit' | 'instance-restart';
 
 const VERBS = { lost: 'loses', repeated: 'repeats', reordered: 'reorders' };
 const OCCASIONS: Record<Stage, string> = {
@@ -19,6 +19,7 @@ const OCCASIONS: Record<Stage, string> = {
   'crash-after-commit': 'when it crashes after a commit',
   'lost-write-response': 'when the response to a write is lost',
   'retriable-write-error': 'when a write gets a retriable error',
+  'write-outage': 'when its writes keep failing',
   'rebalance-in-flight': 'when its group rebalances',
   'instance-restart': 'when an instance is restarted',
   'leader-change': 'when a partition gets a new leader',
@@ -34,13 +35,19 @@ export async function failure(
       ? 'it commits offsets before its output is acknowledged'
       : `it ${VERBS[kind]} records ${OCCASIONS[stage]}`;
   const { timelines } = await explainDelivery(trial.session, [example]);
+  const lines = [...(timelines[0]?.lines ?? [])];
+  const { run } = await trial.backend('chaosStatus', {});
+  if (kind === 'lost' && run !== null) {
+    const seconds = ((trial.service.killTime - run.startTime) / 1000).toFixed(3);
+    lines.push(`${seconds} s: The service was killed. Its next process delivered later records, but not this one.`);
+  }
   return {
     verdict: 'FAIL',
     cause: stage,
     summary: `${observed}: ${count} of ${total} ${kind}.`,
     timeline: [
       `Record ${shownId(example.id)} (${placeName(example.input)}) was ${kind}:`,
-      ...(timelines[0]?.lines ?? []).map((line) => `  ${line}`),
+      ...lines.map((line) => `  ${line}`),
     ],
     remedy: await remedyOf(trial, stage, kind),
   };

@@ -71,6 +71,15 @@ export class Progress {
     return Math.max(0, ...this.byPartition.map((cases) => cases.length - 1 - cases.findLastIndex(hasArrived)));
   }
 
+  get isCommitAhead(): boolean {
+    return this.cases.some((each) => isBelow(each.input, this.committed) && !hasArrived(each));
+  }
+
+  /** Whether an input is missing although a later one of its partition has arrived. */
+  get hasGap(): boolean {
+    return this.byPartition.some((cases) => !cases.slice(0, cases.findLastIndex(hasArrived) + 1).every(hasArrived));
+  }
+
   get memberIds(): string[] {
     return this.groups.flatMap(({ members }) => members.map(({ memberId }) => memberId));
   }

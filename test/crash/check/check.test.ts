@@ -41,7 +41,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
     ['plain', 'orders paid --instances 2 --brokers 3', /instance-restart \(met\).*leader-change \(met\)/s],
     ['slow', 'orders paid --id-header id', /commit-overtakes-output \(met\)/],
     ['fragile', 'orders paid --input samples.jsonl --id value.id --filter value.kind=="pay"', /was restarted/],
-    ['avro', 'orders paid --schema orders-value=order.avsc --schema orders-key=key.avsc --id value.id', /in 6 exp/],
+    ['avro', 'orders paid --schema orders-value=order.avsc --schema orders-key=key.avsc --id value.id', /in 7 exp/],
     ['file', 'orders --ids-command cat+ids', /commit-overtakes-output \(not tried\)/],
   ] as const)('passes: %s, %s', async ([habit, flags, text], context) => {
     const { check, running } = project(context);
@@ -53,6 +53,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
 
   test.for([
     ['hasty', 'orders paid', /^FAIL: it commits offsets before .*: \d+ of \d+ lost.*committed offset.*Remedy: Await/s],
+    ['swallows', 'orders paid', /^FAIL: it loses records when its writes keep failing/],
     ['fragile swallows', 'orders paid', /^FAIL: it loses records when a write gets a retriable error/],
     ['plain', 'orders paid --guarantee exactly-once', /^FAIL: it repeats records/],
     ['plain', 'orders paid --input samples.jsonl', /^FAIL: it loses records without any fault.*--filter/s],

@@ -4,7 +4,11 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { Kafka, logLevel } = require('kafkajs');
 
 const has = (habit) => process.argv.includes(habit);
-const kafka = new Kafka({ brokers: process.env.KAFKA_BROKERS.split(','), logLevel: logLevel.ERROR });
+const kafka = new Kafka({
+  clientId: 'billing',
+  brokers: process.env.KAFKA_BROKERS.split(','),
+  logLevel: logLevel.ERROR,
+});
 const producer = kafka.producer(has('fragile') ? { retry: { retries: 0 } } : {});
 const consumer = kafka.consumer({ groupId: 'billing' });
 

@@ -1,6 +1,5 @@
-/** The experiments that only the owner of the service's processes can run. */
+/** The experiments that chaos cannot run, because they need the service's processes or the fate of each record. */
 import { TestkitError } from '../../toolkit/public/errors.ts';
-import { hasArrived, isBelow } from './progress.ts';
 import type { Trial } from './trial.ts';
 
 export interface Outcome {
@@ -13,12 +12,36 @@ const WAIT_MS = 50;
 /** A service within these limits gets extra input, so that it is busy when it commits. */
 const FAST = { gapMs: 1000, backlog: 8 };
 
+/** Electing a new leader after a broker's crash can take this long, which outlasts the retries of many libraries. */
+const OUTAGE_MS = 20_000;
+
+/** A library hides a single error. This shows what the service does with a write that its library has given up. */
+export async function writeOutage(trial: Trial): Promise<Outcome> {
+  const { backend, service, session } = trial;
+  const { exitCount } = service;
+  const rule = { api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', times: 'always' } as const;
+  const faults = await Promise.all(trial.command.delivery.to.map((topic) => backend('addFault', { ...rule, topic })));
+  let startMs: number | undefined;
+  const elapsedMs = () => (startMs === undefined ? 0 : session.clock.monotonicMs() - startMs);
+  const isMet = await trial.until(async ({ isCommitAhead }) => {
+    if (!(await backend('listFaults', {})).some(({ id, hits }) => hits > 0 && faults.some((each) => each.id === id)))
+      return false;
+    startMs ??= session.clock.monotonicMs();
+    // The library might still retry the write of a committed record, and so hide the risk.
+    if (isCommitAhead) await trial.crash();
+    return isCommitAhead || service.exitCount > exitCount || elapsedMs() > OUTAGE_MS;
+  }, OUTAGE_MS);
+  for (const { id } of faults) await backend('removeFault', { id });
+  const description = `Every write got ${rule.error} for ${(elapsedMs() / 1000).toFixed(1)} s.`;
+  return { isMet, description: isMet ? description : 'The service wrote nothing.' };
+}
+
 /** Output outside Kafka cannot be held, but it may still be missing at the moment of a commit. */
 export async function crashAfterCommit(trial: Trial): Promise<Outcome> {
   const { backend, feeder } = trial;
   const before = trial.progress.committed;
-  const hasCrashed = await trial.until(async ({ cases, committed, backlog, groups }) => {
-    let isDue = cases.some((each) => isBelow(each.input, committed) && !hasArrived(each));
+  const hasCrashed = await trial.until(async ({ isCommitAhead, backlog, groups }) => {
+    let isDue = isCommitAhead;
     const isFast = trial.pace!.longestGapMs < FAST.gapMs && backlog < FAST.backlog;
     const { id } = await backend('addFault', {
       api: 'OffsetCommit',
