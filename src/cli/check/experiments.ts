@@ -8,7 +8,7 @@ import type { Trial } from './trial.ts';
 import { type ExperimentResult, type Finding, Inconclusive } from './verdict.ts';
 import { warmUp } from './warm-up.ts';
 
-const ATTEMPTS_MAX = 3;
+const ATTEMPTS_MAX = 2;
 const NEED_TOPIC: readonly Stage[] = [
   'commit-overtakes-output',
   'retriable-write-error',
@@ -31,6 +31,14 @@ export async function runExperiments(trial: Trial, results: ExperimentResult[]):
       results.push({ name, state: 'not-tried', description: 'Ottla cannot hold or fail a write outside Kafka.' });
       continue;
     }
+    if (name === 'leader-change' && !(await isReplicated(trial))) {
+      results.push({
+        name,
+        state: 'missed',
+        description: 'A topic has one replica. Give it more, as in --topic orders:2:3.',
+      });
+      continue;
+    }
     let result = await runStage(trial, name);
     for (let attempt = 1; result.state === 'missed' && attempt < ATTEMPTS_MAX; attempt++)
       result = await runStage(trial, name);
@@ -51,6 +59,11 @@ export async function runExperiments(trial: Trial, results: ExperimentResult[]):
     : ' Slow and failed writes could not be tried, so it may still lose records in those cases.';
   const summary = `it ${harm} none of ${counted(trial.progress.arrivedCount, 'record')} in ${counted(named('met').length, 'experiment')}.${limit}`;
   return { verdict: 'PASS', cause: null, summary, timeline: [], remedy: null };
+}
+
+async function isReplicated({ backend, command: { delivery } }: Trial): Promise<boolean> {
+  const used = delivery.to.length > 0 ? delivery.to : delivery.from;
+  return (await backend('listTopics', {})).some(({ name, replicas }) => used.includes(name) && replicas > 1);
 }
 
 /** Every stage has a run of chaos, which measures the commit interval and records the history of each record. */

@@ -19,6 +19,8 @@ export class Service {
   lastExit = '';
   /** When all instances were last dead, in milliseconds since the epoch. */
   killTime = 0;
+  /** How many instances have ended, for any reason. */
+  endCount = 0;
   readonly #session: Session;
   readonly #words: readonly string[];
   readonly #environment: NodeJS.ProcessEnv;
@@ -96,6 +98,7 @@ export class Service {
     if (!IS_WINDOWS) tree.signal('SIGSTOP');
     if (!(await this.#hasEnded(tree, 'SIGKILL'))) throw survived();
     tree.release();
+    this.endCount++;
     this.#trees[index] = null;
   }
 

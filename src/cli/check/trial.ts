@@ -1,6 +1,8 @@
 /** Keeps the service running and supplied with input while the check waits for something. */
 import { pause } from '../../base/abortable-waits.ts';
 import { counted } from '../../base/phrases.ts';
+import { expireDeadMembers } from '../../toolkit/control-api/chaos/agent.ts';
+import { callReachable } from '../../toolkit/control-api/link/cluster-links.ts';
 import type { Session } from '../../toolkit/control-api/session.ts';
 import type { ConnectedClient } from '../../toolkit/public/clients.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
@@ -16,6 +18,7 @@ import { Service, survived } from './service.ts';
 import { Inconclusive } from './verdict.ts';
 
 const POLL_MS = 150;
+const SWEEPS = 4;
 const EXITS_MAX = 5;
 /** The broker may notice a closed connection only when it has responded to a request that it holds. */
 const DISCONNECT_MS = 10_000;
@@ -38,6 +41,7 @@ export class Trial {
   commitIntervalMs: number | null = null;
   step = 'starting the service';
   readonly #environment: NodeJS.ProcessEnv;
+  #sweeps = { endCount: 0, left: 0 };
   #idsFailure: Inconclusive | null = null;
 
   constructor(session: Session, { backend, environment }: TemporaryBroker, command: CheckArguments) {
@@ -57,6 +61,7 @@ export class Trial {
     for (let last = { work: -1, timeMs: 0, exitCount: 0 }; ; await pause(session, POLL_MS)) {
       await service.keepRunning();
       await this.#observe();
+      await this.#removeDeadMembers();
       if (this.#idsFailure === null && (await isDone(this.progress))) return true;
       const [work, timeMs] = [this.progress.workBelow(offsets), session.clock.monotonicMs()];
       if (work > last.work) last = { work, timeMs, exitCount: service.exitCount };
@@ -84,6 +89,13 @@ export class Trial {
     for (const { id: group, members } of await this.groups()) {
       for (const { memberId } of members) await this.backend('expireMember', { group, memberId }).catch(ignoreMissing);
     }
+  }
+
+  /** A member counts as dead when the broker has noticed its closed connection, which may take a few polls. */
+  async #removeDeadMembers(): Promise<void> {
+    const { endCount } = this.service;
+    if (endCount > this.#sweeps.endCount) this.#sweeps = { endCount, left: SWEEPS };
+    if (this.#sweeps.left-- > 0) await callReachable(this.session.cluster, expireDeadMembers, null, DISCONNECT_MS);
   }
 
   async #observe(): Promise<void> {

@@ -11,10 +11,12 @@ import { Inconclusive } from './verdict.ts';
 const JOIN_MS = 10_000;
 const SLOW_HINT = 'If it is only slow, raise --timeout.';
 
-export async function createTopics({ backend, command: { delivery, flags } }: Trial): Promise<void> {
+export async function createTopics({ backend, session, command: { delivery, flags } }: Trial): Promise<void> {
   const existing = (await backend('listTopics', {})).map(({ name }) => name);
+  const replicas = Math.min(3, session.cluster.memberIds().length);
   for (const name of [...delivery.from, ...delivery.to]) {
-    if (!existing.includes(name)) await backend('createTopic', { name, partitions: Math.max(2, flags.instances) });
+    if (!existing.includes(name))
+      await backend('createTopic', { name, replicas, partitions: Math.max(2, flags.instances) });
   }
 }
 

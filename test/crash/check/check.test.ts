@@ -15,6 +15,9 @@ const FILES = {
   'broken.jsonl': '{"value":1}\n{"value"\n',
 };
 
+// A check mostly waits.
+vi.setConfig({ maxConcurrency: 5 });
+
 function project({ onTestFinished }: TestContext) {
   const { path: cwd, remove } = temporaryFolder('check');
   onTestFinished(remove);
