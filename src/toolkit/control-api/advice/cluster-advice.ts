@@ -8,6 +8,7 @@ import { timeSlices } from '../../../base/time-slices.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { Advice } from '../../public/delivery.ts';
 import { askAll } from '../broker-insight.ts';
+import { hasHistory } from '../delivery/history.ts';
 import { callReachable, type NodeOperation } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';
 import { CommitWatches, commitAdvice, type EarlyCommit } from './early-commits.ts';
@@ -32,7 +33,12 @@ export const readHabits: NodeOperation<null, BrokerNotes> = {
   run: (node) => ({
     nodeId: node.nodeId,
     earlyCommits: node.lasting(CommitWatches).all.flatMap(({ finding }) => finding ?? []),
-    habits: node.habits.notes.map(({ habit, samples }) => ({ ...habit, isSampled: samples.length > 0 })),
+    habits: node.habits.notes.map(({ habit, samples }) => ({
+      ...habit,
+      isSampled: samples.length > 0,
+      // Released tests without chaos expect no advice for a consumer with default settings.
+      foundNoCommit: habit.foundNoCommit && hasHistory(node),
+    })),
     gap: node.habits.hasDropped ? 'dropped' : node.events.recent.lostUntilMs === null ? null : 'lost',
   }),
 };

@@ -82,6 +82,11 @@ export function stopHistory({ interception: { interceptor } }: TestkitNode): voi
   if (interceptor instanceof ClientGate) interceptor.observer = null;
 }
 
+/** Whether chaos has run since the last reset. */
+export function hasHistory(node: TestkitNode): boolean {
+  return node.lasting(History).runId !== null;
+}
+
 export function clearHistory(node: TestkitNode): void {
   stopHistory(node);
   node.lasting(History).clear();

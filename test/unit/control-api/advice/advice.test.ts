@@ -157,19 +157,24 @@ test("ottla advice prints the entries as text, and ignores Ottla's own clients",
   expect(JSON.parse(await outputOf(cli('advice --json')))).toEqual(await kafka.advice());
 });
 
-test.each(['broker', 'cluster'])('names a consumer that starts at the latest offset of a %s', async (kind) => {
-  const kafka = await startTestkit(kind, { topics });
-  const consumer = client(kafka, 'kafkajs').consumer({ groupId: 'late', maxWaitTimeInMs: 20 });
-  const next = (event) => new Promise((resolve) => consumer.on(consumer.events[event], resolve));
-  await consumer.subscribe({ topic: 'orders' });
-  await Promise.all([next('FETCH'), consumer.run({ eachMessage: async () => undefined })]);
-  await Promise.all([next('COMMIT_OFFSETS'), write(kafka, 'careful')]);
-  await consumer.disconnect();
-  await read(kafka, 'early');
-  expect(await kafka.advice()).toMatchObject([
-    { kind: 'offset-reset-latest', group: 'late', remedy: expect.stringContaining('fromBeginning: true') },
-  ]);
-});
+test.each(['broker', 'cluster'])(
+  'names a consumer that starts at the latest offset of a %s, after chaos',
+  async (kind) => {
+    const kafka = await startTestkit(kind, { topics });
+    const consumer = client(kafka, 'kafkajs').consumer({ groupId: 'late', maxWaitTimeInMs: 20 });
+    const next = (event) => new Promise((resolve) => consumer.on(consumer.events[event], resolve));
+    await consumer.subscribe({ topic: 'orders' });
+    await Promise.all([next('FETCH'), consumer.run({ eachMessage: async () => undefined })]);
+    await Promise.all([next('COMMIT_OFFSETS'), write(kafka, 'careful')]);
+    await consumer.disconnect();
+    await read(kafka, 'early');
+    expect(await kafka.advice()).toEqual([]);
+    await (await kafka.chaos()).stop();
+    expect(await kafka.advice()).toMatchObject([
+      { kind: 'offset-reset-latest', group: 'late', remedy: expect.stringContaining('fromBeginning: true') },
+    ]);
+  },
+);
 
 test.each([CompressionTypes.None, CompressionTypes.GZIP])(
   'reports other records that pass for a duplicate during chaos, but not a retry (codec %i)',
