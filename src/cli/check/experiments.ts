@@ -31,6 +31,14 @@ export async function runExperiments(trial: Trial, results: ExperimentResult[]):
       results.push({ name, state: 'not-tried', description: 'Ottla cannot hold or fail a write outside Kafka.' });
       continue;
     }
+    if (name === 'rebalance-in-flight' && !trial.hasJoined) {
+      results.push({
+        name,
+        state: 'not-tried',
+        description: 'The service assigns its own partitions, so it never rebalances.',
+      });
+      continue;
+    }
     if (name === 'leader-change' && !(await isReplicated(trial))) {
       results.push({
         name,
@@ -86,7 +94,9 @@ async function runStage(
   const experiments = name in own ? [] : [name as ChaosExperimentName];
   const { id } = await trial.backend('startChaos', { experiments, crash: true });
   const { isMet, description } = await (own[name]?.(trial) ?? directed(trial, id));
-  const violation = await settle(trial, { hasCrashed: trial.service.killTime !== killTime });
+  let violation = await settle(trial, { hasCrashed: trial.service.killTime !== killTime });
+  // A fault can also harm the input that was written while the service recovered.
+  if (trial.progress.hasGap) violation ??= await settle(trial, { hasCrashed: false });
   trial.pace!.isMeasuring = false;
   trial.commitIntervalMs = (await trial.backend('stopChaos', { id })).commitIntervalMs;
   if (violation === null) return { state: isMet ? 'met' : 'missed', description, finding: null };
@@ -100,7 +110,11 @@ async function directed(trial: Trial, id: string): Promise<Outcome> {
     const { moment } = await backend('waitForCrash', { id, timeoutMs: 0 });
     if (moment !== null) {
       await trial.crash();
-      await backend('finishCrash', { id, number: moment.number });
+      await backend('finishCrash', { id, number: moment.number }).catch(async (error: unknown) => {
+        // Chaos refuses a crash that closed no connection. This wait then reports the survivor.
+        await trial.until(() => !trial.hasOldConnection);
+        throw error;
+      });
     }
     report = await backend('describeChaos', { id });
     trial.commitIntervalMs = report.commitIntervalMs;

@@ -80,6 +80,7 @@ async function remedyOf(
       ? ['If it skips such records on purpose, exclude them with --filter, or name the topic that gets them.']
       : []),
     remedyFor('commit-overtakes-output', client && { ...client, assignor }),
+    ...(stage === 'write-outage' ? ['If it has a dead-letter topic, name that as another output.'] : []),
     ...new Set(causes.map(({ remedy }) => remedy)),
   ].join(' ');
 }

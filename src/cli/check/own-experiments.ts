@@ -7,6 +7,8 @@ export interface Outcome {
   readonly description: string;
 }
 
+const CRASHES_MAX = 3;
+const FREQUENT_COMMITS_MS = 10_000;
 const WAITS = 20;
 const WAIT_MS = 50;
 /** A service within these limits gets extra input, so that it is busy when it commits. */
@@ -32,23 +34,34 @@ export async function writeOutage(trial: Trial): Promise<Outcome> {
     return isCommitAhead || service.exitCount > exitCount || elapsedMs() > OUTAGE_MS;
   }, OUTAGE_MS);
   for (const { id } of faults) await backend('removeFault', { id });
-  const description = `Every write got ${rule.error} for ${(elapsedMs() / 1000).toFixed(1)} s.`;
+  const length =
+    service.exitCount > exitCount ? 'until the service exited' : `for ${(elapsedMs() / 1000).toFixed(1)} s`;
+  const description = `Every write got ${rule.error} ${length}.`;
   return { isMet, description: isMet ? description : 'The service wrote nothing.' };
 }
 
 /** Output outside Kafka cannot be held, but it may still be missing at the moment of a commit. */
 export async function crashAfterCommit(trial: Trial): Promise<Outcome> {
+  const outcome = await crashAtNextCommit(trial);
+  // The output may arrive between the commit and the kill, so frequent commits get more attempts.
+  const attempts = (trial.commitIntervalMs ?? 0) < FREQUENT_COMMITS_MS ? CRASHES_MAX : 1;
+  for (let count = 1; count < attempts && outcome.isMet && !trial.progress.isCommitAhead; count++)
+    await crashAtNextCommit(trial);
+  return outcome;
+}
+
+async function crashAtNextCommit(trial: Trial): Promise<Outcome> {
   const { backend, feeder } = trial;
-  const before = trial.progress.committed;
-  const hasCrashed = await trial.until(async ({ isCommitAhead, backlog, groups }) => {
+  const { committed: before, groups } = trial.progress;
+  const { id } = await backend('addFault', {
+    api: 'OffsetCommit',
+    when: 'after',
+    hold: true,
+    ...(groups.length === 1 && { group: groups[0]!.id }),
+  });
+  const hasCrashed = await trial.until(async ({ isCommitAhead, backlog }) => {
     let isDue = isCommitAhead;
     const isFast = trial.pace!.longestGapMs < FAST.gapMs && backlog < FAST.backlog;
-    const { id } = await backend('addFault', {
-      api: 'OffsetCommit',
-      when: 'after',
-      hold: true,
-      ...(groups.length === 1 && { group: groups[0]!.id }),
-    });
     for (let wait = 0; wait < WAITS && !isDue; wait++) {
       if (isFast) await feeder.feed(1);
       isDue = await backend('waitForFault', { id, timeoutMs: WAIT_MS }).then(Boolean, (error: unknown) => {
@@ -57,9 +70,9 @@ export async function crashAfterCommit(trial: Trial): Promise<Outcome> {
       });
     }
     if (isDue) await trial.crash();
-    await backend('removeFault', { id });
     return isDue;
   });
+  await backend('removeFault', { id });
   await trial.until(() => true);
   return hasCrashed && [...trial.progress.committed].some(([name, offset]) => offset > (before.get(name) ?? 0))
     ? { isMet: true, description: 'The service was killed just after it had committed new offsets.' }

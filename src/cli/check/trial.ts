@@ -38,6 +38,7 @@ export class Trial {
   clients: readonly ConnectedClient[] = [];
   /** Whether a connection from before the latest kill is still open. */
   hasOldConnection = false;
+  hasJoined = false;
   commitIntervalMs: number | null = null;
   step = 'starting the service';
   readonly #environment: NodeJS.ProcessEnv;
@@ -69,7 +70,10 @@ export class Trial {
       const isLate = timeMs - last.timeMs > this.command.flags.timeout + 2 * (this.commitIntervalMs ?? 0) + extraMs;
       if (exits >= (isLate ? 2 : EXITS_MAX)) throw this.#crashLoop();
       if (isLate && this.#idsFailure !== null) throw this.#idsFailure;
-      if (isLate) return false;
+      if (isLate) {
+        if (!(await this.#awaitsTransactionTimeout())) return false;
+        last.timeMs = timeMs;
+      }
       const count = this.pace?.take(this.progress, timeMs) ?? 0;
       if (count > 0) await feeder.feed(count);
     }
@@ -98,6 +102,13 @@ export class Trial {
     if (this.#sweeps.left-- > 0) await callReachable(this.session.cluster, expireDeadMembers, null, DISCONNECT_MS);
   }
 
+  /** The transaction of a killed process hides later output until it times out, unless its ID is used again. */
+  async #awaitsTransactionTimeout(): Promise<boolean> {
+    const sinceKillMs = this.session.clock.nowMs() - this.service.killTime;
+    const open = await this.backend('listTransactions', {});
+    return open.some(({ ageMs, timeoutMs }) => (ageMs ?? 0) > sinceKillMs && sinceKillMs < 2 * (timeoutMs ?? 0));
+  }
+
   async #observe(): Promise<void> {
     const { session, service } = this;
     const { delivery, flags } = this.command;
@@ -109,6 +120,7 @@ export class Trial {
     if (this.hasOldConnection && session.clock.nowMs() - service.killTime > DISCONNECT_MS) throw survived();
     // The commits are read before the outputs, so that a commit never seems to have come first.
     const progress = new Progress(session, delivery, await this.groups());
+    this.hasJoined ||= progress.memberIds.length > 0;
     if (this.pace !== null) {
       const ids =
         flags.idsCommand === undefined ? [] : await listIds(flags.idsCommand, this.#environment, flags.timeout);

@@ -45,6 +45,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
     ['slow', 'orders paid --id-header id', /commit-overtakes-output \(met\)/],
     ['fragile', 'orders paid --input samples.jsonl --id value.id --filter value.kind=="pay"', /was restarted/],
     ['avro', 'orders paid --schema orders-value=order.avsc --schema orders-key=key.avsc --id value.id', /in 7 exp/],
+    ['detour', 'orders paid --topic retry:1 --no-registry', /^PASS/],
     ['file', 'orders --ids-command cat+ids', /commit-overtakes-output \(not tried\)/],
   ] as const)('passes: %s, %s', async ([habit, flags, text], context) => {
     const { check, running } = project(context);
@@ -56,6 +57,9 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
 
   test.for([
     ['hasty', 'orders paid', /^FAIL: it commits offsets before .*: \d+ of \d+ lost.*committed offset.*Remedy: Await/s],
+    ['buffers', 'orders paid', /^FAIL: it commits offsets before/],
+    ['commits-first', 'orders paid', /^FAIL: it commits offsets before/],
+    ['file commits-first', 'orders --ids-command cat+ids', /^FAIL: it loses records when it crashes after/],
     ['swallows', 'orders paid', /^FAIL: it loses records when its writes keep failing/],
     ['fragile swallows', 'orders paid', /^FAIL: it loses records when a write gets a retriable error/],
     ['plain', 'orders paid --guarantee exactly-once', /^FAIL: it repeats records/],

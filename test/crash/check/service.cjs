@@ -11,6 +11,7 @@ const kafka = new Kafka({
 });
 const producer = kafka.producer(has('fragile') ? { retry: { retries: 0 } } : {});
 const consumer = kafka.consumer({ groupId: 'billing' });
+const buffer = [];
 
 async function write({ key, value, headers }) {
   if (has('slow')) await sleep(600);
@@ -18,7 +19,11 @@ async function write({ key, value, headers }) {
   await producer.send({ topic: 'paid', messages: [{ key: has('rekeys') ? 'other' : key, value, headers }] });
 }
 
-async function eachMessage({ message }) {
+async function eachMessage({ topic, partition, message }) {
+  if (has('commits-first'))
+    await consumer.commitOffsets([{ topic, partition, offset: `${Number(message.offset) + 1}` }]);
+  if (has('buffers')) return buffer.push(message) < 50 || Promise.all(buffer.splice(0).map(write));
+  if (has('detour') && message.offset === '5') return producer.send({ topic: 'retry', messages: [message] });
   if (has('crashes') || (has('avro') && message.value[0] !== 0)) {
     console.error('\x1b[31mcannot parse the order');
     process.exit(3);
@@ -32,6 +37,11 @@ async function eachMessage({ message }) {
 (async () => {
   appendFileSync('pids', `${process.pid}\n`);
   await producer.connect();
+  if (has('detour')) {
+    const retries = kafka.consumer({ groupId: 'retries' });
+    await retries.subscribe({ topic: 'retry', fromBeginning: true });
+    await retries.run({ eachMessage: ({ message }) => sleep(10_000).then(() => write(message)) });
+  }
   await consumer.subscribe({ topic: has('elsewhere') ? 'paid' : 'orders' });
-  await consumer.run({ eachMessage, autoCommit: !has('uncommitted') });
+  await consumer.run({ eachMessage, autoCommit: !has('uncommitted') && !has('commits-first') });
 })();
