@@ -176,9 +176,9 @@ describe('the OpenAPI description', () => {
     const topics = [{ name: names.topic, partitions: [{ partitionIndex: 0, committedOffset: 1 }] }];
     const committing = client.send({ api: 'OffsetCommit', version: 5, body: { groupId: 'crashing', topics } });
     const { moment } = await use('waitForCrash', run, { timeoutMs });
+    client.close();
     await use('finishCrash', run, { number: moment.number });
     await committing;
-    client.close();
     for (const name of ['chaosStatus', 'describeChaos', 'stopChaos', 'advice'] as const) await use(name, run);
     await broker.produce('input', [{ key: 'a', value: '1' }]);
     await use('verifyDelivery', {}, { from: 'input', ids: ['a'] });
