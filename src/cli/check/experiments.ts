@@ -2,7 +2,7 @@
 import { counted } from '../../base/phrases.ts';
 import type { ChaosExperimentName, ChaosReport } from '../../toolkit/public/chaos.ts';
 import { failure, type Stage } from './failure.ts';
-import { crashAfterCommit, type Outcome, restartInstance, writeOutage } from './own-experiments.ts';
+import { crashAfterCommit, type Outcome, restartInstance, slowWrites, writeOutage } from './own-experiments.ts';
 import { settle } from './settle.ts';
 import type { Trial } from './trial.ts';
 import { type ExperimentResult, type Finding, Inconclusive } from './verdict.ts';
@@ -11,6 +11,7 @@ import { warmUp } from './warm-up.ts';
 const ATTEMPTS_MAX = 2;
 const NEED_TOPIC: readonly Stage[] = [
   'commit-overtakes-output',
+  'slow-writes',
   'retriable-write-error',
   'lost-write-response',
   'write-outage',
@@ -85,6 +86,7 @@ async function runStage(
       await trial.until(async () => (await trial.backend('chaosStatus', {})).run?.commitIntervalMs !== null);
       return { isMet: true, description: 'The service processed input and committed in every partition.' };
     },
+    'slow-writes': slowWrites,
     'write-outage': writeOutage,
     'crash-after-commit': crashAfterCommit,
     'instance-restart': restartInstance,

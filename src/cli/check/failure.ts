@@ -9,7 +9,13 @@ import type { Violation } from './settle.ts';
 import type { Trial } from './trial.ts';
 import type { Finding } from './verdict.ts';
 
-export type Stage = ChaosExperimentName | 'no-faults' | 'write-outage' | 'crash-after-commit' | 'instance-restart';
+export type Stage =
+  | ChaosExperimentName
+  | 'no-faults'
+  | 'slow-writes'
+  | 'write-outage'
+  | 'crash-after-commit'
+  | 'instance-restart';
 
 const VERBS = { lost: 'loses', repeated: 'repeats', reordered: 'reorders' };
 const OCCASIONS: Record<Stage, string> = {
@@ -19,6 +25,7 @@ const OCCASIONS: Record<Stage, string> = {
   'crash-after-commit': 'when it crashes after a commit',
   'lost-write-response': 'when the response to a write is lost',
   'retriable-write-error': 'when a write gets a retriable error',
+  'slow-writes': 'when its writes are slow',
   'write-outage': 'when its writes keep failing',
   'rebalance-in-flight': 'when its group rebalances',
   'instance-restart': 'when an instance is restarted',
@@ -31,7 +38,7 @@ export async function failure(
   { kind, count, total, example }: Violation,
 ): Promise<Finding> {
   const observed =
-    kind === 'lost' && stage === 'commit-overtakes-output'
+    kind === 'lost' && (stage === 'commit-overtakes-output' || stage === 'slow-writes')
       ? 'it commits offsets before its output is acknowledged'
       : `it ${VERBS[kind]} records ${OCCASIONS[stage]}`;
   const { timelines } = await explainDelivery(trial.session, [example]);
@@ -81,6 +88,9 @@ async function remedyOf(
       : []),
     remedyFor('commit-overtakes-output', client && { ...client, assignor }),
     ...(stage === 'write-outage' ? ['If it has a dead-letter topic, name that as another output.'] : []),
+    ...(stage === 'slow-writes'
+      ? ['A commit without offsets covers the whole fetched batch, so commit after its last record.']
+      : []),
     ...new Set(causes.map(({ remedy }) => remedy)),
   ].join(' ');
 }

@@ -40,6 +40,31 @@ export async function writeOutage(trial: Trial): Promise<Outcome> {
   return { isMet, description: isMet ? description : 'The service wrote nothing.' };
 }
 
+const SLOW_WRITES = { delayMs: 500, batch: 4, hits: 4 };
+
+/** A service may commit a whole batch after the output of its first record. A hold never lets it get that far. */
+export async function slowWrites(trial: Trial): Promise<Outcome> {
+  const { backend } = trial;
+  const { delayMs, batch, hits } = SLOW_WRITES;
+  const rule = { api: 'Produce', delayMs, times: 'always' } as const;
+  const faults = await Promise.all(trial.command.delivery.to.map((topic) => backend('addFault', { ...rule, topic })));
+  await trial.feeder.feed(batch);
+  let hasEnoughHits = false;
+  const isMet = await trial.until(async ({ isCommitAhead }) => {
+    if (isCommitAhead) await trial.crash();
+    if (isCommitAhead || hasEnoughHits) return true;
+    hasEnoughHits = (await backend('listFaults', {})).some(
+      (each) => each.hits >= hits && faults.some(({ id }) => id === each.id),
+    );
+    return false;
+  });
+  for (const { id } of faults) await backend('removeFault', { id });
+  return {
+    isMet,
+    description: isMet ? `Each write of a batch was delayed by ${delayMs} ms.` : 'The service wrote too little.',
+  };
+}
+
 /** Output outside Kafka cannot be held, but it may still be missing at the moment of a commit. */
 export async function crashAfterCommit(trial: Trial): Promise<Outcome> {
   const outcome = await crashAtNextCommit(trial);

@@ -44,7 +44,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
     ['plain', 'orders paid --instances 2 --brokers 3', /instance-restart \(met\).*leader-change \(met\)/s],
     ['slow', 'orders paid --id-header id', /commit-overtakes-output \(met\)/],
     ['fragile', 'orders paid --input samples.jsonl --id value.id --filter value.kind=="pay"', /was restarted/],
-    ['avro', 'orders paid --schema orders-value=order.avsc --schema orders-key=key.avsc --id value.id', /in 7 exp/],
+    ['avro', 'orders paid --schema orders-value=order.avsc --schema orders-key=key.avsc --id value.id', /in 8 exp/],
     ['detour', 'orders paid --topic retry:1 --no-registry', /^PASS/],
     ['file', 'orders --ids-command cat+ids', /commit-overtakes-output \(not tried\)/],
   ] as const)('passes: %s, %s', async ([habit, flags, text], context) => {
@@ -57,6 +57,7 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
 
   test.for([
     ['hasty', 'orders paid', /^FAIL: it commits offsets before .*: \d+ of \d+ lost.*committed offset.*Remedy: Await/s],
+    ['commits-batch', 'orders paid', /^FAIL: it commits offsets before/],
     ['buffers', 'orders paid', /^FAIL: it commits offsets before/],
     ['commits-first', 'orders paid', /^FAIL: it commits offsets before/],
     ['file commits-first', 'orders --ids-command cat+ids', /^FAIL: it loses records when it crashes after/],

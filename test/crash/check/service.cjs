@@ -34,6 +34,14 @@ async function eachMessage({ topic, partition, message }) {
   if (!has('hasty')) await written;
 }
 
+async function eachBatch({ batch }) {
+  const { topic, partition, messages } = batch;
+  for (const message of messages) {
+    await write(message);
+    await consumer.commitOffsets([{ topic, partition, offset: `${Number(batch.lastOffset()) + 1}` }]);
+  }
+}
+
 (async () => {
   appendFileSync('pids', `${process.pid}\n`);
   await producer.connect();
@@ -43,5 +51,6 @@ async function eachMessage({ topic, partition, message }) {
     await retries.run({ eachMessage: ({ message }) => sleep(10_000).then(() => write(message)) });
   }
   await consumer.subscribe({ topic: has('elsewhere') ? 'paid' : 'orders' });
+  if (has('commits-batch')) return consumer.run({ eachBatch, autoCommit: false });
   await consumer.run({ eachMessage, autoCommit: !has('uncommitted') && !has('commits-first') });
 })();
