@@ -5,6 +5,7 @@ import { assignorOf } from '../../toolkit/control-api/advice/libraries.ts';
 import { remedyFor } from '../../toolkit/control-api/advice/remedies.ts';
 import { explainDelivery } from '../../toolkit/control-api/delivery/explain-delivery.ts';
 import type { ChaosExperimentName } from '../../toolkit/public/chaos.ts';
+import { isBelow } from './progress.ts';
 import type { Violation } from './settle.ts';
 import type { Trial } from './trial.ts';
 import type { Finding } from './verdict.ts';
@@ -37,26 +38,35 @@ export async function failure(
   stage: Stage,
   { kind, count, total, example }: Violation,
 ): Promise<Finding> {
+  const wasSkipped = kind === 'lost' && !isBelow(example.input, trial.committedAtKill);
   const observed =
     kind === 'lost' && (stage === 'commit-overtakes-output' || stage === 'slow-writes')
       ? 'it commits offsets before its output is acknowledged'
       : `it ${VERBS[kind]} records ${OCCASIONS[stage]}`;
   const { timelines } = await explainDelivery(trial.session, [example]);
-  const lines = [...(timelines[0]?.lines ?? [])];
+  // The check itself expires the members that it has killed.
+  const lines = (timelines[0]?.lines ?? []).filter((line) => !line.includes('missed its session timeout'));
   const { run } = await trial.backend('chaosStatus', {});
   if (kind === 'lost' && run !== null) {
     const seconds = ((trial.service.killTime - run.startTime) / 1000).toFixed(3);
-    lines.push(`${seconds} s: The service was killed. Its next process delivered later records, but not this one.`);
+    const later = lines.findIndex((line) => Number.parseFloat(line) > Number(seconds));
+    lines.splice(
+      later < 0 ? lines.length : later,
+      0,
+      `${seconds} s: The service was killed. Its next process delivered later records, but not this one.`,
+    );
   }
   return {
     verdict: 'FAIL',
     cause: stage,
-    summary: `${observed}: ${count} of ${total} ${kind}.`,
+    summary: `${wasSkipped ? 'it skips uncommitted records when it restarts' : observed}: ${count} of ${total} ${kind}.`,
     timeline: [
       `Record ${shownId(example.id)} (${placeName(example.input)}) was ${kind}:`,
       ...lines.map((line) => `  ${line}`),
     ],
-    remedy: await remedyOf(trial, stage, kind),
+    remedy: wasSkipped
+      ? 'Keep the same group ID, and make the consumer resume from its committed offsets.'
+      : await remedyOf(trial, stage, kind),
   };
 }
 

@@ -9,10 +9,11 @@ export interface Outcome {
 
 const CRASHES_MAX = 3;
 const FREQUENT_COMMITS_MS = 10_000;
-const WAITS = 20;
+const WAITS = 4;
+const BURST = 5;
 const WAIT_MS = 50;
 /** A service within these limits gets extra input, so that it is busy when it commits. */
-const FAST = { gapMs: 1000, backlog: 8 };
+const FAST = { gapMs: 3000, backlog: 20 };
 
 /** Electing a new leader after a broker's crash can take this long, which outlasts the retries of many libraries. */
 const OUTAGE_MS = 20_000;
@@ -36,7 +37,9 @@ export async function writeOutage(trial: Trial): Promise<Outcome> {
   for (const { id } of faults) await backend('removeFault', { id });
   const length =
     service.exitCount > exitCount ? 'until the service exited' : `for ${(elapsedMs() / 1000).toFixed(1)} s`;
-  const description = `Every write got ${rule.error} ${length}.`;
+  const limit =
+    elapsedMs() > OUTAGE_MS ? ' If its library retries for longer, a write that finally fails was not tried.' : '';
+  const description = `Every write got ${rule.error} ${length}.${limit}`;
   return { isMet, description: isMet ? description : 'The service wrote nothing.' };
 }
 
@@ -88,7 +91,7 @@ async function crashAtNextCommit(trial: Trial): Promise<Outcome> {
     let isDue = isCommitAhead;
     const isFast = trial.pace!.longestGapMs < FAST.gapMs && backlog < FAST.backlog;
     for (let wait = 0; wait < WAITS && !isDue; wait++) {
-      if (isFast) await feeder.feed(1);
+      if (isFast) await feeder.feed(BURST);
       isDue = await backend('waitForFault', { id, timeoutMs: WAIT_MS }).then(Boolean, (error: unknown) => {
         if (error instanceof TestkitError && error.code === 'OTTLA_TIMEOUT') return false;
         throw error;

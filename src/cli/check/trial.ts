@@ -38,6 +38,7 @@ export class Trial {
   clients: readonly ConnectedClient[] = [];
   /** Whether a connection from before the latest kill is still open. */
   hasOldConnection = false;
+  committedAtKill: Offsets = new Map();
   hasJoined = false;
   commitIntervalMs: number | null = null;
   step = 'starting the service';
@@ -89,8 +90,10 @@ export class Trial {
   /** Kills every instance. The next wait starts them again. */
   async crash(): Promise<void> {
     await this.service.kill();
+    const groups = await this.groups();
+    this.committedAtKill = new Progress(this.session, this.command.delivery, groups).committed;
     // The new processes would otherwise wait for the sessions of the old ones to time out.
-    for (const { id: group, members } of await this.groups()) {
+    for (const { id: group, members } of groups) {
       for (const { memberId } of members) await this.backend('expireMember', { group, memberId }).catch(ignoreMissing);
     }
   }

@@ -58,6 +58,8 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
   test.for([
     ['hasty', 'orders paid', /^FAIL: it commits offsets before .*: \d+ of \d+ lost.*committed offset.*Remedy: Await/s],
     ['commits-batch', 'orders paid', /^FAIL: it commits offsets before/],
+    ['seeks', 'orders paid', /^FAIL: it skips uncommitted records/],
+    ['file queues', 'orders --ids-command cat+ids', /^FAIL: it loses records when it crashes/],
     ['buffers', 'orders paid', /^FAIL: it commits offsets before/],
     ['commits-first', 'orders paid', /^FAIL: it commits offsets before/],
     ['file commits-first', 'orders --ids-command cat+ids', /^FAIL: it loses records when it crashes after/],

@@ -11,6 +11,7 @@ const kafka = new Kafka({
 });
 const producer = kafka.producer(has('fragile') ? { retry: { retries: 0 } } : {});
 const consumer = kafka.consumer({ groupId: 'billing' });
+let queue = Promise.resolve();
 const buffer = [];
 
 async function write({ key, value, headers }) {
@@ -22,6 +23,10 @@ async function write({ key, value, headers }) {
 async function eachMessage({ topic, partition, message }) {
   if (has('commits-first'))
     await consumer.commitOffsets([{ topic, partition, offset: `${Number(message.offset) + 1}` }]);
+  if (has('queues')) {
+    queue = queue.then(() => sleep(20)).then(() => write(message));
+    return;
+  }
   if (has('buffers')) return buffer.push(message) < 50 || Promise.all(buffer.splice(0).map(write));
   if (has('detour') && message.offset === '5') return producer.send({ topic: 'retry', messages: [message] });
   if (has('crashes') || (has('avro') && message.value[0] !== 0)) {
@@ -53,4 +58,5 @@ async function eachBatch({ batch }) {
   await consumer.subscribe({ topic: has('elsewhere') ? 'paid' : 'orders' });
   if (has('commits-batch')) return consumer.run({ eachBatch, autoCommit: false });
   await consumer.run({ eachMessage, autoCommit: !has('uncommitted') && !has('commits-first') });
+  if (has('seeks')) for (const partition of [0, 1]) consumer.seek({ topic: 'orders', partition, offset: '-1' });
 })();
