@@ -53,7 +53,7 @@ async function eachBatch({ batch }) {
   if (has('detour')) {
     const retries = kafka.consumer({ groupId: 'retries' });
     await retries.subscribe({ topic: 'retry', fromBeginning: true });
-    await retries.run({ eachMessage: ({ message }) => sleep(10_000).then(() => write(message)) });
+    await retries.run({ eachMessage: ({ message }) => sleep(5000).then(() => write(message)) });
   }
   await consumer.subscribe({ topic: has('elsewhere') ? 'paid' : 'orders' });
   if (has('commits-batch')) return consumer.run({ eachBatch, autoCommit: false });

@@ -61,8 +61,7 @@ export class OutputHold {
   next(nowMs: number, mayCrash: boolean): 'hold' | 'crash' | 'release' {
     const heldMs = this.heldMs(nowMs);
     // Another group of the same client must not end a chosen hold, which began when a crash was possible.
-    if (!mayCrash && this.#isChosen && heldMs < this.#limitMs + MARGIN_MS) return 'hold';
-    if (!mayCrash) return heldMs >= this.#limitMs ? 'release' : 'hold';
+    if (!mayCrash && !this.#isChosen) return heldMs >= this.#limitMs ? 'release' : 'hold';
     if (heldMs >= this.#limitMs) return this.#isChosen || this.#sawCommit ? 'crash' : 'release';
     const isOvertaken = this.#overtakenAtMs !== null && nowMs - this.#overtakenAtMs >= APPLY_MS;
     return isOvertaken && heldMs > this.#intervalMs + 2 * RACE_MS ? 'crash' : 'hold';
