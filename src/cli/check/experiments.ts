@@ -27,6 +27,7 @@ export async function runExperiments(trial: Trial, results: ExperimentResult[]):
   if (flags.instances > 1) stages.push('instance-restart');
   if (trial.session.cluster.memberIds().length > 1) stages.push('leader-change');
 
+  const limits: string[] = [];
   for (const name of stages) {
     if (!hasTopic && NEED_TOPIC.includes(name)) {
       results.push({ name, state: 'not-tried', description: 'Ottla cannot hold or fail a write outside Kafka.' });
@@ -53,6 +54,7 @@ export async function runExperiments(trial: Trial, results: ExperimentResult[]):
       result = await runStage(trial, name);
     results.push({ name, state: result.state, description: result.description });
     if (result.finding !== null) return result.finding;
+    if (result.untried !== undefined) limits.push(result.untried);
   }
   const named = (wanted: ExperimentResult['state']) =>
     results.filter(({ state }) => state === wanted).map(({ name }) => name);
@@ -63,11 +65,9 @@ export async function runExperiments(trial: Trial, results: ExperimentResult[]):
     );
   }
   const harm = delivery.guarantee === 'exactly-once' ? 'lost or repeated' : 'lost';
-  const limit = hasTopic
-    ? ''
-    : ' Slow and failed writes could not be tried, so it may still lose records in those cases.';
-  const summary = `it ${harm} none of ${counted(trial.progress.arrivedCount, 'record')} in ${counted(named('met').length, 'experiment')}.${limit}`;
-  return { verdict: 'PASS', cause: null, summary, timeline: [], remedy: null };
+  if (!hasTopic) limits.push('Slow and failed writes could not be tried, so it may still lose records in those cases.');
+  const summary = `it ${harm} none of ${counted(trial.progress.arrivedCount, 'record')} in ${counted(named('met').length, 'experiment')}.`;
+  return { verdict: 'PASS', cause: null, summary: [summary, ...limits].join(' '), timeline: [], remedy: null };
 }
 
 async function isReplicated({ backend, command: { delivery } }: Trial): Promise<boolean> {
@@ -79,7 +79,7 @@ async function isReplicated({ backend, command: { delivery } }: Trial): Promise<
 async function runStage(
   trial: Trial,
   name: Stage,
-): Promise<Omit<ExperimentResult, 'name'> & { finding: Finding | null }> {
+): Promise<Pick<ExperimentResult, 'state'> & Omit<Outcome, 'isMet'> & { finding: Finding | null }> {
   const own: Partial<Record<Stage, (trial: Trial) => Promise<Outcome>>> = {
     'no-faults': async () => {
       await warmUp(trial);
@@ -95,14 +95,14 @@ async function runStage(
   const { killTime } = trial.service;
   const experiments = name in own ? [] : [name as ChaosExperimentName];
   const { id } = await trial.backend('startChaos', { experiments, crash: true });
-  const { isMet, description } = await (own[name]?.(trial) ?? directed(trial, id));
+  const { isMet, ...texts } = await (own[name]?.(trial) ?? directed(trial, id));
   let violation = await settle(trial, { hasCrashed: trial.service.killTime !== killTime });
   // A fault can also harm the input that was written while the service recovered.
   if (trial.progress.hasGap) violation ??= await settle(trial, { hasCrashed: false });
   trial.pace!.isMeasuring = false;
   trial.commitIntervalMs = (await trial.backend('stopChaos', { id })).commitIntervalMs;
-  if (violation === null) return { state: isMet ? 'met' : 'missed', description, finding: null };
-  return { state: 'failed', description, finding: await failure(trial, name, violation) };
+  if (violation === null) return { state: isMet ? 'met' : 'missed', ...texts, finding: null };
+  return { state: 'failed', ...texts, finding: await failure(trial, name, violation) };
 }
 
 async function directed(trial: Trial, id: string): Promise<Outcome> {

@@ -5,6 +5,8 @@ import type { Trial } from './trial.ts';
 export interface Outcome {
   readonly isMet: boolean;
   readonly description: string;
+  /** A sentence for the summary of a pass, about what the experiment could not show. */
+  readonly untried?: string;
 }
 
 const CRASHES_MAX = 3;
@@ -37,10 +39,11 @@ export async function writeOutage(trial: Trial): Promise<Outcome> {
   for (const { id } of faults) await backend('removeFault', { id });
   const length =
     service.exitCount > exitCount ? 'until the service exited' : `for ${(elapsedMs() / 1000).toFixed(1)} s`;
-  const limit =
-    elapsedMs() > OUTAGE_MS ? ' If its library retries for longer, a write that finally fails was not tried.' : '';
+  const hasTimedOut = service.exitCount === exitCount && elapsedMs() > OUTAGE_MS;
+  const limit = hasTimedOut ? ' If its library retries for longer, a write that finally fails was not tried.' : '';
+  const untried = `If its library retries for more than ${OUTAGE_MS / 1000} s, what it does when a write finally fails was not tried.`;
   const description = `Every write got ${rule.error} ${length}.${limit}`;
-  return { isMet, description: isMet ? description : 'The service wrote nothing.' };
+  return { isMet, description: isMet ? description : 'The service wrote nothing.', ...(hasTimedOut && { untried }) };
 }
 
 const SLOW_WRITES = { delayMs: 500, batch: 4, hits: 4 };
