@@ -1,4 +1,5 @@
 /** With auto.offset.reset=latest, even a careful application skips input if it restarts before a partition's first commit. */
+import { subscribedTopicsOf } from '../../../coordinator/group/consumer/embedded-protocol.ts';
 import { callReachable, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
 import { userPartitions } from '../reset/step-waits.ts';
 import type { Sighting } from './sighting.ts';
@@ -6,7 +7,7 @@ import type { Sighting } from './sighting.ts';
 const CALL_TIMEOUT_MS = 500;
 
 /** Returns the partitions that this broker leads, and of which the client has looked up only the end. */
-export const partitionsReadFromEnd: NodeOperation<string, { key: string; isEmpty: boolean }[]> = {
+export const partitionsReadFromEnd: NodeOperation<string, { topic: string; key: string; isEmpty: boolean }[]> = {
   name: 'chaos.partitionsReadFromEnd',
   run(node, clientId) {
     const topics = node.habits.notes
@@ -16,6 +17,7 @@ export const partitionsReadFromEnd: NodeOperation<string, { key: string; isEmpty
     return userPartitions(node)
       .filter(({ isLeader, topic }) => isLeader && topics.includes(topic))
       .map(({ topic, partition, log }) => ({
+        topic,
         key: `${topic}-${partition}`,
         isEmpty: log.logEndOffset === log.logStartOffset,
       }));
@@ -43,5 +45,18 @@ export async function skippablePartitions(
     topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => `${name}-${partition}`)),
   );
   const awaitsInput = committed.size === 0 && api.endsWith('Heartbeat');
-  return found.flat().flatMap(({ key, isEmpty }) => (committed.has(key) || (isEmpty && !awaitsInput) ? [] : key));
+  // ListOffsets names no group, and another group may have the same client ID.
+  const subscribed = await subscriptionOf(node, group);
+  const own = found.flat().filter(({ topic }) => subscribed?.has(topic) ?? true);
+  return own.flatMap(({ key, isEmpty }) => (committed.has(key) || (isEmpty && !awaitsInput) ? [] : key));
+}
+
+/** Returns null if the group's topics are unknown, as during a rebalance. */
+async function subscriptionOf({ groups }: TestkitNode, group: string): Promise<ReadonlySet<string> | null> {
+  const [classic] = await groups.describeGroups([group], 0);
+  if (classic?.groupState === 'Stable' && classic.protocolType === 'consumer')
+    return subscribedTopicsOf(classic.members.map(({ memberMetadata }) => memberMetadata));
+  const members = (await groups.describeConsumerGroups([group]))[0]?.members ?? [];
+  if (members.length === 0 || members.some(({ subscribedTopicRegex }) => subscribedTopicRegex)) return null;
+  return new Set(members.flatMap(({ subscribedTopicNames }) => subscribedTopicNames));
 }
