@@ -1,10 +1,13 @@
 // Establishes which variants lose records with plain faults and SIGKILL. It uses neither the check, chaos nor verifyDelivery.
 import { Broker, type FaultRule } from 'ottla';
-import { describe, test } from 'vitest';
+import { describe, test, vi } from 'vitest';
 import { suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
 import { type Command, prepareService, startService, TOPICS } from './services.ts';
 import { LIBRARIES, variantsOf } from './variants.ts';
+
+// These tests mostly wait.
+vi.setConfig({ maxConcurrency: 6 });
 
 const OUTAGES = {
   // The disconnect discards the held writes when the fault is removed.

@@ -1,9 +1,12 @@
 // One run of the matrix that scripts/check-matrix.js repeats.
-import { describe, test } from 'vitest';
+import { describe, test, vi } from 'vitest';
 import { suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { runCheck } from './run-check.ts';
 import { prepareService } from './services.ts';
 import { LIBRARIES, variantsOf } from './variants.ts';
+
+// These tests mostly wait.
+vi.setConfig({ maxConcurrency: 6 });
 
 for (const library of LIBRARIES) {
   const service = await prepareService(library);

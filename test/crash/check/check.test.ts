@@ -16,7 +16,7 @@ const FILES = {
 };
 
 // A check mostly waits.
-vi.setConfig({ maxConcurrency: 5 });
+vi.setConfig({ maxConcurrency: 6 });
 
 function project({ onTestFinished }: TestContext) {
   const { path: cwd, remove } = temporaryFolder('check');
