@@ -32,12 +32,14 @@ export function readStartup(
   const file = command.project?.options;
   let schemas = readSchemas(command.schemas);
   if (file) schemas = schemasUnder(schemasOption(file.schemas), schemas);
+  const givenTopics = startTopics(command, config);
   let seeds: Seed[] = readSeeds(
     command.seeds,
     schemas.map(({ subject }) => subject),
+    givenTopics,
   ).map((seed) => ({ ...seed, partitioner: command.partitioner }));
   if (file) seeds = mergedBy('topic', seedsOf(file), seeds);
-  const topics = withSeedTopics(startTopics(command, config), seeds);
+  const topics = withSeedTopics(givenTopics, seeds);
   if (command.from === null) return { topics, schemas, seeds };
   refuseCopy(command, config, directories);
   const brokers = { count: command.brokers, firstId: command.brokers > 1 ? 1 : config.nodeId };

@@ -15,7 +15,7 @@ export type Settings = Readonly<Record<string, string | number | boolean | undef
 
 /**
  * A topic to create during startup. If the topic already exists, it is left unchanged. `valueSchema` and the other
- * options of `produce` apply to its `records`.
+ * options of `produce` apply to its `records`. With `schemaIdIn: 'none'`, the topic's settings keep them for readers.
  */
 export interface BrokerTopic extends Omit<ProduceOptions, 'compression' | 'spread'> {
   readonly name: string;

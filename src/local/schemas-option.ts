@@ -45,6 +45,6 @@ export function checkEncoding(topic: string, options: ProduceOptions, hasRecords
   const given = names.find((option) => option !== 'partitioner');
   if (given === undefined) return;
   if (!hasSchema(options)) throw invalidOption(`${name} has '${given}', which needs 'keySchema' or 'valueSchema'`);
-  if (hasRecords) return;
+  if (hasRecords || options.schemaIdIn === 'none') return;
   throw invalidOption(`${name} names a schema, but has no 'records' to encode. To register a schema, use 'schemas'`);
 }

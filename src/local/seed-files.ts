@@ -1,9 +1,11 @@
 /** Reads the seed files of `--seed` and ottla.yaml. */
+
 import { isTooLarge, readLimited } from '../io/limited-read.ts';
 import { StartError } from '../node/public-errors.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
 import { type EncodedRecord, RECORDS_MAX } from '../toolkit/client/records/encoded-record.ts';
 import { HEADERS_MAX } from '../toolkit/client/records/record-json.ts';
+import { mappingIn } from '../toolkit/client/schemas/topic-mapping.ts';
 import { hasSchema, type Seed } from '../toolkit/control-api/seeds/seed.ts';
 import { parseSeedFile } from '../toolkit/control-api/seeds/seed-file.ts';
 
@@ -18,9 +20,13 @@ const LARGER_DATA = 'Load larger data with "ottla produce" after the start.';
 
 /**
  * Returns one seed per topic, with the records of its files in order. A topic's records are to be encoded with those of
- * `subjects` that are named after it. Throws a StartError.
+ * `subjects` that are named after it, unless its settings name a schema. Throws a StartError.
  */
-export function readSeeds(seedArguments: readonly SeedArgument[], subjects: readonly string[] = []): Seed[] {
+export function readSeeds(
+  seedArguments: readonly SeedArgument[],
+  subjects: readonly string[] = [],
+  topics: readonly { readonly name: string; readonly configs?: ReadonlyMap<string, unknown> }[] = [],
+): Seed[] {
   const seeds = new Map<string, Seed>();
   let remainingBytes = SEED_BYTES_MAX;
   let headerCount = 0;
@@ -35,10 +41,13 @@ export function readSeeds(seedArguments: readonly SeedArgument[], subjects: read
       if (headerCount > HEADERS_MAX.array)
         throw excess(path, `the seeds are limited to ${HEADERS_MAX.array} headers in total.`);
     };
-    const encoding = {
-      ...(subjects.includes(`${topic}-key`) && { keySchema: `${topic}-key` }),
-      ...(subjects.includes(`${topic}-value`) && { valueSchema: `${topic}-value` }),
-    };
+    const mapping = mappingIn(topics.findLast(({ name }) => name === topic)?.configs);
+    const encoding = hasSchema(mapping)
+      ? mapping
+      : {
+          ...(subjects.includes(`${topic}-key`) && { keySchema: `${topic}-key` }),
+          ...(subjects.includes(`${topic}-value`) && { valueSchema: `${topic}-value` }),
+        };
     try {
       const { records, file } = parseSeedFile(path, bytes, count, encoding);
       seeds.set(topic, {

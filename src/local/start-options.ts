@@ -166,8 +166,23 @@ export function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicS
     checkOptions('a topic', topic, TOPIC_OPTION_TYPES);
     if (topic.name === undefined) throw invalidOption('a topic needs a name');
     const { name, partitions = -1, replicas = -1, configs } = topic;
-    return { name, partitions, replicationFactor: replicas, configs: textOf(configs) };
+    return {
+      name,
+      partitions,
+      replicationFactor: replicas,
+      configs: textOf({ ...mappingSettings(topic), ...configs }),
+    };
   });
+}
+
+function mappingSettings(topic: BrokerTopic): Settings {
+  if (topic.schemaIdIn !== 'none') return {};
+  return {
+    'ottla.key.schema': topic.keySchema,
+    'ottla.key.message': topic.keyMessage,
+    'ottla.value.schema': topic.valueSchema,
+    'ottla.value.message': topic.valueMessage,
+  };
 }
 
 /** Call this after `topicsOf`, which checks the other fields. */

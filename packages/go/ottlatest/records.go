@@ -197,6 +197,12 @@ type RecordsOptions struct {
 	Decode bool
 	// Filter is an expression that a record must match, such as value.total > 10. AtLeast and Max count the matches.
 	Filter string
+	// NoSchemaID decodes records that have no schema ID with KeySchema and ValueSchema. It implies Decode.
+	NoSchemaID bool
+	// KeySchema and ValueSchema are subjects, or the digits of IDs.
+	KeySchema, ValueSchema string
+	// KeyMessage and ValueMessage name Protobuf messages. They default to the first message of the schema.
+	KeyMessage, ValueMessage string
 }
 
 // Produce writes records, and returns their positions when all in-sync replicas have them. A call is not atomic.
@@ -229,6 +235,11 @@ func (b *Broker) Records(ctx context.Context, topic string, options RecordsOptio
 		"max":       options.Max,
 		"decode":    options.Decode,
 		"filter":    options.Filter,
+	}
+	parameters["keySchema"], parameters["keyMessage"] = options.KeySchema, options.KeyMessage
+	parameters["valueSchema"], parameters["valueMessage"] = options.ValueSchema, options.ValueMessage
+	if options.NoSchemaID {
+		parameters["schemaIdIn"], parameters["decode"] = "none", true
 	}
 	if options.Uncommitted {
 		parameters["isolation"] = "read_uncommitted"

@@ -16,6 +16,8 @@ type ProduceOptions struct {
 	KeyMessage, ValueMessage string
 	// SchemaIDInHeader names the schema by its GUID in a header, instead of by its ID before the payload.
 	SchemaIDInHeader bool
+	// NoSchemaID writes only the payload. It takes precedence over SchemaIDInHeader.
+	NoSchemaID bool
 	// Compression is gzip, snappy, lz4 or zstd. It defaults to none.
 	Compression string
 	// Spread distributes the records that have neither a key nor a partition round-robin. By default they go to partition 0.
@@ -44,6 +46,9 @@ func (o ProduceOptions) fields() map[string]any {
 	set("partitioner", o.Partitioner)
 	if o.SchemaIDInHeader {
 		fields["schemaIdIn"] = "header"
+	}
+	if o.NoSchemaID {
+		fields["schemaIdIn"] = "none"
 	}
 	return fields
 }

@@ -194,7 +194,7 @@ type RecordSchema struct {
 	Type SchemaType `json:"type"`
 	// Message is the full name of the Protobuf message.
 	Message string `json:"message"`
-	// IDIn is "header" if a header names the schema, and empty otherwise.
+	// IDIn is "header" if a header names the schema, "none" if the record does not, and empty otherwise.
 	IDIn string `json:"idIn"`
 }
 

@@ -32,7 +32,7 @@ export const COMMENTS: Record<string, string> = {
   'Content.Schema': 'and the decoded fields need the Decode option, and a header has none of them.',
   'Content.DecodedJSON': 'is the decoded form, or the start of it if DecodedTruncated is true.',
   RecordSchema: 'is the schema that a key or a value names.',
-  'RecordSchema.IDIn': 'is "header" if a header names the schema, and empty otherwise.',
+  'RecordSchema.IDIn': 'is "header" if a header names the schema, "none" if the record does not, and empty otherwise.',
   BrowsedHeader: 'is a header of a [BrowsedRecord].',
   SearchMatch: 'is the text that a search has found, with some of the text around it.',
   PageProgress: 'says how far a page has come.',

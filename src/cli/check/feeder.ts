@@ -1,8 +1,10 @@
 /** Writes the service's input. */
+
 import { partitionName } from '../../toolkit/client/admin/phrases.ts';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 import { Producer } from '../../toolkit/client/records/producer.ts';
 import { RecordEncoder } from '../../toolkit/client/schemas/record-encoder.ts';
+import { topicMapping } from '../../toolkit/client/schemas/topic-mapping.ts';
 import type { Session } from '../../toolkit/control-api/session.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
@@ -46,7 +48,9 @@ export class Feeder {
     const existing = (name: string) => subjects.find(({ subject }) => subject === name)?.subject;
     this.#targets = [];
     for (const topic of delivery.from) {
-      const schemas = given({ keySchema: existing(`${topic}-key`), valueSchema: existing(`${topic}-value`) });
+      const mapping = await topicMapping(this.#session, topic);
+      const { keySchema = existing(`${topic}-key`), valueSchema = existing(`${topic}-value`) } = mapping;
+      const schemas = given({ keySchema, valueSchema });
       const { partitions } = await backend('describeTopic', { topic });
       for (const { partition, endOffset } of partitions)
         this.endOffsets.set(partitionName({ topic, partition }), endOffset ?? 0);

@@ -1,4 +1,5 @@
 /** The loop of `ottla consume`: read, filter, decode and print, until a limit or Ctrl-C. */
+
 import { unlessAborted } from '../../base/abortable-waits.ts';
 import { counted, quoted } from '../../base/phrases.ts';
 import type { SliceBudget } from '../../base/steps.ts';
@@ -8,6 +9,7 @@ import { listed } from '../../toolkit/client/admin/phrases.ts';
 import type { Delivery, Receipt, RecordSource } from '../../toolkit/client/consumer/record-source.ts';
 import { failuresSentence } from '../../toolkit/client/filter/failures.ts';
 import { RecordMatcher } from '../../toolkit/client/filter/record-matcher.ts';
+import { checkPlainSchemas } from '../../toolkit/client/schemas/record-encoder.ts';
 import { formatDuration } from '../../toolkit/control-api/time/duration.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { RecordData } from '../../toolkit/public/records.ts';
@@ -28,6 +30,7 @@ export interface ConsumeFlags extends SourceFlags, OutputFlags, DecodeFlags {
 export async function consumeRecords(context: Context, topics: readonly string[], flags: ConsumeFlags): Promise<void> {
   // An invalid filter is reported before the command joins a group.
   const printer = new RecordPrinter(context, topics, flags);
+  for (const topic of topics) await checkPlainSchemas(context.session, topic, flags);
   const opened = await openSource(context, topics, flags);
   const run = async (interrupted: AbortSignal): Promise<void> => {
     try {

@@ -1,4 +1,5 @@
 /** `ottla consume`. Without `--group` it commits no offsets, so it does not disturb the application. */
+
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { BINARY_FORMATS } from '../../base/binary-formats.ts';
 import { blockedRecordsNote } from './blocked-records.ts';
@@ -6,6 +7,7 @@ import { addExamples, addRegistryFlag, type Select } from './client-command.ts';
 import { type ConsumeFlags, consumeRecords } from './consume-records.ts';
 import type { Context } from './context.ts';
 import { INT32_MAX, oneOf, timeMs, timeoutMs, wholeNumber } from './flag-values.ts';
+import { subjectOrId } from './produce.ts';
 import { collectHeaderFormat } from './record-formats.ts';
 import { FIELDS, parseTemplate, TOKENS_HELP } from './record-template.ts';
 import { keySeparator, separator } from './separators.ts';
@@ -68,6 +70,11 @@ export function defineConsume(consume: Command, select: Select): void {
       'print data with a schema, and internal topics, as JSON (the default on a terminal, or with --registry)',
     )
     .option('--no-decode', 'print the stored bytes, also on a terminal')
+    .option('--schema-id-in <place>', 'none decodes records that have no schema id', oneOf(['none']))
+    .option('--key-schema <subject|id>', 'with --schema-id-in none, the schema of each key', subjectOrId)
+    .option('--value-schema <subject|id>', 'the same for each value', subjectOrId)
+    .option('--key-message <name>', "the Protobuf message of each key (default: the schema's first)")
+    .option('--value-message <name>', 'the same for each value')
     .option('--key-format <format>', `read each key as ${BINARY_FORMATS.join(', ')}`, oneOf(BINARY_FORMATS))
     .option('--value-format <format>', 'the same for each value', oneOf(BINARY_FORMATS))
     .option('--header-format <name=format>', 'the same for a header; repeatable', collectHeaderFormat)
@@ -81,6 +88,8 @@ export function defineConsume(consume: Command, select: Select): void {
       oneOf(['read_committed', 'read_uncommitted']),
     )
     .action((topics: string[], flags: ConsumeFlags) => {
+      if (((flags.keySchema ?? flags.valueSchema) === undefined) !== (flags.schemaIdIn === undefined))
+        consume.error('error: give --schema-id-in none together with --key-schema or --value-schema.');
       const conflict = conflictIn(flags);
       if (conflict !== null) consume.error(`error: ${conflict}`);
       select(async (context) => {

@@ -1,4 +1,5 @@
 /** `ottla produce` */
+
 import { PassThrough, pipeline } from 'node:stream';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { BINARY_FORMATS } from '../../base/binary-formats.ts';
@@ -7,6 +8,7 @@ import { counted, quoted } from '../../base/phrases.ts';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 import { Producer } from '../../toolkit/client/records/producer.ts';
 import { RecordEncoder } from '../../toolkit/client/schemas/record-encoder.ts';
+import { topicMapping } from '../../toolkit/client/schemas/topic-mapping.ts';
 import { hasSchema } from '../../toolkit/control-api/seeds/seed.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { compressionTypes } from '../../wire/records/record-batch.ts';
@@ -95,7 +97,8 @@ export function defineProduce(produce: Command, select: Select): void {
     .option('--key-message <name>', "the Protobuf message of each key (default: the schema's first)")
     .option('--value-message <name>', 'the same for each value')
     .option('--keep-schema-ids', "the input's schema ids are valid in this cluster's registry, so do not warn of them")
-    .option('--schema-id-in <place>', 'prefix (the default) or header', oneOf(['prefix', 'header']))
+    .option('--schema-id-in <place>', 'prefix (the default), header or none', oneOf(['prefix', 'header', 'none']))
+    .option('--no-topic-schema', "do not encode with the schema that the topic's settings name")
     .action((topic: string, values: string[], flags: ProduceFlags) => {
       if (flags.keepPartitions === true && flags.json !== true) produce.error('error: --keep-partitions needs --json.');
       for (const field of ['key', 'value'] as const) {
@@ -134,16 +137,31 @@ function defineFormats(produce: Command): void {
     .option('--header-format <name=format>', 'the same for a header; repeatable', collectHeaderFormat);
 }
 
-function subjectOrId(text: string): string | number {
+export function subjectOrId(text: string): string | number {
   if (text === '') throw new InvalidArgumentError('It must be the name of a subject, or the ID of a schema.');
   return /^\d+$/.test(text) ? wholeNumber(1, INT32_MAX)(text) : text;
 }
 
+async function withTopicSchemas(
+  { session }: Context,
+  topic: string,
+  flags: ProduceFlags & { topicSchema?: boolean },
+): Promise<ProduceFlags> {
+  if (flags.topicSchema === false) return flags;
+  const { keySchema, valueSchema } = await topicMapping(session, topic);
+  return {
+    ...(keySchema !== undefined && flags.keyFormat === undefined && { keySchema }),
+    ...(valueSchema !== undefined && flags.valueFormat === undefined && flags.tombstone !== true && { valueSchema }),
+    ...flags,
+  };
+}
+
 async function writeAll(
   context: Context,
-  { topic, values, flags }: { topic: string; values: readonly string[]; flags: ProduceFlags },
+  { topic, values, flags: typed }: { topic: string; values: readonly string[]; flags: ProduceFlags },
 ): Promise<void> {
   const { session, output } = context;
+  const flags = await withTopicSchemas(context, topic, typed);
   const partitioner = flags.partition === undefined ? (flags.partitioner ?? configuredPartitioner(context)) : undefined;
   const producer = new Producer(session, { ...flags, partitioner });
   // A wrong schema, address or topic is reported before the command waits for input.

@@ -1,12 +1,14 @@
 /** Decodes the records that `ottla consume` prints. */
+
 import { unlessAborted } from '../../base/abortable-waits.ts';
 import { decodedLength } from '../../toolkit/client/schemas/record-decoder.ts';
 import type { RegistryTransport } from '../../toolkit/client/schemas/registry-transport.ts';
 import type { RecordData } from '../../toolkit/public/records.ts';
+import type { PlainSchemas } from '../../toolkit/public/schemas.ts';
 import type { Context } from './context.ts';
 import { FormatDecoder, type FormatFlags } from './record-formats.ts';
 
-export interface DecodeFlags extends FormatFlags {
+export interface DecodeFlags extends FormatFlags, PlainSchemas {
   decode?: boolean;
   registry?: string;
 }
@@ -22,7 +24,7 @@ const GROUP_LENGTH = 1024 * 1024;
  */
 export function recordDecoding({ session, output }: Context, flags: DecodeFlags): Decode | null {
   const { decode, registry: url } = flags;
-  const isRequested = decode ?? url !== undefined;
+  const isRequested = decode ?? (url ?? flags.schemaIdIn) !== undefined;
   if (!isRequested && !(decode === undefined && output.isTerminal)) return null;
   let hasResponded = false;
   let failure: unknown = null;

@@ -6,9 +6,9 @@ import { printable } from '../../base/printable.ts';
 import type { Steps } from '../../base/steps.ts';
 import { recordToJson } from '../../toolkit/client/records/record-to-json.ts';
 import { type RecordContent, RecordDecoder } from '../../toolkit/client/schemas/record-decoder.ts';
-import type { RegistrySession } from '../../toolkit/client/schemas/registry-api.ts';
+import type { MappingSession } from '../../toolkit/client/schemas/topic-mapping.ts';
 import type { RecordData, RecordEncoding } from '../../toolkit/public/records.ts';
-import type { DecodedFields } from '../../toolkit/public/schemas.ts';
+import type { DecodedFields, PlainSchemas } from '../../toolkit/public/schemas.ts';
 import { oneOf } from './flag-values.ts';
 
 export interface FormatFlags {
@@ -62,8 +62,8 @@ function formattedField(
 export class FormatDecoder extends RecordDecoder {
   readonly #flags: FormatFlags;
 
-  constructor(session: RegistrySession, flags: FormatFlags) {
-    super(session);
+  constructor(session: MappingSession, flags: FormatFlags & PlainSchemas) {
+    super(session, flags);
     this.#flags = flags;
   }
 

@@ -10,6 +10,7 @@ import { parseTopicSpec } from '../../config/sources/topic-spec.ts';
 import { readLimited } from '../../io/limited-read.ts';
 import { missingPart } from '../../io/missing-path.ts';
 import { newRecordsInSteps } from '../../toolkit/client/records/record-json.ts';
+import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
 import { ParsedRecords } from '../../toolkit/control-api/seeds/seed.ts';
 import type { NewSchema } from '../../toolkit/public/schemas.ts';
 import type { AclRule } from '../../toolkit/public/security.ts';
@@ -122,6 +123,7 @@ export class Project {
     const topic: BrokerTopic = {
       ...((seed || records) && subjects.includes(`${name}-key`) && { keySchema: `${name}-key` }),
       ...((seed || records) && subjects.includes(`${name}-value`) && { valueSchema: `${name}-value` }),
+      ...mappingIn(new Map(Object.entries(given.configs ?? {}))),
       ...given,
     };
     return this.#at(`${key}/${seed ? 'seed' : 'records'}`, () => {

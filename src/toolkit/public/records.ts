@@ -2,7 +2,7 @@ import type { Bytes } from './bytes.ts';
 import { parseDecodedJson } from './decoded-json.ts';
 import { TestkitError } from './errors.ts';
 import { rememberPartition } from './read-partitions.ts';
-import type { DecodedFields, RecordSchema } from './schemas.ts';
+import type { DecodedFields, PlainSchemas, RecordSchema } from './schemas.ts';
 
 /**
  * A record to produce. A key, value or header value is a string, bytes or `null`; anything else is written as JSON. A key
@@ -41,7 +41,7 @@ export interface RecordData extends RecordPosition, DecodedFields {
   readonly transaction?: 'aborted' | 'open';
 }
 
-export interface RecordsOptions {
+export interface RecordsOptions extends PlainSchemas {
   /**
    * Returns only the records that match an expression of the filter language, such as `value.total > 10`, or for which a
    * function returns true. A record on which either fails does not match. `atLeast` and `max` count the matches.

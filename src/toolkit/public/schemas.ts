@@ -105,8 +105,18 @@ export interface ProduceOptions {
   /** The name of a Protobuf message. Defaults to the first message of the schema. */
   readonly keyMessage?: string;
   readonly valueMessage?: string;
-  /** Defaults to `prefix`, which puts the id before the payload. `header` puts the schema's GUID in a header. */
-  readonly schemaIdIn?: 'prefix' | 'header';
+  /**
+   * Defaults to `prefix`, which puts the id before the payload. `header` puts the schema's GUID in a header.
+   * `none` writes only the payload, and is the default where the topic's settings name a schema.
+   */
+  readonly schemaIdIn?: 'prefix' | 'header' | 'none';
+}
+
+/** The schemas of keys and values that carry no schema id. */
+export interface PlainSchemas
+  extends Pick<ProduceOptions, 'keySchema' | 'valueSchema' | 'keyMessage' | 'valueMessage'> {
+  /** Decodes with `keySchema` and `valueSchema`, whatever the record or the topic's settings name. */
+  readonly schemaIdIn?: 'none';
 }
 
 /** The schema with which a key or a value was decoded. */
@@ -115,8 +125,8 @@ export interface RecordSchema {
   readonly type: SchemaType;
   /** The full name of the Protobuf message. */
   readonly message?: string;
-  /** Present only if a header names the schema. */
-  readonly idIn?: 'header';
+  /** Absent if a prefix names the schema. */
+  readonly idIn?: 'header' | 'none';
 }
 
 /** What decoding adds to a record. A key or value that names no schema has none of its three fields. */

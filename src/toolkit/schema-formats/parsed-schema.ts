@@ -93,7 +93,8 @@ export interface ParsedSchema {
   encode(value: Json, message?: string): EncodedValue;
   /**
    * `messagePath` is what follows the GUID in a header. Without it, Protobuf's index path is at the start of `bytes`.
+   * A string is the name of the Protobuf message, or empty for the first one.
    * Throws a ValueError unless the payload parses to its end.
    */
-  decode(bytes: Buffer, messagePath?: Buffer): DecodedValue;
+  decode(bytes: Buffer, messagePath?: Buffer | string): DecodedValue;
 }

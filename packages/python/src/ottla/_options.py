@@ -21,7 +21,7 @@ class ProduceOptions(TypedDict, total=False):
     value_schema: str | int
     key_message: str
     value_message: str
-    schema_id_in: Literal["prefix", "header"]
+    schema_id_in: Literal["prefix", "header", "none"]
     partitioner: Partitioner
 
 

@@ -66,8 +66,10 @@ export class RecordSearch {
       return { isCandidate: () => true, matches: (record) => this.matches(record) };
     }
     if (!decodes) return null;
+    const isMapped = yield* matcher.isMapped(topic);
     const hasIdHeaders = bytes.includes(ID_HEADER_SUFFIX);
     const isCandidate = (cursor: RecordCursor): boolean =>
+      isMapped ||
       (cursor.valueSize > 0 && bytes[cursor.valuePosition] === ID_MAGIC) ||
       (cursor.keySize > 0 && bytes[cursor.keyPosition] === ID_MAGIC) ||
       (hasIdHeaders && cursor.headerCount > 0);

@@ -47,6 +47,11 @@ export class RecordMatcher {
     return this.#failures.failures;
   }
 
+  /** Whether any record of the topic may have a decoded form. The steps need a budget as `matches` does. */
+  *isMapped(topic: string): Steps<boolean> {
+    return (yield* this.#decoder.mappingOf(topic)).schemaIdIn === 'none';
+  }
+
   /** Returns the matching records unchanged, in their order. */
   async select(records: readonly RecordData[]): Promise<RecordData[]> {
     return runTimeSliced(this.#select(records), this.#budget);

@@ -14,6 +14,7 @@ import { failuresSentence } from '../filter/failures.ts';
 import { RecordMatcher } from '../filter/record-matcher.ts';
 import { isRetriable, requestError } from '../request-errors.ts';
 import { decodedLength, RecordDecoder } from '../schemas/record-decoder.ts';
+import { checkPlainSchemas } from '../schemas/record-encoder.ts';
 import { WAIT_DEFAULT_MS } from '../wait-timeouts.ts';
 import { recordSize } from './fetched-batches.ts';
 import { awaitMarkers } from './pending-markers.ts';
@@ -33,10 +34,12 @@ interface Sink {
   add(records: readonly RecordData[], reader: Reader): Iterable<number>;
 }
 
-export async function readTopic(session: ClientSession, query: Query): Promise<RecordData[]> {
+export async function readTopic(session: ClientSession, given: Query): Promise<RecordData[]> {
+  const query = { ...given, decode: given.decode ?? given.schemaIdIn === 'none' };
   assertCounts(query);
+  await checkPlainSchemas(session, query.topic, query);
   const collection = await readInto(session, query, () => new RecordCollection(query.max));
-  return query.decode === true ? decodedRecords(session, collection) : collection.records();
+  return query.decode === true ? decodedRecords(session, collection, query) : collection.records();
 }
 
 /** Waits like `readTopic`, but keeps no records, and stops reading as soon as it has seen enough. */
@@ -67,7 +70,10 @@ async function readInto<Result extends Sink>(
 ): Promise<Result> {
   const { clock } = session;
   const { atLeast = 0, timeoutMs = WAIT_DEFAULT_MS } = query;
-  const matcher = query.filter === undefined ? null : new RecordMatcher(session, query);
+  const matcher =
+    query.filter === undefined
+      ? null
+      : new RecordMatcher(session, { ...query, decoder: new RecordDecoder(session, query) });
   const deadlineMs = clock.monotonicMs() + timeoutMs;
   const remainingMs = (): number => Math.max(0, deadlineMs - clock.monotonicMs());
   for (;;) {
@@ -141,8 +147,12 @@ export function searchSentences(readCount: number, failures: FilterFailures): st
   return [`The search read ${counted(readCount, 'record')}.`, ...(failed === null ? [] : [failed])];
 }
 
-async function decodedRecords(session: ClientSession, collection: RecordCollection): Promise<RecordData[]> {
-  const decoder = new RecordDecoder(session);
+async function decodedRecords(
+  session: ClientSession,
+  collection: RecordCollection,
+  query: Query,
+): Promise<RecordData[]> {
+  const decoder = new RecordDecoder(session, query);
   function* decodeAll(): Steps<RecordData[]> {
     const records: RecordData[] = [];
     for (const record of collection.records()) {

@@ -91,7 +91,7 @@ async function isAutoCreationOff(session: ClientSession, nodeId: number | undefi
 
 /** A resource has no settings in the result if the caller lacks the DescribeConfigs permission. */
 export async function settingsOf(
-  { client }: ClientSession,
+  { client }: Pick<ClientSession, 'client'>,
   type: keyof typeof RESOURCE_TYPES,
   names: readonly string[],
   configurationKeys: readonly string[],

@@ -8,12 +8,19 @@ import { runTimeSliced, type SliceBudget, type Steps } from '../../../base/steps
 import { timeSlices } from '../../../base/time-slices.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { RecordData } from '../../public/records.ts';
-import type { DecodedFields, RecordSchema } from '../../public/schemas.ts';
+import type { DecodedFields, PlainSchemas, RecordSchema } from '../../public/schemas.ts';
 import { SchemaError, ValueError } from '../../schema-formats/parsed-schema.ts';
 import { decodeInternalRecord } from './internal-records.ts';
 import { type FoundSchema, RecordSchemas } from './record-schemas.ts';
-import type { RegistrySession } from './registry-api.ts';
-import { type FramedPayload, framedPayload, ID_HEADERS, type RecordField } from './schema-ids.ts';
+import { framedPayload, ID_HEADERS, type RecordField } from './schema-ids.ts';
+import { type MappingSession, topicMapping } from './topic-mapping.ts';
+
+interface Payload {
+  readonly schema: number | string;
+  readonly payload: Buffer;
+  /** A string, which names the message, means that the record has no schema id. */
+  readonly messagePath?: Buffer | string;
+}
 
 export type RecordContent = Pick<RecordData, 'topic' | 'key' | 'value' | 'rawHeaders'>;
 
@@ -28,19 +35,26 @@ const REASON_LENGTH_MAX = 500;
 export class RecordDecoder {
   readonly #schemas: RecordSchemas;
   readonly #budget: SliceBudget;
+  readonly #session: MappingSession;
+  readonly #given: PlainSchemas;
+  readonly #mappings = new Map<string, PlainSchemas>();
+  #mappingMs = 0;
   #lookup: Promise<void> | null = null;
 
-  constructor(session: RegistrySession) {
+  /** The given schemas take precedence over a topic's mapping, which takes precedence over what a record names. */
+  constructor(session: MappingSession, given: PlainSchemas = {}) {
+    this.#session = session;
+    this.#given = given;
     this.#schemas = new RecordSchemas(session);
     this.#budget = this.withLookups(timeSlices(session));
   }
 
   /** The time that has gone into looking up and parsing schemas. */
   get lookupMs(): number {
-    return this.#schemas.lookupMs;
+    return this.#schemas.lookupMs + this.#mappingMs;
   }
 
-  /** Rejects only if the session has ended. */
+  /** Rejects only if the session has ended, or the topic's settings cannot be requested. */
   async decode(record: RecordContent): Promise<DecodedFields> {
     if (this.#budget.isSpent()) await this.#budget.nextIteration();
     return runTimeSliced(this.steps(record), this.#budget);
@@ -69,13 +83,34 @@ export class RecordDecoder {
     return fields;
   }
 
+  /** The steps need a budget from `withLookups`. */
+  *mappingOf(topic: string): Steps<PlainSchemas> {
+    while (!this.#mappings.has(topic)) {
+      this.#lookup ??= this.#lookUpMapping(topic).finally(() => {
+        this.#lookup = null;
+      });
+      yield;
+    }
+    return this.#mappings.get(topic)!;
+  }
+
+  async #lookUpMapping(topic: string): Promise<void> {
+    const { clock } = this.#session;
+    const startMs = clock.monotonicMs();
+    this.#mappings.set(topic, await topicMapping(this.#session, topic));
+    this.#mappingMs += clock.monotonicMs() - startMs;
+  }
+
   *#decode(field: RecordField, bytes: Buffer, { topic, rawHeaders }: RecordContent): Steps<Decoded | null> {
-    const framed = framedPayload(field, bytes, rawHeaders);
+    const plain =
+      plainPayload(field, bytes, this.#given) ??
+      plainPayload(field, bytes, this.#mappings.get(topic) ?? (yield* this.mappingOf(topic)));
+    const framed = plain ?? framedPayload(field, bytes, rawHeaders);
     if (framed === null) return null;
     if (framed === 'malformed header') {
       return { error: `The header ${ID_HEADERS[field]} is not byte 1 followed by the 16 bytes of a GUID.` };
     }
-    const query = { topic, field, schema: framed.schema };
+    const query = { topic, field, schema: framed.schema, isPlain: plain !== null };
     for (;;) {
       const found = this.#schemas.get(query);
       if (typeof found === 'string') return { error: shortened(found, REASON_LENGTH_MAX) };
@@ -93,9 +128,15 @@ export function decodedLength({ decodedKeyJson, decodedValueJson, keyError, valu
   return ((decodedKeyJson ?? keyError)?.length ?? 0) + ((decodedValueJson ?? valueError)?.length ?? 0);
 }
 
-function decoded(field: RecordField, { payload, messagePath }: FramedPayload, found: FoundSchema): Decoded {
+function plainPayload(field: RecordField, payload: Buffer, schemas: PlainSchemas): Payload | null {
+  const schema = field === 'key' ? schemas.keySchema : schemas.valueSchema;
+  return schema === undefined ? null : { schema, payload, messagePath: schemas[`${field}Message`] ?? '' };
+}
+
+function decoded(field: RecordField, { payload, messagePath }: Payload, found: FoundSchema): Decoded {
   const { id, type, parsed } = found;
-  const schema: RecordSchema = messagePath === undefined ? { id, type } : { id, type, idIn: 'header' };
+  const idIn = typeof messagePath === 'string' ? 'none' : 'header';
+  const schema: RecordSchema = messagePath === undefined ? { id, type } : { id, type, idIn };
   try {
     const { json, message } = parsed.decode(payload, messagePath);
     return { schema: message === undefined ? schema : { ...schema, message }, json };

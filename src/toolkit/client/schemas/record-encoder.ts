@@ -1,4 +1,5 @@
 /** Encodes the keys and values of new records with registered schemas. */
+
 import { isUtf8 } from 'node:buffer';
 import { quoted } from '../../../base/phrases.ts';
 import { printable } from '../../../base/printable.ts';
@@ -7,7 +8,7 @@ import { timeSlices } from '../../../base/time-slices.ts';
 import { type Json, parseExactJson } from '../../json/exact-json.ts';
 import { assertJson, JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';
 import { TestkitError } from '../../public/errors.ts';
-import type { ProduceOptions } from '../../public/schemas.ts';
+import type { PlainSchemas, ProduceOptions } from '../../public/schemas.ts';
 import {
   DECODED_LENGTH_MAX,
   DEPTH_MAX,
@@ -20,10 +21,11 @@ import type { EncodedRecord } from '../records/encoded-record.ts';
 import type { TopicRecords } from '../records/producer.ts';
 import { TAG_PREFIX, untagged } from './javascript-values.ts';
 import { problemOf } from './record-decoder.ts';
-import { RegistryApi, type RegistrySession } from './registry-api.ts';
+import { RegistryApi } from './registry-api.ts';
 import { type StoredSchema, schemaById, subjectVersion } from './registry-entries.ts';
 import { guidPrefix, ID_HEADERS, idPrefix, type RecordField } from './schema-ids.ts';
 import { SchemaLoader } from './schema-loader.ts';
+import { type MappingSession, topicMapping } from './topic-mapping.ts';
 
 /** One key or value is parsed and encoded without a pause, and a parsed value takes far more memory than its text. */
 export const JSON_VALUES_MAX = 250_000;
@@ -37,7 +39,7 @@ interface FieldSchema {
   /** Such as `schema 5 of subject "orders-value"`. */
   readonly name: string;
   readonly prefix: Buffer;
-  readonly isInHeader: boolean;
+  readonly idIn: NonNullable<ProduceOptions['schemaIdIn']>;
 }
 
 export class RecordEncoder {
@@ -48,12 +50,16 @@ export class RecordEncoder {
   }
 
   /** Looks up the schemas. Without any, the encoder calls no registry and returns every record as it is. */
-  static async create(session: RegistrySession, topic: string, options: ProduceOptions): Promise<RecordEncoder> {
+  static async create(session: MappingSession, topic: string, options: ProduceOptions): Promise<RecordEncoder> {
     const api = new RegistryApi(session);
     const loader = new SchemaLoader(api);
     const schemas: FieldSchema[] = [];
+    const hasSchema = (options.keySchema ?? options.valueSchema) !== undefined;
+    if (!hasSchema && options.schemaIdIn === 'none') throw invalid('schemaIdIn requires keySchema or valueSchema.');
+    const mapping = hasSchema ? await topicMapping(session, topic) : {};
     for (const field of ['key', 'value'] as const) {
-      if (options[`${field}Schema`] !== undefined) schemas.push(await schemaOf({ api, loader, topic, field }, options));
+      if (options[`${field}Schema`] !== undefined)
+        schemas.push(await schemaOf({ api, loader, topic, field }, options, mapping));
       else if (options[`${field}Message`] !== undefined) throw invalid(`${field}Message requires ${field}Schema.`);
     }
     return new RecordEncoder(schemas);
@@ -63,14 +69,18 @@ export class RecordEncoder {
   encode(record: EncodedRecord, index: number, name?: string): EncodedRecord {
     let result = record;
     for (const schema of this.#schemas) {
-      const { field, prefix, isInHeader } = schema;
+      const { field, prefix, idIn } = schema;
       const text = record[field];
       if (text === null) continue;
       const { messagePath, payload } = encoded(schema, text, name === undefined ? `records[${index}].` : `${name}: `);
       // A copied record may have the header of its old schema, which would take precedence over the prefix.
       const headers = result.headers.filter(([header]) => header !== ID_HEADERS[field]);
-      if (isInHeader) headers.push([ID_HEADERS[field], Buffer.concat([prefix, messagePath])]);
-      result = { ...result, [field]: isInHeader ? payload : Buffer.concat([prefix, messagePath, payload]), headers };
+      if (idIn === 'header') headers.push([ID_HEADERS[field], Buffer.concat([prefix, messagePath])]);
+      result = {
+        ...result,
+        [field]: idIn !== 'prefix' ? payload : Buffer.concat([prefix, messagePath, payload]),
+        headers,
+      };
     }
     return result;
   }
@@ -78,7 +88,7 @@ export class RecordEncoder {
 
 /** Encodes all records of a call in time slices, so that a record that does not fit is found before any is written. */
 export async function encodeWithSchemas(
-  session: RegistrySession,
+  session: MappingSession,
   { topic, records, nameOf }: TopicRecords,
   options: ProduceOptions,
 ): Promise<readonly EncodedRecord[]> {
@@ -103,6 +113,16 @@ export async function encodeWithSchemas(
   return runTimeSliced(encodeAll(), timeSlices(session));
 }
 
+/** Rejects if a reader's options are incomplete, or name a schema that cannot be used. */
+export async function checkPlainSchemas(session: MappingSession, topic: string, options: PlainSchemas): Promise<void> {
+  if ((options.keySchema ?? options.valueSchema) !== undefined && options.schemaIdIn !== 'none') {
+    throw invalid(
+      'To read with a given schema, set schemaIdIn to "none". A record that has a schema id needs only decode.',
+    );
+  }
+  await RecordEncoder.create(session, topic, options);
+}
+
 interface Lookup {
   readonly api: RegistryApi;
   readonly loader: SchemaLoader;
@@ -110,22 +130,24 @@ interface Lookup {
   readonly field: RecordField;
 }
 
-async function schemaOf(lookup: Lookup, options: ProduceOptions): Promise<FieldSchema> {
+async function schemaOf(lookup: Lookup, options: ProduceOptions, mapping: PlainSchemas): Promise<FieldSchema> {
   const { field, loader } = lookup;
   const wanted = options[`${field}Schema`]!;
-  const message = options[`${field}Message`];
+  const mapped = mapping[`${field}Schema`];
+  const idIn = options.schemaIdIn ?? (mapped === undefined ? 'prefix' : 'none');
+  const message = options[`${field}Message`] ?? (wanted === mapped ? mapping[`${field}Message`] : undefined);
   const stored = await storedSchema(lookup, wanted);
   const name = `schema ${stored.id}${typeof wanted === 'string' ? ` of subject ${quoted(wanted)}` : ''}`;
   if (message !== undefined && stored.type !== 'PROTOBUF') {
     throw invalid(`${field}Message names a Protobuf message, but ${name} has the type ${stored.type}. Omit it.`);
   }
-  const isInHeader = options.schemaIdIn === 'header';
+  const isInHeader = idIn === 'header';
   if (isInHeader && stored.guid === null) {
     throw invalid(`The registry has no GUID for ${name}, so a header cannot name it. Put the id in the prefix.`);
   }
   const prefix = isInHeader ? guidPrefix(stored.guid!) : idPrefix(stored.id);
   try {
-    return { field, parsed: await loader.load(stored), message, name, prefix, isInHeader };
+    return { field, parsed: await loader.load(stored), message, name, prefix, idIn };
   } catch (cause) {
     if (!(cause instanceof SchemaError)) throw cause;
     throw new TestkitError('OTTLA_REQUEST_FAILED', `Could not use ${name}. ${printable(cause.message)}`, { cause });

@@ -6,7 +6,7 @@ import { TestkitError } from '../../public/errors.ts';
 import type { RecordSchema } from '../../public/schemas.ts';
 import { type ParsedSchema, SchemaError } from '../../schema-formats/parsed-schema.ts';
 import { RegistryApi, type RegistrySession } from './registry-api.ts';
-import { schemaByGuid, schemaById } from './registry-entries.ts';
+import { schemaByGuid, schemaById, subjectVersion } from './registry-entries.ts';
 import type { RecordField } from './schema-ids.ts';
 import { loaderFull, SchemaLoader } from './schema-loader.ts';
 
@@ -15,6 +15,8 @@ export interface SchemaQuery {
   readonly field: RecordField;
   /** An id, or a GUID. */
   readonly schema: number | string;
+  /** Whether a string is a subject instead. */
+  readonly isPlain?: boolean;
 }
 
 export interface FoundSchema extends Pick<RecordSchema, 'id' | 'type'> {
@@ -72,7 +74,7 @@ export class RecordSchemas {
       if (this.#loader.isFull) throw loaderFull();
       const stored = await (typeof schema === 'number'
         ? schemaById(this.#api, schema, `${topic}-${field}`)
-        : schemaByGuid(this.#api, schema));
+        : (query.isPlain ? subjectVersion : schemaByGuid)(this.#api, schema));
       if (stored !== null) {
         this.#found.set(keyOf(query), { id: stored.id, type: stored.type, parsed: await this.#loader.load(stored) });
         return;

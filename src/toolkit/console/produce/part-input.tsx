@@ -130,6 +130,7 @@ function EncodingInput(props: PartInputProps & { label: string; encoding: Encodi
         >
           <option value="prefix">ID in the prefix</option>
           <option value="header">ID in a header</option>
+          <option value="none">No ID</option>
         </select>
       </div>
       <TextInput

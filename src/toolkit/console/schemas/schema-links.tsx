@@ -58,6 +58,7 @@ export function RecordSchemaLink({ schema, subject }: { schema: RecordSchema; su
       {message !== undefined && <Text value={` ${message}`} />} ·{' '}
       <a href={href(['schemas'], { id, subject })}>ID {id}</a>
       {idIn === 'header' && ', named in a header'}
+      {idIn === 'none' && ", named in the topic's settings"}
       {found && ' · '}
       {found && <VersionLink {...found} />}
     </p>

@@ -173,7 +173,7 @@ export const TYPES = {
       id: { type: 'integer' },
       type: { type: 'string', enum: ['AVRO', 'PROTOBUF', 'JSON'] },
       message: { type: 'string', description: 'The full name of the Protobuf message.' },
-      idIn: { type: 'string', enum: ['header'], description: 'Present only if a header names the schema.' },
+      idIn: { type: 'string', enum: ['header', 'none'], description: 'Absent if a prefix names the schema.' },
     },
     required: ['id', 'type'],
   },

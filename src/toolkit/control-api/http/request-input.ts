@@ -42,6 +42,8 @@ export function inputOfQuery(match: RouteMatch, query: URLSearchParams): object 
     const schema = Object.hasOwn(entries, field) ? entries[field] : undefined;
     const texts = query.getAll(field);
     if (schema === undefined) return [field, texts[0]];
+    // Digits are the id of a schema, and not a subject.
+    if (/^(key|value)Schema$/.test(field) && /^\d+$/.test(texts.join())) return [field, Number(texts[0])];
     if (texts.length === 1) return [field, typed(schema, texts[0]!)];
     if (v.is(schema, texts)) return [field, texts];
     throw invalid(`The query parameter ${field} is given more than once.`);
@@ -49,13 +51,10 @@ export function inputOfQuery(match: RouteMatch, query: URLSearchParams): object 
   return withPathFields(match, Object.fromEntries(fields));
 }
 
-/** Checks the options of `produce`, which come before its records. Digits are the id of a schema, and not a subject. */
+/** Checks the options of `produce`, which come before its records. */
 export function produceInputOf(match: RouteMatch, query: URLSearchParams): Input<'produce'> {
   if (query.has('records')) throw invalid('The records must be the JSON body, and not a query parameter.');
   const input: Record<string, unknown> = { ...inputOfQuery(match, query), records: [] };
-  for (const field of ['keySchema', 'valueSchema']) {
-    if (/^\d+$/.test(query.get(field) ?? '')) input[field] = Number(query.get(field));
-  }
   return checkedInput<'produce'>(OPERATIONS.produce, input);
 }
 

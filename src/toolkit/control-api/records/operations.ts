@@ -18,7 +18,7 @@ import type { NewRecord, RecordPosition } from '../../public/records.ts';
 import type { ProduceOptions } from '../../public/schemas.ts';
 import { expression, optional, topicField } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
-import { decodeField, produceOptionFields } from '../schemas/operations.ts';
+import { decodeField, plainSchemaFields, produceOptionFields } from '../schemas/operations.ts';
 
 /** The field affects only JSON output, so the `records` operation leaves it to the HTTP handler. */
 export const encodingField = () =>
@@ -62,6 +62,7 @@ export const recordOperations = {
         ),
         encoding: encodingField(),
         decode: decodeField(),
+        ...plainSchemaFields(),
       }),
     run: readTopic,
   },

@@ -25,7 +25,7 @@ function fieldsOf<Name extends OperationName>(name: Name, input: Input<Name>): R
   const fields: Record<string, unknown> = { ...input };
   if (name === 'registerSchema' || name === 'checkSchema')
     fields['schema'] = schemaTextOf(input as Input<'checkSchema'>);
-  for (const field of name === 'produce' ? ['keySchema', 'valueSchema'] : []) {
+  for (const field of name === 'produce' || name === 'records' ? ['keySchema', 'valueSchema'] : []) {
     // Digits alone would be an id, so a subject of digits gets the prefix of the default context.
     const schema = fields[field];
     if (typeof schema === 'string' && /^\d+$/.test(schema)) fields[field] = `:.:${schema}`;

@@ -41,13 +41,12 @@ export const partitionerField = () =>
     "Hashes keys like this client, or like this value of librdkafka's setting. Defaults to java.",
   );
 
-/** The fields of ProduceOptions. */
-export function produceOptionFields() {
+function schemaFields(verb: 'Encodes' | 'Decodes') {
   const rule = 'must be the name of a subject or the id of a schema';
   const schema = (field: string) =>
     optional(
       v.union([subjectName(rule), integer(1, INT32_MAX, 'the name of a subject')], rule),
-      `Encodes each ${field} with the latest version of this subject, or with the schema of this id.`,
+      `${verb} each ${field} with the latest version of this subject, or with the schema of this id.`,
     );
   const message = (field: string) =>
     optional(
@@ -55,19 +54,34 @@ export function produceOptionFields() {
       `The Protobuf message of each ${field}. Defaults to the first message of the schema.`,
     );
   return {
+    keySchema: schema('key'),
+    valueSchema: schema('value'),
+    keyMessage: message('key'),
+    valueMessage: message('value'),
+  };
+}
+
+/** The fields of PlainSchemas. */
+export function plainSchemaFields() {
+  return {
+    ...schemaFields('Decodes'),
+    schemaIdIn: optional(v.picklist(['none']), 'Must be none if a schema is given. It implies decode.'),
+  };
+}
+
+/** The fields of ProduceOptions. */
+export function produceOptionFields() {
+  return {
     compression: optional(v.picklist(compressionTypes), 'Defaults to none.'),
     spread: optional(
       v.boolean('must be true or false'),
       'Distributes the records that have neither a key nor a partition round-robin. By default they go to partition 0.',
     ),
     partitioner: partitionerField(),
-    keySchema: schema('key'),
-    valueSchema: schema('value'),
-    keyMessage: message('key'),
-    valueMessage: message('value'),
+    ...schemaFields('Encodes'),
     schemaIdIn: optional(
-      v.picklist(['prefix', 'header']),
-      "Defaults to prefix, which puts the id before the payload. header puts the schema's GUID in a header.",
+      v.picklist(['prefix', 'header', 'none']),
+      "Defaults to prefix, which puts the id before the payload. header puts the schema's GUID in a header. none writes only the payload, and is the default where the topic's settings name a schema.",
     ),
   };
 }

@@ -100,8 +100,9 @@ class ProtobufSchema implements ParsedSchema {
     return { messagePath: encodePath(this.#file, type), payload: encodeRecord(this.#recordTypes(), type, value) };
   }
 
-  decode(bytes: Buffer, messagePath?: Buffer): DecodedValue {
+  decode(bytes: Buffer, messagePath?: Buffer | string): DecodedValue {
     if (messagePath?.length === 0) return this.#decode(firstMessage(this.#file), bytes);
+    if (typeof messagePath === 'string') return this.#decode(messageToEncode(this.#file, messagePath), bytes);
     const path = decodePath(this.#file, messagePath ?? bytes);
     const noSuchMessage = () => new ValueError('', 'has an index path that names no message of the schema');
     if (messagePath !== undefined) {

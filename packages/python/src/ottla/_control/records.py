@@ -34,7 +34,7 @@ class RecordsApi(BaseApi):
         value_schema: str | int | None = None,
         key_message: str | None = None,
         value_message: str | None = None,
-        schema_id_in: Literal["prefix", "header"] | None = None,
+        schema_id_in: Literal["prefix", "header", "none"] | None = None,
         compression: models.Compression | None = None,
         spread: bool | None = None,
         partitioner: models.Partitioner | None = None,
@@ -73,11 +73,17 @@ class RecordsApi(BaseApi):
         max: int | None = None,
         isolation: Literal["read_committed", "read_uncommitted"] | None = None,
         decode: bool | None = None,
+        key_schema: str | int | None = None,
+        value_schema: str | int | None = None,
+        key_message: str | None = None,
+        value_message: str | None = None,
+        schema_id_in: Literal["none"] | None = None,
     ) -> list[Record]:
         """Reads a topic's committed records from the start, without a group. `at_least` waits for that many.
 
         `filter` is an expression such as `value.total > 10`. `at_least` and `max` then count the matches.
         `decode` fills in `decoded_key` and `decoded_value` where a record names a registered schema.
+        With `schema_id_in="none"`, `key_schema` and `value_schema` decode records that have no schema id.
         """
         if at_least:
             refuse_to_block("records(at_least=...)", "ottla.aio.records(...)")
@@ -92,6 +98,11 @@ class RecordsApi(BaseApi):
             max=max,
             isolation=isolation,
             decode=decode,
+            key_schema=key_schema,
+            value_schema=value_schema,
+            key_message=key_message,
+            value_message=value_message,
+            schema_id_in=schema_id_in,
             encoding="base64",
         )
         return [decode_record(fields) for fields in found]

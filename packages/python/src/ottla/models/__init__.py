@@ -206,8 +206,8 @@ class RecordSchema:
     type: SchemaType
     message: str | None = None
     """The full name of the Protobuf message."""
-    id_in: Literal["header"] | None = None
-    """Present only if a header names the schema."""
+    id_in: Literal["header", "none"] | None = None
+    """Absent if a prefix names the schema."""
 
 
 @dataclasses.dataclass(frozen=True)
