@@ -27,7 +27,7 @@ const ID_STEP = 7919;
 const PARTITIONS = 10;
 const BATCH_RECORDS = 100;
 const RARE_STATUS = 'REFUNDED';
-const TARGETS = { lookupRatio: 2, startMs: 1000, searchMs: 2000 } as const;
+const TARGETS = { lookupRatio: 2, startMs: 1000, searchMs: 2000, latencyMs: 50 } as const;
 
 export async function benchSchemas({ size }: BenchOptions): Promise<BenchRow[]> {
   const load = LOADS[size];
@@ -205,7 +205,12 @@ async function benchSearch(broker: RunningBroker, connection: RawConnection, loa
   return [
     ...rows,
     { name: 'Kafka client: p99 latency without a search', value: p99(alone), unit: 'ms' },
-    { name: 'Kafka client: p99 latency during the searches', value: p99(searching), unit: 'ms' },
+    {
+      name: 'Kafka client: p99 latency during the searches',
+      value: p99(searching),
+      unit: 'ms',
+      target: TARGETS.latencyMs,
+    },
     { name: 'Kafka client: highest latency during the searches', value: Math.max(...searching), unit: 'ms' },
   ];
 }

@@ -18,6 +18,8 @@ import { RegistryError } from '../../schema-registry/registry-error.ts';
 import type { TestkitNode } from '../link/cluster-links.ts';
 
 const READ_BYTES = 1024 * 1024;
+/** A Kafka request waits for one slice in each of its event-loop iterations. With long slices, a steady client falls behind. */
+const REPLAY_SLICE_MS = 1;
 /** An upper bound for the lengths, the offset and the timestamp of one record. */
 const RECORD_OVERHEAD_BYTES = 32;
 
@@ -55,7 +57,7 @@ export class PartitionLog implements LeaderLog {
   }
 
   async read(offset: number, onRecord: (record: StoredRegistryRecord) => void): Promise<number> {
-    const { timeBudget } = this.#node;
+    const { timeBudget, clock } = this.#node;
     const startOffset = Math.max(offset, this.#partition.log.logStartOffset);
     const endOffset = this.highWatermark;
     this.#assertLeader();
@@ -64,13 +66,16 @@ export class PartitionLog implements LeaderLog {
     this.#assertLeader();
     if (read.kind === 'failed') throw new NotReadyError(this.#problem(read.error));
     const { records } = read;
+    let sliceEndMs = clock.monotonicMs() + REPLAY_SLICE_MS;
     for (let position = 0; position < records.length; position += batch.sizeInBytes(records, position)) {
       const stored = records.subarray(position, position + batch.sizeInBytes(records, position));
       if (batch.isControl(batch.attributes(stored, 0))) continue;
       try {
         for (const record of recordsOf(stored, { startOffset })) {
           if (record !== undefined) onRecord(record);
-          if (timeBudget.isSpent()) await timeBudget.nextIteration();
+          if (clock.monotonicMs() < sliceEndMs && !timeBudget.isSpent()) continue;
+          await timeBudget.nextIteration();
+          sliceEndMs = clock.monotonicMs() + REPLAY_SLICE_MS;
         }
       } catch (error) {
         if (!(error instanceof RecordError)) throw error;
