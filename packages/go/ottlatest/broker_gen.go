@@ -77,6 +77,18 @@ func (b *Broker) DeleteSubject(ctx context.Context, subject string, options Dele
 	}))
 }
 
+// SchemaExample: Make an example value for a subject.
+func (b *Broker) SchemaExample(ctx context.Context, subject string) (SchemaExample, error) {
+	return fetch[SchemaExample](ctx, b, get("schemas", subject, "example"))
+}
+
+// SchemaExampleWith is like [Broker.SchemaExample], with options.
+func (b *Broker) SchemaExampleWith(ctx context.Context, subject string, options SchemaExampleOptions) (SchemaExample, error) {
+	return fetch[SchemaExample](ctx, b, get("schemas", subject, "example").withQuery(query{
+		"message": options.Message,
+	}))
+}
+
 // CheckSchema says whether [Broker.RegisterSchema] would find the schema compatible, and if not, why.
 func (b *Broker) CheckSchema(ctx context.Context, subject string, schema NewSchema) (SchemaCheck, error) {
 	return fetch[SchemaCheck](ctx, b, post("schemas", subject, "check").withBody(schema))

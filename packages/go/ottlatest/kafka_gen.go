@@ -43,6 +43,22 @@ func (k *Kafka) DeleteSubject(subject string, options DeleteSubjectOptions) {
 	k.check(k.broker.DeleteSubject(context.Background(), subject, options))
 }
 
+// SchemaExample: Make an example value for a subject.
+func (k *Kafka) SchemaExample(subject string) SchemaExample {
+	k.t.Helper()
+	result, err := k.broker.SchemaExample(context.Background(), subject)
+	k.check(err)
+	return result
+}
+
+// SchemaExampleWith is like [Broker.SchemaExample], with options.
+func (k *Kafka) SchemaExampleWith(subject string, options SchemaExampleOptions) SchemaExample {
+	k.t.Helper()
+	result, err := k.broker.SchemaExampleWith(context.Background(), subject, options)
+	k.check(err)
+	return result
+}
+
 // CheckSchema says whether [Broker.RegisterSchema] would find the schema compatible, and if not, why.
 func (k *Kafka) CheckSchema(subject string, schema NewSchema) SchemaCheck {
 	k.t.Helper()

@@ -1091,3 +1091,17 @@ func (v *Event) UnmarshalJSON(data []byte) error {
 	v.Time = timeOrZero(decoded.Time)
 	return err
 }
+
+// SchemaExample is a value that a schema encodes.
+type SchemaExample struct {
+	// Text: JSON text, or empty if no example was found.
+	Text string `json:"text"`
+	// Problem: The reason why there is no example.
+	Problem string `json:"problem"`
+}
+
+// SchemaExampleOptions holds the options of [Broker.SchemaExampleWith].
+type SchemaExampleOptions struct {
+	// Message is the Protobuf message. Defaults to the first one.
+	Message string
+}

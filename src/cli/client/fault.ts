@@ -59,6 +59,7 @@ export function defineFault(fault: Command, select: Select): void {
     ['ottla fault add --api Produce --error NOT_ENOUGH_REPLICAS', 'fail the next write'],
     ['ottla fault add --api Produce --when after --disconnect', 'write, but lose the response'],
     ['ottla fault add --api Fetch --delay 300ms --times always', 'slow down all consumers'],
+    ['ottla fault add --api SchemaRegistry --error 503', 'fail a registry call'],
     ['ottla fault remove --all', ''],
   ]);
 }
@@ -66,7 +67,7 @@ export function defineFault(fault: Command, select: Select): void {
 function addRuleFlags(add: Command): Command {
   return add
     .optionsGroup('Requests to match:')
-    .option('--api <name>', 'a Kafka API, such as Produce')
+    .option('--api <name>', 'a Kafka API, such as Produce, or SchemaRegistry')
     .option('--topic <topic>', 'requests for this topic')
     .option('--partition <number>', 'requests for this partition', wholeNumber(0, INT32_MAX))
     .option('--group <group>', 'requests for this group')
@@ -76,7 +77,7 @@ function addRuleFlags(add: Command): Command {
     .option('--skip <count>', 'let this many requests through first', wholeNumber(0))
     .option('--times <count>', 'affect this many requests, or "always" (default 1)', times)
     .optionsGroup('Effects (without one, the fault only counts):')
-    .option('--error <name>', 'respond with this Kafka error')
+    .option('--error <name>', 'respond with this Kafka error or HTTP status')
     .option('--disconnect', 'close the connection')
     .option('--delay <duration>', 'delay the request, as in 300ms', durationMs)
     .option('--hold', 'hold the request until "ottla fault release"')

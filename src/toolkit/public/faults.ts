@@ -5,8 +5,8 @@ type Suggested<Name extends string> = Name | (string & {});
 
 /** The requests that a fault applies to, and its effect. All given matchers must match. */
 export interface FaultRule {
-  /** The name of a Kafka API, such as `Produce`. */
-  readonly api?: Suggested<FaultApi>;
+  /** The name of a Kafka API, such as `Produce`, or `SchemaRegistry` for the calls of the schema registry. */
+  readonly api?: Suggested<FaultApi | 'SchemaRegistry'>;
   readonly topic?: string;
   readonly partition?: number;
   readonly group?: string;
@@ -21,7 +21,8 @@ export interface FaultRule {
   readonly when?: 'before' | 'after';
   /**
    * The name of a Kafka error, such as `NOT_ENOUGH_REPLICAS`. Produce, Fetch, ListOffsets and OffsetCommit fail only for
-   * the matching partitions, and so do ShareFetch and ShareAcknowledge unless `when` is `after`.
+   * the matching partitions, and so do ShareFetch and ShareAcknowledge unless `when` is `after`. `SchemaRegistry` takes
+   * an HTTP status, such as `'503'`.
    */
   readonly error?: Suggested<FaultError>;
   /** Closes the connection instead of responding. */

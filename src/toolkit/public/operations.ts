@@ -41,6 +41,7 @@ import type {
   RegisteredSchema,
   SchemaCheck,
   SchemaDetails,
+  SchemaExample,
   SubjectSummary,
 } from './schemas.ts';
 import type {
@@ -187,6 +188,13 @@ export const DEFINITIONS = {
     needs: SCHEMA_READER,
     command: 'schemas get',
   }),
+  schemaExample: define<{ subject: string; message?: string | undefined }, SchemaExample>(
+    'GET /schemas/{subject}/example',
+    {
+      summary: 'Make an example value for a subject',
+      needs: SCHEMA_READER,
+    },
+  ),
   registerSchema: define<NewSchema & { subject: string }, RegisteredSchema>('POST /schemas/{subject}', {
     summary: 'Register a schema',
     needs: SCHEMA_WRITER,

@@ -43,6 +43,14 @@ export interface RegisteredSchema {
   readonly references: readonly SchemaReference[];
 }
 
+/** A value that a schema encodes. */
+export interface SchemaExample {
+  /** JSON text, or null if no example was found. */
+  readonly text: string | null;
+  /** The reason why there is no example. */
+  readonly problem: string | null;
+}
+
 /** A subject with its latest version. */
 export interface SubjectSummary {
   readonly subject: string;

@@ -6,6 +6,8 @@ import type { SchemaType } from '../public/schemas.ts';
 export const SCHEMA_LENGTH_MAX = 1024 * 1024;
 /** The limit on the nesting of a schema, and of a record's value. */
 export const DEPTH_MAX = 200;
+/** The limit on the values that are tried for one example. */
+export const EXAMPLE_VALUES_MAX = 10_000;
 /** The limit on the length of a chain of references. */
 export const REFERENCE_DEPTH_MAX = 100;
 /** The limit on the JSON text of one decoded key or value. */
@@ -89,6 +91,8 @@ export interface ParsedSchema {
    * older one. Throws a SchemaError if the comparison is over its limit.
    */
   incompatibilities(older: ParsedSchema, direction: Direction, options?: ComparisonOptions): Incompatibility[];
+  /** Proposes a value as JSON text, if it finds one. Throws a ValueError or a SchemaError. */
+  example(message: string | undefined, nowMs: () => number): string | undefined;
   /** `message` names a Protobuf message. Throws a ValueError. */
   encode(value: Json, message?: string): EncodedValue;
   /**

@@ -21,6 +21,7 @@ ROUTES = {
     "describeSchema": ("GET", "/schemas/{subject}"),
     "registerSchema": ("POST", "/schemas/{subject}"),
     "deleteSubject": ("DELETE", "/schemas/{subject}"),
+    "schemaExample": ("GET", "/schemas/{subject}/example"),
     "checkSchema": ("POST", "/schemas/{subject}/check"),
     "setCompatibility": ("POST", "/schemas/{subject}/compatibility"),
     "listGroups": ("GET", "/groups"),

@@ -16,3 +16,6 @@ export interface RegistryResponse {
 
 /** Resolves with the registry's errors too. It rejects with a TestkitError if the registry is off or unreachable. */
 export type RegistryTransport = (request: RegistryRequest) => Promise<RegistryResponse>;
+
+/** Marks the HTTP calls of Ottla's own command line and console, which faults do not affect. */
+export const OWN_CALL_HEADER = 'ottla-own-call';

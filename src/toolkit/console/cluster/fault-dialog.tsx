@@ -13,8 +13,14 @@ export interface FaultDialogProps {
   readonly onClose: () => void;
 }
 
+const REGISTRY_STATUSES = ['503', '500', '502', '504', '429'];
+
 export function FaultDialog({ choices, nodeIds, onClose }: FaultDialogProps): JSX.Element {
-  const [form, setForm] = useState(INITIAL_FORM);
+  const [entered, setForm] = useState(INITIAL_FORM);
+  const isRegistry = entered.api === 'SchemaRegistry';
+  const errors = isRegistry ? REGISTRY_STATUSES : choices.errors;
+  const defaultError = isRegistry ? '503' : INITIAL_FORM.error;
+  const form = errors.includes(entered.error) ? entered : { ...entered, error: defaultError };
   const bound = (field: keyof FaultForm) => ({
     value: form[field],
     onInput({ currentTarget: { value } }: { currentTarget: { value: string } }) {
@@ -25,7 +31,7 @@ export function FaultDialog({ choices, nodeIds, onClose }: FaultDialogProps): JS
   const isDisk = effect === 'full' || effect === 'slow';
   const supported = choices.apis.find(({ name }) => name === form.api)?.matchers;
   const matchers = (Object.keys(MATCHERS) as Matcher[]).filter(
-    (matcher) => matcher === 'clientId' || supported === undefined || supported.includes(matcher),
+    (matcher) => (matcher === 'clientId' && !isRegistry) || supported === undefined || supported.includes(matcher),
   );
   const add = async (): Promise<void> => {
     await call('addFault', ruleOf(form, matchers));
@@ -46,7 +52,7 @@ export function FaultDialog({ choices, nodeIds, onClose }: FaultDialogProps): JS
         {effect === 'error' && (
           <Field label="Error">
             <select {...bound('error')}>
-              {choices.errors.map((name) => (
+              {errors.map((name) => (
                 <option key={name}>{name}</option>
               ))}
             </select>

@@ -1,5 +1,6 @@
 /** Calls the broker's HTTP API. */
 
+import { OWN_CALL_HEADER } from '../../client/schemas/registry-transport.ts';
 import { API_ROOT, ROUTES } from '../../control-api/http/routes.ts';
 import { encodeSegment, fieldOf } from '../../http/path-segments.ts';
 import type { Input, OperationName, Output } from '../../public/operations.ts';
@@ -46,7 +47,8 @@ export async function send(
     const response = await fetch(`${location.origin}${path}`, {
       method,
       signal: signal ?? null,
-      ...(body === undefined ? {} : { body, headers: { 'content-type': 'application/json' } }),
+      body: body ?? null,
+      headers: { [OWN_CALL_HEADER]: 'true', ...(body === undefined ? {} : { 'content-type': 'application/json' }) },
     });
     return { response, text: await response.text() };
   } catch {

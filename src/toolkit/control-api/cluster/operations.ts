@@ -1,5 +1,6 @@
 import { errors } from '../../../wire/errors.ts';
 import type { FaultChoices } from '../../public/cluster.ts';
+import { REGISTRY_API } from '../faults/matching.ts';
 import { subjectKeysOf } from '../faults/request-subjects.ts';
 import { apiExemption } from '../faults/rule.ts';
 import { noInput } from '../input-fields.ts';
@@ -21,6 +22,7 @@ async function faultChoices({ cluster }: Session): Promise<FaultChoices> {
     apis: [...cluster.home.apis.values()]
       .filter(({ name }) => apiExemption(name) === null)
       .map(({ name, request }) => ({ name, matchers: subjectKeysOf(request) }))
+      .concat({ name: REGISTRY_API, matchers: [] })
       .sort((a, b) => (a.name < b.name ? -1 : 1)),
     errors: Object.keys(errors)
       .filter((name) => name !== 'NONE')

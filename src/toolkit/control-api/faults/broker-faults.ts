@@ -3,6 +3,8 @@
  * every fault, even of one that names another broker. In a local cluster the copies outlive a restart, and are kept up to
  * date while the broker is down.
  */
+
+import type { RegistryResponse } from '../../client/schemas/registry-transport.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { ClientGate, type ClientRequest, type FaultPlan, type FaultSource } from './client-gate.ts';
@@ -10,7 +12,8 @@ import { type CountsOfFault, FaultCounter } from './fault-counter.ts';
 import { diskCondition } from './faulty-disk.ts';
 import { diskHitEvent, requestHitEvent } from './hit-events.ts';
 import { type FaultDefinition, type FaultReport, hitCount, InstalledFault, mergedCounts } from './installed-fault.ts';
-import { matchingSubjects, nearerMiss, requestText, type SeenRequest } from './matching.ts';
+import { matchingSubjects, nearerMiss, REGISTRY_API, requestText, type SeenRequest } from './matching.ts';
+import { failsCall, type RegistryCall, serveWithFaults } from './registry-call.ts';
 import { type Match, RequestPlan } from './request-plan.ts';
 import { type Subject, subjectsOf } from './request-subjects.ts';
 
@@ -75,14 +78,38 @@ class BrokerFaults implements FaultSource {
       nodeId: this.#node.nodeId,
       subjects: () => (subjects ??= subjectsOf(handler.request, body, this.#node)),
     };
+    const matches = this.#matchesOf(seen);
+    return matches.length === 0 ? null : () => this.#plan(request, seen, matches);
+  }
+
+  async #serveRegistry(call: RegistryCall): Promise<RegistryResponse> {
+    const seen: SeenRequest = { api: REGISTRY_API, clientId: '', nodeId: this.#node.nodeId, subjects: () => [{}] };
+    const hits: InstalledFault[] = [];
+    for (const { fault } of this.#matchesOf(seen)) {
+      const isTaken = failsCall(fault) && hits.some(failsCall);
+      const claim = isTaken ? null : await this.counter.claim(fault);
+      if (claim === 'hit') hits.push(fault);
+      else if (isTaken || claim === 'skipped') {
+        const reason = isTaken ? 'was failed by an earlier fault' : `skip is ${fault.rule.skip}`;
+        fault.nearestMiss = { distance: 0, text: `${requestText(seen, {})}, which matched, but ${reason}` };
+      }
+    }
+    return serveWithFaults(call, hits, (fault) => {
+      this.counter.countHit(fault);
+      this.#node.events.report(requestHitEvent(fault, seen, {}));
+    });
+  }
+
+  #matchesOf(seen: SeenRequest): Match[] {
     const matches: Match[] = [];
     for (const fault of this.#installed.values()) {
       if (!fault.isActive || fault.rule.disk !== undefined) continue;
+      if (seen.api === REGISTRY_API && fault.rule.api !== REGISTRY_API) continue;
       const matching = matchingSubjects(fault.rule, seen);
       if (matching.length > 0) matches.push({ fault, subjects: matching });
       else if (hitCount(fault.counts) === 0) fault.nearestMiss = nearerMiss(fault.rule, seen, fault.nearestMiss);
     }
-    return matches.length === 0 ? null : () => this.#plan(request, seen, matches);
+    return matches;
   }
 
   /** Requests and writes in flight see their faults as removed, so nothing waits in a broker that has stopped. */
@@ -130,7 +157,10 @@ class BrokerFaults implements FaultSource {
     const { nodeId, stopped, logDirectories, events } = this.#node;
     const { installed } = this;
     if (faults.length === 0 || stopped.aborted) return;
-    this.#node.service(ClientGate).faults = installed.some(({ rule }) => rule.disk === undefined) ? this : null;
+    const gate = this.#node.service(ClientGate);
+    const affectsRegistry = installed.some(({ rule }) => rule.api === REGISTRY_API);
+    gate.registryFaults = affectsRegistry ? (call) => this.#serveRegistry(call) : null;
+    gate.faults = installed.some(({ rule }) => rule.disk === undefined) ? this : null;
     const isOwnDisk = ({ rule }: InstalledFault): boolean =>
       rule.disk !== undefined && (rule.nodeId ?? nodeId) === nodeId;
     if (!faults.some(isOwnDisk)) return;

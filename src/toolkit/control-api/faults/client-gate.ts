@@ -19,9 +19,11 @@ import { joinGroupRequest } from '../../../wire/schema/join-group.ts';
 import { shareFetchRequest } from '../../../wire/schema/share-fetch.ts';
 import { syncGroupRequest } from '../../../wire/schema/sync-group.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../../wire/schema.ts';
+import type { RegistryResponse } from '../../client/schemas/registry-transport.ts';
 import type { TestkitNode } from '../link/cluster-links.ts';
 import { isInterBrokerTraffic } from './inter-broker-traffic.ts';
 import { type Latch, newLatch } from './latch.ts';
+import type { RegistryCall } from './registry-call.ts';
 
 export type Response = InputOf<MessageSchema> | null;
 
@@ -55,6 +57,8 @@ const DRAIN_POLL_MS = 1;
 export class ClientGate implements Interceptor {
   /** Null while no fault is installed. */
   faults: FaultSource | null = null;
+  /** Null while no fault of the schema registry is installed. */
+  registryFaults: ((call: RegistryCall) => Promise<RegistryResponse>) | null = null;
   /** Null unless chaos is running. It gets the requests that no fault matches. */
   chaos: FaultSource | null = null;
   /** Sees what the handlers did for clients, whatever a fault then does to the response. */
@@ -92,6 +96,10 @@ export class ClientGate implements Interceptor {
   /** Returns a promise of the end of all holds, if there are any. It is for requests that bypass the gate. */
   static endOfHolds({ interception: { interceptor } }: TestkitNode): Promise<void> | undefined {
     return interceptor instanceof ClientGate ? interceptor.#resumed?.opened : undefined;
+  }
+
+  static serveRegistry({ interception: { interceptor } }: TestkitNode, call: RegistryCall): Promise<RegistryResponse> {
+    return (interceptor instanceof ClientGate ? interceptor.registryFaults?.(call) : null) ?? call.apply();
   }
 
   resume(key: string): void {

@@ -65,17 +65,19 @@ export class InstalledFault {
   }
 
   /** Resolves when the rule's delay or hold is over. Returns undefined if there is nothing to wait for. */
-  wait(): Promise<void> | undefined {
+  wait(signal?: AbortSignal): Promise<void> | undefined {
     const { hold, delayMs } = this.rule;
-    if (this.isRemoved || (hold !== true && delayMs === undefined)) return undefined;
+    if (this.isRemoved || signal?.aborted || (hold !== true && delayMs === undefined)) return undefined;
     return new Promise((resolve) => {
       const end = (): void => {
         delay?.cancel();
+        signal?.removeEventListener('abort', end);
         this.#waits.delete(end);
         resolve();
       };
       const delay = delayMs === undefined ? null : this.#timer.schedule(delayMs, end);
       this.#waits.add(end);
+      signal?.addEventListener('abort', end);
     });
   }
 

@@ -18,6 +18,8 @@ export interface NearMiss {
   readonly text: string;
 }
 
+/** The `api` of the rules that affect the schema registry. No other rule does. */
+export const REGISTRY_API = 'SchemaRegistry';
 export const MATCHER_KEYS = ['api', ...SUBJECT_KEYS, 'clientId', 'nodeId'] as const;
 const REQUEST_KEYS = ['api', 'clientId', 'nodeId'] as const;
 
@@ -59,6 +61,7 @@ export function nearerMiss(rule: FaultRule, request: SeenRequest, best: NearMiss
 
 /** Returns a noun phrase, such as `the Produce request of client "app" to broker 1 (topic "orders", partition 0)`. */
 export function requestText({ api, clientId, nodeId }: Omit<SeenRequest, 'subjects'>, subject: Subject): string {
+  if (api === REGISTRY_API) return `a call of the schema registry on broker ${nodeId}`;
   const names = SUBJECT_KEYS.flatMap((key) => (subject[key] === undefined ? [] : `${key} ${shown(subject[key])}`));
   const named = names.length === 0 ? '' : ` (${names.join(', ')})`;
   return `the ${api} request of client ${quoted(clientId)} to broker ${nodeId}${named}`;

@@ -9,7 +9,7 @@ import { TestkitError } from '../../public/errors.ts';
 import type { FaultRule } from '../../public/faults.ts';
 import { optional } from '../input-fields.ts';
 import type { ClusterLinks } from '../link/cluster-links.ts';
-import { MATCHER_KEYS } from './matching.ts';
+import { MATCHER_KEYS, REGISTRY_API } from './matching.ts';
 import { SUBJECT_KEYS, subjectKeysOf } from './request-subjects.ts';
 
 const INT32_MAX = 0x7fff_ffff;
@@ -24,7 +24,7 @@ export function ruleValidator() {
   const name = () => v.pipe(text(), v.nonEmpty('must be a name'));
   const flag = () => v.boolean('must be true or false');
   return v.strictObject({
-    api: optional(name(), 'Matches the requests of a Kafka API, such as Produce.'),
+    api: optional(name(), 'Matches the requests of a Kafka API, such as Produce, or of SchemaRegistry.'),
     topic: optional(name(), 'Matches requests that name this topic.'),
     partition: optional(integer(0, INT32_MAX), 'Matches requests that name this partition.'),
     group: optional(name(), 'Matches requests that name this group.'),
@@ -40,7 +40,10 @@ export function ruleValidator() {
       'The number of requests to affect, or "always". Defaults to 1.',
     ),
     when: optional(v.picklist(['before', 'after']), 'Whether the effect comes before or after the request is applied.'),
-    error: optional(name(), 'Responds with this Kafka error, such as NOT_ENOUGH_REPLICAS.'),
+    error: optional(
+      name(),
+      'Responds with this Kafka error, such as NOT_ENOUGH_REPLICAS. SchemaRegistry takes an HTTP status, such as "503".',
+    ),
     disconnect: optional(flag(), 'Closes the connection instead of responding.'),
     delayMs: optional(integer(0, WAIT_MAX_MS), 'Delays the request, or each write to a slow disk.'),
     hold: optional(flag(), 'Holds the request until the fault is released or removed.'),
@@ -58,10 +61,15 @@ export function checkRule(rule: FaultRule, cluster: ClusterLinks): void {
 
 function apiProblem(rule: FaultRule, { home }: ClusterLinks): string | null {
   if (rule.api === undefined) return null;
+  if (rule.api === REGISTRY_API) {
+    const key = ([...SUBJECT_KEYS, 'clientId'] as const).find((each) => rule[each] !== undefined);
+    if (key === undefined) return null;
+    return `Calls of the schema registry name no ${key}, so the fault could never be hit. Remove it.`;
+  }
   const apis = [...home.apis.values()];
   const api = apis.find(({ name }) => name === rule.api);
   if (api === undefined) {
-    const names = apis.map(({ name }) => name);
+    const names = [...apis.map(({ name }) => name), REGISTRY_API];
     return `The broker serves no API ${quoted(rule.api)}. ${nearest(rule.api, names)}`;
   }
   const exemption = apiExemption(api.name);
@@ -85,13 +93,19 @@ export function apiExemption(name: string): string | null {
   return `${name} is part of the login, which faults do not affect. Use ApiVersions to disturb new connections.`;
 }
 
-function effectProblem({ error, disconnect, hold, delayMs }: FaultRule): string | null {
+function effectProblem({ api, error, disconnect, hold, delayMs }: FaultRule): string | null {
   if (hold === true && delayMs !== undefined) {
     return 'hold and delayMs cannot be combined, because a held request waits until it is released. Remove one of them.';
   }
   if (error === undefined) return null;
   if (error === 'NONE') return 'NONE is not an error. Leave out the error to only count requests.';
-  if (!Object.hasOwn(errors, error)) {
+  const isStatus = /^(5\d\d|429)$/.test(error);
+  if (api === REGISTRY_API) {
+    if (!isStatus)
+      return `The schema registry cannot fail with ${quoted(error)}. Use an HTTP status from "500" to "599", or "429".`;
+  } else if (isStatus) {
+    return `${error} is an HTTP status, which needs the api "${REGISTRY_API}".`;
+  } else if (!Object.hasOwn(errors, error)) {
     const names = Object.keys(errors).filter((name) => name !== 'NONE');
     return `There is no Kafka error ${quoted(error)}. ${nearest(error.toUpperCase(), names)}`;
   }

@@ -23,6 +23,7 @@ export const OUTPUTS = {
   topicStatistics: { type: 'array', items: { $ref: '#/components/schemas/TopicStatistics' } },
   listSchemas: { type: 'array', items: { $ref: '#/components/schemas/SubjectSummary' } },
   describeSchema: { $ref: '#/components/schemas/SchemaDetails' },
+  schemaExample: { $ref: '#/components/schemas/SchemaExample' },
   registerSchema: { $ref: '#/components/schemas/RegisteredSchema' },
   deleteSubject: null,
   checkSchema: { $ref: '#/components/schemas/SchemaCheck' },
@@ -722,6 +723,18 @@ export const TYPES = {
       'compatibility',
       'referencedBy',
     ],
+  },
+  SchemaExample: {
+    type: 'object',
+    description: 'A value that a schema encodes.',
+    properties: {
+      text: {
+        anyOf: [{ type: 'string' }, { type: 'null' }],
+        description: 'JSON text, or null if no example was found.',
+      },
+      problem: { anyOf: [{ type: 'string' }, { type: 'null' }], description: 'The reason why there is no example.' },
+    },
+    required: ['text', 'problem'],
   },
   RegisteredSchema: {
     type: 'object',

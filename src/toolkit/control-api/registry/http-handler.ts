@@ -1,6 +1,7 @@
 import { unlessAborted } from '../../../base/abortable-waits.ts';
 import type { Timer } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
+import { OWN_CALL_HEADER, type RegistryResponse } from '../../client/schemas/registry-transport.ts';
 import { RegistryHandler } from '../../schema-registry/http/registry-handler.ts';
 import { ClientGate } from '../faults/client-gate.ts';
 import type { HttpAccess } from '../http/request-handler.ts';
@@ -23,10 +24,18 @@ export function newRegistryHandler(
         permissions: caller === 'owner' ? access.permissionsOf(caller) : cluster.home.permissionsOf(caller, null),
         async call(request) {
           const signal = exchange.interrupted;
-          // Like Kafka clients, it waits while a snapshot is copied or restored, or it could take one of the snapshot's ids.
-          const held = ClientGate.endOfHolds(cluster.home);
-          if (held !== undefined) await unlessAborted(held, signal);
-          return callRegistry(cluster, request, { caller, signal });
+          const apply = async (): Promise<RegistryResponse> => {
+            // Like Kafka clients, it waits while a snapshot is copied or restored, or it could take one of the snapshot's ids.
+            const held = ClientGate.endOfHolds(cluster.home);
+            if (held !== undefined) await unlessAborted(held, signal);
+            return callRegistry(cluster, request, { caller, signal });
+          };
+          if (OWN_CALL_HEADER in exchange.request.headers) return apply();
+          return ClientGate.serveRegistry(cluster.home, {
+            signal,
+            apply,
+            disconnect: () => exchange.response.destroy(),
+          });
         },
       };
     },

@@ -2,11 +2,13 @@
  * Sends one HTTP request to one broker, on a connection of its own. A kept connection could be stale after a restart,
  * and a failure on it would not show whether the request was applied.
  */
+
 import type { Timer } from '../../../base/clock.ts';
 import type { Endpoint } from '../../../config/listeners.ts';
 import { literalAddress } from '../../../net/host-lookup.ts';
 import { type ClientTls, verificationOptions } from '../../../net/tls-context.ts';
 import { explainRefusal } from '../../../net/tls-refusals.ts';
+import { OWN_CALL_HEADER } from '../../client/schemas/registry-transport.ts';
 import { WARNING_HEADER, warnCaller } from '../warnings.ts';
 
 export interface HttpTarget {
@@ -138,6 +140,7 @@ function headersOf({ login, token, isForeign = false }: HttpTarget, { body }: Ht
     // The broker checks this header to stop DNS rebinding in browsers. A program may reach it under any name that a
     // Kafka client can use, such as the name of a container.
     ...(!isForeign && { host: 'localhost' }),
+    [OWN_CALL_HEADER]: 'true',
     accept: 'application/json',
     ...(token && { authorization: `Bearer ${token}` }),
     ...(login && { authorization: `Basic ${Buffer.from(`${login.username}:${login.password}`).toString('base64')}` }),

@@ -5,6 +5,7 @@ import { integer } from '../../client/checked-input.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { PARTITIONERS } from '../../client/records/partitioner.ts';
 import { INT32_MAX, SCHEMA_TYPES } from '../../client/schemas/registry-entries.ts';
+import { schemaExample } from '../../client/schemas/schema-example.ts';
 import { checkSchema, deleteSubject, registerSchema, setCompatibility } from '../../client/schemas/subject-changes.ts';
 import { describeSchema, listSchemas } from '../../client/schemas/subjects.ts';
 import { described, noInput, optional } from '../input-fields.ts';
@@ -101,6 +102,17 @@ export const schemaOperations = {
         version: optional(integer(1, INT32_MAX), 'Defaults to the latest version.'),
       }),
     run: describeSchema,
+  },
+  schemaExample: {
+    input: () =>
+      v.strictObject({
+        subject: subjectField(),
+        message: optional(
+          v.string('must be the name of a Protobuf message'),
+          'The Protobuf message. Defaults to the first one.',
+        ),
+      }),
+    run: schemaExample,
   },
   registerSchema: {
     input: () => v.strictObject({ subject: subjectField(), ...newSchemaFields() }),

@@ -17,6 +17,7 @@ import { type AvroType, isNamed, type NamedType } from './avro-types.ts';
 import { findIncompatibilities } from './compatibility.ts';
 import { decodeValue } from './decode-value.ts';
 import { encodeValue } from './encode-value.ts';
+import { avroExample } from './example.ts';
 import { parseSchemaJson } from './java-json.ts';
 import { parseTypes } from './parse-types.ts';
 import { printTypes } from './print-types.ts';
@@ -69,6 +70,10 @@ class AvroSchema implements ParsedSchema {
     const [own, other] = [this.#root, asAvro(older).#root];
     const pair = direction === 'backward' ? { reader: own, writer: other } : { reader: other, writer: own };
     return findIncompatibilities(pair, direction, options);
+  }
+
+  example(): string | undefined {
+    return avroExample(this.#root);
   }
 
   encode(value: Json): EncodedValue {

@@ -17,6 +17,7 @@ import {
   ValueError,
 } from '../parsed-schema.ts';
 import { compareSchemas } from './compare-schemas.ts';
+import { jsonExample } from './example.ts';
 import { withSortedNames } from './json-values.ts';
 import { readDocument } from './read-document.ts';
 import type { SchemaDocument, SchemaNode } from './schema-node.ts';
@@ -49,6 +50,10 @@ class JsonSchema implements ParsedSchema {
 
   incompatibilities(older: ParsedSchema, direction: Direction, options?: ComparisonOptions): Incompatibility[] {
     return compareSchemas({ newer: this.#root, older: (older as JsonSchema).#root }, direction, options);
+  }
+
+  example(_message: string | undefined, nowMs: () => number): string | undefined {
+    return jsonExample(this.#root, nowMs);
   }
 
   encode(value: Json): EncodedValue {

@@ -18,6 +18,7 @@ import { incompatibilities } from './compatibility.ts';
 import { DeclarationCount } from './declaration-count.ts';
 import { decodeRecord } from './decode-record.ts';
 import { encodeRecord } from './encode-record.ts';
+import { protobufExample } from './example.ts';
 import { descriptorIn, fromDescriptor } from './from-descriptor.ts';
 import { type ImportResolver, link } from './link.ts';
 import type { LinkedFile, MessageType } from './linked-file.ts';
@@ -93,6 +94,10 @@ class ProtobufSchema implements ParsedSchema {
 
   incompatibilities(older: ParsedSchema, direction: Direction, options?: ComparisonOptions): Incompatibility[] {
     return incompatibilities(this.#file, ProtobufSchema.#of(older).#file, direction, options);
+  }
+
+  example(message?: string): string | undefined {
+    return protobufExample(this.#recordTypes(), messageToEncode(this.#file, message));
   }
 
   encode(value: Json, message?: string): EncodedValue {

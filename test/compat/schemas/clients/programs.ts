@@ -41,7 +41,7 @@ async function javaCommand(): Promise<string[]> {
 }
 
 /** Confluent's client depends on the SDKs of three clouds, so it is not among the project's own dependencies. */
-function javaScriptClients(): Promise<string> {
+export function javaScriptClients(): Promise<string> {
   const manifest = join(here, 'javascript', 'package.json');
   return cached('registry-clients-npm', [readFileSync(manifest, 'utf8')], async (cwd) => {
     copyFileSync(manifest, join(cwd, 'package.json'));

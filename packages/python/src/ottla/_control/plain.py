@@ -306,6 +306,15 @@ class PlainApi(BaseApi):
         """
         self._port.call("deleteSubject", object, subject=subject, version=version, permanent=permanent)
 
+    def schema_example(self, subject: str, *, message: str | None = None) -> models.SchemaExample:
+        """Make an example value for a subject.
+
+        Args:
+            subject: The name of the subject, such as orders-value.
+            message: The Protobuf message. Defaults to the first one.
+        """
+        return self._port.call("schemaExample", models.SchemaExample, subject=subject, message=message)
+
     def check_schema(
         self,
         subject: str,
@@ -722,6 +731,7 @@ class AsyncPlainApi(Counterpart[Target_co]):
     schema = awaitable(PlainApi.schema)
     register_schema = awaitable(PlainApi.register_schema)
     delete_subject = awaitable(PlainApi.delete_subject)
+    schema_example = awaitable(PlainApi.schema_example)
     check_schema = awaitable(PlainApi.check_schema)
     set_compatibility = awaitable(PlainApi.set_compatibility)
     groups = awaitable(PlainApi.groups)

@@ -708,7 +708,7 @@ class FaultRule:
     """The requests that a fault applies to, and its effect. All given matchers must match."""
 
     api: str | None
-    """Matches the requests of a Kafka API, such as Produce."""
+    """Matches the requests of a Kafka API, such as Produce, or of SchemaRegistry."""
     topic: str | None
     """Matches requests that name this topic."""
     partition: int | None
@@ -728,7 +728,8 @@ class FaultRule:
     when: Literal["before", "after"] | None
     """Whether the effect comes before or after the request is applied."""
     error: str | None
-    """Responds with this Kafka error, such as NOT_ENOUGH_REPLICAS."""
+    """Responds with this Kafka error, such as NOT_ENOUGH_REPLICAS. SchemaRegistry takes an HTTP status, such as "503".
+    """
     disconnect: bool | None
     """Closes the connection instead of responding."""
     delay_ms: int | None
@@ -955,6 +956,16 @@ class EventPage:
 
 
 @dataclasses.dataclass(frozen=True)
+class SchemaExample:
+    """A value that a schema encodes."""
+
+    text: str | None
+    """JSON text, or None if no example was found."""
+    problem: str | None
+    """The reason why there is no example."""
+
+
+@dataclasses.dataclass(frozen=True)
 class CrashMoment:
     """A moment at which a crash of the application would do the most harm. The broker holds the application there."""
 
@@ -1039,6 +1050,7 @@ __all__ = [
     "ResourceType",
     "SchemaCheck",
     "SchemaDetails",
+    "SchemaExample",
     "SchemaReference",
     "SchemaType",
     "ScramCredential",

@@ -1,0 +1,30 @@
+import { parseExactJson } from '../../json/exact-json.ts';
+import { JsonLimitError } from '../../json/json-reader.ts';
+import type { Input } from '../../public/operations.ts';
+import type { SchemaExample } from '../../public/schemas.ts';
+import { DEPTH_MAX, SchemaError, ValueError } from '../../schema-formats/parsed-schema.ts';
+import { problemOf } from './record-decoder.ts';
+import { RegistryApi, type RegistrySession } from './registry-api.ts';
+import { subjectVersion } from './registry-entries.ts';
+import { SchemaLoader } from './schema-loader.ts';
+
+/** An example is returned only after it has been encoded. */
+export async function schemaExample(
+  session: RegistrySession,
+  { subject, message }: Input<'schemaExample'>,
+): Promise<SchemaExample> {
+  const api = new RegistryApi(session);
+  const stored = await subjectVersion(api, subject);
+  try {
+    const schema = await new SchemaLoader(api).load(stored);
+    const text = schema.example(message, () => session.clock.monotonicMs());
+    if (text === undefined) return { text: null, problem: 'No small value that fits the schema was found.' };
+    schema.encode(parseExactJson(text, { depthMax: DEPTH_MAX }), message);
+    return { text, problem: null };
+  } catch (error) {
+    if (error instanceof SchemaError || error instanceof ValueError)
+      return { text: null, problem: problemOf('value', error) };
+    if (error instanceof JsonLimitError) return { text: null, problem: `The example has ${error.message}.` };
+    throw error;
+  }
+}
