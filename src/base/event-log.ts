@@ -25,6 +25,7 @@ const KINDS = {
   'record-rejected': ['apis', 'warn'],
   'request-rejected': ['apis', 'warn'],
   'schema-rejected': ['http', 'warn'],
+  'schema-warning': ['http', 'warn'],
   'offset-out-of-range': ['apis', 'info'],
   'lock-expired': ['apis', 'warn'],
   'record-archived': ['apis', 'warn'],

@@ -48,6 +48,7 @@ export class BrokerTestkit implements TestkitNode {
   readonly ages: TestkitNode['ages'];
   readonly timeBudget: TestkitNode['timeBudget'];
   readonly lasting: TestkitNode['lasting'];
+  readonly clusterId: string;
   readonly controller: TestkitNode['controller'];
   readonly quorum: TestkitNode['quorum'];
   readonly logDirectories: TestkitNode['logDirectories'];
@@ -92,6 +93,7 @@ export class BrokerTestkit implements TestkitNode {
     this.ages = options.ages;
     this.timeBudget = options.timeBudget;
     this.lasting = options.lasting;
+    this.clusterId = options.clusterId;
     this.controller = options.controller;
     this.quorum = options.quorum;
     this.logDirectories = options.logDirectories;

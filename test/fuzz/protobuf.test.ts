@@ -34,7 +34,8 @@ function checkRoundTrips(schema: ParsedSchema, original: ParsedSchema): void {
   const reparsed = proto(canonical);
   expect(reparsed.text('canonical')).toBe(canonical);
   expect(proto(normalized).text('normalized')).toBe(normalized);
-  for (const same of [reparsed, proto(schema.text('serialized'))]) {
+  // A file that protoc refuses has no valid descriptor.
+  for (const same of schema.warning === undefined ? [reparsed, proto(schema.text('serialized'))] : [reparsed]) {
     expect(
       [...same.incompatibilities(schema, 'backward'), ...same.incompatibilities(schema, 'forward')],
       canonical,

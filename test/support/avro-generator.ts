@@ -5,7 +5,7 @@ export type Tree = null | boolean | number | string | Tree[] | { [key: string]: 
 type TreeObject = { [key: string]: Tree };
 
 const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'];
-const TYPE_NAMES = ['A', 'B', 'C', 'D', 'E', 'F', 'G', 'H', 'Größe', '_1', 'fixed'];
+const TYPE_NAMES = ['A', 'B', 'C', 'D', 'E', 'F', 'G', 'H', 'Size', '_1', 'fixed'];
 const FIELD_NAMES = ['a', 'b', 'c', 'd', 'int', 'A', '__proto__'];
 const NAMESPACES = ['x', 'x.y', 'z', ''];
 const SYMBOLS = ['P', 'Q', 'R', 'S'];

@@ -1,7 +1,7 @@
 // Protobuf schemas and shorthands that the unit, fuzz and oracle tests share.
 import { parseExactJson } from '../../src/toolkit/json/exact-json.ts';
 import { parseSchema } from '../../src/toolkit/schema-formats/parse-schema.ts';
-import type { ParsedSchema } from '../../src/toolkit/schema-formats/parsed-schema.ts';
+import { type ParsedSchema, SchemaError } from '../../src/toolkit/schema-formats/parsed-schema.ts';
 import type { SeededRandom } from '../fuzz/seeded-random.ts';
 
 export const PROTO2 = 'syntax = "proto2";';
@@ -12,6 +12,17 @@ export function proto(text: string, references: Record<string, ParsedSchema> = {
     text,
     references: Object.entries(references).map(([name, schema]) => ({ name, schema })),
   });
+}
+
+/** Returns the reason for a refusal or a warning, or else the schema. */
+export function parsedOrProblem(text: string): ParsedSchema | string {
+  try {
+    const schema = proto(text);
+    return schema.warning ?? schema;
+  } catch (error) {
+    if (error instanceof SchemaError) return error.message;
+    throw error;
+  }
 }
 
 /** Returns the index path and the payload. */
@@ -134,7 +145,7 @@ export const INVALID: readonly (readonly [text: string, message: string])[] = [
   [`${PROTO3} message A { string a_b = 1; string aB = 2; }`, 'both have the JSON name "aB"'],
   [`${PROTO3} message A { B b = 1; }`, 'The field A.b has the unknown type B'],
   [`${PROTO3} import "b.proto"; message A { B b = 1; }`, 'Add a reference for the import of "b.proto"'],
-  [`${PROTO3} message A { google.protobuf.Timestamp t = 1; }`, 'unknown type google.protobuf.Timestamp'],
+  [`${PROTO3} message A { google.protobuf.Timestamp t = 1; }`, 'whose file is not imported'],
   [`${PROTO3} package p; message A { message p {} p.A a = 1; }`, 'write .p.A instead'],
   [`${PROTO3} message A { map<float, string> m = 1; }`, 'keys of the map A.m'],
   [`${PROTO3} message A { repeated map<string, string> m = 1; }`, 'a map cannot be repeated'],

@@ -94,6 +94,7 @@ const (
 	EventRecordRejected           EventKind = "record-rejected"
 	EventRequestRejected          EventKind = "request-rejected"
 	EventSchemaRejected           EventKind = "schema-rejected"
+	EventSchemaWarning            EventKind = "schema-warning"
 	EventOffsetOutOfRange         EventKind = "offset-out-of-range"
 	EventLockExpired              EventKind = "lock-expired"
 	EventRecordArchived           EventKind = "record-archived"

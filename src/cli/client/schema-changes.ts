@@ -80,6 +80,7 @@ export async function check(context: Context, input: SchemaInput): Promise<void>
     await warnOfUnknownSubject(context, input.subject, consequence);
   }
   const [name, subject] = [nameOf(input), `subject ${quoted(input.subject)}`];
+  if (verdict.compatible) for (const warning of verdict.messages) output.warn(printable(`${name}: ${warning}`));
   if (verdict.compatible) return output.done(verdict, `${name} is compatible with ${subject}.`);
   // A build step must fail even if nobody reads the reasons. They may come from another registry, and end up in a log.
   await output.result(verdict, verdict.messages.map(printable)).catch(ignoreClosedOutput);

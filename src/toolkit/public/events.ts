@@ -19,6 +19,7 @@ export type EventKind =
   | 'consumer-blocked'
   | 'leader-changed'
   | 'schema-rejected'
+  | 'schema-warning'
   | 'login-denied'
   | 'access-denied'
   | 'client-throttled'

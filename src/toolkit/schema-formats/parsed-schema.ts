@@ -86,6 +86,12 @@ export interface DecodedValue {
 export interface ParsedSchema {
   readonly type: SchemaType;
   text(form: TextForm): string;
+  /** The text that earlier builds stored for the same source. Throws a SchemaError. */
+  formerText?(normalizes: boolean): string;
+  /** Avro's canonical text with sorted properties and aliases. */
+  sortedText?(): string;
+  /** Says why other tools would refuse the schema, although the registry accepts it. */
+  readonly warning?: string | undefined;
   /**
    * Compares this new schema with an older one of the same type. `backward` checks that this one reads the records of the
    * older one. Throws a SchemaError if the comparison is over its limit.

@@ -13,6 +13,7 @@ import { SchemaLoader } from './rules/schema-loader.ts';
 import { notPermitted } from './rules/write-checks.ts';
 
 export interface HandleOptions {
+  readonly clusterId?: string | undefined;
   /** The reason why the topic must not be written, with which every change is refused. */
   readonly writeRefusal: string | null;
 }
@@ -40,7 +41,7 @@ export function handleRequest(
 function dispatch(
   state: RegistryState,
   { method, url, body }: RegistryRequest,
-  { writeRefusal }: HandleOptions,
+  { writeRefusal, clusterId }: HandleOptions,
 ): RegistryOutcome {
   const { context, segments, query, isMalformed } = targetOf(url);
   if (isMalformed) {
@@ -58,5 +59,14 @@ function dispatch(
     throw new RegistryError(REGISTRY_ERRORS.methodNotAllowed, `This route takes only ${methods.join(', ')}.`);
   }
   const loader = new SchemaLoader(state);
-  return route[1]({ state, loader, context, parameters, query: new URLSearchParams(query), body, writeRefusal });
+  return route[1]({
+    state,
+    loader,
+    context,
+    parameters,
+    query: new URLSearchParams(query),
+    body,
+    writeRefusal,
+    clusterId,
+  });
 }

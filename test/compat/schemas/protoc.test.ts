@@ -10,7 +10,7 @@ import {
   MethodOptionsSchema,
 } from '@bufbuild/protobuf/wkt';
 import { describe, expect, it } from 'vitest';
-import { type ParsedSchema, SchemaError } from '../../../src/toolkit/schema-formats/parsed-schema.ts';
+import type { ParsedSchema } from '../../../src/toolkit/schema-formats/parsed-schema.ts';
 import { builtInImport } from '../../../src/toolkit/schema-formats/protobuf/built-in-imports.ts';
 import { printProto } from '../../../src/toolkit/schema-formats/protobuf/print-proto.ts';
 import { SeededRandom } from '../../fuzz/seeded-random.ts';
@@ -23,6 +23,7 @@ import {
   mutatedProto,
   ORDER,
   ORDER_JSON,
+  parsedOrProblem,
   proto,
 } from '../../support/protobuf.ts';
 import { cached, firstMissing, suiteTitle, type Toolchain, toolsOf } from '../../support/toolchain.ts';
@@ -106,16 +107,10 @@ function expectSameDescriptor(
   const registry = createFileRegistry(setOf(result));
   const theirs = serializedOf(result);
   expect(comparable(schema.text('serialized'), registry), result.text).toEqual(comparable(theirs, registry));
-  expect(proto(theirs, references).text('normalized'), result.text).toBe(schema.text('normalized'));
-}
-
-function parsedOrRefusal(text: string): ParsedSchema | string {
-  try {
-    return proto(text);
-  } catch (error) {
-    if (error instanceof SchemaError) return error.message;
-    throw error;
-  }
+  expect(proto(theirs, references).text('normalized'), result.text).toBe(
+    proto(schema.text('serialized'), references).text('normalized'),
+  );
+  expect(proto(theirs, references).formerText!(true), result.text).toBe(schema.formerText!(true));
 }
 
 describe.skipIf(protoc.kind === 'missing')(suiteTitle('protoc', protoc), () => {
@@ -150,7 +145,7 @@ describe.skipIf(protoc.kind === 'missing')(suiteTitle('protoc', protoc), () => {
     }
   });
 
-  it('refuses the files that the unit tests expect to be refused', async () => {
+  it('refuses the files that the unit tests expect a refusal or a warning for', async () => {
     const results = await oracle(INVALID.map(([text]) => ({ text })));
     expect(results.filter(({ error }) => error === undefined).map(({ text }) => text)).toEqual([]);
   });
@@ -163,7 +158,7 @@ describe.skipIf(protoc.kind === 'missing')(suiteTitle('protoc', protoc), () => {
     const results = await oracle(texts.map((text) => ({ text })));
     const differences: string[] = [];
     for (const [index, result] of results.entries()) {
-      const ours = parsedOrRefusal(texts[index]!);
+      const ours = parsedOrProblem(texts[index]!);
       if (typeof ours === 'string') {
         if (result.error === undefined) differences.push(`Only protoc accepts: ${ours}\n${texts[index]}`);
       } else if (result.error === undefined) expectSameDescriptor(ours, result);

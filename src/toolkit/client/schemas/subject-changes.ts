@@ -34,7 +34,11 @@ export async function checkSchema(session: RegistrySession, input: Input<'checkS
   const api = new RegistryApi(session);
   const action = `check the schema against subject ${quoted(input.subject)}`;
   const post = { method: 'POST', body: bodyOf(input), action } as const;
-  const response = v.object({ is_compatible: v.boolean(), messages: v.nullish(v.array(v.string())) });
+  const response = v.object({
+    is_compatible: v.boolean(),
+    messages: v.nullish(v.array(v.string())),
+    warning: v.nullish(v.string()),
+  });
   const query = input.normalize === true ? '?verbose=true&normalize=true' : '?verbose=true';
   const check = (version: string) => {
     const url = `/compatibility${subjectUrl(input.subject)}/versions${version}${query}`;
@@ -47,10 +51,11 @@ export async function checkSchema(session: RegistrySession, input: Input<'checkS
       if (hasErrorCode(error, REGISTRY_ERRORS.subjectNotFound, REGISTRY_ERRORS.versionNotFound)) return null;
       throw error;
     });
-  if (verdict === null || verdict.is_compatible) return { compatible: true, messages: [] };
+  const warnings = verdict?.warning ? [registryText(verdict.warning)] : [];
+  if (verdict === null || verdict.is_compatible) return { compatible: true, messages: warnings };
   // A registration of an existing version succeeds without a comparison.
   const existing = await api.call({ ...post, url: lookupUrl(input), response: entrySchema() }).catch(nullIfAbsent);
-  if (existing !== null) return { compatible: true, messages: [] };
+  if (existing !== null) return { compatible: true, messages: warnings };
   return { compatible: false, messages: (verdict.messages ?? []).map(registryText) };
 }
 

@@ -12,6 +12,7 @@ export const KINDS: Readonly<Record<EventKind, readonly [label: string, severity
   'record-rejected': ['Record rejected', 'bad'],
   'request-rejected': ['Request rejected', 'bad'],
   'schema-rejected': ['Schema rejected', 'bad'],
+  'schema-warning': ['Schema warning', 'warn'],
   'access-denied': ['Access denied', 'bad'],
   'login-denied': ['Login denied', 'bad'],
   'producer-fenced': ['Producer fenced', 'bad'],

@@ -120,6 +120,7 @@ export type LastingState = object & { resume?(node: TestkitNode): void };
 
 /** The components of one broker that the control API uses. `node/broker-testkit.ts` supplies them. */
 export interface TestkitNode {
+  readonly clusterId: string;
   readonly nodeId: number;
   readonly ephemeral: boolean;
   readonly config: NodeConfig;

@@ -4,7 +4,7 @@ import type { Partition } from '../../../replication/partition.ts';
 import { REGISTRY_ERRORS } from '../../client/schemas/error-codes.ts';
 import type { RegistryRequest, RegistryResponse } from '../../client/schemas/registry-transport.ts';
 import { NotReadyError } from '../../schema-registry/host/leader-log.ts';
-import { type RefusedClient, schemaRejected } from '../../schema-registry/host/refusal-event.ts';
+import { type RefusedClient, schemaRejected, schemaWarning } from '../../schema-registry/host/refusal-event.ts';
 import { RegistryLeader, UnknownOutcomeError } from '../../schema-registry/host/registry-leader.ts';
 import { RegistryError, responseOfError } from '../../schema-registry/registry-error.ts';
 import { accessOf } from '../../schema-registry/request-access.ts';
@@ -52,7 +52,8 @@ class LeaderService {
     try {
       await assertOnePartitionUsed(this.#node, topic);
       if (accessOf(request) !== 'read') await turnOnCompaction(this.#node, this.#ledPartition(topic));
-      const { response, refusal, records } = await this.#leaderOf(this.#ledPartition(topic)).serve(request);
+      const { response, refusal, warning, records } = await this.#leaderOf(this.#ledPartition(topic)).serve(request);
+      if (warning !== undefined) events.report(schemaWarning(warning));
       if (refusal !== undefined) {
         events.report(schemaRejected(refusal, { client, isTopic: (name) => image().topicsByName.has(name) }));
       }
@@ -91,6 +92,7 @@ class LeaderService {
     if (this.#current?.partition === partition) return this.#current.leader;
     const node = this.#node;
     const leader = new RegistryLeader({
+      clusterId: this.#node.clusterId,
       log: new PartitionLog(node, partition),
       compatibility: node.config.registry.compatibility,
       clock: node.clock,

@@ -55,7 +55,7 @@ export function nameOf(written: string, { namespace: inherited, place }: Scope):
   return { simple, namespace, full };
 }
 
-/** Java also accepts letters and digits outside ASCII, but only those of the Basic Multilingual Plane. */
+/** Avro's Java library also accepts letters outside ASCII, but Confluent's registry does not. */
 export function isIdentifier(name: string): boolean {
-  return /^[A-Za-z_]\w*$/.test(name) || (/^[\p{L}_][\p{L}\p{Nd}_]*$/u.test(name) && !/[\ud800-\udfff]/.test(name));
+  return /^[A-Za-z_]\w*$/.test(name);
 }

@@ -38,7 +38,7 @@ class AvroSchema implements ParsedSchema {
   readonly #defined: readonly NamedType[];
   readonly #references: readonly AvroSchema[];
   readonly #length: number;
-  readonly #texts: Partial<Record<TextForm, string>> = {};
+  readonly #texts: Partial<Record<TextForm | 'sorted', string>> = {};
 
   constructor({ text, references, isStored = false }: SchemaSource) {
     this.#length = text.length;
@@ -51,17 +51,26 @@ class AvroSchema implements ParsedSchema {
     this.#defined = defined;
     // Names can nest types deeper than the JSON does. Printing finds that out now, so that `text` never throws later.
     if (hasForwardReferences || references.length > 0) this.text('canonical');
-    if (references.length > 0) printTypes(root, { referenced: [], normalizes: false });
+    if (references.length > 0) printTypes(root, { referenced: [], sorts: false });
   }
 
-  text(form: TextForm): string {
+  sortedText(): string {
+    return this.text('sorted');
+  }
+
+  formerText(normalizes: boolean): string {
+    return this.text(normalizes ? 'sorted' : 'canonical');
+  }
+
+  text(form: TextForm | 'sorted'): string {
     if (form === 'serialized') return this.text('canonical');
     // Java only names the top-level type of a reference. A type that is nested in one is written out again.
     const roots = (): AvroType[] =>
       form === 'resolved' ? [] : [...this.#allReferences()].map((schema) => schema.#root);
     this.#texts[form] ??= printTypes(this.#root, {
       referenced: roots().flatMap((root) => (isNamed(root) ? [root.name.full] : [])),
-      normalizes: form === 'normalized',
+      sorts: form === 'normalized' || form === 'sorted',
+      widensDefaults: form === 'normalized',
     });
     return this.#texts[form];
   }

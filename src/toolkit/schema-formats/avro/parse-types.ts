@@ -243,7 +243,7 @@ class TypeParser {
 
   #checkIdentifier(name: string, role: string, place: string): void {
     if (this.#isStored || isIdentifier(name)) return;
-    const rule = 'must begin with a letter or "_", and contain only letters, digits and "_"';
+    const rule = 'must begin with a letter or "_", and contain only ASCII letters, digits and "_"';
     throw invalidAt(place, `${role} ${quoted(name)} ${rule}.`);
   }
 }

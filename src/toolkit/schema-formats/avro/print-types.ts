@@ -1,7 +1,8 @@
 /** Prints types as Java's `Schema.toString()` does. A named type is written out where it is first used. */
+import { type Json, JsonNumber } from '../../json/exact-json.ts';
 import { DEPTH_MAX, SchemaError } from '../parsed-schema.ts';
 import { type AvroType, type Field, isNamed, type Name, type NamedType, primitiveKindOf } from './avro-types.ts';
-import { printJson, printMembers, printString } from './java-json.ts';
+import { javaDouble, printJson, printMembers, printString } from './java-json.ts';
 
 const COMPLEX_KINDS = ['record', 'enum', 'array', 'map', 'union', 'fixed'];
 
@@ -9,10 +10,12 @@ export interface PrintOptions {
   /** The full names of the types that are only named, because a reference defines them. */
   readonly referenced: Iterable<string>;
   /** Sorts properties and aliases. */
-  readonly normalizes: boolean;
+  readonly sorts: boolean;
+  /** Prints the default 0 of a float or a double as 0.0. */
+  readonly widensDefaults?: boolean;
 }
 
-export function printTypes(root: AvroType, { referenced, normalizes }: PrintOptions): string {
+export function printTypes(root: AvroType, { referenced, sorts, widensDefaults }: PrintOptions): string {
   const known = new Set(referenced);
 
   const printAliases = (aliases: readonly string[]): string =>
@@ -21,10 +24,11 @@ export function printTypes(root: AvroType, { referenced, normalizes }: PrintOpti
   const printField = (field: Field, namespace: string, depth: number): string => {
     let text = `{"name":${printString(field.name)},"type":${print(field.type, namespace, depth)}`;
     if (field.doc !== null) text += `,"doc":${printString(field.doc)}`;
-    if (field.default !== undefined) text += `,"default":${printJson(field.default)}`;
+    if (field.default !== undefined)
+      text += `,"default":${printJson(widensDefaults ? widened(field.type, field.default) : field.default)}`;
     if (field.order !== 'ascending') text += `,"order":"${field.order}"`;
-    text += printAliases(normalizes ? field.aliases.toSorted() : field.aliases);
-    return `${text}${printMembers(field.properties, normalizes)}}`;
+    text += printAliases(sorts ? field.aliases.toSorted() : field.aliases);
+    return `${text}${printMembers(field.properties, sorts)}}`;
   };
 
   const printContents = (type: NamedType, depth: number): string => {
@@ -44,8 +48,8 @@ export function printTypes(root: AvroType, { referenced, normalizes }: PrintOpti
     text += `,"name":${printString(name.simple)}`;
     if (name.namespace !== namespace) text += `,"namespace":${printString(name.namespace)}`;
     if (type.doc !== null) text += `,"doc":${printString(type.doc)}`;
-    text += `,${printContents(type, depth)}${printMembers(type.properties, normalizes)}`;
-    const aliases = normalizes ? type.aliases.toSorted((a, b) => (a.full < b.full ? -1 : 1)) : type.aliases;
+    text += `,${printContents(type, depth)}${printMembers(type.properties, sorts)}`;
+    const aliases = sorts ? type.aliases.toSorted((a, b) => (a.full < b.full ? -1 : 1)) : type.aliases;
     return `${text}${printAliases(aliases.map((alias) => relativeName(alias, name.namespace)))}}`;
   };
 
@@ -56,7 +60,7 @@ export function printTypes(root: AvroType, { referenced, normalizes }: PrintOpti
     if (isNamed(type)) return printNamed(type, namespace, depth + 1);
     if (type.kind === 'union')
       return `[${type.branches.map((branch) => print(branch, namespace, depth + 1)).join(',')}]`;
-    const properties = printMembers(type.properties, normalizes);
+    const properties = printMembers(type.properties, sorts);
     if (type.kind === 'array' || type.kind === 'map') {
       const key = type.kind === 'array' ? 'items' : 'values';
       return `{"type":"${type.kind}","${key}":${print(type.element, namespace, depth + 1)}${properties}}`;
@@ -65,6 +69,13 @@ export function printTypes(root: AvroType, { referenced, normalizes }: PrintOpti
   };
 
   return print(root, '', 0);
+}
+
+function widened(type: AvroType, value: Json): Json {
+  const kind = type.kind === 'union' ? type.branches[0]?.kind : type.kind;
+  return value instanceof JsonNumber && (kind === 'float' || kind === 'double')
+    ? javaDouble(Number(value.text))
+    : value;
 }
 
 function relativeName({ simple, namespace, full }: Name, current: string): string {

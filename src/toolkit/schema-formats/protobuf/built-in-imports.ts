@@ -37,6 +37,11 @@ export function wellKnownTypes(): LinkedFile[] {
   return WELL_KNOWN.map((name) => builtInImport(`google/protobuf/${name}.proto`)!);
 }
 
+export function allBuiltInFiles(): LinkedFile[] {
+  const paths = [...Object.keys(declarations()), ...FROM_LIBRARY.map((name) => `google/protobuf/${name}`)];
+  return paths.map((path) => builtInImport(`${path}.proto`)!);
+}
+
 function parsed(folder: string, name: string): ProtoFile | null {
   const fromLibrary = FROM_LIBRARY.find((known) => folder === 'google/protobuf' && known === name);
   if (fromLibrary !== undefined)

@@ -163,10 +163,7 @@ class Comparison {
 
   #valueRule(read: FieldType, written: FieldType): string | null {
     if (isMessage(read) && isMessage(written)) {
-      // A changed package is reported once, not again for each field.
-      const areLocal = this.#reader.types.has(read.node) && this.#writer.types.has(written.node);
-      if (areLocal ? pathOf(read) !== pathOf(written) : read.fullName !== written.fullName)
-        return 'FIELD_NAMED_TYPE_CHANGED';
+      if (pathOf(read) !== pathOf(written)) return 'FIELD_NAMED_TYPE_CHANGED';
       this.#enqueue(read, written);
       return null;
     }

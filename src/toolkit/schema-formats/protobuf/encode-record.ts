@@ -67,6 +67,12 @@ class Encoder {
       const field = this.#catalog.fieldNamed(type, name) ?? type.fieldsByJsonName.get(name);
       if (field === undefined) throw unknownField(type, name);
       if (value === null && !takesNull(field)) continue;
+      if (field.extendee === null && type.fields.get(field.number) !== field) {
+        throw new ValueError(
+          `.${name}`,
+          `cannot be written, because a later field also has the number ${field.number}`,
+        );
+      }
       if (names.has(field)) throw new ValueError(`.${name}`, `is the same field as ${names.get(field)}`);
       names.set(field, name);
       if (field.oneof === null) continue;

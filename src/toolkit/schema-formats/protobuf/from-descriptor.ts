@@ -65,9 +65,11 @@ function countDeclarations(type: DescMessage, bytes: Uint8Array, declarations: D
 
 /** Leaves out all options if `readOptions` is null. Throws a SchemaError. */
 export function fromDescriptor(file: FileDescriptorProto, readOptions: OptionReader | null): ProtoFile {
-  const syntax = file.syntax || 'proto2';
+  const syntax = file.syntax === 'editions' ? 'proto2' : file.syntax || 'proto2';
   if (syntax !== 'proto2' && syntax !== 'proto3') {
-    throw new SchemaError(`The descriptor has the syntax ${quoted(syntax)}. Only proto2 and proto3 are supported.`);
+    throw new SchemaError(
+      `The descriptor has the syntax ${quoted(syntax)}. Only proto2, proto3 and editions are supported.`,
+    );
   }
   return new Converter(syntax, readOptions).file(file);
 }
@@ -87,7 +89,7 @@ class Converter {
     const messages = this.#messages(file.messageType);
     return {
       syntax: this.#syntax,
-      package: file.package === '' ? '' : checked(file.package, /^[\w.]+$/),
+      package: file.package === '' ? '' : checked(file.package, /^[\w.-]+$/),
       imports: file.dependency.map((path, index) => ({
         path,
         modifier: publics.has(index) ? 'public' : weaks.has(index) ? 'weak' : null,
@@ -99,8 +101,8 @@ class Converter {
         options: this.#options('Service', service),
         methods: service.method.map((method) => ({
           name: checked(method.name),
-          input: { type: checked(method.inputType, /^[\w.]+$/), isStream: method.clientStreaming },
-          output: { type: checked(method.outputType, /^[\w.]+$/), isStream: method.serverStreaming },
+          input: { type: checked(method.inputType, /^[\w.-]+$/), isStream: method.clientStreaming },
+          output: { type: checked(method.outputType, /^[\w.-]+$/), isStream: method.serverStreaming },
           options: this.#options('Method', method),
         })),
       })),
@@ -132,7 +134,7 @@ class Converter {
       extends: Array.from(
         groupedBy(proto.extension, ({ extendee }) => extendee),
         ([extendee, fields]) => ({
-          extendee: checked(extendee, /^[\w.]+$/),
+          extendee: checked(extendee, /^[\w.-]+$/),
           fields: fields.map((field) => this.#field(field, messages)),
         }),
       ),
@@ -172,7 +174,7 @@ class Converter {
   #field(proto: FieldDescriptorProto, messages: Map<string, MessageNode>): FieldNode {
     const name = checked(proto.name);
     const scalar = this.#scalarNames.get(proto.type);
-    const type = checked(proto.typeName || (Object.hasOwn(proto, 'type') && scalar) || '', /^[\w.]+$/);
+    const type = checked(proto.typeName || (Object.hasOwn(proto, 'type') && scalar) || '', /^[\w.-]+$/);
     const options = this.#options('Field', proto);
     if (Object.hasOwn(proto, 'defaultValue'))
       options.push({ path: ['default'], value: defaultOf(type, proto.defaultValue) });

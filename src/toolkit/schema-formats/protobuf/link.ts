@@ -32,9 +32,12 @@ import { NAME_LENGTH_MAX } from './tokens.ts';
 /** Returns undefined for a missing import, which is an error only if the file uses one of its types. */
 export type ImportResolver = (path: string) => LinkedFile | undefined;
 
+/** Returns the files that may define a type which no import has. */
+export type OtherFiles = () => Iterable<LinkedFile>;
+
 /** Throws a SchemaError. */
-export function link(node: ProtoFile, resolveImport: ImportResolver): LinkedFile {
-  return new Linker(node).link(resolveImport);
+export function link(node: ProtoFile, resolveImport: ImportResolver, otherFiles?: OtherFiles): LinkedFile {
+  return new Linker(node, otherFiles).link(resolveImport);
 }
 
 class Linker {
@@ -47,8 +50,12 @@ class Linker {
   /** The messages that groups and maps imply. */
   readonly #impliedTypes = new Map<FieldNode, MessageType>();
   readonly #missingImports: string[] = [];
+  readonly #unimported = new Set<LinkedFile>();
+  #otherFiles: OtherFiles | undefined;
+  #problem: string | undefined;
 
-  constructor(node: ProtoFile) {
+  constructor(node: ProtoFile, otherFiles: OtherFiles | undefined) {
+    this.#otherFiles = otherFiles;
     this.#node = node;
   }
 
@@ -79,7 +86,8 @@ class Linker {
       types: this.#types,
       enums: this.#enums,
       fields: this.#fields,
-      imports,
+      problem: this.#problem,
+      imports: [...imports, ...Array.from(this.#unimported, (file) => ({ file, isPublic: false }))],
     };
   }
 
@@ -111,7 +119,13 @@ class Linker {
 
   #declare(scope: Scope, name: string, definition: Definition, hint = ''): void {
     const own = scope.kind === 'package' ? this.#declared : scope.members;
-    if (own.has(name)) throw new SchemaError(`The name ${fullNameOf(scope, name)} is defined twice.${hint}`);
+    const other = own.get(name);
+    if (other !== undefined) {
+      const problem = `The name ${fullNameOf(scope, name)} is defined twice.${hint}`;
+      if (isType(other) && isType(definition)) throw new SchemaError(problem);
+      this.#problem ??= problem;
+      if (isType(other) || definition.kind === 'other') return;
+    }
     own.set(name, definition);
     scope.members.set(name, definition);
   }
@@ -174,19 +188,21 @@ class Linker {
       const field = this.#field(message, node, oneof, null);
       const other = message.fields.get(field.number);
       if (other !== undefined) {
-        throw new SchemaError(
-          `The fields ${other.key} and ${field.key} of ${message.fullName} both have the number ${field.number}.`,
-        );
+        this.#problem ??= `The fields ${other.key} and ${field.key} of ${message.fullName} both have the number ${field.number}.`;
       }
       message.fields.set(field.number, field);
       message.fieldsByJsonName.set(field.jsonName, field);
-      if (node.label === 'required') message.requiredFields.push(field);
-      if (!field.hasPresence) message.implicitFields.push(field);
+      // A nested type of the same name hides the field among the members.
+      if (message.members.get(field.key) !== field) message.fieldsByJsonName.set(field.key, field);
     };
     for (const node of message.node.fields) add(node, null);
     for (const { name, fields } of message.node.oneofs) {
       this.#declare(message, name, { kind: 'other' });
       for (const node of fields) add(node, name);
+    }
+    for (const field of message.fields.values()) {
+      if (field.node.label === 'required') message.requiredFields.push(field);
+      if (!field.hasPresence) message.implicitFields.push(field);
     }
     this.#linkExtensions(message, message.node);
   }
@@ -204,12 +220,15 @@ class Linker {
     const isProto3 = this.#node.syntax === 'proto3';
     const isRepeated = node.label === 'repeated' || node.mapKey !== null;
     const jsonName = optionValue(node.options, 'json_name');
+    const isRepeatedName = scope.kind === 'message' && scope.members.get(node.name)?.kind === 'field';
+    if (isRepeatedName) this.#problem ??= `The name ${fullName} is defined twice.`;
+    const name = isRepeatedName ? `${node.name}#${node.number}` : node.name;
     const field: Field = {
       kind: 'field',
       fullName,
       node,
       scope,
-      key: extendee === null ? node.name : `[${fullName}]`,
+      key: extendee === null ? name : `[${fullName}]`,
       jsonName: jsonName?.kind === 'string' ? jsonName.bytes.toString() : defaultJsonName(node.name),
       number: node.number,
       type,
@@ -219,7 +238,7 @@ class Linker {
       isPacked: isRepeated && isPackable(type) && (booleanOption(node.options, 'packed') ?? isProto3),
       hasPresence: !isRepeated && (node.label !== null || oneof !== null || extendee !== null || isMessage(type)),
     };
-    this.#declare(scope, node.name, field);
+    this.#declare(scope, name, field);
     this.#fields.set(node, field);
     return field;
   }
@@ -228,6 +247,13 @@ class Linker {
     if (isScalar(name)) return name;
     const found = lookUp(scope, name, ['message', 'enum']);
     if (found?.kind === 'message' || found?.kind === 'enum') return found;
+    if (this.#otherFiles !== undefined) {
+      for (const file of this.#otherFiles()) this.#unimported.add(file);
+      this.#otherFiles = undefined;
+      this.#addImported(this.#unimported);
+      this.#problem ??= `${user} has the type ${name}, whose file is not imported.`;
+      return this.#type(scope, name, user);
+    }
     let remedy = 'Define it, or import its file and add a reference with the path of the import as its name.';
     if (messageNamed(scope, `.${name}`) !== undefined) remedy = `An inner scope hides it, so write .${name} instead.`;
     else if (this.#missingImports.length > 0)
@@ -240,6 +266,10 @@ class Linker {
     if (!isMessage(type)) throw new SchemaError(`${user} needs a message, but ${name} is not one.`);
     return type;
   }
+}
+
+function isType({ kind }: Definition): boolean {
+  return kind === 'message' || kind === 'enum';
 }
 
 function fullNameOf(scope: Scope, name: string): string {

@@ -70,7 +70,9 @@ export interface LinkedFile {
   readonly enums: readonly EnumType[];
   /** All fields and extensions. */
   readonly fields: ReadonlyMap<FieldNode, Field>;
-  /** The imports that were found. */
+  /** The first rule of protoc that the names or numbers break. */
+  readonly problem: string | undefined;
+  /** The imports that were found, and the files whose types are used without an import. */
   readonly imports: readonly { readonly file: LinkedFile; readonly isPublic: boolean }[];
 }
 

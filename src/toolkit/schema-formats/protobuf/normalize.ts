@@ -52,9 +52,9 @@ class Normalizer {
       isStream,
     });
     return {
-      syntax: node.syntax ?? 'proto2',
+      syntax: node.syntax === 'proto3' ? 'proto3' : null,
       package: node.package,
-      imports: sortedBy(node.imports, ({ path }) => path),
+      imports: sortedBy([...new Map(node.imports.map((item) => [item.path, item])).values()], ({ path }) => path),
       options: this.#options('File', scope, node.options),
       ...this.#declarations(scope, node, new Set()),
       services: node.services.map(({ name, options, methods }) => ({

@@ -56,7 +56,8 @@ class Parser {
       else if (tokens.accept('service')) services.push(this.#service());
       else if (tokens.is('package') && packageName !== '') throw tokens.error('a file can have only one package');
       else if (tokens.accept('package')) {
-        packageName = tokens.dottedName('the name of the package');
+        if (tokens.text.startsWith('.')) throw tokens.expected('the name of the package');
+        packageName = tokens.typeName('the name of the package');
         tokens.expect(';');
       } else throw tokens.expected('a statement such as "message"');
     }

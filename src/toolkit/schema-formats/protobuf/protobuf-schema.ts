@@ -12,7 +12,7 @@ import {
   type TextForm,
   ValueError,
 } from '../parsed-schema.ts';
-import { builtInImport, wellKnownTypes } from './built-in-imports.ts';
+import { allBuiltInFiles, builtInImport, wellKnownTypes } from './built-in-imports.ts';
 import { Catalog } from './catalog.ts';
 import { incompatibilities } from './compatibility.ts';
 import { DeclarationCount } from './declaration-count.ts';
@@ -27,6 +27,7 @@ import { normalize } from './normalize.ts';
 import { OptionCodec } from './option-codec.ts';
 import { parseProto } from './parse-proto.ts';
 import { printProto } from './print-proto.ts';
+import type { Option, ProtoFile } from './proto-file.ts';
 import { toDescriptor } from './to-descriptor.ts';
 import { validate } from './validate.ts';
 
@@ -40,21 +41,52 @@ class ProtobufSchema implements ParsedSchema {
   readonly #references: SchemaSource['references'];
   readonly #file: LinkedFile;
   readonly #texts: Partial<Record<TextForm, string>> = {};
+  /** The source, if it is a descriptor. */
+  readonly #descriptor: string | undefined;
+  readonly warning: string | undefined;
   #catalog: Catalog | undefined;
 
   constructor({ text, references, isStored, limitsParts = isStored !== true }: SchemaSource) {
     this.#references = references;
-    const resolveImport = this.#importResolver();
     const newCount = () => (limitsParts ? new DeclarationCount() : undefined);
-    this.#file = link(parseProto(protoText(text, resolveImport, newCount()), newCount()), resolveImport);
+    const node = this.#fromDescriptor(text, isKeptOption, newCount());
+    this.#descriptor = node === null ? undefined : text;
+    // A descriptor is printed, so that both forms pass the same checks.
+    const source = node === null ? text : printProto({ ...node, syntax: node.syntax === 'proto3' ? 'proto3' : null });
+    this.#file = this.#link(parseProto(source, newCount()));
     if (isStored === true) return;
-    validate(this.#file);
+    this.warning = validate(this.#file);
     if (this.text('canonical') === '') throw new SchemaError('The Protobuf schema is empty.');
   }
 
   static #of(schema: ParsedSchema): ProtobufSchema {
     if (schema instanceof ProtobufSchema) return schema;
     throw new SchemaError(`A ${schema.type} schema cannot be used with a Protobuf schema.`);
+  }
+
+  #link(node: ProtoFile): LinkedFile {
+    return link(node, this.#importResolver(), () => [...this.#allReferences().values(), ...allBuiltInFiles()]);
+  }
+
+  /** Returns null unless the text is a descriptor. */
+  #fromDescriptor(text: string, keeps: (option: Option) => boolean, count?: DeclarationCount): ProtoFile | null {
+    const descriptor = descriptorIn(text, count);
+    if (descriptor === null) return null;
+    // The file may define the options that it uses, so it is first linked without them.
+    return withOptionCodec(this.#link(fromDescriptor(descriptor, null)), (codec) =>
+      fromDescriptor(descriptor, (target, bytes) => codec.decode(target, bytes).filter(keeps)),
+    );
+  }
+
+  /** Earlier builds kept a descriptor's custom options, and printed the syntax of proto2. */
+  formerText(normalizes: boolean): string {
+    const node = this.#descriptor === undefined ? null : this.#fromDescriptor(this.#descriptor, () => true);
+    const file = node === null ? this.#file : this.#link(parseProto(printProto(node)));
+    if (!normalizes) return printProto(file.node);
+    return printProto({
+      ...withOptionCodec(file, (codec) => normalize(file, codec)),
+      syntax: file.node.syntax ?? 'proto2',
+    });
   }
 
   /** An import is a direct reference, or else a built-in file, or else a reference of a reference. */
@@ -139,15 +171,9 @@ class ProtobufSchema implements ParsedSchema {
   }
 }
 
-/** Returns the text itself, unless it is a descriptor. That is printed, so that both forms pass the same checks. */
-function protoText(text: string, resolveImport: ImportResolver, declarations?: DeclarationCount): string {
-  const descriptor = descriptorIn(text, declarations);
-  if (descriptor === null) return text;
-  // The file may define the options that it uses, so it is first linked without them.
-  const bare = link(fromDescriptor(descriptor, null), resolveImport);
-  return printProto(
-    withOptionCodec(bare, (codec) => fromDescriptor(descriptor, (target, bytes) => codec.decode(target, bytes))),
-  );
+/** A descriptor loses its custom options except for Confluent's, and the features of an edition. */
+function isKeptOption({ path: [name = ''] }: Option): boolean {
+  return name.startsWith('(') ? name.startsWith('(confluent.') : name !== 'features';
 }
 
 function withOptionCodec<Result>(file: LinkedFile, convert: (codec: OptionCodec) => Result): Result {

@@ -10,6 +10,8 @@ export const NAME_LENGTH_MAX = 512;
 
 const SPACE = /[ \t\r\n\f\v]+|\/\/[^\n]*/y;
 const IDENTIFIER = /[A-Za-z_]\w*/y;
+/** Kafka Connect derives packages from names such as `my-db.2024.orders`. */
+const LOOSE_NAME = /\.?[\w-]+(?:\.[\w-]+)*/y;
 const NUMBER = /0[xX][\da-fA-F]+|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?[fF]?/y;
 
 /** Returns the value of a decimal, octal or hexadecimal literal, or null if the text is none. */
@@ -50,7 +52,11 @@ export class Tokens {
       this.#end += this.#source.codePointAt(this.#start)! > 0xffff ? 2 : 1;
     }
     this.text = this.#source.slice(this.#start, this.#end);
-    if (this.kind === 'number' && this.#match(IDENTIFIER)) throw this.error('a space must follow the number');
+    if (this.kind === 'number' && this.#match(IDENTIFIER)) {
+      // Only a part of a package may look like this.
+      this.kind = 'symbol';
+      this.text = this.#source.slice(this.#start, this.#end);
+    }
     if (this.kind !== 'string') this.#checkLength(this.text);
     return consumed;
   }
@@ -80,8 +86,16 @@ export class Tokens {
     return name;
   }
 
-  typeName(): string {
-    return (this.accept('.') ? '.' : '') + this.dottedName('a type');
+  typeName(what = 'a type'): string {
+    let name = '';
+    do {
+      if (this.accept('.')) name += '.';
+      this.#end = this.#start;
+      if (!this.#match(LOOSE_NAME)) throw this.expected(what);
+      name = this.#checkLength(name + this.#source.slice(this.#start, this.#end));
+      this.next();
+    } while (this.is('.'));
+    return name;
   }
 
   integer(what: string, min: number, max: number): number {

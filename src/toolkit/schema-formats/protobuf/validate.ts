@@ -1,4 +1,4 @@
-/** The rules of protoc that a new schema must follow. A stored schema is not checked, because its registry accepted it. */
+/** The rules of protoc. Confluent's registry enforces few of them, so the others only cause a warning. */
 import { quoted } from '../../../base/phrases.ts';
 import { SchemaError } from '../parsed-schema.ts';
 import { valueOfConstant } from './constants.ts';
@@ -20,8 +20,26 @@ import {
   type Reserved,
 } from './proto-file.ts';
 
-/** Throws a SchemaError. */
-export function validate(file: LinkedFile): void {
+/** Returns the warning, if there is one. Throws a SchemaError if a label does not suit the syntax. */
+export function validate(file: LinkedFile): string | undefined {
+  for (const { node, fullName } of file.node.syntax === 'proto3' ? file.fields.values() : []) {
+    if (node.label === 'required')
+      throw new SchemaError(`The field ${fullName} cannot be required in proto3. Remove the label.`);
+  }
+  try {
+    checkFile(file);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof SchemaError)) throw error;
+    return `protoc would refuse this schema. ${error.message}`;
+  }
+}
+
+function checkFile(file: LinkedFile): void {
+  if (file.problem !== undefined) throw new SchemaError(file.problem);
+  if (/-|(^|\.)\d/.test(file.node.package)) {
+    throw new SchemaError(`The package ${file.node.package} has a hyphen, or a part that begins with a digit.`);
+  }
   const isProto3 = file.node.syntax === 'proto3';
   checkUnique(
     file.node.imports.map(({ path }) => path),
@@ -78,7 +96,6 @@ function fitsAsDefault(type: Exclude<Field['type'], MessageType>, constant: Opti
 }
 
 function proto3Problem({ node, type, extendee }: Field): string | null {
-  if (node.label === 'required') return 'cannot be required in proto3. Remove the label';
   if (node.group !== null) return 'cannot be a group in proto3. Use a message';
   if (optionValue(node.options, 'default') !== undefined) return 'cannot have a default in proto3';
   if (typeof type !== 'string' && type.kind === 'enum' && type.isClosed)

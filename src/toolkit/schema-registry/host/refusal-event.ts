@@ -46,3 +46,19 @@ export function schemaRejected(
     repeatKey: `${first?.rule} ${subject} ${first?.path}`,
   };
 }
+
+export function schemaWarning({
+  subject,
+  problem,
+}: {
+  readonly subject: string;
+  readonly problem: string;
+}): BrokerEvent {
+  return {
+    kind: 'schema-warning',
+    message: 'registered a schema that other tools refuse',
+    explanation: text`The registry accepted a new version of subject ${unchecked(quoted(subject))}, but ${unchecked(problem)}`,
+    fields: { subject, problem },
+    repeatKey: `${subject} ${problem}`,
+  };
+}

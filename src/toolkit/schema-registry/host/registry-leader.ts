@@ -23,6 +23,7 @@ export class UnknownOutcomeError extends Error {
 }
 
 export interface RegistryLeaderOptions {
+  readonly clusterId?: string;
   readonly log: LeaderLog;
   readonly compatibility: CompatibilityLevel;
   readonly clock: Clock;
@@ -119,7 +120,7 @@ export class RegistryLeader {
   }
 
   #decide(request: RegistryRequest, writeRefusal: string | null): Decision {
-    return handleRequest(this.#state, request, { writeRefusal });
+    return handleRequest(this.#state, request, { writeRefusal, clusterId: this.#options.clusterId });
   }
 
   async #untilCommitted(offset: number, deadlineMs: number): Promise<void> {

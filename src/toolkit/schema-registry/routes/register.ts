@@ -4,14 +4,14 @@ import { REGISTRY_ERRORS } from '../../client/schemas/error-codes.ts';
 import { SchemaError } from '../../schema-formats/parsed-schema.ts';
 import { RegistryError, responseOfError } from '../registry-error.ts';
 import type { RegistryState } from '../registry-state.ts';
-import { type Candidate, findEqual, readCandidate } from '../rules/candidate.ts';
+import { type Candidate, findEqual, readCandidate, resemblesFormerText } from '../rules/candidate.ts';
 import { type Conflict, findConflict } from '../rules/compatibility.ts';
 import { versionPhrase } from '../rules/schema-loader.ts';
 import { notPermitted, requireValidSubject, requireWritable, scopePhrase } from '../rules/write-checks.ts';
 import { INT_MAX } from '../store/json-fields.ts';
 import { guidOf, isSameContent, type SchemaContent, type SchemaVersion } from '../store/schema-content.ts';
 import { contextOf, DEFAULT_CONTEXT } from '../store/subject-names.ts';
-import { contextRecords, versionRecord } from '../store/write-records.ts';
+import { contextRecords, versionRecord, versionTombstones } from '../store/write-records.ts';
 import { entryOf, requireVersions, schemaNotFound, versionNotFound, versionNumberOf } from './entries.ts';
 import { flag, type RegistryCall, type RegistryOutcome, reply, subjectOf } from './registry-call.ts';
 
@@ -40,7 +40,19 @@ export function register(call: RegistryCall): RegistryOutcome {
   const conflict = findConflict(call, candidate, live);
   if (conflict !== null) return refuse(subject, conflict);
   const { content } = candidate;
-  return store(call, { subject, version, ...identify(state, contextOf(subject), content), deleted: false, content });
+  const identity = identify(state, contextOf(subject), content);
+  const textRevision = resemblesFormerText(content) ? 2 : undefined;
+  const { response, records } = store(call, { subject, version, ...identity, deleted: false, content, textRevision });
+  // The new version replaces soft-deleted ones of the same schema, unless another schema needs them.
+  const replaced = state
+    .versionsOf(subject)
+    .filter((entry) => entry.deleted && entry.id === identity.id && state.referrersOf(entry).length === 0);
+  const problem = candidate.parsed.warning;
+  return {
+    response,
+    records: [...records, ...versionTombstones(state, replaced)],
+    ...(problem !== undefined && { warning: { subject, problem } }),
+  };
 }
 
 export function lookUp(call: RegistryCall): RegistryOutcome {
@@ -65,7 +77,8 @@ export function checkCompatibility(call: RegistryCall): RegistryOutcome {
   if (candidate.flaw !== undefined) throw candidate.flaw;
   const conflict = findConflict(call, candidate, versions);
   const messages = flag(call, 'verbose') ? (conflict?.messages ?? []) : undefined;
-  return reply({ is_compatible: conflict === null, messages });
+  const warning = flag(call, 'verbose') ? candidate.parsed.warning : undefined;
+  return reply({ is_compatible: conflict === null, messages, warning });
 }
 
 function store(call: RegistryCall, entry: SchemaVersion): RegistryOutcome {

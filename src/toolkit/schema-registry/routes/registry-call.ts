@@ -22,6 +22,7 @@ export interface RegistryCall {
   readonly parameters: readonly string[];
   readonly query: URLSearchParams;
   readonly body: string | undefined;
+  readonly clusterId: string | undefined;
   readonly writeRefusal: string | null;
 }
 
@@ -29,6 +30,8 @@ export interface RegistryOutcome {
   /** The host appends and replays these before it sends the response. */
   readonly records: RegistryRecord[];
   readonly response: RegistryResponse;
+  /** Present if a new version has a problem that does not prevent its registration. */
+  readonly warning?: { readonly subject: string; readonly problem: string };
   /** Present if a registration was refused as incompatible. */
   readonly refusal?: { readonly subject: string; readonly problems: Incompatibility[] };
 }

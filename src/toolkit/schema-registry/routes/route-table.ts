@@ -46,9 +46,18 @@ const PATHS: Readonly<Record<string, Readonly<Record<string, Route>>>> = {
   'mode/*': { GET: ['read', getMode], PUT: ['admin', putMode], DELETE: ['admin', deleteMode] },
   contexts: { GET: ['read', listContexts] },
   'contexts/*': { DELETE: ['admin', deleteContext] },
+  'v1/metadata/id': { GET: ['read', getScope] },
+  // This is the release of Confluent's registry whose behaviour the routes follow.
+  'v1/metadata/version': { GET: ['read', () => reply({ version: '8.3.1', commitId: 'ottla' })] },
   // Serializers ask for the subjects that are associated with a topic, and fall back to the topic's name.
   'associations/resources/*/*': { GET: ['read', () => reply([])] },
 };
+
+function getScope({ clusterId }: RegistryCall): RegistryOutcome {
+  return reply({
+    scope: { path: [], clusters: { 'kafka-cluster': clusterId, 'schema-registry-cluster': 'schema-registry' } },
+  });
+}
 
 let patterns: (readonly [pattern: string[], methods: Readonly<Record<string, Route>>])[] | undefined;
 
@@ -74,7 +83,7 @@ export function matchRoute(method: string, segments: readonly string[]): RouteMa
 }
 
 export function isFirstSegment(segment: string): boolean {
-  return allPatterns().some(([pattern]) => pattern[0] === segment);
+  return segment !== 'v1' && allPatterns().some(([pattern]) => pattern[0] === segment);
 }
 
 function allPatterns(): NonNullable<typeof patterns> {

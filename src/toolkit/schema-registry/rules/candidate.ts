@@ -28,6 +28,7 @@ const REPARSED_VERSIONS_MAX = 100;
 
 export interface Candidate extends LoadedSchema {
   readonly subject: string;
+  readonly normalizes: boolean;
   readonly id: number | undefined;
   readonly version: number | undefined;
   /** The canonical or normalized text, with the metadata and the rules of the request. */
@@ -67,7 +68,7 @@ export function readCandidate(call: RegistryCall, subject: string): Candidate {
     metadata: mergedMetadata([config.defaultMetadata, sent.metadata ?? previous?.metadata, config.overrideMetadata]),
     ruleSet: mergedRuleSet([config.defaultRuleSet, sent.ruleSet ?? previous?.ruleSet, config.overrideRuleSet]),
   };
-  return { ...loaded, subject, id, version, asSent, content, flaw };
+  return { ...loaded, subject, normalizes, id, version, asSent, content, flaw };
 }
 
 /** Returns the last of `versions` that is the same schema as the candidate. */
@@ -78,14 +79,49 @@ export function findEqual(
 ): SchemaVersion | undefined {
   const { asSent, content } = candidate;
   return (
+    findFormer(candidate, versions) ??
     versions.findLast((entry) => isSameContent(entry.content, asSent)) ??
     versions.findLast((entry) => isSameContent(entry.content, content)) ??
+    versions.findLast((entry) => isSameContent(withoutVersionProperty(entry.content), asSent)) ??
     versions.slice(-REPARSED_VERSIONS_MAX).findLast((entry) => printsAlike(call, candidate, entry))
   );
 }
 
-/** Finds an Avro schema whose references the candidate has written out, and text that another registry printed. */
-function printsAlike(call: RegistryCall, { asSent, content }: Candidate, entry: SchemaVersion): boolean {
+/** Whether an earlier build may have stored this text for a source that is now printed differently. */
+export function resemblesFormerText({ type, schema }: SchemaContent): boolean {
+  return type === 'PROTOBUF' ? /"proto2"|\(/.test(schema) : type === 'AVRO' && /"(float|double)"/.test(schema);
+}
+
+/** A version that an earlier build stored is still found by the source that registered it. */
+function findFormer(
+  { parsed, normalizes, asSent, content }: Candidate,
+  versions: readonly SchemaVersion[],
+): SchemaVersion | undefined {
+  const former = versions.filter((entry) => entry.textRevision === undefined && resemblesFormerText(entry.content));
+  if (former.length === 0) return undefined;
+  try {
+    const schema = parsed.formerText?.(normalizes);
+    if (schema === undefined || schema === content.schema) return undefined;
+    const find = (wanted: SchemaContent) =>
+      former.findLast((entry) => isSameContent(entry.content, { ...wanted, schema }));
+    return find(asSent) ?? find(content);
+  } catch (error) {
+    if (error instanceof SchemaError) return undefined;
+    throw error;
+  }
+}
+
+/** A request need not repeat the property `confluent:version`. */
+function withoutVersionProperty(content: SchemaContent): SchemaContent {
+  const { 'confluent:version': version, ...properties } = content.metadata?.properties ?? {};
+  return version === undefined
+    ? content
+    : { ...content, metadata: mergedMetadata([{ ...content.metadata, properties }]) };
+}
+
+/** Finds text that another registry printed, and Avro with its references written out or its properties in another order. */
+function printsAlike(call: RegistryCall, candidate: Candidate, entry: SchemaVersion): boolean {
+  const { asSent, content } = candidate;
   const stored = entry.content;
   if (stored.type !== content.type || !(hasSameContract(stored, asSent) || hasSameContract(stored, content))) {
     return false;
@@ -96,6 +132,9 @@ function printsAlike(call: RegistryCall, { asSent, content }: Candidate, entry: 
   if (call.loader.spent > REQUEST_WEIGHT_MAX / 4) return false;
   try {
     const { parsed } = call.loader.load(entry);
+    if (!isWrittenOut && parsed.sortedText !== undefined) {
+      return parsed.sortedText() === (candidate.normalizes ? content.schema : candidate.parsed.sortedText?.());
+    }
     return parsed.text(isWrittenOut ? 'resolved' : 'canonical') === content.schema;
   } catch (error) {
     if (error instanceof SchemaError) return false;

@@ -74,7 +74,16 @@ function versionChange(subject: string, version: number, fields: Fields | null):
   const value = unlessMalformed(() => {
     const content = contentOf(fields);
     const guid = optional(fields, 'guid', asString)?.toLowerCase() ?? guidOf(content);
-    return { subject, version, id, guid, deleted: optional(fields, 'deleted', asBoolean) ?? false, content };
+    const textRevision = optional(fields, 'textRevision', asInteger);
+    return {
+      subject,
+      version,
+      id,
+      guid,
+      textRevision,
+      deleted: optional(fields, 'deleted', asBoolean) ?? false,
+      content,
+    };
   });
   if (value === null) return { kind: 'unreadableVersion', context: contextOf(subject), id };
   return { kind: 'version', subject, version, value };

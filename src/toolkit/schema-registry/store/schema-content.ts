@@ -22,6 +22,8 @@ export interface SchemaVersion {
   readonly guid: string;
   /** The version is soft-deleted. */
   readonly deleted: boolean;
+  /** Set on a new version whose text could be mistaken for that of an earlier build. */
+  readonly textRevision?: number | undefined;
   readonly content: SchemaContent;
 }
 

@@ -11,10 +11,18 @@ export interface RegistryRecord {
 }
 
 export function versionRecord(state: RegistryState, entry: SchemaVersion): RegistryRecord {
-  const { subject, version, id, content, deleted } = entry;
+  const { subject, version, id, content, deleted, textRevision } = entry;
   // Only a GUID that another registry computed differently has to be stored.
   const guid = entry.guid === guidOf(content) ? undefined : entry.guid;
-  return record(state, versionKey(entry), { subject, version, id, guid, ...contentFields(content), deleted });
+  return record(state, versionKey(entry), {
+    subject,
+    version,
+    id,
+    guid,
+    ...contentFields(content),
+    deleted,
+    textRevision,
+  });
 }
 
 /** Deletes versions permanently. The highest id is saved first, because compaction will erase their records. */

@@ -43,7 +43,7 @@ it.each([0, 1, 2])('agrees with the model in run %i', (run) => {
       schemaOfId.set(idKey, identity);
       if (versions.some((old) => old.id === id && !old.deleted)) continue;
       expect(version).toBe((versions.at(-1)?.version ?? 0) + 1);
-      model.set(subject, [...versions, { version, id, deleted: false }]);
+      model.set(subject, [...versions.filter((old) => old.id !== id), { version, id, deleted: false }]);
     } else if (choice < 15) {
       const one = random.oneIn(2) ? 1 + random.nextInt(4) : null;
       const permanent = random.oneIn(2);

@@ -67,7 +67,7 @@ describe('registration', () => {
       id: 2,
       schema: other,
     });
-    expect(registry.code('POST /subjects/c', { schema: one })).toBe(40403);
+    expect(registry.ok('POST /subjects/c', { schema: one }).version).toBe(1);
     registry.ok('PUT /config', { normalize: true });
     expect(registry.ok('POST /subjects/c', { schema: one }).id).toBe(2);
   });
