@@ -85,7 +85,7 @@ export function produceCallOf(record: RecordDraft): { query: URLSearchParams; bo
   if (places.size > 1) {
     throw new Error('When both the key and the value are encoded, their IDs must be in the same place.');
   }
-  for (const place of places) if (place !== 'prefix') query.set('schemaIdIn', place);
+  for (const place of places) query.set('schemaIdIn', place);
   const headers = record.headers
     .filter(({ name }) => !outdatedHeaders.includes(name))
     .map(({ name, value }, index) => ({ name, valueBase64: base64Of(value, `Header ${index + 1} value`) }));
