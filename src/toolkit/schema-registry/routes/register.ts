@@ -74,7 +74,7 @@ export function checkCompatibility(call: RegistryCall): RegistryOutcome {
     if (number !== 'latest' && versions.length === 0) throw versionNotFound(number);
   }
   const candidate = readCandidate(call, subject);
-  if (candidate.flaw !== undefined) throw candidate.flaw;
+  if (candidate.flaw !== undefined && findEqual(call, candidate, versions) === undefined) throw candidate.flaw;
   const conflict = findConflict(call, candidate, versions);
   const messages = flag(call, 'verbose') ? (conflict?.messages ?? []) : undefined;
   const warning = flag(call, 'verbose') ? candidate.parsed.warning : undefined;

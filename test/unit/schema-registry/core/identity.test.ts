@@ -11,6 +11,7 @@ it('finds each schema that release 95cfd12 stored by the text that registered it
   for (const [key, value] of records) registry.append(key, value);
   for (const { normalize, body, entry } of registered) {
     const path = `/subjects/${entry.subject}`;
+    expect(registry.ok(`POST /compatibility${path}/versions`, body).is_compatible).toBe(true);
     expect(registry.ok(`GET ${path}/versions/${entry.version}`)).toEqual(entry);
     expect(registry.ok(`POST ${path}?normalize=${normalize}`, body)).toEqual(entry);
     expect(registry.ok(`POST ${path}/versions?normalize=${normalize}`, body)).toEqual(entry);
