@@ -117,6 +117,7 @@ const REQUESTS: Record<string, () => Request | Promise<Request>> = {
     ]),
   ),
   'GET /schemas/{subject}': withSubject,
+  'GET /schemas/{subject}/example': withSubject,
   'DELETE /schemas/{subject}': withSubject,
   'POST /schemas/{subject}': () => ({ body: { schema: '"int"' } }),
   'POST /schemas/{subject}/check': () => ({ body: { schema: '"int"' } }),
