@@ -22,7 +22,7 @@ function randomValue(random: SeededRandom, depth: number): unknown {
     : Object.fromEntries(some(random, () => [random.pick(NAMES), member()]));
 }
 
-/** The compatibility rules accept changes to `oneOf` that can reject a value, so `isExclusive` can leave it out. */
+/** The compatibility rules accept changes to `oneOf` and `patternProperties` that can reject a value, so `isExclusive` can leave them out. */
 function randomSchema(random: SeededRandom, depth: number, isExclusive: boolean): unknown {
   const part = () => randomSchema(random, depth - 1, isExclusive);
   const member = () => (random.oneIn(8) ? { $ref: '#' } : part());
@@ -55,7 +55,7 @@ function randomSchema(random: SeededRandom, depth: number, isExclusive: boolean)
     () =>
       typed('object', {
         properties: () => Object.fromEntries(some(random, () => [random.pick(['a', 'b']), member()])),
-        patternProperties: () => ({ '^x': member() }),
+        patternProperties: () => (isExclusive ? { '^x': member() } : {}),
         additionalProperties: member,
         required: () => [random.pick(NAMES)],
         dependencies: () => ({ a: ['b'] }),

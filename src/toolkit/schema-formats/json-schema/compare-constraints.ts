@@ -1,9 +1,11 @@
-/** The compatibility rules for two schemas that are neither unions nor combinations. The reader may only be looser. */
+/** The compatibility rules for two schemas that are neither unions nor combinations. */
 import { abbreviatedList, quoted } from '../../../base/phrases.ts';
+import type { JsonNumber } from '../../json/exact-json.ts';
 import { compareNumbers, isMultiple } from './decimal.ts';
 import * as differences from './differences.ts';
-import { propertyStep, shown, type TypeName, typesPhrase } from './json-values.ts';
-import { ANYTHING, acceptsAnything, type Bound, type Constraints, resolved, type SchemaNode } from './schema-node.ts';
+import { propertyStep, shown } from './json-values.ts';
+import { ANYTHING, acceptsAnything, type Constraints, resolved, type SchemaNode } from './schema-node.ts';
+import { type PlainShape, shapePhrase } from './shapes.ts';
 import type { StepBudget } from './step-budget.ts';
 
 type Difference = differences.Difference;
@@ -21,20 +23,12 @@ export interface ComparisonContext {
 
 export const DIFFERENCES_MAX = 20;
 
-/** A null list of types allows all of them. */
-export function compareConstraints(
-  pair: Pair<Constraints>,
-  types: Pair<readonly TypeName[] | null>,
-  context: ComparisonContext,
-): Difference[] {
-  const { reader, writer } = types;
-  const isRead = (type: TypeName) => reader!.includes(type) || (type === 'integer' && reader!.includes('number'));
-  if (reader !== null && writer?.every(isRead) !== true) {
-    const phrase = (names: readonly TypeName[] | null) =>
-      names === null ? 'any value' : typesPhrase(names) || 'no value';
-    return [differences.typeChanged({ reader: phrase(reader), writer: phrase(writer) })];
+export function compareConstraints({ reader, writer }: Pair<PlainShape>, context: ComparisonContext): Difference[] {
+  if (reader.constraints.isBytes && writer.constraints.isBytes) return [];
+  if (reader.sort !== writer.sort && !(reader.sort === 'number' && writer.sort === 'integer')) {
+    return [differences.typeChanged({ reader: shapePhrase(reader), writer: shapePhrase(writer) })];
   }
-  return new ConstraintComparison(pair, context).run((type) => writer?.includes(type) ?? true);
+  return new ConstraintComparison({ reader: reader.constraints, writer: writer.constraints }, context).run(reader.sort);
 }
 
 class ConstraintComparison {
@@ -49,13 +43,13 @@ class ConstraintComparison {
     this.#context = context;
   }
 
-  run(isWritten: (type: TypeName) => boolean): Difference[] {
-    this.#values();
-    if (isWritten('number') || isWritten('integer')) this.#numbers();
-    if (isWritten('string')) this.#strings();
-    if (isWritten('array')) this.#arrays();
-    if (isWritten('object')) this.#objects();
-    this.#conditions();
+  run(sort: PlainShape['sort']): Difference[] {
+    if (sort === 'enum' || sort === 'const') this.#values(sort);
+    else if (sort === 'number' || sort === 'integer') this.#numbers();
+    else if (sort === 'string') this.#strings();
+    else if (sort === 'array') this.#arrays();
+    else if (sort === 'object') this.#objects();
+    else if (sort === 'not') this.#negation();
     return this.#found;
   }
 
@@ -72,30 +66,23 @@ class ConstraintComparison {
     this.#add(differences.narrowed(keyword, { reader: written(reader), writer: writer && written(writer) }));
   }
 
-  #values(): void {
-    const [allowed, written] = [this.#reader.values, this.#writer.values];
-    if (allowed === undefined) return;
-    const keyword = this.#reader.isConst ? 'const' : 'enum';
-    if (written === undefined) {
-      this.#add(differences.narrowed(keyword, { reader: `"${keyword}"`, writer: undefined }));
-      return;
-    }
+  #values(keyword: 'enum' | 'const'): void {
+    const [allowed, written] = [this.#reader.values!, this.#writer.values!];
     for (const key of written.keys()) this.#context.budget.spendOnText(key.length + 8);
     const missing = [...written].filter(([key]) => !allowed.has(key)).map(([, value]) => shown(value));
     if (missing.length > 0) this.#add(differences.valuesMissing(keyword, abbreviatedList(missing)));
   }
 
   #numbers(): void {
-    for (const [keyword, sign] of [
-      ['minimum', 1],
-      ['maximum', -1],
-    ] as const) {
-      const [reader, writer] = [this.#reader[keyword], this.#writer[keyword]];
-      if (reader === undefined) continue;
-      const order = writer === undefined ? 1 : sign * compareNumbers(reader.limit, writer.limit);
-      if (order < 0 || (order === 0 && (!reader.isExclusive || writer!.isExclusive))) continue;
-      const text = ({ limit, isExclusive }: Bound) => `${shown(limit)}${isExclusive ? ' (exclusive)' : ''}`;
-      this.#narrowed(keyword, text(reader), writer && text(writer));
+    for (const [keyword, limit] of Object.entries(this.#reader.bounds))
+      this.#limit(keyword, limit, this.#writer.bounds[keyword]);
+    for (const keyword of ['minimum', 'maximum'] as const) {
+      // Draft 4 makes a bound exclusive with a flag.
+      const [read, written] = [this.#reader[keyword], this.#writer[keyword]];
+      const isFlagged = read?.isExclusive && read.limit === this.#reader.bounds[keyword];
+      if (isFlagged && written?.isExclusive === false && compareNumbers(read.limit, written.limit) === 0) {
+        this.#narrowed(keyword, `${shown(read.limit)} (exclusive)`, shown(written.limit));
+      }
     }
     const [divisor, written] = [this.#reader.multipleOf, this.#writer.multipleOf];
     if (divisor === undefined) return;
@@ -105,15 +92,17 @@ class ConstraintComparison {
     }
   }
 
-  #counts(noun: 'Length' | 'Items' | 'Properties' | 'Contains'): void {
-    for (const [keyword, sign] of [
-      [`min${noun}`, 1],
-      [`max${noun}`, -1],
-    ] as const) {
-      const [reader, writer] = [this.#reader.counts[keyword], this.#writer.counts[keyword]];
-      if (reader === undefined || (writer !== undefined && sign * compareNumbers(reader, writer) <= 0)) continue;
-      this.#narrowed(keyword, shown(reader), writer && shown(writer));
+  #counts(noun: 'Length' | 'Items' | 'Properties'): void {
+    for (const keyword of [`min${noun}`, `max${noun}`] as const) {
+      this.#limit(keyword, this.#reader.counts[keyword], this.#writer.counts[keyword]);
     }
+  }
+
+  #limit(keyword: string, reader?: JsonNumber, writer?: JsonNumber): void {
+    if (reader === undefined) return;
+    const sign = /min/i.test(keyword) ? 1 : -1;
+    if (writer === undefined || sign * compareNumbers(reader, writer) > 0)
+      this.#narrowed(keyword, shown(reader), writer && shown(writer));
   }
 
   #strings(): void {
@@ -127,9 +116,12 @@ class ConstraintComparison {
   #arrays(): void {
     const [reader, writer] = [this.#reader, this.#writer];
     this.#counts('Items');
-    this.#counts('Contains');
     if (reader.uniqueItems && !writer.uniqueItems) this.#narrowed('uniqueItems', 'true');
-    const restOf = ({ items, subschemas }: Constraints) => items ?? subschemas.unevaluatedItems ?? ANYTHING;
+    // The schema of a list's items is never compared with that of the items after a tuple.
+    const itemsOf = ({ items, subschemas }: Constraints) => items ?? subschemas.unevaluatedItems ?? ANYTHING;
+    const listOf = (array: Constraints) => (array.prefixItems === undefined ? itemsOf(array) : ANYTHING);
+    const restOf = (array: Constraints) => (array.prefixItems === undefined ? ANYTHING : itemsOf(array));
+    this.#rest('ITEM', '[*]', { reader: listOf(reader), writer: listOf(writer) });
     const rest = { reader: restOf(reader), writer: restOf(writer) };
     const length = Math.max(reader.prefixItems?.length ?? 0, writer.prefixItems?.length ?? 0);
     for (let index = 0; index < length; index++) {
@@ -137,10 +129,6 @@ class ConstraintComparison {
       this.#member({ kind: 'ITEM', phrase: `the item at index ${index}` }, `[${index}]`, declared, rest);
     }
     this.#rest('ITEM', '[*]', rest);
-    const { contains } = reader.subschemas;
-    if (contains === undefined) return;
-    if (writer.subschemas.contains !== undefined) this.#descend('[*]', contains, writer.subschemas.contains);
-    else this.#add(differences.narrowed('contains', { reader: '"contains"', writer: undefined }));
   }
 
   #objects(): void {
@@ -151,16 +139,11 @@ class ConstraintComparison {
       subschemas.additionalProperties ?? subschemas.unevaluatedProperties ?? ANYTHING;
     const rest = { reader: restOf(reader), writer: restOf(writer) };
     for (const name of namesOf(reader.properties, writer.properties)) this.#property(name, rest);
-    for (const source of namesOf(reader.patternProperties, writer.patternProperties)) {
-      const [read, written] = [reader, writer].map(({ patternProperties }) => patternProperties?.get(source)?.schema);
-      const member = { kind: 'PROPERTY', phrase: `the properties that match ${quoted(source)}` } as const;
-      this.#member(member, '.*', { reader: read, writer: written }, rest);
-    }
     this.#rest('PROPERTY', '.*', rest);
     for (const name of reader.required ?? []) {
       budget.spend(1);
       const property = reader.properties?.get(name);
-      if (writer.required?.has(name) || property?.hasDefault || property?.aliasOf?.hasDefault) continue;
+      if (writer.required?.has(name) || property?.hasDefault) continue;
       this.#add(differences.requiredAdded(name), propertyStep(name));
     }
     for (const [name, names] of reader.dependentRequired ?? []) {
@@ -171,7 +154,6 @@ class ConstraintComparison {
     for (const [name, schema] of reader.dependentSchemas ?? []) {
       this.#descend('', schema, writer.dependentSchemas?.get(name));
     }
-    this.#descend('.(property names)', reader.subschemas.propertyNames, writer.subschemas.propertyNames);
   }
 
   /** A schema that does not declare the property applies the patterns that match its name, or else its `rest`. */
@@ -203,7 +185,7 @@ class ConstraintComparison {
     const [reader, writer] = [declared.reader ?? rest.reader, declared.writer ?? rest.writer];
     this.#context.budget.spend(1);
     if (acceptsAnything(reader) || resolved(writer).isFalse) return;
-    const isAddedToOpen = declared.writer === undefined && acceptsAnything(writer);
+    const isAddedToOpen = declared.writer === undefined && writer === ANYTHING;
     const isRemovedFromClosed = declared.reader === undefined && resolved(reader).isFalse;
     if (!isAddedToOpen && !isRemovedFromClosed) this.#descend(step, reader, writer);
     else if (!this.#context.isLenient || member.kind !== 'PROPERTY') {
@@ -212,25 +194,18 @@ class ConstraintComparison {
   }
 
   #rest(kind: differences.Member['kind'], step: string, { reader, writer }: Pair<SchemaNode>): void {
-    if (resolved(reader).isFalse && !resolved(writer).isFalse) this.#add(differences.closed(kind));
-    else this.#descend(step, reader, writer);
+    if (resolved(writer).isFalse || reader === ANYTHING) return;
+    const isExcused = this.#context.isLenient && kind === 'PROPERTY';
+    if (resolved(reader).isFalse) {
+      if (!isExcused) this.#add(differences.closed(kind));
+    } else if (writer !== ANYTHING) this.#descend(step, reader, writer);
+    else if (!isExcused) this.#narrowed(kind === 'PROPERTY' ? 'additionalProperties' : 'items', '{…}');
   }
 
-  #conditions(): void {
-    const [reader, writer] = [this.#reader.subschemas, this.#writer.subschemas];
-    const covers = (wide: SchemaNode, narrow: SchemaNode) =>
-      this.#context.compare({ reader: wide, writer: narrow }).length === 0;
-    for (const keyword of ['not', 'if'] as const) {
-      const [read, written] = [reader[keyword], writer[keyword]];
-      if (read === undefined) continue;
-      if (written === undefined)
-        this.#add(differences.narrowed(keyword, { reader: `"${keyword}"`, writer: undefined }));
-      // A reader is looser if its `not` excludes less. An `if` must select the same values in both.
-      else if (!covers(written, read) || (keyword === 'if' && !covers(read, written)))
-        this.#add(differences.conditionChanged(keyword));
-      else if (keyword === 'if')
-        for (const branch of ['then', 'else'] as const) this.#descend('', reader[branch], writer[branch]);
-    }
+  /** A reader is looser if its `not` excludes less. */
+  #negation(): void {
+    const swapped = { reader: this.#writer.subschemas.not!, writer: this.#reader.subschemas.not! };
+    if (this.#context.compare(swapped).length > 0) this.#add(differences.negationChanged());
   }
 }
 

@@ -1,8 +1,8 @@
-/** Checks that a reader's schema accepts what a writer's schema allows, by comparing their structures. */
+/** Compares the structures of two schemas as Confluent's registry does, also where their meaning says otherwise. */
 import { shortened } from '../../../base/phrases.ts';
 import { type ComparisonOptions, type Direction, type Incompatibility, SchemaError } from '../parsed-schema.ts';
 import { type ComparisonContext, compareConstraints, DIFFERENCES_MAX, type Pair } from './compare-constraints.ts';
-import { branchMissing, type Difference, partAdded, unionMadeExclusive } from './differences.ts';
+import { branchMissing, combinationChanged, type Difference, partAdded } from './differences.ts';
 import { matchParts } from './match-parts.ts';
 import { acceptsAnything, type SchemaNode } from './schema-node.ts';
 import { type Part, type Shape, Shapes } from './shapes.ts';
@@ -87,34 +87,20 @@ class Comparison implements ComparisonContext {
 
   #compareShapes(pair: Pair<Shape>): readonly Difference[] {
     const { reader, writer } = pair;
-    if (writer.kind === 'plain' && writer.types?.length === 0) return [];
-    if (reader.kind === 'plain' && writer.kind === 'plain') {
-      // The values of an enum without a type are compared one by one, which gives the better message.
-      const isListed = reader.constraints.types === undefined && reader.constraints.values !== undefined;
-      const types = { reader: isListed ? null : reader.types, writer: writer.types };
-      return compareConstraints({ reader: reader.constraints, writer: writer.constraints }, types, this);
+    if (writer.kind === 'plain' && writer.sort === 'nothing') return [];
+    if (reader.kind === 'plain' && writer.kind === 'plain') return compareConstraints({ reader, writer }, this);
+    const [read, written] = [partsOf(reader), partsOf(writer)];
+    if (reader.kind !== 'plain' && writer.kind !== 'plain' && reader.kind !== writer.kind && reader.kind !== 'anyOf') {
+      const isTrivial = written.length === 1 || (read.length === 1 && writer.kind === 'allOf');
+      if (!isTrivial) return [combinationChanged({ reader: reader.kind, writer: writer.kind })];
     }
-    if (reader.kind === 'allOf') return this.#compareParts(pair);
-    if (writer.kind !== 'allOf') return this.#compareUnions(pair);
-    const differences = this.#compareParts(pair);
-    const isAlternative = differences.length > 0 && reader.kind !== 'plain' && this.#compareUnions(pair).length === 0;
-    return isAlternative ? [] : differences;
-  }
-
-  /** Every condition of the reader needs one of the writer that implies it. */
-  #compareParts({ reader, writer }: Pair<Shape>): readonly Difference[] {
-    const partsOf = (shape: Shape) =>
-      shape.kind === 'allOf' ? shape.parts : [{ label: 'definition', content: shape }];
-    const compare = (need: Part, offer: Part) => this.compare({ reader: need.content, writer: offer.content });
-    return this.#match({ needs: partsOf(reader), offers: partsOf(writer) }, compare, partAdded);
-  }
-
-  /** Every alternative of the writer needs one of the reader that accepts it. */
-  #compareUnions({ reader, writer }: Pair<Shape>): readonly Difference[] {
-    const [needs, offers] = [this.#shapes.alternatives(writer), this.#shapes.alternatives(reader)];
-    if (reader.kind === 'oneOf' && writer.kind === 'anyOf' && needs.length > 1) return [unionMadeExclusive()];
+    // Conditions may go and alternatives may come. Each remaining part needs a counterpart of its own.
+    if (reader.kind === 'allOf' || (writer.kind === 'allOf' && read.length < written.length)) {
+      const compare = (need: Part, offer: Part) => this.compare({ reader: need.content, writer: offer.content });
+      return this.#match({ needs: read, offers: written }, compare, partAdded);
+    }
     const compare = (need: Part, offer: Part) => this.compare({ reader: offer.content, writer: need.content });
-    return this.#match({ needs, offers }, compare, branchMissing);
+    return this.#match({ needs: written, offers: read }, compare, branchMissing);
   }
 
   #match(
@@ -137,6 +123,10 @@ class Comparison implements ComparisonContext {
       .flatMap((need) => explain(needs[need]!))
       .slice(0, DIFFERENCES_MAX);
   }
+}
+
+function partsOf(shape: Shape): readonly Part[] {
+  return shape.kind === 'plain' ? [{ label: 'definition', content: shape }] : shape.parts;
 }
 
 /** A different constant usually marks another alternative of a tagged union. */

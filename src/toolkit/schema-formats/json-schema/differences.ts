@@ -57,12 +57,12 @@ export function narrowed(
   );
 }
 
-export function conditionChanged(keyword: 'not' | 'if'): Difference {
-  const remedy = `Keep the old schema's "${keyword}" as it is.`;
+export function negationChanged(): Difference {
+  const remedy = `Keep the old schema's "not" as it is.`;
   return difference(
-    `${keyword.toUpperCase()}_CHANGED`,
-    [`The new schema's "${keyword}" can reject values that the old schema allows.`, remedy],
-    [`The old schema's "${keyword}" can reject values that the new schema allows.`, remedy],
+    'NOT_CHANGED',
+    [`The new schema's "not" can reject values that the old schema allows.`, remedy],
+    [`The old schema's "not" can reject values that the new schema allows.`, remedy],
   );
 }
 
@@ -79,7 +79,7 @@ export function requiredAdded(name: string): Difference {
     'REQUIRED_PROPERTY_ADDED',
     [
       `The new schema requires ${quoted(name)}, which old records may lack.`,
-      'Leave it out of "required", or give it a "default".',
+      'Leave it out of "required", or give it a "default". One beside or behind "$ref" does not count, nor does null after draft 7.',
     ],
     [
       `The old schema requires ${quoted(name)} and has no default for it, but the new one does not require it.`,
@@ -156,19 +156,18 @@ export function branchMissing(branch: string): Difference {
     'UNION_NARROWED',
     [
       `The old schema's ${branch} has no counterpart of its own in the new one.`,
-      'Keep that alternative. A union may only grow.',
+      'Keep it in the same form, because parts are matched one to one. A union may only grow.',
     ],
     [`The new schema's ${branch} has no counterpart of its own in the old one.`, 'Remove that alternative.'],
   );
 }
 
-export function unionMadeExclusive(): Difference {
-  const reason = 'which rejects a value that matches several alternatives';
-  return difference(
-    'UNION_KIND_CHANGED',
-    [`The new schema replaces "anyOf" with "oneOf", ${reason}.`, 'Keep "anyOf".'],
-    [`The new schema has "anyOf" where the old one has "oneOf", ${reason}.`, 'Keep "oneOf".'],
-  );
+export function combinationChanged({ reader, writer }: { reader: string; writer: string }): Difference {
+  const wording = (older: string, newer: string): Wording => [
+    `The new schema replaces "${older}" with "${newer}". A list of types counts as "anyOf", and "type" beside "enum" or "const" as "allOf".`,
+    'Keep the old form.',
+  ];
+  return difference('UNION_KIND_CHANGED', wording(writer, reader), wording(reader, writer));
 }
 
 export function partAdded(part: string): Difference {

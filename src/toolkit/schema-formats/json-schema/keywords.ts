@@ -45,6 +45,7 @@ export function formOf(keyword: string, draft: Draft): Form | undefined {
     case 'description':
     case 'format':
       return 'string';
+    case 'connect.type':
     case 'default':
       return 'any';
     case 'const':

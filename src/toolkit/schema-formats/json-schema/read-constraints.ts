@@ -22,11 +22,13 @@ export function readConstraints({ values, single, lists, named }: Keywords): Con
   if (impliedTypes.length === 0 && !['type', 'enum', 'const', 'not', 'if'].some((name) => values.has(name))) {
     return undefined;
   }
-  const constraints: Constraints = { impliedTypes, counts: {}, subschemas: {} };
+  const constraints: Constraints = { impliedTypes, bounds: {}, counts: {}, subschemas: {} };
   // The casts rely on the forms that keywords.ts has checked.
   for (const [keyword, value] of values) {
     if (COUNT.test(keyword)) constraints.counts[keyword as CountKeyword] = value as JsonNumber;
     else if (SUBSCHEMA.test(keyword)) constraints.subschemas[keyword as SubschemaKeyword] = single.get(keyword)!;
+    else if (keyword.endsWith('imum') && value instanceof JsonNumber) constraints.bounds[keyword] = value;
+    else if (keyword === 'connect.type' && value === 'bytes') constraints.isBytes = true;
     else if (keyword === 'type') constraints.types = [...new Set([value].flat() as TypeName[])];
     else if (keyword === 'multipleOf') constraints.multipleOf = value as JsonNumber;
     else if (keyword === 'pattern') constraints.pattern = new SchemaPattern(value as string);

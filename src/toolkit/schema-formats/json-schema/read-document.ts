@@ -7,9 +7,16 @@ import { DEFAULT_DRAFT, type Draft, draftOf, expectation, type Form, formOf, isS
 import { type Keywords, readConstraints } from './read-constraints.ts';
 import { absoluteUri, DEFAULT_BASE, ResourceIndex, splitUri } from './resolve-uri.ts';
 import { ANYTHING, NOTHING, type Resource, type SchemaDocument, type SchemaNode } from './schema-node.ts';
+import { hasPythonGroup } from './schema-pattern.ts';
 
 /** Parsing and comparing block the event loop, and their time follows the subschemas. */
 const SUBSCHEMAS_MAX = 10_000;
+
+/** Up to draft 7, a flaw in a definition counts only if the definition is used. */
+interface Definition {
+  flaw?: string;
+  readonly uses: Set<Definition>;
+}
 
 interface Link {
   readonly node: SchemaNode;
@@ -38,6 +45,10 @@ class DocumentReader {
   readonly #links: Link[] = [];
   /** The schemas that have nothing but a `$ref`, with their places. */
   readonly #aliases = new Map<SchemaNode, string>();
+  readonly #definitions = new Map<SchemaNode, Definition>();
+  readonly #used = new Set<Definition>();
+  /** The definition that is being read or linked. */
+  #definition: Definition | null = null;
 
   constructor({ references, isLenient, limitsParts }: DocumentOptions) {
     this.#document = { resources: new Map(), references, nodes: new Map() };
@@ -50,6 +61,8 @@ class DocumentReader {
     const root = this.#node(json, resource, '#');
     // A link into an unknown keyword reads another subschema, which can add links to the list.
     for (const link of this.#links) this.#link(link);
+    this.#definition = null;
+    this.#checkUsed();
     // A validation must pass through every resource that has dynamic anchors.
     for (const alias of this.#aliases.keys()) if (alias.resource!.dynamicAnchors.size > 0) this.#aliases.delete(alias);
     for (const alias of this.#aliases.keys()) this.#shorten(alias);
@@ -57,7 +70,17 @@ class DocumentReader {
   }
 
   #refuse(message: string): void {
-    if (!this.#isLenient) throw new SchemaError(message);
+    if (this.#isLenient) return;
+    if (this.#definition === null) throw new SchemaError(message);
+    this.#definition.flaw ??= message;
+  }
+
+  /** Refuses the flaws of the definitions that the root leads to. */
+  #checkUsed(): void {
+    for (const { flaw, uses } of this.#used) {
+      if (flaw !== undefined) throw new SchemaError(flaw);
+      for (const next of uses) this.#used.add(next);
+    }
   }
 
   /** Returns `outer` unless the schema starts a resource of its own. */
@@ -88,10 +111,12 @@ class DocumentReader {
     if (this.#document.nodes.set(json, node).size > SUBSCHEMAS_MAX && this.#limitsParts) {
       throw new SchemaError(`The schema has more than ${SUBSCHEMAS_MAX} subschemas. Split it with references.`);
     }
+    if (this.#definition !== null) this.#definitions.set(node, this.#definition);
     const keywords = this.#keywords(json, resource, pointer);
     const { values } = keywords;
     if (resource.document === this.#document) addAnchors(node, values, resource);
-    if (values.has('default')) node.hasDefault = true;
+    const isDefaultIgnored = values.has('$ref') || (resource.draft >= 2019 && values.get('default') === null);
+    if (values.has('default') && !isDefaultIgnored) node.hasDefault = true;
     // Before draft 2019-09, the keywords beside a `$ref` have no effect.
     if (resource.draft >= 2019 || !values.has('$ref')) fill(node, keywords);
     this.#addLinks(node, values, pointer);
@@ -115,7 +140,7 @@ class DocumentReader {
         for (const [name, item] of value) {
           if (form === 'dependencies' && Array.isArray(item)) continue;
           if (keyword === 'patternProperties' && !this.#hasForm(name, 'pattern', 'Each name', at)) continue;
-          named.set(name, this.#node(item, resource, `${at}/${name}`));
+          named.set(name, this.#member(item, resource, keyword, `${at}/${name}`));
         }
         keywords.named.set(keyword, named);
       }
@@ -123,11 +148,24 @@ class DocumentReader {
     return keywords;
   }
 
+  #member(json: Json, resource: Resource, keyword: string, pointer: string): SchemaNode {
+    const outer = this.#definition;
+    if (resource.draft < 2019 && (keyword === 'definitions' || keyword === '$defs'))
+      this.#definition = { uses: new Set() };
+    const node = this.#node(json, resource, pointer);
+    this.#definition = outer;
+    return node;
+  }
+
   #hasForm(value: Json, form: Form, subject: string, pointer: string): boolean {
     const expected = expectation(form, value);
+    if (expected === null && form === 'pattern' && hasPythonGroup(value as string)) {
+      this.#refuse(`${subject} at ${quoted(pointer)} names a group as Python does. Replace "(?P<" with "(?<".`);
+    }
     if (expected === null) return true;
-    if (this.#isLenient) return false;
-    throw new SchemaError(`${subject} at ${quoted(pointer)} must be ${expected}, not ${shown(value)}.`);
+    if (this.#isLenient || this.#definition?.flaw !== undefined) return false;
+    this.#refuse(`${subject} at ${quoted(pointer)} must be ${expected}, not ${shown(value)}.`);
+    return false;
   }
 
   #addLinks(node: SchemaNode, values: JsonObject, pointer: string): void {
@@ -145,10 +183,13 @@ class DocumentReader {
   }
 
   #link({ node, uri, isDynamic, pointer }: Link): void {
+    this.#definition = this.#definitions.get(node) ?? null;
     const { address, fragment } = splitUri(uri);
     const resource = this.#index.find(address, node.resource!);
     const target = resource === undefined ? undefined : this.#locate(fragment, resource, uri);
     node.ref = target ?? ANYTHING;
+    const used = this.#definitions.get(node.ref);
+    if (used !== undefined) (this.#definition?.uses ?? this.#used).add(used);
     if (isDynamic && resource?.dynamicAnchors.has(fragment)) node.dynamicAnchor = fragment;
     // Validators know the meta-schemas, so a reference to one is valid. Ottla does not check values against them.
     if (target !== undefined || draftOf(address) !== undefined) return;

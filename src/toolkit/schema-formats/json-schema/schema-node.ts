@@ -44,6 +44,7 @@ export type SubschemaKeyword =
 export interface SchemaNode {
   resource?: Resource;
   isFalse?: true;
+  /** Present if the schema has a default that lets its property become required. */
   hasDefault?: true;
   ref?: SchemaNode;
   /** The anchor by which an outer resource can replace `ref`. */
@@ -67,6 +68,10 @@ export interface Constraints {
   isConst?: true;
   minimum?: Bound;
   maximum?: Bound;
+  /** The bounds as they were written, which are compared keyword by keyword. */
+  bounds: Partial<Record<string, JsonNumber>>;
+  /** Present if Kafka Connect has marked the type as bytes. */
+  isBytes?: true;
   multipleOf?: JsonNumber;
   counts: Partial<Record<CountKeyword, JsonNumber>>;
   pattern?: SchemaPattern;

@@ -55,6 +55,11 @@ export function isPattern(source: string): boolean {
   );
 }
 
+/** Java cannot parse `(?P<name>…)`, so only a schema that is already stored may have it. */
+export function hasPythonGroup(source: string): boolean {
+  return source.replace(/\\.|\[(?:\\.|[^\]\\])*\]?/gs, '_').includes('(?P<');
+}
+
 function parses(source: string): boolean {
   try {
     new RegExp(source);

@@ -22,7 +22,7 @@ test.each<[strict: Source, loose: Source, finding: string]>([
   [integer, number, '$ TYPE_CHANGED'],
   [string, {}, '$ TYPE_CHANGED'],
   [false, string, '$ TYPE_CHANGED'],
-  [string, { type: ['null', 'string'] }, '$ TYPE_CHANGED'],
+  [string, { type: ['null', 'string'] }, '$ UNION_NARROWED'],
   [string, { oneOf: [nothing, string] }, '$ UNION_NARROWED'],
   [{ anyOf: [string, nothing] }, { anyOf: [integer, nothing, string] }, '$ UNION_NARROWED'],
   [{ anyOf: [integer, number] }, { anyOf: [number, integer, string] }, '$ UNION_NARROWED'],
@@ -39,7 +39,7 @@ test.each<[strict: Source, loose: Source, finding: string]>([
   [{ $schema: DRAFT_4, minimum: 0, exclusiveMinimum: true }, { minimum: 0 }, '$ MINIMUM_CHANGED'],
   [{ multipleOf: 0.3 }, { multipleOf: 0.1 }, '$ MULTIPLE_OF_CHANGED'],
   [{ enum: ['a'] }, { enum: [1, 'a'] }, '$ ENUM_NARROWED'],
-  [{ ...string, const: 'a' }, string, '$ CONST_ADDED'],
+  [{ ...string, const: 'a' }, string, '$ ALL_OF_EXTENDED'],
   [{ ...string, pattern: 'a' }, string, '$ PATTERN_ADDED'],
   [{ type: 'array', uniqueItems: true }, { type: 'array' }, '$ UNIQUE_ITEMS_ADDED'],
   [{ not: number }, { not: integer }, '$ NOT_CHANGED'],
@@ -84,7 +84,7 @@ test.each<[Source, Source]>([
   ],
   [open({}), open({ a: { description: 'Any value.' } })],
   [open({ a: { ...string, default: '' } }), open({ a: { ...string, default: '' } }, { required: ['a'] })],
-  [{ type: ['string', 'null'] }, { oneOf: [nothing, string] }],
+  [{ type: ['string', 'null'] }, { anyOf: [nothing, string] }],
   [open({ a: string }), open({ a: { $ref: '#/definitions/a' } }, { definitions: { a: string } })],
   [{ allOf: [string] }, string],
 ])('%j and %j are fully compatible', (first, second) => {
@@ -94,7 +94,9 @@ test.each<[Source, Source]>([
 test.each<[Source, Source, string]>([
   [{ const: 'a' }, { const: 'b' }, '$ CONST_CHANGED'],
   [{ pattern: 'a' }, { pattern: 'a|b' }, '$ PATTERN_CHANGED'],
-  [{ anyOf: [{ const: 1 }, { const: 2 }] }, { anyOf: [integer, string] }, '$ UNION_NARROWED'],
+  [{ anyOf: [integer, number] }, { anyOf: [number, string] }, '$ UNION_NARROWED'],
+  [{ const: 'a' }, { enum: ['a', 'b'] }, '$ TYPE_CHANGED'],
+  [{ exclusiveMinimum: 0 }, { minimum: 0 }, '$ MINIMUM_ADDED'],
 ])('%j may not become %j', (older, newer, finding) => {
   expect(findings(older, newer)).toEqual([finding]);
 });
