@@ -24,6 +24,7 @@ export interface ComparisonContext {
 export const DIFFERENCES_MAX = 20;
 
 export function compareConstraints({ reader, writer }: Pair<PlainShape>, context: ComparisonContext): Difference[] {
+  if (reader.sort === 'anything') return [];
   if (reader.constraints.isBytes && writer.constraints.isBytes) return [];
   if (reader.sort !== writer.sort && !(reader.sort === 'number' && writer.sort === 'integer')) {
     return [differences.typeChanged({ reader: shapePhrase(reader), writer: shapePhrase(writer) })];

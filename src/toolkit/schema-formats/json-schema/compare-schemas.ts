@@ -94,6 +94,14 @@ class Comparison implements ComparisonContext {
       const isTrivial = written.length === 1 || (read.length === 1 && writer.kind === 'allOf');
       if (!isTrivial) return [combinationChanged({ reader: reader.kind, writer: writer.kind })];
     }
+    const found = this.#compareParts(pair);
+    // The mismatches of single parts would mislead here, as when a typed enum becomes nullable.
+    const isRegrouped = found.length > 0 && writer.kind === 'allOf' && reader.kind === 'anyOf';
+    return isRegrouped ? [combinationChanged({ reader: reader.kind, writer: writer.kind })] : found;
+  }
+
+  #compareParts({ reader, writer }: Pair<Shape>): readonly Difference[] {
+    const [read, written] = [partsOf(reader), partsOf(writer)];
     // Conditions may go and alternatives may come. Each remaining part needs a counterpart of its own.
     if (reader.kind === 'allOf' || (writer.kind === 'allOf' && read.length < written.length)) {
       const compare = (need: Part, offer: Part) => this.compare({ reader: need.content, writer: offer.content });

@@ -165,7 +165,7 @@ export function branchMissing(branch: string): Difference {
 export function combinationChanged({ reader, writer }: { reader: string; writer: string }): Difference {
   const wording = (older: string, newer: string): Wording => [
     `The new schema replaces "${older}" with "${newer}". A list of types counts as "anyOf", and "type" beside "enum" or "const" as "allOf".`,
-    'Keep the old form.',
+    'Keep the old form, or register this one version under the level NONE.',
   ];
   return difference('UNION_KIND_CHANGED', wording(writer, reader), wording(reader, writer));
 }

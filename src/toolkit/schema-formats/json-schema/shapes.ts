@@ -58,6 +58,7 @@ function shapeOf(node: SchemaNode): Shape {
   const parts = ownParts(node);
   if (node.ref !== undefined) parts.push({ label: '"$ref"', content: node.ref });
   for (const kind of ['allOf', 'anyOf', 'oneOf'] as const) {
+    if (kind === 'allOf' && node.allOf?.length === 0) continue;
     const branches = node[kind]?.flatMap((content, index): Part[] => {
       const label = `"${kind}" ${kind === 'allOf' ? 'part' : 'alternative'} ${index + 1}`;
       // In the newer drafts, Confluent's registry takes the type and the values of an inline enum for two branches.

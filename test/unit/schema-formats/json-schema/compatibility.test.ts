@@ -21,6 +21,7 @@ function findings(older: Source, newer: Source, direction: 'backward' | 'forward
 test.each<[strict: Source, loose: Source, finding: string]>([
   [integer, number, '$ TYPE_CHANGED'],
   [string, {}, '$ TYPE_CHANGED'],
+  [string, { allOf: [] }, '$ TYPE_CHANGED'],
   [false, string, '$ TYPE_CHANGED'],
   [string, { type: ['null', 'string'] }, '$ UNION_NARROWED'],
   [string, { oneOf: [nothing, string] }, '$ UNION_NARROWED'],
@@ -96,6 +97,7 @@ test.each<[Source, Source, string]>([
   [{ pattern: 'a' }, { pattern: 'a|b' }, '$ PATTERN_CHANGED'],
   [{ anyOf: [integer, number] }, { anyOf: [number, string] }, '$ UNION_NARROWED'],
   [{ const: 'a' }, { enum: ['a', 'b'] }, '$ TYPE_CHANGED'],
+  [{ ...string, enum: ['a'] }, { anyOf: [{ ...string, enum: ['a'] }, nothing] }, '$ UNION_KIND_CHANGED'],
   [{ exclusiveMinimum: 0 }, { minimum: 0 }, '$ MINIMUM_ADDED'],
 ])('%j may not become %j', (older, newer, finding) => {
   expect(findings(older, newer)).toEqual([finding]);
