@@ -99,7 +99,7 @@ const PARTS = {
   commands: [
     'cli/(client/(?!command-names).*|completion|control-commands|format-command|scram-argument)',
     'net/wait-until-serving',
-    'local/(acl-file|schema-file)',
+    'local/(acl-file|schema-file|schema-folder)',
     'npm/get-east-asian-width',
   ],
   'kafka-tools': ['cli/kafka-tools/(?!tool-names).*'],

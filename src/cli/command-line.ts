@@ -26,7 +26,7 @@ import { configureHelp } from './help-text.ts';
 import { addManagedOptions, type ManagedArguments, managedArguments } from './managed/managed-arguments.ts';
 import { addRunCommand, type RunArguments } from './run/run-arguments.ts';
 import type { Selector } from './running-brokers.ts';
-import { collectSchema, type SchemaArgument } from './schema-arguments.ts';
+import { collectSchema, oneSchemaDir, type SchemaArgument } from './schema-arguments.ts';
 import { parseSecurityArguments, type SecurityArguments } from './security-arguments.ts';
 import { collectSeed, parsePartitioner } from './seed-arguments.ts';
 import type { StartupChaos } from './startup-chaos.ts';
@@ -60,6 +60,7 @@ export interface StartCommand {
   readonly releaseVersion?: string | undefined;
   readonly topics: readonly TopicSpec[];
   readonly schemas: readonly SchemaArgument[];
+  readonly schemaDir?: string | undefined;
   readonly seeds: readonly SeedArgument[];
   readonly partitioner?: Partitioner | undefined;
   /** The path of an exported snapshot to start from, or null if none was given. */
@@ -131,6 +132,7 @@ interface StartFlags extends SecurityArguments {
   emulate?: string;
   topic?: TopicSpec[];
   schema?: SchemaArgument[];
+  schemaDir?: string;
   seed?: SeedArgument[];
   partitioner?: Partitioner;
   from?: string;
@@ -228,6 +230,7 @@ export function parseCommandLine(
     .option('--no-registry', 'turn the schema registry off')
     .option('--registry-port <port>', 'also serve the schema registry on this port; 0 picks a free port', parsePort)
     .option('--schema <subject=file>', 'register an .avsc, .proto or .json file; repeatable', collectSchema)
+    .option('--schema-dir <dir>', 'register the schema files of a folder, with their imports', oneSchemaDir)
     .option('--seed <topic=file>', 'load a JSON Lines file into this topic if it is new; repeatable', collectSeed)
     .option(
       '--partitioner <name>',
@@ -279,6 +282,7 @@ export function parseCommandLine(
         releaseVersion: flags.releaseVersion,
         topics: flags.topic ?? [],
         schemas: flags.schema ?? [],
+        schemaDir: flags.schemaDir,
         seeds: flags.seed ?? [],
         partitioner: flags.partitioner,
         from: flags.from ?? null,

@@ -29,7 +29,15 @@ function merged(command: StartCommand, project: Project, isTemporary: boolean): 
   const { brokers, port, host, ephemeral, dataDir, metricsPort, releaseVersion, tls, users, kerberos, acl, ...rest } =
     file;
   // A new field does not compile until it is merged here, or is listed as one that other functions read.
-  type Elsewhere = 'config' | 'emulate' | 'schemaRegistry' | 'registryPort' | 'topics' | 'schemas' | 'acls';
+  type Elsewhere =
+    | 'config'
+    | 'emulate'
+    | 'schemaRegistry'
+    | 'registryPort'
+    | 'topics'
+    | 'schemas'
+    | 'schemaDir'
+    | 'acls';
   rest satisfies Partial<Record<Exclude<FileOption, Elsewhere>, never>> & Pick<typeof file, Elsewhere>;
   const settings = settingsOf(rest);
   if (isTemporary || command.overrides.get(REGISTRY_ENABLE) === 'false') settings.delete(REGISTRY_PORT);

@@ -15,6 +15,11 @@ export function collectSchema(text: string, schemas: readonly SchemaArgument[] =
   throw new InvalidArgumentError('It must be of the form subject=file, such as orders-value=order.avsc.');
 }
 
+export function oneSchemaDir(folder: string, previous?: string): string {
+  if (previous === undefined) return folder;
+  throw new InvalidArgumentError('It can be given only once. Name a folder that contains both.');
+}
+
 /** Throws a StartError. */
 export function readSchemas(schemaArguments: readonly SchemaArgument[]): StartupSchema[] {
   try {

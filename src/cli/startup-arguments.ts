@@ -6,7 +6,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { readAclFile } from '../local/acl-file.ts';
 import { invalidOption } from '../local/checked-options.ts';
 import { mergedBy } from '../local/project/project-option.ts';
-import { schemasOption } from '../local/schemas-option.ts';
+import { schemasOption, withSchemaDir } from '../local/schemas-option.ts';
 import { readSeeds } from '../local/seed-files.ts';
 import { loadSnapshotFile } from '../local/snapshot-file.ts';
 import { usedDirectory } from '../local/snapshot-option.ts';
@@ -32,6 +32,8 @@ export function readStartup(
   const file = command.project?.options;
   let schemas = readSchemas(command.schemas);
   if (file) schemas = schemasUnder(schemasOption(file.schemas), schemas);
+  const schemaDir = command.schemaDir ?? file?.schemaDir;
+  if (schemaDir !== undefined) schemas = withSchemaDir(schemaDir, schemas);
   const givenTopics = startTopics(command, config);
   let seeds: Seed[] = readSeeds(
     command.seeds,

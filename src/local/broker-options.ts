@@ -105,11 +105,16 @@ export interface BrokerOptions {
   /** Topics to create before `Broker.start` resolves. */
   readonly topics?: readonly BrokerTopic[];
   /**
-   * Schemas by subject, which are registered in this order before the topics' `records` are written. A schema that
-   * imports or names an earlier one gets that reference without listing it. `Broker.start` rejects if one is invalid or
+   * Schemas by subject, which are registered before the topics' `records` are written. A schema that
+   * imports or names another one gets that reference without listing it. `Broker.start` rejects if one is invalid or
    * incompatible.
    */
   readonly schemas?: Readonly<Record<string, NewSchema>>;
+  /**
+   * A folder whose .avsc, .proto and JSON Schema files are registered with their imports. `orders-value.avsc` gets the
+   * subject `orders-value`, and a file that is not named after a topic's key or value gets its path in the folder.
+   */
+  readonly schemaDir?: string;
   /**
    * Starts as a copy of a snapshot, with the same topics, configs, records, offsets and committed group offsets.
    * `reset()` returns to it. Its topics replace those of the same name in `topics`. A `dataDir` must be new. A

@@ -13,7 +13,7 @@ import { hasTopic, topicsOfCopy } from '../toolkit/control-api/snapshots/copy-sn
 import type { BrokerOptions, BrokerTopic, ClusterOptions, Settings } from './broker-options.ts';
 import { checkOptions, invalidOption, type OptionType, typeName } from './checked-options.ts';
 import { type SecurityOptions, securityOptionsProblem } from './local-security.ts';
-import { checkEncoding, schemasOption } from './schemas-option.ts';
+import { checkEncoding, schemasOption, withSchemaDir } from './schemas-option.ts';
 import { refuseCopyInto, snapshotOption } from './snapshot-option.ts';
 
 const OPTION_TYPES = {
@@ -33,6 +33,7 @@ const OPTION_TYPES = {
   authorizer: 'function',
   topics: 'object',
   schemas: 'object',
+  schemaDir: 'string',
   from: 'object',
   policies: 'object',
   metricsPort: 'number',
@@ -131,12 +132,12 @@ export function securityOf({ tls = false, users = [], kerberos = false, acl = fa
 
 /** Returns what the brokers start with. `directories` is empty if they are ephemeral. */
 export async function startupOf(
-  options: Pick<BrokerOptions, 'topics' | 'schemas' | 'from'>,
+  options: Pick<BrokerOptions, 'topics' | 'schemas' | 'schemaDir' | 'from'>,
   brokers: { readonly count: number; readonly firstId: number },
   directories: readonly string[],
 ): Promise<StartupState & { readonly seeds: readonly Seed[] }> {
   const topics = topicsOf(options);
-  const schemas = schemasOption(options.schemas);
+  const schemas = withSchemaDir(options.schemaDir, schemasOption(options.schemas));
   const seeds = seedsOf(options);
   if (options.from === undefined) return { topics, schemas, seeds };
   refuseCopyInto(directories);

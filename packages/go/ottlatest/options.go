@@ -35,6 +35,8 @@ type brokerOptions struct {
 	ACLs           []ACLRule      `json:"acls,omitempty"`
 	Topics         []topicOptions `json:"topics,omitempty"`
 	Schemas        startupSchemas `json:"schemas,omitempty"`
+	SchemaDir      *string        `json:"schemaDir,omitempty"`
+	SchemaExport   *string        `json:"schemaExport,omitempty"`
 	SchemaRegistry *bool          `json:"schemaRegistry,omitempty"`
 	RegistryPort   *int           `json:"registryPort,omitempty"`
 	From           any            `json:"from,omitempty"`
@@ -95,6 +97,16 @@ func Port(port int) Option { return func(o *launchOptions) { o.broker.Port = por
 
 // Host listens on this address instead of 127.0.0.1.
 func Host(host string) Option { return func(o *launchOptions) { o.broker.Host = host } }
+
+// SchemaDir registers the .avsc, .proto and JSON Schema files of a folder at startup, with their imports.
+func SchemaDir(path string) Option {
+	return func(o *launchOptions) { o.broker.SchemaDir = &path }
+}
+
+// SchemaExport starts the registry with the subjects, ids and settings in a file of "ottla schemas export".
+func SchemaExport(path string) Option {
+	return func(o *launchOptions) { o.broker.SchemaExport = &path }
+}
 
 // DataDir keeps the data in a directory, where it survives the broker. Advance is then not available, and Reset needs the
 // setting ottla.reset.enable.

@@ -19,6 +19,7 @@ import { aclsOption } from '../acls-option.ts';
 import type { BrokerOptions, BrokerTopic } from '../broker-options.ts';
 import { invalidOption } from '../checked-options.ts';
 import { readSchemaFile } from '../schema-file.ts';
+import { schemaPaths, withSchemaDir } from '../schemas-option.ts';
 import { readSeeds } from '../seed-files.ts';
 import { readSnapshotFile } from '../snapshot-file.ts';
 import { checkStartOptions, securityOf, seedsOf, settingsOf } from '../start-options.ts';
@@ -61,12 +62,14 @@ export class Project {
     this.from = from && this.#at('from', () => readSnapshotFile(existing(from)) && from);
     this.env = env;
     const names = new Set<string>();
+    const inFolder = this.#at('schemaDir', () => withSchemaDir(plain.schemaDir, []));
+    const subjects = [...Object.keys(schemas), ...inFolder.map(({ subject }) => subject)];
     this.options = {
       ...plain,
       schemas: Object.fromEntries(
         Object.entries(schemas).map(([subject, schema]) => [
           subject,
-          typeof schema === 'string' ? this.#at(`schemas/${subject}`, () => readSchemaFile(existing(schema))) : schema,
+          typeof schema === 'string' ? this.#at(`schemas/${subject}`, () => schemaAt(existing(schema))) : schema,
         ]),
       ),
       topics: topics.map((given, index) => {
@@ -74,7 +77,7 @@ export class Project {
         const topic = this.#at(key, () => (typeof given === 'string' ? shortTopic(given) : given));
         if (names.has(topic.name)) this.#fail(key, `The topic '${topic.name}' is listed twice. Keep one of them.`);
         names.add(topic.name);
-        return this.#seeded(key, topic, Object.keys(schemas));
+        return this.#seeded(key, topic, subjects);
       }),
       ...(acls && {
         acls: [acls]
@@ -170,4 +173,10 @@ function readBytes(path: string): Buffer {
   } catch (error) {
     throw invalidOption(`Cannot read the project file ${path}. ${readFailure(error, 'This user')}`);
   }
+}
+
+function schemaAt(path: string): NewSchema {
+  const schema = readSchemaFile(path);
+  schemaPaths.set(schema, { path });
+  return schema;
 }

@@ -71,6 +71,8 @@ class Broker(ControlApi):
         project: FilePath | None = None,
         topics: Iterable[str | NewTopic] | None = None,
         schemas: Mapping[str, NewSchema] | None = None,
+        schema_dir: FilePath | None = None,
+        schema_export: FilePath | None = None,
         brokers: int | None = None,
         config: Settings | None = None,
         port: int = 0,
@@ -96,7 +98,9 @@ class Broker(ControlApi):
         Args:
             project: An ottla.yaml file. The other options take precedence, and its port and storage do not apply.
             topics: The topics to create, each as a name or a `NewTopic`.
-            schemas: The schemas to register by subject, in this order and before the topics' records are written.
+            schemas: The schemas to register by subject, before the topics' records are written.
+            schema_dir: A folder whose .avsc, .proto and JSON Schema files are registered with their imports.
+            schema_export: A file of `ottla schemas export`, whose subjects, ids and settings the registry starts with.
             brokers: Starts a cluster of this size. Only the brokers of a cluster can be killed, paused and isolated.
             config: Broker settings under Kafka's names.
             port: The port of the first broker. 0 takes a free one.
@@ -122,6 +126,8 @@ class Broker(ControlApi):
                 "project": encode_path(project),
                 "topics": encode_topics(topics),
                 "schemas": encode_schemas(schemas),
+                "schemaDir": encode_path(schema_dir),
+                "schemaExport": encode_path(schema_export),
                 "brokers": brokers,
                 "config": exact_settings(config),
                 "port": port,

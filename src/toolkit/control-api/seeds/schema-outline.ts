@@ -31,7 +31,7 @@ export function outlineOf(type: SchemaType, text: string): SchemaOutline {
   return outline;
 }
 
-function jsonOf(text: string): Json {
+export function jsonOf(text: string): Json {
   try {
     return parseExactJson(text, { depthMax: JSON_DEPTH_MAX, comments: true });
   } catch (error) {

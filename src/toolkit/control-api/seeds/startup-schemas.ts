@@ -1,4 +1,4 @@
-/** Registers the schemas of `--schema` or the `schemas` option, and encodes the seeds that have a schema. */
+/** Registers the schemas of the start's flags or options, and encodes the seeds that have a schema. */
 import type { Logger } from '../../../base/logger.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { ClientSession } from '../../client/client-session.ts';
@@ -9,8 +9,7 @@ import { lacksReference, registerSchema } from '../../client/schemas/subject-cha
 import { TestkitError } from '../../public/errors.ts';
 import type { NewSchema, RegisteredSchema, SchemaType } from '../../public/schemas.ts';
 import { startupEntries } from '../reset/startup-entries.ts';
-import { EarlierSchemas } from './earlier-schemas.ts';
-import { outlineOf } from './schema-outline.ts';
+import { linkSchemas } from './schema-links.ts';
 import { recordName, type Seed } from './seed.ts';
 
 /** It is plain data, like a seed. */
@@ -18,8 +17,12 @@ export interface StartupSchema extends NewSchema {
   readonly subject: string;
   readonly type: SchemaType;
   readonly schema: string;
-  /** The file of `--schema`, as the user typed it. */
+  /** The file, if the schema came from one. */
   readonly path?: string;
+  /** The folder in which the file was found, if the user did not name the file. */
+  readonly folder?: string;
+  /** How an error names the schema. The default is its `--schema` flag. */
+  readonly source?: string;
 }
 
 /**
@@ -27,7 +30,7 @@ export interface StartupSchema extends NewSchema {
  * bytes, so that a reset restores the same records whatever has happened to the subjects since.
  */
 export interface StartupContent {
-  /** They are registered in this order, before the seeds are loaded. */
+  /** They are registered before the seeds are loaded. */
   schemas?: readonly StartupSchema[] | undefined;
   /** The registry's JSON entries of those schemas and their references, which a reset can restore with their ids. */
   schemaEntries?: readonly string[] | undefined;
@@ -45,21 +48,19 @@ export async function applySchemas(
   content: StartupContent,
   logger: Logger,
 ): Promise<StartupContent> {
-  const earlier = new EarlierSchemas();
+  const earlier = new Map<StartupSchema, RegisteredSchema>();
   const ids = new Map<string, number>();
   const schemas: StartupSchema[] = [];
   const versions: RegisteredSchema[] = [];
-  for (const given of content.schemas ?? []) {
-    const { path, ...schema } = given;
-    const { subject, type } = schema;
-    const outlined = { subject, type, path, ...outlineOf(type, schema.schema) };
-    const references = earlier.referencesOf(outlined, schema.references ?? []);
-    const registered = await registerSchema(session, { ...schema, references }).catch(
-      path === undefined
-        ? rejectWith(`schemas[${quoted(subject)}]`, " To use a shared schema, put it earlier in 'schemas'.")
-        : rejectWith(`--schema ${subject}=${path}`, ' To use a shared file, give it first, with its own --schema.'),
-    );
-    earlier.add(outlined, registered);
+  for (const { given, links, cycle } of linkSchemas(content.schemas ?? [])) {
+    const { subject, path, source = `--schema ${subject}=${path}` } = given;
+    const references = [
+      ...(given.references ?? []),
+      ...Array.from(links, ([name, used]) => ({ name, subject: used.subject, version: earlier.get(used)!.version })),
+    ];
+    const advice = cycle ?? 'To use a shared schema, give it too, or a folder that has it (--schema-dir or schemaDir).';
+    const registered = await registerSchema(session, { ...given, references }).catch(rejectWith(source, ` ${advice}`));
+    earlier.set(given, registered);
     versions.push(registered);
     ids.set(subject, registered.id);
     schemas.push({ ...given, references: registered.references });

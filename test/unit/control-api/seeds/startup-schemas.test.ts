@@ -1,8 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseJsonOptions } from '../../../../src/cli/managed/json-options.ts';
 import { Broker } from '../../../../src/index.ts';
-import { EarlierSchemas } from '../../../../src/toolkit/control-api/seeds/earlier-schemas.ts';
-import { outlineOf } from '../../../../src/toolkit/control-api/seeds/schema-outline.ts';
+import { linkSchemas } from '../../../../src/toolkit/control-api/seeds/schema-links.ts';
 import { applySchemas } from '../../../../src/toolkit/control-api/seeds/startup-schemas.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
 
@@ -81,7 +80,7 @@ describe('the schemas option', () => {
     [{ schemas: [] }, /plain object/],
     [{ schemas: { a: '"int"' } }, /schemas\["a"\] must be an object with the field 'schema'/],
     [{ schemas: { a: { schema: '"int"', type: 'avro' } } }, /Did you mean "AVRO"/],
-    [{ schemas: { a: order() } }, /schemas\["a"\].*Money.*put it earlier/],
+    [{ schemas: { a: order() } }, /schemas\["a"\].*Money.*give it too/],
     [{ schemas, schemaRegistry: false }, /registry is off/],
     [{ topics }, /seed of topic "orders".*no subject "orders-value"/],
     [{ topics: [{ name: 'a', valueSchema: 'b' }] }, /no 'records'/],
@@ -89,26 +88,23 @@ describe('the schemas option', () => {
   ])('is refused with the cause (%#)', (options, message) => expect(start(options)).rejects.toThrow(message));
 });
 
-it('--schema says to give a shared file first', async () => {
+it('--schema says to give a shared file too', async () => {
   const message = 'The type "Money" is not defined. Define it in this schema, or add a reference.';
   const registry = async () => ({ status: 422, body: JSON.stringify({ error_code: 42201, message }) });
   const session = { registry, clock: { monotonicMs: () => 0 }, signal: new AbortController().signal };
   const given = { subject: 'a', path: 'a.avsc', type: 'AVRO', schema: '"Money"' } as const;
   await expect(applySchemas(session as never, { schemas: [given] }, null as never)).rejects.toThrow(
-    /--schema a=a\.avsc.*shared file, give it first/,
+    /--schema a=a\.avsc.*shared schema, give it too/,
   );
 });
 
 describe('automatic references', () => {
   /** Returns `name=subject` for each reference of the last schema. A schema is a subject, a text and a path. */
   function referencesOf(type, ...files: [string, string | object, string?][]): string[] {
-    const earlier = new EarlierSchemas();
-    const outlined = files.map(([subject, text, path]) => {
-      return { subject, type, path, ...outlineOf(type, typeof text === 'string' ? text : JSON.stringify(text)) };
+    const given = files.map(([subject, text, path]) => {
+      return { subject, type, path, schema: typeof text === 'string' ? text : JSON.stringify(text) };
     });
-    const last = outlined.pop()!;
-    for (const each of outlined) earlier.add(each, { subject: each.subject, version: 1 });
-    return earlier.referencesOf(last, []).map(({ name, subject }) => `${name}=${subject}`);
+    return Array.from(linkSchemas(given).at(-1)!.links, ([name, { subject }]) => `${name}=${subject}`);
   }
 
   it('follow the namespaces of Avro, and skip what a schema defines itself', () => {

@@ -327,9 +327,21 @@ public final class Ottla extends ControlApi implements AutoCloseable {
       return this;
     }
 
-    /** Registers one schema for a subject at startup, before any records. It must follow the schemas that it refers to. */
+    /** Registers one schema for a subject at startup, before any records. */
     public Builder schema(String subject, NewSchema schema) {
       schemas.put(Objects.requireNonNull(subject, "subject"), schema.toJson());
+      return this;
+    }
+
+    /** Registers the .avsc, .proto and JSON Schema files of a folder at startup, with their imports. */
+    public Builder schemaDir(Path directory) {
+      set("schemaDir", directory.toAbsolutePath().toString());
+      return this;
+    }
+
+    /** Starts the registry with the subjects, ids and settings in a file of {@code ottla schemas export}. */
+    public Builder schemaExport(Path file) {
+      set("schemaExport", file.toAbsolutePath().toString());
       return this;
     }
 
