@@ -6,9 +6,10 @@ import type { TopicSpec } from '../config/sources/topic-spec.ts';
 import { metadataVersionLevel, releaseChoices } from '../metadata/features.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
 import { EMULATE_RELEASE, expectedRelease, parseRelease } from '../releases/emulation/emulated-release.ts';
+import { mappingIn } from '../toolkit/client/schemas/topic-mapping.ts';
 import type { StartupState } from '../toolkit/control-api/reset/startup-state.ts';
 import type { StoredSnapshot } from '../toolkit/control-api/reset/stored-snapshot.ts';
-import { type Seed, seedOf } from '../toolkit/control-api/seeds/seed.ts';
+import { hasSchema, type Seed, seedOf } from '../toolkit/control-api/seeds/seed.ts';
 import { hasTopic, topicsOfCopy } from '../toolkit/control-api/snapshots/copy-snapshot.ts';
 import type { BrokerOptions, BrokerTopic, ClusterOptions, Settings } from './broker-options.ts';
 import { checkOptions, invalidOption, type OptionType, typeName } from './checked-options.ts';
@@ -191,7 +192,12 @@ export function seedsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): Seed[] 
   try {
     return topics.flatMap(({ name, partitions, replicas, configs, records, ...encoding }) => {
       checkEncoding(name, encoding, records !== undefined);
-      return records === undefined ? [] : [seedOf(name, records, encoding)];
+      if (records === undefined) return [];
+      const { schemaIdIn, ...mapped } = mappingIn(textOf(configs));
+      // With a schema of its own, the encoder decides for each field whether it gets a prefix.
+      return [
+        seedOf(name, records, { ...mapped, ...(schemaIdIn && !hasSchema(encoding) && { schemaIdIn }), ...encoding }),
+      ];
     });
   } catch (error) {
     return rejectSeeds(error);

@@ -2,6 +2,8 @@
 
 import type { Logger } from '../base/logger.ts';
 import type { ClusterLinks } from '../toolkit/control-api/link/cluster-links.ts';
+import type { StartupState } from '../toolkit/control-api/reset/startup-state.ts';
+import { checkMappings } from '../toolkit/control-api/seeds/check-mappings.ts';
 import { loadSeeds, type Seeding } from '../toolkit/control-api/seeds/load-seeds.ts';
 import { applySchemas, type StartupContent } from '../toolkit/control-api/seeds/startup-schemas.ts';
 import { inSession } from '../toolkit/control-api/session.ts';
@@ -10,12 +12,14 @@ import { StartError } from './public-errors.ts';
 
 export function applySchemasIn(
   cluster: ClusterLinks,
-  content: StartupContent,
+  content: Partial<StartupState>,
   logger: Logger,
 ): Promise<StartupContent> {
-  return inSession({ cluster, caller: 'owner' }, (session) => applySchemas(session, content, logger)).catch(
-    rejectSeeds,
-  );
+  return inSession({ cluster, caller: 'owner' }, async (session) => {
+    const applied = await applySchemas(session, content, logger);
+    await checkMappings(session, content);
+    return applied;
+  }).catch(rejectSeeds);
 }
 
 export function loadSeedsIn(cluster: ClusterLinks, seeding: Seeding): Promise<void> {

@@ -55,7 +55,8 @@ export function warnOfDifferences(wanted: readonly TopicSpec[], image: MetadataI
       asked === -1 || asked === actual ? [] : `${what} is ${actual}, not ${asked}`,
     );
     if (differences.length === 0) continue;
-    logger.warn(
+    // Without its schema mapping, a topic's records are misread, and an embedded broker shows only errors by default.
+    logger[differences.some((each) => /^ottla\.(key|value)\./.test(each)) ? 'error' : 'warn'](
       `the stored topic ${name} is left unchanged: ${differences.join('; ')}. Alter it, or delete it and restart`,
     );
   }

@@ -30,7 +30,7 @@ export async function readSamples(flags: Flags, schemas: ProduceOptions): Promis
     const record = parse(piece, name);
     if (record !== null) samples.push({ name, withId: (id) => withId(record, id, flags) });
   };
-  if (input === undefined) add(Buffer.from(value), '--value');
+  if (input === undefined) add(Buffer.from(value), schemas.keySchema === undefined ? '--value' : '--key or --value');
   else {
     try {
       const stream = process.getBuiltinModule('node:fs').createReadStream(input);

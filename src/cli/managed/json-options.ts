@@ -8,6 +8,7 @@ import { invalidOption } from '../../local/checked-options.ts';
 import { readSnapshotFile } from '../../local/snapshot-file.ts';
 import { checkStartOptions } from '../../local/start-options.ts';
 import { newRecordsInSteps } from '../../toolkit/client/records/record-json.ts';
+import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
 import { hasSchema, ParsedRecords } from '../../toolkit/control-api/seeds/seed.ts';
 import {
   assertJson,
@@ -90,8 +91,9 @@ function readTopic(reader: JsonReader, subject: string): Fields {
     name === 'records' && reader.peek() === OPEN_ARRAY ? runToCompletion(reader.value()) : readOption(reader, name),
   );
   if (!Buffer.isBuffer(topic['records'])) return topic;
-  const records = runToCompletion(newRecordsInSteps(topic['records'], subject, undefined, topic));
-  return { ...topic, records: hasSchema(topic) ? new ParsedRecords(records) : records };
+  const encoding = { ...mappingIn(new Map(Object.entries(topic['configs'] ?? {}))), ...topic };
+  const records = runToCompletion(newRecordsInSteps(topic['records'], subject, undefined, encoding));
+  return { ...topic, records: hasSchema(encoding) ? new ParsedRecords(records) : records };
 }
 
 /** A schema that is given as an object stays text, so that its defaults keep their digits. */

@@ -65,6 +65,18 @@ export class RecordEncoder {
     return new RecordEncoder(schemas);
   }
 
+  /** Throws if a schema lacks the message that was named, which `encode` reports only once there is a record. */
+  checkMessages(): void {
+    for (const { field, parsed, message } of this.#schemas) {
+      try {
+        // Only the lookup of the message can fail here.
+        if (message !== undefined) parsed.example(message, () => 0);
+      } catch (cause) {
+        throw cause instanceof ValueError ? invalid(`A ${problemOf(field, cause)}`) : cause;
+      }
+    }
+  }
+
   /** Each field that has a schema holds JSON text. `name`, such as "line 3", replaces the index in error messages. */
   encode(record: EncodedRecord, index: number, name?: string): EncodedRecord {
     let result = record;
@@ -120,7 +132,7 @@ export async function checkPlainSchemas(session: MappingSession, topic: string, 
       'To read with a given schema, set schemaIdIn to "none". A record that has a schema id needs only decode.',
     );
   }
-  await RecordEncoder.create(session, topic, options);
+  (await RecordEncoder.create(session, topic, options)).checkMessages();
 }
 
 interface Lookup {

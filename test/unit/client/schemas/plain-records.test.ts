@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { MixinSchema } from '@bufbuild/protobuf/wkt';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Broker, connect } from '../../../../src/index.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
@@ -63,4 +63,40 @@ it("keeps a project file's mapping and seed across a reset and a restart", async
     expect(await started.records('a', { decode: true })).toMatchObject([{ value: BYTES, decodedValue: VALUE }]);
     await started.stop();
   }
+});
+
+it.each([
+  [{ valueSchema: 'shob' }, { schemas }, /topic "a".*no subject "shob"/],
+  [{ valueMessage: 'Mixim' }, { schemas, brokers: 2 }, /topic "a".*"Mixim".*Other.*Mixin/],
+  [{ keySchema: 7 }, { schemas }, /topic "a".*the id 7/],
+  [{ configs: { 'ottla.key.message': 'Other' } }, { schemas }, /topic "a".*requires ottla.key.schema/],
+])('does not start with the unusable mapping %j', async (mistake, options, message) => {
+  const start = Broker.start({ port: 0, ephemeral: true, ...options, topics: [{ name: 'a', ...PLAIN, ...mistake }] });
+  await expect(start.then((started) => started.stop())).rejects.toThrow(message);
+});
+
+it('refuses to read with a message that the schema lacks', async () => {
+  await expect(broker.records('in', { ...PLAIN, valueMessage: 'Mixim' })).rejects.toThrow('no such message');
+});
+
+it('encodes inline records with a mapping in the settings', async () => {
+  const configs = { 'ottla.value.schema': 'shop', 'ottla.value.message': 'Mixin' };
+  const topics = [{}, { valueSchema: 'shop' }].map((given, index) => ({
+    name: `t${index}`,
+    configs,
+    records: [{ value: VALUE }],
+    ...given,
+  }));
+  const started = await Broker.start({ port: 0, ephemeral: true, schemas, topics });
+  onTestFinished(() => started.stop());
+  for (const { name } of topics) expect(await started.records(name)).toMatchObject([{ value: BYTES }]);
+});
+
+it('warns only of a stored topic that lacks the given mapping', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  onTestFinished(() => warn.mockRestore());
+  const options = { port: 0, dataDir: join(folder.path, 'stored') };
+  await (await Broker.start({ ...options, schemas, topics: [{ name: 'in' }, topics[1]!] })).stop();
+  await (await Broker.start({ ...options, topics })).stop();
+  expect(warn.mock.calls.map(([text]) => text)).toEqual([expect.stringMatching(/topic in .*schema is unset/)]);
 });

@@ -1,0 +1,28 @@
+/** Checks that the topics of a start are mapped to schemas and messages that exist. */
+import { quoted } from '../../../base/phrases.ts';
+import type { ClientSession } from '../../client/client-session.ts';
+import { checkPlainSchemas } from '../../client/schemas/record-encoder.ts';
+import { mappingIn } from '../../client/schemas/topic-mapping.ts';
+import { TestkitError } from '../../public/errors.ts';
+import type { StartupState } from '../reset/startup-state.ts';
+import { hasTopic } from '../snapshots/copy-snapshot.ts';
+
+/** A snapshot's topics are exempt, because the user cannot correct them before the start. */
+export async function checkMappings(
+  session: ClientSession,
+  { topics = [], from }: Partial<StartupState>,
+): Promise<void> {
+  for (const { name, configs } of topics) {
+    if (from !== undefined && hasTopic(from, name)) continue;
+    const source = `The schema mapping of topic ${quoted(name)}`;
+    for (const prefix of ['ottla.key', 'ottla.value']) {
+      if (configs.get(`${prefix}.message`) && !configs.get(`${prefix}.schema`)) {
+        throw new TestkitError('OTTLA_INVALID_ARGUMENT', `${source}: ${prefix}.message requires ${prefix}.schema.`);
+      }
+    }
+    await checkPlainSchemas(session, name, mappingIn(configs)).catch((cause: unknown) => {
+      if (!(cause instanceof TestkitError)) throw cause;
+      throw new TestkitError(cause.code, `${source}: ${cause.message}`, { cause });
+    });
+  }
+}
