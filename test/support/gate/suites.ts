@@ -23,6 +23,7 @@ const SLOW_UNIT_FILES = [
   'test/unit/control-api/reset/full-disk.test.ts',
   'test/unit/control-api/reset/processes.test.ts',
   'test/unit/control-api/reset/restarts.test.ts',
+  'test/unit/schema-registry/verdicts/verdicts.test.ts',
   'test/unit/coordinator/group/compacted-log-model.test.ts',
   'test/unit/emulation/front-ends.test.ts',
   'test/unit/local/kerberos.test.ts',
