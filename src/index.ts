@@ -76,6 +76,7 @@ export type {
   RegisteredSchema,
   SchemaCheck,
   SchemaDetails,
+  SchemaExample,
   SchemaReference,
   SchemaType,
   SubjectSummary,

@@ -33,6 +33,17 @@ export function defineSchemas(schemas: Command, select: Select): void {
         await output.result(details, output.isTerminal ? schemaDescription(details) : [details.schema.trimEnd()]);
       }),
     );
+  schemas
+    .command('example <subject>')
+    .description('print a value that fits the latest version, as JSON')
+    .argument('[message]', 'the Protobuf message (default: the first)')
+    .action((subject: string, message: string | undefined) =>
+      select(async ({ kafka, output }) => {
+        const example = await kafka('schemaExample', { subject, ...given({ message }) });
+        if (example.text === null) throw new TestkitError('OTTLA_NOT_FOUND', example.problem!);
+        await output.result(example, example.text.split('\n'));
+      }),
+    );
   addSchemaInput(schemas.command('register'))
     .description("add a schema as the subject's next version, and print its ID")
     .action((subject: string, path: string, flags: SchemaFlags) =>

@@ -9,7 +9,13 @@ import type { GroupDetails, GroupSummary, WaitCondition } from './groups.ts';
 import type { KdcChange, KdcStatus } from './kerberos.ts';
 import type { Backend } from './operations.ts';
 import { optional } from './optional.ts';
-import type { CompatibilityLevel, DeleteSubjectOptions, SchemaDetails, SubjectSummary } from './schemas.ts';
+import type {
+  CompatibilityLevel,
+  DeleteSubjectOptions,
+  SchemaDetails,
+  SchemaExample,
+  SubjectSummary,
+} from './schemas.ts';
 import type {
   Acl,
   AclDecision,
@@ -65,6 +71,11 @@ export abstract class PlainMethods {
   /** Describes a version of a subject, by default the latest. */
   async schema(subject: string, options?: { version?: number | undefined }): Promise<SchemaDetails> {
     return this.#call('describeSchema', { ...optional(options), subject });
+  }
+
+  /** Make an example value for a subject. */
+  async schemaExample(subject: string, options?: { message?: string | undefined }): Promise<SchemaExample> {
+    return this.#call('schemaExample', { ...optional(options), subject });
   }
 
   /** Deletes a subject or one of its versions. Their ids still resolve, unless the deletion is permanent. */

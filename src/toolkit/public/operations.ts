@@ -192,7 +192,9 @@ export const DEFINITIONS = {
     'GET /schemas/{subject}/example',
     {
       summary: 'Make an example value for a subject',
+      signature: 'schemaExample(subject, options?)',
       needs: SCHEMA_READER,
+      command: 'schemas example',
     },
   ),
   registerSchema: define<NewSchema & { subject: string }, RegisteredSchema>('POST /schemas/{subject}', {

@@ -38,6 +38,7 @@ describe('schemas', () => {
     const id = Number(await ok(['schemas', 'register', 'a/b', first]));
     expect(await ok(['schemas', 'register', 'a/b', compatible], TERMINAL)).toContain('version 2 of subject "a/b"');
     expect(await ok('schemas get a/b 1')).toBe(`${JSON.stringify(order())}\n`);
+    expect(JSON.parse(await ok('schemas example a/b'))).toEqual({ total: 0, note: '' });
     expect(await ok('schemas get a/b latest', TERMINAL)).toMatch(
       /version +2 \(of 1, 2\).*BACKWARD.*\n {4}\{"name": "note"/s,
     );
