@@ -71,8 +71,7 @@ func Topic(name string, partitions int, options ...TopicOption) Option {
 	}
 }
 
-// Schema registers one schema for a subject at startup, before any records are written. It must follow the schemas that
-// it refers to.
+// Schema registers one schema for a subject at startup, before any records are written.
 func Schema(subject string, schema NewSchema) Option {
 	return func(o *launchOptions) { o.broker.Schemas = append(o.broker.Schemas, subjectSchema{subject, schema}) }
 }

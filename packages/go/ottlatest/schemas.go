@@ -29,7 +29,7 @@ type subjectSchema struct {
 	schema  NewSchema
 }
 
-// startupSchemas is a JSON object that keeps its order, because a schema must follow those that it refers to.
+// startupSchemas is a JSON object that keeps its order, which decides the schemas' ids.
 type startupSchemas []subjectSchema
 
 func (s startupSchemas) MarshalJSON() ([]byte, error) {

@@ -4,21 +4,29 @@ import { errorMessage } from '../../base/error-text.ts';
 import { quoted } from '../../base/phrases.ts';
 import { printable } from '../../base/printable.ts';
 import { parseSchemaFile, readSchemaFile, SCHEMA_FILE_BYTES_MAX } from '../../local/schema-file.ts';
-import { RegistryApi } from '../../toolkit/client/schemas/registry-api.ts';
+import { RegistryApi, type RegistrySession } from '../../toolkit/client/schemas/registry-api.ts';
 import { requireSubject } from '../../toolkit/client/schemas/registry-entries.ts';
-import { lacksReference } from '../../toolkit/client/schemas/subject-changes.ts';
+import {
+  checkSchema,
+  findSchema,
+  lacksReference,
+  registerSchema,
+} from '../../toolkit/client/schemas/subject-changes.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
-import type { NewSchema, SchemaReference, SchemaType } from '../../toolkit/public/schemas.ts';
+import type { RegisteredSchema, SchemaCheck, SchemaReference, SchemaType } from '../../toolkit/public/schemas.ts';
 import type { Context } from './context.ts';
 import { IncompatibleSchemaError } from './exit-codes.ts';
 import { given, INT32_MAX, oneOf, wholeNumber } from './flag-values.ts';
 import { ignoreClosedOutput } from './output.ts';
 import { readInput } from './read-input.ts';
+import { type ImportResolver, referencesOf, type SubjectSchema } from './schema-imports.ts';
+import { scratchRegistry } from './scratch-registry.ts';
 
 export interface SchemaFlags {
   type?: SchemaType;
   reference?: SchemaReference[];
   normalize?: boolean;
+  schemaDir?: string;
   requireSubject?: boolean;
 }
 
@@ -42,6 +50,7 @@ export function addSchemaInput(command: Command): Command {
       'where to find an Avro type, an import or a $ref (default version: the latest); repeatable',
       collectReference,
     )
+    .option('--schema-dir <dir>', 'the folder in which to find imports (default: near the file)')
     .option('--normalize', 'ignore the order of properties, imports and options');
 }
 
@@ -57,23 +66,17 @@ function collectReference(text: string, references: readonly SchemaReference[] =
 }
 
 export async function register(context: Context, input: SchemaInput): Promise<void> {
-  const { kafka, output } = context;
-  const schema = await schemaOf(context, input);
-  const registered = await kafka('registerSchema', schema).catch(async (error: unknown) => {
-    // An invalid and an incompatible schema fail with the same code, and only a check tells them apart.
-    const verdict = isInvalid(error) ? await kafka('checkSchema', schema).catch(() => null) : null;
-    if (verdict?.compatible !== false) return rejectFile(input, error);
-    throw new IncompatibleSchemaError('OTTLA_INVALID_ARGUMENT', `${nameOf(input)}: ${errorMessage(error)}`);
-  });
+  const { session, output } = context;
+  const schema = await schemaOf(context, input, (imported, path) => registerFile(session, imported, path));
+  const registered = await registerFile(session, schema, input.path);
   const { subject, version, id } = registered;
   const sentence = `The schema is version ${version} of subject ${quoted(subject)}, and has the ID ${id}.`;
   await output.result(registered, [output.isTerminal ? sentence : String(id)]);
 }
 
 export async function check(context: Context, input: SchemaInput): Promise<void> {
-  const { kafka, output } = context;
-  const schema = await schemaOf(context, input);
-  const verdict = await kafka('checkSchema', schema).catch((error: unknown) => rejectFile(input, error));
+  const { output } = context;
+  const verdict = await verdictOf(context, input);
   if (input.flags.requireSubject === true) await requireSubject(new RegistryApi(context.session), input.subject);
   else if (verdict.compatible) {
     const consequence = 'A new subject accepts any valid schema. To fail instead, add --require-subject.';
@@ -85,6 +88,40 @@ export async function check(context: Context, input: SchemaInput): Promise<void>
   // A build step must fail even if nobody reads the reasons. They may come from another registry, and end up in a log.
   await output.result(verdict, verdict.messages.map(printable)).catch(ignoreClosedOutput);
   throw new IncompatibleSchemaError('OTTLA_INVALID_ARGUMENT', `${name} is not compatible with ${subject}.`);
+}
+
+async function registerFile(session: RegistrySession, schema: SubjectSchema, path: string): Promise<RegisteredSchema> {
+  return registerSchema(session, schema).catch(async (error: unknown) => {
+    // An invalid and an incompatible schema fail with the same code, and only a check tells them apart.
+    const verdict = isInvalid(error) ? await checkSchema(session, schema).catch(() => null) : null;
+    if (verdict?.compatible !== false) return rejectFile({ path }, error);
+    throw new IncompatibleSchemaError('OTTLA_INVALID_ARGUMENT', `${nameOf({ path })}: ${errorMessage(error)}`);
+  });
+}
+
+/** A registry can refer only to what it has stored, and a check must not write. New imports therefore go to a copy. */
+async function verdictOf(context: Context, input: SchemaInput): Promise<SchemaCheck> {
+  const { kafka, session, output } = context;
+  const imports: SubjectSchema[] = [];
+  let unregistered: string | undefined;
+  const schema = await schemaOf(context, input, async (imported, path) => {
+    imports.push(imported);
+    const found = unregistered
+      ? null
+      : await findSchema(session, imported).catch((error) => rejectFile({ path }, error));
+    if (found === null) unregistered ??= path;
+    return found ?? { subject: imported.subject, version: LATEST };
+  });
+  if (unregistered === undefined) return kafka('checkSchema', schema).catch((error) => rejectFile(input, error));
+  output.warn(printable(`The import ${unregistered} is new or changed, so Ottla checks a local copy of the subjects.`));
+  const copy = await scratchRegistry(session, [...imports, schema]);
+  try {
+    const linked = await schemaOf(context, input, (imported, path) => registerFile(copy, imported, path));
+    return await checkSchema(copy, linked).catch((error) => rejectFile(input, error));
+  } catch (error) {
+    if (error instanceof IncompatibleSchemaError) return { compatible: false, messages: [error.message] };
+    throw error;
+  }
 }
 
 /** The command has already done its work, so a failure of the lookup is not a failure of the command. */
@@ -101,9 +138,9 @@ export async function warnOfUnknownSubject(
   }
 }
 
-async function schemaOf(context: Context, input: SchemaInput): Promise<NewSchema & { subject: string }> {
+async function schemaOf(context: Context, input: SchemaInput, resolve: ImportResolver): Promise<SubjectSchema> {
   const { subject, path, flags } = input;
-  const { type, reference: references, normalize } = flags;
+  const { type, reference: references, normalize, schemaDir: folder } = flags;
   if (path === '-' && type === undefined) {
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', 'Standard input needs --type avro, protobuf or json.');
   }
@@ -111,10 +148,16 @@ async function schemaOf(context: Context, input: SchemaInput): Promise<NewSchema
     path === '-'
       ? parseSchemaFile(nameOf(input), await readInput(context.input(), SCHEMA_FILE_BYTES_MAX), type)
       : readSchemaFile(path, type);
-  return { subject, ...file, ...given({ references, normalize }) };
+  const schema = { subject, ...file, ...given({ references, normalize }) };
+  // A reference may bring more names than its own, so those of the flags count as complete.
+  if (path === '-' || (references !== undefined && folder === undefined)) return schema;
+  return {
+    ...schema,
+    references: await referencesOf(context.session, { ...schema, path, ...given({ folder }) }, resolve),
+  };
 }
 
-function nameOf({ path }: SchemaInput): string {
+function nameOf({ path }: Pick<SchemaInput, 'path'>): string {
   return path === '-' ? 'The input' : path;
 }
 
@@ -122,8 +165,10 @@ function isInvalid(error: unknown): error is TestkitError {
   return error instanceof TestkitError && error.code === 'OTTLA_INVALID_ARGUMENT';
 }
 
-function rejectFile(input: SchemaInput, cause: unknown): never {
+function rejectFile(input: Pick<SchemaInput, 'path'>, cause: unknown): never {
   if (!isInvalid(cause)) throw cause;
-  const advice = lacksReference(cause) ? ' To use the schema of another subject, add --reference NAME=SUBJECT.' : '';
+  const advice = lacksReference(cause)
+    ? ' To use another file or subject, add --schema-dir DIR or --reference NAME=SUBJECT.'
+    : '';
   throw new TestkitError(cause.code, `${nameOf(input)}: ${cause.message}${advice}`, { cause });
 }

@@ -59,6 +59,14 @@ export async function checkSchema(session: RegistrySession, input: Input<'checkS
   return { compatible: false, messages: (verdict.messages ?? []).map(registryText) };
 }
 
+/** Returns the version of the subject that has this schema, or null. */
+export function findSchema(session: RegistrySession, input: Input<'checkSchema'>): Promise<RegisteredSchema | null> {
+  const action = `look up the schema in subject ${quoted(input.subject)}`;
+  return new RegistryApi(session)
+    .call({ method: 'POST', url: lookupUrl(input), body: bodyOf(input), action, response: entrySchema() })
+    .catch(nullIfAbsent);
+}
+
 export async function deleteSubject(
   session: RegistrySession,
   { subject, version, permanent = false }: Input<'deleteSubject'>,
