@@ -83,7 +83,12 @@ const PARTS = {
   avro: ['toolkit/schema-formats/avro'],
   protobuf: ['toolkit/schema-formats/protobuf'],
   'json-schema': ['toolkit/schema-formats/json-schema', 'npm/@cfworker'],
-  registry: ['toolkit/schema-formats', 'toolkit/schema-registry', 'toolkit/control-api/registry/(?!call-registry).*'],
+  registry: [
+    'local/schema-export-file',
+    'toolkit/schema-formats',
+    'toolkit/schema-registry',
+    'toolkit/control-api/registry/(?!call-registry).*',
+  ],
   filters: ['toolkit/client/filter', 'npm/@marcbachmann'],
   chaos: ['toolkit/control-api/(chaos|delivery|advice)/(?!.*operations).*', 'toolkit/client/delivery'],
   http: ['toolkit/http', 'toolkit/control-api/(http|remote)', 'npm/@valibot'],

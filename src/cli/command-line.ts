@@ -60,6 +60,7 @@ export interface StartCommand {
   readonly releaseVersion?: string | undefined;
   readonly topics: readonly TopicSpec[];
   readonly schemas: readonly SchemaArgument[];
+  readonly schemaExport?: string | undefined;
   readonly schemaDir?: string | undefined;
   readonly seeds: readonly SeedArgument[];
   readonly partitioner?: Partitioner | undefined;
@@ -132,6 +133,7 @@ interface StartFlags extends SecurityArguments {
   emulate?: string;
   topic?: TopicSpec[];
   schema?: SchemaArgument[];
+  schemaExport?: string;
   schemaDir?: string;
   seed?: SeedArgument[];
   partitioner?: Partitioner;
@@ -230,6 +232,7 @@ export function parseCommandLine(
     .option('--no-registry', 'turn the schema registry off')
     .option('--registry-port <port>', 'also serve the schema registry on this port; 0 picks a free port', parsePort)
     .option('--schema <subject=file>', 'register an .avsc, .proto or .json file; repeatable', collectSchema)
+    .option('--schema-export <file>', 'load the subjects, IDs and settings that "schemas export" wrote')
     .option('--schema-dir <dir>', 'register the schema files of a folder, with their imports', oneSchemaDir)
     .option('--seed <topic=file>', 'load a JSON Lines file into this topic if it is new; repeatable', collectSeed)
     .option(
@@ -282,6 +285,7 @@ export function parseCommandLine(
         releaseVersion: flags.releaseVersion,
         topics: flags.topic ?? [],
         schemas: flags.schema ?? [],
+        schemaExport: flags.schemaExport,
         schemaDir: flags.schemaDir,
         seeds: flags.seed ?? [],
         partitioner: flags.partitioner,

@@ -32,6 +32,7 @@ function merged(command: StartCommand, project: Project, isTemporary: boolean): 
   type Elsewhere =
     | 'config'
     | 'emulate'
+    | 'schemaExport'
     | 'schemaRegistry'
     | 'registryPort'
     | 'topics'

@@ -6,6 +6,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import { readAclFile } from '../local/acl-file.ts';
 import { invalidOption } from '../local/checked-options.ts';
 import { mergedBy } from '../local/project/project-option.ts';
+import { readSchemaExport } from '../local/schema-export-file.ts';
 import { schemasOption, withSchemaDir } from '../local/schemas-option.ts';
 import { readSeeds } from '../local/seed-files.ts';
 import { loadSnapshotFile } from '../local/snapshot-file.ts';
@@ -30,6 +31,8 @@ export function readStartup(
   directories: readonly string[],
 ): StartupState & { readonly seeds: readonly Seed[] } {
   const file = command.project?.options;
+  const exportPath = command.schemaExport ?? file?.schemaExport;
+  const schemaExport = exportPath === undefined ? undefined : readSchemaExport(exportPath);
   let schemas = readSchemas(command.schemas);
   if (file) schemas = schemasUnder(schemasOption(file.schemas), schemas);
   const schemaDir = command.schemaDir ?? file?.schemaDir;
@@ -37,16 +40,16 @@ export function readStartup(
   const givenTopics = startTopics(command, config);
   let seeds: Seed[] = readSeeds(
     command.seeds,
-    schemas.map(({ subject }) => subject),
+    [...(schemaExport?.latest ?? []), ...schemas].map(({ subject }) => subject),
     givenTopics,
   ).map((seed) => ({ ...seed, partitioner: command.partitioner }));
   if (file) seeds = mergedBy('topic', seedsOf(file), seeds);
   const topics = withSeedTopics(givenTopics, seeds);
-  if (command.from === null) return { topics, schemas, seeds };
+  if (command.from === null) return { topics, schemaExport, schemas, seeds };
   refuseCopy(command, config, directories);
   const brokers = { count: command.brokers, firstId: command.brokers > 1 ? 1 : config.nodeId };
   const from = fittedTo(brokers, loadSnapshotFile(command.from).stored);
-  return startupOfCopy(from, { topics, schemas, seeds });
+  return startupOfCopy(from, { topics, schemaExport, schemas, seeds });
 }
 
 /** Throws a StartError. */

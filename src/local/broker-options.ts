@@ -110,6 +110,8 @@ export interface BrokerOptions {
    * incompatible.
    */
   readonly schemas?: Readonly<Record<string, NewSchema>>;
+  /** The path of a file from `ottla schemas export`. Its subjects, ids and settings are loaded before other schemas. */
+  readonly schemaExport?: string;
   /**
    * A folder whose .avsc, .proto and JSON Schema files are registered with their imports. `orders-value.avsc` gets the
    * subject `orders-value`, and a file that is not named after a topic's key or value gets its path in the folder.

@@ -61,6 +61,7 @@ export interface LocalClusterOptions {
   readonly topics: readonly TopicSpec[];
   readonly acls?: readonly Acl[];
   readonly schemas?: StartupState['schemas'];
+  readonly schemaExport?: StartupState['schemaExport'];
   readonly seeds?: StartupState['seeds'];
   /** The snapshot to copy. `topics` must include its topics. */
   readonly from?: StoredSnapshot | undefined;
@@ -107,8 +108,8 @@ export class LocalCluster implements BrokerControl {
 
   private constructor(options: LocalClusterOptions, { directory, freePorts, ports, registryPorts }: Placement) {
     this.#options = options;
-    const { topics, schemas, seeds, from } = options;
-    this.#startup = { topics, schemas, seeds, from, snapshots: new Map() };
+    const { topics, schemaExport, schemas, seeds, from } = options;
+    this.#startup = { topics, schemaExport, schemas, seeds, from, snapshots: new Map() };
     this.#directory = directory;
     this.#freePorts = freePorts;
     this.#registryPorts = registryPorts;

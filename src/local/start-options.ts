@@ -14,6 +14,7 @@ import { hasTopic, topicsOfCopy } from '../toolkit/control-api/snapshots/copy-sn
 import type { BrokerOptions, BrokerTopic, ClusterOptions, Settings } from './broker-options.ts';
 import { checkOptions, invalidOption, type OptionType, typeName } from './checked-options.ts';
 import { type SecurityOptions, securityOptionsProblem } from './local-security.ts';
+import { readSchemaExport } from './schema-export-file.ts';
 import { checkEncoding, schemasOption, withSchemaDir } from './schemas-option.ts';
 import { refuseCopyInto, snapshotOption } from './snapshot-option.ts';
 
@@ -34,6 +35,7 @@ const OPTION_TYPES = {
   authorizer: 'function',
   topics: 'object',
   schemas: 'object',
+  schemaExport: 'string',
   schemaDir: 'string',
   from: 'object',
   policies: 'object',
@@ -133,26 +135,28 @@ export function securityOf({ tls = false, users = [], kerberos = false, acl = fa
 
 /** Returns what the brokers start with. `directories` is empty if they are ephemeral. */
 export async function startupOf(
-  options: Pick<BrokerOptions, 'topics' | 'schemas' | 'schemaDir' | 'from'>,
+  options: Pick<BrokerOptions, 'topics' | 'schemaExport' | 'schemas' | 'schemaDir' | 'from'>,
   brokers: { readonly count: number; readonly firstId: number },
   directories: readonly string[],
 ): Promise<StartupState & { readonly seeds: readonly Seed[] }> {
   const topics = topicsOf(options);
+  const schemaExport = options.schemaExport === undefined ? undefined : readSchemaExport(options.schemaExport);
   const schemas = withSchemaDir(options.schemaDir, schemasOption(options.schemas));
   const seeds = seedsOf(options);
-  if (options.from === undefined) return { topics, schemas, seeds };
+  if (options.from === undefined) return { topics, schemaExport, schemas, seeds };
   refuseCopyInto(directories);
   const from = await snapshotOption(options.from, brokers);
-  return startupOfCopy(from, { topics, schemas, seeds });
+  return startupOfCopy(from, { topics, schemaExport, schemas, seeds });
 }
 
 /** The snapshot's topics replace the given topics of the same name, and their seeds. */
 export function startupOfCopy(
   from: StoredSnapshot,
-  { topics, schemas, seeds }: StartupState & { readonly seeds: readonly Seed[] },
+  { topics, schemaExport, schemas, seeds }: StartupState & { readonly seeds: readonly Seed[] },
 ): StartupState & { readonly seeds: readonly Seed[] } {
   return {
     from,
+    schemaExport,
     schemas,
     topics: topicsOfCopy(from, topics),
     seeds: seeds.filter(({ topic }) => !hasTopic(from, topic)),

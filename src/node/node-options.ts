@@ -60,6 +60,7 @@ export interface NodeOptions {
   readonly acls?: readonly Acl[] | undefined;
   /** Schemas to register at startup, before the seeds are loaded. */
   readonly schemas?: StartupState['schemas'];
+  readonly schemaExport?: StartupState['schemaExport'];
   /** Records to write to some of these topics at startup, unless a topic has been written to before. */
   readonly seeds?: StartupState['seeds'];
   /** A snapshot to copy into this broker before it serves clients. `topics` must include its topics. */

@@ -241,8 +241,8 @@ export class Node {
 
   /** Seeds are loaded before the broker's port opens, so no other broker could replicate them. */
   #refuseSeedsInCluster(quorum: MetadataQuorum): void {
-    const { config, seeds = [], schemas = [] } = this.#options;
-    if (seeds.length + schemas.length === 0 || (config.isBroker && quorum.isSoleVoter)) return;
+    const { config, seeds = [] } = this.#options;
+    if ((seeds.length === 0 && !needsRegistry(this.#options)) || (config.isBroker && quorum.isSoleVoter)) return;
     const [what, instead] =
       seeds.length > 0
         ? ['Seeds', 'load the records with "ottla produce"']

@@ -6,7 +6,7 @@ export const CLIENT_COMMANDS = {
   consume: 'print the records of one or more topics',
   copy: 'copy or replay records to another topic',
   verify: 'check for lost, repeated and reordered records',
-  schemas: 'list, get, register, check or delete schemas',
+  schemas: 'list, get, register, check, delete or export schemas',
   groups: 'list, describe, seek or delete groups, and show their lag',
   configs: 'show, set or remove settings of topics, brokers and groups',
   acls: 'list, add, remove or check ACLs',

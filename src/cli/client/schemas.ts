@@ -12,6 +12,7 @@ import type { Context } from './context.ts';
 import { INCOMPATIBLE_EXIT_CODE } from './exit-codes.ts';
 import { given, INT32_MAX, oneOf, wholeNumber } from './flag-values.ts';
 import { addSchemaInput, check, register, type SchemaFlags, warnOfUnknownSubject } from './schema-changes.ts';
+import { exportSchemas } from './schema-export.ts';
 import { schemaDescription } from './schema-output.ts';
 
 /** Stands for the registry's own level. */
@@ -71,6 +72,11 @@ export function defineSchemas(schemas: Command, select: Select): void {
       oneOf([...COMPATIBILITY_LEVELS, DEFAULT_LEVEL])(text.toUpperCase().replaceAll('-', '_')),
     )
     .action((subject: string, level: Level | undefined) => select((context) => compatibility(context, subject, level)));
+  schemas
+    .command('export')
+    .description('write all subjects, IDs and settings to a file for "ottla --schema-export"')
+    .argument('[file]', 'the default is standard output')
+    .action((path: string | undefined) => select((context) => exportSchemas(context, path)));
   addExamples(
     schemas,
     [
@@ -79,6 +85,7 @@ export function defineSchemas(schemas: Command, select: Select): void {
       ['ottla schemas get orders-value 1', ''],
       ['ottla schemas check orders-value order.avsc --registry https://registry.example.com', ''],
       ['ottla schemas compatibility orders-value FULL', ''],
+      ['ottla schemas export staging.json --registry https://registry.example.com', ''],
     ],
     `"check" and "register" exit with ${INCOMPATIBLE_EXIT_CODE} if the schema is incompatible.`,
   );

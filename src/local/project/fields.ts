@@ -107,6 +107,7 @@ export const PROJECT_SHAPE = fields<FileOption | 'env'>({
   acls: either(PATH, list(either(PATH, rule))),
   topics: list(either(text, topic)),
   schemas: map(either(PATH, schema)),
+  schemaExport: PATH,
   schemaDir: PATH,
   from: PATH,
   metricsPort: port,

@@ -18,6 +18,7 @@ import { readAclFile } from '../acl-file.ts';
 import { aclsOption } from '../acls-option.ts';
 import type { BrokerOptions, BrokerTopic } from '../broker-options.ts';
 import { invalidOption } from '../checked-options.ts';
+import { readSchemaExport } from '../schema-export-file.ts';
 import { readSchemaFile } from '../schema-file.ts';
 import { schemaPaths, withSchemaDir } from '../schemas-option.ts';
 import { readSeeds } from '../seed-files.ts';
@@ -63,7 +64,9 @@ export class Project {
     this.env = env;
     const names = new Set<string>();
     const inFolder = this.#at('schemaDir', () => withSchemaDir(plain.schemaDir, []));
-    const subjects = [...Object.keys(schemas), ...inFolder.map(({ subject }) => subject)];
+    const { schemaExport } = plain;
+    const exported = schemaExport ? this.#at('schemaExport', () => readSchemaExport(schemaExport)).latest : [];
+    const subjects = [...Object.keys(schemas), ...[...inFolder, ...exported].map(({ subject }) => subject)];
     this.options = {
       ...plain,
       schemas: Object.fromEntries(

@@ -3,6 +3,7 @@ import { quoted } from '../../base/phrases.ts';
 import { REGISTRY_ERRORS } from '../client/schemas/error-codes.ts';
 import type { RegistryRequest } from '../client/schemas/registry-transport.ts';
 import { SchemaError } from '../schema-formats/parsed-schema.ts';
+import { importingRecords } from './import-subjects.ts';
 import { RegistryError, responseOfError } from './registry-error.ts';
 import type { RegistryState } from './registry-state.ts';
 import { type RestoreRequest, restoringRecords } from './restore-subjects.ts';
@@ -25,7 +26,9 @@ export function handleRequest(
 ): RegistryOutcome {
   try {
     const outcome =
-      'saved' in request ? reply({}, restoringRecords(state, request.saved)) : dispatch(state, request, options);
+      'saved' in request
+        ? reply({}, (request.isImport ? importingRecords : restoringRecords)(state, request.saved))
+        : dispatch(state, request, options);
     if (outcome.records.length > 0 && options.writeRefusal !== null) throw notPermitted(options.writeRefusal);
     return outcome;
   } catch (error) {

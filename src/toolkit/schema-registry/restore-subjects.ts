@@ -25,11 +25,17 @@ export interface SavedSubjects {
 /** It takes the path of any other change to the leader. No HTTP client can send it, because `saved` is not the body. */
 export interface RestoreRequest extends RegistryRequest {
   readonly saved: SavedSubjects;
+  /** Adds to the stored subjects instead of replacing them. */
+  readonly isImport?: boolean;
 }
 
 export function restoreRequest(state: RegistryState): RestoreRequest {
+  return { method: 'PUT', url: '/subjects', saved: savedSubjects(state) };
+}
+
+export function savedSubjects(state: RegistryState): SavedSubjects {
   const versions = state.subjects().flatMap((subject) => state.versionsOf(subject));
-  const saved = {
+  return {
     // Karapace parses a schema as it reads it, so a reference must come before its referrer, which has a higher id.
     versions: versions.sort((one, other) => one.id - other.id),
     configs: [...state.configs],
@@ -37,7 +43,6 @@ export function restoreRequest(state: RegistryState): RestoreRequest {
     contexts: [...state.declaredContexts.keys()],
     highestIds: [...state.highestIds],
   };
-  return { method: 'PUT', url: '/subjects', saved };
 }
 
 /** Returns no record if nothing has changed. It ignores the modes, and never lowers the highest id. */

@@ -67,14 +67,15 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
           cluster.home.image().topicsByName.has(name) ||
           (name === registryTopic && !snapshot.topics.some((topic) => topic.name === name)),
       );
-      const entries = id === STARTUP_ID ? cluster.home.startup().schemaEntries : [];
+      const startup = id === STARTUP_ID ? cluster.home.startup() : undefined;
+      const hasSchemas = (startup?.schemaEntries?.length ?? 0) > 0 || startup?.schemaExport !== undefined;
       // The seeds return with the ids of the startup's schemas, which a new registry would give to other schemas.
-      restoresSchemas ||= (entries?.length ?? 0) > 0 && !cluster.home.image().topicsByName.has(registryTopic);
+      restoresSchemas ||= hasSchemas && !cluster.home.image().topicsByName.has(registryTopic);
       const isRegistryKept = keptTopics.includes(registryTopic);
       // The subjects come first if they can, so that a registry that is read-only fails the reset before it deletes records.
-      if (restoresSchemas && isRegistryKept) await restoreSchemas(own, snapshot, entries);
+      if (restoresSchemas && isRegistryKept) await restoreSchemas(own, snapshot, startup);
       await restore(own, cluster, snapshot, { snapshotId: id, deleteTopics, keptTopics });
-      if (restoresSchemas && !isRegistryKept) await restoreSchemas(own, snapshot, entries);
+      if (restoresSchemas && !isRegistryKept) await restoreSchemas(own, snapshot, startup);
       await callReachable(links, clearEvidence, null);
       report(cluster.home, session, id);
     }),

@@ -8,24 +8,30 @@ import { RecordError } from '../../../wire/records/record-error.ts';
 import { recordsOf } from '../../../wire/records/record-stream.ts';
 import { RegistryRefusal } from '../../client/schemas/registry-api.ts';
 import { TestkitError } from '../../public/errors.ts';
+import { importingRecords } from '../../schema-registry/import-subjects.ts';
 import { RegistryState } from '../../schema-registry/registry-state.ts';
 import { type RestoreRequest, restoreRequest } from '../../schema-registry/restore-subjects.ts';
 import { versionKey } from '../../schema-registry/store/record-keys.ts';
 import type { TestkitNode } from '../link/cluster-links.ts';
+import type { StartupContent } from '../seeds/startup-schemas.ts';
 import type { Session } from '../session.ts';
 import { batchPositions, type StoredSnapshot } from './stored-snapshot.ts';
 
-/** `startupEntries` are the versions that were registered after the snapshot's topic was filled. */
+/** `startup` has the schemas that were loaded after the snapshot's topic was filled. */
 export async function restoreSchemas(
   { cluster: { home }, registry }: Session,
   snapshot: StoredSnapshot,
-  startupEntries: readonly string[] = [],
+  startup: StartupContent = {},
 ): Promise<void> {
-  const response = await registry(await runTimeSliced(requestOf(home, snapshot, startupEntries), home.timeBudget));
+  const response = await registry(await runTimeSliced(requestOf(home, snapshot, startup), home.timeBudget));
   if (response.status !== 200) throw new RegistryRefusal('restore the schemas', response);
 }
 
-function* requestOf(home: TestkitNode, snapshot: StoredSnapshot, entries: readonly string[]): Steps<RestoreRequest> {
+function* requestOf(
+  home: TestkitNode,
+  snapshot: StoredSnapshot,
+  { schemaExport, schemaEntries = [] }: StartupContent,
+): Steps<RestoreRequest> {
   const { topic, compatibility } = home.config.registry;
   const state = new RegistryState({ compatibility });
   const batches = snapshot.topics.find(({ name }) => name === topic)?.partitions[0]?.batches ?? Buffer.alloc(0);
@@ -42,8 +48,12 @@ function* requestOf(home: TestkitNode, snapshot: StoredSnapshot, entries: readon
     const message = `Could not restore the schemas, because the snapshot has a record that cannot be read: ${cause.message}`;
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', message, { cause });
   }
+  for (const record of schemaExport ? importingRecords(state, schemaExport.saved) : []) {
+    state.replay({ ...record, offset: -1 });
+    yield;
+  }
   // An entry of the REST API has the fields of a stored version.
-  for (const entry of entries) {
+  for (const entry of schemaEntries) {
     state.replay({ key: Buffer.from(versionKey(JSON.parse(entry))), value: Buffer.from(entry), offset: -1 });
   }
   return restoreRequest(state);

@@ -9,6 +9,7 @@ import { lacksReference, registerSchema } from '../../client/schemas/subject-cha
 import { TestkitError } from '../../public/errors.ts';
 import type { NewSchema, RegisteredSchema, SchemaType } from '../../public/schemas.ts';
 import { startupEntries } from '../reset/startup-entries.ts';
+import { ExportedNames, loadExport, type SchemaExport } from './load-export.ts';
 import { linkSchemas } from './schema-links.ts';
 import { recordName, type Seed } from './seed.ts';
 
@@ -30,6 +31,8 @@ export interface StartupSchema extends NewSchema {
  * bytes, so that a reset restores the same records whatever has happened to the subjects since.
  */
 export interface StartupContent {
+  /** It is loaded first, because its ids are fixed. */
+  schemaExport?: SchemaExport | undefined;
   /** They are registered before the seeds are loaded. */
   schemas?: readonly StartupSchema[] | undefined;
   /** The registry's JSON entries of those schemas and their references, which a reset can restore with their ids. */
@@ -38,8 +41,8 @@ export interface StartupContent {
   seeds?: readonly Seed[] | undefined;
 }
 
-export function needsRegistry({ schemas = [], seeds = [] }: StartupContent): boolean {
-  return schemas.length > 0 || seeds.some(({ encoding }) => encoding !== undefined);
+export function needsRegistry({ schemaExport, schemas = [], seeds = [] }: StartupContent): boolean {
+  return schemaExport !== undefined || schemas.length > 0 || seeds.some(({ encoding }) => encoding !== undefined);
 }
 
 /** A restart changes nothing, because the registry returns the existing version of a schema that it already has. */
@@ -50,6 +53,9 @@ export async function applySchemas(
 ): Promise<StartupContent> {
   const earlier = new Map<StartupSchema, RegisteredSchema>();
   const ids = new Map<string, number>();
+  if (content.schemaExport) await loadExport(session, content.schemaExport, logger);
+  for (const { subject, id } of content.schemaExport?.latest ?? []) ids.set(subject, id);
+  const exported = content.schemaExport && content.schemas?.length ? new ExportedNames(content.schemaExport) : null;
   const schemas: StartupSchema[] = [];
   const versions: RegisteredSchema[] = [];
   for (const { given, links, cycle } of linkSchemas(content.schemas ?? [])) {
@@ -57,6 +63,7 @@ export async function applySchemas(
     const references = [
       ...(given.references ?? []),
       ...Array.from(links, ([name, used]) => ({ name, subject: used.subject, version: earlier.get(used)!.version })),
+      ...(exported?.referencesOf(given, links) ?? []),
     ];
     const advice = cycle ?? 'To use a shared schema, give it too, or a folder that has it (--schema-dir or schemaDir).';
     const registered = await registerSchema(session, { ...given, references }).catch(rejectWith(source, ` ${advice}`));

@@ -89,7 +89,7 @@ function versionChange(subject: string, version: number, fields: Fields | null):
   return { kind: 'version', subject, version, value };
 }
 
-function contentOf(fields: Fields): SchemaContent {
+export function contentOf(fields: Fields): SchemaContent {
   return {
     type: optional(fields, 'schemaType', asSchemaType) ?? 'AVRO',
     schema: asString(fields['schema'], 'schema'),

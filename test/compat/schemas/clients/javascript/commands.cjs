@@ -27,7 +27,7 @@ async function serve({ write, read, statusOf }) {
     }
     const headers = action === 'write-header' ? {} : undefined;
     try {
-      const bytes = await write({ type, topic, version: first, value: JSON.parse(second), headers });
+      const bytes = await write({ action, type, topic, version: first, value: JSON.parse(second), headers });
       console.log(...[bytes, ...Object.values(headers ?? {})].map((part) => part.toString('hex')));
     } catch (error) {
       if (statusOf(error) === undefined) throw error;

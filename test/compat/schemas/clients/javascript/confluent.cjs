@@ -16,15 +16,22 @@ const client = new confluent.SchemaRegistryClient({
 const { VALUE } = confluent.SerdeType;
 const PREFIXES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'Json' };
 
-async function write({ type, topic, version, value, headers }) {
+async function write({ action, type, topic, version, value, headers }) {
   const conf = headers === undefined ? {} : { schemaIdSerializer: confluent.HeaderSchemaIdSerializer };
   const Serializer = confluent[`${PREFIXES[type]}Serializer`];
   if (type === 'PROTOBUF') {
     const files = protobuf.fromBinary(FileDescriptorSetSchema, readFileSync(join(descriptors, `order-${version}.pb`)));
     const order = protobuf.createFileRegistry(files).getMessage('shop.Order');
-    const serializer = new Serializer(client, VALUE, { ...conf, autoRegisterSchemas: true });
+    const serializer = new Serializer(client, VALUE, { ...conf, autoRegisterSchemas: action !== 'write-known' });
     serializer.registry.add(order);
     return serializer.serialize(topic, protobuf.fromJson(order, value), headers);
+  }
+  if (action === 'write-known') {
+    // These serializers take no schema, and would otherwise derive one from the value.
+    return new Serializer(client, VALUE, { autoRegisterSchemas: false, useLatestVersion: true }).serialize(
+      topic,
+      value,
+    );
   }
   const schema = await orderSchema(type, version, (subject, text) =>
     client.register(subject, { schemaType: type, schema: text }),
