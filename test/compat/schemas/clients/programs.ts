@@ -5,6 +5,7 @@
 //     write         TYPE  TOPIC  VERSION  JSON        →  VALUE_HEX, or "refused STATUS"
 //     write-header  TYPE  TOPIC  VERSION  JSON        →  VALUE_HEX HEADER_HEX
 //     write-known   TYPE  TOPIC  VERSION  JSON        →  as write, with auto.register.schemas=false (Confluent's only)
+//     write-latest  TYPE  TOPIC  VERSION  JSON        →  as write-known, with use.latest.version
 //     read          TYPE  TOPIC  VALUE_HEX HEADER_HEX →  JSON
 import { copyFileSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';

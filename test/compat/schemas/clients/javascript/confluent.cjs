@@ -18,15 +18,17 @@ const PREFIXES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'Json' };
 
 async function write({ action, type, topic, version, value, headers }) {
   const conf = headers === undefined ? {} : { schemaIdSerializer: confluent.HeaderSchemaIdSerializer };
+  const autoRegisterSchemas = action === 'write' || action === 'write-header';
+  conf.useLatestVersion = action === 'write-latest';
   const Serializer = confluent[`${PREFIXES[type]}Serializer`];
   if (type === 'PROTOBUF') {
     const files = protobuf.fromBinary(FileDescriptorSetSchema, readFileSync(join(descriptors, `order-${version}.pb`)));
     const order = protobuf.createFileRegistry(files).getMessage('shop.Order');
-    const serializer = new Serializer(client, VALUE, { ...conf, autoRegisterSchemas: action !== 'write-known' });
+    const serializer = new Serializer(client, VALUE, { ...conf, autoRegisterSchemas });
     serializer.registry.add(order);
     return serializer.serialize(topic, protobuf.fromJson(order, value), headers);
   }
-  if (action === 'write-known') {
+  if (!autoRegisterSchemas) {
     // These serializers take no schema, and would otherwise derive one from the value.
     return new Serializer(client, VALUE, { autoRegisterSchemas: false, useLatestVersion: true }).serialize(
       topic,

@@ -65,7 +65,8 @@ for line in sys.stdin:
         print(json.dumps(deserialize(kind, context, bytes.fromhex(first))))
         continue
     conf = {"schema.id.serializer": header_schema_id_serializer} if action == "write-header" else {}
-    conf["auto.register.schemas"] = action != "write-known"
+    conf["auto.register.schemas"] = action in ("write", "write-header")
+    conf["use.latest.version"] = action == "write-latest"
     try:
         print(serialize(kind, context, first, second, conf).hex(), *(value.hex() for _, value in context.headers))
     except SchemaRegistryError as error:
