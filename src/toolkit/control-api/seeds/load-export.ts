@@ -2,11 +2,10 @@
 import type { Logger } from '../../../base/logger.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { contextOf, RegistryRefusal } from '../../client/schemas/registry-api.ts';
-import type { SchemaReference } from '../../public/schemas.ts';
+import type { NewSchema, SchemaReference, SchemaType } from '../../public/schemas.ts';
 import type { ExportedSubjects } from '../../schema-registry/read-export.ts';
 import type { RestoreRequest } from '../../schema-registry/restore-subjects.ts';
 import { outlineOf, type SchemaOutline } from './schema-outline.ts';
-import type { StartupSchema } from './startup-schemas.ts';
 
 /** It is plain data, like a seed. */
 export interface SchemaExport extends ExportedSubjects {
@@ -25,6 +24,8 @@ export async function loadExport(
   logger.info('the schema export is loaded', { path, versions: saved.versions.length });
 }
 
+type GivenSchema = NewSchema & { readonly subject: string; readonly type: SchemaType; readonly schema: string };
+
 /** Lets the other schemas of the startup import the latest versions of an export. */
 export class ExportedNames {
   readonly #versions: (SchemaOutline & ExportedSubjects['latest'][number])[];
@@ -34,7 +35,7 @@ export class ExportedNames {
   }
 
   /** Returns references for the names that `links` leaves open. A schema that lists its own references gets none. */
-  referencesOf(given: StartupSchema, links: ReadonlyMap<string, StartupSchema>): SchemaReference[] {
+  referencesOf(given: GivenSchema, links: ReadonlyMap<string, GivenSchema>): SchemaReference[] {
     if (given.references?.length) return [];
     const { subject, type, schema } = given;
     const known = new Set([...links].flatMap(([name, used]) => [name, ...outlineOf(type, used.schema).defined]));
