@@ -104,6 +104,7 @@ const PARTS = {
   commands: [
     'cli/(client/(?!command-names).*|completion|control-commands|format-command|scram-argument)',
     'net/wait-until-serving',
+    'io/folder-files',
     'local/(acl-file|schema-file|schema-folder)',
     'npm/get-east-asian-width',
   ],

@@ -1,8 +1,9 @@
 /** Finds the schema files of a folder and those that a file imports, and names their subjects. */
-import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+
+import { basename, dirname, relative, resolve } from 'node:path';
 import { errorMessage } from '../base/error-text.ts';
 import { quoted } from '../base/phrases.ts';
+import { fileExists, folderFiles } from '../io/folder-files.ts';
 import { importPaths, linkSchemas, slashed } from '../toolkit/control-api/seeds/schema-links.ts';
 import { jsonOf, outlineOf } from '../toolkit/control-api/seeds/schema-outline.ts';
 import type { StartupSchema } from '../toolkit/control-api/seeds/startup-schemas.ts';
@@ -16,7 +17,6 @@ const SCHEMA_NAME = /\.(avsc|proto|json)$/i;
 const TOPIC_NAME = /^(.+-(?:key|value))(?:\.schema)?\.\w+$/;
 const JSON_KEYWORDS = ['$id', '$ref', '$defs', 'definitions', 'properties', 'allOf', 'anyOf', 'oneOf', 'enum', 'const'];
 const JSON_TYPE = /^(object|array|string|number|integer|boolean|null)(,|$)/;
-const ENTRIES_MAX = 100_000;
 
 /** Also returns the files outside the folder that its files import. Throws a TestkitError. */
 export function readSchemaFolder(folder: string): StartupSchema[] {
@@ -57,22 +57,8 @@ function read(path: string, folder: string): FileSchema {
 }
 
 function filesIn(root: string, isRecursive = true): string[] {
-  const visited = new Set<string>();
-  let entries = 0;
-  const visit = (folder: string): string[] => {
-    // A symbolic link may lead back to a parent.
-    if (visited.size === visited.add(realpathSync(folder)).size) return [];
-    const names = readdirSync(folder).filter((name) => !name.startsWith('.') && name !== 'node_modules');
-    entries += names.length;
-    if (entries > ENTRIES_MAX) throw new Error(`it has more than ${ENTRIES_MAX} entries, so choose a subfolder`);
-    return names.sort().flatMap((name) => {
-      const path = join(folder, name);
-      if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) return isRecursive ? visit(path) : [];
-      return SCHEMA_NAME.test(name) && !isBuiltIn(path) ? path : [];
-    });
-  };
   try {
-    return visit(root);
+    return folderFiles(root, isRecursive).filter((path) => SCHEMA_NAME.test(path) && !isBuiltIn(path));
   } catch (error) {
     const reasons: Record<string, string> = { ENOENT: 'there is no such folder', ENOTDIR: 'it is a file' };
     const reason = reasons[(error as NodeJS.ErrnoException).code ?? ''] ?? errorMessage(error);
@@ -101,7 +87,7 @@ function withImports(files: FileSchema[], folder: string, others: FileSchema[] =
   for (const file of byPath.values()) {
     for (const name of outlineOf(file.type, file.schema).used.keys()) {
       if (!SCHEMA_NAME.test(name) || isBuiltIn(name) || file.references?.some((each) => each.name === name)) continue;
-      const path = importPaths(file, name).find((each) => existsSync(each));
+      const path = importPaths(file, name).find((each) => fileExists(each));
       if (path !== undefined && !byPath.has(path)) byPath.set(path, read(path, folder));
     }
   }
