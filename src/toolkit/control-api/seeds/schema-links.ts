@@ -3,8 +3,21 @@ import { dirname, resolve, sep } from 'node:path';
 import { unescape as percentDecoded } from 'node:querystring';
 import { quoted } from '../../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
+import type { NewSchema, SchemaType } from '../../public/schemas.ts';
 import { outlineOf, type SchemaOutline } from './schema-outline.ts';
-import type { StartupSchema } from './startup-schemas.ts';
+
+/** It is plain data, like a seed. */
+export interface StartupSchema extends NewSchema {
+  readonly subject: string;
+  readonly type: SchemaType;
+  readonly schema: string;
+  /** The file, if the schema came from one. */
+  readonly path?: string;
+  /** The folder in which the file was found, if the user did not name the file. */
+  readonly folder?: string;
+  /** How an error names the schema. The default is its `--schema` flag. */
+  readonly source?: string;
+}
 
 export interface LinkedSchema<T> {
   readonly given: T;

@@ -7,24 +7,13 @@ import { contextOf, RegistryApi } from '../../client/schemas/registry-api.ts';
 import { versionNumbers } from '../../client/schemas/registry-entries.ts';
 import { lacksReference, registerSchema } from '../../client/schemas/subject-changes.ts';
 import { TestkitError } from '../../public/errors.ts';
-import type { NewSchema, RegisteredSchema, SchemaType } from '../../public/schemas.ts';
+import type { RegisteredSchema } from '../../public/schemas.ts';
 import { startupEntries } from '../reset/startup-entries.ts';
 import { ExportedNames, loadExport, type SchemaExport } from './load-export.ts';
-import { linkSchemas } from './schema-links.ts';
+import { linkSchemas, type StartupSchema } from './schema-links.ts';
 import { recordName, type Seed } from './seed.ts';
 
-/** It is plain data, like a seed. */
-export interface StartupSchema extends NewSchema {
-  readonly subject: string;
-  readonly type: SchemaType;
-  readonly schema: string;
-  /** The file, if the schema came from one. */
-  readonly path?: string;
-  /** The folder in which the file was found, if the user did not name the file. */
-  readonly folder?: string;
-  /** How an error names the schema. The default is its `--schema` flag. */
-  readonly source?: string;
-}
+export type { StartupSchema };
 
 /**
  * What the startup loads. After `applySchemas`, the schemas have all their references and the seeds hold their final
