@@ -155,7 +155,7 @@ def test_a_failure_is_reported_with_its_cause(run):
     result.assert_outcomes(passed=1, failed=2, errors=2)
     result.stdout.fnmatch_lines(
         [
-            "The ottla marker has the unknown option 'topic'. The options are topics, *",
+            "The ottla marker has the unknown option 'topic'. The options are *topics, *",
             "The ottla marker takes only keyword arguments*",
             "E * OTTLA_TIMEOUT: *",
             "*- Ottla events -*",

@@ -139,6 +139,14 @@ def test_a_secure_registry_starts_with_its_schemas():
             assert json.load(response) == ["count"]
 
 
+def test_starts_with_a_folder_of_schemas(tmp_path):
+    (tmp_path / "counts-value.avsc").write_text('"long"')
+    with Broker.start(schema_dir=tmp_path) as broker:
+        assert [each.subject for each in broker.schemas()] == ["counts-value"]
+    with fails("OTTLA_INVALID_OPTION", "staging.json"):
+        Broker.start(schema_export=tmp_path / "staging.json")
+
+
 def test_the_registry_can_be_off():
     with Broker.start(schema_registry=False) as broker:
         assert broker.schema_registry_url is None

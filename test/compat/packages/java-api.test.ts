@@ -14,6 +14,8 @@ import { downloadJars, firstMissing, JAVA_REQUIREMENTS, suiteTitle } from '../..
 
 const RELEASE = '95cfd12';
 const QUICK = '-XX:TieredStopAtLevel=1';
+/** japicmp takes an annotation's new attribute for an abstract method. These have defaults, so released uses still compile. */
+const NEW_ATTRIBUTES = ['dev.ottla.junit.OttlaTest#project()', 'dev.ottla.spring.EmbeddedOttla#project()'];
 const noJava = await firstMissing(JAVA_REQUIREMENTS);
 const noRelease = (await run('git', ['cat-file', '-e', RELEASE])).exitCode === 0 ? null : `commit ${RELEASE}`;
 
@@ -44,6 +46,7 @@ testUnless(noJava ?? noRelease, `japicmp finds no incompatibility with ${RELEASE
   await runOrThrow('tar', ['xf', 'old.tar'], { cwd });
   const libraries = await thirdPartyJars(join(repositoryPath, 'packages/java/ottla-spring/pom.xml'));
   const args = ['--only-modified', '--error-on-binary-incompatibility', '--error-on-source-incompatibility'];
+  args.push('--exclude', NEW_ATTRIBUTES.join(';'));
   for (const [side, checkout] of Object.entries({ old: cwd, new: repositoryPath })) {
     await compile(checkout, join(cwd, side), '-cp', libraries);
     await runOrThrow('jar', ['cf', `${side}.jar`, '-C', side, '.'], { cwd });
