@@ -143,12 +143,17 @@ export function subjectOrId(text: string): string | number {
 }
 
 async function withTopicSchemas(
-  { session }: Context,
+  { session, output }: Context,
   topic: string,
   flags: ProduceFlags & { topicSchema?: boolean },
 ): Promise<ProduceFlags> {
   if (flags.topicSchema === false) return flags;
-  const { keySchema, valueSchema } = await topicMapping(session, topic);
+  const { keySchema, valueSchema } = await topicMapping(session, topic, () => {
+    if (flags.valueSchema !== undefined || flags.valueFormat !== undefined) return;
+    output.warn(
+      `You may not read the settings of ${quoted(topic)}, so any schema that they name is not applied. Grant DescribeConfigs, or pass --no-topic-schema.`,
+    );
+  });
   return {
     ...(keySchema !== undefined && flags.keyFormat === undefined && { keySchema }),
     ...(valueSchema !== undefined && flags.valueFormat === undefined && flags.tombstone !== true && { valueSchema }),

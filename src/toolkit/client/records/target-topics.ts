@@ -95,6 +95,7 @@ export async function settingsOf(
   type: keyof typeof RESOURCE_TYPES,
   names: readonly string[],
   configurationKeys: readonly string[],
+  onDenied?: () => void,
 ): Promise<Map<string, Map<string, string | null>>> {
   const exchange = { request: describeConfigsRequest, response: describeConfigsResponse };
   const resources = names.map((resourceName) => ({
@@ -105,6 +106,7 @@ export async function settingsOf(
   const { body } = await (type === 'broker'
     ? client.send(Number(names[0]), exchange, { body: { resources } })
     : client.retrying(() => client.sendToAny(exchange, { body: { resources } })));
+  if (body.results.some(({ errorCode }) => errorName(errorCode) === 'TOPIC_AUTHORIZATION_FAILED')) onDenied?.();
   return new Map(
     body.results.map(({ resourceName, configs }) => [
       resourceName,

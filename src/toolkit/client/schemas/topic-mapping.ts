@@ -9,9 +9,13 @@ export type MappingSession = RegistrySession & Partial<Pick<ClientSession, 'clie
 const SETTINGS = ['ottla.key.schema', 'ottla.key.message', 'ottla.value.schema', 'ottla.value.message'];
 
 /** Returns no schema for a topic that does not exist, or whose settings the caller may not describe. */
-export async function topicMapping({ client, permissions }: MappingSession, topic: string): Promise<PlainSchemas> {
+export async function topicMapping(
+  { client, permissions }: MappingSession,
+  topic: string,
+  onDenied?: () => void,
+): Promise<PlainSchemas> {
   if (client === undefined || permissions?.().allowsSilently('DESCRIBE_CONFIGS', 'TOPIC', topic) === false) return {};
-  return mappingIn((await settingsOf({ client }, 'topic', [topic], SETTINGS)).get(topic));
+  return mappingIn((await settingsOf({ client }, 'topic', [topic], SETTINGS, onDenied)).get(topic));
 }
 
 export function mappingIn(settings: ReadonlyMap<string, unknown> | undefined): PlainSchemas {

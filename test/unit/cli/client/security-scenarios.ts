@@ -23,7 +23,10 @@ export function securityScenarios(as: (login: string) => Cli): void {
     expect(await outputOf(admin('acls --principal carol'))).toBe(
       rows.map((row) => `User:carol\tALLOW\t${row}\tLITERAL\t*\n`).join(''),
     );
-    await outputOf(carol('produce orders a --sasl-mechanism SCRAM-SHA-512'));
+    expect(await carol('produce orders a --sasl-mechanism SCRAM-SHA-512')).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringContaining('Grant DescribeConfigs'),
+    });
     expect(await outputOf(carol('consume orders --from-beginning --max 1'))).toBe('a\n');
     for (const line of [
       'acls',
