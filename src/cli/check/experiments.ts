@@ -1,5 +1,5 @@
 /** Runs the experiments one by one. Each is judged before the next, whose replay could otherwise repair its loss. */
-import { counted } from '../../base/phrases.ts';
+import { counted, quoted } from '../../base/phrases.ts';
 import type { ChaosExperimentName, ChaosReport } from '../../toolkit/public/chaos.ts';
 import { failure, type Stage } from './failure.ts';
 import { crashAfterCommit, type Outcome, restartInstance, slowWrites, writeOutage } from './own-experiments.ts';
@@ -66,6 +66,15 @@ export async function runExperiments(trial: Trial, results: ExperimentResult[]):
   }
   const harm = delivery.guarantee === 'exactly-once' ? 'lost or repeated' : 'lost';
   if (!hasTopic) limits.push('Slow and failed writes could not be tried, so it may still lose records in those cases.');
+  for (const topic of delivery.from) {
+    if (trial.progress.cases.some(({ input }) => input.topic === topic)) continue;
+    limits.push(`--filter excluded every input of ${quoted(topic)}, so that topic was not checked.`);
+  }
+  if (delivery.to.length > 1) {
+    limits.push(
+      'A record counted if it reached any one of the output topics. If it must reach each, check them one by one.',
+    );
+  }
   const summary = `it ${harm} none of ${counted(trial.progress.arrivedCount, 'record')} in ${counted(named('met').length, 'experiment')}.`;
   return { verdict: 'PASS', cause: null, summary: [summary, ...limits].join(' '), timeline: [], remedy: null };
 }
@@ -100,7 +109,7 @@ async function runStage(
   // A fault can also harm the input that was written while the service recovered.
   if (trial.progress.hasGap) violation ??= await settle(trial, { hasCrashed: false });
   trial.pace!.isMeasuring = false;
-  trial.commitIntervalMs = (await trial.backend('stopChaos', { id })).commitIntervalMs;
+  trial.commitIntervalMs = (await trial.backend('stopChaos', { id })).commitIntervalMs ?? null;
   if (violation === null) return { state: isMet ? 'met' : 'missed', ...texts, finding: null };
   return { state: 'failed', ...texts, finding: await failure(trial, name, violation) };
 }
@@ -119,11 +128,11 @@ async function directed(trial: Trial, id: string): Promise<Outcome> {
       });
     }
     report = await backend('describeChaos', { id });
-    trial.commitIntervalMs = report.commitIntervalMs;
-    return report.experiments[0]!.state !== 'pending';
+    trial.commitIntervalMs = report.commitIntervalMs ?? null;
+    return report.experiments![0]!.state !== 'pending';
   });
   // An experiment that is still pending must not strike while its outcome is judged.
-  if (report.experiments[0]!.state === 'pending') report = await backend('stopChaos', { id });
-  const { state, description } = report.experiments[0]!;
+  if (report.experiments![0]!.state === 'pending') report = await backend('stopChaos', { id });
+  const { state, description } = report.experiments![0]!;
   return { isMet: state === 'met', description };
 }

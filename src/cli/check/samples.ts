@@ -62,11 +62,11 @@ function withId(sample: EncodedRecord, id: string, flags: Flags): EncodedRecord 
     headers.push([flags.idHeader, Buffer.from(id)]);
   }
   const path = /^value\.([\w.]+)$/.exec(flags.id ?? '')?.[1]?.split('.');
-  const { value } = sample;
+  const value = filled(sample.value);
   return {
     key,
     headers,
-    value: path && value?.includes(PLACEHOLDER) === false ? withField(value, path, id) : filled(value),
+    value: path && value ? withField(value, path, id) : value,
   };
 }
 
@@ -83,6 +83,8 @@ function withField(value: Buffer, path: readonly string[], id: string): Buffer {
   const field = path.at(-1)!;
   if (!(parent instanceof Map && parent.has(field))) return value;
   const old = parent.get(field);
+  // The field had a placeholder.
+  if (printExactJson(old!).includes(id)) return value;
   // A service may parse a UUID, so it stays one.
   const prefix = typeof old === 'string' && /^\w{8}(-\w{4}){3}-\w{12}$/.test(old) ? old.slice(0, -id.length) : '';
   parent.set(field, old instanceof JsonNumber ? new JsonNumber(id) : prefix + id);

@@ -45,6 +45,11 @@ describe.skipIf(process.platform !== 'linux').concurrent('ottla check', { timeou
     ['slow', 'orders paid --id-header id', /commit-overtakes-output \(met\)/],
     ['fragile', 'orders paid --input samples.jsonl --id value.id --filter value.kind=="pay"', /was restarted/],
     ['avro', 'orders paid --schema orders-value=order.avsc --schema orders-key=key.avsc --id value.id', /in 8 exp/],
+    [
+      'plain',
+      'orders,refunds paid audit --filter topic=="orders" --id value.id --value {"id":"a","note":"{id}"}',
+      /^PASS.*every input of "refunds".*any one of the output topics/,
+    ],
     ['detour', 'orders paid --topic retry:1 --no-registry', /^PASS/],
     ['file', 'orders --ids-command cat+ids', /commit-overtakes-output \(not tried\)/],
   ] as const)('passes: %s, %s', async ([habit, flags, text], context) => {
