@@ -55,7 +55,7 @@ export function ChaosSection(): JSX.Element {
                 {run?.state === 'running' ? 'Stop chaos' : 'Start chaos'}
               </button>
             </div>
-            {run !== null && run.experiments.length > 0 && (
+            {run?.experiments !== undefined && run.experiments.length > 0 && (
               <Table
                 label="Experiments"
                 columns={EXPERIMENT_COLUMNS}

@@ -90,7 +90,7 @@ function earlierIntervalMs(runs: readonly ChaosReport[], { settings }: ChaosRun)
   if (last === undefined) return null;
   const differs = (key: 'clientId' | 'group' | 'topic'): boolean =>
     last[key] !== null && settings[key] !== null && last[key] !== settings[key];
-  return differs('clientId') || differs('group') || differs('topic') ? null : last.commitIntervalMs;
+  return differs('clientId') || differs('group') || differs('topic') ? null : (last.commitIntervalMs ?? null);
 }
 
 export async function startChaos(

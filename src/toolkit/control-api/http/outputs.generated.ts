@@ -1331,8 +1331,6 @@ export const TYPES = {
       'startTime',
       'faultCount',
       'faults',
-      'experiments',
-      'commitIntervalMs',
     ],
   },
   ChaosStatus: {
