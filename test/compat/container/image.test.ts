@@ -35,7 +35,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the image', toolchain)
     const name = await engine.start(['--network=none', '--no-healthcheck', ...flags], args);
     const log = await until(
       () => engine.logs(name),
-      (text) => text.includes(awaited) || /^(ottla|\w*[eE]rror): (?!using )/m.test(text),
+      (text) => text.includes(awaited) || /^(ottla|\w*[eE]rror): (?!using |warning: )/m.test(text),
     );
     expect(log).toContain(awaited);
     const exec = (...command: string[]) => engine.docker(['exec', name, ...command]);
