@@ -14,7 +14,7 @@ test("a rule's types offer exactly the broker's names, and accept any string", a
   const program = `
     import type { FaultRule } from ${JSON.stringify(join(repositoryPath, 'src/toolkit/public/faults.ts'))};
     type Offered<Name> = Name extends string ? ('anything' extends Name ? never : Name) : never;
-    export const apis: Record<Offered<FaultRule['api']>, 1> = ${keys(apis)};
+    export const apis: Record<Offered<FaultRule['api']>, 1> = ${keys([...apis, 'SchemaRegistry'])};
     export const errors: Record<Offered<FaultRule['error']>, 1> = ${keys(errorNames)};
     export const neitherIsEmpty = [apis.Produce, errors.NOT_ENOUGH_REPLICAS];
     export const fromVariable = (name: string): FaultRule => ({ api: name, error: name });`;
