@@ -41,6 +41,7 @@ const DEAD_LETTER_GROUP_SETTINGS = ['errors.deadletterqueue.topic.name', 'errors
 
 /** For these kinds, the application is a more likely cause than the setting. */
 const ADVICE_WITH_SETTING: Partial<Record<KafkaEvent['kind'], string>> = {
+  'schema-warning': 'Correct the schema before you generate code from it.',
   'old-client': 'Upgrade the client, or remove the broker version to which it is pinned.',
   'consumer-blocked': 'Restart the producer with the same transactional.id, or abort its transaction.',
   'lock-expired': 'Acknowledge records sooner, or renew their locks.',
