@@ -41,7 +41,6 @@ const DEAD_LETTER_GROUP_SETTINGS = ['errors.deadletterqueue.topic.name', 'errors
 
 /** For these kinds, the application is a more likely cause than the setting. */
 const ADVICE_WITH_SETTING: Partial<Record<KafkaEvent['kind'], string>> = {
-  'schema-warning': 'Correct the schema before you generate code from it.',
   'old-client': 'Upgrade the client, or remove the broker version to which it is pinned.',
   'consumer-blocked': 'Restart the producer with the same transactional.id, or abort its transaction.',
   'lock-expired': 'Acknowledge records sooner, or renew their locks.',
@@ -97,6 +96,8 @@ function adviceOf({ kind, error, details }: KafkaEvent): string | undefined {
       return 'Remove the cause that the message names. Records that are already archived are not written later.';
     case 'schema-rejected':
       return "Change the schema as the message says, or change the subject's compatibility level.";
+    case 'schema-warning':
+      return 'Correct the schema before you generate code from it.';
     case 'partitions-unassigned':
       return 'Restart the consumers, or create the topic and its partitions before they start.';
     case 'login-denied':
