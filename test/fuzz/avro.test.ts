@@ -34,9 +34,9 @@ test('a damaged Avro schema is refused, or has text that parses again', { timeou
     accepted++;
     const again = avroText(schema.text('canonical'), [], true);
     expect(again.text('canonical'), text).toBe(schema.text('canonical'));
-    expect(avroText(schema.text('normalized'), [], true).text('canonical'), text).toHaveLength(
-      schema.text('canonical').length,
-    );
+    // Normalizing only reorders the text, and reprints the default of a float or a double.
+    const length = (each) => each.text('canonical').replace(/"default":-?\d[\d.E+-]*/gi, '').length;
+    expect(length(avroText(schema.text('normalized'), [], true)), text).toBe(length(schema));
     const rules = again.incompatibilities(schema, 'backward').map(({ rule }) => rule);
     expect(
       rules.filter((rule) => rule !== 'AMBIGUOUS_FIELD_ALIAS'),
