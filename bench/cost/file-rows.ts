@@ -240,6 +240,36 @@ const snapshots = rowsOf(
   },
 );
 
+const projects = rowsOf(
+  { entry: '--project', run: () => ({ args: [...START, '--project', FILE] }) },
+  { ...tooLarge(1), limit: /1 MiB/ },
+  { shape: 'many variables', usual: 5000, content: (size) => `env:\n${times(size, (i) => `  V${i}: a\n`)}` },
+  {
+    shape: 'many aliases',
+    pastLimit: 1001,
+    limit: /limited to 1000 uses/,
+    content: (size) => `x-a: &a b\nenv:\n${times(size, (i) => `  V${i}: *a\n`)}`,
+  },
+);
+
+const schemaExports = rowsOf(
+  { entry: '--schema-export', run: () => ({ args: [...START, '--schema-export', FILE] }) },
+  tooLarge(64),
+  {
+    shape: 'many invalid versions',
+    usual: 190_000,
+    pastLimit: 2_000_001,
+    limit: /2000000 values.*limit/,
+    diagnosis: /versions\[0\]/,
+    content: (size) => `{"ottlaSchemaExport":1,"versions":[${times(size, () => '{}', ',')}]}`,
+  },
+);
+
+const samples = rowsOf(
+  { entry: '--input', run: () => ({ args: ['check', 'a', 'b', '--input', FILE, '--', 'false'] }) },
+  { shape: 'many samples', pastLimit: 1001, limit: /1000 records/, content: (size) => '{"value":1}\n'.repeat(size) },
+);
+
 const managedOptions = rowsOf(
   { entry: '--options', run: () => ({ args: ['--managed', '--options', FILE] }) },
   { ...tooLarge(256), limit: /limited to 256 MiB/, quick: [] },
@@ -542,6 +572,9 @@ export const fileRows: readonly CostRow[] = [
   ...seeds,
   ...schemas,
   ...snapshots,
+  ...projects,
+  ...schemaExports,
+  ...samples,
   ...managedOptions,
   ...standardInput,
   ...security,

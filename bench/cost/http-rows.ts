@@ -44,6 +44,7 @@ const COVERED: readonly OperationName[] = [
   'topicStatistics',
   'listSchemas',
   'describeSchema',
+  'schemaExample',
   'registerSchema',
   'deleteSubject',
   'checkSchema',
