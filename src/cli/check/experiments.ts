@@ -3,6 +3,7 @@ import { counted, quoted } from '../../base/phrases.ts';
 import type { ChaosExperimentName, ChaosReport } from '../../toolkit/public/chaos.ts';
 import { failure, type Stage } from './failure.ts';
 import { crashAfterCommit, type Outcome, restartInstance, slowWrites, writeOutage } from './own-experiments.ts';
+import { survived } from './service.ts';
 import { settle } from './settle.ts';
 import type { Trial } from './trial.ts';
 import { type ExperimentResult, type Finding, Inconclusive } from './verdict.ts';
@@ -121,10 +122,9 @@ async function directed(trial: Trial, id: string): Promise<Outcome> {
     const { moment } = await backend('waitForCrash', { id, timeoutMs: 0 });
     if (moment !== null) {
       await trial.crash();
-      await backend('finishCrash', { id, number: moment.number }).catch(async (error: unknown) => {
-        // Chaos refuses a crash that closed no connection. This wait then reports the survivor.
-        await trial.until(() => !trial.hasOldConnection);
-        throw error;
+      await backend('finishCrash', { id, number: moment.number }).catch((error: unknown) => {
+        // Chaos refuses a crash that closed no connection. The survivor may disconnect before the trial notices it.
+        throw error instanceof Error && error.message.includes('survived crash') ? survived() : error;
       });
     }
     report = await backend('describeChaos', { id });
