@@ -3,6 +3,7 @@ package dev.ottla;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -201,6 +202,14 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     properties.put("key.deserializer", SERIALIZATION + "StringDeserializer");
     properties.put("value.deserializer", SERIALIZATION + "StringDeserializer");
     return properties;
+  }
+
+  /**
+   * Returns the text to show with a failed test: the last events since its start, and the faults that were never hit.
+   * If the broker does not respond, the text says so.
+   */
+  public String failureReport(Instant since) {
+    return FailureReport.of(this, since);
   }
 
   /** Returns the last 1,000 lines of the broker's log, or none after {@link #connect()}. */

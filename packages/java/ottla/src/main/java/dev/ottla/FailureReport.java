@@ -1,0 +1,46 @@
+package dev.ottla;
+
+import java.time.Instant;
+import java.util.List;
+
+/** Writes the text that a test framework adds to a failure. */
+final class FailureReport {
+  private static final int SHOWN_EVENTS = 50;
+
+  private FailureReport() {}
+
+  static String of(ControlApi broker, Instant since) {
+    // A test that has timed out leaves its thread interrupted, and needs the report most.
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      return events(broker, since) + unhitFaults(broker);
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private static String events(ControlApi broker, Instant since) {
+    try {
+      List<String> events =
+          broker.events(new EventQuery().since(since).limit(SHOWN_EVENTS)).stream().map(KafkaEvent::toString).toList();
+      return events.isEmpty()
+          ? "Ottla recorded no events during this test."
+          : "Ottla's last events during this test:\n  " + String.join("\n  ", events);
+    } catch (OttlaException e) {
+      return "Ottla's events are not available: " + e.getMessage();
+    }
+  }
+
+  private static String unhitFaults(ControlApi broker) {
+    try {
+      List<String> faults = broker.faults().stream().filter(fault -> fault.hits() == 0)
+          .map(fault -> JsonWriter.write(fault.rule()) + (fault.nearestMiss() == null ? "" : " " + fault.nearestMiss()))
+          .toList();
+      return faults.isEmpty() ? "" : "\nFaults that were never hit:\n  " + String.join("\n  ", faults);
+    } catch (OttlaException e) {
+      return "\nOttla's faults are not available (" + e.code() + ").";
+    }
+  }
+}
