@@ -176,6 +176,8 @@ export function parseCommandLine(
   args: readonly string[],
   version: string,
   environment: NodeJS.ProcessEnv = {},
+  // The manual's generator replaces this to read the definitions.
+  parse = (program: Command): unknown => program.parse(args, { from: 'user' }),
 ): CommandLine {
   let command: CommandLine = { kind: 'exit', code: 0 };
   let usageError = '';
@@ -331,7 +333,7 @@ export function parseCommandLine(
     else if (swallowed !== null) process.stderr.write(`warning: ${swallowed.message}\n`);
     // A mistyped command is detected before parsing, because the parser would report its options as unknown instead.
     if (!first.startsWith('-') && ![...COMMAND_NAMES, MEMBER_COMMAND].includes(first)) refuseMistypedArgument(first);
-    program.parse(args, { from: 'user' });
+    parse(program);
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { kind: 'exit', code: 0 };
