@@ -1,5 +1,7 @@
 // Turns a Markdown page into the steps that a reader would take. A code block that cannot be turned into a step is an error.
 
+import { readdirSync, readFileSync } from 'node:fs';
+
 export type Step =
   /** One line of an `sh` block, with its continuation lines. */
   | { readonly kind: 'command'; readonly text: string }
@@ -38,4 +40,26 @@ export function stepsOf(markdown: string): Step[] {
   }
   readProse(markdown.length);
   return steps;
+}
+
+const DOCS = new URL('../../docs/', import.meta.url);
+
+/** The text of each page that must begin with a task and an example, by its path in docs/. */
+export function guidePages(): Map<string, string> {
+  const paths = ['guides', 'testing'].flatMap((folder) =>
+    readdirSync(new URL(folder, DOCS)).map((name) => `${folder}/${name}`),
+  );
+  return new Map(
+    paths.filter((path) => path.endsWith('.md')).map((path) => [path, readFileSync(new URL(path, DOCS), 'utf8')]),
+  );
+}
+
+/** The steps of the first section that has code. A few sentences must come before them. */
+export function openingOf(markdown: string): Step[] {
+  const start = markdown.search(FENCED_BLOCK);
+  const words = markdown.slice(0, start).replace(/^#.*/gm, '').match(/\S+/g)?.length ?? 0;
+  if (start < 0 || words === 0 || words > 100)
+    throw new Error('Begin the page with a task of up to 100 words, and an example.');
+  const end = markdown.indexOf('\n## ', start);
+  return stepsOf(end < 0 ? markdown : markdown.slice(0, end));
 }

@@ -1,7 +1,7 @@
 // How a page becomes steps. test/compat/readme/ runs them.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { stepsOf } from '../support/page-steps.ts';
+import { guidePages, openingOf, stepsOf } from '../support/page-steps.ts';
 
 const block = (language: string, text: string) => `\n\n\`\`\`${language}\n${text}\n\`\`\`\n\n`;
 
@@ -42,4 +42,22 @@ test.each([
   'docs/migrate/migrating.md',
 ])('every code block of %s can be run', (page) => {
   expect(stepsOf(readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8'))).not.toEqual([]);
+});
+
+test.each([
+  ['no example', '# Title\n\nDo this.\n'],
+  ['no task', `# Title${block('sh', 'npm start')}`],
+  ['a late example', `${'word '.repeat(101)}${block('sh', 'npm start')}`],
+  ['only a fragment', `Do this:${block('ts', 'run();')}`],
+])('an opening with %s is an error', (_, page) => {
+  expect(() => openingOf(page)).toThrow(/Begin the page|Cannot run/);
+});
+
+test.each([...guidePages()])('%s begins with a task and an example that can be run', (_, text) => {
+  expect(openingOf(text)).not.toEqual([]);
+});
+
+test.each([...guidePages()])('every js block of %s is a whole program (mark a fragment as ts)', (_, text) => {
+  const programs = text.match(/(?<!\bas\s`[\w.-]+`:\s*)^```js\n.*?^```$/gms) ?? [];
+  expect(programs.filter((code) => !/^import /m.test(code) || !/\bport: /.test(code))).toEqual([]);
 });

@@ -18,6 +18,8 @@ const DEFAULT_PORT = 9092;
 const PORTS = /\b909[2-5]\b/g;
 /** A client command that ends its line, so that a flag can be appended. */
 const CLIENT_COMMAND = /^(echo [\w-]+ \| )?npx ottla [a-z]+( ([^;&|#']|'[^']*')*)?$/;
+/** A command that takes a free port by itself, or names a port that the reader replaces. */
+const HAS_PORT = /^npx ottla (check|run) | --port 909[2-5]\b/;
 const TIMEOUT_MS = 280_000;
 /** The first leader of a partition is random. An example that fails for one leader in three passes this many runs in under 1 % of cases. */
 const RUNS_WITH_RANDOM_LEADER = 12;
@@ -59,8 +61,9 @@ export class Reader {
     let command = this.#withFreePorts(text);
     if (/^(npm start\b|npx ottla --)/.test(command)) return this.#startOttla(command);
     if (/^kafka-server-start\.sh /.test(command)) return this.#startApacheKafka(command);
-    if (CLIENT_COMMAND.test(command)) command += ` --port ${this.#firstPort}`;
-    else if (/\bnpm (run )?start\b|(^|npx |[;&|] )ottla\b/.test(command)) {
+    const needsPort = !HAS_PORT.test(text);
+    if (needsPort && CLIENT_COMMAND.test(command)) command += ` --port ${this.#firstPort}`;
+    else if (needsPort && /\bnpm (run )?start\b|(^|npx |[;&|] )ottla\b/.test(command)) {
       throw new Error(`Cannot give a free port to "${text}".`);
     }
     const directoryFile = join(this.#scratchPath, 'directory');
