@@ -18,6 +18,7 @@ import { saveEphemeralClientFiles } from '../security-arguments.ts';
 import { loadStartConfig } from '../start-config.ts';
 import { startNode } from '../start-node.ts';
 import { readStartup, readStartupAcls } from '../startup-arguments.ts';
+import { withContainerVariables } from './container-variables.ts';
 
 const DEFAULT_HOST = '127.0.0.1';
 
@@ -44,7 +45,8 @@ export async function startFromOptions(
     const managed = await startWithProject(given, (merged) => startFromOptions(merged, { logLevel, logger }));
     return { ...managed, hasProject: true };
   }
-  const options = logLevel === null ? given : { ...given, config: { ...given.config, 'ottla.log.level': logLevel } };
+  const plain = withContainerVariables(given, logger);
+  const options = logLevel === null ? plain : { ...plain, config: { ...plain.config, 'ottla.log.level': logLevel } };
   const isEphemeral = options.ephemeral === true;
   if (isCluster(options)) return ofCluster(await startCluster(options, logger), isEphemeral, logger);
   const { node, security } = await startBroker(options, { logger, onFatal: () => process.exit(1) });

@@ -1,0 +1,281 @@
+package dev.ottla.testcontainers;
+
+import static dev.ottla.testcontainers.ContainerOnly.refusal;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.PortBinding;
+import dev.ottla.Ottla;
+import dev.ottla.OttlaException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.testcontainers.containers.ContainerLaunchException;
+import org.testcontainers.containers.Network;
+import org.testcontainers.containers.output.OutputFrame;
+import org.testcontainers.containers.wait.strategy.HostPortWaitStrategy;
+import org.testcontainers.images.RemoteDockerImage;
+import org.testcontainers.images.builder.Transferable;
+import org.testcontainers.kafka.KafkaContainer;
+import org.testcontainers.lifecycle.Startables;
+
+/**
+ * A {@link KafkaContainer} that runs Ottla as a child process, without Docker.
+ *
+ * <p>What needs a real container throws {@link UnsupportedOperationException}, at the latest in {@link #start()}. The
+ * class is final because the hooks of a subclass, such as {@code containerIsStarted}, would never be called.
+ */
+public final class OttlaContainer extends KafkaContainer {
+  /** The deprecated KafkaContainer serves clients on 9093, and the other two classes on 9092. */
+  private static final List<Integer> KAFKA_PORTS = List.of(9092, 9093);
+
+  private final ContainerOnly containerOnly = new ContainerOnly(this);
+  private final List<Consumer<Ottla.Builder>> options = new ArrayList<>();
+  private volatile BrokerOutput output = new BrokerOutput();
+  private volatile Ottla broker;
+
+  /** Describes one broker on a free port, with its data in memory. */
+  public OttlaContainer() {
+    // The superclass insists on this name. The image is never pulled.
+    super("apache/kafka");
+    setWaitStrategy(new HostPortWaitStrategy());
+    getEnvMap().clear();
+    addEnv("KAFKA_OTTLA_FAST_REJOIN_ENABLE", "true");
+    addEnv("KAFKA_OTTLA_FETCH_MAX_WAIT_MS", "500");
+  }
+
+  /** Sets start options, as in {@code withOptions(ottla -> ottla.brokers(3))}. They take precedence over variables. */
+  public OttlaContainer withOptions(Consumer<Ottla.Builder> customizer) {
+    options.add(customizer);
+    return this;
+  }
+
+  /** Returns the running broker, with its control API. */
+  public Ottla ottla() {
+    Ottla started = broker;
+    if (started == null) {
+      throw new IllegalStateException("The OttlaContainer is not started. Call start(), or use @Testcontainers and @Container.");
+    }
+    return started;
+  }
+
+  /** Returns the value for {@code schema.registry.url}. */
+  public String getSchemaRegistryUrl() {
+    String url = ottla().schemaRegistryUrl();
+    if (url == null) {
+      throw new IllegalStateException("The schema registry is off. Add withOptions(ottla -> ottla.schemaRegistry(true)).");
+    }
+    return url;
+  }
+
+  @Override
+  public synchronized void start() {
+    if (broker != null) {
+      return;
+    }
+    containerOnly.refuseChanges(this);
+    if (!(getWaitStrategy() instanceof HostPortWaitStrategy)) {
+      throw refusal("start() already waits until the broker serves. Another wait strategy");
+    }
+    getExposedPorts().forEach(OttlaContainer::requireKafkaPort);
+    Startables.deepStart(getDependencies()).join();
+    output = new BrokerOutput();
+    getLogConsumers().forEach(output::follow);
+    for (int attempt = 1; broker == null; attempt++) {
+      try {
+        broker = builder().start();
+      } catch (OttlaException e) {
+        if (attempt >= getStartupAttempts()) {
+          output.end();
+          throw new ContainerLaunchException(e.getMessage(), e);
+        }
+      }
+    }
+  }
+
+  private Ottla.Builder builder() {
+    Ottla.Builder builder = Ottla.builder().logTo(output::add);
+    // The broker translates the variables, with the code that its image uses.
+    getEnvMap().forEach((name, value) -> {
+      if (value != null && (name.startsWith("KAFKA_") || name.equals("CLUSTER_ID"))) {
+        builder.config(name, value);
+      }
+    });
+    if (getPortBindings().size() > 1) {
+      throw refusal("A second port binding");
+    }
+    getPortBindings().forEach(binding -> requireKafkaPort(PortBinding.parse(binding).getExposedPort().getPort()));
+    getBoundPortNumbers().forEach(builder::port);
+    options.forEach(customizer -> customizer.accept(builder));
+    return builder;
+  }
+
+  private static void requireKafkaPort(int port) {
+    if (!KAFKA_PORTS.contains(port)) {
+      throw refusal("Port " + port);
+    }
+  }
+
+  @Override
+  public synchronized void stop() {
+    if (broker != null) {
+      broker.close();
+      broker = null;
+      output.end();
+    }
+  }
+
+  @Override
+  public String getBootstrapServers() {
+    return ottla().bootstrapServers();
+  }
+
+  @Override
+  public String getHost() {
+    return broker == null ? "127.0.0.1" : firstAddress().getHost();
+  }
+
+  @Override
+  public Integer getMappedPort(int originalPort) {
+    requireKafkaPort(originalPort);
+    return firstAddress().getPort();
+  }
+
+  private URI firstAddress() {
+    return URI.create("//" + getBootstrapServers().split(",")[0]);
+  }
+
+  @Override
+  public boolean isRunning() {
+    Ottla started = broker;
+    return started != null && started.isRunning();
+  }
+
+  @Override
+  public boolean isCreated() {
+    return isRunning();
+  }
+
+  @Override
+  public String getLogs() {
+    return output.text();
+  }
+
+  @Override
+  public String getLogs(OutputFrame.OutputType... types) {
+    return types.length == 0 || List.of(types).contains(OutputFrame.OutputType.STDOUT) ? getLogs() : "";
+  }
+
+  @Override
+  public void followOutput(Consumer<OutputFrame> consumer) {
+    followOutput(consumer, OutputFrame.OutputType.STDOUT);
+  }
+
+  @Override
+  public void followOutput(Consumer<OutputFrame> consumer, OutputFrame.OutputType... types) {
+    if (ottla().isRunning() && List.of(types).contains(OutputFrame.OutputType.STDOUT)) {
+      output.follow(consumer);
+    }
+  }
+
+  /** Returns "ottla", although no image runs. Spring Boot needs a name for each service connection. */
+  @Override
+  public String getDockerImageName() {
+    return "ottla";
+  }
+
+  @Override
+  public String toString() {
+    return "OttlaContainer[" + (broker == null ? "not started" : getBootstrapServers()) + "]";
+  }
+
+  @Override
+  public OttlaContainer withEnv(String key, String value) {
+    addEnv(key, value);
+    return this;
+  }
+
+  @Override
+  public OttlaContainer withEnv(Map<String, String> env) {
+    env.forEach(this::addEnv);
+    return this;
+  }
+
+  @Override
+  public OttlaContainer withLogConsumer(Consumer<OutputFrame> consumer) {
+    super.withLogConsumer(consumer);
+    return this;
+  }
+
+  @Override
+  public OttlaContainer withStartupTimeout(Duration timeout) {
+    return withOptions(builder -> builder.startTimeout(timeout));
+  }
+
+  /** Has no effect, as on a machine that has not enabled reuse. The broker ends with the JVM. */
+  @Override
+  public OttlaContainer withReuse(boolean reusable) {
+    return this;
+  }
+
+  @Override
+  public OttlaContainer withNetwork(Network network) {
+    throw refusal("withNetwork");
+  }
+
+  @Override
+  public OttlaContainer withListener(String listener) {
+    throw refusal("withListener");
+  }
+
+  @Override
+  public OttlaContainer withListener(String listener, Supplier<String> advertisedListener) {
+    throw refusal("withListener");
+  }
+
+  @Override
+  public OttlaContainer withCopyToContainer(Transferable transferable, String containerPath) {
+    throw refusal("withCopyToContainer");
+  }
+
+  @Override
+  public RemoteDockerImage getImage() {
+    throw refusal("getImage");
+  }
+
+  @Override
+  public void setImage(Future<String> image) {
+    throw refusal("setImage");
+  }
+
+  @Override
+  public void setDockerImageName(String name) {
+    throw refusal("setDockerImageName");
+  }
+
+  @Override
+  @Deprecated
+  public String getTestHostIpAddress() {
+    throw refusal("getTestHostIpAddress");
+  }
+
+  @Override
+  public DockerClient getDockerClient() {
+    throw refusal("ottla() manages topics, records and faults. Using execInContainer or the Docker client");
+  }
+
+  @Override
+  public String getContainerId() {
+    throw refusal("Copying a file, or reading the container's ID or health,");
+  }
+
+  @Override
+  public InspectContainerResponse getContainerInfo() {
+    throw refusal("Reading the container's name or details");
+  }
+}
