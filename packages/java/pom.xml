@@ -19,6 +19,7 @@
     <module>ottla</module>
     <module>ottla-junit</module>
     <module>ottla-spring</module>
+    <module>ottla-testcontainers</module>
   </modules>
 
   <properties>

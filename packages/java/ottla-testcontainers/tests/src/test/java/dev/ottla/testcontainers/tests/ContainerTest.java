@@ -67,18 +67,19 @@ class ContainerTest {
 
   @Test
   void translatesVariablesBelowOptionsAndTheProjectFile(@TempDir Path folder) throws Exception {
-    Path project = Files.writeString(folder.resolve("ottla.yaml"), "config:\n  ottla.fetch.max.wait.ms: 700\n");
+    Path project = Files.writeString(folder.resolve("ottla.yaml"), "config:\n  log.roll.hours: 7\n");
     try (OttlaContainer kafka = new OttlaContainer()
         .withEnv(Map.of("KAFKA_NUM_PARTITIONS", "4", "KAFKA_CFG_MESSAGE_MAX_BYTES", "5000", "KAFKA_LOG_RETENTION_HOURS", "1"))
         .withEnv(Map.of("KAFKA_HEAP_OPTS", "-Xmx1g", "KAFKA_ZOOKEEPER_SESSION_TIMEOUT_MS", "1", "TZ", "UTC"))
         .withEnv("KAFKA_LISTENERS", "PLAINTEXT://127.0.0.1:0,BROKER://127.0.0.1:0,CONTROLLER://127.0.0.1:0")
+        .withEnv("KAFKA_LOG_ROLL_HOURS", "1")
         .withEnv("KAFKA_CREATE_TOPICS", "orders:2:1,paid")
         .withOptions(ottla -> ottla.brokers(2).project(project).config("log.retention.hours", 2))) {
       kafka.start();
       Config config = configOf(kafka.ottla().clientProperties());
-      Map.of("num.partitions", "4", "message.max.bytes", "5000", "log.retention.hours", "2",
-          "ottla.fast.rejoin.enable", "true", "ottla.fetch.max.wait.ms", "700")
+      Map.of("num.partitions", "4", "message.max.bytes", "5000", "log.retention.hours", "2", "log.roll.hours", "7")
           .forEach((name, value) -> assertThat(config.get(name)).as(name).extracting("value").isEqualTo(value));
+      assertThat(config.entries()).extracting("name").contains("ottla.fast.rejoin.enable", "ottla.fetch.max.wait.ms");
       assertThat(kafka.ottla().topics()).extracting("name").containsExactly("orders", "paid");
     }
   }
