@@ -33,8 +33,9 @@ function testUnless(what: string | null, title: string, body: (folder: string) =
 
 async function compile(checkout: string, classes: string, ...options: string[]): Promise<void> {
   const cwd = join(checkout, 'packages/java');
+  // The release has no ottla-testcontainers to compare with.
   const sources = readdirSync(cwd, { recursive: true, encoding: 'utf8' }).filter((path) =>
-    /src.main.*\.java$/.test(path),
+    /^(?!ottla-testcontainers).*src.main.*\.java$/.test(path),
   );
   await runOrThrow('javac', [`-J${QUICK}`, '-proc:none', '-encoding', 'UTF-8', '-d', classes, ...options, ...sources], {
     cwd,

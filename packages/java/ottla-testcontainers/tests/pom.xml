@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Tests the built jar as an application would use it. test/compat/packages/testcontainers.test.ts runs this project with each
+  Tests the built jar as an application would use it. test/compat/testcontainers/ottla-container.test.ts runs this project with each
   of its two profiles.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
