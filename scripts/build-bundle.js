@@ -25,7 +25,7 @@ const BUNDLED_DEPENDENCIES =
 
 /** A virtual module that exports the library, and what the loader needs. */
 const ENTRY = 'ottla-bundle';
-const LOADER_EXPORTS = ['runCommandLine', 'serveRealm', 'withDefaultV8Flags'];
+const LOADER_EXPORTS = ['runCommandLine', 'serveRealm', 'useKafka', 'vitestFixtures', 'withDefaultV8Flags'];
 
 /**
  * A plain re-export would load a function's part, so those outside the core are wrapped.
@@ -36,9 +36,13 @@ function entryPlugin(root) {
   const path = (name) => JSON.stringify(join(root, 'dist/src', name));
   const source = `import * as main from ${path('main.js')};
     import * as realms from ${path('local/caller-realm.js')};
+    import * as jest from ${path('local/fixtures/jest.js')};
+    import * as vitest from ${path('local/fixtures/vitest.js')};
     export * from ${path('index.js')};
     export { withDefaultV8Flags } from ${path('cli/v8-flags.js')};
     export const serveRealm = (library, realm) => realms.serveRealm(library, realm);
+    export const useKafka = (hooks, sandbox, options) => jest.useKafka(hooks, sandbox, options);
+    export const vitestFixtures = (options) => vitest.vitestFixtures(options);
     export const runCommandLine = (adaptStart) => main.runCommandLine(adaptStart);`;
   return { name: ENTRY, resolveId: (id) => (id === ENTRY ? id : null), load: (id) => (id === ENTRY ? source : null) };
 }

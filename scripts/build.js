@@ -104,7 +104,8 @@ async function build() {
     join(bundles, 'index.cjs'),
     `const ${library} = require('./load.cjs');\n\nmodule.exports = ${library};\n`,
   );
-  copyFileSync(join(root, 'scripts/index.d.cts'), join(bundles, 'index.d.cts'));
+  const entries = join(root, 'scripts/entries');
+  for (const name of readdirSync(entries)) copyFileSync(join(entries, name), join(bundles, name));
   writeFileSync(join(bundles, 'THIRD_PARTY_LICENSES'), licensesOf([...moduleIds, ...(await buildConsole())]));
   warmCodeCache(bundles);
   // The stamp gets the build's start time, so that a file edited during the build makes it stale.

@@ -14,7 +14,7 @@ const PARTS = {
     'cli/v8-flags',
     'toolkit/control-api/(backend|kdc/refusals|seeds/(seed-journal|load-seeds|startup-schemas))',
     'releases/emulation/emulated-release',
-    'toolkit/public/(?!chaos-handle|copied-record|definition|operations).*',
+    'toolkit/public/(?!chaos-handle|client-configs|copied-record|definition|operations).*',
     'npm/crc-32',
     'releases/old-clients/removed-versions',
     'security/(authorization/(acl-types|permissions)|tokens/delegation-tokens)',
@@ -57,6 +57,7 @@ const PARTS = {
   ],
   embedded: ['local/(embedded-start|start-options|checked-options|(acls|schemas)-option)'],
   project: ['local/project', 'cli/project-flags', 'npm/yaml'],
+  fixtures: ['local/fixtures', 'toolkit/public/client-configs'],
   sandbox: ['local/caller-realm'],
   terminal: ['cli/terminal-format'],
   disk: [

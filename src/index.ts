@@ -39,9 +39,9 @@ import { checkStartOptions, isCluster } from './local/start-options.ts';
 import type { Node } from './node/node.ts';
 import { localBackend } from './toolkit/control-api/backend.ts';
 import { connectTo } from './toolkit/control-api/remote/connect.ts';
+import { EmbeddedTestkit } from './toolkit/public/embedded.ts';
 import type { KerberosFiles } from './toolkit/public/kerberos.ts';
 import type { ConnectOptions, RemoteBroker } from './toolkit/public/remote.ts';
-import { Testkit } from './toolkit/public/testkit.ts';
 
 export type { LogSink } from './base/logger.ts';
 export { OttlaError, type OttlaErrorCode } from './base/ottla-error.ts';
@@ -52,6 +52,12 @@ export { ClusterError, StartError, WantedTopicError } from './node/public-errors
 export type { Operation as AclOperation, ResourceType as AclResourceType } from './security/authorization/acl-types.ts';
 export type { AuthorizationRequest, AuthorizerFunction } from './security/authorization/authorization-request.ts';
 export type * from './toolkit/public/chaos.ts';
+export type {
+  ClientConfigOptions,
+  KafkajsConfig,
+  PlatformaticConfig,
+  RdkafkaConfig,
+} from './toolkit/public/client-configs.ts';
 export type { ConnectedClient } from './toolkit/public/clients.ts';
 export type { BrokerStatus, ClusterStatus } from './toolkit/public/cluster.ts';
 export type * from './toolkit/public/configs.ts';
@@ -94,12 +100,15 @@ let newCluster: (cluster: LocalCluster) => Cluster;
  * A running Kafka broker in this process. Create one with {@link Broker.start}. Brokers are independent of each other,
  * so a process can run many of them.
  */
-export class Broker extends Testkit implements AsyncDisposable {
+export class Broker extends EmbeddedTestkit implements AsyncDisposable {
   readonly #node: Node;
   readonly #security: LocalSecurity;
 
   private constructor(node: Node, security: LocalSecurity) {
-    super(localBackend(() => node.testkit.cluster, 'owner'));
+    super(
+      localBackend(() => node.testkit.cluster, 'owner'),
+      security.flags?.sasl?.users,
+    );
     this.#node = node;
     this.#security = security;
   }
@@ -191,12 +200,15 @@ export class Broker extends Testkit implements AsyncDisposable {
  * (`OTTLA_NO_SUCH_BROKER`) or the cluster has been stopped (`OTTLA_NOT_RUNNING`). Calls for the same broker run one at
  * a time, in the order in which they were made.
  */
-export class Cluster extends Testkit implements AsyncDisposable {
+export class Cluster extends EmbeddedTestkit implements AsyncDisposable {
   readonly #cluster: LocalCluster;
 
   /** Use `Broker.start({ brokers })` to create a cluster. */
   private constructor(cluster: LocalCluster) {
-    super(localBackend(() => cluster.links, 'owner'));
+    super(
+      localBackend(() => cluster.links, 'owner'),
+      cluster.security.flags?.sasl?.users,
+    );
     this.#cluster = cluster;
   }
 
