@@ -9,6 +9,9 @@ export interface KafkaFixtures<Kafka = Broker> {
   kafka: Kafka;
   /** The same broker, for `test.beforeAll` and for fixtures that last for a whole file. */
   sharedKafka: Kafka;
+  /** These only declare the fixtures' scopes to Vitest's types. */
+  readonly $__file?: { sharedKafka: Kafka };
+  readonly $__test?: { kafka: Kafka };
 }
 
 /** Returns a `test` whose `kafka` fixture is a cluster with these options. */

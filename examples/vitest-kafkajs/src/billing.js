@@ -1,11 +1,10 @@
 // The application under test: it writes an invoice for each order, and sets unreadable orders aside.
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 
-export async function startBilling(bootstrapServers) {
-  const kafka = new Kafka({ clientId: 'billing', brokers: bootstrapServers.split(','), logLevel: logLevel.NOTHING });
+export async function startBilling(connection) {
+  const kafka = new Kafka({ ...connection, clientId: 'billing', logLevel: logLevel.NOTHING });
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
-  // Disconnecting waits for the fetch in flight, which takes 5 seconds by default.
-  const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
+  const consumer = kafka.consumer({ groupId: 'billing' });
 
   await producer.connect();
   await consumer.connect();

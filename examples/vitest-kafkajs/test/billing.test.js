@@ -1,36 +1,23 @@
-import { Broker } from 'ottla';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { kafkaTest } from 'ottla/vitest';
+import { expect } from 'vitest';
 import { startBilling } from '../src/billing.js';
 
 // A wait ends as soon as its condition holds, so a long limit costs nothing and suits a busy CI machine.
 const timeoutMs = 30_000;
 const order = (key, price, quantity = 1) => ({ key, value: { items: [{ price, quantity }] } });
 
-let kafka;
-let billing;
+// Before each test, a reset empties the topics and removes the faults. The application stays connected.
+const test = kafkaTest({ topics: [{ name: 'orders', partitions: 3 }, 'invoices', 'rejected-orders'] });
 
-beforeAll(async () => {
-  kafka = await Broker.start({
-    port: 0,
-    ephemeral: true,
-    topics: [{ name: 'orders', partitions: 3 }, { name: 'invoices' }, { name: 'rejected-orders' }],
-  });
-  billing = await startBilling(kafka.bootstrapServers);
-  await kafka.waitFor({ group: 'billing', members: 1, timeoutMs });
+test.beforeAll(async ({ sharedKafka }) => {
+  const billing = await startBilling(sharedKafka.kafkajsConfig());
+  return () => billing.stop();
 });
-
-afterAll(async () => {
-  await billing?.stop();
-  await kafka?.stop();
-});
-
-// A reset empties the topics and removes the faults. The application stays connected.
-beforeEach(() => kafka.reset());
 
 // Work that is still in progress would otherwise write its output during the next test.
-afterEach(() => kafka.waitFor({ group: 'billing', lag: 0, timeoutMs }));
+test.afterEach(({ kafka }) => kafka.waitFor({ group: 'billing', lag: 0, timeoutMs }));
 
-test('an order gets an invoice', async () => {
+test('an order gets an invoice', async ({ kafka }) => {
   await kafka.produce('orders', [order('order-1', 4, 3)]);
 
   const [invoice] = await kafka.records('invoices', { atLeast: 1, timeoutMs });
@@ -38,7 +25,7 @@ test('an order gets an invoice', async () => {
   expect(invoice.json()).toEqual({ total: 12 });
 });
 
-test('an unreadable order is rejected and gets no invoice', async () => {
+test('an unreadable order is rejected and gets no invoice', async ({ kafka }) => {
   await kafka.produce('orders', [{ key: 'order-2', value: 'not JSON' }]);
 
   // With a lag of 0, the application has handled every order. That is how to test that something does not happen.
@@ -49,7 +36,7 @@ test('an unreadable order is rejected and gets no invoice', async () => {
   expect(rejected.headers).toEqual({ error: 'SyntaxError' });
 });
 
-test('an invoice is written once although the broker refuses it at first', async () => {
+test('an invoice is written once although the broker refuses it at first', async ({ kafka }) => {
   const fault = await kafka.fault({ api: 'Produce', topic: 'invoices', error: 'NOT_ENOUGH_REPLICAS' });
   await kafka.produce('orders', [order('order-3', 5)]);
 

@@ -1,0 +1,4 @@
+topics:
+  - name: declared
+config:
+  ottla.fetch.max.wait.ms: 123

@@ -1,0 +1,65 @@
+// Both runners run these. `withKafka(options)` returns a `test` that passes the broker to its function.
+module.exports = ({ describe, expect, timers, withKafka }) => {
+  describe('a broker', () => {
+    const test = withKafka({ topics: [{ name: 'orders', records: [{ value: 'seed' }] }] });
+    let address;
+    for (const name of ['is clean at first', 'is reused and reset under fake timers']) {
+      test(name, async (kafka) => {
+        address ??= kafka.bootstrapServers;
+        expect(kafka.kafkajsConfig()).toStrictEqual({ brokers: [address] });
+        expect((await kafka.records('orders')).map((record) => record.text())).toStrictEqual(['seed']);
+        expect(await kafka.faults()).toEqual([]);
+        await kafka.createTopic('extra');
+        await kafka.produce('orders', [{ value: 'left' }]);
+        await kafka.fault({ api: 'Fetch', error: 'NOT_LEADER_OR_FOLLOWER' });
+        timers.useFakeTimers();
+      });
+    }
+    test('fails with a report', async (kafka) => {
+      await kafka.createTopic('evidence');
+      await kafka.fault({ api: 'Produce', topic: 'orders', error: 'NOT_ENOUGH_REPLICAS' });
+      expect('found').toBe('wanted');
+    });
+  });
+
+  describe('a cluster', () => {
+    const test = withKafka({ brokers: 3, topics: [{ name: 'orders', replicas: 3 }] });
+    let address;
+    test('is left broken', async (kafka) => {
+      address = kafka.bootstrapServers;
+      await kafka.chaos({ seed: 1 });
+      await kafka.kill(1);
+      await kafka.pause(2);
+    });
+    test('has recovered', async (kafka) => {
+      expect(kafka.bootstrapServers).toBe(address);
+      expect((await kafka.topic('orders')).partitions[0].isr).toHaveLength(3);
+      await Promise.all(kafka.nodeIds.map((id) => kafka.kill(id)));
+    });
+    test('has recovered from the loss of every broker', async (kafka) => {
+      timers.useRealTimers();
+      expect(kafka.bootstrapServers).toBe(address);
+      await kafka.produce('orders', [{ value: 'a' }]);
+    });
+  });
+
+  describe('a project file', () => {
+    // Kerberos needs a temporary directory, which must be gone after the run.
+    const test = withKafka({ project: 'cases/ottla.yaml', kerberos: true, users: [{ username: 'a', password: 'b' }] });
+    test('wins over the defaults', async (kafka) => {
+      await kafka.topic('declared');
+      const configs = Object.fromEntries((await kafka.brokerConfigs(1)).map(({ name, value }) => [name, value]));
+      expect(configs).toMatchObject({ 'ottla.fetch.max.wait.ms': '123', 'ottla.fast.rejoin.enable': 'true' });
+    });
+  });
+
+  describe('without a reset', () => {
+    const test = withKafka({ reset: false });
+    test('one test creates a topic', (kafka) => kafka.createTopic('kept'));
+    test('the next one finds it', (kafka) => kafka.topic('kept'));
+    test('wrong options are refused', () => {
+      expect(() => withKafka({ topic: 'a' })).toThrow("no option 'topic'");
+      expect(() => withKafka({ reset: { keep: [] } })).toThrow("no option 'keep'");
+    });
+  });
+};

@@ -1,0 +1,76 @@
+// Installs the packed tarball in copies of the Node.js examples, and runs them and the files in cases/ with their runners.
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
+
+const TIMEOUT_MS = 300_000;
+const inherited = Object.entries(process.env).filter(
+  ([name]) => !/^(npm_config_local_prefix$|VITEST|OTTLA_|KAFKA_)/.test(name),
+);
+let folder: ReturnType<typeof temporaryFolder>;
+
+const pathOf = (runner: string) => join(folder.path, 'examples', `${runner}-kafkajs`);
+const runIn = (runner: string, command: string) =>
+  runOrThrow('sh', ['-c', `exec 2>&1; ${command}`], {
+    cwd: pathOf(runner),
+    env: { ...Object.fromEntries(inherited), NO_COLOR: '1', TMPDIR: join(folder.path, 'tmp') },
+  });
+
+beforeAll(async () => {
+  folder = temporaryFolder('runners');
+  mkdirSync(join(folder.path, 'tmp'));
+  await runOrThrow('npm', ['pack', '--ignore-scripts', '--pack-destination', folder.path]);
+  for (const runner of ['vitest', 'jest']) {
+    const filter = (source: string) => !['node_modules', 'package-lock.json'].includes(basename(source));
+    cpSync(join(repositoryPath, 'examples', `${runner}-kafkajs`), pathOf(runner), { recursive: true, filter });
+    cpSync(join(import.meta.dirname, 'cases'), join(pathOf(runner), 'cases'), { recursive: true });
+    await runIn(runner, 'npm install --ignore-scripts --prefer-offline --no-audit --no-fund');
+  }
+}, TIMEOUT_MS);
+afterAll(() => folder.remove());
+
+describe('the fixtures in the packed package', { timeout: TIMEOUT_MS }, () => {
+  test.each([
+    ['vitest', 'jest', /Tests +3 passed \(3\)/],
+    ['jest', 'vitest', /Tests: +2 passed, 2 total/],
+  ])('the example for %s passes without %s', async (runner, other, summary) => {
+    expect(await runIn(runner, 'npm test -- .test.js')).toMatch(summary);
+    expect(readdirSync(join(pathOf(runner), 'node_modules'))).not.toContain(other);
+  });
+
+  const vitest = 'node_modules/vitest/vitest.mjs run vitest.spec --reporter=default --reporter=json';
+  const jest = '--experimental-vm-modules node_modules/jest/bin/jest.js cases/jest --json --testTimeout=60000';
+  test.each([
+    ['vitest', '--pool=forks', 15],
+    ['vitest', '--pool=threads --no-isolate', 15],
+    ['vitest', '--pool=vmThreads', 15],
+    ['jest', '--detectOpenHandles --injectGlobals=false', 11],
+  ])('%s %s resets, recovers, reports and cleans up', async (runner, flags, passed) => {
+    const file = join(pathOf(runner), 'results.json');
+    rmSync(file, { force: true });
+    const output = await runIn(
+      runner,
+      `node ${runner === 'jest' ? jest : vitest} ${flags} --outputFile=results.json; test $? = 1`,
+    );
+    const { testResults, numPassedTests } = JSON.parse(readFileSync(file, 'utf8'));
+    const failures = testResults
+      .flatMap(({ assertionResults }) => assertionResults)
+      .filter(({ status }) => status !== 'passed')
+      .map(({ title, failureMessages }) => [title, failureMessages.join('\n')]);
+    const report = /wanted.*Ottla events:.*topic-created: [^\n]*evidence.*NOT_ENOUGH_REPLICAS[^\n]*was never hit/s;
+    expect(failures, output).toEqual([
+      ['fails with a report', expect.stringMatching(report)],
+      ['is refused', expect.stringContaining('{ reset: false }')],
+    ]);
+    expect(numPassedTests, output).toBe(passed);
+    expect(output).toMatch(report);
+    expect(output).not.toMatch(/open handle|Unhandled|failed to run|Failed Suites/);
+    expect(readdirSync(join(folder.path, 'tmp')).filter((name) => name.startsWith('ottla'))).toEqual([]);
+  });
+
+  test('the types tell a broker from a cluster, and fit kafkajs', async () => {
+    const compiler = join(repositoryPath, 'node_modules/typescript/bin/tsc');
+    await runIn('vitest', `node "${compiler}" --module node16 --strict --skipLibCheck --noEmit cases/types.mts`);
+  });
+});
