@@ -8,7 +8,7 @@ const pooled = base.extend({ ottlaPool: bundle.vitestFixtures().ottlaPool });
 export function kafkaTest(options) {
   const { kafka, sharedKafka } = bundle.vitestFixtures(options);
   try {
-    return pooled.extend({ kafka, sharedKafka });
+    return pooled.extend({ sharedKafka, kafka });
   } catch (cause) {
     // Vitest refuses a file's fixture inside `describe`, which matters only to the tests that use it.
     const message = 'sharedKafka needs a kafkaTest() at the top level of the file.';

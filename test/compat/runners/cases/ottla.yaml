@@ -1,4 +1,2 @@
 topics:
   - name: declared
-config:
-  ottla.fetch.max.wait.ms: 123

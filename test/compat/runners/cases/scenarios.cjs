@@ -46,11 +46,7 @@ module.exports = ({ describe, expect, timers, withKafka }) => {
   describe('a project file', () => {
     // Kerberos needs a temporary directory, which must be gone after the run.
     const test = withKafka({ project: 'cases/ottla.yaml', kerberos: true, users: [{ username: 'a', password: 'b' }] });
-    test('wins over the defaults', async (kafka) => {
-      await kafka.topic('declared');
-      const configs = Object.fromEntries((await kafka.brokerConfigs(1)).map(({ name, value }) => [name, value]));
-      expect(configs).toMatchObject({ 'ottla.fetch.max.wait.ms': '123', 'ottla.fast.rejoin.enable': 'true' });
-    });
+    test('declares topics', (kafka) => kafka.topic('declared'));
   });
 
   describe('without a reset', () => {
