@@ -51,9 +51,13 @@ const JSON_LIMITS = { depthMax: 1000, valuesMax: 100_000 } as const;
 /** A shorter body is quick to parse, whatever its shape. */
 const UNCOUNTED_BYTES_MAX = 64 * 1024;
 const METHODS = ['GET', 'POST', 'PUT', 'DELETE'] as const;
+const APICURIO_PATH = /^\/apis\/(registry|ccompat)\b/;
+const APICURIO_REMEDY =
+  "Ottla does not serve Apicurio's API. Use Confluent's serializers, and set schema.registry.url to this address without a path.";
 
 /** Whether the path belongs to the registry, whatever the method. */
 export function isRegistryPath({ url = '' }: IncomingMessage): boolean {
+  if (APICURIO_PATH.test(url)) return true;
   return !isRoot(url) && !url.startsWith('/api/') && accessOf({ method: 'GET', url }) !== null;
 }
 
@@ -84,7 +88,8 @@ export class RegistryHandler implements ExchangeHandler {
     const access = accessOf(target);
     if (access === null) {
       const route = `${target.method} ${quoted(target.url.split('?', 1)[0]!)}`;
-      throw new RegistryError(404, `The schema registry has no route ${route}. GET /subjects lists the subjects.`);
+      const remedy = APICURIO_PATH.test(target.url) ? APICURIO_REMEDY : 'GET /subjects lists the subjects.';
+      throw new RegistryError(404, `The schema registry has no route ${route}. ${remedy}`);
     }
     const denial = denialOf(permissions, access);
     if (denial !== null) throw denial;

@@ -80,6 +80,16 @@ describe("the registry's HTTP", () => {
     expect(await garbage.closed).toMatch(/^HTTP\/1.1 400 .*"error_code":400/s);
   });
 
+  it.each([
+    'POST /apis/registry/v2/groups/default/artifacts',
+    'GET /apis/registry/v3/ids/globalIds/1',
+    'GET /apis/ccompat/v7/subjects',
+  ])("names the alternative to Apicurio's %s on both ports", async (route) => {
+    for (const target of [url, broker.schemaRegistryUrl]) {
+      expect(await call(target, route)).toMatchObject(failure(404, "Use Confluent's serializers"));
+    }
+  });
+
   it('limits concurrent calls', async () => {
     const stalled = Array.from({ length: REGISTRY_CALLS_MAX }, () =>
       rawConnection(url, rawRequest('POST /subjects/a', '{', 2)),
