@@ -5,6 +5,7 @@
  * typed getters. A test compares every field with the repository's copy of `configs.json` (Apache Kafka 4.4.0).
  */
 import { OttlaError } from '../base/ottla-error.ts';
+import { earlierMinimumHint } from './earlier-releases.ts';
 
 export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUBLE' | 'LIST' | 'CLASS' | 'PASSWORD';
 
@@ -89,6 +90,7 @@ export class ConfigError extends OttlaError {
 
   /** Builds the error for an invalid value. `reason` is a complete sentence. */
   static invalid(name: string, value: string | null, reason: string): ConfigError {
-    return new ConfigError(`${name} cannot be ${value === null ? 'null' : `"${value}"`}. ${reason}`);
+    const hint = earlierMinimumHint(name, value);
+    return new ConfigError(`${name} cannot be ${value === null ? 'null' : `"${value}"`}. ${reason}${hint}`);
   }
 }

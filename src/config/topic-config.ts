@@ -16,8 +16,9 @@ import { ConfigError, type ConfigTable, type ConfigType, findKey, type NamesOfTy
 import { defaultValue, type ParsedValue, parseConfig, type ValueByType } from './config-value.ts';
 import { type SubjectStrategy, strategyOf } from './definitions/schema-validation-configs.ts';
 import { allTopicConfigs, type TopicConfigName, topicConfigSynonyms } from './definitions/topic-configs.ts';
+import { emulationHint } from './earlier-releases.ts';
 import type { Profile } from './sources/developer-profile.ts';
-import { storedTopicKey } from './stored-topic-configs.ts';
+import { isRemovedTopicConfig, storedTopicKey } from './stored-topic-configs.ts';
 import { acceptsTieredTopics, assertTieredTopic } from './tiered-storage.ts';
 
 export type CompressionSetting = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
@@ -222,7 +223,7 @@ export function validateTopicConfigs(
     const configs = new Map(effectiveTopicConfigs(broker, kept));
     for (const name of overrides.keys()) {
       if (!kept.has(name) && findKey(table, name) === undefined)
-        return `${name} is not a topic config. Check its spelling.`;
+        return `${name} is not a topic config.${isRemovedTopicConfig(name) ? emulationHint('3.9') : ' Check its spelling.'}`;
     }
     for (const [name, configKey] of Object.entries(table)) {
       const text = overrides.get(name);

@@ -6,6 +6,7 @@
 import type { BrokerEvent } from '../../base/event-log.ts';
 import { type EventText, plain, text, unchecked } from '../../base/event-text.ts';
 import { clientPhrase, firstSentence } from '../../base/phrases.ts';
+import { EMULATION_HINT } from '../../config/earlier-releases.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { InputOf, MessageSchema, ValueOf } from '../../wire/schema.ts';
 import type { RequestContext } from '../handler.ts';
@@ -53,7 +54,9 @@ export function clientName({ clientId, connection }: Client): EventText {
 
 /** Ends a predicate with the error message that the client received, or else with the name of the error. */
 export function failureClause(error: ErrorName, reason: string | null | undefined): EventText {
-  return reason ? text`: ${unchecked(firstSentence(reason))}` : text` because of ${error}`;
+  if (!reason) return text` because of ${error}`;
+  const hint = EMULATION_HINT.exec(reason);
+  return text`: ${unchecked(firstSentence(reason) + (hint ? `. ${hint[0]}` : ''))}`;
 }
 
 export interface Rejection {
