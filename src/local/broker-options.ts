@@ -159,6 +159,7 @@ export interface BrokerOptions {
  *   picks a free port.
  * - `dataDir` has one subdirectory per broker.
  * - `config` applies to every broker, so it cannot contain per-broker settings such as `node.id` or `listeners`.
+ *   The exception is a `node.id` of 0, which numbers the brokers of an ephemeral cluster from 0.
  */
 export interface ClusterOptions extends Omit<BrokerOptions, 'metricsPort'> {
   /**

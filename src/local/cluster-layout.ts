@@ -54,8 +54,8 @@ export function controllerCount(brokers: number): number {
   return brokers < CONTROLLERS_MAX ? 1 : CONTROLLERS_MAX;
 }
 
-export function nodeIdsOf({ brokers }: Pick<ClusterLayout, 'brokers'>): number[] {
-  return Array.from({ length: brokers }, (_, index) => index + 1);
+export function nodeIdsOf({ brokers, firstId = 1 }: Pick<ClusterDirectoryOptions, 'brokers' | 'firstId'>): number[] {
+  return Array.from({ length: brokers }, (_, index) => index + firstId);
 }
 
 /**
@@ -167,6 +167,8 @@ export interface ClusterDirectoryOptions {
   readonly fileSystem: FileSystem;
   readonly path: string;
   readonly brokers: number;
+  /** The first broker's ID, which is 1 by default. It is not stored, so only an ephemeral cluster may set it. */
+  readonly firstId?: number | undefined;
   /** The ID for a new cluster, which is random if omitted. An existing cluster must have this ID. */
   readonly clusterId?: string | undefined;
   /** The release that a new cluster is formatted for. An existing cluster must have its metadata.version. */
@@ -371,11 +373,11 @@ interface StoredCluster extends ClusterLayout {
  * the larger cluster needs them. Added controllers join the quorum at startup.
  */
 async function clusterOf(options: ClusterDirectoryOptions, known: StoredCluster | null): Promise<StoredCluster> {
-  const { brokers, clusterId, freePorts, random } = options;
+  const { brokers, firstId = 1, clusterId, freePorts, random } = options;
   const controllers = [...(known?.controllers ?? [])];
   const ports = controllers.map(({ port }) => port);
   for (const port of await freePorts(controllerCount(brokers) - controllers.length, ports)) {
-    controllers.push({ nodeId: controllers.length + 1, port, directoryId: randomUuid(random) });
+    controllers.push({ nodeId: controllers.length + firstId, port, directoryId: randomUuid(random) });
   }
   return {
     clusterId: known?.clusterId ?? clusterId ?? randomUuid(random),

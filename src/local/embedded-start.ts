@@ -7,6 +7,7 @@ import { loadConfig } from '../node/settings/load-config.ts';
 import { reportRefusals } from '../toolkit/control-api/kdc/refusals.ts';
 import { aclsOption } from './acls-option.ts';
 import type { BrokerOptions, ClusterOptions } from './broker-options.ts';
+import { invalidOption } from './checked-options.ts';
 import { isFormatted } from './formatted-directory.ts';
 import { LocalCluster } from './local-cluster.ts';
 import { LocalSecurity, placeOfNode } from './local-security.ts';
@@ -82,13 +83,20 @@ export async function startBroker(
 export async function startCluster(options: ClusterOptions, logger?: Logger): Promise<LocalCluster> {
   const { brokers, port = 9092, host = '127.0.0.1', ephemeral, dataDir = './data', policies } = options;
   const directory = ephemeral === true ? null : dataDir;
-  const startup = await startupOf(options, { count: brokers, firstId: 1 }, directory === null ? [] : [directory]);
-  const settings = settingsOf(options);
+  const settings = new Map(settingsOf(options));
+  // Tests that were written for Kafka's or Spring's embedded cluster name broker 0.
+  const firstId = settings.get('node.id') === '0' ? 0 : 1;
+  if (firstId === 0) {
+    if (directory !== null) throw invalidOption("a cluster's IDs can start at 0 (node.id=0) only if it is ephemeral");
+    settings.delete('node.id');
+  }
+  const startup = await startupOf(options, { count: brokers, firstId }, directory === null ? [] : [directory]);
   const security = await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host] }));
   const clusterLogger = logger ?? loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS);
   const cluster = await security.closingOnFailure(() =>
     LocalCluster.start({
       brokers,
+      firstId,
       port,
       host,
       dataDir: directory,

@@ -50,6 +50,7 @@ import { OwnConnections } from './own-connections.ts';
 
 export interface LocalClusterOptions {
   readonly brokers: number;
+  readonly firstId?: number;
   /** The first broker's port; the others use the ports after it. With 0, each broker gets a free port. */
   readonly port: number;
   readonly host: string;
@@ -131,6 +132,7 @@ export class LocalCluster implements BrokerControl {
       fileSystem: dataDir === null ? new MemoryFileSystem() : new NodeFileSystem(),
       path: dataDir ?? 'cluster',
       brokers,
+      firstId: options.firstId,
       releaseVersion: options.releaseVersion,
       topics,
       freePorts: (count, except) => freePorts.take(count, [...ports, ...registryPorts, ...except]),
@@ -150,7 +152,7 @@ export class LocalCluster implements BrokerControl {
       for (const { nodeId, broker } of cluster.#members.values()) {
         if (broker.node !== null) cluster.#registryUrls.set(nodeId, broker.node.schemaRegistryUrl);
       }
-      const first = cluster.#members.get(1)!;
+      const first = cluster.#members.get(cluster.nodeIds[0]!)!;
       await createTopicsAt({ host: options.host, port: first.port }, topics, cluster.#configOf(first), {
         openSocket: cluster.#openSocket,
       });
@@ -286,7 +288,7 @@ export class LocalCluster implements BrokerControl {
     const { brokers, host, settings, security } = this.#options;
     const dataDir = this.#directory.memberPath(nodeId);
     const flags = memberSettings(this.#directory.layout, { nodeId, host, port, dataDir });
-    const registryPort = this.#registryPorts[nodeId - 1];
+    const registryPort = this.#registryPorts[this.nodeIds.indexOf(nodeId)];
     if (registryPort !== undefined) flags.set(REGISTRY_PORT, String(registryPort));
     return loadConfig({
       flags,
