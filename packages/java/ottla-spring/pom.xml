@@ -8,7 +8,7 @@
   </parent>
   <artifactId>ottla-spring</artifactId>
   <name>Ottla for Spring</name>
-  <description>@EmbeddedOttla, which replaces @EmbeddedKafka in Spring Boot 3 and 4.</description>
+  <description>@EmbeddedOttla, which replaces @EmbeddedKafka in Spring Boot 3.2 and later.</description>
 
   <properties>
     <module.name>dev.ottla.spring</module.name>
@@ -56,6 +56,12 @@
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <version>5.12.2</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <version>1.12.2</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

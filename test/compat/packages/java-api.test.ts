@@ -15,7 +15,13 @@ import { downloadJars, firstMissing, JAVA_REQUIREMENTS, suiteTitle } from '../..
 const RELEASE = '95cfd12';
 const QUICK = '-XX:TieredStopAtLevel=1';
 /** japicmp takes an annotation's new attribute for an abstract method. These have defaults, so released uses still compile. */
-const NEW_ATTRIBUTES = ['dev.ottla.junit.OttlaTest#project()', 'dev.ottla.spring.EmbeddedOttla#project()'];
+const NEW_ATTRIBUTES = [
+  'dev.ottla.junit.OttlaTest#project()',
+  ...`project zeroBasedIds reset resetSchemas keepTopics emulate releaseVersion host dataDir from tls users
+    kerberos acl schemaRegistry schemaDir schemaExport registryPort metricsPort logLevel startTimeout customizers`
+    .split(/\s+/)
+    .map((name) => `dev.ottla.spring.EmbeddedOttla#${name}()`),
+];
 const noJava = await firstMissing(JAVA_REQUIREMENTS);
 const noRelease = (await run('git', ['cat-file', '-e', RELEASE])).exitCode === 0 ? null : `commit ${RELEASE}`;
 

@@ -18,11 +18,19 @@ describe.skipIf(missing !== null)(title, { timeout: TIMEOUT_MS }, () => {
     maven = await builtMaven();
   }, TIMEOUT_MS);
 
+  function copyOf(project: string): ReturnType<typeof temporaryFolder> {
+    const folder = temporaryFolder('spring');
+    cpSync(join(repositoryPath, project), folder.path, {
+      recursive: true,
+      filter: (file) => basename(file) !== 'target',
+    });
+    return folder;
+  }
+
   /** Returns the number of tests that passed, and the names of the jars on their class path. */
   async function mavenTest(project: string, ...args: string[]): Promise<{ passed: number; jars: string[] }> {
-    const { path, remove } = temporaryFolder('spring');
+    const { path, remove } = copyOf(project);
     try {
-      cpSync(join(repositoryPath, project), path, { recursive: true, filter: (file) => basename(file) !== 'target' });
       const printed = await maven(path, ['test', '-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC', ...args]);
       const reports = join(path, 'target', 'surefire-reports');
       const report = readdirSync(reports).find((name) => name.endsWith('.xml'))!;
@@ -38,10 +46,20 @@ describe.skipIf(missing !== null)(title, { timeout: TIMEOUT_MS }, () => {
 
   test.for([3, 4])("passes its tests on Spring Boot %i, without Kafka's server", async (major) => {
     const { passed, jars } = await mavenTest('packages/java/ottla-spring/tests', `-Pboot${major}`);
-    expect(passed).toBeGreaterThanOrEqual(30);
+    expect(passed).toBeGreaterThanOrEqual(42);
     expect(jars).toContainEqual(expect.stringMatching(`^spring-boot-${major}\\.`));
     expect(jars).toContainEqual(expect.stringMatching(`^spring-kafka-test-${major}\\.`));
     expect(jars.filter((jar) => /^(kafka_|kafka-server|scala)/.test(jar))).toEqual([]);
+  });
+
+  test('names the version that it needs on Spring Boot 3.0', async ({ onTestFinished }) => {
+    const { path, remove } = copyOf('packages/java/ottla-spring/tests');
+    onTestFinished(remove);
+    await maven(path, ['test-compile', '-Pboot3']);
+    const old = ['-Pboot3', '-Dboot.version=3.0.13', '-Dconnections.version=3.5.16'];
+    const printed = await maven(path, ['surefire:test', ...old, '-Dtest=ResetTest', '-Dmaven.test.failure.ignore']);
+    expect(printed).toContain('Spring Boot 3.2 or later');
+    expect(printed).not.toContain('IncompatibleClassChangeError');
   });
 
   test('examples/spring-boot passes', async () => {

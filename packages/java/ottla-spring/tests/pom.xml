@@ -13,6 +13,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <ottla.repository>${project.baseUri}../../../../dist/packages/maven</ottla.repository>
+    <!-- Spring Boot 3.0 has no service connections, so its run sets another version. -->
+    <connections.version>${boot.version}</connections.version>
   </properties>
 
   <repositories>
@@ -57,6 +59,18 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.ottla</groupId>
+      <artifactId>ottla-junit</artifactId>
+      <version>0.1.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-testcontainers</artifactId>
+      <version>${connections.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>

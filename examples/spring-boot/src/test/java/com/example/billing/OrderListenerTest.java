@@ -10,7 +10,6 @@ import dev.ottla.spring.EmbeddedOttla;
 import java.time.Duration;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -19,16 +18,11 @@ import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.utils.KafkaTestUtils;
 
 @SpringBootTest
-@EmbeddedOttla(topics = {"orders", "invoices"})
+@EmbeddedOttla(topics = {"orders", "invoices"}, reset = true)
 class OrderListenerTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @Autowired Ottla kafka;
-
-  @BeforeEach
-  void emptyTheTopics() {
-    kafka.reset();
-  }
 
   @Test
   void billsAnOrder() {

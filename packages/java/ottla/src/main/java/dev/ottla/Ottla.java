@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import dev.ottla.internal.SpringMistakes;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -444,6 +445,7 @@ public final class Ottla extends ControlApi implements AutoCloseable {
      * @throws OttlaException with the cause and the broker's last log lines
      */
     public Ottla start() {
+      SpringMistakes.checkCallers();
       return start(Installation.find());
     }
 

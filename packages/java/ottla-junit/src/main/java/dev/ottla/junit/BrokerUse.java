@@ -6,6 +6,7 @@ import dev.ottla.Ottla;
 import dev.ottla.OttlaException;
 import dev.ottla.ResetOptions;
 import dev.ottla.TopicSummary;
+import dev.ottla.internal.ClusterRecovery;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +31,10 @@ final class BrokerUse {
       broker.topics().forEach(topic -> lastingTopics.add(topic.name()));
     }
     this.start = Instant.now();
+  }
+
+  Ottla broker() {
+    return broker;
   }
 
   /** Describes what has happened in the broker during this use. */

@@ -31,6 +31,7 @@ final class OttlaExtension
   @Override
   public void beforeEach(ExtensionContext context) {
     begin(context);
+    SpringCheck.check(context, context.getStore(NAMESPACE).get(context.getUniqueId(), BrokerUse.class).broker());
   }
 
   @Override

@@ -10,12 +10,15 @@ import java.util.Properties;
 import java.util.function.UnaryOperator;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
+import org.springframework.util.Assert;
 
 /** Starts the broker that an {@link EmbeddedOttla} annotation describes. */
 final class AnnotatedBroker {
   private AnnotatedBroker() {}
 
   static EmbeddedOttlaBroker start(EmbeddedOttla annotation, UnaryOperator<String> placeholders) {
+    Assert.isTrue(annotation.reset() || !annotation.resetSchemas() && annotation.keepTopics().length == 0,
+        "resetSchemas and keepTopics of @EmbeddedOttla need reset = true.");
     String[] topics = Arrays.stream(annotation.topics()).map(placeholders).toArray(String[]::new);
     EmbeddedOttlaBroker broker = new EmbeddedOttlaBroker(annotation.count(), annotation.partitions(), topics);
     if (!annotation.project().isBlank()) {
@@ -34,17 +37,18 @@ final class AnnotatedBroker {
     if (!annotation.bootstrapServersProperty().isBlank()) {
       broker.brokerListProperty(annotation.bootstrapServersProperty());
     }
+    new StartOptions(broker, placeholders).apply(annotation);
     broker.adminTimeout(annotation.adminTimeout()).afterPropertiesSet();
     return broker;
   }
 
-  private static Map<String, String> fromFile(String location, UnaryOperator<String> placeholders) {
+  static Map<String, String> fromFile(String location, UnaryOperator<String> placeholders) {
     try {
       Properties properties = PropertiesLoaderUtils.loadProperties(new DefaultResourceLoader().getResource(location));
       return toMap(properties, placeholders);
     } catch (IOException | IllegalArgumentException e) {
       throw new IllegalStateException(
-          "Cannot read brokerPropertiesLocation \"" + location + "\" of @EmbeddedOttla: " + e.getMessage(), e);
+          "Cannot read brokerPropertiesLocation \"" + location + "\": " + e.getMessage(), e);
     }
   }
 

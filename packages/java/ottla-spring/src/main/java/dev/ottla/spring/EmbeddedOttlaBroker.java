@@ -44,6 +44,7 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
   private final Set<String> topics = new CopyOnWriteArraySet<>();
   private final Map<String, String> properties = new HashMap<>();
   private int[] ports;
+  private volatile java.util.function.Consumer<Ottla.Builder> options;
   private volatile Path project;
   private String brokerListProperty = BOOTSTRAP_SERVERS_PROPERTY;
   private volatile Duration adminTimeout = Duration.ofSeconds(DEFAULT_ADMIN_TIMEOUT);
@@ -64,6 +65,12 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
   /** Reads an ottla.yaml file. A count of 1 and 2 partitions are Spring's defaults, and leave the choice to the file. */
   public EmbeddedOttlaBroker project(Path file) {
     project = file;
+    return this;
+  }
+
+  /** Sets any other start option, as in {@code customize(builder -> builder.emulate("3.9"))}. */
+  public synchronized EmbeddedOttlaBroker customize(java.util.function.Consumer<Ottla.Builder> customizer) {
+    options = options == null ? customizer : options.andThen(customizer);
     return this;
   }
 
@@ -117,8 +124,8 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
         properties.putIfAbsent("num.partitions", String.valueOf(partitions));
       }
       BrokerSettings settings = BrokerSettings.of(properties, ports);
-      running = RunningBrokers.start(count, settings, topics.stream().map(this::startupTopic).toList(), project);
-      if (project != null) {
+      running = RunningBrokers.start(count, settings, topics.stream().map(this::startupTopic).toList(), project, options);
+      if (isCustomized()) {
         ottla().topics().stream().filter(topic -> !topic.name().startsWith("_")).forEach(topic -> topics.add(topic.name()));
       }
       System.getProperties().putAll(addressProperties());
@@ -232,6 +239,10 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
     Subscription.start(consumer, List.of(names), seekToEnd);
   }
 
+  boolean isStarted() {
+    return running != null;
+  }
+
   synchronized Map<String, Object> addressProperties() {
     Map<String, Object> addresses = new HashMap<>();
     addresses.put(SPRING_EMBEDDED_KAFKA_BROKERS, getBrokersAsString());
@@ -244,11 +255,15 @@ public final class EmbeddedOttlaBroker implements EmbeddedKafkaBroker {
     return addresses;
   }
 
-  /** Returns the TLS and login settings that a project file calls for. */
+  /** Returns the TLS and login settings that a project file or the start options call for. */
   Map<String, Object> securityProperties() {
-    Map<String, Object> security = project == null ? new HashMap<>() : ottla().clientProperties();
+    Map<String, Object> security = isCustomized() ? ottla().clientProperties() : new HashMap<>();
     security.remove(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG);
     return security;
+  }
+
+  private boolean isCustomized() {
+    return project != null || options != null;
   }
 
   private boolean setsPartitions() {

@@ -15,17 +15,25 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
+import org.springframework.test.context.TestExecutionListeners;
 
 /** Adds the broker to the application context of a test. Spring finds this class in META-INF/spring.factories. */
 final class EmbeddedOttlaContextCustomizerFactory implements ContextCustomizerFactory {
-  private static final String OTTLA_BEAN_NAME = "embeddedOttla";
+  static final String OTTLA_BEAN_NAME = "embeddedOttla";
   private static final String CLIENT_PREFIX = "spring.kafka.properties.";
 
   @Override
   public ContextCustomizer createContextCustomizer(Class<?> testClass, List<ContextConfigurationAttributes> unused) {
     EmbeddedOttla annotation = TestContextAnnotationUtils.findMergedAnnotation(testClass, EmbeddedOttla.class);
     if (annotation == null) {
-      return null;
+      boolean isGlobal = GlobalBroker.get() != null && !TestContextAnnotationUtils.hasAnnotation(testClass, EmbeddedKafka.class);
+      return isGlobal ? new GlobalCustomizer() : null;
+    }
+    SpringKafkaVersion.check();
+    TestExecutionListeners listeners = TestContextAnnotationUtils.findMergedAnnotation(testClass, TestExecutionListeners.class);
+    if (annotation.reset() && listeners != null && listeners.mergeMode() == TestExecutionListeners.MergeMode.REPLACE_DEFAULTS) {
+      throw new IllegalStateException(
+          "reset = true needs mergeMode = MERGE_WITH_DEFAULTS in the @TestExecutionListeners of " + testClass.getName() + ".");
     }
     if (TestContextAnnotationUtils.hasAnnotation(testClass, EmbeddedKafka.class)) {
       throw new IllegalStateException(
@@ -34,6 +42,14 @@ final class EmbeddedOttlaContextCustomizerFactory implements ContextCustomizerFa
               + " an enclosing class or another annotation.");
     }
     return new Customizer(annotation);
+  }
+
+  /** The context does not own the global broker, and never stops it. */
+  private record GlobalCustomizer() implements ContextCustomizer {
+    @Override
+    public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration unused) {
+      Customizer.connect(context, GlobalBroker.get());
+    }
   }
 
   /** This is part of the key in Spring's context cache, so tests with equal annotations share a broker. */
@@ -47,7 +63,11 @@ final class EmbeddedOttlaContextCustomizerFactory implements ContextCustomizerFa
       DefaultSingletonBeanRegistry beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
       beans.registerDisposableBean(EmbeddedKafkaBroker.BEAN_NAME, broker);
       beans.registerSingleton(EmbeddedKafkaBroker.BEAN_NAME, broker);
-      beans.registerSingleton(OTTLA_BEAN_NAME, broker.ottla());
+      connect(context, broker);
+    }
+
+    static void connect(ConfigurableApplicationContext context, EmbeddedOttlaBroker broker) {
+      context.getBeanFactory().registerSingleton(OTTLA_BEAN_NAME, broker.ottla());
 
       // The next broker overwrites the system properties while this context is still cached, so it gets its own copy
       // with the same precedence.

@@ -4,7 +4,9 @@ import dev.ottla.Ottla;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -18,13 +20,28 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
 import org.springframework.util.ClassUtils;
 
 /** Runs the broker of a JUnit Jupiter test that has no application context. It does nothing in a Spring test. */
-final class EmbeddedOttlaExtension implements BeforeAllCallback, TestInstancePreConstructCallback, ParameterResolver {
+final class EmbeddedOttlaExtension
+    implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, TestInstancePreConstructCallback, ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(EmbeddedOttlaExtension.class);
 
   @Override
   public void beforeAll(ExtensionContext context) {
     ownerOf(context).ifPresent(EmbeddedOttlaExtension::brokerOf);
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    ownerOf(context).filter(owner -> brokerOf(owner).isStarted()).ifPresent(owner -> context.getStore(NAMESPACE).put(
+        BrokerUse.class,
+        new BrokerUse(brokerOf(owner).ottla(), annotationOf(owner.getRequiredTestClass()), UnaryOperator.identity())));
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) throws InterruptedException {
+    if (context.getStore(NAMESPACE).remove(BrokerUse.class) instanceof BrokerUse use) {
+      use.end(context.getExecutionException().orElse(null));
+    }
   }
 
   /** With {@code Lifecycle.PER_CLASS}, field initializers run before {@link #beforeAll}. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -34,7 +35,9 @@ final class RunningBrokers implements AutoCloseable {
     FIXED_PORTS.addAll(fixedPorts);
   }
 
-  static RunningBrokers start(int count, BrokerSettings wanted, List<NewTopic> topics, Path project) {
+  /** The project and the options may be null. */
+  static RunningBrokers start(
+      int count, BrokerSettings wanted, List<NewTopic> topics, Path project, Consumer<Ottla.Builder> options) {
     BrokerSettings settings = withoutTakenPorts(wanted);
     List<Integer> ports = settings.listeners().stream().map(Listener::port).toList();
     boolean isConsecutive =
@@ -42,13 +45,16 @@ final class RunningBrokers implements AutoCloseable {
 
     Map<String, String> config = new TreeMap<>(settings.config());
     boolean hasOwnListeners = settings.listeners().size() > 1 || !"PLAINTEXT".equals(settings.listeners().get(0).name());
+    // Options such as tls and host define the listener, unless the broker properties do.
+    boolean optionsDefineListener = options != null && !hasOwnListeners
+        && List.of(EmbeddedKafkaBroker.LOOPBACK, "localhost").contains(settings.listeners().get(0).host());
     if (project != null && !hasOwnListeners) {
       // The file may describe a cluster or a secure listener, which the defaults of a single broker would contradict.
       config.remove("node.id", "0");
-    } else if (count == 1) {
+    } else if (count == 1 && !optionsDefineListener) {
       config.put("listeners", Listener.format(settings.listeners()));
     }
-    Ottla ottla = launch(count, isConsecutive ? ports.get(0) : 0, config, topics, project);
+    Ottla ottla = launch(count, isConsecutive ? ports.get(0) : 0, config, topics, project, options);
     RunningBrokers running = new RunningBrokers(ottla, settings.fixedPorts());
     if (count > 1 && !isConsecutive) {
       running.forward(ports);
@@ -88,7 +94,8 @@ final class RunningBrokers implements AutoCloseable {
   }
 
   /** Kafka ignores unknown settings, whereas Ottla rejects them. Only the broker knows which names it has. */
-  private static Ottla launch(int count, int firstPort, Map<String, String> config, List<NewTopic> topics, Path project) {
+  private static Ottla launch(int count, int firstPort, Map<String, String> config, List<NewTopic> topics, Path project,
+      Consumer<Ottla.Builder> options) {
     while (true) {
       Ottla.Builder builder = Ottla.builder();
       if (count > 1) {
@@ -102,6 +109,9 @@ final class RunningBrokers implements AutoCloseable {
       }
       config.forEach(builder::config);
       topics.forEach(builder::topic);
+      if (options != null) {
+        options.accept(builder);
+      }
       try {
         return builder.start();
       } catch (OttlaException e) {

@@ -1,4 +1,4 @@
-package dev.ottla.junit;
+package dev.ottla.internal;
 
 import dev.ottla.BrokerAddress;
 import dev.ottla.ClusterStatus;
@@ -9,14 +9,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Brings back the brokers that a test has killed, paused or isolated. */
-final class ClusterRecovery {
+/** Brings back the brokers that a test has killed, paused or isolated. It is not part of the API. */
+public final class ClusterRecovery {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private ClusterRecovery() {}
 
   /** Waits until every replica is in sync. A cluster that does not recover is closed, so the next test gets a new one. */
-  static void recover(Ottla cluster) throws InterruptedException {
+  public static void recover(Ottla cluster) throws InterruptedException {
     try {
       cluster.brokers().forEach(broker -> cluster.heal(broker.nodeId()));
       // A broker serves only once a quorum is up, so the restarts must overlap.
