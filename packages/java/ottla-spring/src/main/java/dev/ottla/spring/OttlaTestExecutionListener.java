@@ -29,7 +29,8 @@ final class OttlaTestExecutionListener implements TestExecutionListener {
     }
     Object annotated = annotation == null ? null : context.getBean(EmbeddedOttlaContextCustomizerFactory.OTTLA_BEAN_NAME);
     test.setAttribute(USES, brokers.stream()
-        .map(broker -> new BrokerUse(broker, broker == annotated ? annotation : null, context.getEnvironment()::resolvePlaceholders))
+        .map(broker -> new BrokerUse(
+            broker, broker == annotated ? annotation : null, context.getEnvironment()::resolvePlaceholders))
         .toArray(BrokerUse[]::new));
   }
 
