@@ -1,0 +1,63 @@
+// Runs the first example of every page in docs/guides and docs/testing against the build, each in a new project.
+
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { guidePages, openingOf } from '../../support/page-steps.ts';
+import { repositoryPath, run, temporaryFolder } from '../../support/processes.ts';
+import { Reader } from './reader.ts';
+
+/** What an example prints, or a further command that shows its effect. Programs have their own assertions. */
+const RESULTS: Record<string, readonly [output: RegExp, command?: string]> = {
+  'guides/administration.md': [/^first\n.*\nfirst$/m, 'npx ottla consume orders --until-end --group billing'],
+  'guides/cluster.md': [/^1\t\S+\tdown\t/m],
+  'guides/configuration.md': [/^num.partitions\tstartup\t3\b/m, 'npx ottla configs --broker 1'],
+  'guides/console.md': [/<title>.*Ottla/, "curl -fL --noproxy '*' --compressed -H 'Accept: text/html' localhost:9092"],
+  'guides/dead-letters.md': [/"fax"/, 'npx ottla consume dlq.jobs --until-end'],
+  'guides/durability.md': [/^log.flush.interval.messages\tstartup\t1\b/m, 'npx ottla configs --broker 1'],
+  'guides/emulation.md': [/^log.message.format.version\t/m, 'npx ottla configs --broker 1 --all'],
+  'guides/filters.md': [/^\{"total":12\}\n$/],
+  'guides/kerberos.md': [/OTTLA\.TEST/, 'npx ottla kdc --json --user alice:secret'],
+  'guides/operations.md': [/"msg":"stopped"/, 'cat ottla.log'],
+  'guides/records.md': [/^0:0 a \{"total":12\}$/m],
+  'guides/security.md': [/^paid\npayments\t/m],
+  'guides/share-and-streams-groups.md': [/\tearliest/, 'npx ottla configs --group workers'],
+  'guides/troubleshooting.md': [/topic-created.*ordres/],
+  'testing/check.md': [/PASS/],
+  'testing/check-libraries.md': [/\| FAIL \| 1 of 1/],
+};
+
+const main = join(repositoryPath, 'dist/bundle/main.cjs');
+
+/** The project has Ottla, kafkajs, and a service that copies `orders` to `paid`. */
+function createProject(path: string): void {
+  mkdirSync(join(path, 'node_modules'));
+  symlinkSync(repositoryPath, join(path, 'node_modules/ottla'));
+  for (const name of ['node_modules/kafkajs', 'scripts']) symlinkSync(join(repositoryPath, name), join(path, name));
+  cpSync(join(repositoryPath, 'test/compat/check-libraries/node/kafkajs.cjs'), join(path, 'service.js'));
+  writeFileSync(join(path, 'package.json'), JSON.stringify({ scripts: { start: 'node service.js' } }));
+  // This saves npm's startup time in each command. readme.test.ts uses the real npx.
+  const npx = `#!/bin/sh\n[ "$1" = ottla ] && shift && exec node "${main}" "$@"\n`;
+  writeFileSync(join(path, 'npx'), npx, { mode: 0o755 });
+}
+
+test.each([...guidePages()])('the first example of %s', { timeout: 300_000 }, async (page, text) => {
+  const folder = temporaryFolder('opening');
+  const { path } = folder;
+  onTestFinished(async () => {
+    // The reader cannot end a broker that has left its terminal.
+    if (text.includes('setsid')) await run(process.execPath, [main, 'stop', '--data-dir', join(path, 'data')]);
+    folder.remove();
+  });
+  createProject(path);
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => !/^(OTTLA_|KAFKA_|VITEST|npm_config_local_prefix$)/.test(name),
+  );
+  const env = { ...Object.fromEntries(inherited), PATH: [path, process.env['PATH']].join(delimiter) };
+  const reader = new Reader({ directory: path, scratchPath: path, env });
+
+  const steps = openingOf(text);
+  const [output, command] = RESULTS[page] ?? [];
+  await reader.follow(command === undefined ? steps : [...steps, { kind: 'command', text: command }]);
+  if (output !== undefined) expect([...reader.outputs.values()].join('')).toMatch(output);
+});
