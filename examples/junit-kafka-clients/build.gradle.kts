@@ -14,9 +14,6 @@ dependencies {
     implementation("org.apache.kafka:kafka-clients:4.4.0")
 
     testImplementation("dev.ottla:ottla-junit:0.1.0")
-    // Gradle does not select Node.js by itself. The other platforms are linux-arm64, darwin-x64, darwin-arm64 and win-x64.
-    testRuntimeOnly("dev.ottla:ottla-node-${findProperty("ottla.platform") ?: "linux-x64"}:24.18.1")
-
     testImplementation("org.junit.jupiter:junit-jupiter:6.1.3")
     testRuntimeOnly("org.junit.platform:junit-platform-launcher")
 }

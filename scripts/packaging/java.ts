@@ -72,22 +72,56 @@ function nodeArtifact(platform: Platform, folder: string): TreeFile[] {
   return artifact(id, NODE_VERSION, { '.pom': pom, '.jar': writeZip(packedFolder(`node-${platform}`, files)) });
 }
 
-function nodeProfile(platform: Platform): string {
-  return `    <profile>
-      <id>node-${platform}</id>
-      <activation>
-        <os>${ACTIVATIONS[platform]}</os>
-      </activation>
-      <dependencies>
-        <dependency>
+function dependency(id: string, version: string, type = 'jar'): string {
+  return `        <dependency>
           <groupId>dev.ottla</groupId>
-          <artifactId>ottla-node-${platform}</artifactId>
-          <version>${NODE_VERSION}</version>
+          <artifactId>${id}</artifactId>
+          <version>${version}</version>
+          <type>${type}</type>
           <scope>runtime</scope>
         </dependency>
-      </dependencies>
+`;
+}
+
+const nodeDependency = (platform: Platform): string => dependency(`ottla-node-${platform}`, NODE_VERSION);
+
+function profile(id: string, activation: string, dependencies: string): string {
+  return `    <profile>
+      <id>node-${id}</id>
+      <activation>${activation}</activation>
+      <dependencies>
+${dependencies}      </dependencies>
     </profile>
 `;
+}
+
+/**
+ * Gradle cannot select a dependency by platform, so it gets them all. It activates every profile that requires the
+ * absence of a property, whereas Maven finds that `java.version` is set.
+ */
+function nodeProfiles(platforms: readonly Platform[]): string {
+  const all = dependency('ottla-node-all', manifest.version, 'pom');
+  return [
+    ...platforms.map((platform) => profile(platform, `<os>${ACTIVATIONS[platform]}</os>`, nodeDependency(platform))),
+    profile('all', '<property><name>!java.version</name></property>', all),
+  ].join('');
+}
+
+/** It is an artifact of its own, so that one exclusion removes every platform. */
+function allNodesArtifact(platforms: readonly Platform[]): TreeFile[] {
+  const pom = `<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>dev.ottla</groupId>
+  <artifactId>ottla-node-all</artifactId>
+  <version>${manifest.version}</version>
+  <packaging>pom</packaging>
+  <name>Node.js for Ottla on every platform</name>
+  <dependencies>
+${platforms.map(nodeDependency).join('')}  </dependencies>
+</project>
+`;
+  return artifact('ottla-node-all', manifest.version, { '.pom': pom });
 }
 
 function readPom(module: string): string {
@@ -138,7 +172,8 @@ export async function buildJava(options: {
   readonly out: string;
 }): Promise<void> {
   const nodeRuntimes = Object.entries(options.nodeRuntimes) as [Platform, string][];
-  const profiles = `<profiles>\n${nodeRuntimes.map(([platform]) => nodeProfile(platform)).join('')}  </profiles>`;
+  const platforms = nodeRuntimes.map(([platform]) => platform);
+  const profiles = `<profiles>\n${nodeProfiles(platforms)}  </profiles>`;
   const parent = readPom('.');
   const modules = [...parent.matchAll(/<module>(.*?)<\/module>/g)].map((match) => match[1]!);
   const poms = new Map(modules.map((module) => [module, readPom(module).replace('<profiles/>', profiles)]));
@@ -154,5 +189,6 @@ export async function buildJava(options: {
     };
     writeTree(options.out, artifact(module, manifest.version, contents));
   }
+  writeTree(options.out, allNodesArtifact(platforms));
   for (const [platform, folder] of nodeRuntimes) writeTree(options.out, nodeArtifact(platform, folder));
 }

@@ -20,11 +20,11 @@
       <artifactId>ottla</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- The oldest supported version, so that the compiler rejects newer APIs. -->
+    <!-- Only BrokerLocksProvider may use an API that 5.11 lacks. The tests run on 5.11. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
-      <version>5.11.0</version>
+      <version>5.12.2</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

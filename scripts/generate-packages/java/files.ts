@@ -39,7 +39,7 @@ export function javaFiles(api: Api): Files {
     const parameters = required.map((input) => {
       if (input.in === 'path' && input.name === 'broker') return 'int nodeId';
       const java = types.of(input.type, input.name, 'input');
-      return `${input.type.nullable ? boxed(java) : java} ${identifier(input.name)}`;
+      return `${input.type.nullable ? `@RecentlyNullable ${boxed(java)}` : java} ${identifier(input.name)}`;
     });
     const path = `"${operation.path}"`
       .replace(/{(\w+)}/g, (_, field) => `" + ${field === 'broker' ? 'nodeId' : `segment(${identifier(field)})`} + "`)

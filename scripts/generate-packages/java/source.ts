@@ -4,6 +4,7 @@ import { MARK, wrap } from '../text.ts';
 
 const SECTION = `\n  // The rest of this file is generated. Add hand-written members above this line.\n  // ${MARK}\n`;
 const IMPORTS = [
+  'androidx.annotation.RecentlyNullable',
   ...['ControlApi.http', 'JsonBinder.bind', 'JsonBinder.bindList'].map((name) => `static dev.ottla.${name}`),
   ...['segment', 'withQuery'].map((name) => `static dev.ottla.ControlConnection.${name}`),
   ...['time.Duration', 'time.Instant', 'util.List', 'util.Map'].map((name) => `java.${name}`),

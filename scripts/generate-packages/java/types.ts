@@ -52,7 +52,7 @@ export class JavaTypes {
       const doc = docOf(field) + (nullable ? ' It may be null.' : '');
       return {
         variable: `  ${id === field.name ? '' : `@JsonName("${field.name}") `}private ${declaration};\n`,
-        accessor: method(doc, `public ${declaration}()`, `return ${id}`),
+        accessor: method(doc, `public ${nullable ? '@RecentlyNullable ' : ''}${declaration}()`, `return ${id}`),
       };
     });
     this.files[pathOf(name)] = classFile(

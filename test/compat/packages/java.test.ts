@@ -39,6 +39,13 @@ describe.skipIf(missing !== null)(title, { timeout: TIMEOUT_MS }, () => {
     expect(report).toContain('junit-jupiter-api-5.11.');
   });
 
+  test('parallel tests are also scheduled on JUnit 6, which takes the locks itself', async () => {
+    const only = '-Dtest=SchedulingTest#overlaps*+separates*+ends*,ExtensionTest#shares*+applies*';
+    const { passed, report } = await mavenTest('packages/java/tests', '-Djunit.version=6.1.3', only);
+    expect(passed).toBe(5);
+    expect(report).toContain('junit-jupiter-api-6.');
+  });
+
   test(`${EXAMPLE} passes on JUnit 6`, async () => {
     const { passed, report } = await mavenTest(EXAMPLE, '-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC');
     expect(passed).toBe(3);
@@ -46,7 +53,11 @@ describe.skipIf(missing !== null)(title, { timeout: TIMEOUT_MS }, () => {
   });
 });
 
-test.for([`${EXAMPLE}/build.gradle.kts`, 'docs/start/java.md'])('%s has the current versions', (path) => {
-  expect(read(path)).toContain(`"dev.ottla:ottla-junit:${JSON.parse(read('package.json')).version}"`);
-  expect(/"dev\.ottla:ottla-node-.*:([\d.]+)"\)/.exec(read(path))?.[1]).toBe(NODE_VERSION);
-});
+test.for([`${EXAMPLE}/build.gradle.kts`, 'examples/gradle-kotlin/build.gradle.kts', 'docs/start/java.md'])(
+  '%s has the current versions',
+  (path) => {
+    expect(read(path)).toContain(`"dev.ottla:ottla-junit:${JSON.parse(read('package.json')).version}"`);
+    for (const [, version] of read(path).matchAll(/"dev\.ottla:ottla-node-.*:([\d.]+)"\)/g))
+      expect(version).toBe(NODE_VERSION);
+  },
+);

@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -10,7 +11,7 @@ public final class Chaos implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration CRASH_WAIT = Duration.ofSeconds(10);
 
-  record CrashWait(CrashMoment moment, boolean running) {}
+  record CrashWait(@RecentlyNullable CrashMoment moment, boolean running) {}
 
   private final ControlConnection http;
   private final ChaosReport run;
@@ -84,7 +85,10 @@ public final class Chaos implements AutoCloseable {
   /** Calls {@link #stop()}, unless the run has already been stopped through this object. */
   @Override
   public void close() {
-    if (!hasStopped) {
+    if (!hasStopped && Thread.currentThread().isInterrupted()) {
+      // The run must end, but the thread must not wait for that.
+      ControlConnection.THREADS.execute(this::end);
+    } else if (!hasStopped) {
       stop();
     }
   }
@@ -101,7 +105,7 @@ public final class Chaos implements AutoCloseable {
   }
 
   private void finish() {
-    Throwable failure = crashes.join();
+    Throwable failure = Interrupts.await(crashes, "the crash callback");
     hasStopped = true;
     if (failure instanceof RuntimeException unchecked) {
       throw unchecked;

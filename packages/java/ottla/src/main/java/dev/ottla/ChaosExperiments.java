@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.util.List;
 
 /**
@@ -7,7 +8,7 @@ import java.util.List;
  *
  * @param commitIntervalMs the time between the application's commits, or null if it was not measured
  */
-public record ChaosExperiments(List<Experiment> experiments, Long commitIntervalMs) {
+public record ChaosExperiments(List<Experiment> experiments, @RecentlyNullable Long commitIntervalMs) {
   /**
    * The outcome of one experiment.
    *

@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.time.Instant;
 import java.util.Map;
 
@@ -9,5 +10,5 @@ import java.util.Map;
  * @param rule the fields of the {@link FaultRule} that has the same effect, as the HTTP API names them, or null
  * @param call a JavaScript statement that has the same effect
  */
-public record ChaosFault(
-    long number, Instant time, ChaosKind kind, String description, Map<String, Object> rule, String call) {}
+public record ChaosFault(long number, Instant time, ChaosKind kind, String description,
+    @RecentlyNullable Map<String, Object> rule, String call) {}

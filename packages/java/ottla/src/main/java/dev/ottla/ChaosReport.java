@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.time.Instant;
 import java.util.List;
 
@@ -9,5 +10,6 @@ import java.util.List;
  * @param state {@code running} or {@code stopped}
  * @param faults the latest 1,000 faults that hit, oldest first
  */
-public record ChaosReport(String id, String state, int seed, String clientId, String group, String topic,
-    List<ChaosKind> kinds, ChaosIntensity intensity, Instant startTime, long faultCount, List<ChaosFault> faults) {}
+public record ChaosReport(String id, String state, int seed, @RecentlyNullable String clientId,
+    @RecentlyNullable String group, @RecentlyNullable String topic, List<ChaosKind> kinds, ChaosIntensity intensity,
+    Instant startTime, long faultCount, List<ChaosFault> faults) {}

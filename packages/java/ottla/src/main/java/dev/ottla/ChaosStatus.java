@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.util.List;
 
 /**
@@ -7,4 +8,4 @@ import java.util.List;
  *
  * @param run the current run, or else the last one since the last reset, or null
  */
-public record ChaosStatus(ChaosReport run, List<ChaosKind> availableKinds) {}
+public record ChaosStatus(@RecentlyNullable ChaosReport run, List<ChaosKind> availableKinds) {}

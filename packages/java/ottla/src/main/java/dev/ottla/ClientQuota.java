@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.util.Map;
 
 /**
@@ -7,4 +8,5 @@ import java.util.Map;
  *
  * @param quotas the limits by Kafka's names, such as {@code producer_byte_rate}
  */
-public record ClientQuota(String user, String clientId, String ip, Map<String, Double> quotas) {}
+public record ClientQuota(@RecentlyNullable String user, @RecentlyNullable String clientId,
+    @RecentlyNullable String ip, Map<String, Double> quotas) {}

@@ -1,5 +1,7 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
+
 /**
  * A setting of a topic, a group or a broker.
  *
@@ -8,6 +10,7 @@ package dev.ottla;
  * @param inheritedValue the value that would apply if the setting were removed from its source
  * @param ignored whether Ottla accepts the setting without acting on it
  */
-public record ConfigEntry(String name, String value, String source, String defaultValue, String inheritedValue,
-    String type, String validValues, boolean readOnly, boolean perBroker, boolean sensitive, boolean ignored,
-    String documentation) {}
+public record ConfigEntry(String name, @RecentlyNullable String value, String source,
+    @RecentlyNullable String defaultValue, @RecentlyNullable String inheritedValue, @RecentlyNullable String type,
+    @RecentlyNullable String validValues, boolean readOnly, boolean perBroker, boolean sensitive, boolean ignored,
+    @RecentlyNullable String documentation) {}

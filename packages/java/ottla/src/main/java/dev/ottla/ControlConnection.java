@@ -15,6 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -23,6 +27,13 @@ import javax.net.ssl.SSLSocketFactory;
  * for plain HTTP, which takes about as long as the broker's start.
  */
 final class ControlConnection {
+  /** A socket ignores interrupts, so these threads use it while the caller waits. */
+  static final ExecutorService THREADS = Executors.newCachedThreadPool(task -> {
+    Thread thread = new Thread(task, "ottla-call");
+    thread.setDaemon(true);
+    return thread;
+  });
+
   /** The time that a call may take, in addition to the time that it asks the broker to wait. */
   private static final int RESPONSE_TIMEOUT_MS = 120_000;
 
@@ -99,6 +110,20 @@ final class ControlConnection {
   }
 
   private Object send(String method, String path, byte[] body, long waitMs) {
+    String call = method + " " + path;
+    Interrupts.check(call);
+    CompletableFuture<HttpURLConnection> sent = new CompletableFuture<>();
+    Future<Object> response = THREADS.submit(() -> exchange(method, path, body, waitMs, sent));
+    try {
+      return Interrupts.await(response, call);
+    } finally {
+      if (!response.isDone()) {
+        sent.thenAcceptAsync(HttpURLConnection::disconnect, THREADS);
+      }
+    }
+  }
+
+  private Object exchange(String method, String path, byte[] body, long waitMs, CompletableFuture<HttpURLConnection> sent) {
     try {
       // java.net.URI would reject the square brackets of a segment.
       HttpURLConnection http = (HttpURLConnection) new URL(url + "/api/v1" + path).openConnection(Proxy.NO_PROXY);
@@ -125,6 +150,7 @@ final class ControlConnection {
           out.write(body);
         }
       }
+      sent.complete(http);
       return read(http);
     } catch (SocketTimeoutException e) {
       throw new OttlaException("OTTLA_TIMEOUT", "Ottla did not respond to " + method + " " + path + " in time.", e);

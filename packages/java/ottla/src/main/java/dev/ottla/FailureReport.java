@@ -11,14 +11,7 @@ final class FailureReport {
 
   static String of(ControlApi broker, Instant since) {
     // A test that has timed out leaves its thread interrupted, and needs the report most.
-    boolean wasInterrupted = Thread.interrupted();
-    try {
-      return events(broker, since) + unhitFaults(broker);
-    } finally {
-      if (wasInterrupted) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    return Interrupts.postpone(() -> events(broker, since) + unhitFaults(broker));
   }
 
   private static String events(ControlApi broker, Instant since) {

@@ -54,7 +54,7 @@ public final class Fault implements AutoCloseable {
   @Override
   public void close() {
     try {
-      remove();
+      Interrupts.postpone(() -> http.delete(path));
     } catch (OttlaException e) {
       if (!"OTTLA_NOT_FOUND".equals(e.code())) {
         throw e;

@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.util.List;
 import java.util.Map;
 
@@ -12,4 +13,4 @@ import java.util.Map;
  * @param nearestMiss until the first hit, the request that came closest to matching, or null
  */
 public record FaultStatus(String id, Map<String, Object> rule, String state, long hits, int held,
-    List<Integer> nodeIds, String nearestMiss) {}
+    List<Integer> nodeIds, @RecentlyNullable String nearestMiss) {}

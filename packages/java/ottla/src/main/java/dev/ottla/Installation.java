@@ -93,7 +93,7 @@ record Installation(Path node, Path main, Path cache, String advice) {
       return "Ottla has no Node.js artifact for " + platform.name()
           + ". Install Node.js 24, or set OTTLA_NODE to its executable.";
     }
-    return "Maven adds Ottla's own Node.js unless you exclude it. With Gradle, add this dependency:\n"
+    return "Maven and Gradle add Ottla's own Node.js unless you exclude it. To add it yourself in Gradle, use:\n"
         + "    testRuntimeOnly(\"dev.ottla:ottla-node-" + platform.name() + ":"
         + PackedFolder.readResource(loader, "node-version") + "\")";
   }

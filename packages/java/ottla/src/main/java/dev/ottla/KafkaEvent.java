@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.time.Instant;
 import java.util.Map;
 
@@ -11,8 +12,9 @@ import java.util.Map;
  * @param details the facts that are specific to the kind, with whole numbers as Long
  */
 public record KafkaEvent(String id, Instant time, long count, Instant firstTime, String kind, String message,
-    int nodeId, String topic, String group, String transactionalId, String clientId, String error, String setting,
-    Map<String, Object> details) {
+    int nodeId, @RecentlyNullable String topic, @RecentlyNullable String group,
+    @RecentlyNullable String transactionalId, @RecentlyNullable String clientId, @RecentlyNullable String error,
+    @RecentlyNullable String setting, Map<String, Object> details) {
   @Override
   public String toString() {
     return time + " " + kind + ": " + message + (count > 1 ? " (" + count + " times)" : "");

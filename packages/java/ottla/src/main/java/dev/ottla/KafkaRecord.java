@@ -2,6 +2,7 @@ package dev.ottla;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import androidx.annotation.RecentlyNullable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -21,9 +22,11 @@ import java.util.Objects;
  * @param decodedValueJson the decoded value as JSON text, in which every number has its exact digits
  * @param valueError the reason why a value that seems to name a schema could not be decoded
  */
-public record KafkaRecord(String topic, int partition, long offset, long timestamp, byte[] key, byte[] value,
-    List<Header> headers, String transaction, String decodedKeyJson, String decodedValueJson, RecordSchema keySchema,
-    RecordSchema valueSchema, String keyError, String valueError) {
+public record KafkaRecord(String topic, int partition, long offset, long timestamp, @RecentlyNullable byte[] key,
+    @RecentlyNullable byte[] value, List<Header> headers, @RecentlyNullable String transaction,
+    @RecentlyNullable String decodedKeyJson, @RecentlyNullable String decodedValueJson,
+    @RecentlyNullable RecordSchema keySchema, @RecentlyNullable RecordSchema valueSchema,
+    @RecentlyNullable String keyError, @RecentlyNullable String valueError) {
   /** Returns a record that was not decoded with a schema. */
   public KafkaRecord(String topic, int partition, long offset, long timestamp, byte[] key, byte[] value,
       List<Header> headers, String transaction) {
@@ -31,9 +34,9 @@ public record KafkaRecord(String topic, int partition, long offset, long timesta
   }
 
   /** A header, whose value may be null. */
-  public record Header(String name, byte[] value) {
+  public record Header(String name, @RecentlyNullable byte[] value) {
     /** Returns the value as UTF-8 text, or null. */
-    public String text() {
+    public @RecentlyNullable String text() {
       return utf8(value);
     }
 
@@ -73,27 +76,27 @@ public record KafkaRecord(String topic, int partition, long offset, long timesta
    * Returns the decoded value as a Map, a List, a String, a Boolean, a Long or a BigDecimal, which keeps any other number
    * exact. It is null if the value was not decoded.
    */
-  public Object decodedValue() {
+  public @RecentlyNullable Object decodedValue() {
     return decodedValueJson == null ? null : JsonParser.parse(decodedValueJson);
   }
 
   /** Returns the decoded key, in the form of {@link #decodedValue()}. */
-  public Object decodedKey() {
+  public @RecentlyNullable Object decodedKey() {
     return decodedKeyJson == null ? null : JsonParser.parse(decodedKeyJson);
   }
 
   /** Returns the value as UTF-8 text, or null for a tombstone. */
-  public String text() {
+  public @RecentlyNullable String text() {
     return utf8(value);
   }
 
   /** Returns the key as UTF-8 text, or null. */
-  public String keyText() {
+  public @RecentlyNullable String keyText() {
     return utf8(key);
   }
 
   /** Returns the text of the last header with this name, or null. */
-  public String header(String name) {
+  public @RecentlyNullable String header(String name) {
     String text = null;
     for (Header header : headers) {
       if (header.name().equals(name)) {

@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.util.List;
 
 /**
@@ -10,8 +11,8 @@ import java.util.List;
  * @param ageMs the time since the transaction began, or for a hanging one since its last record, or null if that is unknown
  * @param timeoutMs null for a hanging transaction, which never times out
  */
-public record OpenTransaction(String transactionalId, long producerId, int producerEpoch, String state, Long ageMs,
-    Long timeoutMs, List<Partition> partitions) {
+public record OpenTransaction(@RecentlyNullable String transactionalId, long producerId, int producerEpoch,
+    String state, @RecentlyNullable Long ageMs, @RecentlyNullable Long timeoutMs, List<Partition> partitions) {
   /** The start offset is where {@code read_committed} consumers wait. It is null if there is none or it is unknown. */
-  public record Partition(String topic, int partition, Long startOffset) {}
+  public record Partition(String topic, int partition, @RecentlyNullable Long startOffset) {}
 }

@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import dev.ottla.internal.SpringMistakes;
 import java.net.URI;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ public final class Ottla extends ControlApi implements AutoCloseable {
   }
 
   /** Returns the value for {@code schema.registry.url}, or null if the registry is off. */
-  public String schemaRegistryUrl() {
+  public @RecentlyNullable String schemaRegistryUrl() {
     return ready.schemaRegistryUrl();
   }
 
@@ -115,22 +116,22 @@ public final class Ottla extends ControlApi implements AutoCloseable {
   }
 
   /** Returns the port of the metrics and health checks, or null unless {@link Builder#metricsPort} was set. */
-  public Integer metricsPort() {
+  public @RecentlyNullable Integer metricsPort() {
     return ready.metricsPort();
   }
 
   /** Returns the certificate that TLS clients must trust, in PEM format, or null without TLS. */
-  public String caCertificate() {
+  public @RecentlyNullable String caCertificate() {
     return ready.client().caCertificate();
   }
 
   /** Returns a file that holds {@link #caCertificate()} while the broker runs, or null without TLS. */
-  public Path caFile() {
+  public @RecentlyNullable Path caFile() {
     return ready.client().caFile() == null ? null : Path.of(ready.client().caFile());
   }
 
   /** Returns the realm and the files of the test KDC, or null unless {@link Builder#kerberos} was set. */
-  public KerberosFiles kerberos() {
+  public @RecentlyNullable KerberosFiles kerberos() {
     return ready.kerberos();
   }
 
@@ -226,8 +227,11 @@ public final class Ottla extends ControlApi implements AutoCloseable {
   /** Returns whether the child process is running, or after {@link #connect()} whether the broker responds. */
   public boolean isRunning() {
     try {
-      return process == null ? info() != null : process.isAlive();
+      return process == null ? Interrupts.postpone(this::info) != null : process.isAlive();
     } catch (OttlaException e) {
+      if (Interrupts.CODE.equals(e.code())) {
+        throw e;
+      }
       return false;
     }
   }

@@ -1,5 +1,7 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
+
 /** A failed start or a failed call. Check {@link #code()}, because messages may change. */
 public final class OttlaException extends RuntimeException {
   static final String START_FAILED = "OTTLA_START_FAILED";
@@ -29,7 +31,7 @@ public final class OttlaException extends RuntimeException {
   }
 
   /** Returns the name of the Kafka error behind the failure, such as {@code MESSAGE_TOO_LARGE}, or null. */
-  public String kafkaError() {
+  public @RecentlyNullable String kafkaError() {
     return kafkaError;
   }
 }

@@ -1,7 +1,8 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.util.List;
 
 /** The replicas of a partition. The leader is null if there is none. */
-public record PartitionState(
-    String topic, int partition, boolean internal, Integer leader, List<Integer> replicas, List<Integer> isr) {}
+public record PartitionState(String topic, int partition, boolean internal, @RecentlyNullable Integer leader,
+    List<Integer> replicas, List<Integer> isr) {}

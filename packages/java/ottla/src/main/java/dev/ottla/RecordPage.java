@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.util.List;
 
 /**
@@ -10,8 +11,8 @@ import java.util.List;
  * @param unavailable the partitions without a reachable leader
  * @param failures the records of this call on which the filter failed, or null without a filter
  */
-public record RecordPage(List<BrowsedRecord> records, String position, String cursor, long scanned, long remaining,
-    List<Integer> unavailable, FilterFailures failures) {
+public record RecordPage(List<BrowsedRecord> records, String position, @RecentlyNullable String cursor, long scanned,
+    long remaining, List<Integer> unavailable, @RecentlyNullable FilterFailures failures) {
   /** Returns the page of a query without a filter. */
   public RecordPage(List<BrowsedRecord> records, String position, String cursor, long scanned, long remaining,
       List<Integer> unavailable) {

@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.util.List;
 
 /**
@@ -10,8 +11,9 @@ import java.util.List;
  * @param starts the log start offset of each partition
  * @param failures the records of this call on which the filter failed, or null without a filter
  */
-public record RecordTail(List<BrowsedRecord> records, long skipped, String cursor, String position, boolean recreated,
-    List<RecordAddress> starts, List<Settled> settled, List<Integer> unavailable, FilterFailures failures) {
+public record RecordTail(List<BrowsedRecord> records, long skipped, @RecentlyNullable String cursor, String position,
+    boolean recreated, List<RecordAddress> starts, List<Settled> settled, List<Integer> unavailable,
+    @RecentlyNullable FilterFailures failures) {
   /** Returns the tail of a query without a filter. */
   public RecordTail(List<BrowsedRecord> records, long skipped, String cursor, String position, boolean recreated,
       List<RecordAddress> starts, List<Settled> settled, List<Integer> unavailable) {

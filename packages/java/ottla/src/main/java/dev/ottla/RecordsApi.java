@@ -7,6 +7,7 @@ import static dev.ottla.ControlConnection.withQuery;
 import static dev.ottla.JsonBinder.bind;
 import static dev.ottla.JsonBinder.bindList;
 
+import androidx.annotation.RecentlyNullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.Map;
 /** The methods of {@link ControlApi} that write and read records, and wait for topics and groups. */
 public sealed interface RecordsApi permits ControlApi {
   /** Writes one record, and waits until all in-sync replicas have it. The key and the value may be null. */
-  default RecordPosition produce(String topic, String key, String value) {
+  default RecordPosition produce(String topic, @RecentlyNullable String key, @RecentlyNullable String value) {
     return produce(topic, NewRecord.of(key, value)).get(0);
   }
 

@@ -1,5 +1,6 @@
 package dev.ottla;
 
+import androidx.annotation.RecentlyNullable;
 import java.util.List;
 import java.util.Map;
 
@@ -7,6 +8,6 @@ import java.util.Map;
 public record TopicDetails(String name, boolean internal, int partitionCount, int replicas, String id,
     List<Partition> partitions, Map<String, String> configs) {
   /** The leader and the offsets are null if the partition has no leader. */
-  public record Partition(
-      int partition, Integer leader, List<Integer> replicas, List<Integer> isr, Long startOffset, Long endOffset) {}
+  public record Partition(int partition, @RecentlyNullable Integer leader, List<Integer> replicas, List<Integer> isr,
+      @RecentlyNullable Long startOffset, @RecentlyNullable Long endOffset) {}
 }

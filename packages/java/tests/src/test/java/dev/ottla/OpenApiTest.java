@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import androidx.annotation.RecentlyNullable;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -134,6 +135,9 @@ class OpenApiTest {
         // A header shares its class with keys and values, but is never decoded.
         boolean isUnused = place.endsWith(" headers value") && component.getName().matches("schema|decode.*");
         if (field != null) {
+          if (allowsNull(field) && !component.getAccessor().isAnnotationPresent(RecentlyNullable.class)) {
+            differences.add(result.getName() + " needs @RecentlyNullable on " + component.getName());
+          }
           compare(place + " " + component.getName(), component.getGenericType(), field, differences);
         } else if (!isUnused) {
           differences.add(place + " has no field " + component.getName());
@@ -142,6 +146,11 @@ class OpenApiTest {
       fields.keySet().forEach(name -> differences.add(result.getSimpleName() + " lacks " + name
           + ". Add a method with a new result to METHODS in scripts/generate-packages/java/exceptions.ts."));
     }
+  }
+
+  private static boolean allowsNull(Map<?, ?> schema) {
+    return "null".equals(schema.get("type")) || listAt(schema, "type").contains("null")
+        || listAt(schema, "anyOf").stream().anyMatch(option -> allowsNull((Map<?, ?>) option));
   }
 
   private static Type itemOf(Type type) {

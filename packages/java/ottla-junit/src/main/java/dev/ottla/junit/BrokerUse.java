@@ -1,9 +1,6 @@
 package dev.ottla.junit;
 
-import dev.ottla.EventQuery;
-import dev.ottla.KafkaEvent;
 import dev.ottla.Ottla;
-import dev.ottla.OttlaException;
 import dev.ottla.ResetOptions;
 import dev.ottla.TopicSummary;
 import dev.ottla.internal.ClusterRecovery;
@@ -11,20 +8,17 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** The use of a shared broker by one test or one class, which must not affect the next one. */
 final class BrokerUse {
-  private static final int SHOWN_EVENTS = 50;
-
   private final OttlaTest options;
   private final Ottla broker;
   private final Set<String> lastingTopics = new HashSet<>(Set.of("_schemas"));
   private final Instant start;
 
-  BrokerUse(OttlaTest options) {
+  BrokerUse(OttlaTest options, Ottla broker) {
     this.options = options;
-    this.broker = SharedBrokers.get(options);
+    this.broker = broker;
     if (options.reset()) {
       broker.reset(new ResetOptions().keepTopics(options.keepTopics()).schemas(options.resetSchemas()));
       lastingTopics.addAll(List.of(options.keepTopics()));
@@ -39,16 +33,7 @@ final class BrokerUse {
 
   /** Describes what has happened in the broker during this use. */
   String report() {
-    try {
-      List<KafkaEvent> events = broker.events(new EventQuery().since(start).limit(SHOWN_EVENTS));
-      if (events.isEmpty()) {
-        return "Ottla recorded no events during this test.";
-      }
-      return events.stream().map(KafkaEvent::toString)
-          .collect(Collectors.joining("\n  ", "Ottla's last events during this test:\n  ", ""));
-    } catch (OttlaException e) {
-      return "Ottla's events are not available: " + e.getMessage();
-    }
+    return broker.failureReport(start);
   }
 
   /** Undoes what a reset does not: it keeps new topics, and needs every broker. */

@@ -46,16 +46,19 @@ final class OttlaExtension
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return SharedBrokers.get(optionsOf(context));
+    return BrokerLease.brokerOf(context, optionsOf(context));
   }
 
   private static void begin(ExtensionContext context) {
-    context.getStore(NAMESPACE).put(context.getUniqueId(), new BrokerUse(optionsOf(context)));
+    OttlaTest options = optionsOf(context);
+    context.getStore(NAMESPACE).put(context.getUniqueId(), new BrokerUse(options, BrokerLease.brokerOf(context, options)));
   }
 
   private static void end(ExtensionContext context) throws InterruptedException {
     BrokerUse use = context.getStore(NAMESPACE).remove(context.getUniqueId(), BrokerUse.class);
     if (use != null) {
+      // An interrupt that the test has left would prevent the cleanup. JUnit also clears it, but only later.
+      Thread.interrupted();
       context.getExecutionException()
           .filter(failure -> !(failure instanceof TestAbortedException))
           .ifPresent(failure -> failure.addSuppressed(new BrokerEvents(use.report())));

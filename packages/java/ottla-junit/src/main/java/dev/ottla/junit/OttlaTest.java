@@ -9,13 +9,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Passes a running broker to the {@link Ottla} parameters of tests, lifecycle methods and constructors.
  *
  * <p>All tests of a JVM with the same attributes share one broker, which is reset before each test. Under parallel
- * execution, annotated tests therefore run one at a time, alongside other tests. A failed test reports the broker's
+ * execution, they run one at a time, alongside the tests of other brokers. A failed test reports the broker's
  * events. The annotation of a method or a nested class replaces that of the enclosing class.
  */
 @Documented
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})
 @ExtendWith(OttlaExtension.class)
-@ResourceLock("dev.ottla.junit.OttlaTest")
+@LocksBroker
 public @interface OttlaTest {
   /** The path of an ottla.yaml file. Attributes take precedence over it, unless they have their default values. */
   String project() default "";

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.ottla.FaultRule;
 import dev.ottla.KafkaRecord;
 import dev.ottla.NewRecord;
 import dev.ottla.NewTopic;
@@ -31,7 +32,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 class ExtensionTest {
   private static final Set<Ottla> SEEN = ConcurrentHashMap.newKeySet();
 
-  private static TestExecutionSummary run(Class<?>... classes) {
+  static TestExecutionSummary run(Class<?>... classes) {
     String parallel = "junit.jupiter.execution.parallel.";
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
     LauncherFactory.create().execute(LauncherDiscoveryRequestBuilder.request()
@@ -44,7 +45,7 @@ class ExtensionTest {
     return listener.getSummary();
   }
 
-  private static void assertPasses(int count, Class<?>... classes) {
+  static void assertPasses(int count, Class<?>... classes) {
     TestExecutionSummary summary = run(classes);
     summary.getFailures().forEach(failure -> fail(failure.getException()));
     assertEquals(count, summary.getTestsSucceededCount());
@@ -182,6 +183,7 @@ class ExtensionTest {
     @Test
     void fails(Ottla kafka) {
       kafka.createTopic("evidence");
+      kafka.fault(new FaultRule().api("Produce").topic("misspelled").error("NOT_ENOUGH_REPLICAS"));
       fail("on purpose");
     }
   }
@@ -191,7 +193,7 @@ class ExtensionTest {
     Throwable failure = run(Failing.class).getFailures().get(0).getException();
     assertEquals("on purpose", failure.getMessage());
     String events = failure.getSuppressed()[0].getMessage();
-    assertTrue(events.matches("(?s).*topic-created: .*evidence.*"), events);
+    assertTrue(events.matches("(?s).*topic-created: .*evidence.*never hit.*misspelled.*"), events);
   }
 
   @OttlaTest(config = "num.partitions")

@@ -2,7 +2,10 @@ package dev.ottla.junit;
 
 import dev.ottla.NewTopic;
 import dev.ottla.Ottla;
+import dev.ottla.OttlaException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -10,22 +13,64 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * The brokers of this JVM, which stop when it ends. They are not in JUnit's root store, because a build tool may run
+ * The broker of all tests in this JVM with equal options. It is not in JUnit's root store, because a build tool may run
  * each class in a launcher session of its own.
  */
-final class SharedBrokers {
-  private static final Map<OttlaTest, Ottla> BROKERS = new HashMap<>();
+final class SharedBroker {
+  private static final int IDLE_MAX = 3;
+  private static final Map<OttlaTest, SharedBroker> BROKERS = new HashMap<>();
+  /** The brokers that no test uses, least recently used first. The lock of BROKERS guards it. */
+  private static final Deque<SharedBroker> IDLE = new ArrayDeque<>();
 
-  private SharedBrokers() {}
+  private final OttlaTest options;
+  private volatile int leases;
+  private Ottla broker;
 
-  /** Returns the broker for these options. One that a test has closed is replaced. */
-  static synchronized Ottla get(OttlaTest options) {
-    Ottla broker = BROKERS.get(options);
+  private SharedBroker(OttlaTest options) {
+    this.options = options;
+  }
+
+  static SharedBroker retain(OttlaTest options) {
+    synchronized (BROKERS) {
+      SharedBroker shared = BROKERS.computeIfAbsent(options, SharedBroker::new);
+      shared.leases++;
+      IDLE.remove(shared);
+      return shared;
+    }
+  }
+
+  /** Starts the broker, also if a test has closed it or it was idle. */
+  synchronized Ottla running() {
     if (broker == null || !broker.isRunning()) {
       broker = builderOf(options).start();
-      BROKERS.put(options, broker);
     }
     return broker;
+  }
+
+  void release() {
+    SharedBroker oldest;
+    synchronized (BROKERS) {
+      leases--;
+      // A later class may rely on the data that these options keep.
+      if (leases == 0 && options.reset() && options.keepTopics().length == 0) {
+        IDLE.addLast(this);
+      }
+      oldest = IDLE.size() > IDLE_MAX ? IDLE.removeFirst() : null;
+    }
+    if (oldest != null) {
+      oldest.stopIfUnused();
+    }
+  }
+
+  private synchronized void stopIfUnused() {
+    try {
+      // A connected client may belong to an application that several classes share.
+      if (leases == 0 && broker != null && broker.clients().isEmpty()) {
+        broker.close();
+      }
+    } catch (OttlaException e) {
+      broker.close();
+    }
   }
 
   private static Ottla.Builder builderOf(OttlaTest options) {

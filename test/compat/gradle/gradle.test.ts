@@ -1,0 +1,77 @@
+// Runs Gradle builds against the built jars, outside the checkout and without Node.js on the PATH.
+import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { NODE_VERSION, thisPlatform } from '../../../scripts/packaging/node-runtime.ts';
+import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
+import { repositoryPath, run, runOrThrow, temporaryFolder } from '../../support/processes.ts';
+import { cached, firstMissing, JAVA_REQUIREMENTS, suiteTitle } from '../../support/toolchain.ts';
+
+const GRADLE = 'gradle=9.3.1';
+const timeoutMs = 900_000;
+const missing = await firstMissing([
+  ...JAVA_REQUIREMENTS,
+  { what: 'micromamba', command: 'micromamba', args: ['--version'] },
+]);
+const title = missing === null ? 'Gradle' : suiteTitle('Gradle', { kind: 'missing', what: missing });
+
+/** Each line ignores a null, as a program that was written without the marks may. */
+const UNCHECKED = [
+  'fun method(record: dev.ottla.KafkaRecord) = record.text().length',
+  'fun component(event: dev.ottla.KafkaEvent) = event.topic().length',
+  'fun property(event: dev.ottla.KafkaEvent) = event.topic.length',
+  'fun generated(example: dev.ottla.SchemaExample) = example.text().length',
+  'fun returned(kafka: dev.ottla.Ottla): String = kafka.schemaRegistryUrl()',
+];
+
+function copyOf(example: string): string {
+  const { path, remove } = temporaryFolder('gradle');
+  onTestFinished(remove);
+  const filter = (file: string): boolean => !['build', '.gradle'].includes(basename(file));
+  cpSync(join(repositoryPath, 'examples', example), path, { recursive: true, filter });
+  return path;
+}
+
+async function gradleTest(cwd: string): Promise<string> {
+  const installed = await cached('gradle', [GRADLE], async (path) => {
+    const args = ['create', '-y', '-p', join(path, 'env'), '-c', 'conda-forge', '--no-deps', GRADLE];
+    await runOrThrow('micromamba', args, { timeoutMs });
+  });
+  const args = [
+    '--no-daemon',
+    '-Pkotlin.compiler.execution.strategy=in-process',
+    `-Pottla.repository=${join(await builtPackages('java'), 'maven')}`,
+    'test',
+  ];
+  const env = {
+    ...environmentWithoutNode(),
+    GRADLE_USER_HOME: join(repositoryPath, '.cache', 'gradle-home'),
+    JAVA_TOOL_OPTIONS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
+    OTTLA_CACHE_DIR: join(cwd, 'cache'),
+  };
+  const { stdout, stderr } = await run(join(installed, 'env/bin/gradle'), args, { cwd, env, timeoutMs });
+  return stdout + stderr;
+}
+
+describe.skipIf(missing !== null)(title, { timeout: timeoutMs }, () => {
+  test('a Kotlin build names no platform, and an ignored null is only a warning', async () => {
+    const project = copyOf('gradle-kotlin');
+    writeFileSync(join(project, 'src/test/kotlin/Unchecked.kt'), UNCHECKED.join('\n'));
+    // Spring's project generator sets this flag.
+    appendFileSync(join(project, 'build.gradle.kts'), 'kotlin.compilerOptions.freeCompilerArgs.add("-Xjsr305=strict")');
+    const printed = await gradleTest(project);
+    expect(printed).toContain('BUILD SUCCESSFUL');
+    expect(printed.match(/ PASSED$/gm)).toHaveLength(2);
+    for (const index of UNCHECKED.keys()) expect.soft(printed).toMatch(new RegExp(`w: .*Unchecked.kt:${index + 1}:`));
+    expect(printed).not.toMatch(/w: .*OrdersTest/);
+  });
+
+  test('a build that names its platform still works', async () => {
+    const project = copyOf('junit-kafka-clients');
+    const line = `dependencies { testRuntimeOnly("dev.ottla:ottla-node-${thisPlatform}:${NODE_VERSION}") }`;
+    appendFileSync(join(project, 'build.gradle.kts'), line);
+    const printed = await gradleTest(project);
+    expect(printed).toContain('BUILD SUCCESSFUL');
+    expect(printed.match(/ PASSED$/gm)).toHaveLength(3);
+  });
+});
