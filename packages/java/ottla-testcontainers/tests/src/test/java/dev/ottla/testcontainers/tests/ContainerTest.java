@@ -93,6 +93,8 @@ class ContainerTest {
       kafka.start();
       assertThat(configOf(login(kafka, "secret")).get("node.id").value()).isEqualTo("1");
       assertThatThrownBy(() -> configOf(login(kafka, "wrong"))).hasCauseInstanceOf(SaslAuthenticationException.class);
+      kafka.ottla().createTopic("orders", 1);
+      assertThat(kafka.ottla().topics()).hasSize(1);
     }
   }
 
