@@ -24,7 +24,10 @@ beforeAll(async () => {
   for (const runner of ['vitest', 'jest']) {
     const filter = (source: string) => !['node_modules', 'package-lock.json'].includes(basename(source));
     cpSync(join(repositoryPath, 'examples', `${runner}-kafkajs`), pathOf(runner), { recursive: true, filter });
-    cpSync(join(import.meta.dirname, 'cases'), join(pathOf(runner), 'cases'), { recursive: true });
+    // Only the copies are named like tests, because some of them must fail.
+    for (const name of readdirSync(join(import.meta.dirname, 'cases'))) {
+      cpSync(join(import.meta.dirname, 'cases', name), join(pathOf(runner), 'cases', name.replace('.case.', '.spec.')));
+    }
     await runIn(runner, 'npm install --ignore-scripts --prefer-offline --no-audit --no-fund');
   }
 }, TIMEOUT_MS);
