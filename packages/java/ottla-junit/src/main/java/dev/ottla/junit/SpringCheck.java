@@ -2,6 +2,8 @@ package dev.ottla.junit;
 
 import dev.ottla.Ottla;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -24,7 +26,8 @@ final class SpringCheck {
     }
     Object application = ReflectionSupport.invokeMethod(
         ReflectionSupport.findMethod(spring, "getApplicationContext", ExtensionContext.class).orElseThrow(), null, test);
-    String servers = call(call(application, "getEnvironment"), "resolvePlaceholders", SERVERS).toString();
+    String servers = call(call(application, "getEnvironment"), "resolvePlaceholders", SERVERS)
+        + serversOf(application, "ProducerFactory") + serversOf(application, "ConsumerFactory");
     boolean usesKafka = !servers.isBlank() || (Boolean) call(application, "containsBean", "kafkaAdmin")
         || (Boolean) call(application, "containsBean", "kafkaTemplate")
         || (Boolean) call(application, "containsBean", "kafkaListenerContainerFactory");
@@ -33,6 +36,14 @@ final class SpringCheck {
           + " configured broker. Replace it with @EmbeddedOttla (dev.ottla:ottla-spring), or set"
           + " spring.kafka.bootstrap-servers to bootstrapServers() before the context starts.");
     }
+  }
+
+  /** An application may give its factories the address from a property of its own. */
+  private static String serversOf(Object application, String factory) {
+    return ReflectionSupport.tryToLoadClass("org.springframework.kafka.core.DefaultKafka" + factory).toOptional().stream()
+        .flatMap(type -> ((Map<?, ?>) call(application, "getBeansOfType", type)).values().stream())
+        .map(bean -> " " + ((Map<?, ?>) call(bean, "getConfigurationProperties")).get("bootstrap.servers"))
+        .collect(Collectors.joining());
   }
 
   private static boolean names(String servers, String address) {

@@ -19,7 +19,10 @@ import org.springframework.boot.testcontainers.service.connection.ServiceConnect
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.kafka.config.TopicBuilder;
+import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaAdmin;
+import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
@@ -121,10 +124,35 @@ class FailureTest {
     }
   }
 
+  @SpringJUnitConfig
+  @OttlaTest
+  static class WithOwnFactory extends Passing {
+    private static String servers;
+
+    @BeforeAll
+    static void remember(Ottla kafka) {
+      servers = kafka.bootstrapServers();
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class Producers {
+      @Bean
+      ProducerFactory<String, String> factory() {
+        return new DefaultKafkaProducerFactory<>(Map.of("bootstrap.servers", servers));
+      }
+
+      @Bean
+      KafkaTemplate<String, String> kafkaTemplate(ProducerFactory<String, String> factory) {
+        return new KafkaTemplate<>(factory);
+      }
+    }
+  }
+
   @Test
   void refusesOttlaTestUnlessTheApplicationUsesItsBroker() {
     assertThat(Runs.failure(Unconnected.class)).hasMessageContaining("Replace it with @EmbeddedOttla");
     assertThat(Runs.failures(Map.of(), ConnectedByHand.class)).isEmpty();
+    assertThat(Runs.failures(Map.of(), WithOwnFactory.class)).isEmpty();
   }
 
   @TestExecutionListeners
