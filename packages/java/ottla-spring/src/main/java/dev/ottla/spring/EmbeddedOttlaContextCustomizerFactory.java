@@ -20,6 +20,7 @@ import org.springframework.test.context.TestExecutionListeners;
 /** Adds the broker to the application context of a test. Spring finds this class in META-INF/spring.factories. */
 final class EmbeddedOttlaContextCustomizerFactory implements ContextCustomizerFactory {
   static final String OTTLA_BEAN_NAME = "embeddedOttla";
+  private static final String DEFAULTS_SOURCE = "embeddedOttlaDefaults";
   private static final String CLIENT_PREFIX = "spring.kafka.properties.";
 
   @Override
@@ -49,6 +50,15 @@ final class EmbeddedOttlaContextCustomizerFactory implements ContextCustomizerFa
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration unused) {
       Customizer.connect(context, GlobalBroker.get());
+      // Conditions need the address early, but the context's own broker is known only once its beans are defined.
+      context.addBeanFactoryPostProcessor(beans -> {
+        if (OtherBroker.replaces(GlobalBroker.get(), context)) {
+          ((DefaultSingletonBeanRegistry) beans).destroySingleton(OTTLA_BEAN_NAME);
+          context.getEnvironment().getPropertySources().remove(OTTLA_BEAN_NAME);
+          context.getEnvironment().getPropertySources().remove(DEFAULTS_SOURCE);
+          OtherBroker.startBeforeClients(beans);
+        }
+      });
     }
   }
 
@@ -64,6 +74,13 @@ final class EmbeddedOttlaContextCustomizerFactory implements ContextCustomizerFa
       beans.registerDisposableBean(EmbeddedKafkaBroker.BEAN_NAME, broker);
       beans.registerSingleton(EmbeddedKafkaBroker.BEAN_NAME, broker);
       connect(context, broker);
+      context.addBeanFactoryPostProcessor(factory -> {
+        if (EmbeddedOttlaBroker.BOOTSTRAP_SERVERS_PROPERTY.equals(annotation.bootstrapServersProperty())
+            && OtherBroker.hasServiceConnection(factory)) {
+          throw new IllegalStateException("The application would use the Kafka container of @ServiceConnection instead of"
+              + " @EmbeddedOttla. Remove one of them, or set bootstrapServersProperty if the test needs two brokers.");
+        }
+      });
     }
 
     static void connect(ConfigurableApplicationContext context, EmbeddedOttlaBroker broker) {
@@ -87,7 +104,7 @@ final class EmbeddedOttlaContextCustomizerFactory implements ContextCustomizerFa
     /** A test may use another registry or another login, so these settings have the lowest precedence. */
     private static void addDefaults(ConfigurableApplicationContext context, Map<String, Object> defaults) {
       MutablePropertySources sources = context.getEnvironment().getPropertySources();
-      MapPropertySource source = new MapPropertySource("embeddedOttlaDefaults", defaults);
+      MapPropertySource source = new MapPropertySource(DEFAULTS_SOURCE, defaults);
       sources.addLast(source);
       // The files of @PropertySource are appended later, while the configuration classes are parsed.
       context.addBeanFactoryPostProcessor(unused -> sources.addLast(source));

@@ -42,12 +42,16 @@ class ContainerTest {
   @Test
   void startsStopsAndStartsEmptyOnAFixedPort() throws Exception {
     ToStringConsumer log = new ToStringConsumer();
-    try (OttlaContainer kafka = new OttlaContainer().withLogConsumer(log)) {
+    ToStringConsumer follower = new ToStringConsumer();
+    try (OttlaContainer other = new OttlaContainer(); OttlaContainer kafka = new OttlaContainer().withLogConsumer(log)) {
+      kafka.dependsOn(other);
       assertThatThrownBy(kafka::getBootstrapServers).hasMessageContaining("not started");
       kafka.start();
       Ottla first = kafka.ottla();
       kafka.start();
       assertThat(kafka.isRunning()).isTrue();
+      assertThat(other.isRunning()).isTrue();
+      kafka.followOutput(follower);
       int port = kafka.getFirstMappedPort();
       assertThat(kafka.getHost() + ":" + port).isEqualTo(first.bootstrapServers());
       try (InputStream subjects = URI.create(kafka.getSchemaRegistryUrl() + "/subjects").toURL().openStream()) {
@@ -56,7 +60,7 @@ class ContainerTest {
       first.createTopic("orders", 1);
       kafka.stop();
       assertThat(kafka.isRunning() || first.isRunning()).isFalse();
-      assertThat(kafka.getLogs()).contains("stopped").isEqualTo(log.toUtf8String());
+      assertThat(kafka.getLogs()).contains("stopped").isEqualTo(log.toUtf8String()).isEqualTo(follower.toUtf8String());
 
       kafka.setPortBindings(List.of(port + ":9092"));
       kafka.start();

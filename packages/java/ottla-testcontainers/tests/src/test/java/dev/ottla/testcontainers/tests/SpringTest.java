@@ -1,8 +1,10 @@
 package dev.ottla.testcontainers.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ottla.KafkaRecord;
+import dev.ottla.spring.EmbeddedOttla;
 import dev.ottla.testcontainers.OttlaContainer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.test.context.TestContextManager;
 import org.testcontainers.junit.jupiter.Container;
 import org.testcontainers.junit.jupiter.Testcontainers;
 import org.testcontainers.kafka.KafkaContainer;
@@ -42,6 +45,16 @@ class SpringTest {
     template.send("orders", "12").join();
     template.getProducerFactory().reset();
     assertThat(((OttlaContainer) kafka).ottla().records("orders")).extracting(KafkaRecord::text).containsExactly("12");
+  }
+
+  @EmbeddedOttla
+  @SpringBootTest(classes = {Application.class, Containers.class})
+  static class Both {}
+
+  @Test
+  void refusesAnEmbeddedBrokerThatTheApplicationWouldNotUse() {
+    assertThatThrownBy(new TestContextManager(Both.class).getTestContext()::getApplicationContext)
+        .hasStackTraceContaining("instead of @EmbeddedOttla");
   }
 
   @Nested
