@@ -20,6 +20,7 @@ import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
 import { GssapiMechanisms } from '../../security/kerberos/gssapi-mechanisms.ts';
 import { type JaasFile, jaasSettingName, parseJaasFile } from '../../security/sasl/jaas.ts';
 import { listenerMechanisms } from '../../security/sasl/listener-mechanisms.ts';
+import { LoginTerms } from '../../security/sasl/login-terms.ts';
 import type { ServerMechanism } from '../../security/sasl/mechanism.ts';
 import { SaslCounters, type SaslListener } from '../../security/sasl/sasl-session.ts';
 import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
@@ -46,6 +47,7 @@ const JAAS_FILE = 'ottla.sasl.jaas.file';
 const LOGIN_SETTING = /sasl\.(jaas\.config|enabled\.mechanisms|kerberos\.principal\.to\.local\.rules)$/;
 
 export class NodeSasl {
+  readonly terms = new LoginTerms();
   readonly #options: NodeSaslOptions;
   readonly #listenerNames: readonly string[];
   readonly #listeners = new Map<string, SaslListener>();
@@ -91,6 +93,7 @@ export class NodeSasl {
         failureDelayMs: own.number('connection.failed.authentication.delay.ms'),
         servesOldClients: servesOldClients(brokerConfig.node),
         counters: new SaslCounters(),
+        terms: this.terms,
         clock: platform.clock,
         timer: platform.timer,
       });

@@ -25,6 +25,7 @@ import { frameBytes } from '../../wire/message-framing.ts';
 import { apiVersionsRequest } from '../../wire/schema/api-versions.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../wire/schema/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
+import type { LoginTerms } from './login-terms.ts';
 import type { Identity, SaslExchange, SaslStep, ServerMechanism } from './mechanism.ts';
 import { loggedName, SaslError } from './sasl-error.ts';
 import { apiKeyOf, isApiVersionsSuccess, readRequest } from './sasl-frames.ts';
@@ -47,6 +48,7 @@ export interface SaslListener {
   readonly failureDelayMs: number;
   readonly servesOldClients: boolean;
   readonly counters: SaslCounters;
+  readonly terms: LoginTerms;
   readonly clock: Clock;
   readonly timer: Timer;
 }

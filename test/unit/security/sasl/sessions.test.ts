@@ -6,6 +6,7 @@ import { newScramCredential, scramMechanisms } from '../../../../src/metadata/sc
 import type { ServerMechanism } from '../../../../src/security/sasl/mechanism.ts';
 import { oauthBearerExchange } from '../../../../src/security/sasl/oauthbearer-server.ts';
 import { plainExchange } from '../../../../src/security/sasl/plain-server.ts';
+import { LoginTerms } from '../../../../src/security/sasl/login-terms.ts';
 import { SaslCounters } from '../../../../src/security/sasl/sasl-session.ts';
 import { ScramAccounts } from '../../../../src/security/sasl/scram-accounts.ts';
 import { scramExchange } from '../../../../src/security/sasl/scram-server.ts';
