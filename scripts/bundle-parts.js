@@ -71,6 +71,7 @@ const PARTS = {
   compaction: [
     'log/cleaner/(batch-compaction|cleaned-transactions|compaction|key-offset-map|keyed-record|log-cleaning|segment-swap)',
   ],
+  'aws-iam': ['security/aws-iam'],
   kerberos: ['(security|local)/kerberos', 'net/kdc-.*'],
   security: [
     'security',

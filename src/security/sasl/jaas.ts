@@ -15,7 +15,7 @@ import { type JaasToken, JaasTokens } from './jaas-tokens.ts';
 export const SASL_MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const;
 export type SaslMechanismName = (typeof SASL_MECHANISMS)[number];
 /** The mechanisms that a listener can accept. */
-export const SERVER_MECHANISMS = ['GSSAPI', ...SASL_MECHANISMS] as const;
+export const SERVER_MECHANISMS = ['GSSAPI', ...SASL_MECHANISMS, 'AWS_MSK_IAM'] as const;
 export type ServerMechanismName = (typeof SERVER_MECHANISMS)[number];
 
 export const LOGIN_MODULE_CLASSES: Readonly<Record<ServerMechanismName, string>> = {
@@ -24,6 +24,7 @@ export const LOGIN_MODULE_CLASSES: Readonly<Record<ServerMechanismName, string>>
   'SCRAM-SHA-256': 'org.apache.kafka.common.security.scram.ScramLoginModule',
   'SCRAM-SHA-512': 'org.apache.kafka.common.security.scram.ScramLoginModule',
   OAUTHBEARER: 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule',
+  AWS_MSK_IAM: 'software.amazon.msk.auth.iam.IAMLoginModule',
 };
 
 export interface LoginModule {

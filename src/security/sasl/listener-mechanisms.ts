@@ -5,6 +5,7 @@ import { ConfigError } from '../../config/config-key.ts';
 import { saslServerHandlers } from '../../config/definitions/known-classes.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
 import { scramMechanisms } from '../../metadata/scram-credential.ts';
+import { iamExchange, iamTokenValidator } from '../aws-iam/iam-server.ts';
 import {
   findLoginModules,
   type JaasFile,
@@ -13,7 +14,7 @@ import {
   type ServerMechanismName,
 } from './jaas.ts';
 import type { ServerMechanism } from './mechanism.ts';
-import { oauthBearerExchange, type TokenValidator } from './oauthbearer-server.ts';
+import { oauthBearerExchange, TokenError, type TokenValidator } from './oauthbearer-server.ts';
 import { plainExchange, plainIdentity } from './plain-server.ts';
 import { ScramAccounts, type ScramSources } from './scram-accounts.ts';
 import { scramPasswordCheck } from './scram-passwords.ts';
@@ -30,6 +31,8 @@ export interface MechanismSources extends ScramSources {
 }
 
 const USER_PREFIX = 'user_';
+/** The option of OAUTHBEARER's login module that makes its users' names and passwords IAM access keys. */
+const IAM_OPTION = 'ottlaAwsIam';
 const HANDLER = 'sasl.server.callback.handler.class';
 const JWKS_URL = 'sasl.oauthbearer.jwks.endpoint.url';
 const SIGNED_TOKEN_SETTINGS = [
@@ -86,6 +89,7 @@ function assertHandlerFits(settings: ListenerSettings, mechanism: ServerMechanis
   const handler = settings.textOrNull(HANDLER);
   const name = settings.nameAsSet(HANDLER);
   if (handler === null || !name.endsWith(`.${mechanism.toLowerCase()}.${HANDLER}`)) return;
+  if (mechanism === 'AWS_MSK_IAM') throw ConfigError.invalid(name, handler, `${mechanism} takes no callback handler.`);
   const { gssapi, plain, scram, signedTokens, unsecuredTokens } = saslServerHandlers;
   const fitting: readonly string[] = {
     GSSAPI: [gssapi],
@@ -108,7 +112,7 @@ function serverOf(
   if (name === 'GSSAPI') return sources.gssapi(settings, modules[0]!);
   if (name === 'OAUTHBEARER') {
     const validate = tokenValidator(settings, modules, sources);
-    return { begin: () => oauthBearerExchange(validate) };
+    return { begin: () => oauthBearerExchange(validate), checkToken: validate };
   }
   const passwords = passwordsOf(modules);
   if (scram !== undefined) {
@@ -121,9 +125,10 @@ function serverOf(
   }
   if (passwords.size === 0) {
     sources.warn(
-      `${modules[0]!.source} has no ${USER_PREFIX}<name>="password" option, so nobody can log in with PLAIN`,
+      `${modules[0]!.source} has no ${USER_PREFIX}<name>="password" option, so nobody can log in with ${name}`,
     );
   }
+  if (name === 'AWS_MSK_IAM') return { begin: () => iamExchange(passwords, sources.clock, sources.random) };
   return {
     begin: () => plainExchange(passwords),
     checkPassword: (login) => plainIdentity(passwords, login),
@@ -141,10 +146,23 @@ function passwordsOf(modules: readonly LoginModule[]): Map<string, string> {
 function tokenValidator(
   settings: ListenerSettings,
   modules: readonly LoginModule[],
-  { keysOf, clock, warn }: MechanismSources,
+  sources: MechanismSources,
 ): TokenValidator {
   const module = modules[0]!;
   if (modules.length > 1) throw new ConfigError(`${module.source} has several OAUTHBEARER login modules. Keep one.`);
+  const iamOption = module.options.get(IAM_OPTION);
+  if (iamOption === undefined) return jwtValidator(settings, module, sources);
+  if (iamOption !== 'true') throw new ConfigError(`${module.source} must set ${IAM_OPTION} to "true", or omit it.`);
+  const iam = iamTokenValidator(passwordsOf(modules), sources.clock);
+  const jwt = jwtValidator(settings, module, sources);
+  return (token) => (token.split('.', 4).length === 3 ? jwt(token) : iam(token));
+}
+
+function jwtValidator(
+  settings: ListenerSettings,
+  module: LoginModule,
+  { keysOf, clock, warn }: MechanismSources,
+): TokenValidator {
   const { signedTokens, unsecuredTokens } = saslServerHandlers;
   const handler = settings.textOrNull(HANDLER);
   if (signedTokens.some((className) => className === handler)) {
@@ -159,6 +177,18 @@ function tokenValidator(
   // Without a handler for signed tokens, Kafka ignores the settings for signed tokens and accepts unsigned tokens from
   // anyone. Ottla refuses that configuration, unless the handler for unsigned tokens is set explicitly.
   const unused = SIGNED_TOKEN_SETTINGS.find((name) => settings.settings.get(name)?.trim());
+  if (module.options.has(IAM_OPTION)) {
+    const conflict = handler === unsecuredTokens ? HANDLER : unused;
+    if (conflict !== undefined) {
+      throw new ConfigError(
+        `${settings.nameAsSet(conflict)} is set, but listener ${settings.listenerName} accepts only IAM tokens. ` +
+          `Remove it, or set ${HANDLER} to ${signedTokens[0]} to accept signed JWTs too.`,
+      );
+    }
+    return () => {
+      throw new TokenError('it is a JWT, but the listener accepts only IAM tokens');
+    };
+  }
   if (unused !== undefined && handler !== unsecuredTokens) {
     throw new ConfigError(
       `${settings.nameAsSet(unused)} is set, but listener ${settings.listenerName} would accept unsigned tokens. Set ` +

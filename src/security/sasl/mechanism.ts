@@ -1,4 +1,5 @@
 /** The interface between a connection's SASL session and the server side of a mechanism. */
+import type { TokenValidator } from './oauthbearer-server.ts';
 import type { SaslError } from './sasl-error.ts';
 
 export interface Identity {
@@ -37,6 +38,8 @@ export interface ServerMechanism {
   begin(): SaslExchange;
   /** It is omitted if the mechanism's users have no passwords. */
   readonly checkPassword?: PasswordCheck;
+  /** Checks a bearer token that arrived outside a SASL exchange. Only OAUTHBEARER has it. */
+  readonly checkToken?: TokenValidator;
   /** The users whose passwords are in the login module. */
   readonly configuredUsers?: Pick<ReadonlySet<string>, 'has'>;
   /** The longest session before the client must re-authenticate, or 0 for no limit. */
