@@ -70,6 +70,7 @@ export type { Fault, FaultRule, FaultStatus } from './toolkit/public/faults.ts';
 export type * from './toolkit/public/filters.ts';
 export type * from './toolkit/public/groups.ts';
 export type * from './toolkit/public/kerberos.ts';
+export type * from './toolkit/public/logins.ts';
 export type { KafkaRecord, NewRecord, RecordPosition, RecordsOptions } from './toolkit/public/records.ts';
 export type { ConnectOptions, RemoteBroker } from './toolkit/public/remote.ts';
 export type {

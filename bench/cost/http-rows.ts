@@ -109,6 +109,8 @@ const COVERED: readonly OperationName[] = [
   'advice',
   'kdc',
   'changeKdc',
+  'logins',
+  'changeLogins',
 ];
 
 /** Values that pass the checks of a required field, so that the field under test reaches its operation. */

@@ -9,6 +9,7 @@
 import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/error-text.ts';
 import type { SaslLogin } from '../security/sasl/client/sasl-login.ts';
+import { OWN_HANDSHAKE_ID } from '../security/sasl/login-terms.ts';
 import { SaslError } from '../security/sasl/sasl-error.ts';
 import { decodeFrom } from '../wire/codec.ts';
 import { errorName } from '../wire/errors.ts';
@@ -54,7 +55,7 @@ class SaslSocket implements NodeSocket {
   readonly #decoder = new FrameDecoder(RESPONSE_SIZE_MAX);
   #state: 'authenticating' | 'authenticated' | 'closed' = 'authenticating';
   #onResponse: ((frame: Buffer) => void) | null = null;
-  #correlationId = 0;
+  #correlationId = OWN_HANDSHAKE_ID;
   #enabledInstead: readonly string[] | undefined;
 
   constructor(options: SaslSocketOptions, address: Address, events: SocketEvents) {

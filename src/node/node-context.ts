@@ -92,7 +92,12 @@ export class NodeContext {
       clock,
       logger: this.logger.child('net'),
     });
-    this.sasl = new NodeSasl({ brokerConfig: this.brokerConfig, platform, logger: this.logger.child('net') });
+    this.sasl = new NodeSasl({
+      lasting: this.lasting,
+      brokerConfig: this.brokerConfig,
+      platform,
+      logger: this.logger.child('net'),
+    });
     this.peers = new NodePeers({
       config,
       tls: this.tls,

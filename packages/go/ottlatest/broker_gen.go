@@ -298,6 +298,26 @@ func (b *Broker) KDC(ctx context.Context) (KDCStatus, error) {
 	return fetch[KDCStatus](ctx, b, get("kdc"))
 }
 
+// Logins: Describe the SASL logins and count their renewals.
+func (b *Broker) Logins(ctx context.Context) (LoginStatus, error) {
+	return fetch[LoginStatus](ctx, b, get("logins"))
+}
+
+// ChangeLogins: Shorten SASL logins or make their renewal fail.
+func (b *Broker) ChangeLogins(ctx context.Context) (LoginStatus, error) {
+	return fetch[LoginStatus](ctx, b, post("logins"))
+}
+
+// ChangeLoginsWith is like [Broker.ChangeLogins], with options.
+func (b *Broker) ChangeLoginsWith(ctx context.Context, options ChangeLoginsOptions) (LoginStatus, error) {
+	body := struct {
+		ChangeLoginsOptions
+		SessionLifetimeMs *int64 `json:"sessionLifetimeMs,omitempty"`
+		TokenLifetimeMs   *int64 `json:"tokenLifetimeMs,omitempty"`
+	}{options, durationMs(options.SessionLifetime), durationMs(options.TokenLifetime)}
+	return fetch[LoginStatus](ctx, b, post("logins").withBody(body))
+}
+
 // Snapshot saves the topics, configs, committed records and group offsets.
 func (b *Broker) Snapshot(ctx context.Context) (Snapshot, error) {
 	return fetch[Snapshot](ctx, b, post("snapshots"))

@@ -221,6 +221,30 @@ func (k *Kafka) KDC() KDCStatus {
 	return result
 }
 
+// Logins: Describe the SASL logins and count their renewals.
+func (k *Kafka) Logins() LoginStatus {
+	k.t.Helper()
+	result, err := k.broker.Logins(context.Background())
+	k.check(err)
+	return result
+}
+
+// ChangeLogins: Shorten SASL logins or make their renewal fail.
+func (k *Kafka) ChangeLogins() LoginStatus {
+	k.t.Helper()
+	result, err := k.broker.ChangeLogins(context.Background())
+	k.check(err)
+	return result
+}
+
+// ChangeLoginsWith is like [Broker.ChangeLogins], with options.
+func (k *Kafka) ChangeLoginsWith(options ChangeLoginsOptions) LoginStatus {
+	k.t.Helper()
+	result, err := k.broker.ChangeLoginsWith(context.Background(), options)
+	k.check(err)
+	return result
+}
+
 // Snapshot saves the topics, configs, committed records and group offsets.
 func (k *Kafka) Snapshot() Snapshot {
 	k.t.Helper()

@@ -1105,3 +1105,55 @@ type SchemaExampleOptions struct {
 	// Message is the Protobuf message. Defaults to the first one.
 	Message string
 }
+
+// LoginStatus is the terms of SASL logins, and the counts since the last reset.
+type LoginStatus struct {
+	// Enabled says whether any listener uses SASL.
+	Enabled bool `json:"enabled"`
+	// SessionLifetime: It is 0 unless a test has limited the sessions.
+	SessionLifetime time.Duration `json:"-"`
+	// TokenLifetime: It applies only to the test token endpoint.
+	TokenLifetime time.Duration `json:"-"`
+	// RefuseRenewals is the number of re-authentications that are still to be refused.
+	RefuseRenewals int `json:"refuseRenewals"`
+	// TokenEndpoint: It is off unless the broker was started with oidc. It can be running, stopped or off.
+	TokenEndpoint string `json:"tokenEndpoint"`
+	// Renewals is the number of successful re-authentications. A login on a new connection is not one.
+	Renewals int `json:"renewals"`
+	// RefusedRenewals is the number of re-authentications that failed, for any cause.
+	RefusedRenewals int `json:"refusedRenewals"`
+	// ExpiredSessions is the number of connections that were closed because the client used a session that it had not
+	// renewed.
+	ExpiredSessions int `json:"expiredSessions"`
+	// EarlierSessions is the number of open connections that logged in before a lifetime last changed, and still have that
+	// session.
+	EarlierSessions int `json:"earlierSessions"`
+}
+
+// UnmarshalJSON reads the form of the HTTP API.
+func (v *LoginStatus) UnmarshalJSON(data []byte) error {
+	type fields LoginStatus
+	decoded := struct {
+		*fields
+		SessionLifetime *int64 `json:"sessionLifetimeMs"`
+		TokenLifetime   *int64 `json:"tokenLifetimeMs"`
+	}{fields: (*fields)(v)}
+	err := json.Unmarshal(data, &decoded)
+	v.SessionLifetime = durationOrZero(decoded.SessionLifetime)
+	v.TokenLifetime = durationOrZero(decoded.TokenLifetime)
+	return err
+}
+
+// ChangeLoginsOptions holds the options of [Broker.ChangeLoginsWith].
+type ChangeLoginsOptions struct {
+	// SessionLifetime is the longest session that a new login gets. With 0, only the configuration and the credential
+	// limit it.
+	SessionLifetime time.Duration `json:"-"`
+	// TokenLifetime is the lifetime of new tokens from the test token endpoint.
+	TokenLifetime time.Duration `json:"-"`
+	// RefuseRenewals: How many of the next re-authentications the cluster refuses.
+	RefuseRenewals *int `json:"refuseRenewals,omitempty"`
+	// TokenEndpoint is a stopped token endpoint issues no tokens. Those that it has issued stay valid. It can be running
+	// or stopped.
+	TokenEndpoint string `json:"tokenEndpoint,omitempty"`
+}

@@ -21,6 +21,7 @@ export const CLIENT_COMMANDS = {
   advice: 'list risky settings of the clients',
   broker: 'list, kill, restart, pause, isolate or heal brokers',
   kdc: 'show, stop, start or configure the test KDC',
+  logins: 'shorten SASL logins, or make their renewal fail',
   advance: 'age the data, so that retention and timeouts apply now',
   snapshot: 'save the topics, records and offsets for reset',
   reset: 'return to a snapshot or to the state at startup',

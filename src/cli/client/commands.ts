@@ -23,6 +23,7 @@ import { defineEvents } from './events.ts';
 import { defineFault } from './fault.ts';
 import { defineGroups } from './groups.ts';
 import { defineKdc } from './kdc.ts';
+import { defineLogins } from './logins.ts';
 import { defineProduce } from './produce.ts';
 import { defineQuotas } from './quotas.ts';
 import { watchRepeatedFlags } from './repeated-flags.ts';
@@ -87,6 +88,7 @@ export function addClientCommand(
     advice: defineAdvice,
     broker: defineBroker,
     kdc: defineKdc,
+    logins: defineLogins,
     advance: defineAdvance,
     snapshot: defineSnapshot,
     reset: defineReset,

@@ -22,6 +22,7 @@ import { loadConfig } from '../../node/settings/load-config.ts';
 import { ClientGate } from '../../toolkit/control-api/faults/client-gate.ts';
 import { adoptFaults } from '../../toolkit/control-api/faults/cluster-faults.ts';
 import { reportRefusals } from '../../toolkit/control-api/kdc/refusals.ts';
+import { adoptLogins } from '../../toolkit/control-api/logins/cluster-logins.ts';
 import { discountSavedTime } from '../../toolkit/control-api/reset/record-ages.ts';
 import { startupConfigsOf } from '../../toolkit/control-api/reset/startup-snapshot.ts';
 import type { StartupState } from '../../toolkit/control-api/reset/startup-state.ts';
@@ -278,7 +279,7 @@ function newBroker(
       if (!hasStarted) prepareForLoad(config);
       if (!hasStarted && member.replacesProcess) {
         node.testkit.events.recent.lostUntilMs = platform.clock.nowMs();
-        adoptFaults(node.testkit).catch((error: unknown) =>
+        Promise.all([adoptFaults(node.testkit), adoptLogins(node.testkit)]).catch((error: unknown) =>
           logger.warn('could not copy the faults of the other brokers', { reason: errorMessage(error) }),
         );
       }

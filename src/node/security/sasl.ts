@@ -26,6 +26,7 @@ import { SaslCounters, type SaslListener } from '../../security/sasl/sasl-sessio
 import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
 import { decodeMetadataRecord } from '../../wire/record-framing.ts';
 import type { UserScramCredentialRecord } from '../../wire/schema/user-scram-credential-record.ts';
+import type { LastingStates } from '../lasting-states.ts';
 import { servesOldClients } from '../old-clients.ts';
 import type { Platform } from '../platform.ts';
 import { JwksEndpoints } from './jwks-endpoints.ts';
@@ -37,6 +38,7 @@ export interface NodeSaslOptions {
   readonly brokerConfig: DynamicBrokerConfig;
   readonly platform: Platform;
   readonly logger: Logger;
+  readonly lasting?: LastingStates;
 }
 
 type Mechanisms = ReadonlyMap<string, ServerMechanism>;
@@ -47,7 +49,6 @@ const JAAS_FILE = 'ottla.sasl.jaas.file';
 const LOGIN_SETTING = /sasl\.(jaas\.config|enabled\.mechanisms|kerberos\.principal\.to\.local\.rules)$/;
 
 export class NodeSasl {
-  readonly terms = new LoginTerms();
   readonly #options: NodeSaslOptions;
   readonly #listenerNames: readonly string[];
   readonly #listeners = new Map<string, SaslListener>();
@@ -82,9 +83,11 @@ export class NodeSasl {
     if (this.#listenerNames.length === 0) return;
     this.#jwks = new JwksEndpoints(platform, logger, allowsWeakCertificates(brokerConfig.node.settings));
     const settings = brokerConfig.current;
+    const terms = this.#options.lasting?.get(LoginTerms) ?? new LoginTerms();
     for (const name of this.#listenerNames) {
       const mechanisms = this.#build(settings, name, (message) => logger.warn(message));
       const own = new ListenerSettings(settings, name);
+      terms.hasTokenEndpoint ||= 'issuer' in (mechanisms.get('OAUTHBEARER') ?? {});
       this.#mechanisms.set(name, mechanisms);
       this.#applied.set(name, saslText(settings, name));
       this.#listeners.set(name, {
@@ -93,7 +96,7 @@ export class NodeSasl {
         failureDelayMs: own.number('connection.failed.authentication.delay.ms'),
         servesOldClients: servesOldClients(brokerConfig.node),
         counters: new SaslCounters(),
-        terms: this.terms,
+        terms,
         clock: platform.clock,
         timer: platform.timer,
       });

@@ -25,7 +25,7 @@ import { frameBytes } from '../../wire/message-framing.ts';
 import { apiVersionsRequest } from '../../wire/schema/api-versions.ts';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '../../wire/schema/sasl-authenticate.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
-import type { LoginTerms } from './login-terms.ts';
+import { type LoginTerms, OWN_HANDSHAKE_ID } from './login-terms.ts';
 import type { Identity, SaslExchange, SaslStep, ServerMechanism } from './mechanism.ts';
 import { loggedName, SaslError } from './sasl-error.ts';
 import { apiKeyOf, isApiVersionsSuccess, readRequest } from './sasl-frames.ts';
@@ -76,6 +76,8 @@ interface Login {
   readonly identity: Identity;
   /** The end of the session on the monotonic clock, or null if it has none. */
   readonly endMs: number | null;
+  /** Whether a test had changed the lifetimes at the time of the login. */
+  readonly isShortened: boolean;
 }
 
 type State =
@@ -85,6 +87,7 @@ type State =
 
 /** The first byte of a GSS-API token. No API key begins with it. */
 const GSSAPI_TOKEN_TAG = 0x60;
+const CORRELATION_ID_OFFSET = 4;
 /** The minimum time between two re-authentications of a connection, as in Kafka. */
 const REAUTHENTICATION_INTERVAL_MS = 1000;
 /**
@@ -102,10 +105,13 @@ export class SaslSession {
   #state: State = { kind: 'versions' };
   /** The most recent successful login. */
   #login: Login | null = null;
+  /** Null before the first login, and for Ottla's own nodes and clients, which a test must not lock out. */
+  #terms: LoginTerms | null = null;
   #reauthenticatedMs = Number.NEGATIVE_INFINITY;
   /** The error that the last challenge reported. The login fails with this error at the client's next message. */
   #announcedFailure: SaslError | null = null;
   #isDisconnected = false;
+  #isOwn = false;
   #endDelay: (() => void) | null = null;
 
   constructor(listener: SaslListener, peer: ConnectionContext, dispatch: Dispatch) {
@@ -151,6 +157,7 @@ export class SaslSession {
     this.#state = { kind: 'ended' };
     if (this.#login === null) this.#listener.counters.failedAuthentications++;
     else this.#listener.counters.failedReauthentications++;
+    if (this.#terms !== null) this.#terms.refusedRenewals++;
   }
 
   /** Cancels the failure delay. Returns the cause to log if the client left without acknowledging an error. */
@@ -172,7 +179,8 @@ export class SaslSession {
     if (endMs === null) return this.#dispatch(frame, this.#peer);
     const nowMs = this.#listener.clock.monotonicMs();
     const isHandshake = apiKeyOf(frame) === saslHandshakeRequest.apiKey;
-    if (isHandshake && nowMs - this.#reauthenticatedMs >= REAUTHENTICATION_INTERVAL_MS) {
+    // kafkajs renews before every request in a session's last ten seconds, which must not fail a shortened session.
+    if (isHandshake && (this.#login?.isShortened || nowMs - this.#reauthenticatedMs >= REAUTHENTICATION_INTERVAL_MS)) {
       this.#reauthenticatedMs = nowMs;
       this.#state = { kind: 'handshake' };
       return this.#handshake(frame);
@@ -180,8 +188,11 @@ export class SaslSession {
     if (nowMs < endMs) return this.#dispatch(frame, this.#peer);
     this.#state = { kind: 'ended' };
     this.#listener.counters.expiredSessions++;
-    this.attempt.setting = 'connections.max.reauth.ms';
-    return { close: `the SASL session of ${loggedName(identity.principal)} has expired without re-authentication` };
+    if (this.#terms !== null) this.#terms.expiredSessions++;
+    if (!this.#login?.isShortened) this.attempt.setting = 'connections.max.reauth.ms';
+    return {
+      close: `the SASL session of ${loggedName(identity.principal)} has expired without re-authentication; the client never renewed it`,
+    };
   }
 
   #beforeHandshake(frame: Buffer): Reply | Promise<Reply> {
@@ -217,6 +228,7 @@ export class SaslSession {
     const mechanismName = request.body.mechanism;
     const mechanism = enabled.get(mechanismName);
     this.attempt.clientId = request.clientId;
+    this.#isOwn = frame.readInt32BE(CORRELATION_ID_OFFSET) === OWN_HANDSHAKE_ID;
     if (mechanism === undefined) {
       this.attempt.error = 'UNSUPPORTED_SASL_MECHANISM';
       this.attempt.setting = 'sasl.enabled.mechanisms';
@@ -256,6 +268,9 @@ export class SaslSession {
     try {
       if (this.#announcedFailure !== null) throw this.#announcedFailure;
       step = await exchange(request?.body.authBytes ?? frame);
+      if (step.identity !== undefined && this.#terms?.refuseRenewals && (await this.#terms.claimRefusal?.())) {
+        throw new SaslError(`a test refused the renewal of ${loggedName(step.identity.principal)} with refuseRenewals`);
+      }
       if (step.identity !== undefined) sessionLifetimeMs = this.#logIn(step.identity, attempt);
     } catch (error) {
       this.attempt.error = 'SASL_AUTHENTICATION_FAILED';
@@ -286,13 +301,18 @@ export class SaslSession {
     }
     if (previous === undefined) counters.successfulAuthentications++;
     else counters.successfulReauthentications++;
+    const terms = this.#isOwn ? null : this.#listener.terms;
+    this.#terms = terms;
+    terms?.loginEpochs.set(this.#peer, terms.epoch);
+    if (terms !== null && previous !== undefined) terms.renewals++;
     const limitsMs = [
-      ...(reauthenticationMs > 0 ? [reauthenticationMs] : []),
+      ...[reauthenticationMs, terms?.sessionLifetimeMs ?? 0].filter((limitMs) => limitMs > 0),
       ...(identity.expiresAtMs === undefined ? [] : [identity.expiresAtMs - clock.nowMs()]),
     ];
     const lifetimeMs = Math.max(0, Math.floor(Math.min(...limitsMs, LIFETIME_MS_MAX)));
     const hasEnd = limitsMs.length > 0;
-    this.#login = { mechanismName, identity, endMs: hasEnd ? clock.monotonicMs() + lifetimeMs : null };
+    const isShortened = terms?.hasChangedLifetimes === true;
+    this.#login = { mechanismName, identity, isShortened, endMs: hasEnd ? clock.monotonicMs() + lifetimeMs : null };
     this.#state = { kind: 'authenticated', login: this.#login };
     this.#peer.principal = identity.principal;
     this.#peer.isTokenAuthenticated = identity.isToken === true;

@@ -15,6 +15,7 @@ import { eventOperations } from './events/operations.ts';
 import { faultOperations } from './faults/operations.ts';
 import { KAFKA_OPERATIONS } from './kafka-operations.ts';
 import { kdcOperations } from './kdc/operations.ts';
+import { loginOperations } from './logins/operations.ts';
 import type { Complete, OperationTable } from './operation.ts';
 import { recordOperations } from './records/operations.ts';
 import { resetOperations } from './reset/operations.ts';
@@ -33,6 +34,7 @@ export const IMPLEMENTATIONS = {
   ...chaosOperations,
   ...timeOperations,
   ...kdcOperations,
+  ...loginOperations,
   ...resetOperations,
   ...snapshotOperations,
   ...eventOperations,

@@ -7,6 +7,7 @@ import type { Advice, DeliveryCheck, DeliveryReport } from './delivery.ts';
 import type { FaultStatus } from './faults.ts';
 import type { GroupDetails, GroupSummary, WaitCondition } from './groups.ts';
 import type { KdcChange, KdcStatus } from './kerberos.ts';
+import type { LoginChange, LoginStatus } from './logins.ts';
 import type { Backend } from './operations.ts';
 import { optional } from './optional.ts';
 import type {
@@ -224,5 +225,15 @@ export abstract class PlainMethods {
   /** Stops or starts the test KDC, or changes its clock or the lifetimes of new tickets. `reset` undoes all changes. */
   async changeKdc(change: KdcChange): Promise<KdcStatus> {
     return this.#call('changeKdc', change);
+  }
+
+  /** Returns the terms of SASL logins, and counts the renewals since the last reset. */
+  async logins(): Promise<LoginStatus> {
+    return this.#call('logins', {});
+  }
+
+  /** Shortens new sessions and tokens, refuses renewals, or stops the token endpoint. `reset` undoes all changes. */
+  async changeLogins(change: LoginChange): Promise<LoginStatus> {
+    return this.#call('changeLogins', change);
   }
 }

@@ -32,6 +32,7 @@ import type {
   WaitCondition,
 } from './groups.ts';
 import type { KdcChange, KdcStatus } from './kerberos.ts';
+import type { LoginChange, LoginStatus } from './logins.ts';
 import type { NewRecord, RecordData, RecordEncoding, RecordPosition, RecordsOptions } from './records.ts';
 import type {
   CompatibilityLevel,
@@ -536,6 +537,20 @@ export const DEFINITIONS = {
     signature: 'changeKdc(change)',
     needs: ['ALTER CLUSTER'],
     command: 'kdc set',
+  }),
+  /** Returns the terms of SASL logins, and counts the renewals since the last reset. */
+  logins: define<NoInput, LoginStatus>('GET /logins', {
+    summary: 'Describe the SASL logins and count their renewals',
+    signature: 'logins()',
+    needs: ['ALTER CLUSTER'],
+    command: 'logins status',
+  }),
+  /** Shortens new sessions and tokens, refuses renewals, or stops the token endpoint. `reset` undoes all changes. */
+  changeLogins: define<LoginChange, LoginStatus>('POST /logins', {
+    summary: 'Shorten SASL logins or make their renewal fail',
+    signature: 'changeLogins(change)',
+    needs: ['ALTER CLUSTER'],
+    command: 'logins set',
   }),
   snapshot: define<NoInput, Snapshot>('POST /snapshots', {
     summary: 'Save the state of the cluster',

@@ -74,6 +74,8 @@ ROUTES = {
     "advance": ("POST", "/advance"),
     "kdc": ("GET", "/kdc"),
     "changeKdc": ("POST", "/kdc"),
+    "logins": ("GET", "/logins"),
+    "changeLogins": ("POST", "/logins"),
     "snapshot": ("POST", "/snapshots"),
     "listSnapshots": ("GET", "/snapshots"),
     "exportSnapshot": ("GET", "/snapshots/{id}"),

@@ -15,6 +15,7 @@ import { ChaosSection } from './chaos-section.tsx';
 import { DeliverySection } from './delivery-section.tsx';
 import { FaultsSection } from './faults-section.tsx';
 import { KdcSection } from './kdc-section.tsx';
+import { LoginsSection } from './logins-section.tsx';
 
 export function TestingTab({ polled }: { polled: Polled<ClusterStatus> }): JSX.Element {
   // Alter implies Describe, so a caller that may not describe the cluster may not alter it either.
@@ -30,6 +31,7 @@ export function TestingTab({ polled }: { polled: Polled<ClusterStatus> }): JSX.E
           <DeliverySection />
           <FaultsSection nodeIds={brokers.filter(({ state }) => state === 'running').map(({ nodeId }) => nodeId)} />
           {kdcEnabled && <KdcSection />}
+          <LoginsSection />
           <TimeSection isEnabled={ephemeral} />
           <ResetSection isEnabled={resetEnabled} />
         </>

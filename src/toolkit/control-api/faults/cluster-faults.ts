@@ -159,7 +159,7 @@ async function notFound(session: Session, id: string): Promise<TestkitError> {
   return new TestkitError('OTTLA_NOT_FOUND', `There is no fault ${quoted(id)}.${advice}`);
 }
 
-async function callMembers<Args, Result>(
+export async function callMembers<Args, Result>(
   cluster: ClusterLinks,
   operation: NodeOperation<Args, Result>,
   args: Args,

@@ -78,6 +78,8 @@ export const OUTPUTS = {
   advance: null,
   kdc: { $ref: '#/components/schemas/KdcStatus' },
   changeKdc: { $ref: '#/components/schemas/KdcStatus' },
+  logins: { $ref: '#/components/schemas/LoginStatus' },
+  changeLogins: { $ref: '#/components/schemas/LoginStatus' },
   snapshot: { $ref: '#/components/schemas/Snapshot' },
   listSnapshots: { type: 'array', items: { $ref: '#/components/schemas/Snapshot' } },
   exportSnapshot: { $ref: '#/components/schemas/ExportedSnapshot' },
@@ -1440,6 +1442,50 @@ export const TYPES = {
       clockOffsetMs: { type: 'integer' },
     },
     required: ['realm', 'kdcAddress', 'running', 'ticketLifetimeMs', 'renewLifetimeMs', 'clockOffsetMs'],
+  },
+  LoginStatus: {
+    type: 'object',
+    description: 'The terms of SASL logins, and the counts since the last reset.',
+    properties: {
+      enabled: { type: 'boolean', description: 'Whether any listener uses SASL.' },
+      sessionLifetimeMs: { type: 'integer', description: 'It is 0 unless a test has limited the sessions.' },
+      tokenLifetimeMs: { type: 'integer', description: 'It applies only to the test token endpoint.' },
+      refuseRenewals: {
+        type: 'integer',
+        description: 'The number of re-authentications that are still to be refused.',
+      },
+      tokenEndpoint: {
+        type: 'string',
+        enum: ['running', 'stopped', 'off'],
+        description: 'It is `off` unless the broker was started with `oidc`.',
+      },
+      renewals: {
+        type: 'integer',
+        description: 'The number of successful re-authentications. A login on a new connection is not one.',
+      },
+      refusedRenewals: { type: 'integer', description: 'The number of re-authentications that failed, for any cause.' },
+      expiredSessions: {
+        type: 'integer',
+        description:
+          'The number of connections that were closed because the client used a session that it had not renewed.',
+      },
+      earlierSessions: {
+        type: 'integer',
+        description:
+          'The number of open connections that logged in before a lifetime last changed, and still have that session.',
+      },
+    },
+    required: [
+      'enabled',
+      'sessionLifetimeMs',
+      'tokenLifetimeMs',
+      'refuseRenewals',
+      'tokenEndpoint',
+      'renewals',
+      'refusedRenewals',
+      'expiredSessions',
+      'earlierSessions',
+    ],
   },
   Snapshot: {
     type: 'object',

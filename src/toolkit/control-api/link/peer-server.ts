@@ -4,6 +4,7 @@
  * principal, so ClusterAction is not enough. It also needs Alter on the cluster, with which it could already grant
  * itself any ACL.
  */
+
 import { onCluster } from '../../../apis/pipeline/access.ts';
 import { type Api, apiOf } from '../../../apis/pipeline/dispatch.ts';
 import { NodeUnavailableError } from '../../../wire/node-client.ts';
@@ -16,6 +17,7 @@ import { connectedClientNodeOperations } from '../clients/operations.ts';
 import { clusterNodeOperations } from '../cluster/operations.ts';
 import { eventNodeOperations } from '../events/operations.ts';
 import { faultNodeOperations } from '../faults/operations.ts';
+import { loginNodeOperations } from '../logins/operations.ts';
 import { registryNodeOperations } from '../registry/leader-service.ts';
 import { resetNodeOperations } from '../reset/operations.ts';
 import { timeNodeOperations } from '../time/operations.ts';
@@ -30,6 +32,7 @@ function* nodeOperations(): Generator<NodeOperations[number]> {
   yield* clusterNodeOperations;
   yield* faultNodeOperations;
   yield* timeNodeOperations;
+  yield* loginNodeOperations;
   yield* resetNodeOperations;
   yield* eventNodeOperations;
   yield* connectedClientNodeOperations;

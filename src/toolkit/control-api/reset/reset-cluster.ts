@@ -15,6 +15,7 @@ import { resetChaos } from '../chaos/cluster-chaos.ts';
 import { clearEvidence } from '../events/node-events.ts';
 import { resetKdc } from '../kdc/cluster-kdc.ts';
 import { callReachable, type NodeOperation, type TestkitNode } from '../link/cluster-links.ts';
+import { resetLogins } from '../logins/cluster-logins.ts';
 import { assertRegistryOn } from '../registry/call-registry.ts';
 import { inSession, type Session } from '../session.ts';
 import { hasUsedChaos } from './chaos-use.ts';
@@ -56,6 +57,7 @@ export async function resetCluster(session: Session, input: Input<'reset'>): Pro
   ]);
   if (endsChaos) await resetChaos(session);
   await resetKdc(links);
+  await resetLogins(links);
   // The reset has a session of its own. It is completed even if its caller goes away, and it needs no further ACLs.
   await inSession({ cluster: links, caller: 'owner' }, (own) =>
     whileHeld(own, { action: 'reset the cluster', removesFaults: true, endsChaos, keepTopics }, async (cluster) => {

@@ -206,6 +206,8 @@ describe('the OpenAPI description', () => {
     headers['authorization'] = `Basic ${btoa('alice:secret')}`;
     await use('changeKdc', {}, { running: false, clockOffsetMs: -1000 });
     await use('kdc');
+    await use('changeLogins', {}, { sessionLifetimeMs: 5000 });
+    await use('logins');
     expect(operations.map(({ operationId }) => operationId).filter((name) => !called.has(name))).toEqual([]);
   });
 });

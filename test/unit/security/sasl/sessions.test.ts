@@ -3,10 +3,10 @@ import { afterEach, expect, test } from 'vitest';
 import { METADATA_VERSION } from '../../../../src/metadata/features.ts';
 import { scramKey } from '../../../../src/metadata/metadata-image.ts';
 import { newScramCredential, scramMechanisms } from '../../../../src/metadata/scram-credential.ts';
+import { LoginTerms } from '../../../../src/security/sasl/login-terms.ts';
 import type { ServerMechanism } from '../../../../src/security/sasl/mechanism.ts';
 import { oauthBearerExchange } from '../../../../src/security/sasl/oauthbearer-server.ts';
 import { plainExchange } from '../../../../src/security/sasl/plain-server.ts';
-import { LoginTerms } from '../../../../src/security/sasl/login-terms.ts';
 import { SaslCounters } from '../../../../src/security/sasl/sasl-session.ts';
 import { ScramAccounts } from '../../../../src/security/sasl/scram-accounts.ts';
 import { scramExchange } from '../../../../src/security/sasl/scram-server.ts';
@@ -44,7 +44,13 @@ async function start({ reauthenticationMs = 10_000, failureDelayMs = 0 } = {}) {
     ['OAUTHBEARER', { reauthenticationMs, begin: () => oauthBearerExchange(validate) }],
     ['SCRAM-SHA-256', { reauthenticationMs, begin: () => scramExchange(SHA_256, accounts, random) }],
   ]);
-  const listener = { mechanisms: () => mechanisms, frameSizeMax: 1024, failureDelayMs, counters };
+  const listener = {
+    mechanisms: () => mechanisms,
+    frameSizeMax: 1024,
+    failureDelayMs,
+    counters,
+    terms: new LoginTerms(),
+  };
   const principals: string[] = [];
   const { server, port } = await startServer(
     (frame, { principal }) => {

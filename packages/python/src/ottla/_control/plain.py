@@ -706,6 +706,36 @@ class PlainApi(BaseApi):
             clock_offset_ms=duration_ms("clock_offset", clock_offset, signed=True),
         )
 
+    def logins(self) -> models.LoginStatus:
+        """Describe the SASL logins and count their renewals."""
+        return self._port.call("logins", models.LoginStatus)
+
+    def change_logins(
+        self,
+        *,
+        session_lifetime: Duration | None = None,
+        token_lifetime: Duration | None = None,
+        refuse_renewals: int | None = None,
+        token_endpoint: Literal["running", "stopped"] | None = None,
+    ) -> models.LoginStatus:
+        """Shorten SASL logins or make their renewal fail.
+
+        Args:
+            session_lifetime: The longest session that a new login gets. With 0, only the configuration and the
+                credential limit it.
+            token_lifetime: The lifetime of new tokens from the test token endpoint.
+            refuse_renewals: How many of the next re-authentications the cluster refuses.
+            token_endpoint: A stopped token endpoint issues no tokens. Those that it has issued stay valid.
+        """
+        return self._port.call(
+            "changeLogins",
+            models.LoginStatus,
+            session_lifetime_ms=duration_ms("session_lifetime", session_lifetime),
+            token_lifetime_ms=duration_ms("token_lifetime", token_lifetime),
+            refuse_renewals=refuse_renewals,
+            token_endpoint=token_endpoint,
+        )
+
     def snapshot(self) -> models.Snapshot:
         """Saves the topics, records, configs and committed offsets."""
         return self._port.call("snapshot", models.Snapshot)
@@ -769,5 +799,7 @@ class AsyncPlainApi(Counterpart[Target_co]):
     advice = awaitable(PlainApi.advice)
     kdc = awaitable(PlainApi.kdc)
     change_kdc = awaitable(PlainApi.change_kdc)
+    logins = awaitable(PlainApi.logins)
+    change_logins = awaitable(PlainApi.change_logins)
     snapshot = awaitable(PlainApi.snapshot)
     snapshots = awaitable(PlainApi.snapshots)

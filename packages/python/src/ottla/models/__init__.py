@@ -986,6 +986,30 @@ class CrashWait:
     running: bool
 
 
+@dataclasses.dataclass(frozen=True)
+class LoginStatus:
+    """The terms of SASL logins, and the counts since the last reset."""
+
+    enabled: bool
+    """Whether any listener uses SASL."""
+    session_lifetime_ms: int
+    """It is 0 unless a test has limited the sessions."""
+    token_lifetime_ms: int
+    """It applies only to the test token endpoint."""
+    refuse_renewals: int
+    """The number of re-authentications that are still to be refused."""
+    token_endpoint: Literal["running", "stopped", "off"]
+    """It is `off` unless the broker was started with `oidc`."""
+    renewals: int
+    """The number of successful re-authentications. A login on a new connection is not one."""
+    refused_renewals: int
+    """The number of re-authentications that failed, for any cause."""
+    expired_sessions: int
+    """The number of connections that were closed because the client used a session that it had not renewed."""
+    earlier_sessions: int
+    """The number of open connections that logged in before a lifetime last changed, and still have that session."""
+
+
 __all__ = [
     "Acl",
     "AclDecision",
@@ -1035,6 +1059,7 @@ __all__ = [
     "KdcStatus",
     "KerberosFiles",
     "KerberosUser",
+    "LoginStatus",
     "OpenTransaction",
     "PageProgress",
     "PartitionDetails",

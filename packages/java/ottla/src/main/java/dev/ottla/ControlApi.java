@@ -40,4 +40,19 @@ public non-sealed class ControlApi implements BrowseApi, ChaosApi, ClusterApi, C
   public SchemaExample schemaExample(String subject, SchemaExampleOptions options) {
     return bind(http(this).get("/schemas/" + segment(subject) + "/example", options.toJson()), SchemaExample.class);
   }
+
+  /** Describe the SASL logins and count their renewals. */
+  public LoginStatus logins() {
+    return bind(http(this).get("/logins"), LoginStatus.class);
+  }
+
+  /** Shorten SASL logins or make their renewal fail. */
+  public LoginStatus changeLogins() {
+    return bind(http(this).post("/logins"), LoginStatus.class);
+  }
+
+  /** Shorten SASL logins or make their renewal fail. */
+  public LoginStatus changeLogins(ChangeLoginsOptions options) {
+    return bind(http(this).post("/logins", options.toJson()), LoginStatus.class);
+  }
 }

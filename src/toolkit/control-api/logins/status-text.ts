@@ -1,0 +1,24 @@
+/** Describes a LoginStatus in the CLI and the console. */
+import type { LoginStatus } from '../../public/logins.ts';
+import { formatDuration } from '../time/duration.ts';
+
+/** Returns pairs of a label and a value. */
+export function loginFacts(status: LoginStatus): string[][] {
+  if (!status.enabled) return [['SASL', 'off']];
+  const { sessionLifetimeMs, tokenEndpoint } = status;
+  return [
+    ['session lifetime', sessionLifetimeMs === 0 ? 'as configured' : formatDuration(sessionLifetimeMs)],
+    ['token endpoint', tokenEndpoint],
+    ...(tokenEndpoint === 'off' ? [] : [['token lifetime', formatDuration(status.tokenLifetimeMs)]]),
+    ['renewals to refuse', `${status.refuseRenewals}`],
+    ['renewals', `${status.renewals}`],
+    ['refused renewals', `${status.refusedRenewals}`],
+    ['expired sessions', `${status.expiredSessions}`],
+    ['earlier sessions', `${status.earlierSessions}`],
+  ];
+}
+
+export function earlierSessionsNote({ earlierSessions }: LoginStatus): string {
+  if (earlierSessions === 0) return '';
+  return ` Connections that logged in earlier (${earlierSessions}) keep their sessions. Restart their clients.`;
+}

@@ -1,0 +1,35 @@
+/** The controls with which a test makes clients renew their SASL logins. */
+
+/** A change to the SASL logins of the cluster. A field that is left out keeps its value. */
+export interface LoginChange {
+  /** The longest session that a new login gets. With 0, only the configuration and the credential limit it. */
+  sessionLifetimeMs?: number;
+  /** The lifetime of new tokens from the test token endpoint. */
+  tokenLifetimeMs?: number;
+  /** How many of the next re-authentications the cluster refuses. */
+  refuseRenewals?: number;
+  /** A stopped token endpoint issues no tokens. Those that it has issued stay valid. */
+  tokenEndpoint?: 'running' | 'stopped';
+}
+
+/** The terms of SASL logins, and the counts since the last reset. */
+export interface LoginStatus {
+  /** Whether any listener uses SASL. */
+  enabled: boolean;
+  /** It is 0 unless a test has limited the sessions. */
+  sessionLifetimeMs: number;
+  /** It applies only to the test token endpoint. */
+  tokenLifetimeMs: number;
+  /** The number of re-authentications that are still to be refused. */
+  refuseRenewals: number;
+  /** It is `off` unless the broker was started with `oidc`. */
+  tokenEndpoint: 'running' | 'stopped' | 'off';
+  /** The number of successful re-authentications. A login on a new connection is not one. */
+  renewals: number;
+  /** The number of re-authentications that failed, for any cause. */
+  refusedRenewals: number;
+  /** The number of connections that were closed because the client used a session that it had not renewed. */
+  expiredSessions: number;
+  /** The number of open connections that logged in before a lifetime last changed, and still have that session. */
+  earlierSessions: number;
+}
