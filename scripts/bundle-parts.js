@@ -72,6 +72,7 @@ const PARTS = {
     'log/cleaner/(batch-compaction|cleaned-transactions|compaction|key-offset-map|keyed-record|log-cleaning|segment-swap)',
   ],
   'aws-iam': ['security/aws-iam'],
+  oidc: ['security/oidc', 'toolkit/http/oidc-handler'],
   kerberos: ['(security|local)/kerberos', 'net/kdc-.*'],
   security: [
     'security',

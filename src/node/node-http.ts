@@ -1,12 +1,15 @@
 /** Decides who serves an HTTP connection to a broker's port. The HTTP server is created for the first one. */
 
+import type { IncomingMessage } from 'node:http';
 import type { HttpService } from '../net/http-connection.ts';
+import { loginDenied } from '../net/refusal-events.ts';
 import { errorResponse } from '../toolkit/control-api/http/error-responses.ts';
 import { ListenerAccess } from '../toolkit/control-api/http/listener-access.ts';
 import { RequestHandler } from '../toolkit/control-api/http/request-handler.ts';
 import type { TestkitNode } from '../toolkit/control-api/link/cluster-links.ts';
 import { newRegistryHandler } from '../toolkit/control-api/registry/http-handler.ts';
 import { type ExchangeHandler, HttpServer } from '../toolkit/http/http-server.ts';
+import { OidcHandler } from '../toolkit/http/oidc-handler.ts';
 import { HttpError, rawErrorResponse } from '../toolkit/http/responses.ts';
 import { TestkitError } from '../toolkit/public/errors.ts';
 import { isRegistryPath } from '../toolkit/schema-registry/http/registry-handler.ts';
@@ -17,10 +20,12 @@ export interface HttpServices {
   readonly ofRegistryPort: HttpService;
 }
 
-type Servers = Readonly<Record<'both' | 'registryOnListener' | 'registryOnOwnPort', HttpServer>>;
+type Servers = Readonly<Record<'both' | 'registryOnListener' | 'registryOnOwnPort' | 'oidcOnly', HttpServer>>;
 
 const API_IS_OFF =
   'This is a Kafka port, and its HTTP API is off. Start the broker with --http, or set ottla.http.enable=true.';
+const ALL_IS_OFF = `${API_IS_OFF} For the schema registry alone, use --registry.`;
+const OIDC_PATH = /^\/(oauth\/(token|jwks)|\.well-known\/(openid-configuration|oauth-authorization-server))(\?|$)/;
 
 /** `testkit` is called only once the listeners are open, when the broker exists. */
 export function httpServices(context: NodeContext, testkit: () => TestkitNode): HttpServices {
@@ -30,16 +35,18 @@ export function httpServices(context: NodeContext, testkit: () => TestkitNode): 
     return created;
   };
   const serve: HttpService['serve'] = (stream, peer) => {
-    const { config, events } = context;
+    const { config, events, sasl } = context;
     const { listenerName, clientAddress, clientPort } = peer;
     if (config.httpListenerNames.has(listenerName)) return servers().both.serve(stream, peer);
     if (config.registry.isExplicit) return servers().registryOnListener.serve(stream, peer);
+    if (sasl.listener(listenerName)?.mechanisms().get('OAUTHBEARER')?.issuer !== undefined) {
+      return servers().oidcOnly.serve(stream, peer);
+    }
     events.limitedLogger('net').warn('refusing an HTTP request: the HTTP API is off; --http turns it on', {
       listener: listenerName,
       client: `${clientAddress}:${clientPort}`,
     });
-    const message = `${API_IS_OFF} For the schema registry alone, use --registry.`;
-    stream.resume().end(rawErrorResponse(errorResponse(new TestkitError('OTTLA_NOT_ENABLED', message))));
+    stream.resume().end(rawErrorResponse(errorResponse(new TestkitError('OTTLA_NOT_ENABLED', ALL_IS_OFF))));
     return { isBusy: () => false, drain: () => undefined };
   };
   const tlsRequired = (): string =>
@@ -57,15 +64,26 @@ function newServers({ config, addresses, sasl, clusterId }: NodeContext, node: T
   const access = new ListenerAccess(node, (name) => sasl.listener(name));
   const api = new RequestHandler({ node, clusterId, hostNames, access });
   const registry = newRegistryHandler(node, { access, hostNames: [...hostNames, ...config.registryHostNames] });
-  const apiIsOff: ExchangeHandler = {
-    serve: () => Promise.reject(new TestkitError('OTTLA_NOT_ENABLED', API_IS_OFF)),
+  const refusal = (message: string): ExchangeHandler => ({
+    serve: () => Promise.reject(new TestkitError('OTTLA_NOT_ENABLED', message)),
     errorResponse: (error) => api.errorResponse(error),
+  });
+  const oidc = ({ url = '' }: IncomingMessage): ExchangeHandler | null => {
+    if (!OIDC_PATH.test(url)) return null;
+    return new OidcHandler({
+      hostNames: new Set(hostNames.map((name) => name.toLowerCase())),
+      sasl: (name) => sasl.listener(name),
+      onRefusal: (peer, cause) => node.events.report(loginDenied(peer, cause)),
+    });
   };
   return {
-    both: new HttpServer(api, node.timer, (request) => (isRegistryPath(request) ? registry : api)),
-    registryOnListener: new HttpServer(registry, node.timer, ({ url }) =>
-      url?.startsWith('/api/') === true ? apiIsOff : registry,
+    both: new HttpServer(api, node.timer, (request) => oidc(request) ?? (isRegistryPath(request) ? registry : api)),
+    registryOnListener: new HttpServer(
+      registry,
+      node.timer,
+      (request) => oidc(request) ?? (request.url?.startsWith('/api/') === true ? refusal(API_IS_OFF) : registry),
     ),
     registryOnOwnPort: new HttpServer(registry, node.timer),
+    oidcOnly: new HttpServer(api, node.timer, (request) => oidc(request) ?? refusal(ALL_IS_OFF)),
   };
 }

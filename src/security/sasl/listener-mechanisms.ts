@@ -6,6 +6,7 @@ import { saslServerHandlers } from '../../config/definitions/known-classes.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
 import { scramMechanisms } from '../../metadata/scram-credential.ts';
 import { iamExchange, iamTokenValidator } from '../aws-iam/iam-server.ts';
+import { TokenIssuer } from '../oidc/token-issuer.ts';
 import {
   findLoginModules,
   type JaasFile,
@@ -33,6 +34,8 @@ export interface MechanismSources extends ScramSources {
 const USER_PREFIX = 'user_';
 /** The option of OAUTHBEARER's login module that makes its users' names and passwords IAM access keys. */
 const IAM_OPTION = 'ottlaAwsIam';
+/** The option that makes them clients of the listener's own token endpoint. */
+const OIDC_OPTION = 'ottlaOidcSecret';
 const HANDLER = 'sasl.server.callback.handler.class';
 const JWKS_URL = 'sasl.oauthbearer.jwks.endpoint.url';
 const SIGNED_TOKEN_SETTINGS = [
@@ -111,8 +114,9 @@ function serverOf(
   const modules = findLoginModules(settings, name, sources.jaasFile, { mayBeAbsent: scram !== undefined });
   if (name === 'GSSAPI') return sources.gssapi(settings, modules[0]!);
   if (name === 'OAUTHBEARER') {
-    const validate = tokenValidator(settings, modules, sources);
-    return { begin: () => oauthBearerExchange(validate), checkToken: validate };
+    const issuer = issuerOf(settings, modules[0]!, sources);
+    const validate = tokenValidator(settings, modules, sources, issuer);
+    return { begin: () => oauthBearerExchange(validate), checkToken: validate, issuer };
   }
   const passwords = passwordsOf(modules);
   if (scram !== undefined) {
@@ -143,18 +147,35 @@ function passwordsOf(modules: readonly LoginModule[]): Map<string, string> {
   return new Map(users.map(([key, password]) => [key.slice(USER_PREFIX.length), password]));
 }
 
+function issuerOf(
+  settings: ListenerSettings,
+  module: LoginModule,
+  { clock }: MechanismSources,
+): TokenIssuer | undefined {
+  const secret = module.options.get(OIDC_OPTION);
+  if (secret === undefined) return undefined;
+  const names = [HANDLER, ...SIGNED_TOKEN_SETTINGS, 'sasl.oauthbearer.sub.claim.name'] as const;
+  const conflict = names.find((name) => settings.settings.get(name)?.trim());
+  if (conflict === undefined) return new TokenIssuer(secret, passwordsOf([module]), clock);
+  throw new ConfigError(
+    `${settings.nameAsSet(conflict)} is set, but with --oidc listener ${settings.listenerName} accepts only its own ` +
+      'JWTs. Remove the setting, or remove --oidc to use another provider.',
+  );
+}
+
 function tokenValidator(
   settings: ListenerSettings,
   modules: readonly LoginModule[],
   sources: MechanismSources,
+  issuer: TokenIssuer | undefined,
 ): TokenValidator {
   const module = modules[0]!;
   if (modules.length > 1) throw new ConfigError(`${module.source} has several OAUTHBEARER login modules. Keep one.`);
   const iamOption = module.options.get(IAM_OPTION);
-  if (iamOption === undefined) return jwtValidator(settings, module, sources);
+  const jwt = issuer?.validate ?? jwtValidator(settings, module, sources);
+  if (iamOption === undefined) return jwt;
   if (iamOption !== 'true') throw new ConfigError(`${module.source} must set ${IAM_OPTION} to "true", or omit it.`);
   const iam = iamTokenValidator(passwordsOf(modules), sources.clock);
-  const jwt = jwtValidator(settings, module, sources);
   return (token) => (token.split('.', 4).length === 3 ? jwt(token) : iam(token));
 }
 

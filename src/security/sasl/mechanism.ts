@@ -1,4 +1,5 @@
 /** The interface between a connection's SASL session and the server side of a mechanism. */
+import type { TokenIssuer } from '../oidc/token-issuer.ts';
 import type { TokenValidator } from './oauthbearer-server.ts';
 import type { SaslError } from './sasl-error.ts';
 
@@ -40,6 +41,8 @@ export interface ServerMechanism {
   readonly checkPassword?: PasswordCheck;
   /** Checks a bearer token that arrived outside a SASL exchange. Only OAUTHBEARER has it. */
   readonly checkToken?: TokenValidator;
+  /** Set if the listener has a token endpoint of its own. */
+  readonly issuer?: TokenIssuer | undefined;
   /** The users whose passwords are in the login module. */
   readonly configuredUsers?: Pick<ReadonlySet<string>, 'has'>;
   /** The longest session before the client must re-authenticate, or 0 for no limit. */

@@ -4,7 +4,7 @@ import { unlessAborted, type Waits } from '../../base/abortable-waits.ts';
 import type { OttlaErrorCode } from '../../base/ottla-error.ts';
 import { TestkitError } from '../public/errors.ts';
 
-export type Headers = Readonly<Record<string, string>>;
+export type Headers = Readonly<Record<string, string | string[]>>;
 
 export interface Document {
   readonly body: string | Buffer;

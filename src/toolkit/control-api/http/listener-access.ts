@@ -4,7 +4,7 @@ import { loginDenied } from '../../../net/refusal-events.ts';
 import type { Permissions } from '../../../security/authorization/permissions.ts';
 import type { SaslListener } from '../../../security/sasl/sasl-session.ts';
 import type { ConnectionContext } from '../../../wire/connection-context.ts';
-import { BasicLogin } from '../../http/basic-login.ts';
+import { HttpLogin } from '../../http/http-login.ts';
 import type { Exchange } from '../../http/http-session.ts';
 import type { Caller, TestkitNode } from '../link/cluster-links.ts';
 import type { HttpAccess } from './request-handler.ts';
@@ -12,7 +12,7 @@ import type { HttpAccess } from './request-handler.ts';
 export class ListenerAccess implements HttpAccess {
   readonly #node: TestkitNode;
   readonly #sasl: (listenerName: string) => SaslListener | undefined;
-  readonly #logins = new Map<string, BasicLogin>();
+  readonly #logins = new Map<string, HttpLogin>();
 
   constructor(node: TestkitNode, sasl: (listenerName: string) => SaslListener | undefined) {
     this.#node = node;
@@ -23,9 +23,9 @@ export class ListenerAccess implements HttpAccess {
     const { listenerName, securityProtocol, clientAddress, localHost } = peer;
     const connection = { listenerName, securityProtocol, clientAddress, localHost };
     if (!usesSasl(securityProtocol)) return { ...connection, principal: peer.principal };
-    const login = this.#logins.get(listenerName) ?? new BasicLogin(this.#sasl(listenerName)!, this.#node.random);
+    const login = this.#logins.get(listenerName) ?? new HttpLogin(this.#sasl(listenerName)!, this.#node.random);
     this.#logins.set(listenerName, login);
-    const principal = await login.principalOf({
+    const { principal } = await login.identityOf({
       authorization: request.headers.authorization,
       signal: disconnected,
       onFailure: (cause) => this.#node.events.report(loginDenied(peer, `HTTP authentication failed: ${cause}`)),

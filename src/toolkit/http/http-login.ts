@@ -1,14 +1,15 @@
 /**
- * HTTP Basic authentication against the PLAIN and SCRAM users of one SASL listener.
+ * HTTP authentication on one SASL listener: Basic for its PLAIN and SCRAM users, and Bearer for its OAUTHBEARER tokens.
  *
  * Every request carries the password, and checking it against a SCRAM credential takes a PBKDF2 derivation. Successful
  * logins are therefore remembered, under a keyed hash of the header, for as long as the user's credential and the
- * listener's mechanisms stay the same.
+ * listener's mechanisms stay the same. A token is checked on every request.
  */
 
 import { pause } from '../../base/abortable-waits.ts';
 import type { Random } from '../../base/random.ts';
 import type { Identity, ServerMechanism } from '../../security/sasl/mechanism.ts';
+import { TokenError, type TokenValidator } from '../../security/sasl/oauthbearer-server.ts';
 import { invalidCredentials, SaslError } from '../../security/sasl/sasl-error.ts';
 import type { SaslListener } from '../../security/sasl/sasl-session.ts';
 import { Capacity } from './capacity.ts';
@@ -28,9 +29,13 @@ export interface LoginRequest {
 
 const REMEMBERED_LOGINS_MAX = 1000;
 const PENDING_LOGINS_MAX = 128;
+const BASIC = 'Basic realm="Ottla", charset="UTF-8"';
+const BEARER = 'Bearer realm="Ottla"';
 const KEY_BYTES = 32;
+/** A browser can send only Basic, so a token is also accepted as the password of the user name `bearer-token`. */
+const TOKEN_AS_PASSWORD = /^bearer-token:\s*(\S+)\s*$/;
 
-export class BasicLogin {
+export class HttpLogin {
   readonly #listener: SaslListener;
   readonly #key: Uint8Array;
   readonly #remembered = new Map<string, Login>();
@@ -43,27 +48,45 @@ export class BasicLogin {
     this.#key = random.bytes(KEY_BYTES);
   }
 
-  /** Returns the client's principal, or rejects with an HttpError. */
-  async principalOf({ authorization, signal, onFailure }: LoginRequest): Promise<string> {
+  /** Rejects with an HttpError. */
+  async identityOf({ authorization = '', signal, onFailure }: LoginRequest): Promise<Identity> {
     const { counters, failureDelayMs, timer } = this.#listener;
-    if (![...this.#listener.mechanisms().values()].some(({ checkPassword }) => checkPassword !== undefined)) {
-      throw unauthorized('HTTP needs a user name and a password, but this listener enables neither PLAIN nor SCRAM.');
+    const mechanisms = this.#listener.mechanisms();
+    const checkToken = mechanisms.get('OAUTHBEARER')?.checkToken;
+    const hasPasswords = [...mechanisms.values()].some(({ checkPassword }) => checkPassword !== undefined);
+    if (!hasPasswords && checkToken === undefined) {
+      throw unauthorized(
+        'HTTP needs a password or a token, but this listener enables neither PLAIN nor SCRAM nor OAUTHBEARER.',
+      );
     }
-    const encoded = /^Basic +([\w+/]+=*)$/i.exec(authorization ?? '')?.[1];
-    // A browser always tries without a login first, so this does not count as a failure.
-    if (encoded === undefined) {
-      throw unauthorized('This listener requires a login. Send a user name and a password with HTTP Basic.');
-    }
-    const key = process.getBuiltinModule('node:crypto').createHmac('sha256', this.#key).update(encoded).digest('hex');
+    const encoded = /^Basic +([\w+/]+=*)$/i.exec(authorization)?.[1];
+    const bearer = /^Bearer +(\S+)$/i.exec(authorization)?.[1];
+    const token = bearer ?? TOKEN_AS_PASSWORD.exec(Buffer.from(encoded ?? '', 'base64').toString())?.[1];
     try {
-      return (this.#recall(key) ?? (await this.#pending.during(() => this.#checkInOrder(key, encoded)))).principal;
+      if (checkToken !== undefined && token !== undefined) return await this.#checkToken(checkToken, token);
+      // A browser always tries without a login first, so this does not count as a failure.
+      if (encoded === undefined || !hasPasswords)
+        throw loginRequired({ hasPasswords, hasTokens: checkToken !== undefined });
+      const key = process.getBuiltinModule('node:crypto').createHmac('sha256', this.#key).update(encoded).digest('hex');
+      return this.#recall(key) ?? (await this.#pending.during(() => this.#checkInOrder(key, encoded)));
     } catch (error) {
       if (!(error instanceof SaslError)) throw error;
       counters.failedAuthentications++;
       onFailure(error.message);
       if (failureDelayMs > 0) await pause({ timer, signal }, failureDelayMs);
-      throw unauthorized(error.clientMessage);
+      if (checkToken === undefined || token === undefined) throw unauthorized(error.clientMessage);
+      throw unauthorized(
+        "Authentication failed: the token is invalid or has expired. The broker's events give the cause.",
+        bearer === undefined ? BASIC : `${BEARER}, error="invalid_token"`,
+      );
     }
+  }
+
+  async #checkToken(validate: TokenValidator, token: string): Promise<Identity> {
+    const { subject, expiresAtMs } = await validate(token);
+    // A validator may allow for clock skew, but access ends with the token, as a SASL session does.
+    if (expiresAtMs <= this.#listener.clock.nowMs()) throw new TokenError('it has expired');
+    return { principal: `User:${subject}`, expiresAtMs };
   }
 
   #recall(key: string): Identity | null {
@@ -107,7 +130,18 @@ export class BasicLogin {
   }
 }
 
-function unauthorized(message: string): HttpError {
-  const challenge = { 'www-authenticate': 'Basic realm="Ottla", charset="UTF-8"' };
-  return new HttpError(401, 'OTTLA_NOT_AUTHENTICATED', message, challenge);
+function loginRequired({ hasPasswords, hasTokens }: { hasPasswords: boolean; hasTokens: boolean }): HttpError {
+  const ways = [
+    ...(hasPasswords ? ['a user name and a password with HTTP Basic'] : []),
+    ...(hasTokens ? ['a token as "Authorization: Bearer TOKEN" or as the password of the user name bearer-token'] : []),
+  ];
+  return unauthorized(
+    `This listener requires a login. Send ${ways.join(', or ')}.`,
+    hasTokens ? [BASIC, BEARER] : BASIC,
+  );
+}
+
+/** Each challenge gets a header of its own, because Chromium reads only one from each. */
+function unauthorized(message: string, challenges: string | string[] = BASIC): HttpError {
+  return new HttpError(401, 'OTTLA_NOT_AUTHENTICATED', message, { 'www-authenticate': challenges });
 }
