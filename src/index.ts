@@ -164,6 +164,11 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
     return this.#security.kerberos;
   }
 
+  /** The URL of the token endpoint, or `null` without the `oidc` option. */
+  get oidcTokenUrl(): string | null {
+    return this.#security.oidcTokenUrl(this.bootstrapServers);
+  }
+
   /** The broker's `node.id`, which is 1 unless `config` sets it. */
   get nodeId(): number {
     return this.#node.nodeId;
@@ -241,6 +246,11 @@ export class Cluster extends EmbeddedTestkit implements AsyncDisposable {
   /** The test KDC and the files for its clients, or `null` without the `kerberos` option. */
   get kerberos(): KerberosFiles | null {
     return this.#cluster.security.kerberos;
+  }
+
+  /** The URL of the first broker's token endpoint, or `null` without the `oidc` option. */
+  get oidcTokenUrl(): string | null {
+    return this.#cluster.security.oidcTokenUrl(this.bootstrapServers);
   }
 
   /** The node IDs of all brokers in ascending order, such as `[1, 2, 3]`. */

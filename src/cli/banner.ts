@@ -35,14 +35,17 @@ export function banner(
   const isCluster = brokers.length > 1;
   const status = isPublished ? `${command} status --port ${first.port}` : null;
   const firstSteps = isBroker && (isPlaintext || client !== null) ? clientCommands(command, first, client) : [];
+  const url = `${usesTls(securityProtocol) ? 'https' : 'http'}://${formatEndpoint(first)}`;
   const lines = table([
     ...warningLines.map((line, index) => [index === 0 ? 'warning' : '', line] as const),
     ['bootstrap', bootstrapServers],
-    ['console', servesHttp ? `${usesTls(securityProtocol) ? 'https' : 'http'}://${formatEndpoint(first)}` : null],
+    ['console', servesHttp ? url : null],
     ['registry', registryUrl],
     ['chaos', chaosSeed === undefined ? null : `seed ${chaosSeed}, gentle; some requests will fail on purpose`],
     ['security', isPlaintext || client !== null ? null : securityProtocol],
     ...(client === null ? [] : clientRows(client, first)),
+    ['AWS IAM', client?.awsIam ? 'each --user is an access key, in any region; IAM policies are not evaluated' : null],
+    ['OIDC', client?.oidc ? `${url}/oauth/token   (this token endpoint is for tests only)` : null],
     ['listens on', listening.map(formatEndpoint).join(', ')],
     ['advertised', isBroker ? advertisedText(advertised) : null],
     ...(isBroker && !listening.every(({ host }) => isLoopback(host)) ? portMappingAdvice(advertised, first) : []).map(

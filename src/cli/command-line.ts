@@ -250,6 +250,8 @@ export function parseCommandLine(
       collectText,
     )
     .option('--kerberos', 'start a test KDC, so that each --user can also log in with GSSAPI')
+    .option('--aws-iam', "accept Amazon MSK's IAM logins, with each --user as an access key")
+    .option('--oidc', 'serve test tokens at /oauth/token, with each --user as a client')
     .option('--acl', 'enforce ACLs, with the first --user as a super user')
     .option('--acl-file <file>', 'add the ACLs in this JSON file; repeatable', collectText)
     .action((propertiesFile: string | undefined, flags: StartFlags) => {

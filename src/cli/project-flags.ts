@@ -26,8 +26,22 @@ export function withProject(command: StartCommand, { isTemporary = false } = {})
 
 function merged(command: StartCommand, project: Project, isTemporary: boolean): StartCommand {
   const file = optionsForPort(project, command.port);
-  const { brokers, port, host, ephemeral, dataDir, metricsPort, releaseVersion, tls, users, kerberos, acl, ...rest } =
-    file;
+  const {
+    brokers,
+    port,
+    host,
+    ephemeral,
+    dataDir,
+    metricsPort,
+    releaseVersion,
+    tls,
+    users,
+    kerberos,
+    awsIam,
+    oidc,
+    acl,
+    ...rest
+  } = file;
   // A new field does not compile until it is merged here, or is listed as one that other functions read.
   type Elsewhere =
     | 'config'
@@ -51,6 +65,8 @@ function merged(command: StartCommand, project: Project, isTemporary: boolean): 
   const security = securityOf({
     tls: given.tls || tls === true,
     kerberos: given.kerberos || kerberos === true,
+    awsIam: given.awsIam || awsIam === true,
+    oidc: given.oidc || oidc === true,
     acl: given.acl || acl === true,
     users: mergedBy('username', users, given.users),
   });

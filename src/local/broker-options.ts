@@ -86,6 +86,10 @@ export interface BrokerOptions {
    * files that clients need. Defaults to `false`.
    */
   readonly kerberos?: boolean;
+  /** Also accepts Amazon MSK's IAM logins, with each of `users` as an access key ID and secret. Defaults to `false`. */
+  readonly awsIam?: boolean;
+  /** Issues tokens for tests at `oidcTokenUrl`, and accepts them. The `users` are the clients. Defaults to `false`. */
+  readonly oidc?: boolean;
   /**
    * Enforces ACLs. The first of `users` is a super user, and the others can do nothing until an ACL allows it. Defaults
    * to `false`.

@@ -1,5 +1,5 @@
 /**
- * The secrets and files behind `--tls`, `--user`, `--kerberos` and `--acl`, and behind the same options of
+ * The secrets and files behind `--tls`, `--user` and the flags that need it, and behind the same options of
  * `Broker.start`. They are prepared in memory, and saved only once the data directory is locked. The files lie directly
  * in that directory, because Apache Kafka ignores unknown files in a log directory but refuses unknown folders.
  */
@@ -15,12 +15,14 @@ import type { Login } from '../config/sources/login-module-text.ts';
 import { protocolOf, type SecurityFlagNames, type SecurityFlags } from '../config/sources/security-flags.ts';
 import {
   isPresent,
+  OWNER_ONLY,
   privateTemporaryDirectory,
+  readTextIfPresent,
   removeTemporaryDirectory,
   replaceFileWithMode,
 } from '../io/private-files.ts';
 import { StartError } from '../node/public-errors.ts';
-import { CA_CERTIFICATE_FILE, KDC_STATE_FILE } from '../quorum/directory-contents.ts';
+import { CA_CERTIFICATE_FILE, KDC_STATE_FILE, OIDC_SECRET_FILE } from '../quorum/directory-contents.ts';
 import type { KdcControl } from '../toolkit/control-api/kdc/kdc-control.ts';
 import type { KerberosFiles } from '../toolkit/public/kerberos.ts';
 import { type Certificates, certifiedNames, prepareCertificates } from './certificates.ts';
@@ -31,6 +33,8 @@ export interface SecurityOptions {
   readonly tls: boolean;
   readonly users: readonly Login[];
   readonly kerberos: boolean;
+  readonly awsIam: boolean;
+  readonly oidc: boolean;
   readonly acl: boolean;
   readonly names: SecurityFlagNames;
 }
@@ -42,6 +46,8 @@ export interface ClientSettings {
   readonly username: string | null;
   readonly caFile: string | null;
   readonly propertiesFile: string;
+  readonly awsIam?: boolean;
+  readonly oidc?: boolean;
   /** The GSSAPI login, which is an alternative to the login above. */
   readonly kerberos: KerberosFiles | null;
 }
@@ -49,21 +55,30 @@ export interface ClientSettings {
 /** The nodes authenticate to each other as this user, with a password that is generated at each start. */
 const NODE_USERNAME = 'ottla-node';
 const NODE_PASSWORD_BYTES = 32;
+const OIDC_SECRET_BYTES = 32;
+const EVENT_HUBS_USERNAME = '$ConnectionString';
 /** The name becomes part of a keytab's file name. */
 const PRINCIPAL_LENGTH_MAX = 128;
 
 /** Returns what is wrong with the options, or null. The text never contains a password. */
-export function securityOptionsProblem({ users, kerberos, acl, names }: SecurityOptions): string | null {
+export function securityOptionsProblem({ users, kerberos, awsIam, oidc, acl, names }: SecurityOptions): string | null {
   if (kerberos && users.length === 0) {
     return `${names.kerberos} needs ${names.sasl}, because the KDC's principals are those users.`;
+  }
+  if (awsIam && users.length === 0) {
+    return `${names.awsIam} needs ${names.sasl}, whose name and password are the access key ID and the secret key.`;
+  }
+  if (oidc && users.length === 0) {
+    return `${names.oidc} needs ${names.sasl}, whose name and password are the client ID and the client secret.`;
   }
   if (acl && users.length === 0) {
     return `${names.acl} needs ${names.sasl}, because ACLs apply to authenticated users. The first user is a super user.`;
   }
   for (const [index, { username, password }] of users.entries()) {
     // An invalid name may be a password in the wrong place, so it is not quoted.
-    if (!/^[\p{L}\p{N}_.@+-]+$/u.test(username)) {
-      return `${names.sasl}: the name of user ${index + 1} must consist of letters, digits and the characters _ . @ + -`;
+    if (username !== EVENT_HUBS_USERNAME && !/^[\p{L}\p{N}_.@+-]+$/u.test(username)) {
+      const advice = username === '' ? `. In a shell, put ${EVENT_HUBS_USERNAME} in single quotes.` : '';
+      return `${names.sasl}: the name of user ${index + 1} must consist of letters, digits and the characters _ . @ + -${advice}`;
     }
     const subject = `${names.sasl}: the user ${username}`;
     if (username === NODE_USERNAME) return `${subject} is reserved for the brokers themselves. Choose another name.`;
@@ -101,17 +116,18 @@ export class LocalSecurity {
   }
 
   /**
-   * Prepares the secrets in memory, and starts the KDC, which runs until `close`. `place` is called only for TLS and
-   * Kerberos, and returns a null directory for an ephemeral broker. Rejects with StartError.
+   * Prepares the secrets in memory, and starts the KDC, which runs until `close`. `place` is called only for TLS,
+   * OIDC and Kerberos, and returns a null directory for an ephemeral broker. Rejects with StartError.
    */
   static async prepare(
-    { tls, users, kerberos, acl, names }: SecurityOptions,
+    { tls, users, kerberos, awsIam, oidc, acl, names }: SecurityOptions,
     place: () => { readonly directory: string | null; readonly hosts: readonly string[] },
   ): Promise<LocalSecurity> {
     if (!tls && users.length === 0) return new LocalSecurity(undefined, null, null);
     const certificates = !tls
       ? null
       : await prepareCertificates({ ...place(), nowMs: systemClock.nowMs() }).catch(failureOf(names.tls));
+    const secretBase64 = oidc ? await oidcSecret(place().directory).catch(failureOf(names.oidc)) : null;
     const kdcPlace = kerberos ? place() : null;
     const started =
       kdcPlace &&
@@ -123,6 +139,8 @@ export class LocalSecurity {
       tls: certificates === null ? null : { ...certificates.broker, caPem: certificates.authority.certificatePem },
       sasl: users.length === 0 ? null : { users, node },
       kerberos: started?.flag ?? null,
+      awsIam,
+      oidc: secretBase64 === null ? null : { secretBase64 },
       acl,
       names,
     };
@@ -144,11 +162,19 @@ export class LocalSecurity {
     return this.flags?.tls?.caPem ?? null;
   }
 
+  /** Returns the token endpoint of the first of these brokers, or null without OIDC. */
+  oidcTokenUrl(bootstrapServers: string): string | null {
+    if (!this.flags?.oidc) return null;
+    return `${this.flags.tls === null ? 'http' : 'https'}://${bootstrapServers.split(',')[0]}/oauth/token`;
+  }
+
   /** Writes the files into the locked data directory. Throws StartError. */
   save(directory: string, logger: Logger): void {
     if (this.#kerberos === null && isPresent(resolve(directory, KDC_STATE_FILE))) removeLocalKerberos(directory);
+    const oidc = this.flags?.oidc;
+    const secrets = oidc ? [{ name: OIDC_SECRET_FILE, text: `${oidc.secretBase64}\n`, mode: OWNER_ONLY }] : [];
     if (this.flags === undefined) removeClientProperties(directory);
-    else this.#write(directory, this.flags, this.#certificates?.unsaved ?? []);
+    else this.#write(directory, this.flags, [...(this.#certificates?.unsaved ?? []), ...secrets]);
     if (this.#kerberos?.lostPort) {
       logger.warn('the KDC has a new port, because its previous one is in use; clients must read krb5.conf again', {
         previousPort: this.#kerberos.lostPort,
@@ -218,6 +244,8 @@ export class LocalSecurity {
         saslMechanism: flags.sasl === null ? null : CLIENT_MECHANISM,
         username: flags.sasl?.users[0]?.username ?? null,
         caFile: flags.tls === null ? null : resolve(directory, CA_CERTIFICATE_FILE),
+        awsIam: flags.awsIam,
+        oidc: flags.oidc !== null,
         ...(this.#kerberos?.save(resolve(directory), flags) ?? {
           propertiesFile: writeClientProperties(resolve(directory), flags),
           kerberos: null,
@@ -227,6 +255,15 @@ export class LocalSecurity {
       throw new StartError(`Cannot write the security files to ${directory}: ${errorMessage(cause)}`, { cause });
     }
   }
+}
+
+/** The secret is kept in the data directory, so that tokens stay valid after a restart. */
+async function oidcSecret(directory: string | null): Promise<string> {
+  const path = directory === null ? null : resolve(directory, OIDC_SECRET_FILE);
+  const saved = path === null ? null : readTextIfPresent(path);
+  const secret = saved === null ? systemRandom.bytes(OIDC_SECRET_BYTES) : Buffer.from(saved.trim(), 'base64');
+  if (secret.length !== OIDC_SECRET_BYTES) throw new Error(`${path} is damaged. Delete it to get a new signing key.`);
+  return secret.toString('base64');
 }
 
 function failureOf(flagName: string): (cause: unknown) => never {

@@ -30,6 +30,8 @@ const OPTION_TYPES = {
   tls: 'boolean',
   users: 'object',
   kerberos: 'boolean',
+  awsIam: 'boolean',
+  oidc: 'boolean',
   acl: 'boolean',
   acls: 'object',
   authorizer: 'function',
@@ -119,14 +121,23 @@ function checkTls(tls: unknown): void {
   );
 }
 
-export function securityOf({ tls = false, users = [], kerberos = false, acl = false }: BrokerOptions): SecurityOptions {
+export function securityOf({
+  tls = false,
+  users = [],
+  kerberos = false,
+  awsIam = false,
+  oidc = false,
+  acl = false,
+}: BrokerOptions): SecurityOptions {
   const logins = users.map(({ username, password }) => ({ username, password }));
   const security = {
     tls,
     users: logins,
     kerberos,
+    awsIam,
+    oidc,
     acl,
-    names: { tls: "'tls'", sasl: "'users'", kerberos: "'kerberos'", acl: "'acl'" },
+    names: { tls: "'tls'", sasl: "'users'", kerberos: "'kerberos'", awsIam: "'awsIam'", oidc: "'oidc'", acl: "'acl'" },
   };
   const problem = securityOptionsProblem(security);
   if (problem !== null) throw invalidOption(problem);

@@ -38,11 +38,15 @@ export const LIBRDKAFKA_FILES = ['librdkafka.properties', 'ottla-librdkafka.prop
 /** The first group is the user's name. */
 export const KEYTAB_FILE = /^ottla-([\w.+-]+)(?:~\d+)?\.keytab$/;
 
+/** The secret from which `--oidc` derives its signing key. */
+export const OIDC_SECRET_FILE = 'ottla-oidc.key';
+
 const BROKER_FILES: ReadonlySet<string> = new Set([
   CA_CERTIFICATE_FILE,
   CA_KEY_FILE,
   BROKER_KEY_STORE_FILE,
   ...CLIENT_PROPERTIES_FILES,
+  OIDC_SECRET_FILE,
   KDC_STATE_FILE,
   TICKET_CACHE_FILE,
   CLI_PROPERTIES_FILE,

@@ -45,6 +45,7 @@ export async function readyLine(managed: Managed, logger: Logger): Promise<objec
     metricsPort,
     client: { securityProtocol, saslMechanism, username, password, caFile, caCertificate: security.caCertificate },
     kerberos: security.kerberos,
+    oidcTokenUrl: security.oidcTokenUrl(brokers[0]!.address),
   };
 }
 

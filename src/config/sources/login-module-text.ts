@@ -12,20 +12,28 @@ export const KERBEROS_LOGIN_MODULE = 'com.sun.security.auth.module.Krb5LoginModu
 /** The option of that module in which `--kerberos` passes the brokers' keys. */
 export const INLINE_KEYTAB_OPTION = 'ottlaKeyTab';
 
+const CLASSES: Readonly<Record<string, string>> = {
+  PLAIN: 'org.apache.kafka.common.security.plain.PlainLoginModule',
+  OAUTHBEARER: 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule',
+  AWS_MSK_IAM: 'software.amazon.msk.auth.iam.IAMLoginModule',
+};
+
 export interface LoginModuleContent {
   /** The login for outgoing connections. */
   readonly own?: Login | undefined;
   /** The logins that a listener accepts. */
   readonly users?: readonly Login[];
+  readonly extra?: Readonly<Record<string, string>>;
 }
 
-export function loginModuleText(mechanism: string, { own, users = [] }: LoginModuleContent): string {
-  const className = mechanism === 'PLAIN' ? 'plain.PlainLoginModule' : 'scram.ScramLoginModule';
+export function loginModuleText(mechanism: string, { own, users = [], extra = {} }: LoginModuleContent): string {
+  const className = CLASSES[mechanism] ?? 'org.apache.kafka.common.security.scram.ScramLoginModule';
   const options = [
     ...(own === undefined ? [] : [`username=${jaasQuoted(own.username)}`, `password=${jaasQuoted(own.password)}`]),
     ...users.map(({ username, password }) => `${jaasQuoted(`user_${username}`)}=${jaasQuoted(password)}`),
+    ...Object.entries(extra).map(([name, value]) => `${name}=${jaasQuoted(value)}`),
   ];
-  return `${[`org.apache.kafka.common.security.${className}`, 'required', ...options].join(' ')};`;
+  return `${[className, 'required', ...options].join(' ')};`;
 }
 
 export function loginModuleSetting(listenerName: string, mechanism: string): string {

@@ -1,5 +1,5 @@
 /**
- * Translates `--tls`, `--user`, `--kerberos` and `--acl` into Kafka's settings. Every listener gets the same protocol
+ * Translates `--tls`, `--user` and the flags that need it into Kafka's settings. Every listener gets the same protocol
  * and the same users, including the controller and inter-broker listeners, so that a client cannot bypass security
  * through another port.
  */
@@ -23,6 +23,9 @@ export interface SecurityFlags {
   /** `node` is the login with which the nodes authenticate to each other. */
   readonly sasl: { readonly users: readonly Login[]; readonly node: Login } | null;
   readonly kerberos: KerberosFlag | null;
+  readonly awsIam: boolean;
+  /** The key that signs tokens derives from this secret. */
+  readonly oidc: { readonly secretBase64: string } | null;
   readonly acl: boolean;
   /** The flags as the user typed them, for error messages. */
   readonly names: SecurityFlagNames;
@@ -34,15 +37,18 @@ export interface KerberosFlag {
   readonly keytabBase64: string;
 }
 
-export type SecurityFlagNames = Readonly<Record<'tls' | 'sasl' | 'kerberos' | 'acl', string>>;
+export type SecurityFlagNames = Readonly<Record<'tls' | 'sasl' | 'kerberos' | 'awsIam' | 'oidc' | 'acl', string>>;
 
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+const TOKEN_SETTINGS = /^sasl\.oauthbearer\.(jwks\.endpoint\.url|expected\..+|sub\.claim\.name)$/;
 
 /** The settings that each flag determines, with or without a listener prefix. */
 const DETERMINED = {
   tls: /^ssl\.(keystore\.|truststore\.|key\.password$|client\.auth$)/,
   sasl: /^(ottla\.)?sasl\.(jaas\.(config|file)|enabled\.mechanisms|mechanism\..+|.*callback\.handler\.class)$/,
   kerberos: /^sasl\.kerberos\.service\.name$/,
+  awsIam: TOKEN_SETTINGS,
+  oidc: TOKEN_SETTINGS,
   acl: /^authorizer\.class\.name$/,
 } as const;
 
@@ -59,7 +65,7 @@ export function securedName(listenerName: string, flags: SecurityFlags): string 
 export function applySecurityFlags(context: ListenerContext, flags: SecurityFlags): void {
   if (reportConflicts(context, flags)) return;
   const { settings } = context;
-  const { tls, sasl, kerberos, acl } = flags;
+  const { tls, sasl, kerberos, awsIam, oidc, acl } = flags;
   const protocol = protocolOf(flags);
   renamePlaintextListener(settings, protocol);
   const listenerNames = [...listenerProtocols(settings).keys()];
@@ -73,13 +79,22 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
   }
   if (sasl === null) return;
   const { users, node } = sasl;
-  settings.set('sasl.enabled.mechanisms', [...PASSWORD_MECHANISMS, ...(kerberos === null ? [] : ['GSSAPI'])].join(','));
+  const cloudMechanisms = [...(awsIam ? ['AWS_MSK_IAM'] : []), ...(awsIam || oidc ? ['OAUTHBEARER'] : [])];
+  settings.set(
+    'sasl.enabled.mechanisms',
+    [...PASSWORD_MECHANISMS, ...cloudMechanisms, ...(kerberos === null ? [] : ['GSSAPI'])].join(','),
+  );
   // The nodes log in to each other with PLAIN. With SCRAM, a client could replace their credential through the admin
   // API.
   settings.set('sasl.mechanism.inter.broker.protocol', 'PLAIN');
   settings.set('sasl.mechanism.controller.protocol', 'PLAIN');
   for (const mechanism of PASSWORD_MECHANISMS) {
     const text = loginModuleText(mechanism, mechanism === 'PLAIN' ? { own: node, users: [...users, node] } : { users });
+    for (const name of listenerNames) settings.set(loginModuleSetting(name, mechanism), text);
+  }
+  const tokenOptions = { ...(awsIam && { ottlaAwsIam: 'true' }), ...(oidc && { ottlaOidcSecret: oidc.secretBase64 }) };
+  for (const mechanism of cloudMechanisms) {
+    const text = loginModuleText(mechanism, { users, extra: mechanism === 'OAUTHBEARER' ? tokenOptions : {} });
     for (const name of listenerNames) settings.set(loginModuleSetting(name, mechanism), text);
   }
   if (kerberos !== null) {
@@ -111,7 +126,7 @@ function renamePlaintextListener(settings: Map<string, string>, name: string): v
 
 /** Reports the settings that conflict with the flags, and returns true if there are any. */
 function reportConflicts({ given, settings, profile, findings }: ListenerContext, flags: SecurityFlags): boolean {
-  const used = (['tls', 'sasl', 'kerberos', 'acl'] as const).filter((flag) => flags[flag]);
+  const used = (['tls', 'sasl', 'kerberos', 'awsIam', 'oidc', 'acl'] as const).filter((flag) => flags[flag]);
   const all = used.map((flag) => flags.names[flag]).join(' and ');
   const reasons: string[] = [];
   for (const flag of used) {

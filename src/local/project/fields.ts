@@ -103,6 +103,8 @@ export const PROJECT_SHAPE = fields<FileOption | 'env'>({
   tls: flag,
   users: list(fields({ username: text, password: text }, 'username', 'password')),
   kerberos: flag,
+  awsIam: flag,
+  oidc: flag,
   acl: flag,
   acls: either(PATH, list(either(PATH, rule))),
   topics: list(either(text, topic)),
