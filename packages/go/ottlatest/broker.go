@@ -46,7 +46,8 @@ type readyLine struct {
 		// Password shadows the field of ClientSettings, which JSON leaves out.
 		Password string `json:"password"`
 	} `json:"client"`
-	Kerberos *KerberosFiles `json:"kerberos"`
+	Kerberos     *KerberosFiles `json:"kerberos"`
+	OIDCTokenURL string         `json:"oidcTokenUrl"`
 }
 
 // Node is one broker of a cluster.
@@ -180,3 +181,6 @@ func (b *Broker) String() string { return "Ottla[" + b.ready.BootstrapServers + 
 
 // GoString is like [Broker.String], for the verb %#v.
 func (b *Broker) GoString() string { return b.String() }
+
+// OIDCTokenURL returns the URL of the token endpoint, or "" without the [OIDC] option.
+func (b *Broker) OIDCTokenURL() string { return b.ready.OIDCTokenURL }

@@ -90,6 +90,9 @@ func (k *Kafka) SetUser(name, password string) {
 // Kerberos returns the settings for a GSSAPI login, or nil without the [Kerberos] option.
 func (k *Kafka) Kerberos() *KerberosFiles { return k.broker.Kerberos() }
 
+// OIDCTokenURL returns the URL of the token endpoint, or "" without the [OIDC] option.
+func (k *Kafka) OIDCTokenURL() string { return k.broker.OIDCTokenURL() }
+
 // ExportSnapshot downloads a snapshot, from which [From] starts a copy.
 func (k *Kafka) ExportSnapshot(snapshot Snapshot) ExportedSnapshot {
 	k.t.Helper()

@@ -31,6 +31,8 @@ type brokerOptions struct {
 	TLS            bool           `json:"tls,omitempty"`
 	Users          []user         `json:"users,omitempty"`
 	Kerberos       bool           `json:"kerberos,omitempty"`
+	AWSIAM         bool           `json:"awsIam,omitempty"`
+	OIDC           bool           `json:"oidc,omitempty"`
 	ACL            bool           `json:"acl,omitempty"`
 	ACLs           []ACLRule      `json:"acls,omitempty"`
 	Topics         []topicOptions `json:"topics,omitempty"`
@@ -132,6 +134,12 @@ func User(username, password string) Option {
 // Kerberos starts a test KDC with a principal for each [User], and also accepts GSSAPI logins. [Broker.Kerberos] returns
 // the settings for the clients.
 func Kerberos() Option { return func(o *launchOptions) { o.broker.Kerberos = true } }
+
+// AWSIAM also accepts Amazon MSK's IAM logins, with each [User] as an access key ID and its secret.
+func AWSIAM() Option { return func(o *launchOptions) { o.broker.AWSIAM = true } }
+
+// OIDC issues tokens for tests at [Broker.OIDCTokenURL], and accepts them. Each [User] is a client.
+func OIDC() Option { return func(o *launchOptions) { o.broker.OIDC = true } }
 
 // ACL enforces ACLs. The first [User] is a super user, and the others can do nothing until an ACL allows it.
 func ACL() Option { return func(o *launchOptions) { o.broker.ACL = true } }

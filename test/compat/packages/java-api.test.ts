@@ -17,8 +17,11 @@ const QUICK = '-XX:TieredStopAtLevel=1';
 /** japicmp takes an annotation's new attribute for an abstract method. These have defaults, so released uses still compile. */
 const NEW_ATTRIBUTES = [
   'dev.ottla.junit.OttlaTest#project()',
+  'dev.ottla.junit.OttlaTest#awsIam()',
+  'dev.ottla.junit.OttlaTest#oidc()',
   ...`project zeroBasedIds reset resetSchemas keepTopics emulate releaseVersion host dataDir from tls users
-    kerberos acl schemaRegistry schemaDir schemaExport registryPort metricsPort logLevel startTimeout customizers`
+    kerberos acl schemaRegistry schemaDir schemaExport registryPort metricsPort logLevel startTimeout customizers
+    awsIam oidc`
     .split(/\s+/)
     .map((name) => `dev.ottla.spring.EmbeddedOttla#${name}()`),
 ];

@@ -55,6 +55,8 @@ class Broker(ControlApi):
         """A file that holds `ca_certificate` while the broker runs."""
         self.kerberos: KerberosFiles | None = decode(KerberosFiles, ready.get("kerberos"))
         """The realm and the files of the test KDC, if the broker was started with `kerberos=True`."""
+        self.oidc_token_url: str | None = ready.get("oidcTokenUrl")
+        """The URL of the token endpoint, if the broker was started with `oidc=True`."""
         self._client_settings = ClientSettings(
             self.bootstrap_servers,
             client["securityProtocol"],
@@ -84,6 +86,8 @@ class Broker(ControlApi):
         tls: bool | None = None,
         users: Mapping[str, str] | None = None,
         kerberos: bool | None = None,
+        aws_iam: bool | None = None,
+        oidc: bool | None = None,
         acl: bool | None = None,
         acls: AclRules | None = None,
         from_snapshot: ExportedSnapshot | FilePath | None = None,
@@ -112,6 +116,8 @@ class Broker(ControlApi):
             tls: Encrypts all connections, with a generated CA.
             users: Requires a SASL login. It maps names to passwords.
             kerberos: Starts a test KDC with a principal for each of the `users`, and also accepts GSSAPI logins.
+            aws_iam: Also accepts Amazon MSK's IAM logins, with each user as an access key ID and its secret.
+            oidc: Starts a token endpoint for tests, and accepts its tokens. Each user is a client.
             acl: Enforces ACLs, with the first user as a super user.
             acls: The ACLs to add at startup, each as an `AclRule`. They need `acl`.
             from_snapshot: Starts as a copy of a result of `export_snapshot`, or of a file that holds one.
@@ -139,6 +145,8 @@ class Broker(ControlApi):
                 "tls": tls,
                 "users": encode_users(users),
                 "kerberos": kerberos,
+                "awsIam": aws_iam,
+                "oidc": oidc,
                 "acl": acl,
                 "acls": None if acls is None else encode_acls(acls),
                 "from": encode_snapshot(from_snapshot),
@@ -266,6 +274,7 @@ class AsyncBroker(AsyncControlApi[Broker]):
         self.ca_certificate = sync.ca_certificate
         self.ca_file = sync.ca_file
         self.kerberos = sync.kerberos
+        self.oidc_token_url = sync.oidc_token_url
         self.kerberos_environment = sync.kerberos_environment
         self.confluent_kafka_config = sync.confluent_kafka_config
         self.kafka_python_config = sync.kafka_python_config

@@ -29,7 +29,7 @@ final class BrokerProcess {
   /** The line that a serving broker prints. */
   record Ready(String version, String bootstrapServers, String httpUrl, String controlUrl, String controlToken,
       String clusterId, List<BrokerAddress> brokers, Integer metricsPort, String schemaRegistryUrl, ClientSettings client,
-      KerberosFiles kerberos) {}
+      KerberosFiles kerberos, String oidcTokenUrl) {}
 
   private final Installation installation;
   private final Process process;

@@ -135,6 +135,11 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     return ready.kerberos();
   }
 
+  /** Returns the URL of the token endpoint, or null unless {@link Builder#oidc} was set. */
+  public @RecentlyNullable String oidcTokenUrl() {
+    return ready.oidcTokenUrl();
+  }
+
   /**
    * Returns a new map with the addresses and the TLS and SASL settings for any Kafka client, as the first user.
    *
@@ -386,6 +391,18 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     /** Starts a test KDC with a principal for each {@link #user}. {@link Ottla#clientProperties()} then uses GSSAPI. */
     public Builder kerberos(boolean kerberos) {
       set("kerberos", kerberos);
+      return this;
+    }
+
+    /** Also accepts Amazon MSK's IAM logins, with each user as an access key ID and its secret. */
+    public Builder awsIam(boolean awsIam) {
+      set("awsIam", awsIam);
+      return this;
+    }
+
+    /** Starts a token endpoint for tests, and accepts its tokens. Each user is a client. */
+    public Builder oidc(boolean oidc) {
+      set("oidc", oidc);
       return this;
     }
 

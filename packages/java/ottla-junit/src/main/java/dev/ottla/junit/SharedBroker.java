@@ -85,6 +85,12 @@ final class SharedBroker {
     if (options.kerberos()) {
       builder.kerberos(true);
     }
+    if (options.awsIam()) {
+      builder.awsIam(true);
+    }
+    if (options.oidc()) {
+      builder.oidc(true);
+    }
     if (options.acl()) {
       builder.acl(true);
     }

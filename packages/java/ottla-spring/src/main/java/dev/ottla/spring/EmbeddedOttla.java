@@ -106,6 +106,12 @@ public @interface EmbeddedOttla {
   /** Starts a test KDC with a principal for each of the {@link #users()}. */
   boolean kerberos() default false;
 
+  /** Also accepts Amazon MSK's IAM logins, with each user as an access key ID and its secret. */
+  boolean awsIam() default false;
+
+  /** Starts a token endpoint for tests, and accepts its tokens. Each user is a client. */
+  boolean oidc() default false;
+
   /** Enforces ACLs, with the first user as a super user. */
   boolean acl() default false;
 

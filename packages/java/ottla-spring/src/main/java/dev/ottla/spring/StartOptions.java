@@ -22,6 +22,8 @@ record StartOptions(EmbeddedOttlaBroker broker, UnaryOperator<String> placeholde
     path(annotation.schemaExport(), Ottla.Builder::schemaExport);
     when(annotation.tls(), builder -> builder.tls(true));
     when(annotation.kerberos(), builder -> builder.kerberos(true));
+    when(annotation.awsIam(), builder -> builder.awsIam(true));
+    when(annotation.oidc(), builder -> builder.oidc(true));
     when(annotation.acl(), builder -> builder.acl(true));
     when(annotation.zeroBasedIds(), builder -> builder.config("node.id", 0));
     when(!annotation.schemaRegistry(), builder -> builder.schemaRegistry(false));
