@@ -298,23 +298,18 @@ func (b *Broker) KDC(ctx context.Context) (KDCStatus, error) {
 	return fetch[KDCStatus](ctx, b, get("kdc"))
 }
 
-// Logins: Describe the SASL logins and count their renewals.
+// Logins returns the terms of SASL logins, and counts the renewals since the last reset.
 func (b *Broker) Logins(ctx context.Context) (LoginStatus, error) {
 	return fetch[LoginStatus](ctx, b, get("logins"))
 }
 
-// ChangeLogins: Shorten SASL logins or make their renewal fail.
-func (b *Broker) ChangeLogins(ctx context.Context) (LoginStatus, error) {
-	return fetch[LoginStatus](ctx, b, post("logins"))
-}
-
-// ChangeLoginsWith is like [Broker.ChangeLogins], with options.
-func (b *Broker) ChangeLoginsWith(ctx context.Context, options ChangeLoginsOptions) (LoginStatus, error) {
+// ChangeLogins shortens new sessions and tokens, or makes their renewal fail, until the next reset.
+func (b *Broker) ChangeLogins(ctx context.Context, change LoginChange) (LoginStatus, error) {
 	body := struct {
-		ChangeLoginsOptions
+		LoginChange
 		SessionLifetimeMs *int64 `json:"sessionLifetimeMs,omitempty"`
 		TokenLifetimeMs   *int64 `json:"tokenLifetimeMs,omitempty"`
-	}{options, durationMs(options.SessionLifetime), durationMs(options.TokenLifetime)}
+	}{change, optionalMs(change.SessionLifetime), optionalMs(change.TokenLifetime)}
 	return fetch[LoginStatus](ctx, b, post("logins").withBody(body))
 }
 

@@ -221,7 +221,7 @@ func (k *Kafka) KDC() KDCStatus {
 	return result
 }
 
-// Logins: Describe the SASL logins and count their renewals.
+// Logins returns the terms of SASL logins, and counts the renewals since the last reset.
 func (k *Kafka) Logins() LoginStatus {
 	k.t.Helper()
 	result, err := k.broker.Logins(context.Background())
@@ -229,18 +229,10 @@ func (k *Kafka) Logins() LoginStatus {
 	return result
 }
 
-// ChangeLogins: Shorten SASL logins or make their renewal fail.
-func (k *Kafka) ChangeLogins() LoginStatus {
+// ChangeLogins shortens new sessions and tokens, or makes their renewal fail, until the next reset.
+func (k *Kafka) ChangeLogins(change LoginChange) LoginStatus {
 	k.t.Helper()
-	result, err := k.broker.ChangeLogins(context.Background())
-	k.check(err)
-	return result
-}
-
-// ChangeLoginsWith is like [Broker.ChangeLogins], with options.
-func (k *Kafka) ChangeLoginsWith(options ChangeLoginsOptions) LoginStatus {
-	k.t.Helper()
-	result, err := k.broker.ChangeLoginsWith(context.Background(), options)
+	result, err := k.broker.ChangeLogins(context.Background(), change)
 	k.check(err)
 	return result
 }

@@ -7,6 +7,20 @@ import (
 	"time"
 )
 
+// LoginChange is a change to the SASL logins. A field that is not set keeps its value.
+type LoginChange struct {
+	// SessionLifetime is the longest session that a new login gets. With 0, only the configuration and the credential
+	// limit it.
+	SessionLifetime *time.Duration `json:"-"`
+	// TokenLifetime is the lifetime of new tokens from the test token endpoint.
+	TokenLifetime *time.Duration `json:"-"`
+	// RefuseRenewals is the number of re-authentications that the cluster refuses from now on.
+	RefuseRenewals *int `json:"refuseRenewals,omitempty"`
+	// TokenEndpoint is the state of the test token endpoint. Its tokens stay valid while it is stopped. It can be running
+	// or stopped.
+	TokenEndpoint string `json:"tokenEndpoint,omitempty"`
+}
+
 // Info identifies the broker that serves the control API.
 type Info struct {
 	// Name is Ottla.
@@ -1110,13 +1124,14 @@ type SchemaExampleOptions struct {
 type LoginStatus struct {
 	// Enabled says whether any listener uses SASL.
 	Enabled bool `json:"enabled"`
-	// SessionLifetime: It is 0 unless a test has limited the sessions.
+	// SessionLifetime is the limit that a test has set for new sessions, or 0.
 	SessionLifetime time.Duration `json:"-"`
-	// TokenLifetime: It applies only to the test token endpoint.
+	// TokenLifetime is the lifetime of new tokens from the test token endpoint.
 	TokenLifetime time.Duration `json:"-"`
 	// RefuseRenewals is the number of re-authentications that are still to be refused.
 	RefuseRenewals int `json:"refuseRenewals"`
-	// TokenEndpoint: It is off unless the broker was started with oidc. It can be running, stopped or off.
+	// TokenEndpoint is the state of the test token endpoint, which is off without the oidc option. It can be running,
+	// stopped or off.
 	TokenEndpoint string `json:"tokenEndpoint"`
 	// Renewals is the number of successful re-authentications. A login on a new connection is not one.
 	Renewals int `json:"renewals"`
@@ -1142,18 +1157,4 @@ func (v *LoginStatus) UnmarshalJSON(data []byte) error {
 	v.SessionLifetime = durationOrZero(decoded.SessionLifetime)
 	v.TokenLifetime = durationOrZero(decoded.TokenLifetime)
 	return err
-}
-
-// ChangeLoginsOptions holds the options of [Broker.ChangeLoginsWith].
-type ChangeLoginsOptions struct {
-	// SessionLifetime is the longest session that a new login gets. With 0, only the configuration and the credential
-	// limit it.
-	SessionLifetime time.Duration `json:"-"`
-	// TokenLifetime is the lifetime of new tokens from the test token endpoint.
-	TokenLifetime time.Duration `json:"-"`
-	// RefuseRenewals: How many of the next re-authentications the cluster refuses.
-	RefuseRenewals *int `json:"refuseRenewals,omitempty"`
-	// TokenEndpoint is a stopped token endpoint issues no tokens. Those that it has issued stay valid. It can be running
-	// or stopped.
-	TokenEndpoint string `json:"tokenEndpoint,omitempty"`
 }

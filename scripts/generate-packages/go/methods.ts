@@ -94,6 +94,7 @@ function method(operation: Operation, { name, positional, options, result }: Met
 
 function encoded({ goName, goType, required }: Argument): string {
   if (goType === 'time.Duration') return required ? `optionalMs(&${goName})` : `durationMs(${goName})`;
+  if (goType === '*time.Duration') return `optionalMs(${goName})`;
   return goType === 'time.Time' ? `epochMs(${goName})` : goName;
 }
 

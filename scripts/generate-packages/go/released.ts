@@ -50,6 +50,7 @@ export const SIGNATURES: Table = {
   waitForFault: 'WaitForFault(id string, timeout time.Duration)',
   describeChaos: 'ChaosReport(id string)',
   waitForCrash: 'WaitForCrash(id string, timeout time.Duration)',
+  changeLogins: 'ChangeLogins(change LoginChange)',
   listSnapshots: 'Snapshots()',
   reset: 'Reset(options ResetOptions)',
   listClients: 'Clients()',
@@ -58,6 +59,7 @@ export const SIGNATURES: Table = {
 
 /** The place of each struct. One that a hand-written file declares is not generated. */
 export const STRUCTS: Table = {
+  LoginChange: 'changeLogins()',
   Info: 'index',
   TopicsOptions: 'listTopics()',
   TopicSummary: 'listTopics',
@@ -177,6 +179,7 @@ export const FIELD_NAMES: Table = {
 
 /** An empty type leaves the field out. A new list in a comparable struct needs a pointer, such as `*[]string`. */
 export const FIELD_TYPES: Table<Table> = {
+  LoginChange: { sessionLifetimeMs: '*time.Duration', tokenLifetimeMs: '*time.Duration' },
   TopicStatistics: { records: 'int64', bytes: 'int64' },
   TrimOptions: { to: 'SeekTarget' },
   TrimmedPartition: { deleted: 'int64' },

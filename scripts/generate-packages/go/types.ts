@@ -10,7 +10,7 @@ export type GoField = Field & { readonly goName: string; readonly goType: string
 /** Go's own time types have no unit. */
 const MILLISECONDS = /^(In m|M)illiseconds since the epoch\. ?|,? in milliseconds( since the epoch)?/;
 
-export const isTime = ({ goType }: GoField): boolean => goType.startsWith('time.');
+export const isTime = ({ goType }: Pick<GoField, 'goType'>): boolean => /^\*?time\./.test(goType);
 
 export class GoTypes {
   /** The text of each generated struct, by its name. */
@@ -43,7 +43,7 @@ export class GoTypes {
 
   field(owner: string, field: Field, role: Role): GoField {
     const goType = FIELD_TYPES[owner]?.[field.name] ?? this.#fieldType(field, role);
-    const name = goType.startsWith('time.') ? field.name.replace(/Ms$/, '') : field.name;
+    const name = isTime({ goType }) ? field.name.replace(/Ms$/, '') : field.name;
     return { ...field, goType, goName: FIELD_NAMES[`${owner}.${field.name}`] ?? exported(name) };
   }
 

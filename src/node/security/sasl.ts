@@ -87,7 +87,7 @@ export class NodeSasl {
     for (const name of this.#listenerNames) {
       const mechanisms = this.#build(settings, name, (message) => logger.warn(message));
       const own = new ListenerSettings(settings, name);
-      terms.hasTokenEndpoint ||= 'issuer' in (mechanisms.get('OAUTHBEARER') ?? {});
+      terms.hasTokenEndpoint ||= mechanisms.get('OAUTHBEARER')?.issuer !== undefined;
       this.#mechanisms.set(name, mechanisms);
       this.#applied.set(name, saslText(settings, name));
       this.#listeners.set(name, {

@@ -6,9 +6,9 @@ export interface LoginChange {
   sessionLifetimeMs?: number;
   /** The lifetime of new tokens from the test token endpoint. */
   tokenLifetimeMs?: number;
-  /** How many of the next re-authentications the cluster refuses. */
+  /** The number of re-authentications that the cluster refuses from now on. */
   refuseRenewals?: number;
-  /** A stopped token endpoint issues no tokens. Those that it has issued stay valid. */
+  /** The state of the test token endpoint. Its tokens stay valid while it is stopped. */
   tokenEndpoint?: 'running' | 'stopped';
 }
 
@@ -16,13 +16,13 @@ export interface LoginChange {
 export interface LoginStatus {
   /** Whether any listener uses SASL. */
   enabled: boolean;
-  /** It is 0 unless a test has limited the sessions. */
+  /** The limit that a test has set for new sessions, or 0. */
   sessionLifetimeMs: number;
-  /** It applies only to the test token endpoint. */
+  /** The lifetime of new tokens from the test token endpoint. */
   tokenLifetimeMs: number;
   /** The number of re-authentications that are still to be refused. */
   refuseRenewals: number;
-  /** It is `off` unless the broker was started with `oidc`. */
+  /** The state of the test token endpoint, which is `off` without the `oidc` option. */
   tokenEndpoint: 'running' | 'stopped' | 'off';
   /** The number of successful re-authentications. A login on a new connection is not one. */
   renewals: number;

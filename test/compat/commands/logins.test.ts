@@ -1,21 +1,19 @@
-// The connection flags work against Apache Kafka, and so does a file that kcat reads too.
-import { afterAll, beforeAll, describe } from 'vitest';
-import { type RunningBroker, startApacheKafka } from '../../support/clusters/brokers.ts';
-import { runOrThrow } from '../../support/processes.ts';
-import { prepareJava, prepareKcat, suiteTitle, toolsOf } from '../../support/toolchain.ts';
-import { loginBrokerSettings, loginScenarios } from '../../unit/cli/client/login-scenarios.ts';
+import { expect, test } from 'vitest';
+import { startTestkit } from '../../support/clusters/front-ends.ts';
+import { SaslClient } from '../../unit/security/sasl/sasl-client.ts';
 
-const [java, kcat] = [await prepareJava(), await prepareKcat()];
-const needed = java.kind === 'missing' ? java : kcat;
-
-describe.skipIf(needed.kind === 'missing')(suiteTitle('on Apache Kafka', needed), () => {
-  let broker: RunningBroker;
-  beforeAll(async () => {
-    broker = await startApacheKafka(toolsOf(java), { properties: await loginBrokerSettings() });
+test('the terms of logins reach a broker whose process is new', async () => {
+  const kafka = await startTestkit('processes', { users: [{ username: 'alice', password: 'alice-secret' }] });
+  expect(await kafka.changeLogins({ sessionLifetimeMs: 60_000, refuseRenewals: 2 })).toMatchObject({
+    earlierSessions: 0,
   });
-  afterAll(() => broker?.remove());
-  loginScenarios(
-    () => broker.bootstrap,
-    (path) => runOrThrow(toolsOf(kcat).kcat, ['-F', path, '-C', '-t', 'logins', '-e', '-q']),
-  );
-});
+  await kafka.kill(1);
+  process.kill(kafka.processId(1), 'SIGKILL');
+  await expect.poll(() => kafka.restart(1).then(() => true), { timeout: 30_000 }).toBe(true);
+  await expect.poll(() => kafka.logins()).toMatchObject({ refuseRenewals: 2 });
+  const ports = kafka.bootstrapServers.split(',').map((address) => Number(address.split(':').at(-1)));
+  const clients = await Promise.all(ports.map((port) => SaslClient.open(port)));
+  for (const client of clients) expect(await client.plain('alice')).toMatchObject({ sessionLifetimeMs: 60_000 });
+  const renewals = await Promise.all(clients.map((client) => client.plain('alice')));
+  expect(renewals.map((response) => response.errorCode).sort()).toEqual([0, 58, 58]);
+}, 90_000);

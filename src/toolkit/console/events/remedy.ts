@@ -86,7 +86,7 @@ function settingRemedy(setting: string, { kind, topic, group, nodeId }: KafkaEve
   return { type: 'broker', setting, nodeId };
 }
 
-function adviceOf({ kind, error, details }: KafkaEvent): string | undefined {
+function adviceOf({ kind, error, details, message }: KafkaEvent): string | undefined {
   if (kind === 'producer-fenced' && details['cause'] === 'committed')
     return 'The records are committed; do not resend them.';
   switch (kind) {
@@ -101,6 +101,8 @@ function adviceOf({ kind, error, details }: KafkaEvent): string | undefined {
     case 'partitions-unassigned':
       return 'Restart the consumers, or create the topic and its partitions before they start.';
     case 'login-denied':
+      if (message.includes('never renewed')) return 'Use a client that re-authenticates, or let it reconnect.';
+      if (message.includes('refuseRenewals')) return 'A test asked for this. Check that the client recovers.';
       return "Check the client's credentials, and that its TLS and SASL settings match the listener.";
     case 'streams-group-blocked':
       return 'Create or repartition the topics that the event names, or see the log of the member that it names.';

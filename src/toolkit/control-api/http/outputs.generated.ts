@@ -1448,8 +1448,8 @@ export const TYPES = {
     description: 'The terms of SASL logins, and the counts since the last reset.',
     properties: {
       enabled: { type: 'boolean', description: 'Whether any listener uses SASL.' },
-      sessionLifetimeMs: { type: 'integer', description: 'It is 0 unless a test has limited the sessions.' },
-      tokenLifetimeMs: { type: 'integer', description: 'It applies only to the test token endpoint.' },
+      sessionLifetimeMs: { type: 'integer', description: 'The limit that a test has set for new sessions, or 0.' },
+      tokenLifetimeMs: { type: 'integer', description: 'The lifetime of new tokens from the test token endpoint.' },
       refuseRenewals: {
         type: 'integer',
         description: 'The number of re-authentications that are still to be refused.',
@@ -1457,7 +1457,7 @@ export const TYPES = {
       tokenEndpoint: {
         type: 'string',
         enum: ['running', 'stopped', 'off'],
-        description: 'It is `off` unless the broker was started with `oidc`.',
+        description: 'The state of the test token endpoint, which is `off` without the `oidc` option.',
       },
       renewals: {
         type: 'integer',

@@ -29,11 +29,11 @@ export const loginOperations = {
         ),
         refuseRenewals: optional(
           integer(0, REFUSALS_MAX),
-          'How many of the next re-authentications the cluster refuses.',
+          'The number of re-authentications that the cluster refuses from now on.',
         ),
         tokenEndpoint: optional(
           v.picklist(['running', 'stopped'], 'must be "running" or "stopped"'),
-          'A stopped token endpoint issues no tokens. Those that it has issued stay valid.',
+          'The state of the test token endpoint. Its tokens stay valid while it is stopped.',
         ),
       }),
     run: ({ cluster }, change) => changeLogins(cluster, change),

@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { Kafka, logLevel } from 'kafkajs';
+import { expect, onTestFinished, test } from 'vitest';
 import { Broker, type Testkit } from '../../../../src/index.ts';
+import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { SaslClient } from '../../security/sasl/sasl-client.ts';
 
 const OPTIONS = { port: 0, ephemeral: true, users: [{ username: 'alice', password: 'alice-secret' }] };
@@ -59,4 +61,41 @@ test('a change that cannot have an effect is refused whole', async () => {
   await expect(kafka.changeLogins({ sessionLifetimeMs: 5 })).rejects.toThrow('at least 1000 ms');
   await expect(kafka.changeLogins({ refuseRenewals: -1 })).rejects.toThrow('refuseRenewals');
   expect(await kafka.logins()).toMatchObject({ enabled: true, refuseRenewals: 0, tokenEndpoint: 'off' });
+});
+
+test('kafkajs, which renews before every request of a short session, keeps working', async () => {
+  await using kafka = await Broker.start(OPTIONS);
+  await kafka.changeLogins({ sessionLifetimeMs: 5000 });
+  const sasl = { mechanism: 'plain', ...OPTIONS.users[0] } as const;
+  const admin = new Kafka({
+    brokers: [kafka.bootstrapServers],
+    sasl,
+    logLevel: logLevel.NOTHING,
+    retry: { retries: 0 },
+  }).admin();
+  onTestFinished(() => admin.disconnect());
+  await admin.connect();
+  for (let request = 0; request < 3; request++) await admin.listTopics();
+  expect((await kafka.logins()).renewals).toBeGreaterThan(1);
+});
+
+test('ottla logins controls the token endpoint, and needs Alter on the cluster', async () => {
+  const users = [...OPTIONS.users, { username: 'bob', password: 'secret' }];
+  await using kafka = await Broker.start({ ...OPTIONS, users, acl: true, oidc: true });
+  const as = (user: string) => clientCli('--bootstrap', kafka.bootstrapServers, '--user', user);
+  const cli = as('alice:alice-secret');
+  const token = () =>
+    fetch(kafka.oidcTokenUrl, {
+      method: 'POST',
+      headers: { authorization: `Basic ${btoa('bob:secret')}` },
+      body: new URLSearchParams({ grant_type: 'client_credentials' }),
+    });
+  await outputOf(cli('logins set --session-lifetime 5s --token-lifetime 9s --refuse-renewals 2'));
+  expect(await (await token()).json()).toMatchObject({ expires_in: 9 });
+  await outputOf(cli('logins set --token-endpoint stopped'));
+  expect((await token()).status).toBe(503);
+  expect(await outputOf(cli('logins'))).toMatch(/5s.*stopped.*9s.*to refuse\s+2/s);
+  expect((await as('bob:secret')('logins set --refuse-renewals 0')).stderr).toContain('Alter');
+  await kafka.reset();
+  expect(await (await token()).json()).toMatchObject({ expires_in: 3600 });
 });

@@ -724,8 +724,8 @@ class PlainApi(BaseApi):
             session_lifetime: The longest session that a new login gets. With 0, only the configuration and the
                 credential limit it.
             token_lifetime: The lifetime of new tokens from the test token endpoint.
-            refuse_renewals: How many of the next re-authentications the cluster refuses.
-            token_endpoint: A stopped token endpoint issues no tokens. Those that it has issued stay valid.
+            refuse_renewals: The number of re-authentications that the cluster refuses from now on.
+            token_endpoint: The state of the test token endpoint. Its tokens stay valid while it is stopped.
         """
         return self._port.call(
             "changeLogins",

@@ -993,13 +993,13 @@ class LoginStatus:
     enabled: bool
     """Whether any listener uses SASL."""
     session_lifetime_ms: int
-    """It is 0 unless a test has limited the sessions."""
+    """The limit that a test has set for new sessions, or 0."""
     token_lifetime_ms: int
-    """It applies only to the test token endpoint."""
+    """The lifetime of new tokens from the test token endpoint."""
     refuse_renewals: int
     """The number of re-authentications that are still to be refused."""
     token_endpoint: Literal["running", "stopped", "off"]
-    """It is `off` unless the broker was started with `oidc`."""
+    """The state of the test token endpoint, which is `off` without the `oidc` option."""
     renewals: int
     """The number of successful re-authentications. A login on a new connection is not one."""
     refused_renewals: int

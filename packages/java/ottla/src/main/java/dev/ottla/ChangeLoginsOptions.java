@@ -20,14 +20,14 @@ public final class ChangeLoginsOptions extends Fields {
     return this;
   }
 
-  /** How many of the next re-authentications the cluster refuses. */
+  /** The number of re-authentications that the cluster refuses from now on. */
   public ChangeLoginsOptions refuseRenewals(long refuseRenewals) {
     set("refuseRenewals", refuseRenewals);
     return this;
   }
 
   /**
-   * A stopped token endpoint issues no tokens. Those that it has issued stay valid. The values are {@code running},
+   * The state of the test token endpoint. Its tokens stay valid while it is stopped. The values are {@code running},
    * {@code stopped}.
    */
   public ChangeLoginsOptions tokenEndpoint(String tokenEndpoint) {

@@ -20,12 +20,12 @@ public final class LoginStatus extends Result {
     return enabled;
   }
 
-  /** It is 0 unless a test has limited the sessions. */
+  /** The limit that a test has set for new sessions, or 0. */
   public long sessionLifetimeMs() {
     return sessionLifetimeMs;
   }
 
-  /** It applies only to the test token endpoint. */
+  /** The lifetime of new tokens from the test token endpoint. */
   public long tokenLifetimeMs() {
     return tokenLifetimeMs;
   }
@@ -36,8 +36,8 @@ public final class LoginStatus extends Result {
   }
 
   /**
-   * It is {@code off} unless the broker was started with {@code oidc}. The values are {@code running}, {@code stopped},
-   * {@code off}.
+   * The state of the test token endpoint, which is {@code off} without the {@code oidc} option. The values are {@code
+   * running}, {@code stopped}, {@code off}.
    */
   public String tokenEndpoint() {
     return tokenEndpoint;
