@@ -3,6 +3,7 @@ import { fileRows } from './file-rows.ts';
 import { httpRows } from './http-rows.ts';
 import { kafkaRows } from './kafka-rows.ts';
 import { kerberosRows } from './kerberos-rows.ts';
+import { oidcRows } from './oidc-rows.ts';
 import { registryRows } from './registry-rows.ts';
 import type { CostRow } from './row.ts';
 
@@ -11,5 +12,6 @@ export const costTable: Readonly<Record<string, readonly CostRow[]>> = {
   http: httpRows,
   registry: registryRows,
   kerberos: kerberosRows,
+  oidc: oidcRows,
   files: fileRows,
 };

@@ -14,6 +14,7 @@ export function httpHints({ sasl }: ClientProperties): OptionHints {
     ca: "--ca FILE with the broker's CA certificate",
     certificate: CERTIFICATE_FILE,
     login: sasl?.credential === undefined ? '--user NAME:PASSWORD' : `${CLEAR_TEXT_FLAG}, because HTTP has no SCRAM`,
+    token: 'its settings in --command-config',
   };
 }
 

@@ -1,4 +1,5 @@
 /** Calls Ottla's HTTP API with the CA, the client certificate and the login of the Kafka connection. */
+import { errorMessage } from '../../base/error-text.ts';
 import { systemTimer } from '../../base/system.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
@@ -24,10 +25,15 @@ export function httpBackend(options: HttpBackendOptions): Backend {
 }
 
 export function brokerApiClient({ bootstrap, properties }: HttpBackendOptions): ApiClient {
+  const tokens = properties.sasl?.logins[0]?.tokens;
+  const refuse = (cause: unknown): never => {
+    throw new TestkitError('OTTLA_NOT_AUTHENTICATED', `Cannot get a token: ${errorMessage(cause)}`, { cause });
+  };
   return new ApiClient({
     addresses: bootstrap,
     tls: properties.tls ?? undefined,
     login: brokerLogin(properties, bootstrap),
+    tokens: tokens && (() => tokens().catch(refuse)),
     timer: systemTimer,
     hints: httpHints(properties),
   });

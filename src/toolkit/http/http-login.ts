@@ -31,6 +31,7 @@ const REMEMBERED_LOGINS_MAX = 1000;
 const PENDING_LOGINS_MAX = 128;
 const BASIC = 'Basic realm="Ottla", charset="UTF-8"';
 const BEARER = 'Bearer realm="Ottla"';
+const INVALID_TOKEN = `${BEARER}, error="invalid_token"`;
 const KEY_BYTES = 32;
 /** A browser can send only Basic, so a token is also accepted as the password of the user name `bearer-token`. */
 const TOKEN_AS_PASSWORD = /^bearer-token:\s*(\S+)\s*$/;
@@ -77,7 +78,7 @@ export class HttpLogin {
       if (checkToken === undefined || token === undefined) throw unauthorized(error.clientMessage);
       throw unauthorized(
         "Authentication failed: the token is invalid or has expired. The broker's events give the cause.",
-        bearer === undefined ? BASIC : `${BEARER}, error="invalid_token"`,
+        bearer === undefined ? BASIC : INVALID_TOKEN,
       );
     }
   }
@@ -128,6 +129,10 @@ export class HttpLogin {
     }
     throw invalidCredentials([...causes].join('; '));
   }
+}
+
+export function expiredDuringCall(): HttpError {
+  return unauthorized('The token expired during the call. Get a new one.', INVALID_TOKEN);
 }
 
 function loginRequired({ hasPasswords, hasTokens }: { hasPasswords: boolean; hasTokens: boolean }): HttpError {

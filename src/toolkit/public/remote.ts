@@ -14,6 +14,8 @@ export interface ConnectOptions {
   /** A PLAIN or SCRAM user of a SASL listener. It requires `password`. */
   readonly username?: string;
   readonly password?: string;
+  /** A bearer token that the listener's OAUTHBEARER accepts, or a function that returns one before each call. */
+  readonly token?: string | (() => string | Promise<string>);
 }
 
 /** A broker or cluster in another process. It holds no connection between calls, so there is nothing to close. */

@@ -10,6 +10,7 @@ const SEPARATOR = '\x01';
 export function bearerLogin(tokens: BearerTokens, extensions: ReadonlyMap<string, string>): SaslLogin {
   return {
     mechanism: 'OAUTHBEARER',
+    tokens,
     async authenticate(send) {
       const pairs = [`auth=Bearer ${await tokens()}`, ...[...extensions].map(([key, value]) => `${key}=${value}`)];
       const challenge = await send(Buffer.from(['n,,', ...pairs, '', ''].join(SEPARATOR)));

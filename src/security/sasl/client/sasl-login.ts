@@ -9,6 +9,8 @@ export type SendSaslMessage = (message: Buffer) => Promise<Buffer>;
  */
 export interface SaslLogin {
   readonly mechanism: string;
+  /** The source of OAUTHBEARER's tokens, which also serve for HTTP. Rejects with SaslError. */
+  readonly tokens?: () => Promise<string>;
   /** Runs one exchange. Rejects with SaslError if the server's messages are invalid or no credential is available. */
   authenticate(send: SendSaslMessage): Promise<void>;
 }

@@ -14,7 +14,7 @@ const COMPONENTS = '#/components/schemas/';
 
 const DESCRIPTION =
   'The control API of an Ottla broker, served on its Kafka port. Every POST needs the header "Content-Type: ' +
-  'application/json", even without a body. A SASL listener requires HTTP Basic authentication, and a TLS listener ' +
+  'application/json", even without a body. A SASL listener requires HTTP Basic or Bearer, and a TLS listener ' +
   'uses HTTPS and the principal of the client certificate.';
 
 const WARNING = 'Says why the result may be incomplete, as when a filter failed on some records.';
@@ -75,12 +75,16 @@ export function openApiDocument(): object {
   return {
     openapi: '3.1.0',
     info: { title: 'Ottla', version, description: DESCRIPTION },
-    security: [{}, { basic: [] }, { clientCertificate: [] }],
+    security: [{}, { basic: [] }, { bearer: [] }, { clientCertificate: [] }],
     paths,
     components: {
       schemas: { ...TYPES, FaultRule: { ...TYPES.FaultRule, ...toJsonSchemaDefs(named, config).FaultRule } },
       headers: { Warning: { description: WARNING, schema: { type: 'string' } } },
-      securitySchemes: { basic: { type: 'http', scheme: 'basic' }, clientCertificate: { type: 'mutualTLS' } },
+      securitySchemes: {
+        basic: { type: 'http', scheme: 'basic' },
+        bearer: { type: 'http', scheme: 'bearer' },
+        clientCertificate: { type: 'mutualTLS' },
+      },
     },
   };
 }

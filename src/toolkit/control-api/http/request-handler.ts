@@ -46,6 +46,8 @@ import { matchRoute, type RouteMatch } from './router.ts';
 export interface HttpAccess {
   /** Rejects with an HttpError if the login fails. */
   callerOf(exchange: Exchange): Promise<Caller>;
+  /** After `callerOf`, returns a signal like `interrupted` that also aborts when the caller's token expires. */
+  interruptionOf?(exchange: Exchange): AbortSignal;
   permissionsOf(caller: Caller): Permissions;
   saslMechanisms(peer: ConnectionContext): string[];
 }
@@ -164,14 +166,17 @@ export class RequestHandler implements ExchangeHandler {
     assertJsonType(request);
     assertAccess(access.permissionsOf(caller), match);
     const query = queryOf(search);
+    const interrupted = access.interruptionOf?.(exchange) ?? exchange.interrupted;
     if (match.name === 'events' && wantsEventStream(request)) {
-      return this.#streams.during(() => this.#follow(exchange, inputOfQuery(match, query), caller));
+      return this.#streams.during(() => this.#follow({ ...exchange, interrupted }, inputOfQuery(match, query), caller));
     }
     const capacity = match.route.waits ? this.#waits : this.#calls;
     // A change that is in flight at shutdown may finish, like a Kafka request.
-    const signal = match.route.waits ? exchange.interrupted : exchange.disconnected;
+    const signal = match.route.waits ? interrupted : exchange.disconnected;
     return capacity.during(() =>
-      this.#results.withShare((result) => this.#call({ ...exchange, match, query, caller, signal, result })),
+      this.#results.withShare((result) =>
+        this.#call({ ...exchange, interrupted, match, query, caller, signal, result }),
+      ),
     );
   }
 

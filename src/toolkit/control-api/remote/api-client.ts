@@ -17,6 +17,8 @@ import { untilStalled } from './stall-watch.ts';
 
 export interface ApiClientOptions extends Omit<HttpTarget, 'address'> {
   readonly addresses: readonly Endpoint[];
+  /** Returns the bearer token for the next call. */
+  readonly tokens?: (() => Promise<string>) | undefined;
   /** Defaults to the options of `connect()`. */
   readonly hints?: OptionHints;
 }
@@ -34,6 +36,7 @@ const CONNECT_HINTS: OptionHints = {
   ca: "{ ca } with the broker's CA certificate",
   certificate: '{ cert, key } with a certificate that the broker trusts',
   login: '{ username, password }',
+  token: '{ token }',
 };
 
 /** The connection failed after a call that changes something was sent, so the change may have been applied. */
@@ -67,12 +70,13 @@ export class ApiClient {
   }
 
   async call<Result>(call: ApiCall<Result>): Promise<Result> {
-    const { addresses } = this.#options;
+    const { addresses, tokens } = this.#options;
+    const bearer = tokens && { token: await tokens() };
     const first = this.#preferred;
     const failures: (() => TestkitError | Promise<TestkitError>)[] = [];
     for (let step = 0; step < addresses.length; step++) {
       const index = (first + step) % addresses.length;
-      const target = { ...this.#options, address: addresses[index]! };
+      const target = { ...this.#options, ...bearer, address: addresses[index]! };
       assertNotCancelled(call);
       const untried = [...addresses, ...addresses].slice(first + step + 1, first + addresses.length);
       const result = await this.#send(target, call, untried);
@@ -121,8 +125,9 @@ export class ApiClient {
       throw new TestkitError('OTTLA_UNREACHABLE', message, { cause });
     }
     const { code, message, kafkaError } = failure;
-    if (status === 401 && login === undefined) {
-      throw new TestkitError(code, `${where} requires a login. Pass ${this.#hints.login}.`);
+    if (status === 401 && login === undefined && this.#options.tokens === undefined) {
+      const orToken = message.includes('Bearer') ? ` For OAUTHBEARER, pass ${this.#hints.token}.` : '';
+      throw new TestkitError(code, `${where} requires a login. Pass ${this.#hints.login}.${orToken}`);
     }
     if (status === 400 && code === 'OTTLA_NOT_ENABLED' && tls === undefined) {
       throw new TestkitError('OTTLA_UNREACHABLE', `${where} uses TLS. Pass ${this.#hints.tls}.`);

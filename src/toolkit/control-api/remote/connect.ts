@@ -11,7 +11,7 @@ import { enclosingBroker } from './enclosing-broker.ts';
 import { withFunctionFilters } from './function-filter.ts';
 import { remoteBackend } from './remote-backend.ts';
 
-const OPTION_NAMES = ['tls', 'ca', 'cert', 'key', 'username', 'password'] satisfies (keyof ConnectOptions)[];
+const OPTION_NAMES = ['tls', 'ca', 'cert', 'key', 'username', 'password', 'token'] satisfies (keyof ConnectOptions)[];
 
 export async function connectTo(
   bootstrap: string | readonly string[] | undefined,
@@ -27,9 +27,10 @@ export async function connectTo(
   const enclosing = bootstrap === undefined ? enclosingBroker(environment) : null;
   const tls = tlsOf(withScheme({ ca: enclosing?.client.caCertificate ?? null, ...options }, entries));
   const login = loginOf(options);
+  const tokens = tokensOf(options);
   // A caller that names an identity must get its permissions, and not the owner's.
-  const control = login === undefined && options.cert === undefined ? enclosing?.control : undefined;
-  const client = new ApiClient({ ...(control ?? { addresses, tls, login }), timer });
+  const control = (login ?? tokens) === undefined && options.cert === undefined ? enclosing?.control : undefined;
+  const client = new ApiClient({ ...(control ?? { addresses, tls, login, tokens }), timer });
   const { clusterId } = await client.index();
   const bootstrapServers = addresses.map(formatEndpoint).join(',');
   return new RemoteBroker(withFunctionFilters(remoteBackend(client), clock), {
@@ -105,6 +106,16 @@ function loginOf({ username, password }: ConnectOptions): ApiClientOptions['logi
   }
   if (username.includes(':')) throw invalid('HTTP Basic authentication does not allow a colon in username.');
   return { username, password };
+}
+
+function tokensOf({ token, username }: ConnectOptions): ApiClientOptions['tokens'] {
+  if (token === undefined) return undefined;
+  if (username !== undefined) throw invalid('token cannot be combined with username and password.');
+  return async () => {
+    const value: unknown = typeof token === 'function' ? await token() : token;
+    if (typeof value === 'string' && /^[!-~]+$/.test(value.trim())) return value.trim();
+    throw invalid('token must be the access token as a string, without "Bearer", or a function that returns it.');
+  };
 }
 
 function invalid(problem: string): TestkitError {

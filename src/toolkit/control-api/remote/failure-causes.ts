@@ -12,6 +12,7 @@ export interface OptionHints {
   readonly ca: string;
   readonly certificate: string;
   readonly login: string;
+  readonly token: string;
 }
 
 const PROBE_TIMEOUT_MS = 3000;

@@ -15,7 +15,7 @@ export interface HttpTarget {
   readonly address: Endpoint;
   readonly tls?: ClientTls | undefined;
   readonly login?: { readonly username: string; readonly password: string } | undefined;
-  /** The secret of a control port. */
+  /** A bearer token, or the secret of a control port. */
   readonly token?: string;
   readonly timer: Timer;
   /** Whether this may be another server than a broker. It gets its real name in `Host`, and a body without waiting. */
