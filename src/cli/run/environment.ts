@@ -1,4 +1,5 @@
 /** The variables through which a command finds its broker. */
+import type { Login } from '../../config/sources/login-module-text.ts';
 import { invalidOption } from '../../local/checked-options.ts';
 import type { LocalSecurity } from '../../local/local-security.ts';
 import { suggestion } from '../../toolkit/client/checked-input.ts';
@@ -13,11 +14,13 @@ export function brokerVariables(
 ): NodeJS.ProcessEnv {
   const { bootstrapServers, schemaRegistryUrl, httpUrl } = ready;
   const client = { ...ready.client, password: security.flags?.sasl?.users[0]?.password ?? null };
+  const oidcTokenUrl = security.oidcTokenUrl(bootstrapServers);
   const values: Record<string, unknown> = {
     bootstrapServers,
     ...firstAddress(bootstrapServers),
     schemaRegistryUrl,
     httpUrl,
+    oidcTokenUrl,
     ...client,
     propertiesFile: security.client?.propertiesFile,
   };
@@ -38,7 +41,25 @@ export function brokerVariables(
     SCHEMA_REGISTRY_URL: schemaRegistryUrl ?? undefined,
     OTTLA_BOOTSTRAP: bootstrapServers,
     OTTLA_BROKER_INFO: JSON.stringify({ ...ready, client }),
+    OTTLA_OIDC_TOKEN_URL: oidcTokenUrl ?? undefined,
+    ...(security.flags?.awsIam && awsVariables(security.flags.sasl!.users[0]!)),
     ...Object.fromEntries(mapped),
+  };
+}
+
+/** A profile or a session token would make an AWS SDK send the developer's real credentials. */
+function awsVariables({ username, password }: Login): NodeJS.ProcessEnv {
+  const region = process.env['AWS_REGION'] || process.env['AWS_DEFAULT_REGION'] || 'us-east-1';
+  return {
+    AWS_ACCESS_KEY_ID: username,
+    AWS_SECRET_ACCESS_KEY: password,
+    AWS_REGION: region,
+    AWS_DEFAULT_REGION: region,
+    AWS_SESSION_TOKEN: undefined,
+    AWS_SECURITY_TOKEN: undefined,
+    AWS_CREDENTIAL_EXPIRATION: undefined,
+    AWS_PROFILE: undefined,
+    AWS_DEFAULT_PROFILE: undefined,
   };
 }
 

@@ -11,6 +11,7 @@ import { type Managed, startFromFlags } from '../managed/managed-start.ts';
 import { readyLine } from '../managed/ready-line.ts';
 import { withProject } from '../project-flags.ts';
 import { startGentleChaos } from '../startup-chaos.ts';
+import { allowTokenUrl, trustAuthority } from './added-trust.ts';
 import { brokerVariables } from './environment.ts';
 import type { BrokerArguments } from './run-arguments.ts';
 
@@ -47,11 +48,12 @@ export async function startTemporaryBroker(
   const ready = { ...((await readyLine(managed, logger)) as BrokerInfo), chaosSeed };
   hasStarted = true;
   try {
-    return {
-      managed,
-      backend: localBackend(managed.links, 'owner'),
-      environment: { ...process.env, ...brokerVariables(ready, managed.security, { ...command.project?.env, ...env }) },
-    };
+    const { security } = managed;
+    const environment = { ...process.env, ...brokerVariables(ready, security, { ...command.project?.env, ...env }) };
+    const { tls, awsIam, oidc } = security.flags ?? {};
+    if (tls && (awsIam || oidc)) await trustAuthority(environment, tls.caPem, log);
+    if (oidc) allowTokenUrl(environment, security.oidcTokenUrl(ready.bootstrapServers)!);
+    return { managed, backend: localBackend(managed.links, 'owner'), environment };
   } catch (error) {
     throw command.project?.locate(error) ?? error;
   }
