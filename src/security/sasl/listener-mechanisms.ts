@@ -15,7 +15,8 @@ import {
   type ServerMechanismName,
 } from './jaas.ts';
 import type { ServerMechanism } from './mechanism.ts';
-import { oauthBearerExchange, TokenError, type TokenValidator } from './oauthbearer-server.ts';
+import { oauthBearerExchange } from './oauthbearer-exchange.ts';
+import { TokenError, type TokenValidator } from './oauthbearer-server.ts';
 import { plainExchange, plainIdentity } from './plain-server.ts';
 import { ScramAccounts, type ScramSources } from './scram-accounts.ts';
 import { scramPasswordCheck } from './scram-passwords.ts';

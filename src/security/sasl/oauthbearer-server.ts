@@ -1,9 +1,5 @@
-/**
- * The server side of OAUTHBEARER (RFC 7628). The client sends `n,[a=authorization id],^Aauth=Bearer token^A…^A`. An
- * invalid token gets a JSON error as the challenge, and the login fails when the client has acknowledged that.
- */
-import { NO_CHALLENGE, type SaslExchange } from './mechanism.ts';
-import { foreignAuthorizationId, SaslError } from './sasl-error.ts';
+/** Reads a client's OAUTHBEARER message, `n,[a=authorization id],^Aauth=Bearer token^A…^A`, and its token's claims. */
+import { SaslError } from './sasl-error.ts';
 import { unescapeSaslName } from './scram-messages.ts';
 
 export interface BearerMessage {
@@ -32,20 +28,6 @@ export class TokenError extends SaslError {
 }
 
 const SEPARATOR = '\x01';
-
-export function oauthBearerExchange(validate: TokenValidator): SaslExchange {
-  return async (message) => {
-    const { authorizationId, token } = parseBearerMessage(message);
-    try {
-      const { subject, expiresAtMs } = await validate(token);
-      if (authorizationId !== '' && authorizationId !== subject) throw foreignAuthorizationId(subject);
-      return { challenge: NO_CHALLENGE, identity: { principal: `User:${subject}`, expiresAtMs } };
-    } catch (error) {
-      if (!(error instanceof TokenError)) throw error;
-      return { challenge: Buffer.from(error.clientMessage), failure: error };
-    }
-  };
-}
 
 const PAIRS_MAX = 256;
 

@@ -5,7 +5,7 @@ import { scramKey } from '../../../../src/metadata/metadata-image.ts';
 import { newScramCredential, scramMechanisms } from '../../../../src/metadata/scram-credential.ts';
 import { LoginTerms } from '../../../../src/security/sasl/login-terms.ts';
 import type { ServerMechanism } from '../../../../src/security/sasl/mechanism.ts';
-import { oauthBearerExchange } from '../../../../src/security/sasl/oauthbearer-server.ts';
+import { oauthBearerExchange } from '../../../../src/security/sasl/oauthbearer-exchange.ts';
 import { plainExchange } from '../../../../src/security/sasl/plain-server.ts';
 import { SaslCounters } from '../../../../src/security/sasl/sasl-session.ts';
 import { ScramAccounts } from '../../../../src/security/sasl/scram-accounts.ts';
