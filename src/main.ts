@@ -26,6 +26,7 @@ import { runWithBroker } from './cli/run/run-command.ts';
 import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
 import { hideSecrets } from './cli/secret-arguments.ts';
 import {
+  bootstrapHttpLogin,
   bootstrapProtocol,
   bootstrapServesHttp,
   bootstrapServesRegistry,
@@ -140,6 +141,7 @@ async function startBroker(command: StartCommand): Promise<void> {
     isBroker: config.isBroker,
     servesHttp: bootstrapServesHttp(config),
     registryUrl,
+    httpLogin: bootstrapHttpLogin(config),
     client: security.client,
     emulated: emulatedRelease(config),
     chaosSeed,

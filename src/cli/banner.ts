@@ -15,6 +15,7 @@ export interface BannerOptions {
   readonly servesHttp: boolean;
   /** The schema registry's URL, or null if the bootstrap listener does not serve it. */
   readonly registryUrl?: string | null;
+  readonly httpLogin?: 'usual' | 'token' | 'impossible';
   /** Null unless `--tls` or `--user` secured the broker. */
   readonly client: ClientSettings | null;
   /** The release that clients see, or null without an emulation. */
@@ -23,9 +24,20 @@ export interface BannerOptions {
   readonly warningLines?: readonly string[];
 }
 
+const TOKEN_ADVICE = 'a bearer token; in a browser, enter it as the password of the user bearer-token';
+
 export function banner(
   { facts, isPublished }: InstanceRecord,
-  { isBroker, servesHttp, registryUrl = null, client, emulated = null, chaosSeed, warningLines = [] }: BannerOptions,
+  {
+    isBroker,
+    servesHttp,
+    registryUrl = null,
+    httpLogin,
+    client,
+    emulated = null,
+    chaosSeed,
+    warningLines = [],
+  }: BannerOptions,
 ): string {
   const { brokers, listening, advertised, securityProtocol = 'PLAINTEXT' } = facts;
   const isPlaintext = securityProtocol === 'PLAINTEXT';
@@ -36,11 +48,15 @@ export function banner(
   const status = isPublished ? `${command} status --port ${first.port}` : null;
   const firstSteps = isBroker && (isPlaintext || client !== null) ? clientCommands(command, first, client) : [];
   const url = `${usesTls(securityProtocol) ? 'https' : 'http'}://${formatEndpoint(first)}`;
+  const httpRows = [
+    ['console', servesHttp ? url : null],
+    ['registry', registryUrl],
+    ['HTTP login', httpLogin === 'token' && (servesHttp || registryUrl !== null) ? TOKEN_ADVICE : null],
+  ] as const;
   const lines = table([
     ...warningLines.map((line, index) => [index === 0 ? 'warning' : '', line] as const),
     ['bootstrap', bootstrapServers],
-    ['console', servesHttp ? url : null],
-    ['registry', registryUrl],
+    ...(httpLogin === 'impossible' ? [] : httpRows),
     ['chaos', chaosSeed === undefined ? null : `seed ${chaosSeed}, gentle; some requests will fail on purpose`],
     ['security', isPlaintext || client !== null ? null : securityProtocol],
     ...(client === null ? [] : clientRows(client, first)),

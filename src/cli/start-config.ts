@@ -1,7 +1,8 @@
 /** Builds a node's configuration from the command line, the environment and the properties file. */
 import { isAbsolute } from 'node:path';
 import { ConfigError } from '../config/config-key.ts';
-import { usesTls } from '../config/listener-protocols.ts';
+import { usesSasl, usesTls } from '../config/listener-protocols.ts';
+import { ListenerSettings } from '../config/listener-settings.ts';
 import type { BoundListener, NodeConfig, NodeConfigSources } from '../config/node-config.ts';
 import { PROPERTIES_BYTES_MAX, type PropertiesFile } from '../config/sources/properties-file.ts';
 import type { TopicSpec } from '../config/sources/topic-spec.ts';
@@ -30,6 +31,15 @@ export function bootstrapServesHttp(config: NodeConfig): boolean {
 
 export function bootstrapServesRegistry(config: NodeConfig): boolean {
   return config.isBroker && !config.registry.isOff && (config.registry.isExplicit || bootstrapServesHttp(config));
+}
+
+/** Returns whether HTTP on the bootstrap listener accepts only tokens, or none of the listener's logins. */
+export function bootstrapHttpLogin(config: NodeConfig): 'usual' | 'token' | 'impossible' {
+  const { name, securityProtocol } = bootstrapListener(config);
+  if (!usesSasl(securityProtocol)) return 'usual';
+  const mechanisms = new ListenerSettings(config, name).list('sasl.enabled.mechanisms');
+  if (mechanisms.some((mechanism) => /^(PLAIN|SCRAM-)/.test(mechanism))) return 'usual';
+  return mechanisms.includes('OAUTHBEARER') ? 'token' : 'impossible';
 }
 
 /** Returns the URL of an address that has the bootstrap listener's protocol. */

@@ -25,6 +25,7 @@ import { createLogger } from '../logger.ts';
 import { DEFAULT_DATA_DIR, firstAddress, InstanceRecord } from '../running-brokers.ts';
 import { saveEphemeralClientFiles } from '../security-arguments.ts';
 import {
+  bootstrapHttpLogin,
   bootstrapProtocol,
   bootstrapServesHttp,
   bootstrapServesRegistry,
@@ -180,7 +181,15 @@ export async function startCluster(command: StartCommand): Promise<void> {
   const registryUrl = bootstrapServesRegistry(config) ? url : null;
   const servesHttp = bootstrapServesHttp(config);
   console.error(
-    banner(record, { isBroker: true, servesHttp, registryUrl, client: security.client, emulated, chaosSeed }),
+    banner(record, {
+      isBroker: true,
+      servesHttp,
+      registryUrl,
+      httpLogin: bootstrapHttpLogin(config),
+      client: security.client,
+      emulated,
+      chaosSeed,
+    }),
   );
 }
 
