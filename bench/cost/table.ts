@@ -1,4 +1,5 @@
 /** The cost table: large and awkward inputs for every entry of the broker and the CLI. */
+import { awsIamRows } from './aws-iam-rows.ts';
 import { fileRows } from './file-rows.ts';
 import { httpRows } from './http-rows.ts';
 import { kafkaRows } from './kafka-rows.ts';
@@ -13,5 +14,6 @@ export const costTable: Readonly<Record<string, readonly CostRow[]>> = {
   registry: registryRows,
   kerberos: kerberosRows,
   oidc: oidcRows,
+  'AWS IAM': awsIamRows,
   files: fileRows,
 };
