@@ -10,6 +10,7 @@ import { Reader } from './reader.ts';
 /** What an example prints, or a further command that shows its effect. Programs have their own assertions. */
 const RESULTS: Record<string, readonly [output: RegExp, command?: string]> = {
   'guides/administration.md': [/^first\n.*\nfirst$/m, 'npx ottla consume orders --until-end --group billing'],
+  'guides/cloud-logins.md': [/"running"/, 'npx ottla logins status --json --user alice:secret'],
   'guides/cluster.md': [/^1\t\S+\tdown\t/m],
   'guides/configuration.md': [/^num.partitions\tstartup\t3\b/m, 'npx ottla configs --broker 1'],
   'guides/console.md': [/<title>.*Ottla/, "curl -fL --noproxy '*' --compressed -H 'Accept: text/html' localhost:9092"],
