@@ -10,11 +10,19 @@ export interface HttpPosterOptions {
   readonly allowsWeakCertificates: boolean;
   /** The timeout for a whole request, including its response. */
   readonly timeoutMs: number;
+  /** Whether a pending request keeps the process alive. A command needs that, and a node that has stopped must not. */
+  readonly holdsProcess?: boolean;
 }
 
 const RESPONSE_BYTES_MAX = 256 * 1024;
 
-export function httpPoster({ url, stores, allowsWeakCertificates, timeoutMs }: HttpPosterOptions): PostTokenRequest {
+export function httpPoster({
+  url,
+  stores,
+  allowsWeakCertificates,
+  timeoutMs,
+  holdsProcess,
+}: HttpPosterOptions): PostTokenRequest {
   let tls: ClientTls | undefined;
   return ({ headers, body }) =>
     new Promise((resolve, reject) => {
@@ -35,8 +43,7 @@ export function httpPoster({ url, stores, allowsWeakCertificates, timeoutMs }: H
         response.on('error', fail);
         response.on('end', () => resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString() }));
       });
-      // The socket is unreferenced, so that a pending request does not keep the process alive after the node stops.
-      request.on('socket', (socket) => socket.unref());
+      if (holdsProcess !== true) request.on('socket', (socket) => socket.unref());
       request.on('socket', (socket) => tls && explainRefusal(socket, tls.context));
       request.on('error', fail);
       request.end(body);

@@ -52,6 +52,7 @@ export async function loadSasl(values: ClientSettings, overrides: SaslOverrides)
       stores: await loadStores(module.options),
       allowsWeakCertificates: allowsWeakCertificates(settings.settings),
       timeoutMs: TOKEN_TIMEOUT_MS,
+      holdsProcess: true,
     });
   const shared = { module, settings, postTo, clock: systemClock, random: systemRandom };
   const mechanisms = named === null ? DETECTION_ORDER : [named];

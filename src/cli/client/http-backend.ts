@@ -25,18 +25,22 @@ export function httpBackend(options: HttpBackendOptions): Backend {
 }
 
 export function brokerApiClient({ bootstrap, properties }: HttpBackendOptions): ApiClient {
-  const tokens = properties.sasl?.logins[0]?.tokens;
-  const refuse = (cause: unknown): never => {
-    throw new TestkitError('OTTLA_NOT_AUTHENTICATED', `Cannot get a token: ${errorMessage(cause)}`, { cause });
-  };
   return new ApiClient({
     addresses: bootstrap,
     tls: properties.tls ?? undefined,
     login: brokerLogin(properties, bootstrap),
-    tokens: tokens && (() => tokens().catch(refuse)),
+    tokens: brokerTokens(properties),
     timer: systemTimer,
     hints: httpHints(properties),
   });
+}
+
+export function brokerTokens(properties: ClientProperties): (() => Promise<string>) | undefined {
+  const tokens = properties.sasl?.logins[0]?.tokens;
+  const refuse = (cause: unknown): never => {
+    throw new TestkitError('OTTLA_NOT_AUTHENTICATED', `Cannot get a token: ${errorMessage(cause)}`, { cause });
+  };
+  return tokens && (() => tokens().catch(refuse));
 }
 
 export function brokerLogin(properties: ClientProperties, addresses: readonly Endpoint[]): HttpTarget['login'] {

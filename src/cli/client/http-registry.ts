@@ -18,7 +18,13 @@ import {
   sendHttp,
 } from '../../toolkit/control-api/remote/http-request.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
-import { brokerApiClient, brokerLogin, type HttpBackendOptions, withKafkaDiagnosis } from './http-backend.ts';
+import {
+  brokerApiClient,
+  brokerLogin,
+  brokerTokens,
+  type HttpBackendOptions,
+  withKafkaDiagnosis,
+} from './http-backend.ts';
 import { type RegistryLocation, registryLocations } from './registry-settings.ts';
 
 export interface HttpRegistryOptions extends HttpBackendOptions {
@@ -104,7 +110,8 @@ async function targetOf(location: RegistryLocation, options: HttpRegistryOptions
   const onHost = bootstrap.filter(({ host }) => host.toLowerCase() === address.host);
   const isBroker = onHost.some(({ port }) => port === address.port) && isHttps === (properties.tls !== null);
   const login = location.login ?? (isBroker ? brokerLogin(properties, [address]) : undefined);
-  const target = { address, login, timer: systemTimer, isForeign: !isBroker };
+  const tokens = isBroker && login === undefined ? brokerTokens(properties) : undefined;
+  const target = { address, login, ...(tokens && { token: await tokens() }), timer: systemTimer, isForeign: !isBroker };
   if (!isHttps) return target;
   const tls = (await properties.registry.loadTls()) ?? (onHost.length > 0 ? properties.tls : null);
   return { ...target, tls: tls ?? httpsClientTls(NO_STORES, false) };
