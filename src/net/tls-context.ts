@@ -107,3 +107,8 @@ export function verificationOptions({ context, verifiesHostName, trustsAnyCertif
 export function tlsErrorText(error: Error): string {
   return /:error:[0-9A-F]+:[^:]*:[^:]*:([^:]+):/.exec(`:${error.message}:`)?.[1] ?? error.message;
 }
+
+/** Returns the root certificates that are built into Node.js. */
+export function bundledRootsPem(): string {
+  return process.getBuiltinModule('node:tls').rootCertificates.join('\n');
+}

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import { privateTemporaryDirectory } from '../../io/private-files.ts';
+import { bundledRootsPem } from '../../net/tls-context.ts';
 import { defaultTrustStore, extendedTrustStore } from './java-trust-store.ts';
 
 const SYSTEM_BUNDLES = [
@@ -65,7 +66,7 @@ export function allowTokenUrl(env: NodeJS.ProcessEnv, url: string): void {
 
 function systemRoots(): string {
   const bundle = SYSTEM_BUNDLES.find(existsSync);
-  return bundle ? readFileSync(bundle, 'utf8') : process.getBuiltinModule('node:tls').rootCertificates.join('\n');
+  return bundle ? readFileSync(bundle, 'utf8') : bundledRootsPem();
 }
 
 /** As in the JVM, quotes may enclose any part of an option, and the last definition applies. */
