@@ -91,7 +91,7 @@ final class Connector {
     ClientSettings client =
         new ClientSettings(info.securityProtocol(), mechanism, given.username(), given.password(), null, ca);
     BrokerProcess.Ready ready = new BrokerProcess.Ready(
-        info.version(), bootstrap, url, url, null, info.clusterId(), brokersOf(api), null, url, client, null);
+        info.version(), bootstrap, url, url, null, info.clusterId(), brokersOf(api), null, url, client, null, null);
     return new Ottla(http, null, ready, Map.of());
   }
 
