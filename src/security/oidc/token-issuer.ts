@@ -74,8 +74,10 @@ export class TokenIssuer {
   }
 
   issue(claims: Claims, lifetimeSeconds: number): string {
-    const iat = Math.floor(this.#clock.nowMs() / 1000);
-    const signed = `${this.#header}.${encoded({ ...claims, iat, exp: iat + lifetimeSeconds })}`;
+    const nowSeconds = this.#clock.nowMs() / 1000;
+    // The expiry is rounded up, because a client may rely on the whole lifetime.
+    const times = { iat: Math.floor(nowSeconds), exp: Math.ceil(nowSeconds) + lifetimeSeconds };
+    const signed = `${this.#header}.${encoded({ ...claims, ...times })}`;
     const signature = this.#crypto.sign('sha256', Buffer.from(signed), { key: this.#key, dsaEncoding });
     return `${signed}.${signature.toString('base64url')}`;
   }

@@ -64,12 +64,17 @@ export class HttpLogin {
     const bearer = /^Bearer +(\S+)$/i.exec(authorization)?.[1];
     const token = bearer ?? TOKEN_AS_PASSWORD.exec(Buffer.from(encoded ?? '', 'base64').toString())?.[1];
     try {
-      if (checkToken !== undefined && token !== undefined) return await this.#checkToken(checkToken, token);
+      if (checkToken !== undefined && token !== undefined) {
+        return await this.#checkToken(checkToken, token).catch((error: unknown) => {
+          if (encoded === undefined || !hasPasswords) throw error;
+          // The listener may have a user whose name is bearer-token.
+          return this.#checkPassword(encoded).catch(() => Promise.reject(error));
+        });
+      }
       // A browser always tries without a login first, so this does not count as a failure.
       if (encoded === undefined || !hasPasswords)
         throw loginRequired({ hasPasswords, hasTokens: checkToken !== undefined });
-      const key = process.getBuiltinModule('node:crypto').createHmac('sha256', this.#key).update(encoded).digest('hex');
-      return this.#recall(key) ?? (await this.#pending.during(() => this.#checkInOrder(key, encoded)));
+      return await this.#checkPassword(encoded);
     } catch (error) {
       if (!(error instanceof SaslError)) throw error;
       counters.failedAuthentications++;
@@ -88,6 +93,11 @@ export class HttpLogin {
     // A validator may allow for clock skew, but access ends with the token, as a SASL session does.
     if (expiresAtMs <= this.#listener.clock.nowMs()) throw new TokenError('it has expired');
     return { principal: `User:${subject}`, expiresAtMs };
+  }
+
+  async #checkPassword(encoded: string): Promise<Identity> {
+    const key = process.getBuiltinModule('node:crypto').createHmac('sha256', this.#key).update(encoded).digest('hex');
+    return this.#recall(key) ?? (await this.#pending.during(() => this.#checkInOrder(key, encoded)));
   }
 
   #recall(key: string): Identity | null {

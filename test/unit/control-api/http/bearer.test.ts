@@ -1,4 +1,4 @@
-import { createRemoteJWKSet, jwtVerify, UnsecuredJWT } from 'jose';
+import { createRemoteJWKSet, decodeJwt, jwtVerify, UnsecuredJWT } from 'jose';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Broker, connect } from '../../../../src/index.ts';
 import { freePort } from '../../../support/processes.ts';
@@ -70,6 +70,13 @@ describe('the token endpoint', () => {
     expect(events).not.toContain('hunter2');
   });
 
+  it('issues a token that lasts at least as long as expires_in says', async () => {
+    const { address } = await startOidc();
+    const askedAtMs = Date.now();
+    const { json } = await post(address, GRANT, basic('bob:hunter2'));
+    expect(decodeJwt(json.access_token).exp! * 1000).toBeGreaterThanOrEqual(askedAtMs + json.expires_in * 1000);
+  });
+
   it('does not start with a setting for tokens that it would ignore', async () => {
     await expect(startOidc({ config: { 'sasl.oauthbearer.expected.audience': 'a' } })).rejects.toThrow(
       /oidc.*audience/,
@@ -90,6 +97,14 @@ describe('a bearer token over HTTP', () => {
     }
     await expect(connect(other)).rejects.toThrow('pass { token }');
     await expect(connect(other, { token: 'Bearer a' })).rejects.toThrow('without "Bearer"');
+  });
+
+  it('does not lock out a user whose name is bearer-token', async () => {
+    const { broker, address } = await startOidc({ users: [...users, { username: 'bearer-token', password: 'own' }] });
+    const status = async (password: string) =>
+      (await call(address, 'GET /api/v1', { headers: basic(`bearer-token:${password}`) })).status;
+    expect([await status('own'), await status(await tokenOf(address)), await status('other')]).toEqual([200, 200, 401]);
+    expect(JSON.stringify(await broker.events({ kind: 'login-denied' }))).toContain('not a signed JWT');
   });
 
   it('of an outside provider opens an OAUTHBEARER-only listener until it expires', async () => {
