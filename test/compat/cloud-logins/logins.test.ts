@@ -40,7 +40,6 @@ async function observe(input: object, launcher: string[] = []) {
   const output = await runOrThrow('unshare', [...IN_NAMESPACES, ...launcher, ...scenario], {
     cwd: home.path,
     env: { PATH: process.env['PATH'], HOME: home.path, TMPDIR: home.path, AWS_EC2_METADATA_DISABLED: 'true' },
-    timeoutMs: 40_000,
   }).finally(home.remove);
   return JSON.parse(output);
 }

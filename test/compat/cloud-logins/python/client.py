@@ -107,3 +107,4 @@ try:
         {"iam": kafka_python, "signer": confluent, "oidc": confluent, "oidc-registry": registry}[SETUP]()
 except Exception as error:
     print("failed", repr(error), flush=True)
+    raise
