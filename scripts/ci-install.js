@@ -16,6 +16,7 @@ const tools = {
   go: { check: ['go', 'version'], packages: ['golang-go', 'ca-certificates'] },
   git: { check: ['git', '--version'], packages: ['git'] },
   kcat: { check: ['kcat', '-V'], packages: ['kcat'] },
+  openssl: { check: ['openssl', 'version'], packages: ['openssl'] },
   zsh: { check: ['zsh', '--version'], packages: ['zsh'] },
   chromium: { check: ['chromium', '--version'], packages: ['chromium', 'fonts-liberation'] },
   iproute2: { check: ['ip', '-V'], packages: ['iproute2'] },
