@@ -52,6 +52,11 @@ const benches: Record<string, Bench> = {
     title: 'consume: kafka-consumer-perf-test',
     run: async (options) => (await import('./cases/consume.ts')).benchConsume(options),
   },
+  reads: {
+    title: 'reads: franz-go reads 300 MB, in and out of the page cache, beside a bare Node program (run separately)',
+    run: async (options) => (await import('./cases/reads.ts')).benchReads(options),
+    isLong: true,
+  },
   share: {
     title: 'share: kafka-share-consumer-perf-test (run separately)',
     run: async (options) => (await import('./cases/share.ts')).benchShare(options),

@@ -1,7 +1,8 @@
 /**
  * The bare Node program: a minimal broker for the Java clients, which appends produced batches to a file and serves them back. It supports
  * one partition per topic and one member per group, and has no validation, index files or durable state. It advertises only API versions
- * whose fields are cheap to locate. It prints its port, and exits on SIGTERM.
+ * whose fields are cheap to locate. It prints its port, and exits on SIGTERM. Its optional argument is a segment file, which every topic
+ * then serves, read-only.
  */
 import { mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
@@ -38,10 +39,12 @@ const names = new Map<number, string>(APIS.map(([name, key]) => [key, name]));
 const FETCH_BYTES = 1_048_576;
 /** The number of recent batches that stay in memory for a consumer at the tail. */
 const RECENT_BATCHES = 64;
+const LENGTH_POSITION = 8;
 const LAST_OFFSET_DELTA_POSITION = 23;
 const NODE = { nodeId: 1, host: '127.0.0.1', rack: null };
 const EARLIEST = -2;
 
+const segmentPath = process.argv[2];
 const folder = mkdtempSync(join(tmpdir(), 'ottla-floor-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 process.on('SIGTERM', () => process.exit(0));
@@ -59,17 +62,24 @@ class Topic {
 
   constructor(name: string) {
     this.name = name;
-    this.#descriptor = openSync(join(folder, name), 'w+');
+    this.#descriptor = segmentPath === undefined ? openSync(join(folder, name), 'w+') : openSync(segmentPath, 'r');
+    const header = Buffer.alloc(LAST_OFFSET_DELTA_POSITION + 4);
+    while (readSync(this.#descriptor, header, 0, header.length, this.#endPosition) === header.length)
+      this.#index(header, LENGTH_POSITION + 4 + header.readInt32BE(LENGTH_POSITION));
+  }
+
+  #index(header: Buffer, size: number): void {
+    this.#offsets.push(this.endOffset);
+    this.#positions.push(this.#endPosition);
+    this.endOffset += header.readInt32BE(LAST_OFFSET_DELTA_POSITION) + 1;
+    this.#endPosition += size;
   }
 
   append(batch: Buffer): number {
     const offset = this.endOffset;
     batch.writeUInt32BE(Math.floor(offset / 0x1_0000_0000), 0);
     batch.writeUInt32BE(offset >>> 0, 4);
-    this.endOffset += batch.readInt32BE(LAST_OFFSET_DELTA_POSITION) + 1;
-    this.#offsets.push(offset);
-    this.#positions.push(this.#endPosition);
-    this.#endPosition += batch.length;
+    this.#index(batch, batch.length);
     writeSync(this.#descriptor, batch);
     this.#recent.push(batch);
     if (this.#recent.length > 2 * RECENT_BATCHES) this.#recent = this.#recent.slice(-RECENT_BATCHES);

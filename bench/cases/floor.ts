@@ -10,14 +10,15 @@ export interface Contender {
   remove(): Promise<void>;
 }
 
-/** Starts floor-broker.ts in a separate process. */
-export async function startFloor(): Promise<Contender> {
+/** Starts floor-broker.ts in a separate process. If `segmentPath` is given, every topic serves that file. */
+export async function startFloor(segmentPath?: string): Promise<Contender> {
   let answer: (port: number) => void = () => undefined;
   const port = new Promise<number>((resolve) => {
     answer = resolve;
   });
   const main = fileURLToPath(new URL('./floor-broker.js', import.meta.url));
-  const floor: RunningProcess = startProcess(process.execPath, [...profileArguments(), main], {
+  const args = segmentPath === undefined ? [] : [segmentPath];
+  const floor: RunningProcess = startProcess(process.execPath, [...profileArguments(), main, ...args], {
     ownSession: true,
     onStdoutLine: (line) => answer(Number(line)),
   });

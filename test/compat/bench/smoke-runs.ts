@@ -40,6 +40,7 @@ export const ALONE: readonly string[] = [
   'filter',
   'delivery',
   'headline',
+  'reads',
   'clients',
   'cluster',
   'groups',
