@@ -74,6 +74,12 @@ const benches: Record<string, Bench> = {
     title: 'start: start times and idle memory, against the releases; --only <pattern>, --runs <count>',
     run: async (options) => (await import('./cases/start.ts')).benchStart(options),
   },
+  instructions: {
+    title:
+      'instructions: per small request, batch and fetched megabyte, against a release; --runs <count> (run separately)',
+    run: async (options) => (await import('./cases/instructions.ts')).benchInstructions(options),
+    isLong: true,
+  },
   idle: {
     title: 'idle: start time, memory and CPU time of an idle broker',
     run: async (options) => (await import('./cases/idle.ts')).benchIdle(options),

@@ -18,6 +18,7 @@ const tools = {
   kcat: { check: ['kcat', '-V'], packages: ['kcat'] },
   openssl: { check: ['openssl', 'version'], packages: ['openssl'] },
   zsh: { check: ['zsh', '--version'], packages: ['zsh'] },
+  valgrind: { check: ['valgrind', '--version'], packages: ['valgrind'] },
   chromium: { check: ['chromium', '--version'], packages: ['chromium', 'fonts-liberation'] },
   iproute2: { check: ['ip', '-V'], packages: ['iproute2'] },
   'sasl-gssapi': {

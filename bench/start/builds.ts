@@ -1,4 +1,4 @@
-// The builds that the start benchmark compares: the working tree, and each release as its own lock file and build script make it.
+// The builds that benchmarks compare: the working tree, and each release as its own lock file and build script make it.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryPath, run, runOrThrow } from '../../test/support/processes.ts';
@@ -34,9 +34,9 @@ async function buildRelease(commit: string, root: string): Promise<void> {
 }
 
 /** Returns the releases that are cached or can be built, and prints a message for each of the others. */
-export async function releasedBuilds(): Promise<Build[]> {
+export async function releasedBuilds(commits: readonly string[] = RELEASES): Promise<Build[]> {
   const builds: Build[] = [];
-  for (const commit of RELEASES) {
+  for (const commit of commits) {
     const name = commit.slice(0, BASELINE.length);
     try {
       // A build includes V8's code cache, which is valid for only one version of Node.js.

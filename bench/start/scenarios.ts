@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { systemClock, systemTimer } from '../../src/base/system.ts';
 import { waitUntilServing } from '../../src/net/wait-until-serving.ts';
-import { runOrThrow, startProcess } from '../../test/support/processes.ts';
+import { type RunningProcess, runOrThrow, startProcess } from '../../test/support/processes.ts';
 import { profileArguments } from '../harness/profile.ts';
 import { residentMegabytes } from '../harness/watch.ts';
 import { type Build, mainOf } from './builds.ts';
@@ -54,6 +54,19 @@ async function elapsedMs(action: () => Promise<unknown>): Promise<number> {
 const node = (...args: string[]) => runOrThrow(process.execPath, args);
 const timesOf = async (...args: string[]) => JSON.parse(await node(...args)) as number[];
 
+/** Resolves with the port in the banner of a broker that has just been spawned. */
+export function bannerPort(broker: RunningProcess, timeoutMs: number): Promise<number> {
+  return new Promise<number>((resolve, reject) => {
+    broker.child.stderr?.on('data', () => {
+      const match = BANNER.exec(broker.output());
+      if (match !== null) resolve(Number(match[1]));
+    });
+    void Promise.race([broker.exited, sleep(timeoutMs, null, { ref: false })]).then(() =>
+      reject(new Error(`${broker.child.spawnargs.join(' ')} printed no banner\n${broker.output()}`)),
+    );
+  });
+}
+
 /** Calls `use` when the banner appears. Polling the port instead would take CPU time from the starting broker. */
 async function withBroker<Result>(
   build: Build,
@@ -63,15 +76,7 @@ async function withBroker<Result>(
   const startMs = performance.now();
   const broker = startProcess(process.execPath, [...profileArguments(), mainOf(build), '--port', '0', ...flags]);
   try {
-    const port = await new Promise<number>((resolve, reject) => {
-      broker.child.stderr?.on('data', () => {
-        const match = BANNER.exec(broker.output());
-        if (match !== null) resolve(Number(match[1]));
-      });
-      void Promise.race([broker.exited, sleep(START_TIMEOUT_MS, null, { ref: false })]).then(() =>
-        reject(new Error(`ottla ${flags.join(' ')} (${build.name}) printed no banner\n${broker.output()}`)),
-      );
-    });
+    const port = await bannerPort(broker, START_TIMEOUT_MS);
     return await use({ pid: broker.pid, port, bannerMs: performance.now() - startMs });
   } finally {
     await broker.stop();

@@ -24,6 +24,7 @@ export const COMPARED: readonly [string, number][] = [
 
 /** These run without Apache Kafka, whose starts would take most of the time. */
 export const ALONE: readonly string[] = [
+  'instructions',
   'stalls',
   'cluster-partitions',
   'failover',

@@ -1,0 +1,28 @@
+// Preloaded into a counted broker. It slows the broker's monotonic clock and its timers, so that periodic tasks and
+// time budgets do not add instructions in proportion to how slowly the process runs.
+import fs from 'node:fs';
+
+const SLOWDOWN = 1000;
+/** The start may wait for shorter timers. */
+const SLOWED_DELAY_MS_MIN = 50;
+const DELAY_MS_MAX = 2 ** 31 - 1;
+
+const { hrtime } = process;
+const { setTimeout: startTimeout } = globalThis;
+
+function slowHrtime(): [number, number] {
+  const time = hrtime();
+  return [0, (time[0] * 1e9 + time[1]) / SLOWDOWN];
+}
+
+function slowTimeout(action: (...args: unknown[]) => void, delayMs = 0, ...args: unknown[]): NodeJS.Timeout {
+  const slowedMs = delayMs < SLOWED_DELAY_MS_MIN ? delayMs : Math.min(delayMs * SLOWDOWN, DELAY_MS_MAX);
+  return startTimeout(action, slowedMs, ...args);
+}
+
+process.hrtime = Object.assign(slowHrtime, { bigint: hrtime.bigint });
+Object.assign(globalThis, { setTimeout: slowTimeout });
+
+// The broker writes through the thread pool while any process has a disk backlog (src/io/disk-backlog.ts).
+const { openSync } = fs;
+fs.openSync = (path, flags, mode) => openSync(path === '/proc/meminfo' ? '/dev/null' : path, flags, mode);
