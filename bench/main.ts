@@ -3,7 +3,6 @@ import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { printHeadlineTables } from './cases/headline-rows.ts';
 import { type BenchOptions, type BenchRow, BenchUsageError, printRows } from './harness/bench.ts';
 import { areClientsCold, keepClientsCold, stopWarmClients } from './harness/java-clients.ts';
 import { printProfiles, profileArguments, startProfiling } from './harness/profile.ts';
@@ -33,9 +32,9 @@ interface Bench {
 
 const benches: Record<string, Bench> = {
   headline: {
-    title: 'headline: franz-go with every codec, against Apache Kafka and kfake, warm and cold (run separately)',
+    title:
+      'headline: franz-go with every codec, against Apache Kafka and kfake, warm and cold; --runs <count> (run separately)',
     run: async (options) => (await import('./cases/headline.ts')).benchHeadline(options),
-    printSummary: printHeadlineTables,
     isLong: true,
   },
   produce: {

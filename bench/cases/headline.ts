@@ -2,171 +2,184 @@
  * The headline benchmark: franz-go against Apache Kafka, kfake and Ottla, warm and cold. franz-go needs little CPU time,
  * so the results depend on the server more than they do with a JVM client. bench/README.md describes the method.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { runOrThrow } from '../../test/support/processes.ts';
-import { type BenchOptions, type BenchRow, median } from '../harness/bench.ts';
-import { runGoClient, startKfake } from '../harness/go-clients.ts';
+import { type BenchOptions, type BenchRow, type BenchSize, printRows } from '../harness/bench.ts';
 import { noteRaw } from '../harness/raw.ts';
-import { isOttlaAlone, startServer } from '../harness/side-by-side.ts';
-import { cpuSecondsOf, peakResidentMegabytes, untilIdle } from '../harness/watch.ts';
-import type { Contender } from './floor.ts';
+import { hasSettled, sum } from '../harness/settling.ts';
+import { isOttlaAlone } from '../harness/side-by-side.ts';
+import { peakResidentMegabytes } from '../harness/watch.ts';
 import {
+  CACHED,
+  CODECS,
   CONSUME,
-  cpuRowName,
-  MEMORY_ROW,
-  type Phase,
-  rateRowName,
+  headlineRows,
+  headlineTable,
+  isOlder,
+  type Kind,
+  NAMES,
+  pageCacheRows,
+  type Sample,
   SINGLES,
   WORKLOADS,
   type Workload,
 } from './headline-rows.ts';
+import { type Load, runWorkload, type Server, start, warmFetchPath, writeLastingTopics } from './headline-workloads.ts';
 
-interface Load {
-  /** The number of records of a run with batches, and of a run with one record in each request. */
-  readonly batched: number;
-  readonly singles: number;
-  /** How often a consume run reads the topic. One pass takes too little CPU time for the 10 ms resolution of /proc. */
-  readonly passes: number;
+interface Plan {
+  readonly runs: number;
+  /** The minimum lets the older data age. No warm-up round begins after the maximum. */
+  readonly warmUpSeconds: { readonly min: number; readonly max: number };
+  readonly rounds: number;
+  readonly warm: Load;
+  readonly cold: Load;
+  readonly coldWorkloads: readonly Workload[];
 }
 
-const WARM_LOAD: Load = { batched: 2_000_000, singles: 100_000, passes: 3 };
-const COLD_LOAD: Load = { batched: 200_000, singles: 10_000, passes: 1 };
-const SMOKE_LOAD: Load = { batched: 2000, singles: 200, passes: 1 };
-const SIZES = {
-  smoke: { warmUpRounds: 0, rounds: 1, warm: SMOKE_LOAD, cold: null },
-  quick: { warmUpRounds: 1, rounds: 1, warm: WARM_LOAD, cold: null },
-  full: { warmUpRounds: 2, rounds: 3, warm: WARM_LOAD, cold: COLD_LOAD },
+interface Run {
+  readonly warm: readonly Sample[];
+  readonly cold: readonly Sample[];
+  /** Says how long the warm-up took, and whether the servers settled. */
+  readonly warmUp: string;
+  readonly peakMegabytes: number;
+}
+
+const FRESH_WORKLOADS = WORKLOADS.filter((workload) => !isOlder(workload));
+const FULL: Plan = {
+  runs: 3,
+  warmUpSeconds: { min: 120, max: 160 },
+  rounds: 3,
+  warm: { uncompressed: 1_000_000, compressed: 500_000, singles: 40_000, older: 1_500_000, smallFetches: 10_000 },
+  cold: { uncompressed: 200_000, compressed: 200_000, singles: 10_000, older: 0, smallFetches: 0 },
+  coldWorkloads: FRESH_WORKLOADS,
 };
-const PRODUCERS = 100;
-/** Deleted topics leave the disk quickly, so that the kernel does not write them back during a later run. */
-const PROPERTIES = { 'log.segment.delete.delay.ms': '200', 'log.initial.task.delay.ms': '0' };
-const DELETION_WAIT_MS = 500;
-/** The aims, as ratios to Apache Kafka. */
-const PRODUCE_AIMS = { rate: 1.5, cpu: 0.6 };
-const CONSUME_CPU_AIM = 1;
+const QUICK: Plan = { ...FULL, runs: 1, warmUpSeconds: { min: 0, max: 0 }, rounds: 1, coldWorkloads: [] };
+const SMOKE_LOAD: Load = { uncompressed: 2000, compressed: 2000, singles: 200, older: 2000, smallFetches: 200 };
+const PLANS: Readonly<Record<BenchSize, Plan>> = {
+  full: FULL,
+  quick: QUICK,
+  smoke: { ...QUICK, warm: SMOKE_LOAD, cold: SMOKE_LOAD, coldWorkloads: [CONSUME] },
+};
+/** Each path must settle separately, because producing costs so much more that it would hide a trend in consuming. */
+const PATHS: Readonly<Record<string, readonly Workload[]>> = {
+  producing: [...CODECS, SINGLES],
+  consuming: [CONSUME, CACHED],
+};
 const MEMORY_AIM_MB = 200;
 
-type Kind = 'apache' | 'kfake' | 'ottla';
-
-interface Sample {
-  readonly kind: Kind;
-  readonly workload: Workload;
-  readonly topic: string;
-  readonly rate: number;
-  /** The server's CPU time per record, in nanoseconds. */
-  readonly cpu: number;
+export async function benchHeadline(options: BenchOptions): Promise<BenchRow[]> {
+  const plan = PLANS[options.size];
+  const count = options.runs ?? plan.runs;
+  const runs: Run[] = [];
+  while (runs.length < count) {
+    const title = `Run ${runs.length + 1} of ${count}`;
+    noteRaw(title);
+    runs.push({ ...(await measureWarm(plan)), cold: await measureCold(plan) });
+    printRuns(title, runs.slice(-1));
+    if (runs.length > 1) printRuns(`Ranges over ${runs.length} runs`, runs);
+  }
+  const phases = (['warm', 'cold'] as const).flatMap((phase) =>
+    headlineRows(
+      runs.map((run) => run[phase]),
+      phase,
+    ),
+  );
+  return [...phases, ...memoryRows(runs)];
 }
 
-let topics = 0;
-
-export async function benchHeadline({ size }: BenchOptions): Promise<BenchRow[]> {
-  const { warmUpRounds, rounds, warm, cold } = SIZES[size];
-  const kinds: readonly Kind[] = isOttlaAlone() ? ['ottla'] : ['apache', 'kfake', 'ottla'];
-  const warmRows = await measureWarm(kinds, warm, warmUpRounds, rounds);
-  return cold === null ? warmRows : [...warmRows, ...(await measureCold(kinds, cold))];
+function memoryRows(runs: readonly Run[]): BenchRow[] {
+  const peak = Math.max(...runs.map(({ peakMegabytes }) => peakMegabytes));
+  return [
+    ...pageCacheRows(runs.flatMap(({ warm }) => warm)),
+    { name: 'peak resident memory of Ottla', value: peak, unit: 'MB', target: MEMORY_AIM_MB },
+  ];
 }
 
-/** All servers stay up. Each round runs every workload against each server, one server at a time. */
-async function measureWarm(
+function printRuns(title: string, runs: readonly Run[]): void {
+  printRows(title, memoryRows(runs));
+  for (const { warmUp } of runs) console.log(`  ${warmUp}`);
+  for (const phase of ['warm', 'cold'] as const) {
+    const samples = runs.map((run) => run[phase]);
+    if (samples.flat().length > 0) console.log(`\nWith ${phase} servers\n\n${headlineTable(samples)}`);
+  }
+}
+
+async function withServers<Result>(
   kinds: readonly Kind[],
-  load: Load,
-  warmUpRounds: number,
-  rounds: number,
-): Promise<BenchRow[]> {
-  const servers = new Map<Kind, Contender>();
-  const samples: Sample[] = [];
+  use: (servers: readonly Server[]) => Promise<Result>,
+): Promise<Result> {
+  const servers: Server[] = [];
   try {
-    for (const kind of kinds) servers.set(kind, await start(kind));
-    for (let round = 1; round <= warmUpRounds + rounds; round++) {
-      console.error(`Round ${round} of ${warmUpRounds + rounds}`);
-      for (const workload of WORKLOADS) {
-        for (const [kind, server] of servers) {
-          const sample = await runWorkload(kind, server, workload, load, `round ${round}`);
-          if (round > warmUpRounds) samples.push(sample);
-          await cleanUp(server, sample.topic);
-        }
-      }
-    }
-    const peak = peakResidentMegabytes(servers.get('ottla')!.pid);
-    return [...rowsOf('warm', samples), { name: MEMORY_ROW, value: peak, unit: 'MB', target: MEMORY_AIM_MB }];
+    for (const kind of kinds) if (kind === 'ottla' || !isOttlaAlone()) servers.push(await start(kind));
+    return await use(servers);
   } finally {
-    for (const server of servers.values()) await server.remove();
+    for (const server of servers) await server.remove();
   }
 }
 
-/** Each run is the first load of a new server. */
-async function measureCold(kinds: readonly Kind[], load: Load): Promise<BenchRow[]> {
-  console.error('Cold servers');
-  const samples: Sample[] = [];
-  for (const workload of WORKLOADS) {
-    for (const kind of kinds) {
-      const server = await start(kind);
-      try {
-        samples.push(await runWorkload(kind, server, workload, load, 'cold'));
-      } finally {
-        await server.remove();
-        await runOrThrow('sync', []);
-      }
-    }
-  }
-  return rowsOf('cold', samples);
-}
-
-function start(kind: Kind): Promise<Contender> {
-  return kind === 'kfake' ? startKfake() : startServer(kind, PROPERTIES, { isProbed: false });
-}
-
-/** Runs one workload on a new topic. */
-async function runWorkload(
-  kind: Kind,
-  server: Contender,
-  workload: Workload,
+/** Runs every workload against each server, one server at a time. */
+async function runRound(
+  servers: readonly Server[],
+  workloads: readonly Workload[],
   load: Load,
   label: string,
-): Promise<Sample> {
-  const client = (command: string, flags: Readonly<Record<string, string | number>> = {}) =>
-    runGoClient(command, { bootstrap: server.bootstrap, topic, ...flags });
-  const topic = `headline-${++topics}`;
-  await client('create');
-  if (workload === CONSUME) await client('batches', { records: load.batched });
-  await untilIdle(server.pid);
-  const { result, seconds } = await cpuSecondsOf(server.pid, () => {
-    if (workload === CONSUME) return client('consume', { records: load.batched, passes: load.passes });
-    if (workload === SINGLES) return client('singles', { records: load.singles, producers: PRODUCERS });
-    return client('batches', { records: load.batched, codec: workload === 'uncompressed' ? 'none' : workload });
-  });
-  noteRaw(
-    `${label}, ${workload}, ${kind}: ${JSON.stringify({ ...result, serverCpuSeconds: Number(seconds.toFixed(2)) })}`,
-  );
-  return { kind, workload, topic, rate: result.records / result.seconds, cpu: (seconds * 1e9) / result.records };
+): Promise<Sample[]> {
+  const samples: Sample[] = [];
+  for (const workload of workloads) {
+    for (const server of servers) samples.push(await runWorkload(server, workload, load, label));
+  }
+  return samples;
 }
 
-/** Deletes the topic, and waits until the server and the disk are idle. */
-async function cleanUp({ bootstrap, pid }: Contender, topic: string): Promise<void> {
-  await runGoClient('delete', { bootstrap, topic });
-  await sleep(DELETION_WAIT_MS);
-  await untilIdle(pid);
-  await runOrThrow('sync', []);
-}
-
-function rowsOf(phase: Phase, samples: readonly Sample[]): BenchRow[] {
-  const isCompared = samples.some(({ kind }) => kind === 'apache');
-  return WORKLOADS.flatMap((workload) => {
-    const medians = (figure: 'rate' | 'cpu'): Pick<BenchRow, 'value' | 'apache' | 'kfake'> => {
-      const of = (kind: Kind): number =>
-        median(samples.filter((each) => each.kind === kind && each.workload === workload).map((each) => each[figure]));
-      return { value: of('ottla'), ...(isCompared ? { apache: of('apache'), kfake: of('kfake') } : {}) };
-    };
-    const aims = isCompared && phase === 'warm' ? aimsOf(workload) : {};
-    return [
-      { name: rateRowName(phase, workload), unit: 'records/s', ...medians('rate'), ...aims.rate },
-      { name: cpuRowName(phase, workload), unit: 'ns', ...medians('cpu'), ...aims.cpu },
-    ];
+function measureWarm(plan: Plan): Promise<Omit<Run, 'cold'>> {
+  return withServers(['ottla', 'apache'], async (servers) => {
+    for (const server of servers) await writeLastingTopics(server, plan.warm);
+    const warmUp = await warmUntilSettled(servers, plan);
+    noteRaw(warmUp);
+    const warm: Sample[] = [];
+    for (let round = 1; round <= plan.rounds; round++) {
+      warm.push(...(await runRound(servers, WORKLOADS, plan.warm, `round ${round}`)));
+      console.error(`Measured round ${round} of ${plan.rounds}`);
+    }
+    // kfake is compiled ahead of time, so it gets no warm-up.
+    warm.push(...(await withServers(['kfake'], (kfake) => runRound(kfake, FRESH_WORKLOADS, plan.warm, 'round 1'))));
+    return { warm, warmUp, peakMegabytes: peakResidentMegabytes(servers[0]!.pid) };
   });
 }
 
-function aimsOf(workload: Workload): { rate?: { targetAtLeast: number }; cpu?: { target: number } } {
-  if (workload === SINGLES) return {};
-  if (workload === CONSUME) return { cpu: { target: CONSUME_CPU_AIM } };
-  return { rate: { targetAtLeast: PRODUCE_AIMS.rate }, cpu: { target: PRODUCE_AIMS.cpu } };
+/** Gives both servers the same rounds until both have settled or the time is up, and describes the outcome. */
+async function warmUntilSettled(servers: readonly Server[], { warm, warmUpSeconds }: Plan): Promise<string> {
+  const startMs = performance.now();
+  const rounds: Sample[][] = [];
+  for (;;) {
+    const label = `Warm-up round ${rounds.length + 1}`;
+    for (const server of servers) await warmFetchPath(server, warm);
+    rounds.push(await runRound(servers, WORKLOADS, warm, label));
+    const seconds = Math.floor((performance.now() - startMs) / 1000);
+    const paths = servers.flatMap(({ kind }) => cpuByPath(rounds, kind));
+    const latest = paths.map(({ name, cpuPerRound }) => `${name} ${cpuPerRound.at(-1)!.toFixed(3)}`);
+    console.error(`${label} ended at ${seconds} s. CPU seconds: ${latest.join(', ')}`);
+    const unsettled = paths.filter(({ cpuPerRound }) => !hasSettled(cpuPerRound)).map(({ name }) => name);
+    const duration = `by round ${rounds.length} of the warm-up (${seconds} s)`;
+    if (unsettled.length === 0 && seconds >= warmUpSeconds.min) return `CPU time settled ${duration}.`;
+    if (seconds >= warmUpSeconds.max) return `CPU time did NOT settle ${duration}: ${unsettled.join(', ')}.`;
+  }
+}
+
+function cpuByPath(rounds: readonly Sample[][], kind: Kind): { name: string; cpuPerRound: number[] }[] {
+  return Object.entries(PATHS).map(([path, workloads]) => {
+    const isOnPath = (sample: Sample): boolean => sample.kind === kind && workloads.includes(sample.workload);
+    const cpuPerRound = rounds.map((round) => sum(round.filter(isOnPath).map(({ cpuSeconds }) => cpuSeconds)));
+    return { name: `${NAMES[kind]} ${path}`, cpuPerRound };
+  });
+}
+
+/** Each workload is the first load of a new server. */
+async function measureCold({ cold, coldWorkloads }: Plan): Promise<Sample[]> {
+  const samples: Sample[] = [];
+  for (const workload of coldWorkloads) {
+    console.error(`Cold servers: ${workload}`);
+    for (const kind of ['apache', 'kfake', 'ottla'] as const) {
+      samples.push(...(await withServers([kind], (servers) => runRound(servers, [workload], cold, 'cold'))));
+    }
+  }
+  return samples;
 }

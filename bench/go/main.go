@@ -15,14 +15,14 @@ import (
 )
 
 var (
-	flags     = flag.NewFlagSet("load", flag.ExitOnError)
-	bootstrap = flags.String("bootstrap", "", "the server's host:port")
-	topic     = flags.String("topic", "", "a topic with one partition")
-	records   = flags.Int("records", 0, "the number of records in the topic after a produce run")
-	codec     = flags.String("codec", "none", "none, lz4, zstd, snappy or gzip")
-	producers = flags.Int("producers", 1, "the number of one-record producers")
-	passes    = flags.Int("passes", 1, "how often the topic is read from the start")
-	ctx       = context.Background()
+	flags      = flag.NewFlagSet("load", flag.ExitOnError)
+	bootstrap  = flags.String("bootstrap", "", "the server's host:port")
+	topic      = flags.String("topic", "", "a topic with one partition")
+	records    = flags.Int("records", 0, "the number of records in the topic after a produce run")
+	codec      = flags.String("codec", "none", "none, lz4, zstd, snappy or gzip")
+	producers  = flags.Int("producers", 1, "the number of one-record producers")
+	fetchBytes = flags.Int("fetch-bytes", 1<<20, "the fetch size per partition; the default is that of franz-go")
+	ctx        = context.Background()
 )
 
 func main() {

@@ -95,23 +95,20 @@ func produceSingleRecords() any {
 	return measurement{Records: each * *producers, Seconds: time.Since(start).Seconds()}
 }
 
-// consume reads without a group and with the client's default fetch sizes. It fails on a missing or repeated offset.
+// consume reads without a group. It fails on a missing or repeated offset.
 func consume() any {
 	start := time.Now()
-	for range *passes {
-		client := newClient(kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{*topic: {0: kgo.NewOffset().At(0)}}))
-		for next := int64(0); next < int64(*records); {
-			fetches := client.PollFetches(ctx)
-			check(fetches.Err())
-			fetches.EachRecord(func(record *kgo.Record) {
-				if record.Offset != next || len(record.Value) != valueBytes {
-					check(fmt.Errorf("expected offset %d, got %d with %d bytes", next, record.Offset, len(record.Value)))
-				}
-				next++
-			})
-		}
-		// Close would wait for the fetch that is pending at the end of the log.
-		go client.Close()
+	client := newClient(kgo.FetchMaxPartitionBytes(int32(*fetchBytes)),
+		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{*topic: {0: kgo.NewOffset().At(0)}}))
+	for next := int64(0); next < int64(*records); {
+		fetches := client.PollFetches(ctx)
+		check(fetches.Err())
+		fetches.EachRecord(func(record *kgo.Record) {
+			if record.Offset != next || len(record.Value) != valueBytes {
+				check(fmt.Errorf("expected offset %d, got %d with %d bytes", next, record.Offset, len(record.Value)))
+			}
+			next++
+		})
 	}
-	return measurement{Records: *records * *passes, Seconds: time.Since(start).Seconds()}
+	return measurement{Records: *records, Seconds: time.Since(start).Seconds()}
 }

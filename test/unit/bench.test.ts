@@ -1,7 +1,16 @@
 // Tests how benchmark results are judged against their targets, compared and formatted.
 import { describe, expect, test } from 'vitest';
-import { cpuRowName, headlineTable, rateRowName, WORKLOADS } from '../../bench/cases/headline-rows.ts';
-import { type BenchRow, median } from '../../bench/harness/bench.ts';
+import {
+  CACHED,
+  EVICTED,
+  headlineRows,
+  headlineTable,
+  type Kind,
+  pageCacheRows,
+  type Sample,
+} from '../../bench/cases/headline-rows.ts';
+import { type BenchRow, isMet, median } from '../../bench/harness/bench.ts';
+import { hasSettled } from '../../bench/harness/settling.ts';
 import { goals, judge, lossesOf, wordsOf } from '../../bench/report/goals.ts';
 import { markdownTable } from '../../bench/report/markdown-table.ts';
 import { isWorse, type Result } from '../../bench/report/results.ts';
@@ -78,21 +87,51 @@ test('a lower rate, a longer time or a worse ratio counts as a regression', () =
   expect(isWorse(row(100, 'ms'), row(100, 'ms', 200))).toBe(false);
 });
 
-describe('the headline table', () => {
-  const rows: BenchRow[] = WORKLOADS.flatMap((workload) => [
-    { name: rateRowName('warm', workload), unit: 'records/s', value: 300_400, apache: 200_000, kfake: 400_000 },
-    { name: cpuRowName('warm', workload), unit: 'ns', value: 500, apache: 2000, kfake: 100 },
-  ]);
+describe('the headline results', () => {
+  const sample = (kind: Kind, seconds: number, cpuSeconds: number): Sample => ({
+    kind,
+    workload: 'uncompressed',
+    records: 600_400,
+    seconds,
+    cpuSeconds,
+    cachedPercent: null,
+  });
+  const runs = [
+    [sample('ottla', 1, 4), sample('ottla', 2, 4), sample('ottla', 9, 4), sample('apache', 3, 5)],
+    [sample('ottla', 1, 8), sample('apache', 1, 10)],
+  ];
 
-  test('shows rounded rates and their ratios', () => {
-    expect(headlineTable(rows, 'warm')?.replace(/ +/g, ' ')).toContain(
-      '| lz4 | 300,000 | 200,000 | 400,000 | 1.50 | 0.25 | 0.75 |',
+  test('show the ranges of the medians, and of the ratios within each run', () => {
+    expect(headlineTable(runs).replace(/ +/g, ' ')).toContain(
+      '| uncompressed | 300,000–600,000 | 200,000–600,000 | n/a | 1.00–1.50 | 0.80 | n/a |',
     );
   });
 
-  test('is omitted for a phase that was not measured', () => {
-    expect(headlineTable(rows, 'cold')).toBeNull();
+  test('have targets only for warm servers', () => {
+    expect(headlineRows(runs, 'warm').map(isMet)).toEqual([true, false]);
+    expect(headlineRows(runs, 'cold').map(isMet)).toEqual([null, null]);
   });
+
+  test('fall short if one read found the page cache in the wrong state', () => {
+    const reads = (cached: number, evicted: number): Sample[] => [
+      { ...sample('ottla', 1, 1), workload: CACHED, cachedPercent: cached },
+      { ...sample('ottla', 1, 1), workload: EVICTED, cachedPercent: evicted },
+    ];
+    expect(pageCacheRows(reads(100, 0)).map(isMet)).toEqual([true, true]);
+    expect(pageCacheRows([...reads(100, 0), ...reads(90, 10)]).map(isMet)).toEqual([false, false]);
+  });
+});
+
+test.each([
+  ['too few rounds', [5, 5, 5], false],
+  ['a plateau', [20, 9, 5, 5.1, 4.9, 5], true],
+  ['a slow, steady fall', [100, 97, 94, 91], false],
+  ['a fall within the tolerance', [100, 100, 96, 96], true],
+  ['a fall after a plateau', [5, 5, 5, 5, 4], false],
+  ['one flat step in a fall', [9, 7, 5, 5], false],
+  ['a rise', [5, 5, 6, 6], true],
+])('the settling rule judges %s', (_, rounds, expected) => {
+  expect(hasSettled(rounds)).toBe(expected);
 });
 
 test('a Markdown table pads its columns and escapes pipes', () => {

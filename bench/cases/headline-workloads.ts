@@ -1,0 +1,99 @@
+/** Runs one workload of the headline benchmark against one server. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { runOrThrow } from '../../test/support/processes.ts';
+import { type Measurement, runGoClient, startKfake } from '../harness/go-clients.ts';
+import { noteRaw } from '../harness/raw.ts';
+import { startServer } from '../harness/side-by-side.ts';
+import { startCpuClock, untilQuiet } from '../harness/thread-times.ts';
+import type { Contender } from './floor.ts';
+import { CACHED, CONSUME, EVICTED, isOlder, type Kind, type Sample, SINGLES, type Workload } from './headline-rows.ts';
+
+/** The number of records of each kind of workload. */
+export interface Load {
+  readonly uncompressed: number;
+  readonly compressed: number;
+  readonly singles: number;
+  readonly older: number;
+  readonly smallFetches: number;
+}
+
+export interface Server extends Contender {
+  readonly kind: Kind;
+  /** kfake has no files. */
+  readonly dataPath?: string;
+}
+
+const PRODUCERS = 100;
+/** Deleted topics leave the disk quickly, so that the kernel does not write them back during a later run. */
+const PROPERTIES = { 'log.segment.delete.delay.ms': '100', 'log.initial.task.delay.ms': '0' };
+const DELETION_POLL_MS = 20;
+const DELETION_POLLS_MAX = 50;
+const OLDER_TOPICS = { [CACHED]: 'older-cached', [EVICTED]: 'older-evicted' };
+const SMALL_BATCHES_TOPIC = 'small-batches';
+
+let topics = 0;
+
+export async function start(kind: Kind): Promise<Server> {
+  return kind === 'kfake' ? { ...(await startKfake()), kind } : startServer(kind, PROPERTIES, { isProbed: false });
+}
+
+/** Writes the topics that stay for the whole run. */
+export async function writeLastingTopics({ bootstrap }: Server, load: Load): Promise<void> {
+  const small = { bootstrap, topic: SMALL_BATCHES_TOPIC };
+  await runGoClient('create', small);
+  await runGoClient('singles', { ...small, records: load.smallFetches, producers: PRODUCERS });
+  for (const topic of Object.values(OLDER_TOPICS)) {
+    await runGoClient('create', { bootstrap, topic });
+    await runGoClient('batches', { bootstrap, topic, records: load.older });
+  }
+  // Dirty pages cannot be evicted.
+  await runOrThrow('sync', []);
+}
+
+/** Sends one Fetch request per record. A round has only 800 or so, and a JVM fully optimizes a method after 5,000 calls or more. */
+export async function warmFetchPath({ bootstrap }: Server, load: Load): Promise<void> {
+  await runGoClient('consume', { bootstrap, topic: SMALL_BATCHES_TOPIC, records: load.smallFetches, 'fetch-bytes': 1 });
+}
+
+export async function runWorkload(server: Server, workload: Workload, load: Load, label: string): Promise<Sample> {
+  const { kind, bootstrap, pid } = server;
+  const topic = isOlder(workload) ? OLDER_TOPICS[workload] : `headline-${++topics}`;
+  const client = (command: string, flags: Readonly<Record<string, string | number>> = {}): Promise<Measurement> =>
+    runGoClient(command, { bootstrap, topic, ...flags });
+  const work = (): Promise<Measurement> => {
+    if (isOlder(workload)) return client('consume', { records: load.older });
+    if (workload === CONSUME) return client('consume', { records: load.uncompressed });
+    if (workload === SINGLES) return client('singles', { records: load.singles, producers: PRODUCERS });
+    if (workload === 'uncompressed') return client('batches', { records: load.uncompressed });
+    return client('batches', { records: load.compressed, codec: workload });
+  };
+  if (!isOlder(workload)) await client('create');
+  if (workload === CONSUME) await client('batches', { records: load.uncompressed });
+  await untilQuiet(pid);
+  const cachedPercent = isOlder(workload) ? await preparePageCache(server, topic, workload === CACHED) : null;
+  const cpuSeconds = startCpuClock(pid);
+  const sample = { kind, workload, ...(await work()), cpuSeconds: cpuSeconds(), cachedPercent };
+  noteRaw(`${label}: ${JSON.stringify(sample)}`);
+  if (!isOlder(workload)) await deleteTopic(server, topic);
+  await untilQuiet(pid);
+  return sample;
+}
+
+/** Loads or evicts the topic's only segment, and returns the percentage of it that is then in the page cache. */
+async function preparePageCache({ dataPath }: Server, topic: string, isCached: boolean): Promise<number> {
+  const segment = join(dataPath!, `${topic}-0`, '00000000000000000000.log');
+  await runOrThrow('dd', [`if=${segment}`, 'of=/dev/null', ...(isCached ? ['bs=1M'] : ['iflag=nocache', 'count=0'])]);
+  const report = await runOrThrow('fincore', ['--bytes', '--noheadings', '--raw', '--output=RES,SIZE', segment]);
+  const [resident, size] = report.split(' ');
+  return Math.min(100, (100 * Number(resident)) / Number(size));
+}
+
+async function deleteTopic({ bootstrap, dataPath }: Server, topic: string): Promise<void> {
+  await runGoClient('delete', { bootstrap, topic });
+  if (dataPath === undefined) return;
+  const isOnDisk = (): boolean => readdirSync(dataPath).some((name) => name.startsWith(`${topic}-`));
+  for (let poll = 0; poll < DELETION_POLLS_MAX && isOnDisk(); poll++) await sleep(DELETION_POLL_MS);
+  await runOrThrow('sync', []);
+}
