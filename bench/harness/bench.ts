@@ -21,7 +21,7 @@ export interface BenchOptions {
   readonly size: BenchSize;
   /** Selects rows of the `cost` and `start` benchmarks by name. */
   readonly only?: RegExp | undefined;
-  /** Overrides the number of runs of the `start` benchmark. */
+  /** Overrides the number of runs of the benchmarks that accept `--runs`. */
   readonly runs?: number | undefined;
 }
 
