@@ -23,7 +23,6 @@ import {
 interface Bench {
   readonly title: string;
   readonly run: (options: BenchOptions) => Promise<BenchRow[]>;
-  readonly printSummary?: (rows: readonly BenchRow[]) => void;
   /** The measured code runs in the benchmark's own process, not in a broker process. */
   readonly isInProcess?: boolean;
   /** `all` skips this benchmark, so that `all --quick` finishes within twenty minutes. */
@@ -221,14 +220,13 @@ const benches: Record<string, Bench> = {
   },
 };
 
-async function runBench(name: string, { title, run, printSummary }: Bench, options: BenchOptions): Promise<Result> {
+async function runBench(name: string, { title, run }: Bench, options: BenchOptions): Promise<Result> {
   const machine = `${describeMachine()}${areClientsCold() ? COLD_CLIENTS_MARK : ''}`;
   const startMs = performance.now();
   const measured = await run(options);
   const rows = [...measured, ...takeWatchRows(name)];
   const seconds = Math.round((performance.now() - startMs) / 1000);
   printRows(`${title} (${seconds} s)`, rows);
-  printSummary?.(rows);
   console.log(`\nEnvironment: ${machine}`);
   if (options.size === 'smoke')
     console.log('\nA smoke run only shows that the benchmark works. Its figures mean nothing.');
