@@ -82,10 +82,18 @@ export class BufferPool {
       return;
     }
     const memory = buffer.buffer;
-    if (!this.#lent.delete(memory) || this.#freeBytes + memory.byteLength > this.#bytesMax) return;
+    if (!this.#lent.delete(memory) || memory.byteLength > this.#bytesMax) return;
     this.#freeBytes += memory.byteLength;
     const free = this.#free.get(memory.byteLength);
     if (free === undefined) this.#free.set(memory.byteLength, [memory]);
     else free.push(memory);
+    if (this.#freeBytes <= this.#bytesMax) return;
+    // Other sizes go first. Otherwise, sizes that are no longer in use would keep the pool full for ever.
+    for (const size of this.#free.keys()) if (size !== memory.byteLength) this.#dropExcess(size);
+    this.#dropExcess(memory.byteLength);
+  }
+
+  #dropExcess(size: number): void {
+    while (this.#freeBytes > this.#bytesMax && this.#free.get(size)?.pop() !== undefined) this.#freeBytes -= size;
   }
 }

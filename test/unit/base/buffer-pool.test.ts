@@ -36,3 +36,14 @@ test('the pool keeps no more than its limit', () => {
   for (const buffer of buffers) pool.give(buffer);
   expect(pool.freeBytes).toBe(262_144);
 });
+
+test('a pool that is full of other sizes makes space for the size in use, unless that can never fit', () => {
+  const pool = new BufferPool(4 * 131_072);
+  for (const buffer of Array.from({ length: 4 }, () => pool.take(131_072))) pool.give(buffer);
+  pool.give(pool.take(5 * 131_072));
+  expect(pool.freeBytes).toBe(4 * 131_072);
+  const larger = pool.take(3 * 131_072);
+  pool.give(larger);
+  expect(pool.freeBytes).toBe(4 * 131_072);
+  expect(pool.take(3 * 131_072).buffer === larger.buffer).toBe(true);
+});
