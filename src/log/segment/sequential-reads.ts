@@ -8,7 +8,7 @@
  * slow read, they return to the thread pool until their average speed has recovered.
  *
  * The drawback is that the event loop blocks on the disk when a read passes the end of the cached part of a file. After
- * one long stall, the file is always read in the thread pool.
+ * a long stall, the file is read in the thread pool for a minute.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { FilePosition, Offset } from '../../base/flavor.ts';
@@ -31,8 +31,9 @@ const INITIAL_LAG_MS = 2 * LAG_MS_MAX;
  * page cache.
  */
 const PAUSE_MS_MAX = 1000;
-/** After a read blocks the event loop for this long, all further reads of the file use the thread pool. */
+/** After a read blocks the event loop for this long, the file is read in the thread pool for STALL_BACKOFF_MS. */
 const STALL_MS = 25;
+const STALL_BACKOFF_MS = 60_000;
 /** The largest read that may run on the event loop. A larger read takes long enough to justify the thread pool. */
 const SIZE_IN_LOOP_MAX = 2 * 1_048_576;
 
@@ -42,7 +43,7 @@ export class ReadRun {
   endPosition: FilePosition = -1;
   #lagMs = INITIAL_LAG_MS;
   #lastReadMs = 0;
-  #hasStalled = false;
+  #backoffEndMs = 0;
 
   /**
    * Fills `target` from `position`, up to the end of the file, and returns the number of bytes read. Rejects with the
@@ -51,14 +52,14 @@ export class ReadRun {
   async read(handle: FileHandle, target: Buffer, position: FilePosition, clock: Clock): Promise<number> {
     const startMs = clock.monotonicMs();
     if (position !== this.endPosition || startMs - this.#lastReadMs > PAUSE_MS_MAX) this.#lagMs = INITIAL_LAG_MS;
-    const isInLoop = !this.#hasStalled && this.#lagMs <= LAG_MS_MAX && target.length <= SIZE_IN_LOOP_MAX;
+    const isInLoop = startMs >= this.#backoffEndMs && this.#lagMs <= LAG_MS_MAX && target.length <= SIZE_IN_LOOP_MAX;
     const count = isInLoop
       ? handle.readSync(target, 0, target.length, position)
       : await handle.read(target, 0, target.length, position);
     this.#lastReadMs = clock.monotonicMs();
     const elapsedMs = this.#lastReadMs - startMs;
     this.#lagMs = Math.max(0, this.#lagMs + elapsedMs - count / BYTES_PER_MS);
-    this.#hasStalled ||= isInLoop && elapsedMs >= STALL_MS;
+    if (isInLoop && elapsedMs >= STALL_MS) this.#backoffEndMs = this.#lastReadMs + STALL_BACKOFF_MS;
     return count;
   }
 }

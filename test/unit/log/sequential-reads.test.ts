@@ -75,11 +75,15 @@ test('the event loop waits once where the page cache ends, and a few fast reads 
   expect(await consume([16, BATCH_COUNT], MEMORY_MS)).toMatch(/^t{15,}L+$/);
 });
 
-test('a file that has blocked the event loop for long is not read on it again', async () => {
-  const { consume } = await filledLog();
+test('a file that has blocked the event loop for long is not read on it for a minute', async () => {
+  const { disk, consume } = await filledLog();
   await consume([0, 10], MEMORY_MS);
   expect(await consume([10, 11], 100)).toBe('L');
+  disk.elapsedMs += 59_000;
   expect(await consume([0, BATCH_COUNT], MEMORY_MS)).toBe('t'.repeat(BATCH_COUNT));
+  disk.elapsedMs += 1000;
+  expect(await consume([0, 10], DISK_MS)).toBe('t'.repeat(10));
+  expect(await consume([0, 10], MEMORY_MS)).toMatch(/^t{4,6}L+$/);
 });
 
 test('a consumer that resumes after a pause starts in a thread again', async () => {
