@@ -15,7 +15,7 @@ import { type Contender, startFloor } from './floor.ts';
 const SIZES = {
   smoke: { records: 2000, pairs: 1 },
   quick: { records: 1_430_000, pairs: 1 },
-  full: { records: 1_430_000, pairs: 5 },
+  full: { records: 1_430_000, pairs: 3 },
 };
 const TOPIC = 'reads';
 const CPU_AIM = 1.1;
