@@ -145,7 +145,7 @@ export class BrokerParts {
     const topicSettings = this.#topicSettings;
     const unlistedApi = (apiKey: number) => (apiKey === LINK_API_KEY ? this.testkit.linkApi : undefined);
     const schemaChecks: SchemaChecks = {
-      appliesTo: (topic) => topicSettings.of(topic).schemaValidation !== undefined,
+      appliesTo: (topic) => topicSettings.validatesSchemas(topic),
       check: (entry) => schemaRejection(this.testkit, entry, topicSettings.of(entry.topic).schemaValidation!),
     };
     const parts = (): ServingParts => ({

@@ -31,6 +31,9 @@ export class TopicSettings {
   readonly #resolved = new Map<string, TopicConfig>();
   /** The config shared by all topics without overrides, which is most of them. */
   #plain: TopicConfig | null = null;
+  /** The topics of `#uncheckedImage` that are known to have no schema validation. */
+  readonly #unchecked = new Set<string>();
+  #uncheckedImage: MetadataImage | null = null;
 
   constructor(brokerConfig: DynamicBrokerConfig, image: () => MetadataImage) {
     this.#brokerConfig = brokerConfig;
@@ -53,14 +56,29 @@ export class TopicSettings {
     return config;
   }
 
+  /** Every produced batch needs this, so the usual result avoids `of`, which builds and hashes a key. */
+  validatesSchemas(topic: string): boolean {
+    const image = this.#image();
+    if (image !== this.#uncheckedImage) {
+      this.#uncheckedImage = image;
+      this.#unchecked.clear();
+    }
+    if (this.#unchecked.has(topic)) return false;
+    if (this.of(topic).schemaValidation !== undefined) return true;
+    if (image.topicsByName.has(topic)) this.#unchecked.add(topic);
+    return false;
+  }
+
   /** Call this when the topic's configs change or the topic is deleted. */
   forget(topic: string): void {
     this.#resolved.delete(topic);
+    this.#unchecked.delete(topic);
   }
 
   /** Call this when the broker's settings change. */
   forgetAll(): void {
     this.#resolved.clear();
+    this.#unchecked.clear();
     this.#plain = null;
   }
 }
