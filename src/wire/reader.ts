@@ -34,6 +34,24 @@ export class ElementLimitError extends WireError {
  */
 let lastUuid = { a: 0, b: 0, c: 0, d: 0, text: ZERO_UUID };
 
+/** Requests repeat their client id and topic names. Comparing a short one is cheaper than decoding and hashing it again. */
+const recentTexts: string[] = new Array<string>(256).fill('');
+const RECENT_TEXT_BYTES_MAX = 32;
+
+function shortText(buffer: Buffer, start: number, length: number): string {
+  if (length === 0) return '';
+  const slot = (length * 31 + buffer[start]! * 7 + buffer[start + length - 1]!) & 0xff;
+  const recent = recentTexts[slot]!;
+  let isSame = recent.length === length;
+  for (let i = length - 1; isSame && i >= 0; i--) {
+    const byte = buffer[start + i]!;
+    // Only in ASCII is a byte also a character.
+    isSame = byte < 0x80 && byte === recent.charCodeAt(i);
+  }
+  if (!isSame) recentTexts[slot] = buffer.toString('utf8', start, start + length);
+  return recentTexts[slot]!;
+}
+
 /**
  * Reads Kafka's primitive types sequentially from one buffer. Every length and count is checked against `end` before
  * anything is allocated. The returned buffers are views, not copies.
@@ -141,6 +159,7 @@ export class Reader {
   }
 
   #text(length: number): string {
+    if (length <= RECENT_TEXT_BYTES_MAX) return shortText(this.buffer, this.#take(length), length);
     if (length > MAX_STRING_BYTES) {
       throw new WireError(`string of ${length} bytes is too long: the limit is ${MAX_STRING_BYTES}`);
     }
