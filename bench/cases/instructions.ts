@@ -14,8 +14,8 @@ import { bannerPort } from '../start/scenarios.ts';
 const BASELINE = 'e388e528abcc4dccaeee6de5009d51babe41a7ca';
 const SIZES = {
   smoke: { runs: 1, rounds: 1, scale: 0.002 },
-  quick: { runs: 1, rounds: 7, scale: 1 },
-  full: { runs: 2, rounds: 7, scale: 1 },
+  quick: { runs: 1, rounds: 5, scale: 1 },
+  full: { runs: 2, rounds: 5, scale: 1 },
 };
 /** With these flags, compilation and garbage collection depend on the work done, and hardly on elapsed time. */
 const NODE_FLAGS = [
@@ -53,6 +53,7 @@ async function measure(build: Build, counter: Counter, { rounds, scale }: typeof
     for (let round = 0; round < rounds; round++) {
       for (const workload of workloads) await repeat(workload, (workload.warmUpRequests * scale) / rounds);
     }
+    broker.child.kill('SIGURG');
     const counts: Count[] = [];
     for (const workload of workloads) {
       const samples: number[] = [];

@@ -69,8 +69,8 @@ export async function workloadsOn(connection: RawConnection): Promise<Workload[]
   const large = await producerOf(connection, 'large', BATCH_RECORDS);
   const fetch = () => fetchOldest(connection, 'large');
   return [
-    { name: 'per small request', isProduce: true, warmUpRequests: 15_000, requestsPerRound: 1000, send: small },
+    { name: 'per small request', isProduce: true, warmUpRequests: 15_000, requestsPerRound: 300, send: small },
     { name: 'per produced batch', isProduce: true, warmUpRequests: 3000, requestsPerRound: 128, send: large },
-    { name: 'per fetched megabyte', isProduce: false, warmUpRequests: 1000, requestsPerRound: 100, send: fetch },
+    { name: 'per fetched megabyte', isProduce: false, warmUpRequests: 2000, requestsPerRound: 40, send: fetch },
   ];
 }
