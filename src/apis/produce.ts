@@ -238,8 +238,9 @@ function entriesOf(
       continue;
     }
     for (const { index, records } of partitionData) {
-      known ??= [];
-      known.push({ topic, topicId: byId ? topicId : null, partition: index, records });
+      const entry = { topic, topicId: byId ? topicId : null, partition: index, records };
+      if (known === null) known = [entry];
+      else known.push(entry);
     }
   }
   return { known: known ?? noEntries, refused };

@@ -179,6 +179,7 @@ class NodeFileHandle implements FileHandle {
           ? fs.writeSync(this.#descriptor, list[0]!, 0, wanted, at)
           : fs.writevSync(this.#descriptor, list as Uint8Array[], at);
       if (count === 0 && wanted > 0) throw shortWrite(this.path);
+      if (count === wanted && list === rest) return;
       at += count;
       rest = count === wanted ? rest.slice(list.length) : remaining(rest, count);
     }

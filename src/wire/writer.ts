@@ -10,6 +10,8 @@ const MAX_CHUNK_SIZE = 65_536;
  * an additional chunk to `writev`.
  */
 const REFERENCE_SIZE = 2048;
+/** Below this length, a loop over a string is cheaper than a call into Node.js. */
+const SHORT_TEXT_LENGTH = 24;
 export const MAX_STRING_BYTES = 32_767;
 
 /**
@@ -161,7 +163,7 @@ export class Writer {
 
   #text(value: string, byteLength: number): void {
     const p = this.#take(byteLength);
-    if (byteLength === value.length && byteLength < 24) {
+    if (byteLength === value.length && byteLength < SHORT_TEXT_LENGTH) {
       for (let i = 0; i < byteLength; i++) this.#chunk[p + i] = value.charCodeAt(i);
     } else {
       this.#chunk.write(value, p, byteLength, 'utf8');
@@ -207,6 +209,11 @@ export class Writer {
 }
 
 function checkedByteLength(value: string): number {
+  if (value.length < SHORT_TEXT_LENGTH) {
+    let bits = 0;
+    for (let i = 0; i < value.length; i++) bits |= value.charCodeAt(i);
+    if (bits < 0x80) return value.length;
+  }
   const length = Buffer.byteLength(value, 'utf8');
   if (length > MAX_STRING_BYTES)
     throw new WireError(`string of ${length} bytes exceeds the limit of ${MAX_STRING_BYTES}`);

@@ -308,6 +308,26 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(
     }
   };
 
+  /** Completes a request whose handler had to wait. */
+  const resume = <Outcome>(
+    complete: (
+      outcome: Outcome,
+      body: ValueOf<Req>,
+      context: RequestContext,
+      dependencies: DispatchDependencies,
+    ) => Reply | Promise<Reply>,
+    outcome: Outcome,
+    body: ValueOf<Req>,
+    context: RequestContext,
+    dependencies: DispatchDependencies,
+  ): Reply | Promise<Reply> => {
+    dependencies.interception.pendingCounts[apiKey]!--;
+    context.usage.resume();
+    const reply = complete(outcome, body, context, dependencies);
+    context.times?.answered();
+    return reply;
+  };
+
   const handle = (
     body: ValueOf<Req>,
     context: RequestContext,
@@ -333,16 +353,9 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(
     times?.handled();
     usage.pause();
     pendingCounts[apiKey]!++;
-    const resumed = (respond: () => Reply | Promise<Reply>): Reply | Promise<Reply> => {
-      pendingCounts[apiKey]!--;
-      usage.resume();
-      const reply = respond();
-      times?.answered();
-      return reply;
-    };
     return result.then(
-      (value) => resumed(() => settle(value, body, context, dependencies)),
-      (error: unknown) => resumed(() => fail(error, body, context, dependencies)),
+      (value) => resume(settle, value, body, context, dependencies),
+      (error: unknown) => resume(fail, error, body, context, dependencies),
     );
   };
 

@@ -25,7 +25,7 @@ export class OrderedAppends {
   readonly #appendSome: AppendSome;
   readonly #timeBudget: SliceBudget;
   readonly #usage: RequestContext['usage'];
-  readonly #appended: Appended[] = [];
+  #appended: Appended[] = [];
   /** The index of the first entry that has not been appended. */
   #next = 0;
   /** That entry's batch, if it waits for its validation. */
@@ -54,7 +54,7 @@ export class OrderedAppends {
       if (slices instanceof Promise) return slices.then(() => this.#finish());
     } else {
       this.#next = this.#entries.length;
-      this.#appended.push(this.#appendSome(this.#entries, this.#onLargeBatch));
+      this.#appended = [this.#appendSome(this.#entries, this.#onLargeBatch)];
     }
     return this.#large === null ? this.#appended : this.#finish();
   }
