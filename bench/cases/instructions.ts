@@ -21,6 +21,10 @@ const SIZES = {
 const NODE_FLAGS = [
   '--single-threaded',
   '--no-memory-reducer',
+  '--no-incremental-marking',
+  '--no-allocation-site-pretenuring',
+  '--initial-old-space-size=1024',
+  '--heap-growing-percent=2000',
   '--min-semi-space-size=16',
   '--max-semi-space-size=16',
   '--hash-seed=1',
