@@ -37,7 +37,9 @@ export function summarizeRecords(bytes: Buffer, start: number, count: number): R
     const valueSize = varintAt(bytes, at);
     at += fieldSize(valueSize);
     // An unusual varint does not advance the position, so all later ones of the record are unusual too.
-    if (size === UNUSUAL || valueSize === UNUSUAL || valueIn(offsetDelta) !== i) return null;
+    if (size === UNUSUAL || valueSize === UNUSUAL) return null;
+    // The zigzag encoding of a non-negative number is twice that number.
+    if (offsetDelta >> 2 !== i << 1) return null;
     at = bytes[at] === 0 ? at + 1 : afterHeaders(bytes, at);
     if (at === -1 || at !== end) return null;
     timestampDeltaMin = Math.min(timestampDeltaMin, valueIn(timestampDelta));
