@@ -227,10 +227,12 @@ export class LogWriter {
         if (group.segment === this.#syncBefore) this.#syncEarlier(group.segment);
         const handle = this.#environment.files.acquire(group.segment.file);
         acquired = true;
-        const buffers = group.blocks.map(({ buffer }, i) => {
+        const buffers: Buffer[] = [];
+        for (let i = 0; i < group.blocks.length; i++) {
+          const { buffer } = group.blocks[i]!;
           const isWhole = group.starts[i] === 0 && group.ends[i] === buffer.length;
-          return isWhole ? buffer : buffer.subarray(group.starts[i], group.ends[i]);
-        });
+          buffers.push(isWhole ? buffer : buffer.subarray(group.starts[i], group.ends[i]));
+        }
         const written = this.#environment.writes.write(handle, buffers, group.size, group.position);
         if (written === null) {
           this.#writeDone(group);

@@ -28,7 +28,7 @@ export class Writer {
   #chunk: Buffer;
   #position = 0;
   #chunkStart = 0;
-  #chunks: Buffer[] = [];
+  readonly #chunks: Buffer[] = [];
   #size = 0;
 
   constructor(sizeHint = FIRST_CHUNK_SIZE) {
@@ -54,10 +54,7 @@ export class Writer {
 
   #closeChunk(): void {
     if (this.#position === this.#chunkStart) return;
-    const written = this.#chunk.subarray(this.#chunkStart, this.#position);
-    // Most messages have one chunk, and a first `push` allocates space for many.
-    if (this.#chunks.length === 0) this.#chunks = [written];
-    else this.#chunks.push(written);
+    this.#chunks.push(this.#chunk.subarray(this.#chunkStart, this.#position));
     this.#size += this.#position - this.#chunkStart;
     this.#chunkStart = this.#position;
   }
