@@ -45,7 +45,7 @@ interface Run {
 const FRESH_WORKLOADS = WORKLOADS.filter((workload) => !isOlder(workload));
 const FULL: Plan = {
   runs: 3,
-  warmUpSeconds: { min: 120, max: 140 },
+  warmUpSeconds: { min: 120, max: 600 },
   rounds: 3,
   warm: { uncompressed: 1_000_000, compressed: 300_000, singles: 30_000, older: 1_500_000, smallFetches: 10_000 },
   cold: { uncompressed: 200_000, compressed: 200_000, singles: 10_000, older: 0, smallFetches: 0 },
