@@ -242,7 +242,8 @@ export function parseCommandLine(
       'hash the keys of --seed like java (the default), librdkafka or sarama',
       parsePartitioner,
     )
-    .option('--from <file>', 'start as a copy of a snapshot that "ottla snapshot export" wrote')
+    .option('--from <file>', 'start as a copy of a snapshot that "ottla snapshot export" wrote');
+  startCommand
     .option('--tls', 'encrypt all connections, with certificates from a generated CA')
     .option(
       '--user <name:password>',
