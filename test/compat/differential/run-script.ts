@@ -253,7 +253,9 @@ class ScriptRun {
         if (response['errorCode'] === 0) await this.#untilConfigsSeen();
         break;
       case 'AlterClientQuotas':
-        if (succeeded('entries').length > 0) await this.#untilConfigsSeen();
+        // An entity that is named twice gets an error, but its first change is applied.
+        if (succeeded('entries').length > 0 || (request['entries'] as Body[] | undefined)?.[1])
+          await this.#untilConfigsSeen();
     }
   }
 
