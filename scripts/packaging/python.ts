@@ -16,7 +16,8 @@ function run(command: string, args: readonly string[], env: NodeJS.ProcessEnv): 
   );
 }
 
-export async function buildPython({ runtime, out }: { runtime: string; out: string }): Promise<void> {
+export async function buildPython(folders: { runtime: string; out: string; project?: string }): Promise<void> {
+  const { runtime, out, project = join(root, 'packages', 'python') } = folders;
   const env = { ...process.env, OTTLA_RUNTIME_DIR: resolve(runtime), PYTHONDONTWRITEBYTECODE: '1' };
   // A system's Python may come without pip, but a virtual environment has it.
   const environment = mkdtempSync(join(tmpdir(), 'ottla-wheel-'));
@@ -24,7 +25,7 @@ export async function buildPython({ runtime, out }: { runtime: string; out: stri
     run(isWindows ? 'python' : 'python3', ['-m', 'venv', environment], env);
     rmSync(out, { recursive: true, force: true });
     const python = join(environment, isWindows ? 'Scripts' : 'bin', 'python');
-    run(python, ['-m', 'pip', 'wheel', '--no-deps', '--wheel-dir', out, join(root, 'packages', 'python')], env);
+    run(python, ['-m', 'pip', 'wheel', '--no-deps', '--wheel-dir', out, project], env);
   } finally {
     rmSync(environment, { recursive: true, force: true });
   }

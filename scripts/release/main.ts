@@ -1,0 +1,140 @@
+// Runs the steps of a release, and records what each of them checked.
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buildArchives } from '../packaging/archives.ts';
+import { manifest } from '../packaging/checkout.ts';
+import { writeTree } from '../packaging/file-tree.ts';
+import { buildNodeRuntime, NODE_VERSION, PLATFORMS } from '../packaging/node-runtime.ts';
+import { buildRuntime } from '../packaging/runtime.ts';
+import { checkSize, runTool } from './checks.ts';
+import { releaseGo } from './go.ts';
+import { releaseMaven } from './maven.ts';
+import { releaseNpm } from './npm.ts';
+import { NODE_DOWNLOADS, officialNode, originOfSums } from './official-node.ts';
+import { parseOptions, type ReleaseOptions, USAGE } from './options.ts';
+import { PYTHON, releasePython } from './pypi.ts';
+
+const REPORT = 'REPORT.txt';
+/** In the order of the build. The Go module pins the checksums of the archives. */
+const FOLDERS = ['npm', 'python', 'archives', 'go', 'maven'] as const;
+
+/** The user chooses `out`, so it is emptied only if it is the result of an earlier run. */
+function checkReplaceable(out: string): void {
+  if (!existsSync(out)) return;
+  if (statSync(out).isDirectory()) {
+    const names = readdirSync(out);
+    const hasReport = names.includes(REPORT) && readFileSync(join(out, REPORT), 'utf8').startsWith('Ottla ');
+    if (names.every((name) => hasReport && [REPORT, ...FOLDERS].includes(name))) return;
+  }
+  throw new Error(`${out} holds something other than a release. Pass a new or empty folder to --out.`);
+}
+
+function checkTools(): void {
+  const tools = {
+    npm: ['npm', '--version'],
+    'Python 3.10 or later with venv': [PYTHON, '-c', 'import ensurepip, sys; assert sys.version_info >= (3, 10)'],
+    'Maven and a JDK': ['mvn', '--version'],
+    Go: ['go', 'version'],
+  };
+  for (const [name, [command, ...args]] of Object.entries(tools)) {
+    try {
+      runTool(command!, args);
+    } catch (error) {
+      throw new Error(`A release needs ${name} on the PATH. ${(error as Error).message}`);
+    }
+  }
+}
+
+async function fetchNode({ node, platforms }: ReleaseOptions, folders: Record<string, string>): Promise<string[]> {
+  if (node === 'unverified') {
+    for (const platform of platforms) buildNodeRuntime(platform, folders[platform]!);
+    return ["Not checked: its makers' checksums. The binaries come from a third party's npm packages."];
+  }
+  for (const platform of platforms) writeTree(folders[platform]!, await officialNode(node, platform));
+  const lines = [`Passed: the downloads for ${platforms.join(', ')} match ${originOfSums(node)}.`];
+  if (originOfSums(node).startsWith(`${NODE_DOWNLOADS}/`)) return lines;
+  return [...lines, `Not checked: that these checksums are the ones at ${NODE_DOWNLOADS}.`];
+}
+
+function verdictOf({ node, platforms, signingKey }: ReleaseOptions): string {
+  const gaps = [
+    node === 'unverified' && 'Node.js is not verified (--unverified-node)',
+    platforms.length < PLATFORMS.length && 'platforms are missing (--platform)',
+    signingKey === undefined && 'the Maven bundle is not signed (no --signing-key)',
+  ].filter(Boolean);
+  return gaps.length === 0 ? 'The release is complete.' : `REHEARSAL, do not publish: ${gaps.join('; ')}.`;
+}
+
+async function release(options: ReleaseOptions, scratch: string): Promise<void> {
+  const { repository, group, out } = options;
+  const title = `Ottla ${manifest.version} from ${repository}, with the Maven group ${group}`;
+  const sections: string[] = [];
+  const writeReport = (verdict: string): void =>
+    writeFileSync(join(out, REPORT), `${[title, verdict, ...sections].join('\n')}\n`);
+  async function step(name: string, run: () => string[] | Promise<string[]>): Promise<void> {
+    console.log(`\n${name}`);
+    const lines = (await run()).map((line) => `  ${line}`).join('\n');
+    console.log(lines);
+    sections.push(`\n${name}\n${lines}`);
+  }
+
+  console.log(title);
+  const nodeRuntimes = Object.fromEntries(options.platforms.map((platform) => [platform, join(scratch, platform)]));
+  await step(`Node.js ${NODE_VERSION}`, () => fetchNode(options, nodeRuntimes));
+  mkdirSync(out, { recursive: true });
+  writeReport('INCOMPLETE, do not publish: the build has not finished.');
+  for (const name of FOLDERS) rmSync(join(out, name), { recursive: true, force: true });
+
+  const runtime = join(scratch, 'runtime');
+  buildRuntime(runtime);
+  const inputs = { ...options, runtime, nodeRuntimes, scratch };
+  const builders: Record<(typeof FOLDERS)[number], (release: typeof inputs) => string[] | Promise<string[]>> = {
+    npm: releaseNpm,
+    python: releasePython,
+    maven: releaseMaven,
+    go: async (folders) => (await releaseGo(folders)) ?? [],
+    archives: (folders) => {
+      buildArchives(folders);
+      const names = readdirSync(folders.out).filter((name) => name !== 'SHA256SUMS');
+      return names.map((name) => checkSize(join(folders.out, name), { of: 'GitHub', mebibytes: 2048 }));
+    },
+  };
+  for (const name of FOLDERS) await step(`${name}/`, () => builders[name]({ ...inputs, out: join(out, name) }));
+  await step('All packages', () => [
+    `Not checked: that you may publish "ottla" and the group ${group}, and that version ${manifest.version} is still free.`,
+    `Not checked: that ${repository} serves the READMEs' links, which have GitHub's form and the tag v${manifest.version}.`,
+    'Not checked: that the packages run on each platform.',
+  ]);
+  writeReport(verdictOf(options));
+  console.log(`\nThe files and ${REPORT} are in ${out}. Nothing was uploaded.\n${verdictOf(options)}`);
+}
+
+async function main(args: string[]): Promise<void> {
+  if (args.includes('--help')) return console.log(USAGE);
+  const options = parseOptions(args, process.env);
+  checkReplaceable(options.out);
+  checkTools();
+  const scratch = mkdtempSync(join(tmpdir(), 'ottla-release-'));
+  try {
+    await release(options, scratch);
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+try {
+  await main(process.argv.slice(2));
+} catch (error) {
+  console.error(error instanceof Error ? error.message : error);
+  process.exitCode = 1;
+}

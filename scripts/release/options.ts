@@ -1,0 +1,97 @@
+// The command line of scripts/release.js.
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { root } from '../packaging/checkout.ts';
+import { PLATFORMS, type Platform } from '../packaging/node-runtime.ts';
+import { NODE_DOWNLOADS, type NodeSource } from './official-node.ts';
+import { defaultGroup, parseRepository } from './repository.ts';
+
+export const USAGE = `Usage: npm run release -- --repository URL [options]
+
+Builds and checks npm/, python/, maven/, go/ and archives/, and lists the checks in REPORT.txt. It uploads nothing.
+It needs Python with venv, a JDK, Maven and Go.
+
+  --repository URL       The public address of the source, as https://HOST/OWNER/NAME
+  --group GROUP          The Maven group (default: io.github.OWNER on GitHub, otherwise dev.ottla)
+  --signing-key ID       The GnuPG key that signs for Maven Central; its passphrase is MAVEN_GPG_PASSPHRASE
+  --maven-published URL  The Maven repository with earlier releases, whose Node.js is not uploaded again
+  --node-mirror URL      A mirror of ${NODE_DOWNLOADS}, or its file: URL (default: NODEJS_ORG_MIRROR)
+  --node-sums FILE       Your copy of Node.js's SHASUMS256.txt, in place of the downloaded one
+  --out DIR              The output folder (default: dist/release)
+
+For a rehearsal, which must not be published:
+  --unverified-node      Takes Node.js from a third party's npm packages, without its makers' checksums
+  --platform NAME        Builds only ${PLATFORMS.join(', ')}; it can be repeated`;
+
+export interface ReleaseOptions {
+  readonly repository: string;
+  readonly group: string;
+  readonly signingKey: string | undefined;
+  readonly published: string | undefined;
+  readonly node: NodeSource | 'unverified';
+  readonly platforms: readonly Platform[];
+  readonly out: string;
+}
+
+const FLAGS = {
+  repository: { type: 'string' },
+  group: { type: 'string' },
+  'signing-key': { type: 'string' },
+  'maven-published': { type: 'string' },
+  'node-mirror': { type: 'string' },
+  'node-sums': { type: 'string' },
+  'unverified-node': { type: 'boolean' },
+  platform: { type: 'string', multiple: true },
+  out: { type: 'string' },
+} as const;
+
+function readFlags(args: string[]): ReturnType<typeof parseArgs<{ options: typeof FLAGS }>>['values'] {
+  try {
+    return parseArgs({ args, options: FLAGS }).values;
+  } catch (error) {
+    throw new Error(`${(error as Error).message}\n\n${USAGE}`);
+  }
+}
+
+function parseMirror(name: string, text: string): string {
+  if (!URL.canParse(text) || !/^(https?:\/\/[^/@]+(\/|$)|file:)/.test(text)) {
+    throw new Error(`${name} must be an https:, http: or file: URL without credentials, such as ${NODE_DOWNLOADS}.`);
+  }
+  return text.replace(/\/+$/, '');
+}
+
+export function parseOptions(args: string[], env: NodeJS.ProcessEnv): ReleaseOptions {
+  const flags = readFlags(args);
+  // A workflow passes a variable that is not set as an empty value.
+  const empty = Object.entries(flags).find(([, value]) => value === '');
+  if (empty !== undefined) throw new Error(`--${empty[0]} is empty. Give it a value.`);
+  if (flags.repository === undefined) throw new Error(`--repository is required.\n\n${USAGE}`);
+  const repository = parseRepository(flags.repository);
+
+  const names = flags.platform ?? ['all'];
+  const unknown = names.find((name) => name !== 'all' && !PLATFORMS.includes(name as Platform));
+  if (unknown !== undefined) throw new Error(`--platform is "${unknown}". Use ${PLATFORMS.join(', ')} or all.`);
+
+  const { 'node-mirror': mirror, 'node-sums': sums, 'unverified-node': isUnverified } = flags;
+  if (isUnverified && (mirror ?? sums) !== undefined) {
+    throw new Error('--unverified-node uses neither --node-mirror nor --node-sums. Remove it, or remove them.');
+  }
+  // npm runs a script in the package's folder, whereas a path is relative to where the user typed it.
+  const cwd = (env['npm_lifecycle_event'] === 'release' && env['INIT_CWD']) || '.';
+  const nodeSource = (): NodeSource => ({
+    mirror:
+      mirror === undefined
+        ? parseMirror('NODEJS_ORG_MIRROR', env['NODEJS_ORG_MIRROR'] || NODE_DOWNLOADS)
+        : parseMirror('--node-mirror', mirror),
+    sumsFile: sums === undefined ? undefined : resolve(cwd, sums),
+  });
+  return {
+    repository,
+    group: flags.group ?? defaultGroup(repository),
+    signingKey: flags['signing-key'],
+    published: flags['maven-published'],
+    node: isUnverified ? 'unverified' : nodeSource(),
+    platforms: PLATFORMS.filter((platform) => names.includes('all') || names.includes(platform)),
+    out: flags.out === undefined ? join(root, 'dist', 'release') : resolve(cwd, flags.out),
+  };
+}
