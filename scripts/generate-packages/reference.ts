@@ -43,7 +43,7 @@ This page lists each operation of the control API with its route, its permission
 \`fault.\` or \`chaos.\`, which are the handles that \`fault()\` and \`chaos()\` return. A dash means that there is no dedicated method or command.
 In JavaScript, \`kill\`, \`restart\`, \`pause\`, \`isolate\` and \`heal\` belong to \`Cluster\` and \`connect()\`, but not to \`Broker\`.
 Inputs have the names and units of the [HTTP API](http-api.md). The permission is the one that is checked first; some operations
-[need more, or filter their results](http-api.md#login-and-permissions).`;
+[need more, or filter their results](permissions.md#control-api).`;
 
 const normalized = (name: string): string => name.replaceAll('_', '').toLowerCase();
 const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
