@@ -14,6 +14,23 @@ import { NODE_VERSION, type Platform } from './node-runtime.ts';
 
 const sources = join(root, 'packages', 'java');
 
+/** The group that the sources name. A release can choose another, but the Java packages keep their names. */
+export const SOURCE_GROUP = 'dev.ottla';
+
+export interface Artifact {
+  readonly id: string;
+  readonly version: string;
+  readonly pom: string;
+  /** The keys are the ends of the file names, such as `-sources.jar`. */
+  readonly jars: Readonly<Record<string, Buffer>>;
+}
+
+export interface JavaInputs {
+  /** The folders that `buildRuntime` and `buildNodeRuntime` have written. */
+  readonly runtime: string;
+  readonly nodeRuntimes: Readonly<Partial<Record<Platform, string>>>;
+}
+
 /** Where PackedFolder.java looks on the class path. */
 const PACKED = 'dev/ottla/packed';
 
@@ -40,41 +57,56 @@ function packedFolder(name: string, files: readonly TreeFile[]): TreeFile[] {
   return moveInto(PACKED, [index, ...moveInto(name, files)]);
 }
 
-/** Returns an artifact's files, which are given by the end of their names, with their checksums. */
-function artifact(id: string, version: string, contents: Record<string, Buffer | string>): TreeFile[] {
-  return Object.entries(contents).flatMap(([suffix, content]) => {
-    const path = `dev/ottla/${id}/${version}/${id}-${version}${suffix}`;
-    const checksum = createHash('sha1').update(content).digest('hex');
-    return [{ path, content: Buffer.from(content) }, textFile(`${path}.sha1`, checksum)];
-  });
+/** Changes the coordinates in a POM, or in the messages of a Java file. */
+function withGroup(text: string, group: string): string {
+  return text
+    .replaceAll(`<groupId>${SOURCE_GROUP}<`, `<groupId>${group}<`)
+    .replaceAll(`${SOURCE_GROUP}:ottla`, `${group}:ottla`);
 }
 
+/** Returns the path of an artifact's files in a repository, without the ends of their names. */
+export function pathOf(group: string, { id, version }: Pick<Artifact, 'id' | 'version'>): string {
+  return `${group.replaceAll('.', '/')}/${id}/${version}/${id}-${version}`;
+}
+
+export function filesOf(group: string, artifact: Artifact): TreeFile[] {
+  const contents = { '.pom': Buffer.from(artifact.pom), ...artifact.jars };
+  return Object.entries(contents).map(([suffix, content]) => ({ path: pathOf(group, artifact) + suffix, content }));
+}
+
+export function checksumsOf({ path, content }: TreeFile): TreeFile[] {
+  return ['md5', 'sha1'].map((hash) => textFile(`${path}.${hash}`, createHash(hash).update(content).digest('hex')));
+}
+
+const NODE_LICENSES = `<licenses>
+    <license>
+      <name>MIT</name>
+      <url>https://github.com/nodejs/node/blob/v${NODE_VERSION}/LICENSE</url>
+      <comments>The file LICENSE in each jar also has the licences of the libraries in Node.js.</comments>
+    </license>
+  </licenses>`;
+
 /** It has no parent, because it changes only with Node.js. */
-function nodeArtifact(platform: Platform, folder: string): TreeFile[] {
+function nodeArtifact(platform: Platform, folder: string): Artifact {
   const id = `ottla-node-${platform}`;
   const files = readTree(folder).map((file) => ({ ...file, isExecutable: file.path !== 'LICENSE' }));
   const pom = `<?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.ottla</groupId>
+  <groupId>${SOURCE_GROUP}</groupId>
   <artifactId>${id}</artifactId>
   <version>${NODE_VERSION}</version>
   <name>Node.js for Ottla on ${platform}</name>
   <description>The unmodified Node.js executable that runs Ottla.</description>
-  <licenses>
-    <license>
-      <name>MIT</name>
-      <comments>The file LICENSE in the jar also has the licences of the libraries in Node.js.</comments>
-    </license>
-  </licenses>
+  ${NODE_LICENSES}
 </project>
 `;
-  return artifact(id, NODE_VERSION, { '.pom': pom, '.jar': writeZip(packedFolder(`node-${platform}`, files)) });
+  return { id, version: NODE_VERSION, pom, jars: { '.jar': writeZip(packedFolder(`node-${platform}`, files)) } };
 }
 
 function dependency(id: string, version: string, type = 'jar'): string {
   return `        <dependency>
-          <groupId>dev.ottla</groupId>
+          <groupId>${SOURCE_GROUP}</groupId>
           <artifactId>${id}</artifactId>
           <version>${version}</version>
           <type>${type}</type>
@@ -108,20 +140,22 @@ function nodeProfiles(platforms: readonly Platform[]): string {
 }
 
 /** It is an artifact of its own, so that one exclusion removes every platform. */
-function allNodesArtifact(platforms: readonly Platform[]): TreeFile[] {
+function allNodesArtifact(platforms: readonly Platform[]): Artifact {
   const pom = `<?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>dev.ottla</groupId>
+  <groupId>${SOURCE_GROUP}</groupId>
   <artifactId>ottla-node-all</artifactId>
   <version>${manifest.version}</version>
   <packaging>pom</packaging>
   <name>Node.js for Ottla on every platform</name>
+  <description>Depends on every Node.js artifact, for build tools that cannot select one by platform.</description>
+  ${NODE_LICENSES}
   <dependencies>
 ${platforms.map(nodeDependency).join('')}  </dependencies>
 </project>
 `;
-  return artifact('ottla-node-all', manifest.version, { '.pom': pom });
+  return { id: 'ottla-node-all', version: manifest.version, pom, jars: {} };
 }
 
 function readPom(module: string): string {
@@ -134,9 +168,10 @@ function readPom(module: string): string {
   return pom;
 }
 
-function runMaven(folder: string): void {
+function runMaven(folder: string, hasJavadoc: boolean): void {
   // The goals are named, because the package phase would also resolve the dependencies of tests.
-  const { status, error } = spawnSync('mvn', ['-q', '-B', 'resources:resources', 'compiler:compile', 'jar:jar'], {
+  const goals = ['resources:resources', 'compiler:compile', 'jar:jar', ...(hasJavadoc ? ['javadoc:jar'] : [])];
+  const { status, error } = spawnSync('mvn', ['-q', '-B', ...goals], {
     cwd: folder,
     env: { MAVEN_OPTS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC', ...process.env },
     stdio: ['ignore', 'inherit', 'inherit'],
@@ -147,48 +182,64 @@ function runMaven(folder: string): void {
   if (status !== 0) throw new Error('Maven could not build packages/java. Its output is above.');
 }
 
-/** Returns each module's jar. */
-function buildJars(modules: readonly string[], runtime: readonly TreeFile[]): Map<string, Buffer> {
+/** Returns each module's jars. */
+function buildJars(
+  modules: readonly string[],
+  runtime: readonly TreeFile[],
+  group: string,
+  hasJavadoc: boolean,
+): Map<string, Artifact['jars']> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-java-'));
   const resourcesOf = (module: string): string => join(folder, module, 'src', 'main', 'resources');
   try {
     cpSync(sources, folder, { recursive: true, filter: (path) => basename(path) !== 'target' });
+    for (const { path, content } of readTree(folder)) {
+      if (/\.(java|xml)$/.test(path)) writeTree(folder, [textFile(path, withGroup(content.toString(), group))]);
+    }
     const license = { path: 'META-INF/LICENSE', content: readFileSync(join(root, 'LICENSE')) };
     for (const module of modules) writeTree(resourcesOf(module), [license]);
     const nodeVersion = textFile(`${PACKED}/node-version`, NODE_VERSION);
     writeTree(resourcesOf('ottla'), [...packedFolder('ottla', runtime), nodeVersion]);
-    runMaven(folder);
-    const jarOf = (module: string): string => join(folder, module, 'target', `${module}-${manifest.version}.jar`);
-    return new Map(modules.map((module) => [module, readFileSync(jarOf(module))]));
+    runMaven(folder, hasJavadoc);
+    const jarsOf = (module: string): Artifact['jars'] => {
+      const built = join(folder, module, 'target', `${module}-${manifest.version}`);
+      return {
+        '.jar': readFileSync(`${built}.jar`),
+        '-sources.jar': writeZip([license, ...readTree(join(folder, module, 'src', 'main', 'java'))]),
+        ...(hasJavadoc && { '-javadoc.jar': readFileSync(`${built}-javadoc.jar`) }),
+      };
+    };
+    return new Map(modules.map((module) => [module, jarsOf(module)]));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-/** Replaces `out` with a Maven repository. On a platform that is not in `nodeRuntimes`, Maven selects no Node.js. */
-export async function buildJava(options: {
-  readonly runtime: string;
-  readonly nodeRuntimes: Readonly<Partial<Record<Platform, string>>>;
-  readonly out: string;
-}): Promise<void> {
+/** On a platform that is not in `nodeRuntimes`, Maven selects no Node.js. */
+export function buildArtifacts(
+  options: JavaInputs & { readonly group: string; readonly hasJavadoc: boolean },
+): Artifact[] {
+  const { group, hasJavadoc } = options;
+  const { version } = manifest;
   const nodeRuntimes = Object.entries(options.nodeRuntimes) as [Platform, string][];
   const platforms = nodeRuntimes.map(([platform]) => platform);
   const profiles = `<profiles>\n${nodeProfiles(platforms)}  </profiles>`;
   const parent = readPom('.');
   const modules = [...parent.matchAll(/<module>(.*?)<\/module>/g)].map((match) => match[1]!);
   const poms = new Map(modules.map((module) => [module, readPom(module).replace('<profiles/>', profiles)]));
-  const jars = buildJars(modules, runtimeWithCaches(options.runtime, options.nodeRuntimes));
+  const jars = buildJars(modules, runtimeWithCaches(options.runtime, options.nodeRuntimes), group, hasJavadoc);
+  return [
+    { id: 'ottla-parent', version, pom: parent, jars: {} },
+    ...modules.map((id) => ({ id, version, pom: poms.get(id)!, jars: jars.get(id)! })),
+    allNodesArtifact(platforms),
+    ...nodeRuntimes.map(([platform, folder]) => nodeArtifact(platform, folder)),
+  ].map((artifact) => ({ ...artifact, pom: withGroup(artifact.pom, group) }));
+}
 
+/** Replaces `out` with a Maven repository. */
+export async function buildJava(options: JavaInputs & { readonly out: string }): Promise<void> {
+  const artifacts = buildArtifacts({ ...options, group: SOURCE_GROUP, hasJavadoc: false });
+  const files = artifacts.flatMap((artifact) => filesOf(SOURCE_GROUP, artifact));
   rmSync(options.out, { recursive: true, force: true });
-  writeTree(options.out, artifact('ottla-parent', manifest.version, { '.pom': parent }));
-  for (const module of modules) {
-    const contents = {
-      '.pom': poms.get(module)!,
-      '.jar': jars.get(module)!,
-      '-sources.jar': writeZip(readTree(join(sources, module, 'src', 'main', 'java'))),
-    };
-    writeTree(options.out, artifact(module, manifest.version, contents));
-  }
-  writeTree(options.out, allNodesArtifact(platforms));
-  for (const [platform, folder] of nodeRuntimes) writeTree(options.out, nodeArtifact(platform, folder));
+  writeTree(options.out, [...files, ...files.flatMap(checksumsOf)]);
 }

@@ -141,7 +141,7 @@ final class PackedFolder {
     try (InputStream in = open(loader, name + "/" + entry.path()); OutputStream out = Files.newOutputStream(file)) {
       if (in == null || copy(in, out) != entry.crc()) {
         throw new OttlaException(OttlaException.START_FAILED, "The class path has no intact copy of " + name + "/"
-            + entry.path() + ". Fetch the dev.ottla jars again, and keep all their files if you repackage them.");
+            + entry.path() + ". Fetch Ottla's jars again, and keep all their files if you repackage them.");
       }
     }
     if (entry.isExecutable() && !file.toFile().setExecutable(true, false)) {
