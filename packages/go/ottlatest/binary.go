@@ -7,8 +7,7 @@ import (
 	"strings"
 )
 
-const installAdvice = `Run "npm run package" in Ottla's repository, unpack the archive for this platform from ` +
-	`dist/packages/archives/, and set OTTLA_BINARY to its bin/ottla or add its bin folder to the PATH.`
+const installAdvice = `Run "` + installCommand + `" once in your project. OTTLA_BINARY and the Binary option override what it installs.`
 
 // findBinary returns the path of the ottla command. The argument is the value of the Binary option.
 func findBinary(name string) (string, error) {
@@ -17,9 +16,15 @@ func findBinary(name string) (string, error) {
 		source, name = "OTTLA_BINARY", os.Getenv("OTTLA_BINARY")
 	}
 	if name == "" {
+		// The installed command belongs to this module, whereas the one on the PATH may be any release.
+		if path, err := installedBinary(); err == nil {
+			if _, err := os.Stat(path); err == nil {
+				return path, nil
+			}
+		}
 		path, err := exec.LookPath("ottla")
 		if err != nil {
-			return "", newError(CodeStartFailed, err, "OTTLA_BINARY is not set, and there is no ottla command on the PATH. %s", installAdvice)
+			return "", newError(CodeStartFailed, err, "Ottla is not installed, and there is no ottla command on the PATH. %s", installAdvice)
 		}
 		return path, nil
 	}
@@ -34,6 +39,14 @@ func findBinary(name string) (string, error) {
 	return "", newError(CodeStartFailed, err, "%s does not name an executable file (%v). %s", source, err, advice)
 }
 
+func cacheFolder() (string, error) {
+	if folder := os.Getenv("OTTLA_CACHE_DIR"); folder != "" {
+		return filepath.Abs(folder)
+	}
+	cache, err := os.UserCacheDir()
+	return filepath.Join(cache, "ottla"), err
+}
+
 // childEnvironment omits the variables of the application under test, which would configure Node.js or the broker.
 func childEnvironment() []string {
 	var kept []string
@@ -44,8 +57,8 @@ func childEnvironment() []string {
 		}
 	}
 	// The installation may be read-only, and Ottla starts faster if it can save V8's code cache.
-	if cache, err := os.UserCacheDir(); err == nil && os.Getenv("OTTLA_CACHE_DIR") == "" {
-		kept = append(kept, "OTTLA_CACHE_DIR="+filepath.Join(cache, "ottla"))
+	if cache, err := cacheFolder(); err == nil {
+		kept = append(kept, "OTTLA_CACHE_DIR="+cache)
 	}
 	return kept
 }

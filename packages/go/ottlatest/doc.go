@@ -8,8 +8,8 @@
 //		t.Log(paid[0].Text())
 //	}
 //
-// The broker is a child process. Its command is the value of OTTLA_BINARY, or else ottla on the PATH. It stops when the
-// test process ends, even after kill -9.
+// The broker is a child process. Its command is the value of OTTLA_BINARY, or else what [Install] has installed, or
+// else ottla on the PATH. It stops when the test process ends, even after kill -9.
 //
 // [Start] returns a [Kafka], whose methods fail the test on an error. [Launch] and [Kafka.Broker] return a [Broker], whose
 // methods take a context and return an [*Error]. Use a Broker in TestMain, in other goroutines, and for calls that are

@@ -176,7 +176,8 @@ func TestTheApplicationsEnvironmentIsIgnored(t *testing.T) {
 func TestAMissingCommandSaysHowToGetOne(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	t.Setenv("OTTLA_BINARY", "")
-	failsWith(t, errorOf(Launch(ctx)), CodeStartFailed, "no ottla command on the PATH", "npm run package")
+	t.Setenv("OTTLA_CACHE_DIR", t.TempDir())
+	failsWith(t, errorOf(Launch(ctx)), CodeStartFailed, "no ottla command on the PATH", installCommand)
 	t.Setenv("OTTLA_BINARY", "bin/ottla")
 	failsWith(t, errorOf(Launch(ctx)), CodeStartFailed, "OTTLA_BINARY", "bin/ottla", "absolute path")
 	failsWith(t, errorOf(Launch(ctx, Binary(t.TempDir()))), CodeStartFailed, "The Binary option")

@@ -1,7 +1,14 @@
 // The Go module and its example project, outside the checkout, with the `ottla` command of the release archive.
-import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { once } from 'node:events';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { delimiter, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { manifest } from '../../../scripts/packaging/checkout.ts';
+import { releaseGo } from '../../../scripts/release/go.ts';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { firstMissing, suiteTitle } from '../../support/toolchain.ts';
@@ -13,6 +20,8 @@ const title = suiteTitle('the Go module', what === null ? { kind: 'ready', tools
 describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
   let folder: ReturnType<typeof temporaryFolder>;
   let root: string;
+  let archives: string;
+  let archive: string;
   let binPath: string;
   let env: NodeJS.ProcessEnv;
 
@@ -24,9 +33,9 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
     });
 
   beforeAll(async () => {
-    const archives = join(await builtPackages('archives'), 'archives');
+    archives = join(await builtPackages('archives'), 'archives');
     const suffix = `-${process.platform}-${process.arch}.tar.gz`;
-    const archive = readdirSync(archives).find((name) => name.endsWith(suffix))!;
+    archive = readdirSync(archives).find((name) => name.endsWith(suffix))!;
     folder = temporaryFolder('go');
     root = join(folder.path, 'my projects');
     mkdirSync(join(root, 'archive'), { recursive: true });
@@ -50,15 +59,66 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
     expect(await goTest('examples/go-franz', { PATH })).toMatch(/^ok\s+billing\s+[\d.]+s$/m);
   });
 
-  test('installs and runs as docs/start/go.md says, without a download', async () => {
-    const page = readFileSync(join(repositoryPath, 'docs', 'start/go.md'), 'utf8');
-    const cwd = join(root, 'shop');
+  const page = readFileSync(join(repositoryPath, 'docs', 'start/go.md'), 'utf8');
+
+  /** Creates a project with the page's first example, and returns its shell. */
+  function newProject(name: string, module: string, variables: NodeJS.ProcessEnv) {
+    const cwd = join(root, name);
     mkdirSync(cwd);
     writeFileSync(join(cwd, 'go.mod'), 'module shop\n\ngo 1.22\n');
-    writeFileSync(join(cwd, 'shop_test.go'), /```go\n(package .*?)```/s.exec(page)![1]!);
-    const commands = /^go mod edit .*$/m.exec(page)![0].replace('../ottla/', '../');
-    const offline = { GOPROXY: 'off', OTTLA_BINARY: join(binPath, 'ottla') };
-    await runOrThrow('sh', ['-c', `${commands} && go mod tidy`], { cwd, env: { ...env, ...offline } });
-    expect(await goTest('shop', offline)).toMatch(/^ok\s+shop\s+[\d.]+s$/m);
+    writeFileSync(
+      join(cwd, 'shop_test.go'),
+      /```go\n(package .*?)```/s.exec(page)![1]!.replace('"ottla/', `"${module}/`),
+    );
+    const own = { ...env, OTTLA_CACHE_DIR: `${cwd} cache`, ...variables };
+    return (command: string) => runOrThrow('sh', ['-c', command], { cwd, env: own, timeoutMs: TIMEOUT_MS });
+  }
+
+  test('installs and runs as docs/start/go.md says, without a download', async () => {
+    const shell = newProject('shop', 'ottla', { GOPROXY: 'off' });
+    await shell(`${/^go mod edit .*$/m.exec(page)![0].replace('../ottla/', '../')} && go mod tidy`);
+    const install = /^go run ottla.*$/m.exec(page)![0];
+    expect(await shell('! go test')).toContain(`Run "${install}"`);
+    expect(await shell(`! ${install} 2>&1`)).toContain('is not in a clone');
+    await shell(`${install} "${archives}"`);
+    expect(await shell('go test')).toMatch(/^ok\s+shop/m);
   });
+
+  test('is released for go get, and installs only the archive of its release', async () => {
+    const out = join(root, 'release');
+    await releaseGo({ repository: 'https://example.com/Owner/ottla.git', out, archives });
+    const module = 'example.com/Owner/ottla/packages/go';
+    const shell = newProject('released', module, {
+      GOPROXY: pathToFileURL(join(out, 'proxy')).href,
+      GONOPROXY: 'none',
+      GOSUMDB: 'off',
+      GOMODCACHE: join(root, 'modules'),
+      GOFLAGS: '-modcacherw',
+    });
+    const [get, install] = page.replaceAll('REPOSITORY', 'example.com/Owner/ottla').match(/^go \w+ example.*$/gm)!;
+    await shell(`${get} && go mod vendor`);
+    expect(await shell('! go test')).toContain(`Run "${install}"`);
+    const downloads = `"https://example.com/Owner/ottla/releases/download/v${manifest.version}"`;
+    expect(readFileSync(join(out, 'module/ottlatest/release.go'), 'utf8')).toContain(downloads);
+
+    const server = createServer(({ url }, response) => {
+      if (url === `/good/${archive}`) response.end(readFileSync(join(archives, archive)));
+      else response.writeHead(url === `/other/${archive}` ? 200 : 404).end('another file');
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close());
+    await once(server, 'listening');
+    const from = `${install} http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    expect(await shell(`! ${from}/missing 2>&1`)).toContain('returned HTTP 404');
+    expect(await shell(`! ${from}/other 2>&1`)).toContain('is damaged or from another build');
+    const binary = /^Installed (.*)/m.exec(await shell(`${from}/good/`))![1]!;
+    // A working installation needs no download, and a broken one is replaced.
+    await shell(`${from}/missing`);
+    rmSync(join(binary, '../../lib/node'), { recursive: true });
+    await shell(`${from}/good`);
+    expect(await shell('go test')).toMatch(/^ok\s+shop/m);
+  });
+
+  test.each(['https://example.com:8443/a/b', 'https://example.com', 'a/b'])('is not released as %s', (repository) =>
+    expect(releaseGo({ repository, out: join(root, 'unused') })).rejects.toThrow('cannot name a Go module'),
+  );
 });
