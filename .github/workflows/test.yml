@@ -1,0 +1,143 @@
+# Runs the quick tests, builds a release, and tries its packages on each system. See docs/internals/workflows.md.
+name: Test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+  workflow_call:
+    inputs:
+      release:
+        description: Whether the packages are signed and will be published
+        type: boolean
+        required: true
+    secrets:
+      MAVEN_GPG_KEY:
+        required: true
+      MAVEN_GPG_PASSPHRASE:
+        required: false
+
+permissions:
+  contents: read
+
+concurrency:
+  group: test-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+        node: [20, 24]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm ci
+      # With CI=true a skipped test fails, and some tests need Linux or namespaces.
+      - run: CI=false npm test
+
+  build:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - run: npm ci
+      - name: Import the signing key
+        if: inputs.release
+        env:
+          MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
+        run: |
+          gpg --batch --import <<<"${MAVEN_GPG_KEY:?Add this secret to the repository.}"
+          gpg --list-secret-keys --with-colons | awk -F: '$1 == "sec" { print "SIGNING_KEY=" $5 }' >>"$GITHUB_ENV"
+      - name: Build the packages
+        env:
+          MAVEN_GROUP: ${{ vars.MAVEN_GROUP }}
+          MAVEN_GPG_PASSPHRASE: ${{ inputs.release && secrets.MAVEN_GPG_PASSPHRASE || '' }}
+        run: |
+          flags=(--repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY")
+          [ -z "$MAVEN_GROUP" ] || flags+=(--group "$MAVEN_GROUP")
+          if [ -n "$SIGNING_KEY" ]; then
+            mvn -B -q help:evaluate '-Dexpression=project.repositories[0].url' "-Doutput=$RUNNER_TEMP/central"
+            flags+=(--signing-key "$SIGNING_KEY" --maven-published "$(cat "$RUNNER_TEMP/central")")
+          fi
+          npm run release -- "${flags[@]}"
+      - name: Refuse to publish a rehearsal
+        if: inputs.release
+        run: grep -Fx 'The release is complete.' dist/release/REPORT.txt
+      - uses: actions/upload-artifact@v6
+        with:
+          name: release
+          path: dist/release
+          compression-level: 0
+          retention-days: ${{ inputs.release && 30 || 1 }}
+
+  smoke:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.12'
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - uses: actions/download-artifact@v7
+        with:
+          name: release
+          path: dist/release
+      - run: bash .ci/smoke dist/release
+
+  image:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: docker build --tag ottla .
+      - run: docker run --detach --name ottla ottla
+      - run: timeout 60 sh -c 'until docker exec ottla node /opt/ottla/image/health.cjs; do sleep 1; done'
+      - if: failure()
+        run: docker logs ottla
