@@ -22,6 +22,8 @@ function locationOf(repository: string): string {
   );
 }
 
+const downloadsOf = (location: string): string => `https://${location}/releases/download/${version}`;
+
 function moduleFiles(module: string, location: string, archiveSums: string): TreeFile[] {
   // With a version, the command also runs in a project that vendors its modules.
   const release = `package ottlatest
@@ -29,7 +31,7 @@ function moduleFiles(module: string, location: string, archiveSums: string): Tre
 const (
 	releaseName    = "${version}"
 	installCommand = "go run ${module}/cmd/install@${version}"
-	downloadsURL   = "https://${location}/releases/download/${version}"
+	downloadsURL   = "${downloadsOf(location)}"
 	archiveSums    = ${JSON.stringify(archiveSums)}
 )
 `;
@@ -78,8 +80,9 @@ function checkWithGo(module: string, proxy: string): void {
 /**
  * Replaces `out` with `module/`, which the tag packages/go/vX.Y.Z must have as packages/go, and `proxy/`, a GOPROXY.
  * The module pins the sums of the archives, so they must have been built, by default in `archives/` beside `out`.
+ * Returns the lines for the report.
  */
-export async function releaseGo(options: { repository: string; out: string; archives?: string }): Promise<void> {
+export async function releaseGo(options: { repository: string; out: string; archives?: string }): Promise<string[]> {
   const { repository, out, archives = join(out, '..', 'archives') } = options;
   const location = locationOf(repository);
   const major = Number.parseInt(manifest.version, 10);
@@ -88,4 +91,8 @@ export async function releaseGo(options: { repository: string; out: string; arch
   rmSync(out, { recursive: true, force: true });
   writeTree(out, [...moveInto('module', files), ...moveInto('proxy', proxyFiles(module, files))]);
   checkWithGo(module, join(out, 'proxy'));
+  return [
+    `Passed: go get and go build of ${module}@${version}, from proxy/.`,
+    `Not checked: that ${downloadsOf(location)}/ serves archives/, which the install command downloads.`,
+  ];
 }

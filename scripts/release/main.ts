@@ -102,7 +102,7 @@ async function release(options: ReleaseOptions, scratch: string): Promise<void> 
     npm: releaseNpm,
     python: releasePython,
     maven: releaseMaven,
-    go: async (folders) => (await releaseGo(folders)) ?? [],
+    go: releaseGo,
     archives: (folders) => {
       buildArchives(folders);
       const names = readdirSync(folders.out).filter((name) => name !== 'SHA256SUMS');
