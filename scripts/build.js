@@ -43,22 +43,6 @@ function isStale() {
   return Math.max(...sources.map((source) => newestMtimeMs(join(root, source)))) > newestMtimeMs(stamp);
 }
 
-/** Returns the name, version and licence text of each third-party package in the bundle. */
-function licensesOf(moduleIds) {
-  const packages = new Set(
-    moduleIds.flatMap((id) => /^.*node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(id)?.[0] ?? []),
-  );
-  return [...packages]
-    .sort()
-    .map((directory) => {
-      const { name, version, license } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
-      const file = readdirSync(directory).find((entry) => /^licen[sc]e/i.test(entry));
-      const text = file === undefined ? '' : readFileSync(join(directory, file), 'utf8').trim();
-      return `${name} ${version} (${license})\n\n${text}\n`;
-    })
-    .join('\n---\n\n');
-}
-
 /**
  * Creates V8's code cache and checks that the bundle starts. Without this, the first process to exit would write the
  * cache.
@@ -106,7 +90,8 @@ async function build() {
   );
   const entries = join(root, 'scripts/entries');
   for (const name of readdirSync(entries)) copyFileSync(join(entries, name), join(bundles, name));
-  writeFileSync(join(bundles, 'THIRD_PARTY_LICENSES'), licensesOf([...moduleIds, ...(await buildConsole())]));
+  const { bundledNotices } = await import('../dist/scripts/packaging/notices.js');
+  writeFileSync(join(bundles, 'THIRD_PARTY_LICENSES'), bundledNotices([...moduleIds, ...(await buildConsole())]));
   warmCodeCache(bundles);
   // The stamp gets the build's start time, so that a file edited during the build makes it stale.
   writeFileSync(stamp, '');

@@ -4,11 +4,10 @@ import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { manifest, root } from './checkout.ts';
 import { moveInto, readTree, writeTree } from './file-tree.ts';
-import { thirdPartyLicenses } from './licenses.ts';
+import { LICENSES_FILE, thirdPartyLicenses } from './licenses.ts';
 import { fetchPackages, type PinnedPackage } from './npm-packages.ts';
 
 interface LockedPackage extends Omit<PinnedPackage, 'name'> {
-  readonly license: string;
   readonly dev?: boolean;
   readonly optionalDependencies?: Readonly<Record<string, string>>;
   readonly os?: readonly string[];
@@ -20,8 +19,6 @@ const PROCESSORS = ['x64', 'arm64'];
 
 /** Types, source maps, documentation, and V8's code caches, which are valid only for one binary of Node.js. */
 export const UNUSED_FILE = /\.([cm]?ts|map|cache)$|(^|\/)(readme|changelog)\.md$/i;
-
-const LICENSES_FILE = 'THIRD_PARTY_LICENSES';
 
 function productionPackages(): (LockedPackage & { name: string; path: string })[] {
   const lock = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8'));

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { checkNoticesComplete } from '../../../scripts/packaging/licenses.ts';
 import { builtPackages } from '../../support/packages.ts';
 import { run, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 
@@ -40,7 +41,25 @@ test('it has the licences of packages without a licence file, and of the code in
   for (const name of ['commander', 'pako', '@bufbuild/protobuf', 'liblz4', 'libzstd', 'lz4_flex', 'napi']) {
     expect(text).toMatch(new RegExp(`^${name}[ :,]`, 'm'));
   }
-  expect(text).toMatch(/^liblz4: Copyright .*\n\nRedistribution and use in source and binary forms/m);
+  expect(text).toMatch(/^liblz4 .*\n\nLZ4 Library\nCopyright .*Yann Collet/m);
+  expect(text).toMatch(/^zstd \S+ \(MIT\)\n\nThe MIT License/m);
+  expect(text).toMatch(/^zstd-safe \S+ \(MIT OR Apache-2.0\)/m);
+  expect(text).toContain('Jean-loup Gailly and Mark Adler');
+  expect(text.split(/\n---\n\n(?=\S)/).filter((notice) => !/warrant/i.test(notice))).toEqual([]);
+  expect(() => checkNoticesComplete(runtime)).not.toThrow();
+});
+
+test('without Rust, it is built with a warning and cannot be released', async () => {
+  const { path } = temporaryFolder('runtime');
+  const env = { ...process.env, PATH: '' };
+  const result = await run(process.execPath, ['scripts/package.js', 'runtime', '--out', path], { env });
+  expect(result).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('do not distribute it') });
+  expect(() => checkNoticesComplete(path)).toThrow('rustup');
+});
+
+test('it has no page with a relative link, because it does not include the manual', () => {
+  const pages = files.filter((path) => path.endsWith('.md'));
+  expect(pages.filter((path) => /\]\((?!\w+:)/.test(readFileSync(join(runtime, path), 'utf8')))).toEqual([]);
 });
 
 test('--out does not replace a folder with other files', async () => {
