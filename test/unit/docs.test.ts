@@ -25,14 +25,20 @@ const pages = [
 ];
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
-/** The anchors that GitHub generates for a page's headings. */
+const proseOf = (path: string): string => read(path).replace(/^ *```.*?^ *```/gms, '');
+
+/** The anchors that GitHub generates for a page's headings. It numbers those that repeat. */
 function anchorsOf(path: string): string[] {
-  return [...read(path).matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
+  const anchors = [...proseOf(path).matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
     title!
       .toLowerCase()
-      .replace(/[^\w -]/g, '')
+      .replace(/\]\(.*?\)|[^\w -]/g, '')
       .replaceAll(' ', '-'),
   );
+  return anchors.map((anchor, index) => {
+    const earlier = anchors.slice(0, index).filter((other) => other === anchor).length;
+    return earlier === 0 ? anchor : `${anchor}-${earlier}`;
+  });
 }
 
 function isDead(target: string, anchor: string | undefined): boolean {
@@ -41,7 +47,7 @@ function isDead(target: string, anchor: string | undefined): boolean {
 
 function filesIn(folder: string): string[] {
   return readdirSync(join(root, folder), { withFileTypes: true })
-    .filter(({ name }) => !/^(\..*|node_modules|target|build|dist|venv)$/.test(name))
+    .filter(({ name }) => !/^(\..*|node_modules|target|build|dist|venv|__pycache__|_runtime)$/.test(name))
     .flatMap((entry) => (entry.isDirectory() ? filesIn(`${folder}/${entry.name}`) : `${folder}/${entry.name}`));
 }
 
@@ -50,11 +56,7 @@ const otherPages = ['examples', 'packages', 'test/golden', 'test/unit']
   .filter((path) => path.endsWith('.md'));
 
 test.each([...pages, ...otherPages])('every relative link in %s has a target', (path) => {
-  const broken = [
-    ...read(path)
-      .replace(/^```.*?^```/gms, '')
-      .matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g),
-  ].filter(([, file, anchor]) => {
+  const broken = [...proseOf(path).matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g)].filter(([, file, anchor]) => {
     const target = file === '' ? path : join(dirname(path), file!);
     return isDead(target, anchor);
   });
@@ -62,9 +64,9 @@ test.each([...pages, ...otherPages])('every relative link in %s has a target', (
 });
 
 test('every page and anchor that a message or a comment names exists', () => {
-  const sources = ['src', 'scripts', 'packages', 'examples', 'image']
+  const sources = ['src', 'scripts', 'packages', 'examples', 'image', 'bench']
     .flatMap(filesIn)
-    .filter((path) => /\.(tsx?|c?js|html|py|java|go|sh|md)$/.test(path));
+    .concat(pages, 'ottla.schema.json');
   const mentions = sources.flatMap((path) =>
     [...read(path).matchAll(/\b(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g)].map(([, file, anchor]) => ({
       path,
@@ -74,6 +76,17 @@ test('every page and anchor that a message or a comment names exists', () => {
   );
   expect(mentions).not.toEqual([]);
   expect(mentions.filter(({ file, anchor }) => isDead(file!, anchor))).toEqual([]);
+});
+
+// Only the npm package includes the manual.
+test('a message or a README of another package says where the page that it names is', () => {
+  const outsideComments = /^(?![ \t]*(\/\/|\/?\*|#|"{3})).*(?<!\/)docs\/[\w/-]+\.md.*/gm;
+  const lines = ['src', 'packages', 'image']
+    .flatMap(filesIn)
+    .filter((path) => !/\/tests?\/|_test\.go$/.test(path))
+    .flatMap((path) => read(path).match(outsideComments) ?? []);
+  expect(lines).not.toEqual([]);
+  expect(lines.filter((line) => !line.includes("in Ottla's repository"))).toEqual([]);
 });
 
 // Test files are left out, because the README test runs this file in a copy of the repository without them.

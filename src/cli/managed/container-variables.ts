@@ -35,7 +35,7 @@ export function withContainerVariables(options: Options, logger: Logger): Option
   if (options.emulate === undefined) dropObsolete(given, findings, null);
   for (const variable of needingContainer(environment, given)) {
     findings.problem(
-      `${variable} needs a real container. Remove it, or use Ottla's image: docs/start/containers.md.`,
+      `${variable} needs a real container. Remove it, or use Ottla's image. See docs/start/containers.md in Ottla's repository.`,
       [],
     );
   }

@@ -16,7 +16,8 @@ final class ContainerOnly {
 
   static UnsupportedOperationException refusal(String subject) {
     return new UnsupportedOperationException(subject + " needs a real container, but OttlaContainer runs the broker as a "
-        + "child process. Remove the call, or run Ottla's image in a KafkaContainer: docs/start/containers.md.");
+        + "child process. Remove the call, or run Ottla's image in a KafkaContainer. "
+        + "See docs/start/containers.md in Ottla's repository.");
   }
 
   void refuseChanges(GenericContainer<?> container) {
