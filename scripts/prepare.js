@@ -1,7 +1,18 @@
-// The `prepare` and `prepack` script. It builds dist/ when the package is packed, installed from a git URL, or set up
+// The script of npm's lifecycle events. It builds dist/ when the package is packed, installed from a git URL, or set up
 // in a checkout. Plain JavaScript without dependencies: it runs before anything has been installed or compiled.
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, unlinkSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  unlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -60,4 +71,20 @@ function prepare() {
   if (installed !== null) copyRuntimeDependencies(installed);
 }
 
-prepare();
+/**
+ * Keeps the manifest's modification time, so that the build does not become stale.
+ * @param {{ from: string, to: string }} names
+ */
+function renameScript({ from, to }) {
+  const path = join(root, 'package.json');
+  const { atime, mtime } = statSync(path);
+  writeFileSync(path, readFileSync(path, 'utf8').replace(`"${from}":`, `"${to}":`));
+  utimesSync(path, atime, mtime);
+}
+
+// npm 11 warns when it installs a tarball that has a `prepare` script, but a global install from a git URL runs no other.
+// The script is therefore packed as `postprepare`. If packing fails, `npm ci` still runs it, and that restores its name.
+const event = env.npm_lifecycle_event;
+if (event === 'postpack' || event === 'postprepare') renameScript({ from: 'postprepare', to: 'prepare' });
+if (event !== 'postpack') prepare();
+if (event === 'prepack') renameScript({ from: 'prepare', to: 'postprepare' });

@@ -29,6 +29,7 @@ const program = `import { Broker, type BrokerOptions, type Cluster } from 'ottla
     return error instanceof OttlaError ? error.code : null;
   }`;
 let folder: string;
+let paths: string[];
 
 beforeAll(() => {
   // Not inside the repository, whose own dependencies would be found.
@@ -37,7 +38,8 @@ beforeAll(() => {
   const [packed] = JSON.parse(execFileSync('npm', args, { cwd: repositoryPath, encoding: 'utf8' })) as [
     { readonly files: readonly { readonly path: string }[] },
   ];
-  for (const { path } of packed.files) {
+  paths = packed.files.map(({ path }) => path);
+  for (const path of paths) {
     cpSync(join(repositoryPath, path), join(folder, 'node_modules', 'ottla', path));
   }
   for (const name of ['module.mts', 'commonjs.cts']) writeFileSync(join(folder, name), program);
@@ -68,6 +70,10 @@ test('every relative link in its pages leads to a file of the package', () => {
   );
   expect(links.length).toBeGreaterThan(30);
   expect([...new Set(links)].filter((path) => !existsSync(join(root, path)))).toEqual([]);
+});
+
+test('it has no code caches, which would be valid for only one release of Node.js', () => {
+  expect(paths.filter((path) => path.includes('.cache'))).toEqual([]);
 });
 
 function runAs(version: string, args: string[]) {

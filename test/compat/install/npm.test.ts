@@ -1,11 +1,12 @@
 // Installs Ottla with npm outside the checkout, as a user would, and runs what was installed. The checkout is only read.
-import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   freePort,
   repositoryPath,
+  run,
   runOrThrow,
   startProcess,
   temporaryFolder,
@@ -38,10 +39,6 @@ const program = `
   await broker.stop();`;
 
 beforeAll(async () => {
-  // The tarball has the build that the other tests run.
-  const packed = await runOrThrow('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', folder.path]);
-  sources.tarball = join(folder.path, JSON.parse(packed)[0].filename);
-
   // The repository has the files of the working tree, committed or not, and nothing that was built.
   const cwd = join(folder.path, 'repository');
   const files = await runOrThrow('git', ['ls-files', '-z', '-co', '--exclude-standard']);
@@ -54,8 +51,20 @@ beforeAll(async () => {
     await runOrThrow('git', args, { cwd, env });
   }
   sources['git URL'] = `git+${pathToFileURL(cwd)}`;
-});
+
+  // The tarball has the build that the other tests run. It is packed in the copy, because packing edits package.json.
+  const filter = (path) => !path.includes('.cache', repositoryPath.length);
+  cpSync(join(repositoryPath, 'dist/bundle'), join(cwd, 'dist/bundle'), { recursive: true, filter });
+  writeFileSync(join(cwd, 'dist/.built'), '');
+  symlinkSync(join(repositoryPath, 'node_modules'), join(cwd, 'node_modules'), 'junction');
+  const packed = await runOrThrow('npm', ['pack', '--silent', '--pack-destination', folder.path], { cwd, env });
+  sources.tarball = join(folder.path, packed.trim());
+}, 300_000);
 afterAll(() => folder.remove());
+
+test('packing a tarball leaves the checkout unchanged', async () => {
+  expect(await runOrThrow('git', ['diff'], { cwd: join(folder.path, 'repository'), env })).toBe('');
+});
 
 test.concurrent.each([
   ['git URL', 'local'],
@@ -72,7 +81,10 @@ test.concurrent.each([
     if (scope === 'local') writeFileSync(join(cwd, 'package.json'), '{}');
     const flags = ['--allow-git=all', ...(scope === 'global' ? ['--global', '--prefix', prefix] : [])];
     const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', ...flags, sources[source]];
-    await runOrThrow('npm', install, { cwd, env, timeoutMs: 540_000 });
+    const { exitCode, stderr } = await run('npm', [...install, '--loglevel=warn'], { cwd, env, timeoutMs: 540_000 });
+    expect(exitCode, stderr).toBe(0);
+    // Unknown settings come from the environment, or from a flag that an older npm lacks.
+    if (source === 'tarball') expect(stderr).not.toMatch(/npm warn (?!Unknown)/i);
 
     writeFileSync(join(cwd, 'program.mjs'), program);
     expect(await runOrThrow(process.execPath, ['program.mjs'], { cwd, env })).toMatch(/^127\.0\.0\.1:\d+\n$/);
