@@ -165,6 +165,8 @@ describe('a streams group', () => {
       { subtopologyId: '1', repartitionSourceTopics: [{ name: 'g-by-key', partitions: 1 }] },
     ]);
     await until(heartbeat, ({ activeTasks }) => (activeTasks as Body[] | null)?.length === 2);
+    // The coordinator can assign the repartition topic before Metadata lists it, which waits until its log is open.
+    await until(async () => (await kafka.topics()).some(({ name }) => name === 'g-by-key'));
     await kafka.waitFor({ group: 'g', members: 1 });
     const summary = { id: 'g', type: 'streams', protocolType: 'streams', state: 'Stable' };
     const topics = ['g-by-key', 'large', 'small'];
