@@ -14,6 +14,7 @@ import { join } from 'node:path';
 import { buildArchives } from '../packaging/archives.ts';
 import { manifest } from '../packaging/checkout.ts';
 import { writeTree } from '../packaging/file-tree.ts';
+import { checkNoticesComplete } from '../packaging/licenses.ts';
 import { buildNodeRuntime, NODE_VERSION, PLATFORMS } from '../packaging/node-runtime.ts';
 import { buildRuntime } from '../packaging/runtime.ts';
 import { checkSize, runTool } from './checks.ts';
@@ -45,6 +46,7 @@ function checkTools(): void {
     'Python 3.10 or later with venv': [PYTHON, '-c', 'import ensurepip, sys; assert sys.version_info >= (3, 10)'],
     'Maven and a JDK': ['mvn', '--version'],
     Go: ['go', 'version'],
+    'Rust from rustup': ['cargo', '--version'],
   };
   for (const [name, [command, ...args]] of Object.entries(tools)) {
     try {
@@ -97,6 +99,7 @@ async function release(options: ReleaseOptions, scratch: string): Promise<void> 
 
   const runtime = join(scratch, 'runtime');
   buildRuntime(runtime);
+  checkNoticesComplete(runtime);
   const inputs = { ...options, runtime, nodeRuntimes, scratch };
   const builders: Record<(typeof FOLDERS)[number], (release: typeof inputs) => string[] | Promise<string[]>> = {
     npm: releaseNpm,

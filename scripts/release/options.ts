@@ -9,7 +9,7 @@ import { defaultGroup, parseRepository } from './repository.ts';
 export const USAGE = `Usage: npm run release -- --repository URL [options]
 
 Builds and checks npm/, python/, maven/, go/ and archives/, and lists the checks in REPORT.txt. It uploads nothing.
-It needs Python with venv, a JDK, Maven and Go.
+It needs Python with venv, a JDK, Maven, Go, and Rust from rustup.
 
   --repository URL       The public address of the source, as https://HOST/OWNER/NAME
   --group GROUP          The Maven group (default: io.github.OWNER on GitHub, otherwise dev.ottla)
