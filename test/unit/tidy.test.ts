@@ -136,13 +136,15 @@ interface SourceFile {
   readonly imports: readonly Import[];
 }
 
+const sourcePathOf = (file: string): string => relative(source, file).replaceAll('\\', '/');
+
 const sources: SourceFile[] = filesBelow(source).map((file) => {
   const text = readFileSync(file, 'utf8');
-  return { path: relative(source, file), text, imports: importsOf(text) };
+  return { path: sourcePathOf(file), text, imports: importsOf(text) };
 });
 
 function target(from: SourceFile, specifier: string): string | null {
-  return specifier.startsWith('.') ? relative(source, resolve(source, dirname(from.path), specifier)) : null;
+  return specifier.startsWith('.') ? sourcePathOf(resolve(source, dirname(from.path), specifier)) : null;
 }
 
 function handlerNames(text: string): string[] {

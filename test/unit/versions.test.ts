@@ -35,6 +35,7 @@ test('the Maven projects, the examples and the docs name that version', () => {
     /\bottla(?:-|==| v)(\d+\.\d+\.\d+)/g,
     /dev\.ottla:ottla(?!-node)[\w-]*:(\d[\d.]*)/g,
     /<groupId>dev\.ottla<\/groupId>\s*<artifactId>ottla(?:-parent|-junit|-spring)?<\/artifactId>\s*<version>(\d[^<]*)/g,
+    /\/packages\/go[\w/]*@v(\d[\d.]*)/g,
     /<ottla\.version>(\d[^<]*)/g,
   );
   expect(mentions.map(({ path }) => path)).toEqual(expect.arrayContaining(['README.md', 'packages/java/pom.xml']));

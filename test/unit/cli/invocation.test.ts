@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { killCommand, setVariableCommands, shellWord, withRunnableCommands } from '../../../src/cli/invocation.ts';
 import { repositoryPath, temporaryFolder } from '../../support/processes.ts';
 
-test.each([
+test.skipIf(process.platform === 'win32').each([
   ['an archive', "'my archive/bin/ottla'", '/missing', /^'\.\/my archive\/bin\/ottla' /],
   ['an archive on the PATH', 'ottla', 'my archive/bin', /^ottla /],
   ['the bundle', `"$OTTLA_NODE" 'my archive/lib/ottla/dist/bundle/main.cjs'`, '/missing', /main\.cjs/],

@@ -134,7 +134,10 @@ describe('an option that npm took for itself', () => {
 test.each([
   ['/usr/local/bin/ottla', 'ottla'],
   ['/app/node_modules/.bin/ottla', 'npx ottla'],
-  ['/my projects/main.cjs', "node '/my projects/main.cjs'"],
+  [
+    '/my projects/main.cjs',
+    process.platform === 'win32' ? 'node "/my projects/main.cjs"' : "node '/my projects/main.cjs'",
+  ],
 ])('a CLI that runs as %s suggests commands that begin with %s', (script, command) => {
   expect(invocation(script, {})).toBe(command);
 });

@@ -94,7 +94,7 @@ describe('a static setting', () => {
     expect(message).toContain(cause);
   });
 
-  test('cannot name a pipe or a large file', () => {
+  test.skipIf(process.platform === 'win32')('cannot name a pipe or a large file', () => {
     execFileSync('mkfifo', [join(secrets, 'pipe')]);
     writeFileSync(join(secrets, 'large'), Buffer.alloc(1024 * 1024 + 1));
     expect(refusal(() => password(`\${dir:${secrets}:pipe}`))).toContain('not a regular file');

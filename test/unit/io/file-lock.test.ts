@@ -58,7 +58,7 @@ describe('a file lock', () => {
   });
 
   test('of a live process is respected', () => {
-    const child = spawn('sleep', ['30']);
+    const child = spawn(process.execPath, ['-e', 'setTimeout(() => {}, 30_000)']);
     try {
       const startTime = null;
       writeFileSync(path, JSON.stringify({ pid: child.pid, startTime, nonce: 0 }));
@@ -72,7 +72,7 @@ describe('a file lock', () => {
   const hasPs = spawnSync('ps').error === undefined;
 
   test.runIf(hasPs)('whose process id was reused is taken over, even without /proc', () => {
-    const child = spawn('sleep', ['30']);
+    const child = spawn(process.execPath, ['-e', 'setTimeout(() => {}, 30_000)']);
     try {
       writeFileSync(path, JSON.stringify({ pid: child.pid, startTime: null, nonce: 0 }));
       const yesterday = new Date(Date.now() - 86_400_000);
@@ -84,7 +84,7 @@ describe('a file lock', () => {
   });
 
   test('of a dead process is taken over', () => {
-    const { pid } = spawnSync('true');
+    const { pid } = spawnSync(process.execPath, ['--version']);
     writeFileSync(path, JSON.stringify({ pid, startTime: 'long ago', nonce: 0 }));
     take().release();
   });
@@ -106,7 +106,7 @@ describe('a file lock', () => {
   });
 
   test('of a dead process is taken over on a full disk, too', () => {
-    const { pid } = spawnSync('true');
+    const { pid } = spawnSync(process.execPath, ['--version']);
     writeFileSync(path, JSON.stringify({ pid, startTime: 'long ago'.repeat(20), nonce: 0 }));
     const lock = onFullDisk(take);
     expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ pid: process.pid });
@@ -117,7 +117,10 @@ describe('a file lock', () => {
 
   test('frees space for the restart when it is taken over on a full disk', () => {
     const first = take();
-    const left = readFileSync(path, 'utf8').replace(/^.*/, JSON.stringify({ pid: spawnSync('true').pid }));
+    const left = readFileSync(path, 'utf8').replace(
+      /^.*/,
+      JSON.stringify({ pid: spawnSync(process.execPath, ['--version']).pid }),
+    );
     first.release();
     writeFileSync(path, left);
     const lock = onFullDisk(take);
@@ -185,7 +188,10 @@ describe.runIf(process.platform === 'linux')('a lock that was written elsewhere'
     mkdirSync(join(folder, 'data'));
     writeFileSync(join(folder, 'other.sock'), '');
     path = join(folder, 'data', '.lock');
-    writeFileSync(path, JSON.stringify({ pid: spawnSync('true').pid, startTime: null, socket: '../other.sock' }));
+    writeFileSync(
+      path,
+      JSON.stringify({ pid: spawnSync(process.execPath, ['--version']).pid, startTime: null, socket: '../other.sock' }),
+    );
     take().release();
     expect(readdirSync(folder)).toEqual(['data', 'other.sock']);
   });

@@ -59,7 +59,8 @@ describe('a secured broker', () => {
     writeFileSync(join(dataDir, 'client.properties'), 'mine');
     await startAndStop({ dataDir, ...SECURED });
     for (const name of ['ottla-ca.key', 'ottla-broker.pem', 'ottla-client.properties']) {
-      expect(statSync(join(dataDir, name)).mode & 0o777, name).toBe(0o600);
+      const { mode } = statSync(join(dataDir, name));
+      if (process.platform !== 'win32') expect(mode & 0o777, name).toBe(0o600);
     }
     const client = parseProperties(readFileSync(join(dataDir, 'ottla-client.properties'), 'latin1'));
     expect(Object.fromEntries(parseJaas(client.get('sasl.jaas.config')!, '').options)).toEqual(alice);

@@ -39,7 +39,7 @@ test("a broker serves mutual TLS from keytool's stores, with passwords from a co
   expect((await admin.describeCluster().finally(() => admin.disconnect())).brokers).toHaveLength(1);
 });
 
-test('a store that is a pipe stops the start instead of blocking it', async () => {
+test.skipIf(process.platform === 'win32')('a store that is a pipe stops the start instead of blocking it', async () => {
   const pipe = join(folder.path, 'pipe');
   execFileSync('mkfifo', [pipe]);
   await expect(start({ 'ssl.keystore.location': pipe })).rejects.toThrow('It is not a regular file.');
