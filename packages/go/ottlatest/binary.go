@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-const installAdvice = `Run "` + installCommand + `" once in your project. OTTLA_BINARY and the Binary option override what it installs.`
+const installAdvice = `Run "` + installCommand + `" in your project to install Ottla for this platform. OTTLA_BINARY and the Binary option override that installation.`
 
 // findBinary returns the path of the ottla command. The argument is the value of the Binary option.
 func findBinary(name string) (string, error) {

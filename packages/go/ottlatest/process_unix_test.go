@@ -79,6 +79,7 @@ func TestKillingTheTestBinaryLeavesNoProcess(t *testing.T) {
 func TestAWrapperScriptOnThePath(t *testing.T) {
 	t.Setenv("PATH", filepath.Dir(wrapper(t))+string(os.PathListSeparator)+os.Getenv("PATH"))
 	t.Setenv("OTTLA_BINARY", "")
+	t.Setenv("OTTLA_CACHE_DIR", t.TempDir())
 	var log strings.Builder
 	broker := Start(t, Topic("orders", 1), LogLevel("info"), LogTo(&log)).Broker()
 	equal(t, must(broker.Topic(ctx, "orders")).Name, "orders")
