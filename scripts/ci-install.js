@@ -15,6 +15,7 @@ const tools = {
   'python3-venv': { check: ['python3', '-c', 'import venv, ensurepip'], packages: ['python3', 'python3-venv'] },
   go: { check: ['go', 'version'], packages: ['golang-go', 'ca-certificates'] },
   git: { check: ['git', '--version'], packages: ['git'] },
+  gnupg: { check: ['gpg-agent', '--version'], packages: ['gnupg'] },
   kcat: { check: ['kcat', '-V'], packages: ['kcat'] },
   openssl: { check: ['openssl', 'version'], packages: ['openssl'] },
   zsh: { check: ['zsh', '--version'], packages: ['zsh'] },

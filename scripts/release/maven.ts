@@ -90,6 +90,7 @@ async function findPublished(
     notes.push(`${fact}, so the bundle omits it.${isSame ? '' : warning}`);
     found.push(artifact);
   }
+  if (found.length === 0) notes.push(`${published} has no Node.js ${NODE_VERSION} in ${group}, so the bundle has it.`);
   return found;
 }
 
@@ -130,13 +131,14 @@ export async function writeBundle(artifacts: readonly Artifact[], release: Maven
   ];
 }
 
-/** Throws if the group or the key is unusable, so that nobody waits for a build that must fail. */
-export function checkMavenInputs({ group, signingKey }: Pick<MavenRelease, 'group' | 'signingKey'>): void {
+/** Throws if an input is unusable, so that nobody waits for a build that must fail. */
+export function checkMavenInputs({ group, signingKey, published }: MavenRelease): void {
   if (!/^[a-z][\w-]*(\.[\w-]+)+$/.test(group)) {
     throw new Error(
       `"${group}" is not a Maven group. Set --group to a reversed domain that you own, such as com.example.`,
     );
   }
+  if (published?.startsWith('file:')) throw new Error('--maven-published must be an https: or http: URL.');
   if (signingKey !== undefined) sign(Buffer.alloc(0), signingKey);
 }
 
