@@ -19,7 +19,7 @@ import { buildNodeRuntime, NODE_VERSION, PLATFORMS } from '../packaging/node-run
 import { buildRuntime } from '../packaging/runtime.ts';
 import { checkSize, runTool } from './checks.ts';
 import { releaseGo } from './go.ts';
-import { releaseMaven } from './maven.ts';
+import { checkMavenInputs, releaseMaven } from './maven.ts';
 import { releaseNpm } from './npm.ts';
 import { NODE_DOWNLOADS, officialNode, originOfSums } from './official-node.ts';
 import { parseOptions, type ReleaseOptions, USAGE } from './options.ts';
@@ -116,7 +116,8 @@ async function release(options: ReleaseOptions, scratch: string): Promise<void> 
   await step('All packages', () => [
     `Not checked: that you may publish "ottla" and the group ${group}, and that version ${manifest.version} is still free.`,
     `Not checked: that ${repository} serves the READMEs' links, which have GitHub's form and the tag v${manifest.version}.`,
-    'Not checked: that the packages run on each platform.',
+    `Not checked: that the manual's installation steps name these packages. CONTRIBUTING.md lists what to change.`,
+    'Not checked: that the packages run. "bash .ci/smoke FOLDER" tests them on this platform.',
   ]);
   writeReport(verdictOf(options));
   console.log(`\nThe files and ${REPORT} are in ${out}. Nothing was uploaded.\n${verdictOf(options)}`);
@@ -126,6 +127,7 @@ async function main(args: string[]): Promise<void> {
   if (args.includes('--help')) return console.log(USAGE);
   const options = parseOptions(args, process.env);
   checkReplaceable(options.out);
+  checkMavenInputs(options);
   checkTools();
   const scratch = mkdtempSync(join(tmpdir(), 'ottla-release-'));
   try {

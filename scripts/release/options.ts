@@ -21,7 +21,7 @@ It needs Python with venv, a JDK, Maven, Go, and Rust from rustup.
 
 For a rehearsal, which must not be published:
   --unverified-node      Takes Node.js from a third party's npm packages, without its makers' checksums
-  --platform NAME        Builds only ${PLATFORMS.join(', ')}; it can be repeated`;
+  --platform NAME        Builds only this platform, and can be repeated: ${PLATFORMS.join(', ')}`;
 
 export interface ReleaseOptions {
   readonly repository: string;
@@ -68,6 +68,11 @@ export function parseOptions(args: string[], env: NodeJS.ProcessEnv): ReleaseOpt
   if (flags.repository === undefined) throw new Error(`--repository is required.\n\n${USAGE}`);
   const repository = parseRepository(flags.repository);
 
+  const published = flags['maven-published'];
+  if (published !== undefined && !(URL.canParse(published) && /^https?:/.test(published))) {
+    throw new Error('--maven-published must be the https: or http: URL of a Maven repository.');
+  }
+
   const names = flags.platform ?? ['all'];
   const unknown = names.find((name) => name !== 'all' && !PLATFORMS.includes(name as Platform));
   if (unknown !== undefined) throw new Error(`--platform is "${unknown}". Use ${PLATFORMS.join(', ')} or all.`);
@@ -89,7 +94,7 @@ export function parseOptions(args: string[], env: NodeJS.ProcessEnv): ReleaseOpt
     repository,
     group: flags.group ?? defaultGroup(repository),
     signingKey: flags['signing-key'],
-    published: flags['maven-published'],
+    published,
     node: isUnverified ? 'unverified' : nodeSource(),
     platforms: PLATFORMS.filter((platform) => names.includes('all') || names.includes(platform)),
     out: flags.out === undefined ? join(root, 'dist', 'release') : resolve(cwd, flags.out),

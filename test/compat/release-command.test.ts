@@ -1,0 +1,87 @@
+// Runs `npm run release` for this platform, with Node.js from a mirror on loopback.
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { strFromU8, unzipSync } from 'fflate';
+import { afterAll, expect, test } from 'vitest';
+import { readTar } from '../../scripts/packaging/archive-formats.ts';
+import { manifest } from '../../scripts/packaging/checkout.ts';
+import { thisPlatform } from '../../scripts/packaging/node-runtime.ts';
+import { checkNpmPackage } from '../../scripts/release/npm.ts';
+import { mirroredNode, startNodeMirror } from '../support/node-mirror.ts';
+import { run, runOrThrow, temporaryFolder } from '../support/processes.ts';
+
+const repository = 'https://example.com/team/ottla';
+const { version } = manifest;
+const folder = temporaryFolder('release');
+const mirror = await startNodeMirror();
+afterAll(() => {
+  mirror.close();
+  return folder.remove();
+});
+
+function release(out: string, ...args: string[]) {
+  const shared = ['--repository', repository, '--platform', thisPlatform, '--node-mirror', mirror.url, '--out', out];
+  return run(process.execPath, ['scripts/release.js', ...shared, ...args], { timeoutMs: 900_000 });
+}
+
+test('it builds every package with the address, reports what it did not check, and changes no source', async () => {
+  const changes = () => runOrThrow('git', ['status', '--porcelain']);
+  const before = await changes();
+  const out = join(folder.path, 'my release');
+  const result = await release(out, '--group', 'com.example');
+  expect(result.exitCode, result.stderr).toBe(0);
+  expect(await changes()).toBe(before);
+
+  const read = (path: string) => readFileSync(join(out, path));
+  const untar = (path: string) =>
+    Object.fromEntries(readTar(gunzipSync(read(path))).map((file) => [file.path, file.content.toString()]));
+  const tarball = untar(`npm/ottla-${version}.tgz`);
+  expect(JSON.parse(tarball['package/package.json']).repository.url).toBe(`git+${repository}.git`);
+  expect(tarball['package/README.md']).toContain(`](${repository}/blob/v${version}/CHANGELOG.md)`);
+
+  const wheel = unzipSync(read(`python/ottla-${version}-py3-none-any.whl`));
+  const metadata = strFromU8(wheel[`ottla-${version}.dist-info/METADATA`]);
+  expect(metadata).toContain(`Project-URL: Source, ${repository}\n`);
+  expect(metadata).toContain('License-File: LICENSE');
+  expect(metadata).toContain(`](${repository}/blob/v${version}/docs/start/python.md)`);
+
+  const archive = `ottla-${version}-${thisPlatform}`;
+  expect(untar(`archives/${archive}.tar.gz`)[`${archive}/lib/node/node`]).toBe(mirroredNode(thisPlatform));
+  expect(read('go/module/go.mod').toString()).toContain('module example.com/team/ottla/packages/go');
+  expect(read(`maven/repository/com/example/ottla/${version}/ottla-${version}.pom`).toString()).toContain(repository);
+
+  const report = read('REPORT.txt').toString();
+  expect(report).toMatch(/^REHEARSAL.*platforms are missing.*not signed/m);
+  expect(report).toContain('Not checked: that these checksums');
+}, 900_000);
+
+test.each([
+  ['--group', 'my group', 'not a Maven group'],
+  ['--maven-published', 'central', '--maven-published must be'],
+  ['--node-mirror', `${mirror.url}/missing`, 'Cannot download'],
+])('a wrong %s stops it before it writes anything', async (flag, value, message) => {
+  const out = join(folder.path, 'refused');
+  expect(await release(out, flag, value)).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(message) });
+  expect(existsSync(out)).toBe(false);
+});
+
+test('it keeps a folder that is not a release', async () => {
+  const out = join(folder.path, 'projects');
+  mkdirSync(join(out, 'python'), { recursive: true });
+  expect(await release(out)).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('new or empty folder') });
+  expect(readdirSync(out)).toEqual(['python']);
+});
+
+test.each([
+  [{ private: true }, 'private package'],
+  [{ exports: { '.': { types: './index.d.ts' } } }, 'lacks ./index.d.ts'],
+  [{ version: 'one' }, 'Invalid version'],
+  [{ repository }, 'auto-corrected'],
+])('the check for npm refuses %j', (fields, message) => {
+  const path = join(folder.path, 'package');
+  mkdirSync(path, { recursive: true });
+  writeFileSync(join(path, 'LICENSE'), '');
+  writeFileSync(join(path, 'package.json'), JSON.stringify({ name: 'ottla', version, ...fields }));
+  expect(() => checkNpmPackage(path)).toThrow(message);
+});
