@@ -52,12 +52,14 @@ export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemand
     try {
       return load();
     } catch (cause) {
-      failure = new PackageLoadError(
-        `The package "${name}" cannot be loaded, so ${consequence}. If the installation has changed since the start, ` +
-          'restart the broker. Otherwise remove node_modules, run "npm install --include=optional" ' +
-          'on the machine or in the image that runs the broker, and restart it.',
-        { cause },
-      );
+      const dllError = missingDllError(cause);
+      const advice =
+        dllError === null
+          ? 'If the installation has changed since the start, restart the broker. Otherwise remove node_modules, run ' +
+            '"npm install --include=optional" on the machine or in the image that runs the broker, and restart it.'
+          : 'VCRUNTIME140.dll is missing. Install the Microsoft Visual C++ Redistributable, and restart the broker.';
+      const message = `The package "${name}" cannot be loaded, so ${consequence}. ${advice}`;
+      failure = new PackageLoadError(message, { cause: dllError ?? cause });
       failures.set(name, failure);
     }
   }
@@ -68,6 +70,17 @@ export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemand
     logger[hasFallback === true ? 'warn' : 'error'](failure.message, { package: name, reason });
   }
   throw failure;
+}
+
+/**
+ * Returns the error with which Windows refused an addon, if the system lacks the Visual C++ runtime. That error ends with
+ * the addon's path and does not name the DLL, and the packages wrap it in an error that blames npm.
+ */
+function missingDllError(error: unknown): Error | null {
+  if (process.platform !== 'win32' || !(error instanceof Error)) return null;
+  if (!error.message.endsWith('.node')) return missingDllError(error.cause);
+  const { existsSync } = process.getBuiltinModule('node:fs');
+  return existsSync(`${process.env['SystemRoot']}/System32/vcruntime140.dll`) ? null : error;
 }
 
 /** A package that only makes the broker faster. It is loaded on first use, and a failure is logged as a warning. */
