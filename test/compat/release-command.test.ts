@@ -1,5 +1,5 @@
 // Runs `npm run release` for this platform, with Node.js from a mirror on loopback.
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { strFromU8, unzipSync } from 'fflate';
@@ -8,8 +8,9 @@ import { readTar } from '../../scripts/packaging/archive-formats.ts';
 import { manifest } from '../../scripts/packaging/checkout.ts';
 import { thisPlatform } from '../../scripts/packaging/node-runtime.ts';
 import { checkNpmPackage } from '../../scripts/release/npm.ts';
+import { mavenWith } from '../support/maven.ts';
 import { mirroredNode, startNodeMirror } from '../support/node-mirror.ts';
-import { run, runOrThrow, temporaryFolder } from '../support/processes.ts';
+import { repositoryPath, run, runOrThrow, temporaryFolder } from '../support/processes.ts';
 
 const repository = 'https://example.com/team/ottla';
 const { version } = manifest;
@@ -23,6 +24,20 @@ afterAll(() => {
 function release(out: string, ...args: string[]) {
   const shared = ['--repository', repository, '--platform', thisPlatform, '--node-mirror', mirror.url, '--out', out];
   return run(process.execPath, ['scripts/release.js', ...shared, ...args], { timeoutMs: 900_000 });
+}
+
+async function expectExampleToPass(packages: { repository: string; group: string }) {
+  const example = join(repositoryPath, 'examples/junit-kafka-clients');
+  const project = join(folder.path, packages.group);
+  cpSync(join(example, 'src'), join(project, 'src'), { recursive: true });
+  const pom = readFileSync(join(example, 'pom.xml'), 'utf8');
+  writeFileSync(join(project, 'pom.xml'), pom.replace('dev.ottla', packages.group));
+  // Maven resolves the mirror's Node.js, but that is not a program.
+  const maven = mavenWith({ ...packages, env: { OTTLA_NODE: process.execPath } });
+  const printed = await maven(project, ['test', '-DargLine=-XX:TieredStopAtLevel=1']);
+  expect(printed).toContain('Tests run: 3, Failures: 0, Errors: 0, Skipped: 0');
+  const report = readFileSync(join(project, 'target/surefire-reports/TEST-example.billing.BillingTest.xml'), 'utf8');
+  expect(report).toContain(join(...packages.group.split('.'), `ottla-node-${thisPlatform}`));
 }
 
 test('it builds every package with the address, reports what it did not check, and changes no source', async () => {
@@ -50,6 +65,9 @@ test('it builds every package with the address, reports what it did not check, a
   expect(untar(`archives/${archive}.tar.gz`)[`${archive}/lib/node/node`]).toBe(mirroredNode(thisPlatform));
   expect(read('go/module/go.mod').toString()).toContain('module example.com/team/ottla/packages/go');
   expect(read(`maven/repository/com/example/ottla/${version}/ottla-${version}.pom`).toString()).toContain(repository);
+  const javadoc = unzipSync(read(`maven/repository/com/example/ottla/${version}/ottla-${version}-javadoc.jar`));
+  expect(Object.keys(javadoc)).toContain('dev/ottla/Ottla.html');
+  await expectExampleToPass({ repository: join(out, 'maven/repository'), group: 'com.example' });
 
   const report = read('REPORT.txt').toString();
   expect(report).toMatch(/^REHEARSAL.*platforms are missing.*not signed/m);
