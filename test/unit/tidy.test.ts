@@ -57,9 +57,9 @@ const restrictedModules: Record<string, readonly string[]> = {
   'node:tls': ['net/'],
   'node:dns': ['net/'],
   'node:dns/promises': ['net/'],
-  // The codecs read their own WebAssembly files, which are no part of a broker's disk.
+  // The codecs read their own WebAssembly files, which are no part of a broker's disk. Nor is the DLL that addons need.
   // The console only shows the import in a code example.
-  'node:fs': ['io/', 'cli/', 'wire/records/wasm-module.ts', 'toolkit/console/topics/snippets.ts'],
+  'node:fs': ['io/', 'cli/', 'base/packages.ts', 'wire/records/wasm-module.ts', 'toolkit/console/topics/snippets.ts'],
   'node:fs/promises': ['io/'],
   'node:http': [
     'node/monitoring/',
