@@ -114,7 +114,7 @@ jobs:
           node-version: 24
       - uses: actions/setup-python@v6
         with:
-          python-version: '3.12'
+          python-version: "3.12"
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
