@@ -155,6 +155,14 @@ class ScriptRun {
       answer = await connection.send({ ...step, body }, silenceMs);
     }
     this.#take(step, title, answer);
+    if (step.api === 'JoinGroup' && answer.kind === 'answer') {
+      // Both brokers respond before a new group's record is committed and visible. A stable OffsetFetch waits for that.
+      await this.#ask({
+        api: 'OffsetFetch',
+        version: 7,
+        body: { groupId: body['groupId'], topics: [], requireStable: true },
+      });
+    }
     // A script that sends requests directly to the controller decides for itself when to wait for the broker.
     if (answer.kind === 'answer' && step.listener !== 'controller') await this.#settle(step.api, body, answer.body);
   }
