@@ -160,7 +160,7 @@ function textOf(result: ToolResult): string {
 }
 
 /**
- * Removes what varies between runs: the order of printed Java hash sets, record timestamps, stack traces, and the length of a snapshot,
+ * Removes what varies between runs: the order of printed Java hash sets and maps, record timestamps, stack traces, and the length of a snapshot,
  * which has an extra record if a broker's heartbeat was late.
  */
 function withoutChance(text: string): string {
@@ -174,6 +174,7 @@ function withoutChance(text: string): string {
           .join(', ')}]`,
     )
     .replace(/(?<=Isr: )[\d,]+/g, (isr) => isr.split(',').sort().join(','))
+    .replace(/(SCRAM-SHA-512=iterations=\d+), (SCRAM-SHA-256=iterations=\d+)/g, '$2, $1')
     .replace(/^\s+at [\w.]+\S*\(.*\)\n/gm, '')
     .replace(/^(Option |Invalid ).*$/gm, sortedSets)
     .replace(/(?<=authorizedOperations=\[)[^\]]*/g, sortedSets)
