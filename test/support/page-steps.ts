@@ -3,8 +3,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
 export type Step =
-  /** One line of an `sh` block, with its continuation lines. */
-  | { readonly kind: 'command'; readonly text: string }
+  /** One line of an `sh` block, with its continuation lines, or a `$` line of a `console` block, with the output below it. */
+  | { readonly kind: 'command'; readonly text: string; readonly shown?: Shown }
   /** A `js` block without a file name, which must be a complete ES module. */
   | { readonly kind: 'program'; readonly text: string }
   /** A `properties`, `json` or `js` block, after a sentence that ends with "as `name`:". */
@@ -12,7 +12,14 @@ export type Step =
   /** The prose mentions Ctrl-C. */
   | { readonly kind: 'interrupt' };
 
+export interface Shown {
+  readonly output: string;
+  /** The line before the block has the word "vary", so numbers may differ, and a timeline may have more lines. */
+  readonly varies: boolean;
+}
+
 const FENCED_BLOCK = /^```(.*)\n([\s\S]*?)^```$/gm;
+const FILE_NAME = /\bas\s`([\w.-]+)`:\s*$/;
 /** An indented block, a fence of tildes, a fence in a list or a quote, an unclosed fence, or HTML. */
 const OTHER_CODE = /\n\n( {4}|\t).*|^[ >]*(```|~~~).*|<pre\b.*/m;
 
@@ -28,11 +35,16 @@ export function stepsOf(markdown: string): Step[] {
   };
   for (const block of markdown.matchAll(FENCED_BLOCK)) {
     const [whole, language, text = ''] = block;
-    const name = /\bas\s`([\w.-]+)`:\s*$/.exec(readProse(block.index))?.[1];
+    const prose = readProse(block.index);
+    const name = FILE_NAME.exec(prose)?.[1];
     position = block.index + whole.length;
     if (language === 'sh') {
       const commands = text.split(/(?<!\\)\n/).filter((line) => line.trim() !== '');
       steps.push(...commands.map((command) => ({ kind: 'command', text: command }) as const));
+    } else if (language === 'console' && text.startsWith('$ ')) {
+      const varies = /\bvary\b.*\s*$/.test(prose);
+      for (const [, command, output] of text.matchAll(/^\$ (.*)\n((?:(?!\$ ).*\n)*)/gm))
+        steps.push({ kind: 'command', text: command!, shown: { output: output!, varies } });
     } else if (language === 'js' && name === undefined) steps.push({ kind: 'program', text });
     else if (['properties', 'json', 'js'].includes(language!) && name !== undefined)
       steps.push({ kind: 'file', name, text });
@@ -40,6 +52,15 @@ export function stepsOf(markdown: string): Step[] {
   }
   readProse(markdown.length);
   return steps;
+}
+
+/** Whether a command printed what the page shows. `…` stands for any text, and the widths of columns do not count. */
+export function isShown(printed: string, { output, varies }: Shown): boolean {
+  const normalized = (text: string) => (varies ? text.replace(/\d+/g, '0') : text).replace(/\s+/g, ' ').trim();
+  const parts = normalized(varies ? output.replaceAll('\n', '…') : output)
+    .replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+    .split(/ ?…[ …]*/);
+  return new RegExp(`^${parts.join('.*')}$`).test(normalized(printed));
 }
 
 const DOCS = new URL('../../docs/', import.meta.url);
@@ -62,4 +83,17 @@ export function openingOf(markdown: string): Step[] {
     throw new Error('Begin the page with a task of up to 100 words, and an example.');
   const end = markdown.indexOf('\n## ', start);
   return stepsOf(end < 0 ? markdown : markdown.slice(0, end));
+}
+
+/**
+ * The steps of a page that shows output, or else only those of its opening. Fragments are left out, as are `sh` blocks that do not
+ * use `npx`, which stand for the reader's own setup.
+ */
+export function examplesOf(markdown: string): Step[] {
+  if (!/^\$ (npx|node) /m.test(markdown)) return openingOf(markdown);
+  const runnable = markdown.replace(FENCED_BLOCK, (whole, language, text, index) => {
+    if (language === 'sh') return text.includes('npx ') ? whole : '';
+    return ['console', 'js'].includes(language) || FILE_NAME.test(markdown.slice(0, index)) ? whole : '';
+  });
+  return stepsOf(runnable.replace(/(?<!Stop the (broker|cluster) with )Ctrl-C/g, ''));
 }

@@ -1,7 +1,7 @@
 // How a page becomes steps. test/compat/readme/ runs them.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { guidePages, openingOf, stepsOf } from '../support/page-steps.ts';
+import { examplesOf, guidePages, isShown, openingOf, stepsOf } from '../support/page-steps.ts';
 
 const block = (language: string, text: string) => `\n\n\`\`\`${language}\n${text}\n\`\`\`\n\n`;
 
@@ -20,6 +20,26 @@ test('a js block with a file name is saved instead of run', () => {
   expect(stepsOf(`Save this as \`a.test.js\`:${block('js', 'test();')}`)).toEqual([
     { kind: 'file', name: 'a.test.js', text: 'test();\n' },
   ]);
+});
+
+test('a page that shows output is followed to its end, without its fragments', () => {
+  const page = `Times vary:${block('console', '$ npx a\n1\n\n2')}## Later${block('ts', 'run();')}${block('sh', 'ottla b')}Ctrl-C ends it.${block('console', '$ npx c')}`;
+  expect(examplesOf(page)).toEqual([
+    { kind: 'command', text: 'npx a', shown: { output: '1\n\n2\n', varies: true } },
+    { kind: 'command', text: 'npx c', shown: { output: '', varies: false } },
+  ]);
+});
+
+test.each([
+  ['lost  (12)', false, true],
+  ['lost …', false, true],
+  ['lost (3)', true, true],
+  ['lost (3)', false, false],
+  ['kept (12)', true, false],
+  ['lost', false, false],
+  ['', false, false],
+])('comparing "lost (12)" with "%s" (numbers vary: %s) gives %s', (output, varies, expected) => {
+  expect(isShown('lost (12)\n', { output, varies })).toBe(expected);
 });
 
 test.each([
@@ -55,6 +75,7 @@ test.each([
 
 test.each([...guidePages()])('%s begins with a task and an example that can be run', (_, text) => {
   expect(openingOf(text)).not.toEqual([]);
+  expect(examplesOf(text)).not.toEqual([]);
 });
 
 test.each([...guidePages()])('every js block of %s is a whole program (mark a fragment as ts)', (_, text) => {

@@ -1,9 +1,10 @@
 // Runs the first example of every page in docs/guides and docs/testing against the build, each in a new project.
+// If a page shows output, its later examples run too, and must print that output.
 
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { guidePages, openingOf } from '../../support/page-steps.ts';
+import { examplesOf, guidePages } from '../../support/page-steps.ts';
 import { repositoryPath, run, temporaryFolder } from '../../support/processes.ts';
 import { Reader } from './reader.ts';
 
@@ -24,7 +25,6 @@ const RESULTS: Record<string, readonly [output: RegExp, command?: string]> = {
   'guides/security.md': [/^paid\npayments\t/m],
   'guides/share-and-streams-groups.md': [/\tearliest/, 'npx ottla configs --group workers'],
   'guides/troubleshooting.md': [/topic-created.*ordres/],
-  'testing/check.md': [/PASS/],
   'testing/check-libraries.md': [/\| FAIL \| 1 of 1/],
 };
 
@@ -42,7 +42,7 @@ function createProject(path: string): void {
   writeFileSync(join(path, 'npx'), npx, { mode: 0o755 });
 }
 
-test.each([...guidePages()])('the first example of %s', { timeout: 300_000 }, async (page, text) => {
+test.each([...guidePages()])('the examples of %s', { timeout: 600_000 }, async (page, text) => {
   const folder = temporaryFolder('opening');
   const { path } = folder;
   onTestFinished(async () => {
@@ -57,7 +57,7 @@ test.each([...guidePages()])('the first example of %s', { timeout: 300_000 }, as
   const env = { ...Object.fromEntries(inherited), PATH: [path, process.env['PATH']].join(delimiter) };
   const reader = new Reader({ directory: path, scratchPath: path, env });
 
-  const steps = openingOf(text);
+  const steps = examplesOf(text);
   const [output, command] = RESULTS[page] ?? [];
   await reader.follow(command === undefined ? steps : [...steps, { kind: 'command', text: command }]);
   if (output !== undefined) expect([...reader.outputs.values()].join('')).toMatch(output);

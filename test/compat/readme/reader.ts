@@ -3,11 +3,13 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { expect, vi } from 'vitest';
-import type { Step } from '../../support/page-steps.ts';
+import { isShown, type Shown, type Step } from '../../support/page-steps.ts';
 import {
   freePortRow,
   type RunningProcess,
+  run,
   runOrThrow,
   startProcess,
   waitUntilServing,
@@ -16,6 +18,7 @@ import { until } from '../../support/until.ts';
 
 const DEFAULT_PORT = 9092;
 const PORTS = /\b909[2-5]\b/g;
+const STARTS_OTTLA = /^(npm start\b|npx ottla --)/;
 /** A client command that ends its line, so that a flag can be appended. */
 const CLIENT_COMMAND = /^(echo [\w-]+ \| )?npx ottla [a-z]+( ([^;&|#']|'[^']*')*)?$/;
 /** A command that takes a free port by itself, or names a port that the reader replaces. */
@@ -43,7 +46,8 @@ export class Reader {
     this.#firstPort = await freePortRow(4);
     try {
       for (const step of steps) {
-        if (step.kind === 'command') await this.#command(step.text);
+        if (step.kind === 'command' && step.shown !== undefined) await this.#compare(step.text, step.shown);
+        else if (step.kind === 'command') await this.#command(step.text);
         else if (step.kind === 'program') await this.#program(step.text);
         else if (step.kind === 'file') writeFileSync(join(this.directory, step.name), this.#withFreePorts(step.text));
         else await this.#interrupt();
@@ -59,7 +63,7 @@ export class Reader {
 
   async #command(text: string): Promise<void> {
     let command = this.#withFreePorts(text);
-    if (/^(npm start\b|npx ottla --)/.test(command)) return this.#startOttla(command);
+    if (STARTS_OTTLA.test(command)) return this.#startOttla(command);
     if (/^kafka-server-start\.sh /.test(command)) return this.#startApacheKafka(command);
     const needsPort = !HAS_PORT.test(text);
     if (needsPort && CLIENT_COMMAND.test(command)) command += ` --port ${this.#firstPort}`;
@@ -71,6 +75,19 @@ export class Reader {
     const script = `set -o pipefail\n${command}\nstatus=$?\npwd > "$0"\nexit $status`;
     this.outputs.set(text, await this.#run('bash', ['-c', script, directoryFile]));
     this.directory = readFileSync(directoryFile, 'utf8').trim();
+  }
+
+  /** Runs the command on a terminal, because a pipe gets neither headings nor messages. It may fail, if the page shows that. */
+  async #compare(text: string, shown: Shown): Promise<void> {
+    if (STARTS_OTTLA.test(text)) throw new Error(`Cannot give a free port to "${text}": use an sh block.`);
+    const quietNpm = { npm_config_progress: 'false', npm_config_update_notifier: 'false' };
+    const env = { ...this.#env, ...quietNpm, OTTLA_BOOTSTRAP: `localhost:${this.#firstPort}` };
+    const options = { cwd: this.directory, env, timeoutMs: TIMEOUT_MS };
+    const { stdout } = await run('script', ['-qec', this.#withFreePorts(text), '/dev/null'], options);
+    // A line of progress is overwritten after a carriage return.
+    const printed = stripVTControlCharacters(stdout.replace(/\r+\n/g, '\n').replace(/.*\r/g, ''));
+    const output = this.#withFreePorts(shown.output);
+    if (!isShown(printed, { ...shown, output })) expect.soft(printed, text).toBe(output);
   }
 
   async #program(text: string): Promise<void> {
