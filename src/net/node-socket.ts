@@ -1,4 +1,5 @@
 /** An abstraction of an outgoing socket, so that a simulation can substitute its own network. */
+import { channel } from 'node:diagnostics_channel';
 import { connect, isIP, type Socket } from 'node:net';
 import { type ClientTls, tlsErrorText, verificationOptions } from './tls-context.ts';
 import { explainRefusal } from './tls-refusals.ts';
@@ -35,11 +36,15 @@ export interface SocketAddress {
 
 export type NodeSocketFactory = (address: SocketAddress, events: SocketEvents) => NodeSocket;
 
+/** `ottla run` must recognize the brokers' own connections, and Node.js 20 omits TLS sockets from `net.client.socket`. */
+export const TLS_SOCKET_CHANNEL = 'ottla.tls.socket';
+
 /** Opens a real TCP connection. */
 export const openNodeSocket: NodeSocketFactory = ({ host, port, tls }, events) => {
   const socket =
     tls === undefined ? connect({ host, port, noDelay: true, keepAlive: true }) : connectTls({ host, port }, tls);
   if (tls !== undefined) explainRefusal(socket, tls.context);
+  if (tls !== undefined) channel(TLS_SOCKET_CHANNEL).publish({ socket });
   let failure: Error | null = null;
   let over = false;
   socket.on(tls === undefined ? 'connect' : 'secureConnect', () => events.connected());

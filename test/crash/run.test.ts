@@ -33,6 +33,7 @@ test('npm test passes in a project that knows only a variable', async () => {
 
 test.each([
   ['--', 2, 'name the command'],
+  ['--data-dir x -- node', 2, 'is temporary'],
   ['--acl -- node', 2, '--acl needs --user'],
   ['--env A={prot} -- node', 1, 'unknown placeholder {prot}'],
   ['--chaos -- no-such-command', 127, 'command not found'],
@@ -40,7 +41,31 @@ test.each([
   expect(await project().ottla(flags)).toEqual({ exitCode, stdout: '', stderr: expect.stringContaining(text) });
 });
 
+test.each(['--', '--brokers 3 --tls --topic t:3 --'])('run %s warns only if no client connected', async (flags) => {
+  const { ottla } = project();
+  expect(await ottla(flags, node, '-e', 'process.exit(3)')).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringMatching(/no client connected.*Turborepo/s),
+  });
+  expect(await ottla(flags, node, ottlaMainPath(), 'topics')).toMatchObject({
+    exitCode: 0,
+    stderr: expect.not.stringContaining('no client connected'),
+  });
+});
+
 describe.skipIf(process.platform === 'win32')('with a POSIX shell', () => {
+  test.each(['run', 'check a b'])("Ctrl-C during %s ends a shell's loop, and leaves no file", async (command) => {
+    const { cwd, env } = project();
+    const script = `for i in 1 2; do node "$MAIN" ${command} --tls -- sh -c ': > started; exec sleep 600'; exit 9; done`;
+    const running = startProcess('bash', ['-c', script], { cwd, env, ownSession: true });
+    onTestFinished(() => running.stop());
+    await until(() => readdirSync(cwd).includes('started'));
+    process.kill(-running.child.pid!, 'SIGINT');
+    await running.exited;
+    expect(running.child.signalCode, running.output()).toBe('SIGINT');
+    expect(readdirSync(cwd)).toEqual(['started']);
+  });
+
   test('the streams, later flags and the exit code belong to the command', async () => {
     const { ottla } = project({ plain: '' });
     const script = 'sleep 600 & cat; test "$A $B" = "$KAFKA_BROKERS $SCHEMA_REGISTRY_URL" && echo " $0 $1"; exit 42';
@@ -105,7 +130,7 @@ env: { A: "{username}:{password}", B: file, PORT: "{port}" }`,
   });
   const { stdout, stderr } = await ottla('--env B=flag -- node -p', 'e = process.env, [e.A, e.B, e.PORT > 1].join()');
   expect(stdout, stderr).toBe('a:x,flag,true\n');
-  expect(stderr).toMatch(/^ottla: using .*ottla.yaml\n$/);
+  expect(stderr).toMatch(/^ottla: using .*ottla.yaml\n/);
   expect(readdirSync(cwd)).toEqual(['ottla.yaml']);
 });
 

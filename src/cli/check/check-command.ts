@@ -9,7 +9,7 @@ import { inSession } from '../../toolkit/control-api/session.ts';
 import { exitCodeOf } from '../client/exit-codes.ts';
 import type { CheckCommand } from '../command-line.ts';
 import { openOutput, STDERR, STDOUT } from '../descriptor-output.ts';
-import { exitCodeOfSignal } from '../run/foreground.ts';
+import { exitAfterSignal } from '../run/signal-exit.ts';
 import { startTemporaryBroker } from '../run/temporary-broker.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
 import { runExperiments } from './experiments.ts';
@@ -30,8 +30,7 @@ const PROBLEMS_MAX = 5;
 
 export async function runCheck(command: CheckCommand): Promise<never> {
   const print = (text: string) => openOutput(STDOUT).write(`${text}\n`);
-  // Unlike death by a signal, an exit removes the temporary files.
-  for (const signal of STOP_SIGNALS) process.on(signal, () => process.exit(exitCodeOfSignal(signal)));
+  for (const signal of STOP_SIGNALS) process.on(signal, exitAfterSignal);
   try {
     const broker = await startTemporaryBroker(command.start, command);
     const result = await inSession({ cluster: broker.managed.links(), caller: 'owner' }, (session) =>

@@ -5,20 +5,16 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
-import { constants } from 'node:os';
 import { systemClock, systemTimer } from '../../base/system.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
 import { IS_WINDOWS, ProcessTree } from './process-tree.ts';
+import { exitCodeOfSignal } from './signal-exit.ts';
 
 /** How long processes may take to shut down before they are killed. */
 const GRACE_MS = 10_000;
 /** If npm started this process, it forwards a Ctrl-C that the terminal has already delivered. */
 const DUPLICATE_WINDOW_MS = 500;
 const POLL_MS = 50;
-
-export function exitCodeOfSignal(signal: NodeJS.Signals): number {
-  return 128 + constants.signals[signal];
-}
 
 /** Resolves with the command's exit code when all its processes have ended. Rejects if it cannot be started. */
 export async function runInForeground(words: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {

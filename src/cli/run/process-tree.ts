@@ -102,7 +102,7 @@ function processesOfPs(): ProcessEntry[] {
   }));
 }
 
-function readOrEmpty(path: string): string {
+export function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'latin1');
   } catch {

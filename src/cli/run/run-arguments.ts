@@ -42,10 +42,19 @@ export function addBrokerOptions(command: Command, start: Command): void {
     'also set this variable, to the address or to a template such as {host}:{port}; repeatable',
     (text: string, texts: string[] = []) => [...texts, text],
   );
-  for (const option of start.options.filter(({ long }) => !ONLY_FOR_START.includes(long!))) {
+  for (const option of start.options) {
     // The defaults of these flags differ from those of `start`.
     const description = option.description.replace(/ \(default .*\)$|, one process each/, '');
-    command.addOption(Object.assign(Object.create(option), { description, hidden: option.long === '--ephemeral' }));
+    const isRefused = ONLY_FOR_START.includes(option.long!);
+    const hidden = isRefused || option.long === '--ephemeral';
+    command.addOption(Object.assign(Object.create(option), { description, hidden }));
+    if (!isRefused) continue;
+    const reason = `the broker of "ottla ${command.name()}" is temporary: it is in memory, and ends with the command`;
+    command.on(`option:${option.name()}`, () =>
+      command.error(
+        `error: ${option.long} needs "ottla start", because ${reason}. To load data, use --from or --seed.`,
+      ),
+    );
   }
 }
 

@@ -8,15 +8,26 @@ import type { RunCommand } from '../command-line.ts';
 import { openOutput, STDERR } from '../descriptor-output.ts';
 import { prepareForLoad } from '../process-tuning.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
-import { exitCodeOfSignal, runInForeground } from './foreground.ts';
+import { watchForClients } from './client-watch.ts';
+import { runInForeground } from './foreground.ts';
+import { exitAfterSignal, exitCodeOfSignal } from './signal-exit.ts';
 import { startTemporaryBroker } from './temporary-broker.ts';
 
 const PROBLEMS_MAX = 20;
+const UNUSED_WARNING = `warning: no client connected to this broker, so the command may have used another one, such as localhost:9092.
+  - If a tool drops KAFKA_* and OTTLA_* variables, pass them on: passThroughEnv in Turborepo, pass_env in tox.
+  - If a tool replaces them from a .env file, as env-cmd does, put "ottla run" after that tool.
+  - If the application reads another variable, add --env NAME. If its address is fixed, add --port.`;
 
 export async function runWithBroker(command: RunCommand): Promise<never> {
   let isRunning = false;
-  // Unlike death by a signal, an exit removes the temporary files.
-  for (const signal of STOP_SIGNALS) process.on(signal, () => isRunning || process.exit(exitCodeOfSignal(signal)));
+  let received: NodeJS.Signals | undefined;
+  for (const signal of STOP_SIGNALS)
+    process.on(signal, () => {
+      received = signal;
+      if (!isRunning) exitAfterSignal(signal);
+    });
+  const isUnused = watchForClients();
   const { managed, backend, environment } = await startTemporaryBroker(command.start, command).catch(
     (error: unknown) => {
       report(error instanceof OttlaError ? error.message : errorStack(error));
@@ -38,6 +49,8 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
   if (code !== 0) {
     await reportProblems(backend).catch((error) => report(`cannot read the broker's events: ${errorMessage(error)}`));
   }
+  if (isUnused()) report(UNUSED_WARNING);
+  if (received !== undefined && code === exitCodeOfSignal(received)) exitAfterSignal(received);
   process.exit(code);
 }
 

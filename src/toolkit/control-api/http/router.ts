@@ -16,7 +16,10 @@ const COMPARED_LENGTH_MAX = 120;
 export function matchRoute(method: string, path: string): RouteMatch {
   const match = findRoute({ root: API_ROOT, routes: allRoutes() }, { method, path });
   if (match !== null) return match;
-  const message = `There is no route ${method} ${quoted(path)}. Did you mean ${nearestRoute(method, path)}?`;
+  const hint = /\/(metrics|healthz|readyz)\/?$/.test(path)
+    ? 'Metrics and health checks have a port of their own. Start the broker with --metrics-port.'
+    : `Did you mean ${nearestRoute(method, path)}?`;
+  const message = `There is no route ${method} ${quoted(path)}. ${hint}`;
   throw new HttpError(404, 'OTTLA_NOT_FOUND', `${message} ${API_ROOT}/openapi.json lists all routes.`);
 }
 

@@ -51,6 +51,7 @@ describe('the input of an HTTP call', () => {
     ['POST /topics/orders/records', '[{"value":1}],[{"value":2}]', 400, 'not valid JSON'],
     ['POST /topics/orders/records', [{ value: 1 }, { valeu: 1 }], 400, 'Did you mean "value"?'],
     ['GET /topics/orders/records?atLeast=1&timeoutMs=0', undefined, 504, 'orders'],
+    ['GET /metrics', undefined, 404, '--metrics-port'],
     ['GET /topic/orders/record', undefined, 404, 'Did you mean GET /api/v1/topics/{topic}/records?'],
     ['POST /snapshot', undefined, 404, 'Did you mean POST /api/v1/snapshots?'],
     ['PUT /topics', undefined, 405, 'Use GET or POST.'],
