@@ -17,6 +17,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildConsole } from './build-console.js';
+import { areInstalled, installDependencies } from './dependencies.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const stamp = join(root, 'dist', '.built');
@@ -99,4 +100,13 @@ async function build() {
   return 0;
 }
 
-if (!process.argv.includes('--if-stale') || isStale()) process.exitCode = await build();
+const canRun = areInstalled('dependencies');
+const canBuild = canRun && areInstalled('devDependencies');
+const wantsBuild = !process.argv.includes('--if-stale') || isStale();
+// A built tree whose tools were pruned is a deployment, which may have no network. Copying or pruning it changes file times.
+if (process.argv.includes('--to-start') && canRun && !canBuild && newestMtimeMs(stamp) > 0) {
+  if (wantsBuild) console.error('Starting the existing build, although some files are newer. "npm ci" rebuilds it.');
+} else {
+  if (!canBuild) installDependencies();
+  if (wantsBuild) process.exitCode = await build();
+}

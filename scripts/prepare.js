@@ -15,14 +15,15 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { areInstalled } from './dependencies.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const { env } = process;
 const isGlobal = env.npm_config_global === 'true' || env.npm_config_location === 'global';
 
 /** Standard output is left to npm, whose caller may be reading JSON from it. */
-function run(command, args, options) {
-  const { status, error } = spawnSync(command, args, { cwd: root, stdio: ['ignore', 2, 2], ...options });
+function run(command, args) {
+  const { status, error } = spawnSync(command, args, { cwd: root, stdio: ['ignore', 2, 2] });
   if (error !== undefined) throw error;
   if (status !== 0) process.exit(status ?? 1);
 }
@@ -57,15 +58,12 @@ function prepare() {
     unlinkSync(installed);
     mkdirSync(installed);
   }
-  if (!['typescript', 'rolldown'].every((tool) => existsSync(join(root, 'node_modules', tool)))) {
-    if (!isGlobal && env.INIT_CWD === root && ['ci', 'install'].includes(env.npm_command)) {
-      console.error(
-        'Ottla was not built, because its development dependencies were omitted. Run "npm ci --include=dev".',
-      );
-      return;
-    }
-    const local = '--global=false --location=project --dry-run=false';
-    run(`npm ci ${local} --include=dev --include=optional --ignore-scripts --no-audit --no-fund`, [], { shell: true });
+  const isInstall = !isGlobal && env.INIT_CWD === root && ['ci', 'install'].includes(env.npm_command);
+  if (isInstall && !areInstalled('devDependencies')) {
+    console.error(
+      'Ottla was not built, because its development dependencies were omitted. Run "npm ci --include=dev".',
+    );
+    return;
   }
   run(process.execPath, [join(root, 'scripts', 'build.js'), '--if-stale']);
   if (installed !== null) copyRuntimeDependencies(installed);

@@ -1,16 +1,11 @@
 // @platformatic/kafka against a broker in the same process.
 
-import {
-  Admin,
-  Consumer,
-  type Message,
-  ProduceAcks,
-  Producer,
-  stringDeserializers,
-  stringSerializers,
-} from '@platformatic/kafka';
+import type { Message } from '@platformatic/kafka';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { platformatic } from '../support/clients/platformatic.ts';
 import { type EmbeddedBroker, fresh, startEmbedded } from '../support/clusters/embedded.ts';
+
+const { Admin, Consumer, ProduceAcks, Producer, stringDeserializers, stringSerializers } = platformatic;
 
 type Text = Message<string, string, string, string>;
 

@@ -1,4 +1,3 @@
-import { Consumer } from '@platformatic/kafka';
 import { Kafka, logLevel } from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -6,6 +5,7 @@ import type { FindCoordinatorResponse } from '../../../src/wire/schema/find-coor
 import type { JoinGroupResponse } from '../../../src/wire/schema/join-group.ts';
 import { ALLOW, askAt, GROUP, LITERAL, TOPIC } from '../../support/clients/acls.ts';
 import { browser, expectTexts, openConsole, rowsOf, screenshots } from '../../support/clients/browser.ts';
+import { platformatic } from '../../support/clients/platformatic.ts';
 import { startTestkit } from '../../support/clusters/front-ends.ts';
 import { suiteTitle } from '../../support/toolchain.ts';
 
@@ -45,7 +45,12 @@ async function classicMember(bootstrapServers: string, groupId: string, clientId
 
 async function modernMember(bootstrapServers: string, groupId: string): Promise<void> {
   const bootstrapBrokers = bootstrapServers.split(',');
-  const consumer = new Consumer({ bootstrapBrokers, groupId, clientId: 'shipper', groupProtocol: 'consumer' });
+  const consumer = new platformatic.Consumer({
+    bootstrapBrokers,
+    groupId,
+    clientId: 'shipper',
+    groupProtocol: 'consumer',
+  });
   onTestFinished(() => consumer.close(true));
   const stream = await consumer.consume({ topics: ['orders'], mode: 'earliest', autocommit: true, maxWaitTime: 100 });
   // This runs before the consumer closes. A stream that fetches from a closing consumer fails with an uncaught error.

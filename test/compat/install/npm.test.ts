@@ -97,3 +97,29 @@ test.concurrent.each([
     expect(await broker.exited, broker.output()).toBe(0);
   },
 );
+
+test('a fresh clone installs at npm start, starts without installing once pruned, and installs again at npm test', {
+  timeout: 900_000,
+}, async () => {
+  const cwd = join(folder.path, 'clone');
+  const options = { cwd, env: { ...env, npm_config_prefer_offline: 'true' }, timeoutMs: 300_000 };
+  await runOrThrow('git', ['clone', join(folder.path, 'repository'), cwd], { env });
+  const start = async () => {
+    const address = { host: '127.0.0.1', port: await freePort() };
+    const broker = startProcess('npm', ['start', '--', '--ephemeral', '--port', String(address.port)], options);
+    await waitUntilServing(broker, address, options.timeoutMs).finally(() => broker.stop());
+    return broker.output();
+  };
+  const first = await start();
+  expect(first).toContain('Installing the locked dependencies');
+  expect(first).not.toMatch(/npm warn (?!Unknown)/i);
+
+  await runOrThrow('npm', ['prune', '--omit=dev', '--no-audit'], options);
+  await start();
+  expect(existsSync(join(cwd, 'node_modules/typescript'))).toBe(false);
+
+  expect(await run('npm', ['test', '--', 'test/unit/log/transaction-index.test.ts'], options)).toMatchObject({
+    exitCode: 0,
+    stderr: expect.stringContaining('Installing the locked dependencies'),
+  });
+});

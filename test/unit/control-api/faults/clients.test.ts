@@ -32,7 +32,7 @@ async function kafkajsProducer({ idempotent = false, retries = 10 } = {}) {
 async function platformaticProducer({ idempotent = false, retries = 10 } = {}) {
   const options = { clientId: 'app', bootstrapBrokers: [kafka.bootstrapServers], retries, retryDelay: 5 };
   const producer = new Producer({ ...options, idempotent, serializers: stringSerializers });
-  onTestFinished(() => producer.close(true));
+  onTestFinished(() => producer.close());
   return (topic, value) => producer.send({ messages: [{ topic, value }] });
 }
 
