@@ -127,6 +127,10 @@ export async function startCluster(command: StartCommand): Promise<void> {
           return served === null ? address : { ...address, port: firstAddress(served).port };
         }),
       }),
+    onFailure(message) {
+      console.error(`ottla: ${message}`);
+      process.exit(1);
+    },
     timer: systemTimer,
     logger,
   });

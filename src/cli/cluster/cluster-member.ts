@@ -12,8 +12,10 @@ import { Ages } from '../../base/ages.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import { systemTimer } from '../../base/system.ts';
 import type { SecurityFlags } from '../../config/sources/security-flags.ts';
+import type { FileSystem } from '../../io/file-system.ts';
 import { providerAccess } from '../../io/regular-file.ts';
 import { LocalBroker } from '../../local/local-broker.ts';
+import { readMetaProperties } from '../../log/directory/directory-files.ts';
 import { LastingStates } from '../../node/lasting-states.ts';
 import { Node } from '../../node/node.ts';
 import { newMemoryFileSystem } from '../../node/node-storage.ts';
@@ -33,6 +35,7 @@ import { prepareForLoad } from '../process-tuning.ts';
 import { type ChaosCommand, type ChaosStarted, startOwnChaos } from '../startup-chaos.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
 import { type ChangeCommand, type ChangeReport, failureOf, type MemberPlacement } from './change-messages.ts';
+import type { QuorumCommand, QuorumReport } from './lost-quorum.ts';
 import { type CopyCommand, type CopyReport, copyOwnLogs } from './member-copy.ts';
 import { type KdcCommand, type KdcRequest, SupervisorKdc } from './member-kdc.ts';
 import { MemberRelay, type RelayMessage } from './member-relay.ts';
@@ -88,6 +91,7 @@ export type MemberCommand =
   | ChaosCommand
   | ChangeCommand
   | KdcCommand
+  | QuorumCommand
   | Extract<KeptState, { kind: 'snapshot' }>
   | RelayMessage
   | { readonly kind: 'admit'; readonly content: StartupContent }
@@ -100,6 +104,7 @@ export type MemberReport =
   | ChaosStarted
   | ChangeReport
   | KdcRequest
+  | QuorumReport
   | KeptState
   | RelayMessage
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
@@ -118,6 +123,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
   }
   const relay = new MemberRelay(report, () => broker?.latestTestkit ?? null);
   const control = new SupervisorControl(report, relay);
+  const memory = newMemoryFileSystem(systemPlatform);
   let broker: LocalBroker | null = null;
   let kdc: SupervisorKdc | null = null;
   let placement: MemberPlacement;
@@ -161,7 +167,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
         startup.snapshots ??= new Map();
         kdc = command.hasKdc ? new SupervisorKdc(report) : null;
         reportRefusals(kdc, () => broker?.node?.testkit);
-        broker = newBroker(command, control, kdc, () => placement);
+        broker = newBroker(command, control, kdc, memory, () => placement);
         if (command.staysDown) break;
         void broker.start().then(
           () => {
@@ -199,6 +205,14 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
           report({ kind: 'changed', id: command.id, state: broker!.state, failure }),
         );
         break;
+      case 'quorum':
+        report({
+          kind: 'quorum',
+          directoryId: readMetaProperties(memory, new Map(placement.flags).get('log.dirs')!)?.directoryId ?? null,
+          voters: broker!.latestTestkit?.quorum.voters.voters.map(({ directoryId }) => directoryId) ?? [],
+          isLeader: node !== null && node.testkit.quorum.leaderId === node.nodeId,
+        });
+        break;
       case 'relay':
         void relay.receive(command);
         break;
@@ -235,6 +249,7 @@ function newBroker(
   member: MemberStart,
   control: SupervisorControl,
   kdc: SupervisorKdc | null,
+  memory: FileSystem,
   placement: () => MemberPlacement,
 ): LocalBroker {
   const { nodeId, clusterSize, clusterId, overrides, ephemeral, pretty } = member;
@@ -242,7 +257,7 @@ function newBroker(
   const keptAcrossRestarts = {
     ages: new Ages(),
     lasting: new LastingStates(),
-    ...(ephemeral ? { fileSystem: newMemoryFileSystem(systemPlatform) } : {}),
+    ...(ephemeral ? { fileSystem: memory } : {}),
   };
   let hasStarted = false;
   return new LocalBroker({

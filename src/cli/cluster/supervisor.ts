@@ -2,7 +2,7 @@
  * The supervisor of `ottla --brokers N`, which runs each broker of the cluster in a child process.
  *
  * - Startup locks the directory, spawns all processes, waits until they accept requests, and creates the topics.
- * - A process that exits is restarted with exponential backoff.
+ * - A process that exits is restarted with exponential backoff, unless an ephemeral cluster has lost its quorum.
  * - A broker can be killed, paused or isolated on request. Its process then keeps running (member-changes.ts).
  * - Shutdown makes all brokers hand over their partitions, and then stops them. A second signal kills them.
  */
@@ -26,6 +26,7 @@ import { openOutput, STDERR, STDOUT } from '../descriptor-output.ts';
 import type { BrokerFacts } from '../running-brokers.ts';
 import type { MemberPlacement } from './change-messages.ts';
 import type { MemberCommand, MemberReport, MemberStart } from './cluster-member.ts';
+import { untilQuorumIsLost } from './lost-quorum.ts';
 import { MemberChanges } from './member-changes.ts';
 import { forwardRefusals, serveKdcRequest } from './member-kdc.ts';
 import { type KeptState, keepState } from './member-snapshots.ts';
@@ -56,6 +57,8 @@ export interface SupervisorOptions {
   readonly script: string;
   /** Called when a broker's process is spawned, becomes ready or exits, and when a broker is changed on request. */
   readonly onChange: (brokers: readonly BrokerFacts[]) => void;
+  /** Called after all brokers were killed because the cluster cannot serve again. */
+  readonly onFailure: (message: string) => void;
   readonly timer: Timer;
   readonly logger: Logger;
 }
@@ -85,6 +88,7 @@ export class Supervisor {
   readonly #changes: MemberChanges;
   #isRunning = false;
   #isStopping = false;
+  #quorumWatch: Promise<void> | null = null;
   #holdsClients: boolean;
   #wake: () => void = () => {};
   #startFailure: Error | null = null;
@@ -313,6 +317,7 @@ export class Supervisor {
       this.#startFailure ??= new ClusterError(`Broker ${member.nodeId} did not start: ${reason}`);
       return;
     }
+    if (this.#options.ephemeral) this.#quorumWatch ??= this.#watchQuorum();
     const delayMs = Math.min(BACKOFF_MAX_MS, BACKOFF_MS * 2 ** member.failures);
     member.failures++;
     logger.warn('a broker exited; restarting it', { node: member.nodeId, reason, delayMs });
@@ -320,6 +325,19 @@ export class Supervisor {
       member.restart = null;
       this.#spawn(member);
     });
+  }
+
+  async #watchQuorum(): Promise<void> {
+    const { directory, timer, onFailure } = this.#options;
+    const { controllers } = directory.layout;
+    await untilQuorumIsLost(() => controllers.flatMap(({ nodeId }) => this.processOf(nodeId) ?? []), timer);
+    if (this.#isStopping) return;
+    await this.kill();
+    onFailure(
+      "The cluster cannot recover, because the quorum's data is gone. With --ephemeral, a controller's data ends with " +
+        'its process, and no majority of the controllers is left. Start the cluster again. To test such a failure, ' +
+        'use --data-dir, or "ottla broker kill", which keeps the data.',
+    );
   }
 
   /** Forwards a broker's output. Lines are prefixed with the node ID, except JSON lines, which already contain it. */
