@@ -15,6 +15,7 @@
 import * as fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type FileLock, HELD_BY_THIS_PROCESS, type LockRefusal } from './file-system.ts';
+import { isLink } from './linked-file.ts';
 import { PADDING_BYTES, parseLockHolder, readLockFile, refusalOf, thisProcess } from './lock-holder.ts';
 import { listenAt, removeClosedSockets } from './lock-socket.ts';
 import { removeFile } from './remove-file.ts';
@@ -44,6 +45,8 @@ export function acquireFileLock(path: string): FileLock | LockRefusal {
   const name = join(directory, basename(path));
   const held = heldHere();
   if (held.has(name)) return HELD_BY_THIS_PROCESS;
+  // A broken link has no holder, but would keep the name taken.
+  if (isLink(name) && !fs.existsSync(name)) removeFile(name);
   // The process id alone is not unique: every container has a process 1.
   const draft = `${name}.${[process.pid, process.hrtime.bigint(), nonces++].map((n) => n.toString(36)).join('-')}`;
   // Start listening first, so that the lock file never names a socket that is not listening yet.
@@ -101,7 +104,7 @@ function writeDraft(draft: string, text: string, name: string): LockRefusal | nu
     return null;
   } catch (error) {
     const found = (error as NodeJS.ErrnoException).code === 'ENOSPC' ? readOrNull(name) : null;
-    if (found === null || found === '') throw error;
+    if (found === null || found === '' || isLink(name)) throw error;
     const refusal = refusalOf(name, found);
     if (refusal !== null) return refusal;
     if (!takeStale(name, found, draft)) return LOST_THE_RACE;

@@ -1,5 +1,6 @@
 /** Implements `FileSystem` with node:fs. Only entry points and the code that assembles a broker create an instance. */
 import * as fs from 'node:fs';
+import { dirname } from 'node:path';
 import { freeLater } from './deferred-free.ts';
 import { acquireFileLock } from './file-lock.ts';
 import type {
@@ -12,6 +13,7 @@ import type {
   OpenMode,
   VolumeSize,
 } from './file-system.ts';
+import { detachLink, isLink } from './linked-file.ts';
 import { removeFile } from './remove-file.ts';
 import { volumeSizeOf } from './volume-size.ts';
 
@@ -42,6 +44,7 @@ export class NodeFileSystem implements FileSystem {
   readonly protectsOpenFiles = process.platform === 'win32';
 
   open(path: string, mode: OpenMode): FileHandle {
+    if (mode === 'write' && detachLink(path)) this.syncDirectory(dirname(path));
     const flags = mode === 'read' ? fs.constants.O_RDONLY : fs.constants.O_RDWR | fs.constants.O_CREAT;
     return new NodeFileHandle(path, fs.openSync(path, flags, 0o644));
   }
@@ -66,6 +69,7 @@ export class NodeFileSystem implements FileSystem {
   }
 
   writeFile(path: string, data: Uint8Array | string): void {
+    if (isLink(path)) removeFile(path);
     fs.writeFileSync(path, data);
   }
 
