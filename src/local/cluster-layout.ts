@@ -15,6 +15,7 @@ import { isUuid, randomUuid, type Uuid } from '../base/uuid.ts';
 import { type Endpoint, formatEndpoint } from '../config/listeners.ts';
 import { atomicWriteFile } from '../io/atomic-write.ts';
 import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusalMessage } from '../io/file-system.ts';
+import { makeIgnoredDirectory } from '../io/make-directory.ts';
 import { META_PROPERTIES, readMetaProperties, readOwnFile } from '../log/directory/directory-files.ts';
 import { CorruptFileError } from '../log/storage-error.ts';
 import { CopyMarker } from '../node/copy-marker.ts';
@@ -356,7 +357,7 @@ function memberPathOf(path: string, nodeId: number): string {
 
 function lockDirectory(fileSystem: FileSystem, path: string): FileLock | LockRefusal {
   try {
-    fileSystem.makeDirectory(path);
+    makeIgnoredDirectory(fileSystem, path);
     return fileSystem.lock(`${path}/${LOCK_FILE}`);
   } catch (error) {
     const reason = errorMessage(error);

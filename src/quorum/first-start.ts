@@ -9,6 +9,7 @@
 import { dirname, resolve } from 'node:path';
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import { type FileLock, type FileSystem, isRefusal } from '../io/file-system.ts';
+import { GITIGNORE } from '../io/make-directory.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { removeEmptyDirectory } from '../io/remove-empty-directory.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
@@ -110,6 +111,7 @@ export class FirstStart {
       if (fileSystem.stat(path).isDirectory) removeLogFolder(fileSystem, path);
       else fileSystem.remove(path);
     }
+    if (this.#missing.has(directory)) fileSystem.remove(`${directory}/${GITIGNORE}`);
     this.#removeTemporaryLockFiles(directory, before);
   }
 

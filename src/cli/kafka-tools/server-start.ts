@@ -1,10 +1,12 @@
 /** `kafka-server-start`. Without `-daemon`, the broker runs in this process, so that signals reach it. */
 import { once } from 'node:events';
-import { accessSync, closeSync, constants, mkdirSync, mkdtempSync, openSync } from 'node:fs';
+import { accessSync, closeSync, constants, mkdtempSync, openSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
 import { printable } from '../../base/printable.ts';
+import { makeIgnoredDirectory } from '../../io/make-directory.ts';
+import { NodeFileSystem } from '../../io/node-file-system.ts';
 import type { Tool } from './tool.ts';
 import { ToolError } from './tool-error.ts';
 
@@ -36,7 +38,7 @@ export const kafkaServerStart: Tool = {
 async function startDetached(args: readonly string[]): Promise<{ pid: number; logPath: string }> {
   // Kafka's default is a folder of its installation, which a package manager owns in Ottla's case.
   const directory = process.env['LOG_DIR'] || mkdtempSync(join(tmpdir(), 'ottla-logs-'));
-  mkdirSync(directory, { recursive: true });
+  makeIgnoredDirectory(new NodeFileSystem(), directory);
   const logPath = join(directory, 'kafkaServer.out');
   const log = openSync(logPath, 'w');
   const { fork } = process.getBuiltinModule('node:child_process');
