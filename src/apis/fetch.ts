@@ -48,6 +48,7 @@ import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import type { RequestMonitor } from './pipeline/request-monitor.ts';
 import type { ClientHabits } from './shared/client-habits.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
+import type { FetchCap } from './shared/fetch-cap.ts';
 import type { MetadataView } from './shared/metadata-view.ts';
 
 export interface FetchServices {
@@ -60,8 +61,8 @@ export interface FetchServices {
   readonly timeBudget: SliceBudget;
   /** `fetch.max.bytes` */
   readonly fetchMaxBytes: () => number;
-  /** Returns how long a consumer's fetch may wait, after `ottla.fetch.max.wait.ms`. */
-  readonly consumerWaitMs: (request: Pick<FetchRequest, 'maxWaitMs' | 'minBytes'>) => number;
+  /** It is absent unless `ottla.fetch.max.wait.ms` is set. */
+  readonly fetchCap?: Pick<FetchCap, 'begin'> | undefined;
   /** The selector that `replica.selector.class` configures. If it is null, consumers always fetch from the leader. */
   readonly replicaSelector: ReplicaSelector | null;
   readonly quotas: Pick<ClientQuotas, 'chargeFetched' | 'refundFetched' | 'chargeTime' | 'fetchBytesMax'>;
@@ -127,7 +128,8 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
       replicaEpoch: version >= firstVersionWithReplicaState ? request.replicaState.replicaEpoch : -1,
       leaderOnly: replicaId >= 0 || (replicaId === consumerReplicaId && version < firstVersionWithRack),
       isolation: isolationOf(replicaId, request.isolationLevel),
-      maxWaitMs: replicaId === consumerReplicaId ? services.consumerWaitMs(request) : request.maxWaitMs,
+      maxWaitMs: request.maxWaitMs,
+      onWait: replicaId === consumerReplicaId ? services.fetchCap?.begin(request, context, interesting) : undefined,
       minBytes: Math.min(request.minBytes, maxBytes),
       maxBytes,
       partitions: interesting,

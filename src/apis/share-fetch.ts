@@ -26,7 +26,6 @@ import {
 import type { InputOf } from '../wire/codec.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type ShareFetchRequest, shareFetchRequest, shareFetchResponse } from '../wire/schema/share-fetch.ts';
-import type { FetchServices } from './fetch.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
@@ -41,7 +40,9 @@ import {
   type ShareServices,
 } from './shared/share-requests.ts';
 
-export interface ShareFetchServices extends ShareServices, Pick<FetchServices, 'consumerWaitMs'> {
+export interface ShareFetchServices extends ShareServices {
+  /** `ottla.fetch.max.wait.ms`, or infinity. A share fetch names its member, so it is never an ungrouped read. */
+  readonly fetchWaitCapMs: number;
   /** `fetch.max.bytes`, or less while many responses are unsent. */
   readonly fetchMaxBytes: () => number;
   readonly timeBudget: SliceBudget;
@@ -172,7 +173,7 @@ async function fetch(
     mode,
     maxRecords,
     batchSize,
-    maxWaitMs: services.consumerWaitMs(request),
+    maxWaitMs: request.minBytes <= 1 ? Math.min(request.maxWaitMs, services.fetchWaitCapMs) : request.maxWaitMs,
     minBytes,
     maxBytes,
   });

@@ -25,6 +25,7 @@ import { waitForNewTopics } from '../apis/produce/new-topic-wait.ts';
 import { ProduceVerification } from '../apis/produce/produce-verification.ts';
 import type { SchemaChecks } from '../apis/produce/schema-checks.ts';
 import { ClientHabits } from '../apis/shared/client-habits.ts';
+import { FetchCap } from '../apis/shared/fetch-cap.ts';
 import type { MetadataView } from '../apis/shared/metadata-view.ts';
 import type { QuorumReplica } from '../apis/shared/quorum-replica.ts';
 import type { AssertionError } from '../base/assert.ts';
@@ -38,6 +39,7 @@ import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Controller } from '../controller/controller.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
+import type { AssignedMember } from '../coordinator/group/member-assignments.ts';
 import { TRANSACTION_STATE_TOPIC } from '../coordinator/transaction/transaction-coordinator.ts';
 import type { LogDirectories } from '../log/directory/log-directories.ts';
 import { reachableRack } from '../metadata/broker-states.ts';
@@ -112,6 +114,7 @@ export interface ServingParts {
   readonly coordinators: BrokerCoordinators;
   readonly schemaChecks: SchemaChecks;
   readonly topicSettings: TopicSettings;
+  readonly assignedMembers: () => Promise<readonly AssignedMember[]>;
   readonly unlistedApi: (apiKey: number) => Api | undefined;
 }
 
@@ -208,9 +211,10 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
         brokerConfig.current.number('fetch.max.bytes'),
         options.responseSizeLimit(FETCH_RESPONSE_BYTES_MIN, FETCH_RESPONSE_BYTES_MAX),
       ),
-    // A consumer that asks for more than one byte relies on its wait for batching.
-    consumerWaitMs: ({ maxWaitMs, minBytes }) =>
-      minBytes <= 1 ? Math.min(maxWaitMs, config.fetchWaitCapMs) : maxWaitMs,
+    fetchWaitCapMs: config.fetchWaitCapMs,
+    fetchCap: Number.isFinite(config.fetchWaitCapMs)
+      ? new FetchCap({ capMs: config.fetchWaitCapMs, clock, timer, assignedMembers: parts.assignedMembers })
+      : undefined,
     onBatchRejected: (batch, client) => reportRejectedBatch(eventServices, batch, client),
     onOffsetOutOfRange: (fetch, client) => reportOffsetOutOfRange(eventServices, fetch, client),
     blockedReaders: new BlockedReaderWatch({ events, clock, partitions: parts.partitions }),

@@ -42,6 +42,7 @@ import { ReplicaMoves } from '../replication/replica-moves.ts';
 import type { DeadLetterWriter } from '../share-delivery/dead-letter/dead-letter-writer.ts';
 import { ShareDelivery } from '../share-delivery/share-delivery.ts';
 import { FastRejoin } from '../toolkit/control-api/clients/fast-rejoin.ts';
+import { assignedMembers } from '../toolkit/control-api/cluster/assigned-members.ts';
 import { LINK_API_KEY } from '../toolkit/control-api/link/peer-protocol.ts';
 import { schemaRejection } from '../toolkit/control-api/registry/batch-check.ts';
 import { KafkaError } from '../wire/errors.ts';
@@ -160,6 +161,7 @@ export class BrokerParts {
       fetchSessions,
       moves,
       unlistedApi,
+      assignedMembers: () => assignedMembers(this.testkit),
       ...this.#services,
     });
     // The first request creates the APIs, and so loads their part of the bundle.

@@ -63,6 +63,8 @@ export interface FetchRequest {
    * function is absent if consumers are never redirected.
    */
   readonly preferredReplica?: (partition: Partition, fetchOffset: Offset) => number | null;
+  /** Called if the fetch has to wait. `end` ends the wait early, and the returned timer is cancelled when it ends. */
+  readonly onWait?: ((end: () => void) => TimerHandle) | undefined;
 }
 
 /** The result for one partition. Results are in request order. */
@@ -416,6 +418,7 @@ class WaitingFetch implements FetchWaiter {
   readonly #request: FetchRequest;
   readonly #partitions: Partition[] = [];
   readonly #timeout: TimerHandle;
+  readonly #earlyEnd: TimerHandle | undefined;
   #readableBytes: number;
   #resolve!: (results: FetchResult[] | Promise<FetchResult[]>) => void;
   #done = false;
@@ -430,6 +433,7 @@ class WaitingFetch implements FetchWaiter {
     });
     services.waitBegan(this);
     this.#timeout = services.timer.schedule(request.maxWaitMs, () => this.#complete());
+    this.#earlyEnd = request.onWait?.(() => this.#complete());
     let moved = false;
     for (const result of read.results) {
       const partition = services.partitions.find(result.request.topic, result.request.partition);
@@ -472,6 +476,7 @@ class WaitingFetch implements FetchWaiter {
     if (this.#done) return;
     this.#done = true;
     this.#timeout.cancel();
+    this.#earlyEnd?.cancel();
     for (const partition of this.#partitions) partition.forgetFetchWaiter(this);
     this.#services.waitEnded(this);
     const read = new FetchRead(this.#services, this.#request, false);

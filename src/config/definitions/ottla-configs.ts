@@ -21,7 +21,7 @@ export const ottlaConfigs = {
   'ottla.fetch.max.wait.ms': key('INT', '0', 'LOW', 'read-only', {
     valid: '[0,...]',
     acts: true,
-    doc: 'The longest wait of an empty fetch of a consumer or share consumer whose fetch.min.bytes is at most 1, so that idle consumers close sooner. 0 means no cap.',
+    doc: 'The longest wait of an empty fetch of a group member whose fetch.min.bytes is at most 1, so that idle consumers close sooner. Readers outside a group, kafka-go, sarama and franz-go keep their whole wait. 0 means no cap.',
   }),
   'ottla.gc.tuning.enable': key('BOOLEAN', 'true', 'LOW', 'read-only', {
     acts: true,

@@ -10,6 +10,7 @@ import type { Random } from '../../base/random.ts';
 import { mapInSteps, runTimeSliced } from '../../base/steps.ts';
 import type { TimeBudget } from '../../base/time-budget.ts';
 import { randomUuid, type Uuid } from '../../base/uuid.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { CompressionType } from '../../wire/records/record-batch.ts';
 import type { CoordinatorCounters } from '../counters.ts';
@@ -62,6 +63,7 @@ import type { ExpiryCause } from './group-events.ts';
 import { type GroupRecord, groupRecordCodec, oldGroupRecordCodec } from './group-records.ts';
 import { GroupShard } from './group-shard.ts';
 import type { GroupShards } from './group-shards.ts';
+import type { AssignedMember } from './member-assignments.ts';
 import { heartbeatFailure } from './modern/heartbeat-errors.ts';
 
 export interface GroupCoordinatorOptions {
@@ -414,6 +416,17 @@ export class GroupCoordinatorService implements GroupCoordinator, GroupCoordinat
     );
     const error = await runTimeSliced(listing, this.#options.timeBudget);
     return error === 'NONE' ? members.flat() : toGroupError(error);
+  }
+
+  /** The list may be incomplete while a shard is loading. */
+  async listAssignedMembers(image: MetadataImage): Promise<AssignedMember[]> {
+    const members: AssignedMember[][] = [];
+    const listing = this.#runtime.readInSteps(
+      (shard, committed) => shard.groupIds(committed),
+      (shard, _committed, groupIds) => members.push(groupIds.flatMap((id) => shard.assignedMembers(id, image))),
+    );
+    await runTimeSliced(listing, this.#options.timeBudget);
+    return members.flat();
   }
 
   async deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {

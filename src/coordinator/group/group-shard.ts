@@ -7,6 +7,7 @@
 import { unreachable } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { SnapshotRegistry } from '../../base/timeline-map.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { CoordinatorShard, RecordOrigin } from '../shard.ts';
 import { noClassicGroup } from './classic/classic-group-operations.ts';
@@ -38,6 +39,7 @@ import { GroupLookup } from './group-lookup.ts';
 import { GroupMigration } from './group-migration.ts';
 import type { GroupRecord, OtherGroupRecord } from './group-records.ts';
 import { GroupStore } from './group-store.ts';
+import { type AssignedMember, assignedMember } from './member-assignments.ts';
 import { isRecordOf } from './modern/modern-records.ts';
 import { GroupOffsets } from './offsets/group-offsets.ts';
 import { resetGroup } from './offsets/group-reset.ts';
@@ -393,6 +395,13 @@ export class GroupShard implements CoordinatorShard<GroupCommand, GroupResponse,
     const pending = this.#groups.get(groupId)?.kind === 'classic' ? this.#classic.get(groupId)?.pendingJoinMembers : [];
     const members = this.members(groupId, committedOffset).filter(({ instanceId }) => instanceId === null);
     return [...members.map(({ memberId }) => memberId), ...(pending ?? [])];
+  }
+
+  /** Returns nothing for a share or streams group. */
+  assignedMembers(groupId: string, image: MetadataImage): AssignedMember[] {
+    const group = this.#groups.get(groupId);
+    const members = group?.kind === 'consumer' ? group.members() : this.#classic.get(groupId)?.members.values();
+    return [...(members ?? [])].map((member) => assignedMember(member, image));
   }
 
   lastSubscription(groupId: string, committedOffset: Offset): readonly string[] | null {

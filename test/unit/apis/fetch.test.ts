@@ -36,7 +36,6 @@ class Fixture {
       metadata,
       clock: this.hosted.time,
       timeBudget: this.timeBudget,
-      consumerWaitMs: ({ maxWaitMs }) => maxWaitMs,
       fetchMaxBytes: () => 57_671_680,
       replicaSelector: null,
       quotas,

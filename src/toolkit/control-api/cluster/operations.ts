@@ -7,6 +7,7 @@ import { noInput } from '../input-fields.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { Implementations } from '../operation.ts';
 import type { Session } from '../session.ts';
+import { listAssignedMembers } from './assigned-members.ts';
 import { describeCluster, listPartitions, readTraffic } from './cluster-status.ts';
 
 export const clusterOperations = {
@@ -15,7 +16,7 @@ export const clusterOperations = {
   faultChoices: { input: noInput, run: faultChoices },
 } satisfies Implementations;
 
-export const clusterNodeOperations: NodeOperations = [readTraffic];
+export const clusterNodeOperations: NodeOperations = [listAssignedMembers, readTraffic];
 
 async function faultChoices({ cluster }: Session): Promise<FaultChoices> {
   return {

@@ -1,39 +1,12 @@
-/** The cap on empty fetches, and the events that explain the waits that remain. */
+/** The events that explain why a consumer waits. */
 import { Kafka, logLevel } from 'kafkajs';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { ShareClient } from '../../../support/clients/share-client.ts';
+import { expect, onTestFinished, test } from 'vitest';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { until } from '../../../support/until.ts';
 import { CONFIG, clientOf, fetchFrom, transactionalProducer } from '../reset/clients.ts';
 
-const HOUR_MS = 3_600_000;
 const start = (config = {}) =>
   startTestkit('broker', { topics: [{ name: 'a' }, { name: 'b' }], config: { ...CONFIG, ...config } });
-
-describe('ottla.fetch.max.wait.ms', () => {
-  const CAP = { 'ottla.fetch.max.wait.ms': 10 };
-
-  test('ends the empty fetch of a consumer and of a share consumer', async () => {
-    const client = await clientOf((await start(CAP)).bootstrapServers);
-    expect(await fetchFrom(client, 'a', 0, { maxWaitMs: HOUR_MS })).toMatchObject({ error: 'NONE', firstOffset: null });
-    const share = await ShareClient.open(client, { groupId: 'g', memberId: 'm', topic: 'a' });
-    await share.join();
-    for (let i = 0; i < 2; i++) {
-      expect(await share.fetch({ fields: { maxWaitMs: HOUR_MS } })).toMatchObject({ error: 'NONE', acquired: [] });
-    }
-  });
-
-  test.each([
-    ['by default', {}, {}],
-    ['for batching', CAP, { minBytes: 2 }],
-    ['for a reader that is not a consumer', CAP, { replicaId: -2 }],
-  ])('keeps the whole wait %s', async (_name, config, fields) => {
-    const client = await clientOf((await start(config)).bootstrapServers);
-    const startMs = performance.now();
-    await fetchFrom(client, 'a', 0, { maxWaitMs: 300, ...fields });
-    expect(performance.now() - startMs).toBeGreaterThan(280);
-  });
-});
 
 test('added partitions are reported only for the group that has not assigned them', async () => {
   const kafka = await start({ 'ottla.fetch.max.wait.ms': 100 });
