@@ -6,6 +6,7 @@
  * A topic receives its seed only if it has never had a record, so a restart does not load the seed again.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '../../../base/logger.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { pollUntil } from '../../client/admin/polling.ts';
@@ -13,6 +14,7 @@ import { leadersProblem } from '../../client/admin/topic-readiness.ts';
 import { createTopic, deleteTopic, describeTopic } from '../../client/admin/topics.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { Producer, type TopicRecords } from '../../client/records/producer.ts';
+import { readTopic } from '../../client/records/read-topic.ts';
 import { settingsOf } from '../../client/records/target-topics.ts';
 import { carriedId } from '../../client/schemas/schema-ids.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -46,6 +48,7 @@ export async function loadSeeds(session: ClientSession, { seeds, journal, logger
     const { name, id, partitions, replicas, configs } = await readyTopic(session, seed.topic);
     if (partitions.some(({ endOffset }) => endOffset !== 0)) {
       logger.info('not loading the seed, because the topic has already been written to', { topic: name });
+      await warnOfLostSeed(session, seed, partitions, logger);
     } else if (seed.records.length === 0) {
       logger.warn('the seed has no records', { topic: name });
     } else {
@@ -88,11 +91,8 @@ function warnOfSchemaIds(seed: Seed, logger: Logger): void {
 async function warnOfExpiredRecords(session: ClientSession, seed: Seed, logger: Logger): Promise<void> {
   const { topic, records } = seed;
   if (records.every(({ timestamp }) => timestamp === undefined)) return;
-  const keys = ['retention.ms', 'cleanup.policy', 'message.timestamp.type'];
-  const settings = (await settingsOf(session, 'topic', [topic], keys)).get(topic);
-  const [retentionMs, policy, timestampType] = keys.map((key) => settings?.get(key));
-  if (!(Number(retentionMs) >= 0 && policy?.includes('delete') && timestampType === 'CreateTime')) return;
-  const oldestMs = session.clock.nowMs() - Number(retentionMs);
+  const { oldestMs, isCreateTime } = await retentionOf(session, topic);
+  if (!isCreateTime) return;
   const index = records.findIndex(({ timestamp = -1 }) => timestamp >= 0 && timestamp < oldestMs);
   if (index < 0) return;
   logger.warn(
@@ -100,6 +100,56 @@ async function warnOfExpiredRecords(session: ClientSession, seed: Seed, logger: 
       'set retention.ms=-1 on the topic',
     { topic, record: recordName(seed, index) },
   );
+}
+
+/**
+ * Checks the seed's first record, which retention deletes first. Retention has not yet run at the start, so an expired
+ * record counts too. The start offset alone proves nothing, because a reset writes the seed again at later offsets.
+ */
+async function warnOfLostSeed(
+  session: ClientSession,
+  seed: Seed,
+  partitions: TopicDetails['partitions'],
+  logger: Logger,
+): Promise<void> {
+  const {
+    topic,
+    records: [seeded],
+  } = seed;
+  if (seeded === undefined) return;
+  const partition = seedPartition(seed, 0, partitions.length);
+  try {
+    const [first] = await readTopic(session, { topic, partition, max: 1, isolation: 'read_uncommitted' });
+    const isSame = first !== undefined && isDeepStrictEqual([first.key, first.value], [seeded.key, seeded.value]);
+    const isDeleted = Boolean(partitions[partition]?.startOffset) && !isSame;
+    if (!isDeleted && !(first && first.timestamp < (await retentionOf(session, topic)).oldestMs)) return;
+    const problem = isDeleted
+      ? 'retention or a client has deleted records of the seed'
+      : 'the stored seed is older than retention.ms, so retention may delete its records';
+    logger.warn(
+      `${problem}; to load the seed again, run "ottla topics delete ${topic}" and restart; to keep it, set ` +
+        'retention.ms=-1 on the topic',
+      { topic },
+    );
+  } catch (error) {
+    if (!(error instanceof TestkitError)) throw error;
+    logger.warn('cannot check whether the topic still has its seed', { topic, error: error.message });
+  }
+}
+
+/** Retention may delete records with a timestamp before `oldestMs`. */
+async function retentionOf(
+  session: ClientSession,
+  topic: string,
+): Promise<{ oldestMs: number; isCreateTime: boolean }> {
+  const keys = ['retention.ms', 'cleanup.policy', 'message.timestamp.type'];
+  const settings = (await settingsOf(session, 'topic', [topic], keys)).get(topic);
+  const [retentionMs, policy, timestampType] = keys.map((key) => settings?.get(key));
+  const expires = Number(retentionMs) >= 0 && policy?.includes('delete');
+  return {
+    oldestMs: expires ? session.clock.nowMs() - Number(retentionMs) : Number.NEGATIVE_INFINITY,
+    isCreateTime: timestampType === 'CreateTime',
+  };
 }
 
 /** Describes the topic once all its leaders serve it. */

@@ -57,6 +57,31 @@ describe('the records of the topics option', () => {
     expect(texts(await (await start(options)).records('orders'))).toEqual(['0', '1', 'later']);
   });
 
+  it.each([undefined, 3])(
+    'cause a warning at a restart once they are expired or deleted (brokers: %s)',
+    async (brokers) => {
+      const topics = Object.entries({ expired: 1, deleted: -1, kept: -1, fresh: 86_400_000 }).map(([name, ms]) => ({
+        name,
+        records: numbered(2),
+        configs: { 'retention.ms': ms },
+      }));
+      const config = { 'ottla.reset.enable': true, 'log.initial.task.delay.ms': 3_600_000 };
+      const options = { brokers, dataDir: folder(), topics, config };
+      const first = await start(options);
+      await first.produce('kept', [{ value: 'later' }]);
+      await first.reset();
+      await first.trimTopic('deleted', { to: 'latest' });
+      await first.produce('deleted', [{ value: 'later' }]);
+      await first.stop();
+      const warnings = [];
+      await start({ ...options, logger: { warn: (message) => message.includes('seed') && warnings.push(message) } });
+      expect(warnings).toEqual([
+        expect.stringMatching(/older than retention.ms.*ottla topics delete expired.*retention.ms=-1/),
+        expect.stringMatching(/has deleted.*ottla topics delete deleted/),
+      ]);
+    },
+  );
+
   it('replace the partial seed of an interrupted start, which even a start without seeds removes', async () => {
     const dataDir = folder();
     const journalPath = `${dataDir}/unfinished-seeds.json`;
