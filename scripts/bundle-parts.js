@@ -56,7 +56,7 @@ const PARTS = {
     'controller/acl-candidates',
   ],
   embedded: ['local/(embedded-start|start-options|checked-options|(acls|schemas)-option)'],
-  project: ['local/project', 'cli/project-flags', 'npm/yaml'],
+  project: ['local/project', 'cli/project-flags', 'io/path-outside', 'npm/yaml'],
   fixtures: ['local/fixtures', 'toolkit/public/client-configs'],
   sandbox: ['local/caller-realm'],
   terminal: ['cli/terminal-format'],

@@ -72,7 +72,11 @@ export interface StartCommand {
   readonly aclFiles?: readonly string[] | undefined;
   readonly chaos?: StartupChaos | undefined;
   /** Present if a project file was named or found. `hasBrokers` says whether `--brokers` was given. */
-  readonly projectFlags?: { readonly paths: readonly string[]; readonly hasBrokers: boolean };
+  readonly projectFlags?: {
+    readonly paths: readonly string[];
+    readonly isNamed: boolean;
+    readonly hasBrokers: boolean;
+  };
   /** The project file, once `withProject` has merged it. */
   readonly project?: Project;
   /** Null without `--managed`. */
@@ -298,7 +302,11 @@ export function parseCommandLine(
         brokers: flags.brokers,
         security,
         ...(paths.length > 0 && {
-          projectFlags: { paths, hasBrokers: startCommand.getOptionValueSource('brokers') === 'cli' },
+          projectFlags: {
+            paths,
+            isNamed: typeof flags.project === 'string',
+            hasBrokers: startCommand.getOptionValueSource('brokers') === 'cli',
+          },
         }),
         aclFiles: flags.aclFile,
         chaos: flags.chaos === true ? {} : flags.chaos,

@@ -4,6 +4,7 @@ import { REGISTRY_ENABLE, REGISTRY_PORT } from '../config/registry-settings.ts';
 import { aclsOption } from '../local/acls-option.ts';
 import { invalidOption } from '../local/checked-options.ts';
 import type { FileOption } from '../local/project/fields.ts';
+import { checkFoundFile } from '../local/project/found-file.ts';
 import { Project } from '../local/project/project.ts';
 import { mergedBy, optionsForPort } from '../local/project/project-option.ts';
 import { securityOf, settingsOf, topicsOf } from '../local/start-options.ts';
@@ -17,11 +18,22 @@ export function withProject(command: StartCommand, { isTemporary = false } = {})
     throw invalidOption(`Both ${path} and ${other} exist. Remove one, or choose with --project.`);
   const project = new Project(path!);
   openOutput(STDERR).write(`ottla: using ${printable(project.path)}\n`);
+  let result: StartCommand;
   try {
-    return merged(command, project, isTemporary);
+    result = merged(command, project, isTemporary);
   } catch (error) {
     throw project.locate(error);
   }
+  if (command.projectFlags!.isNamed) return result;
+  const applied = {
+    config: new Map([...result.overrides].filter(([name]) => !command.overrides.has(name))),
+    host: command.host === null ? result.host : null,
+    port: result.port,
+    dataDir: command.dataDir === null ? result.dataDir : null,
+  };
+  const others = { overrides: command.overrides, environment: isTemporary ? {} : process.env };
+  for (const notice of checkFoundFile(project, applied, others)) openOutput(STDERR).write(`ottla: ${notice}\n`);
+  return result;
 }
 
 function merged(command: StartCommand, project: Project, isTemporary: boolean): StartCommand {

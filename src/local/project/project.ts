@@ -3,12 +3,15 @@
 import { dirname } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
+import { printable } from '../../base/printable.ts';
 import { runToCompletion } from '../../base/steps.ts';
-import { topicConfigs } from '../../config/definitions/topic-configs.ts';
+import { allTopicConfigs, topicConfigs } from '../../config/definitions/topic-configs.ts';
 import { readFailure } from '../../config/sources/read-failure.ts';
 import { parseTopicSpec } from '../../config/sources/topic-spec.ts';
+import { isRemovedTopicConfig } from '../../config/stored-topic-configs.ts';
 import { readLimited } from '../../io/limited-read.ts';
 import { missingPart } from '../../io/missing-path.ts';
+import { WantedTopicError } from '../../node/public-errors.ts';
 import { newRecordsInSteps } from '../../toolkit/client/records/record-json.ts';
 import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
 import { ParsedRecords } from '../../toolkit/control-api/seeds/seed.ts';
@@ -22,7 +25,7 @@ import { readSchemaExport } from '../schema-export-file.ts';
 import { readSchemaFile } from '../schema-file.ts';
 import { schemaPaths, withSchemaDir } from '../schemas-option.ts';
 import { readSeeds } from '../seed-files.ts';
-import { readSnapshotFile } from '../snapshot-file.ts';
+import { loadSnapshotFile } from '../snapshot-file.ts';
 import { checkStartOptions, securityOf, seedsOf, settingsOf } from '../start-options.ts';
 import { PROJECT_SHAPE } from './fields.ts';
 import { unknownName, YamlFile } from './yaml-file.ts';
@@ -46,6 +49,10 @@ export class Project {
   readonly from: string | undefined;
   /** The templates of the variables that `ottla run` sets. */
   readonly env: Readonly<Record<string, string>>;
+  /** The dynamic configs that the snapshot sets. */
+  readonly snapshotSettings: readonly (readonly [string, string])[];
+  /** The files and folders that were read, each after the key of the line that names it. */
+  readonly inputs: readonly (readonly [string, string])[];
   readonly #file: YamlFile;
 
   /** Throws a StartError that names the line. */
@@ -60,13 +67,19 @@ export class Project {
     for (const name of Object.keys(plain.config ?? {}))
       this.#at(`config/${name}`, () => settingsOf({ config: { [name]: '' } }));
     this.#at('users', () => securityOf({ users: plain.users ?? [] }));
-    this.from = from && this.#at('from', () => readSnapshotFile(existing(from)) && from);
+    this.from = from;
+    const stored = from ? this.#at('from', () => loadSnapshotFile(existing(from))).stored.configs : [];
+    this.snapshotSettings = stored.flatMap(({ configs }) => Object.entries(configs));
     this.env = env;
     const names = new Set<string>();
     const inFolder = this.#at('schemaDir', () => withSchemaDir(plain.schemaDir, []));
+    this.inputs = [
+      ...inFolder.map((schema) => ['schemaDir', schema.path!] as const),
+      ...[...this.#file.paths].filter(([key]) => key !== 'dataDir'),
+    ];
     const { schemaExport } = plain;
     const exported = schemaExport ? this.#at('schemaExport', () => readSchemaExport(schemaExport)).latest : [];
-    const subjects = [...Object.keys(schemas), ...[...inFolder, ...exported].map(({ subject }) => subject)];
+    const subjects = new Set([...Object.keys(schemas), ...[...inFolder, ...exported].map(({ subject }) => subject)]);
     this.options = {
       ...plain,
       schemas: Object.fromEntries(
@@ -78,7 +91,7 @@ export class Project {
       topics: topics.map((given, index) => {
         const key = `topics/${index}`;
         const topic = this.#at(key, () => (typeof given === 'string' ? shortTopic(given) : given));
-        if (names.has(topic.name)) this.#fail(key, `The topic '${topic.name}' is listed twice. Keep one of them.`);
+        if (names.has(topic.name)) this.fail(key, `The topic '${topic.name}' is listed twice. Keep one of them.`);
         names.add(topic.name);
         return this.#seeded(key, topic, subjects);
       }),
@@ -96,39 +109,63 @@ export class Project {
     };
   }
 
-  /** Adds the line to an error of the start, if it names something that the file sets. */
+  /** Adds the line to an error of the start, if it names something that the file sets, and escapes the file's text in it. */
   locate(error: unknown): unknown {
-    if (!(error instanceof OttlaError)) return error;
-    const words = error.message.match(/[\w.-]*\w/g) ?? [];
-    const named = (prefix: string): string[] => words.map((word) => prefix + word);
-    const index = this.options.topics!.findIndex(
-      ({ name }) => error.message.includes(`topic ${name} cannot`) || error.message.includes(`"${name}"`),
-    );
-    const topic = `topics/${index}`;
-    const keys = [
-      ...named(`${topic}/configs/`),
-      topic,
-      ...named('config/'),
-      ...named('schemas/'),
-      ...named('env/'),
-      /^'(\w+)'/.exec(error.message)?.[1],
-    ];
-    const key = keys.find((each) => each !== undefined && this.#file.lines.has(each));
-    if (key === undefined) return error;
-    const setting = key.split('/configs/')[1];
-    const isUnknown =
-      setting !== undefined && !Object.hasOwn(topicConfigs, setting) && /is not a topic config/.test(error.message);
-    const message = isUnknown ? unknownName('topic setting', setting, Object.keys(topicConfigs)) : error.message;
-    error.message = `${this.path}, line ${this.#file.lines.get(key)}: ${message}`;
+    if (error instanceof OttlaError) {
+      const ofTopic = [error, error.cause].find((each) => each instanceof WantedTopicError);
+      error.message = ofTopic ? this.#topicMessage(ofTopic) : this.#otherMessage(error);
+    }
+    // Node.js prints the stack and the causes of an uncaught error.
+    for (let each = error; each instanceof Error; each = each.cause) {
+      for (const field of ['message', 'stack'] as const)
+        Reflect.set(each, field, each[field]?.split('\n').map(printable).join('\n'));
+    }
     return error;
   }
 
-  #seeded(key: string, { seed, records, ...given }: FileTopic, subjects: readonly string[]): BrokerTopic {
+  /** Returns one printable line that starts with the place of `key`. */
+  describe(key: string, message: string): string {
+    const { lines } = this.#file;
+    return printable(`${this.path}, line ${lines.get(key) ?? lines.get(dirname(key)) ?? 1}: ${message}`);
+  }
+
+  fail(key: string, message: string): never {
+    throw invalidOption(this.describe(key, message));
+  }
+
+  #topicMessage({ topic, error, message }: WantedTopicError): string {
+    const index = this.options.topics!.findIndex(({ name }) => name === topic);
+    const key = `topics/${index}`;
+    const setting = wordsOf(message).find((word) => this.#file.lines.has(`${key}/configs/${word}`));
+    if (setting === undefined) return index < 0 ? message : this.describe(key, message);
+    const isUnknown =
+      error === 'INVALID_CONFIG' && !Object.hasOwn(allTopicConfigs, setting) && !isRemovedTopicConfig(setting);
+    return this.describe(
+      `${key}/configs/${setting}`,
+      isUnknown ? unknownName('topic setting', setting, Object.keys(topicConfigs)) : message,
+    );
+  }
+
+  /** These errors have no field for their subject, so the line is that of the first name that they mention. */
+  #otherMessage({ message }: OttlaError): string {
+    const named = (prefix: string): string[] => wordsOf(message).map((word) => prefix + word);
+    const topic = `topics/${this.options.topics!.findIndex(({ name }) => message.includes(`"${name}"`))}`;
+    const keys = [
+      ...named(`${topic}/configs/`),
+      topic,
+      ...['config/', 'schemas/', 'env/'].flatMap(named),
+      /^'(\w+)'/.exec(message)?.[1],
+    ];
+    const key = keys.find((each) => each !== undefined && this.#file.lines.has(each));
+    return key === undefined ? message : this.describe(key, '') + message;
+  }
+
+  #seeded(key: string, { seed, records, ...given }: FileTopic, subjects: ReadonlySet<string>): BrokerTopic {
     const { name } = given;
-    if (seed && records) this.#fail(key, "A topic takes 'seed' or 'records'. Keep one of them.");
+    if (seed && records) this.fail(key, "A topic takes 'seed' or 'records'. Keep one of them.");
     const topic: BrokerTopic = {
-      ...((seed || records) && subjects.includes(`${name}-key`) && { keySchema: `${name}-key` }),
-      ...((seed || records) && subjects.includes(`${name}-value`) && { valueSchema: `${name}-value` }),
+      ...((seed || records) && subjects.has(`${name}-key`) && { keySchema: `${name}-key` }),
+      ...((seed || records) && subjects.has(`${name}-value`) && { valueSchema: `${name}-value` }),
       ...mappingIn(new Map(Object.entries(given.configs ?? {}))),
       ...given,
     };
@@ -150,13 +187,13 @@ export class Project {
     try {
       return read();
     } catch (error) {
-      return this.#fail(key, errorMessage(error));
+      return this.fail(key, errorMessage(error));
     }
   }
+}
 
-  #fail(key: string, message: string): never {
-    return this.#file.fail(this.#file.lines.get(key) ?? this.#file.lines.get(dirname(key)) ?? 1, message);
-  }
+function wordsOf(message: string): string[] {
+  return message.match(/\w+(?:[.-]+\w+)*/g) ?? [];
 }
 
 function shortTopic(text: string): FileTopic {

@@ -1,53 +1,41 @@
 /** Reads YAML by the shape that each value must have, so `3.10` and `007` stay text where text is expected. */
 import { dirname, resolve } from 'node:path';
-import {
-  type Document,
-  isAlias,
-  isMap,
-  isNode,
-  isScalar,
-  isSeq,
-  LineCounter,
-  parseDocument,
-  type Scalar,
-  type YAMLMap,
-} from 'yaml';
+import { isAlias, isMap, isNode, isScalar, isSeq, LineCounter, type Scalar, type YAMLMap } from 'yaml';
 import { nearestName } from '../../base/closest-name.ts';
 import { printable } from '../../base/printable.ts';
 import { decodeTextFile, undecodableLine } from '../../base/text-file.ts';
 import { invalidOption } from '../checked-options.ts';
 import { PATH, type Shape } from './fields.ts';
+import { DEPTH_MAX, parseYaml, TOO_DEEP, type YamlDocument } from './yaml-document.ts';
 
 const ALIASES_MAX = 1000;
 const EXPANDED_LENGTH_MAX = 16 * 1024 * 1024;
+/** A name is repeated in the key of every value below it. */
+const KEY_LENGTH_MAX = 256;
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?(e[+-]?\d+)?$/i;
+
+type Entries = Map<string, { value: unknown; line: number }>;
 
 export class YamlFile {
   /** The line of each value, by a key such as `topics/0/name`. */
   readonly lines = new Map<string, number>();
+  /** The resolved value of each field that is a path, by the same keys. */
+  readonly paths = new Map<string, string>();
   readonly #path: string;
   readonly #counter = new LineCounter();
-  readonly #document: Document;
+  readonly #document: YamlDocument;
   #aliases = 0;
   #expandedLength = 0;
 
   constructor(path: string, bytes: Buffer) {
     this.#path = path;
-    const text = decodeTextFile(bytes)?.replace(/\r*\n|\r/g, '\n');
+    const text = decodeTextFile(bytes)?.replace(/\r+\n?/g, (end) => '\n'.repeat(end.endsWith('\n') ? 1 : end.length));
     if (text === undefined) this.fail(undecodableLine(bytes), 'This is not UTF-8 or UTF-16. Save the file as UTF-8.');
     const pasted = text.split('\n').findIndex((line) => /^(```|[ -]*([\w.]+:)?\u00a0)/.test(line));
     if (pasted >= 0) this.fail(pasted + 1, 'Remove the Markdown fence or the non-breaking space from this line.');
-    const options = { lineCounter: this.#counter, prettyErrors: false, uniqueKeys: false };
-    this.#document = parseDocument(`${text}\n`, options);
-    const [error] = [...this.#document.errors, ...this.#document.warnings];
-    if (error === undefined) return;
-    const advice: Record<string, string> = {
-      TAB_AS_INDENT: 'YAML does not allow tabs as indentation. Use spaces.',
-      MULTIPLE_DOCS: 'A second document starts here. Remove the "---".',
-    };
-    // The library quotes the source after a colon, and that may be a password.
-    const general = `${error.message.split(': ')[0]}. Check the indentation, and quote text that has special characters.`;
-    this.fail(this.#counter.linePos(error.pos[0]).line, advice[error.code] ?? general);
+    this.#document = parseYaml(`${text}\n`, this.#counter, (offset, message) =>
+      this.fail(this.#counter.linePos(offset).line, message),
+    );
   }
 
   fail(line: number, message: string): never {
@@ -55,7 +43,7 @@ export class YamlFile {
   }
 
   read(shape: Shape): unknown {
-    return isEmpty(this.#document.contents) ? {} : this.#value(this.#document.contents, shape, []);
+    return isEmpty(this.#document.root) ? {} : this.#value(this.#document.root, shape, []);
   }
 
   #value(given: unknown, wanted: Shape, keys: readonly string[], line = this.#lineOf(given)): unknown {
@@ -67,7 +55,7 @@ export class YamlFile {
     if (shape === undefined && isEmpty(node))
       this.fail(line, `${name} has no value. It must be ${expected(shapes[0]!)}.`);
     if (shape === undefined) this.fail(line, `${name} must be ${shapes.map(expected).join(', or ')}.`);
-    if (shape.type === undefined) return this.#json(node);
+    if (shape.type === undefined) return this.#json(node, keys.length, []).join('');
     if (isSeq(node)) return node.items.map((item, index) => this.#value(item, shape.items!, [...keys, `${index}`]));
     if (isMap(node)) {
       const value = this.#object(node, shape, keys);
@@ -78,7 +66,10 @@ export class YamlFile {
     if (shape.type === 'integer') return Number(text);
     if (shape.type === 'boolean') return /^(true|yes|on)$/i.test(text);
     if (shape.enum?.includes(text) === false) this.fail(line, unknownName('value', text, shape.enum));
-    return shape === PATH ? resolve(dirname(this.#path), text.replaceAll('\\', '/')) : text;
+    if (shape !== PATH) return text;
+    const path = resolve(dirname(this.#path), text.replaceAll('\\', '/'));
+    this.paths.set(keys.join('/'), path);
+    return path;
   }
 
   #object(node: YAMLMap, { properties = {}, additionalProperties }: Shape, keys: readonly string[]): object {
@@ -90,13 +81,15 @@ export class YamlFile {
       if (!shape) this.fail(line, unknownName('field', name, Object.keys(properties)));
       // The entries of a section may all be commented out, but that must not turn off logins.
       if (isEmpty(value) && name !== 'users' && (shape.type === 'array' || shape.type === 'object')) return [];
-      return [[name, this.#value(value, shape, [...keys, name], line)]];
+      return [[name, this.#value(value, shape, [...keys, name.slice(0, KEY_LENGTH_MAX)], line)]];
     });
     return Object.fromEntries(entries);
   }
 
-  #entries(node: YAMLMap): Map<string, { value: unknown; line: number }> {
-    const entries = new Map<string, { value: unknown; line: number }>();
+  /** Adds the entries that `merged` lacks, so a chain of merges copies each entry only once. */
+  #entries(node: YAMLMap, merged: Entries = new Map(), depth = 0): Entries {
+    if (depth >= DEPTH_MAX) this.fail(this.#lineOf(node), TOO_DEEP);
+    const entries: Entries = new Map();
     for (const { key, value } of node.items) {
       const line = this.#lineOf(key);
       if (!isScalar(key)) this.fail(line, 'A name must be text. Quote a value that starts with a brace.');
@@ -105,32 +98,40 @@ export class YamlFile {
       entries.set(key.source!, { value, line });
     }
     const merge = entries.get('<<');
-    if (merge === undefined) return entries;
     entries.delete('<<');
+    for (const [name, entry] of entries) if (!merged.has(name)) merged.set(name, entry);
+    if (merge === undefined) return merged;
     for (const each of isSeq(merge.value) ? merge.value.items : [merge.value]) {
       const base = this.#resolved(each);
       if (!isMap(base)) this.fail(merge.line, "'<<' needs the alias of a map.");
-      for (const [name, entry] of this.#entries(base)) if (!entries.has(name)) entries.set(name, entry);
+      this.#entries(base, merged, depth + 1);
     }
-    return entries;
+    return merged;
   }
 
-  /** Numbers keep their digits. One that JSON does not allow, such as 007, is text. */
-  #json(given: unknown): string {
+  /** Appends the JSON text to `parts`. Aliases can make it deeper than the file itself. */
+  #json(given: unknown, depth: number, parts: string[]): string[] {
     const node = this.#resolved(given);
-    if (isSeq(node)) return `[${node.items.map((item) => this.#json(item))}]`;
-    if (isMap(node))
-      return `{${[...this.#entries(node)].map(([name, { value }]) => `${JSON.stringify(name)}:${this.#json(value)}`)}}`;
-    if (!isScalar(node)) return 'null';
-    if (node.value === null || typeof node.value === 'boolean') return String(node.value);
-    return typeof node.value === 'number' && JSON_NUMBER.test(node.source!)
-      ? node.source!
-      : JSON.stringify(node.source);
+    if (!isSeq(node) && !isMap(node)) {
+      parts.push(scalarJson(node));
+      return parts;
+    }
+    if (depth >= DEPTH_MAX) this.fail(this.#lineOf(given), TOO_DEEP);
+    const members = isSeq(node)
+      ? node.items.map((value) => ({ label: '', value }))
+      : [...this.#entries(node)].map(([name, { value }]) => ({ label: `${JSON.stringify(name)}:`, value }));
+    parts.push(isSeq(node) ? '[' : '{');
+    for (const [index, { label, value }] of members.entries()) {
+      parts.push(index === 0 ? label : `,${label}`);
+      this.#json(value, depth + 1, parts);
+    }
+    parts.push(isSeq(node) ? ']' : '}');
+    return parts;
   }
 
   #resolved(node: unknown): unknown {
     if (!isAlias(node)) return node;
-    const [line, target] = [this.#lineOf(node), node.resolve(this.#document)];
+    const [line, target] = [this.#lineOf(node), this.#document.targets.get(node)];
     if (target === undefined) this.fail(line, 'This alias has no anchor above it. Quote text that starts with "*".');
     const [start, end] = target.range!;
     this.#expandedLength += end - start;
@@ -147,6 +148,13 @@ export class YamlFile {
 export function unknownName(kind: string, name: string, names: readonly string[]): string {
   const nearest = names.find((each) => each.toLowerCase() === name.toLowerCase()) ?? nearestName(name, names);
   return `There is no ${kind} '${name}'.${nearest === null ? '' : ` Did you mean '${nearest}'?`}`;
+}
+
+/** Numbers keep their digits. One that JSON does not allow, such as 007, is text. */
+function scalarJson(node: unknown): string {
+  if (!isScalar(node)) return 'null';
+  if (node.value === null || typeof node.value === 'boolean') return String(node.value);
+  return typeof node.value === 'number' && JSON_NUMBER.test(node.source!) ? node.source! : JSON.stringify(node.source);
 }
 
 function isEmpty(node: unknown): boolean {

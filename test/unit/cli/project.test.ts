@@ -1,7 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { inspect } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { Alias } from 'yaml';
 import { parseCommandLine, type StartCommand } from '../../../src/cli/command-line.ts';
 import { withProject } from '../../../src/cli/project-flags.ts';
 import { Broker } from '../../../src/index.ts';
@@ -61,6 +63,9 @@ test.each([
   ['\nemulate: 3.10', /line 2: .*"3.10"/],
   ['topics:\n\t- a', /line 2: .*tabs/],
   ['\ntls:\u00a0true', /line 2: .*non-breaking/],
+  ['tls: true\n---\ntls: false', /line 2: .*second document/],
+  ['tls: true\n]', /line 2: /],
+  ['topics:\n- {name: a, configs: {ottla.value.message: x, confluent.value.schema.validation: 7}}', /line 2: topic a/],
   ['```yaml', /line 1: .*Markdown/],
   ['tls: true\ntls: false', /line 2: .*line 1/],
   ['topics:\n- a\n- a:2', /line 3: .*twice/],
@@ -136,4 +141,38 @@ test("options win over the file's settings of the same meaning", async () => {
   const project = saved('config: {log.dirs: stored, ottla.metrics.port: 1}');
   const { config } = await startWithProject({ project, dataDir: 'other', metricsPort: 2 }, async (merged) => merged);
   expect(config).toEqual({});
+});
+
+const nested = (levels: number, inner = '1') => `${'['.repeat(levels)}${inner}${']'.repeat(levels)}`;
+
+test.each([
+  `x-a: ${nested(256, '')}`,
+  `x-a: ${nested(400_000)}`,
+  `x-a:\n${'- '.repeat(1001)}a`,
+  `x-a: &a ${nested(200)}\ntopics: [{name: a, records: [{value: ${nested(200, '*a')}}]}]`,
+])('refuses deep nesting %#', (text) => {
+  expect(() => new Project(saved(text))).toThrow(/line \d: .*limited to 256 levels/);
+});
+
+test('accepts nesting up to the limit', () => {
+  expect(new Project(saved(`topics: [{name: a, records: [{value: ${nested(251)}}]}]`)).options.topics).toHaveLength(1);
+});
+
+test('resolves an alias to the latest anchor above it, without scanning the document', () => {
+  const scan = vi.spyOn(Alias.prototype, 'resolve');
+  onTestFinished(() => scan.mockRestore());
+  expect(new Project(saved('env: {A: &a 1, B: *a, C: &a 2, D: *a}')).env).toMatchObject({ B: '1', D: '2' });
+  expect(scan).not.toHaveBeenCalled();
+});
+
+test.each([
+  'topics: [{name: a, configs: {retention.ms: "\\e[2J"}}]',
+  'topics: [{name: a, configs: {"\\e[2J": 1}}]',
+  'topics: [{name: "\\e[2J"}]',
+  'dataDir: "orders.jsonl/\\e[2J"',
+])('escapes control characters in the error for %s', async (text) => {
+  const options = { project: saved(text), port: 0, ephemeral: !text.startsWith('dataDir') };
+  const error = await Broker.start(options).catch((error) => error);
+  expect(error.message).toContain('[2J');
+  expect(error.message + inspect(error)).not.toContain('\x1b');
 });
