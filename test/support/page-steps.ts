@@ -95,5 +95,5 @@ export function examplesOf(markdown: string): Step[] {
     if (language === 'sh') return text.includes('npx ') ? whole : '';
     return ['console', 'js'].includes(language) || FILE_NAME.test(markdown.slice(0, index)) ? whole : '';
   });
-  return stepsOf(runnable.replace(/(?<!Stop the (broker|cluster) with )Ctrl-C/g, ''));
+  return stepsOf(runnable.replace(/(^```.*?^```$|Stop the (?:broker|cluster) with Ctrl-C)|Ctrl-C/gms, '$1'));
 }

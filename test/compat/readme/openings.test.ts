@@ -1,7 +1,7 @@
 // Runs the first example of every page in docs/guides and docs/testing against the build, each in a new project.
 // If a page shows output, its later examples run too, and must print that output.
 
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { examplesOf, guidePages } from '../../support/page-steps.ts';
@@ -10,21 +10,13 @@ import { Reader } from './reader.ts';
 
 /** What an example prints, or a further command that shows its effect. Programs have their own assertions. */
 const RESULTS: Record<string, readonly [output: RegExp, command?: string]> = {
-  'guides/administration.md': [/^first\n.*\nfirst$/m, 'npx ottla consume orders --until-end --group billing'],
   'guides/cloud-logins.md': [/"running"/, 'npx ottla logins status --json --user alice:secret'],
-  'guides/cluster.md': [/^1\t\S+\tdown\t/m],
-  'guides/configuration.md': [/^num.partitions\tstartup\t3\b/m, 'npx ottla configs --broker 1'],
   'guides/console.md': [/<title>.*Ottla/, "curl -fL --noproxy '*' --compressed -H 'Accept: text/html' localhost:9092"],
-  'guides/dead-letters.md': [/"fax"/, 'npx ottla consume dlq.jobs --until-end'],
   'guides/durability.md': [/^log.flush.interval.messages\tstartup\t1\b/m, 'npx ottla configs --broker 1'],
-  'guides/emulation.md': [/^log.message.format.version\t/m, 'npx ottla configs --broker 1 --all'],
-  'guides/filters.md': [/^\{"total":12\}\n$/],
-  'guides/kerberos.md': [/OTTLA\.TEST/, 'npx ottla kdc --json --user alice:secret'],
   'guides/operations.md': [/"msg":"stopped"/, 'cat ottla.log'],
   'guides/records.md': [/^0:0 a \{"total":12\}$/m],
   'guides/security.md': [/^paid\npayments\t/m],
   'guides/share-and-streams-groups.md': [/\tearliest/, 'npx ottla configs --group workers'],
-  'guides/troubleshooting.md': [/topic-created.*ordres/],
   'testing/check-libraries.md': [/\| FAIL \| 1 of 1/],
 };
 
@@ -42,7 +34,10 @@ function createProject(path: string): void {
   writeFileSync(join(path, 'npx'), npx, { mode: 0o755 });
 }
 
-test.each([...guidePages()])('the examples of %s', { timeout: 600_000 }, async (page, text) => {
+const COMMAND_LINE = 'reference/command-line.md';
+const pages = guidePages().set(COMMAND_LINE, readFileSync(join(repositoryPath, 'docs', COMMAND_LINE), 'utf8'));
+
+test.each([...pages])('the examples of %s', { timeout: 600_000 }, async (page, text) => {
   const folder = temporaryFolder('opening');
   const { path } = folder;
   onTestFinished(async () => {

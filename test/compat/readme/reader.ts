@@ -81,7 +81,7 @@ export class Reader {
   async #compare(text: string, shown: Shown): Promise<void> {
     if (STARTS_OTTLA.test(text)) throw new Error(`Cannot give a free port to "${text}": use an sh block.`);
     const quietNpm = { npm_config_progress: 'false', npm_config_update_notifier: 'false' };
-    const env = { ...this.#env, ...quietNpm, OTTLA_BOOTSTRAP: `localhost:${this.#firstPort}` };
+    const env = { ...this.#env, ...quietNpm, OTTLA_BOOTSTRAP: `127.0.0.1:${this.#firstPort}` };
     const options = { cwd: this.directory, env, timeoutMs: TIMEOUT_MS };
     const { stdout } = await run('script', ['-qec', this.#withFreePorts(text), '/dev/null'], options);
     // A line of progress is overwritten after a carriage return.

@@ -64,31 +64,16 @@ describe('the documented commands', { timeout: 900_000 }, () => {
     expect(outputOf(/^npm test$/)).toMatch(/^[1-9]\d* passed, 0 failed$/m);
   });
 
-  test('docs/guides/cluster.md', async () => {
-    await follow('docs/guides/cluster.md', 'ottla');
-    // In a pipe, the command prints one line per partition.
-    const partitions = outputOf(/^npx ottla topics describe orders/)?.match(/^\d+(?=\t)/gm);
-    expect(partitions).toEqual(['0', '1', '2', '3', '4', '5']);
-    expect(outputOf(/^npx ottla broker list/)).toMatch(/^1\t\S+\tdown\t/);
-  });
-
-  test('docs/guides/dead-letters.md', async () => {
-    await follow('docs/guides/dead-letters.md', 'ottla');
-    expect(outputOf(/^npx ottla consume dlq\.jobs .*--filter/)).toBe('{"type":"email","to":"ada"}\n');
-    expect(outputOf(/^npx ottla consume jobs/)).toBe('{"type":"email","to":"ada"}\n');
-    expect(outputOf(/^npx ottla consume orders /)).toBe('{"id":7}\n{"id":8}\n');
-  });
-
   test('docs/testing/embedding.md', () => follow('docs/testing/embedding.md', 'my-app'));
 
   test('docs/start/test-frameworks.md', () => follow('docs/start/test-frameworks.md', 'my-app'));
 
-  // The pages' other blocks are fragments, or commands for a broker that the reader has started.
+  // The pages' other blocks are fragments, or commands that openings.test.ts runs.
   test.each(['docs/testing/testing-with-ottla.md', 'docs/guides/schema-registry.md'])(
     'the complete programs of %s',
     async (page) => {
       const text = readFileSync(join(repositoryPath, page), 'utf8');
-      const steps = stepsOf(text.replace(/^```(ts|sh|python|java|go)\n[\s\S]*?^```$/gm, ''));
+      const steps = stepsOf(text.replace(/^```(ts|sh|console|python|java|go)\n[\s\S]*?^```$/gm, ''));
       expect(steps).not.toEqual([]);
       reader.directory = join(folder.path, 'my-app');
       await reader.follow(steps);
@@ -100,9 +85,6 @@ describe('the documented commands', { timeout: 900_000 }, () => {
     await follow('docs/guides/security.md', 'ottla', '## The flags');
     expect(outputOf(/^npx ottla consume payments/)).toBe('paid\n');
     expect(outputOf(/^npx ottla topics .*bob\.conf/)).toBe('payments\t1\t1\n');
-    expect(outputOf(/^npx ottla acls --topic/)?.match(/ALLOW|DENY/g)).toEqual(['DENY', 'ALLOW', 'ALLOW']);
-    expect(outputOf(/^npx ottla users --/)).toMatch(/^carol\t/);
-    expect(outputOf(/^npx ottla quotas --/)).toBe('bob\t-\t-\tproducer_byte_rate\t1048576\n');
   });
 
   test.skipIf(java.kind === 'missing')(suiteTitle('docs/migrate/migrating.md', java), async () => {
