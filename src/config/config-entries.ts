@@ -11,6 +11,7 @@ import type { ParsedValue } from './config-value.ts';
 import { brokerConfigSynonyms, brokerConfigs, dynamicOnlyConfigs } from './definitions/broker-configs.ts';
 import { clientMetricsConfigs } from './definitions/client-metrics-configs.ts';
 import { type GroupConfigName, groupConfigSynonyms, groupConfigs } from './definitions/group-configs.ts';
+import { ottlaConfigs } from './definitions/ottla-configs.ts';
 import { baseName } from './definitions/setting-names.ts';
 import { allTopicConfigs, type TopicConfigName, topicConfigSynonyms } from './definitions/topic-configs.ts';
 import type { DynamicBrokerConfig } from './dynamic-broker-config.ts';
@@ -195,7 +196,12 @@ function brokerTable({ node }: DynamicBrokerConfig): ConfigTable {
 
 function findBrokerKey(config: DynamicBrokerConfig, name: string): ConfigKey | undefined {
   const table = brokerTable(config);
-  return findKey(table, name) ?? findKey(dynamicOnlyConfigs, name) ?? findKey(table, baseName(name));
+  return (
+    findKey(table, name) ??
+    findKey(dynamicOnlyConfigs, name) ??
+    findKey(table, baseName(name)) ??
+    findKey(ottlaConfigs, name)
+  );
 }
 
 /** Returns every value that applies to the broker setting `name`, in order of precedence. */
