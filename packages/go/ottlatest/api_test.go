@@ -113,7 +113,7 @@ func TestGroupsWithAnyID(t *testing.T) {
 
 func TestFaultsAffectAClient(t *testing.T) {
 	kafka := useShared(t)
-	rule := FaultRule{API: "Metadata", ClientID: "probe", Hold: true, After: true, Times: Always}
+	rule := FaultRule{API: "Metadata", ClientID: "probe", Hold: true, After: true, Times: Always, UntilRestart: true}
 	fault := kafka.Fault(rule)
 	equal(t, kafka.Faults()[0].Rule, rule)
 	failsWith(t, shared.VerifyFaults(ctx), CodeFaultNotHit)

@@ -47,6 +47,9 @@ type FaultRule struct {
 	Hold bool `json:"hold,omitempty"`
 	// Disk allows no matcher but NodeID.
 	Disk DiskFault `json:"disk,omitempty"`
+
+	// UntilRestart ends the fault on a broker when that broker stops or restarts.
+	UntilRestart bool `json:"untilRestart,omitempty"`
 }
 
 type faultRuleFields FaultRule

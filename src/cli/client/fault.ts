@@ -76,6 +76,7 @@ function addRuleFlags(add: Command): Command {
     .option('--node-id <id>', 'requests to this broker', wholeNumber(0, INT32_MAX))
     .option('--skip <count>', 'let this many requests through first', wholeNumber(0))
     .option('--times <count>', 'affect this many requests, or "always" (default 1)', times)
+    .option('--until-restart', 'end the fault on a broker that restarts')
     .optionsGroup('Effects (without one, the fault only counts):')
     .option('--error <name>', 'respond with this Kafka error or HTTP status')
     .option('--disconnect', 'close the connection')

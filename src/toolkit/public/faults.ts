@@ -33,6 +33,8 @@ export interface FaultRule {
   readonly hold?: boolean;
   /** A fault of the disk, which lasts until it is removed. */
   readonly disk?: 'full' | 'slow';
+  /** Ends the fault on a broker when that broker stops or restarts. By default, it outlives a restart. */
+  readonly untilRestart?: boolean;
 }
 
 /** A fault with its rule and its hits. */

@@ -42,6 +42,8 @@ describe('the fault form', () => {
 
   it('leaves out the fields that are hidden', () => {
     expect(ruleOf({ ...form, effect: 'slow' }, ['topic'])).toEqual({ disk: 'slow', delayMs: 1000, nodeId: 2 });
+    for (const effect of ['full', 'slow', 'error'] as const)
+      expect(effectOf(ruleOf({ ...form, effect, atRestart: 'end' }, []))).toContain('until a restart');
     const rule = ruleOf({ ...form, effect: 'hold', times: '', when: 'after' }, ['topic', 'partition']);
     expect(rule).toEqual({
       api: 'Produce',

@@ -94,6 +94,12 @@ export function FaultDialog({ choices, nodeIds, onClose }: FaultDialogProps): JS
             </select>
           </Field>
         )}
+        <Field label="At a restart">
+          <select {...bound('atRestart')}>
+            <option value="keep">Keep the fault</option>
+            <option value="end">End it there</option>
+          </select>
+        </Field>
       </div>
       {isDisk ? (
         <p class="muted">A disk fault affects all writes of records, including replication, until it is removed.</p>

@@ -22,7 +22,7 @@ export const MATCHERS = {
 export type Matcher = keyof typeof MATCHERS;
 
 export type FaultForm = Readonly<
-  Record<Matcher | 'api' | 'error' | 'delayMs' | 'nodeId' | 'skip' | 'times' | 'when', string>
+  Record<Matcher | 'api' | 'error' | 'delayMs' | 'nodeId' | 'skip' | 'times' | 'when' | 'atRestart', string>
 > & {
   readonly effect: keyof typeof EFFECTS;
 };
@@ -41,6 +41,7 @@ export const INITIAL_FORM: FaultForm = {
   skip: '',
   times: '1',
   when: 'before',
+  atRestart: 'keep',
 };
 
 /** The form keeps the text of hidden fields, so only the given matchers become part of the rule. */
@@ -55,8 +56,9 @@ export function ruleOf(form: FaultForm, matchers: readonly Matcher[]): FaultRule
           return [field, isNumber ? Number(form[field]) : form[field]];
         }),
     );
-  if (effect === 'full') return { disk: effect, ...given(['nodeId']) };
-  if (effect === 'slow') return { disk: effect, ...given(['nodeId', 'delayMs']) };
+  const ending = form.atRestart === 'end' ? { untilRestart: true } : {};
+  if (effect === 'full') return { disk: effect, ...given(['nodeId']), ...ending };
+  if (effect === 'slow') return { disk: effect, ...given(['nodeId', 'delayMs']), ...ending };
   const effects = {
     error: given(['error']),
     disconnect: { disconnect: true },
@@ -68,6 +70,7 @@ export function ruleOf(form: FaultForm, matchers: readonly Matcher[]): FaultRule
     times: 'always',
     ...given(['api', ...matchers, 'nodeId', 'skip', 'times']),
     ...effects[effect],
+    ...ending,
     ...(form.when === 'after' && effect !== 'count' ? { when: 'after' } : {}),
   };
 }
@@ -84,7 +87,7 @@ export function targetOf(rule: FaultRule): string {
   return parts.filter(Boolean).join(' · ');
 }
 
-export function effectOf({ disk, delayMs, hold, error, disconnect, when, skip }: FaultRule): string {
+export function effectOf({ disk, delayMs, hold, error, disconnect, when, skip, untilRestart }: FaultRule): string {
   const effects = [
     disk,
     delayMs !== undefined && `delay ${formatCount(delayMs)} ms`,
@@ -96,6 +99,7 @@ export function effectOf({ disk, delayMs, hold, error, disconnect, when, skip }:
     effects.filter(Boolean).join(', ') || 'count only',
     when === 'after' && 'after the request is applied',
     skip && `skips the first ${formatCount(skip)}`,
+    untilRestart && 'until a restart',
   ];
   return parts.filter(Boolean).join(' · ');
 }

@@ -1,7 +1,8 @@
 /**
  * The faults of one broker, and the steps through which other brokers change and read them. Every broker has a copy of
  * every fault, even of one that names another broker. In a local cluster the copies outlive a restart, and are kept up to
- * date while the broker is down.
+ * date while the broker is down. A copy that `untilRestart` has ended is marked as removed, but stays installed, so that
+ * `verifyFaults` still finds it.
  */
 
 import type { RegistryResponse } from '../../client/schemas/registry-transport.ts';
@@ -48,13 +49,14 @@ class BrokerFaults implements FaultSource {
     return this.#installed.get(id) ?? this.#removed.get(id);
   }
 
-  install(definition: FaultDefinition): void {
+  install(definition: FaultDefinition, { isAdopted = false } = {}): void {
     if (this.find(definition.id) !== undefined) return;
     if (this.#installed.size >= FAULTS_MAX) {
       const message = `The limit of ${FAULTS_MAX} faults is reached. Remove faults that are used up, or call reset().`;
       throw new TestkitError('OTTLA_LIMIT_EXCEEDED', message);
     }
     const fault = new InstalledFault(definition, this.#node.timer);
+    if (isAdopted || this.#node.stopped.aborted) fault.crossRestart();
     this.#installed.set(fault.id, fault);
     this.#changed([fault]);
   }
@@ -117,10 +119,9 @@ class BrokerFaults implements FaultSource {
     const { installed } = this;
     for (const fault of installed) {
       const { counts, nearestMiss } = fault;
-      this.#installed.set(
-        fault.id,
-        Object.assign(new InstalledFault(fault, this.#node.timer), { counts, nearestMiss }),
-      );
+      const copy = Object.assign(new InstalledFault(fault, this.#node.timer), { counts, nearestMiss });
+      copy.crossRestart();
+      this.#installed.set(fault.id, copy);
       fault.remove();
     }
     if (!installed.some(({ rule }) => rule.disk !== undefined)) return;
@@ -155,7 +156,7 @@ class BrokerFaults implements FaultSource {
 
   #changed(faults: readonly InstalledFault[]): void {
     const { nodeId, stopped, logDirectories, events } = this.#node;
-    const { installed } = this;
+    const installed = this.installed.filter(({ isRemoved }) => !isRemoved);
     if (faults.length === 0 || stopped.aborted) return;
     const gate = this.#node.service(ClientGate);
     const affectsRegistry = installed.some(({ rule }) => rule.api === REGISTRY_API);
@@ -178,6 +179,11 @@ function selected(node: TestkitNode, id: string | null): InstalledFault[] {
   if (id === null) return faults.installed;
   const fault = faults.find(id);
   return fault === undefined ? [] : [fault];
+}
+
+/** Installs another broker's copy on a broker whose process is new. */
+export function adoptFault(node: TestkitNode, definition: FaultDefinition): void {
+  BrokerFaults.of(node).install(definition, { isAdopted: true });
 }
 
 export const installFault: NodeOperation<FaultDefinition, FaultReport> = {
@@ -251,6 +257,7 @@ export const hasLostFaults: NodeOperation<null, boolean> = {
 export const fullDiskFault: NodeOperation<null, string | null> = {
   name: 'faults.fullDisk',
   run: (node) =>
-    selected(node, null).find(({ rule }) => rule.disk === 'full' && (rule.nodeId ?? node.nodeId) === node.nodeId)?.id ??
-    null,
+    selected(node, null).find(
+      ({ rule, isRemoved }) => !isRemoved && rule.disk === 'full' && (rule.nodeId ?? node.nodeId) === node.nodeId,
+    )?.id ?? null,
 };

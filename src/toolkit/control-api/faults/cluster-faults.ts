@@ -10,6 +10,7 @@ import type { FaultRule, FaultStatus } from '../../public/faults.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';
 import {
+  adoptFault,
   hasLostFaults,
   installFault,
   mergeCounts,
@@ -36,15 +37,21 @@ export async function addFault({ cluster, random }: Session, input: FaultRule): 
     for (const nodeId of definition.nodeIds) {
       reports.push(...(await callIfAlive(cluster, nodeId, installFault, definition)));
     }
+    if (reports.every(({ isRemoved }) => isRemoved))
+      throw new TestkitError('OTTLA_NOT_RUNNING', 'No broker is running.');
   } catch (error) {
     await Promise.allSettled(reports.map(({ nodeId }) => cluster.call(nodeId, removeFaults, definition.id)));
     throw error;
   }
-  if (reports.length === 0) throw new TestkitError('OTTLA_NOT_RUNNING', 'No broker is running.');
   return statusOf(reports);
 }
 
-export async function listFaults({ cluster }: Session): Promise<FaultStatus[]> {
+export async function listFaults(session: Session): Promise<FaultStatus[]> {
+  return (await installedFaults(session)).filter(({ state }) => state !== 'removed');
+}
+
+/** This includes the faults that `untilRestart` has ended on every broker. */
+async function installedFaults({ cluster }: Session): Promise<FaultStatus[]> {
   const byId = new Map<string, FaultReport[]>();
   for (const report of (await callMembers(cluster, reportFaults, null)).flat()) {
     byId.set(report.id, [...(byId.get(report.id) ?? []), report]);
@@ -102,13 +109,13 @@ export async function removeAllFaults(cluster: ClusterLinks): Promise<void> {
 /** Copies the faults of the other brokers to one whose process is new. */
 export async function adoptFaults(node: TestkitNode): Promise<void> {
   for (const report of (await callMembers(node.cluster, reportFaults, null)).flat()) {
-    await installFault.run(node, report);
+    adoptFault(node, report);
     await mergeCounts.run(node, report);
   }
 }
 
 export async function verifyFaults(session: Session): Promise<null> {
-  const faults = await listFaults(session);
+  const faults = await installedFaults(session);
   if (faults.length === 0 && !(await callMembers(session.cluster, hasLostFaults, null)).includes(false)) {
     const message =
       'The process of every broker has ended since the last reset, so faults that were never hit may be lost. ' +
@@ -149,6 +156,7 @@ function notHit({ id, rule, state, nodeIds, nearestMiss }: FaultStatus, predicat
   else if (nearestMiss === null) {
     reason = "No Kafka client sent a request. Faults do not affect the control API's own calls, such as produce().";
   }
+  if (rule.untilRestart === true && nodeIds.length === 0) reason += ' The fault has ended.';
   return `Fault ${id} ${ruleText(rule)} ${predicate}. ${reason}`;
 }
 

@@ -49,6 +49,7 @@ export class InstalledFault {
   counts: FaultCounts = { matches: 0, hits: {} };
   nearestMiss: NearMiss | null = null;
   isRemoved = false;
+  hasOutlivedRestart = false;
   readonly #timer: Timer;
   /** The functions that end the current waits. */
   readonly #waits = new Set<() => void>();
@@ -88,6 +89,12 @@ export class InstalledFault {
   remove(): void {
     this.isRemoved = true;
     this.release();
+  }
+
+  /** Call this on a copy that is older than the broker's next or current incarnation. */
+  crossRestart(): void {
+    if (this.rule.untilRestart === true) this.remove();
+    else this.hasOutlivedRestart = true;
   }
 
   report({ nodeId, stopped }: { nodeId: number; stopped: AbortSignal }): FaultReport {

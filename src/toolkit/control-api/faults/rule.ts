@@ -48,6 +48,10 @@ export function ruleValidator() {
     delayMs: optional(integer(0, WAIT_MAX_MS), 'Delays the request, or each write to a slow disk.'),
     hold: optional(flag(), 'Holds the request until the fault is released or removed.'),
     disk: optional(v.picklist(['full', 'slow']), 'Makes the disk full or slow until the fault is removed.'),
+    untilRestart: optional(
+      flag(),
+      'Ends the fault on a broker when that broker stops or restarts. By default, it outlives a restart.',
+    ),
   });
 }
 

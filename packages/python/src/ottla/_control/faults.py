@@ -29,6 +29,7 @@ class FaultsApi(BaseApi):
         delay: Duration | None = None,
         hold: bool | None = None,
         disk: Literal["full", "slow"] | None = None,
+        until_restart: bool | None = None,
     ) -> Fault:
         """Installs a fault, which by default affects the next request of a Kafka client that meets all matchers."""
         status = self._port.call(
@@ -49,6 +50,7 @@ class FaultsApi(BaseApi):
             delay_ms=duration_ms("delay", delay),
             hold=hold,
             disk=disk,
+            until_restart=until_restart,
         )
         return Fault(status.id, self._port, self._timeout_ms)
 

@@ -112,4 +112,10 @@ public final class FaultRule extends Fields {
     set("hold", true);
     return this;
   }
+
+  /** Ends the fault on a broker when that broker stops or restarts. By default, it outlives a restart. */
+  public FaultRule untilRestart(boolean untilRestart) {
+    set("untilRestart", untilRestart);
+    return this;
+  }
 }
