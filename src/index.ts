@@ -108,7 +108,7 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
   private constructor(node: Node, security: LocalSecurity) {
     super(
       localBackend(() => node.testkit.cluster, 'owner'),
-      security.flags?.sasl?.users,
+      security.flags?.sasl,
     );
     this.#node = node;
     this.#security = security;
@@ -213,7 +213,7 @@ export class Cluster extends EmbeddedTestkit implements AsyncDisposable {
   private constructor(cluster: LocalCluster) {
     super(
       localBackend(() => cluster.links, 'owner'),
-      cluster.security.flags?.sasl?.users,
+      cluster.security.flags?.sasl,
     );
     this.#cluster = cluster;
   }

@@ -36,6 +36,7 @@ const KINDS = {
   'offsets-expired': ['coordinator', 'info'],
   'leader-changed': ['controller', 'info'],
   'login-denied': ['net', 'warn'],
+  'login-warning': ['net', 'warn'],
   'access-denied': ['apis', 'warn'],
   'client-throttled': ['apis', 'info'],
   'address-unreachable': ['net', 'warn'],

@@ -60,7 +60,7 @@ export function banner(
     ['chaos', chaosSeed === undefined ? null : `seed ${chaosSeed}, gentle; some requests will fail on purpose`],
     ['security', isPlaintext || client !== null ? null : securityProtocol],
     ...(client === null ? [] : clientRows(client, first)),
-    ['AWS IAM', client?.awsIam ? 'each --user is an access key, in any region; IAM policies are not evaluated' : null],
+    ['AWS IAM', client?.awsIam ? 'each --user is an access key; IAM policies are not evaluated' : null],
     ['OIDC', client?.oidc ? `${url}/oauth/token   (this token endpoint is for tests only)` : null],
     ['listens on', listening.map(formatEndpoint).join(', ')],
     ['advertised', isBroker ? advertisedText(advertised) : null],

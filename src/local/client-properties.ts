@@ -9,13 +9,12 @@ import { isPresent, OWNER_ONLY, readTextIfPresent, replaceFileWithMode } from '.
 import { removeFile } from '../io/remove-file.ts';
 import { CLIENT_PROPERTIES_FILES } from '../quorum/directory-contents.ts';
 
-export const CLIENT_MECHANISM = 'SCRAM-SHA-256';
 /** The first line of a generated file. It distinguishes that file from a `client.properties` that the user wrote. */
 export const HEADING = '# Written by Ottla at every start. Copy this file before you change it.\n';
 const ADDRESS_LINE = /^bootstrap\.servers=.*\n/m;
 
 /** The certificate is inline, so that the file still works after it is copied into a container. */
-export function clientProperties(flags: SecurityFlags, login = scramLogin(flags)): string {
+export function clientProperties(flags: SecurityFlags, login = passwordLogin(flags)): string {
   const settings = new Map<string, string>([['security.protocol', protocolOf(flags)], ...Object.entries(login)]);
   if (flags.tls !== null) {
     settings.set('ssl.truststore.type', 'PEM');
@@ -24,11 +23,11 @@ export function clientProperties(flags: SecurityFlags, login = scramLogin(flags)
   return HEADING + [...settings].map(([name, value]) => `${name}=${escaped(value)}\n`).join('');
 }
 
-function scramLogin({ sasl }: SecurityFlags): Record<string, string> {
-  if (sasl === null) return {};
+function passwordLogin({ sasl }: SecurityFlags): Record<string, string> {
+  if (!sasl?.clientMechanism) return {};
   return {
-    'sasl.mechanism': CLIENT_MECHANISM,
-    'sasl.jaas.config': loginModuleText(CLIENT_MECHANISM, { own: sasl.users[0] }),
+    'sasl.mechanism': sasl.clientMechanism,
+    'sasl.jaas.config': loginModuleText(sasl.clientMechanism, { own: sasl.users[0] }),
   };
 }
 

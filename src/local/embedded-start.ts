@@ -91,7 +91,7 @@ export async function startCluster(options: ClusterOptions, logger?: Logger): Pr
     settings.delete('node.id');
   }
   const startup = await startupOf(options, { count: brokers, firstId }, directory === null ? [] : [directory]);
-  const security = await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host] }));
+  const security = await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host], settings }));
   const clusterLogger = logger ?? loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS);
   const cluster = await security.closingOnFailure(() =>
     LocalCluster.start({

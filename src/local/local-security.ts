@@ -12,7 +12,12 @@ import { elementsOf } from '../config/config-value.ts';
 import { splitListener } from '../config/listeners.ts';
 import { composeSettings, type NodeConfigSources } from '../config/sources/compose-settings.ts';
 import type { Login } from '../config/sources/login-module-text.ts';
-import { protocolOf, type SecurityFlagNames, type SecurityFlags } from '../config/sources/security-flags.ts';
+import {
+  clientMechanismOf,
+  protocolOf,
+  type SecurityFlagNames,
+  type SecurityFlags,
+} from '../config/sources/security-flags.ts';
 import {
   isPresent,
   OWNER_ONLY,
@@ -26,7 +31,7 @@ import { CA_CERTIFICATE_FILE, KDC_STATE_FILE, OIDC_SECRET_FILE } from '../quorum
 import type { KdcControl } from '../toolkit/control-api/kdc/kdc-control.ts';
 import type { KerberosFiles } from '../toolkit/public/kerberos.ts';
 import { type Certificates, certifiedNames, prepareCertificates } from './certificates.ts';
-import { CLIENT_MECHANISM, removeClientProperties, writeAddress, writeClientProperties } from './client-properties.ts';
+import { removeClientProperties, writeAddress, writeClientProperties } from './client-properties.ts';
 import { type LocalKerberos, removeLocalKerberos, startLocalKerberos } from './kerberos/local-kerberos.ts';
 
 export interface SecurityOptions {
@@ -116,12 +121,16 @@ export class LocalSecurity {
   }
 
   /**
-   * Prepares the secrets in memory, and starts the KDC, which runs until `close`. `place` is called only for TLS,
-   * OIDC and Kerberos, and returns a null directory for an ephemeral broker. Rejects with StartError.
+   * Prepares the secrets in memory, and starts the KDC, which runs until `close`. `place` is called only for TLS
+   * and SASL, and returns a null directory for an ephemeral broker. Rejects with StartError.
    */
   static async prepare(
     { tls, users, kerberos, awsIam, oidc, acl, names }: SecurityOptions,
-    place: () => { readonly directory: string | null; readonly hosts: readonly string[] },
+    place: () => {
+      readonly directory: string | null;
+      readonly hosts: readonly string[];
+      readonly settings: ReadonlyMap<string, string>;
+    },
   ): Promise<LocalSecurity> {
     if (!tls && users.length === 0) return new LocalSecurity(undefined, null, null);
     const certificates = !tls
@@ -135,9 +144,10 @@ export class LocalSecurity {
         failureOf(names.kerberos),
       ));
     const node = { username: NODE_USERNAME, password: systemRandom.bytes(NODE_PASSWORD_BYTES).toString('hex') };
+    const clientMechanism = clientMechanismOf(place().settings, tls ? 'SASL_SSL' : 'SASL_PLAINTEXT');
     const flags = {
       tls: certificates === null ? null : { ...certificates.broker, caPem: certificates.authority.certificatePem },
-      sasl: users.length === 0 ? null : { users, node },
+      sasl: users.length === 0 ? null : { users, node, clientMechanism },
       kerberos: started?.flag ?? null,
       awsIam,
       oidc: secretBase64 === null ? null : { secretBase64 },
@@ -241,7 +251,7 @@ export class LocalSecurity {
       for (const { name, text, mode } of files) replaceFileWithMode(resolve(directory, name), text, mode);
       this.client = {
         securityProtocol: protocolOf(flags),
-        saslMechanism: flags.sasl === null ? null : CLIENT_MECHANISM,
+        saslMechanism: flags.sasl?.clientMechanism ?? null,
         username: flags.sasl?.users[0]?.username ?? null,
         caFile: flags.tls === null ? null : resolve(directory, CA_CERTIFICATE_FILE),
         awsIam: flags.awsIam,
@@ -282,5 +292,9 @@ export function placeOfNode(sources: NodeConfigSources, isEphemeral: boolean) {
   const entries = [settings.get('listeners') ?? 'PLAINTEXT://:9092', settings.get('advertised.listeners') ?? ''];
   const hosts = entries.flatMap(elementsOf).flatMap((entry) => splitListener(entry)?.host ?? []);
   const [firstLogDir = '/tmp/kafka-logs'] = elementsOf(settings.get('log.dirs') ?? settings.get('log.dir') ?? '');
-  return { hosts, directory: isEphemeral ? null : resolve(settings.get('metadata.log.dir')?.trim() || firstLogDir) };
+  return {
+    settings,
+    hosts,
+    directory: isEphemeral ? null : resolve(settings.get('metadata.log.dir')?.trim() || firstLogDir),
+  };
 }

@@ -93,6 +93,7 @@ export class NodeContext {
       logger: this.logger.child('net'),
     });
     this.sasl = new NodeSasl({
+      events: this.events,
       lasting: this.lasting,
       brokerConfig: this.brokerConfig,
       platform,

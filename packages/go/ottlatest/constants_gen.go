@@ -105,6 +105,7 @@ const (
 	EventOffsetsExpired           EventKind = "offsets-expired"
 	EventLeaderChanged            EventKind = "leader-changed"
 	EventLoginDenied              EventKind = "login-denied"
+	EventLoginWarning             EventKind = "login-warning"
 	EventAccessDenied             EventKind = "access-denied"
 	EventClientThrottled          EventKind = "client-throttled"
 	EventAddressUnreachable       EventKind = "address-unreachable"

@@ -12,7 +12,8 @@ type LoginChange struct {
 	// SessionLifetime is the longest session that a new login gets. With 0, only the configuration and the credential
 	// limit it.
 	SessionLifetime *time.Duration `json:"-"`
-	// TokenLifetime is the lifetime of new tokens from the test token endpoint.
+	// TokenLifetime is the lifetime of new tokens from the test token endpoint, and the longest that an IAM signature
+	// lasts.
 	TokenLifetime *time.Duration `json:"-"`
 	// RefuseRenewals is the number of re-authentications that the cluster refuses from now on.
 	RefuseRenewals *int `json:"refuseRenewals,omitempty"`
@@ -1126,7 +1127,8 @@ type LoginStatus struct {
 	Enabled bool `json:"enabled"`
 	// SessionLifetime is the limit that a test has set for new sessions, or 0.
 	SessionLifetime time.Duration `json:"-"`
-	// TokenLifetime is the lifetime of new tokens from the test token endpoint.
+	// TokenLifetime is the lifetime of new tokens from the test token endpoint, and the longest that an IAM signature
+	// lasts.
 	TokenLifetime time.Duration `json:"-"`
 	// RefuseRenewals is the number of re-authentications that are still to be refused.
 	RefuseRenewals int `json:"refuseRenewals"`

@@ -170,6 +170,8 @@ def test_faults(ottla):
         assert (fault.hit().rule.times, ottla.faults()[0].rule.delay_ms) == ("always", 10)
         ottla.verify_faults()
     assert (fault.hits(), fault.status().state) == (1, "removed")
+    with ottla.fault(api="Produce", until_restart=True) as fault:
+        assert fault.status().rule.until_restart
     assert send(ottla, "orders", "b") is None
     assert ottla.events(kind="fault-hit", since=datetime.now() - timedelta(hours=1))[0].count == 1
 

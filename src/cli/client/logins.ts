@@ -21,7 +21,7 @@ export function defineLogins(logins: Command, select: Select): void {
     .command('set')
     .description('change the terms of new logins')
     .option('--session-lifetime <duration>', 'the longest session, such as 5s; 0 undoes it', flagValue(parseLifetime))
-    .option('--token-lifetime <duration>', 'the lifetime of new tokens; needs --oidc', flagValue(parseLifetime))
+    .option('--token-lifetime <duration>', 'the lifetime of OIDC and IAM tokens', flagValue(parseLifetime))
     .option('--refuse-renewals <count>', 'refuse this many re-authentications', wholeNumber(0))
     .addOption(new Option('--token-endpoint <state>', 'needs --oidc').choices(['running', 'stopped']))
     .action(({ sessionLifetime, tokenLifetime, refuseRenewals, tokenEndpoint }: SetFlags) => {

@@ -11,6 +11,7 @@ export function brokerVariables(
   ready: BrokerInfo,
   security: LocalSecurity,
   templates: Readonly<Record<string, string>>,
+  pinnedRegion: string | null = null,
 ): NodeJS.ProcessEnv {
   const { bootstrapServers, schemaRegistryUrl, httpUrl } = ready;
   const client = { ...ready.client, password: security.flags?.sasl?.users[0]?.password ?? null };
@@ -42,14 +43,14 @@ export function brokerVariables(
     OTTLA_BOOTSTRAP: bootstrapServers,
     OTTLA_BROKER_INFO: JSON.stringify({ ...ready, client }),
     OTTLA_OIDC_TOKEN_URL: oidcTokenUrl ?? undefined,
-    ...(security.flags?.awsIam && awsVariables(security.flags.sasl!.users[0]!)),
+    ...(security.flags?.awsIam && awsVariables(security.flags.sasl!.users[0]!, pinnedRegion)),
     ...Object.fromEntries(mapped),
   };
 }
 
 /** A profile or a session token would make an AWS SDK send the developer's real credentials. */
-function awsVariables({ username, password }: Login): NodeJS.ProcessEnv {
-  const region = process.env['AWS_REGION'] || process.env['AWS_DEFAULT_REGION'] || 'us-east-1';
+function awsVariables({ username, password }: Login, pinnedRegion: string | null): NodeJS.ProcessEnv {
+  const region = process.env['AWS_REGION'] || process.env['AWS_DEFAULT_REGION'] || pinnedRegion || 'us-east-1';
   return {
     AWS_ACCESS_KEY_ID: username,
     AWS_SECRET_ACCESS_KEY: password,

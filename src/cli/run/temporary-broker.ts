@@ -1,6 +1,7 @@
 /** Starts a broker for a user's command. The broker and its client files last until this process exits. */
 
 import type { Logger } from '../../base/logger.ts';
+import { pinnedRegion } from '../../security/sasl/login-pins.ts';
 import { localBackend } from '../../toolkit/control-api/backend.ts';
 import type { BrokerInfo } from '../../toolkit/control-api/remote/enclosing-broker.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
@@ -49,7 +50,11 @@ export async function startTemporaryBroker(
   hasStarted = true;
   try {
     const { security } = managed;
-    const environment = { ...process.env, ...brokerVariables(ready, security, { ...command.project?.env, ...env }) };
+    const region = security.flags?.awsIam ? pinnedRegion(managed.links().home.config) : null;
+    const environment = {
+      ...process.env,
+      ...brokerVariables(ready, security, { ...command.project?.env, ...env }, region),
+    };
     const { tls, awsIam, oidc } = security.flags ?? {};
     if (tls && (awsIam || oidc)) await trustAuthority(environment, tls.caPem, log);
     if (oidc) allowTokenUrl(environment, security.oidcTokenUrl(ready.bootstrapServers)!);

@@ -1,6 +1,6 @@
 /**
  * Ottla's own settings. Given the same properties file, Apache Kafka logs a warning about them and starts normally.
- * They are kept out of Kafka's tables, so DescribeConfigs treats them like any other unknown name.
+ * They are kept out of Kafka's tables, so DescribeConfigs lists only those that are set.
  */
 import { type ConfigTable, key } from '../config-key.ts';
 
@@ -67,6 +67,10 @@ export const ottlaConfigs = {
     acts: true,
     doc: "Allows the control API's reset, which deletes all records, on a broker that keeps its data on disk. An ephemeral broker always allows it.",
   }),
+  'ottla.sasl.aws.iam.region': key('STRING', null, 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'The AWS region for which an IAM login must be signed. By default, any region is accepted.',
+  }),
   'ottla.sasl.jaas.file': key('STRING', null, 'MEDIUM', 'read-only', {
     acts: true,
     doc: 'Path of a JAAS file with a KafkaServer section. -Djava.security.auth.login.config in KAFKA_OPTS also sets it.',
@@ -78,6 +82,10 @@ export const ottlaConfigs = {
   'ottla.sasl.kerberos.realm': key('STRING', null, 'MEDIUM', 'read-only', {
     acts: true,
     doc: 'The default Kerberos realm, in place of the one in krb5.conf. -Djava.security.krb5.realm in KAFKA_OPTS also sets it.',
+  }),
+  'ottla.sasl.oauthbearer.expected.scope': key('LIST', '', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'A JWT must have all of these scopes. By default, it needs none.',
   }),
   'ottla.schema.registry.compatibility': key('STRING', 'BACKWARD', 'MEDIUM', 'read-only', {
     acts: true,

@@ -11,6 +11,8 @@ export const PASSWORD_MECHANISMS: readonly string[] = ['PLAIN', 'SCRAM-SHA-256',
 export const KERBEROS_LOGIN_MODULE = 'com.sun.security.auth.module.Krb5LoginModule';
 /** The option of that module in which `--kerberos` passes the brokers' keys. */
 export const INLINE_KEYTAB_OPTION = 'ottlaKeyTab';
+/** The option of PLAIN's module that keeps its own login working where PLAIN is not enabled. */
+export const NODE_LOGIN_OPTION = 'ottlaNodeLogin';
 
 const CLASSES: Readonly<Record<string, string>> = {
   PLAIN: 'org.apache.kafka.common.security.plain.PlainLoginModule',

@@ -5,7 +5,7 @@
  */
 import { elementsOf } from '../config-value.ts';
 import { baseName } from '../definitions/setting-names.ts';
-import { listenerProtocols } from '../listener-protocols.ts';
+import { controllerNamesOf, listenerProtocols } from '../listener-protocols.ts';
 import type { SecurityProtocol } from '../listeners.ts';
 import type { ListenerContext } from './listener-flags.ts';
 import {
@@ -14,14 +14,20 @@ import {
   type Login,
   loginModuleSetting,
   loginModuleText,
+  NODE_LOGIN_OPTION,
   PASSWORD_MECHANISMS,
 } from './login-module-text.ts';
 
 /** The flags together with the secrets generated for them. A supervisor sends this to its brokers as JSON. */
 export interface SecurityFlags {
   readonly tls: { readonly caPem: string; readonly certificatePem: string; readonly keyPem: string } | null;
-  /** `node` is the login with which the nodes authenticate to each other. */
-  readonly sasl: { readonly users: readonly Login[]; readonly node: Login } | null;
+  readonly sasl: {
+    readonly users: readonly Login[];
+    /** The login with which the nodes authenticate to each other. */
+    readonly node: Login;
+    /** The mechanism in the settings that Ottla gives to clients, or null if no enabled one takes a password. */
+    readonly clientMechanism: string | null;
+  } | null;
   readonly kerberos: KerberosFlag | null;
   readonly awsIam: boolean;
   /** The key that signs tokens derives from this secret. */
@@ -40,12 +46,19 @@ export interface KerberosFlag {
 export type SecurityFlagNames = Readonly<Record<'tls' | 'sasl' | 'kerberos' | 'awsIam' | 'oidc' | 'acl', string>>;
 
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
-const TOKEN_SETTINGS = /^sasl\.oauthbearer\.(jwks\.endpoint\.url|expected\..+|sub\.claim\.name)$/;
+const MECHANISMS = 'sasl.enabled.mechanisms';
+/** The mechanisms that each flag adds to those of `--user`. */
+const ADDED_MECHANISMS = [
+  ['awsIam', ['AWS_MSK_IAM', 'OAUTHBEARER']],
+  ['oidc', ['OAUTHBEARER']],
+  ['kerberos', ['GSSAPI']],
+] as const;
+const TOKEN_SETTINGS = /^sasl\.oauthbearer\.(jwks\.endpoint\.url|expected\.issuer|sub\.claim\.name)$/;
 
 /** The settings that each flag determines, with or without a listener prefix. */
 const DETERMINED = {
   tls: /^ssl\.(keystore\.|truststore\.|key\.password$|client\.auth$)/,
-  sasl: /^(ottla\.)?sasl\.(jaas\.(config|file)|enabled\.mechanisms|mechanism\..+|.*callback\.handler\.class)$/,
+  sasl: /^(ottla\.)?sasl\.(jaas\.(config|file)|mechanism\..+|.*callback\.handler\.class)$/,
   kerberos: /^sasl\.kerberos\.service\.name$/,
   awsIam: TOKEN_SETTINGS,
   oidc: TOKEN_SETTINGS,
@@ -60,6 +73,23 @@ export function protocolOf({ tls, sasl }: Pick<SecurityFlags, 'tls' | 'sasl'>): 
 /** Returns the name that a listener has once the flags are applied. */
 export function securedName(listenerName: string, flags: SecurityFlags): string {
   return listenerName === 'PLAINTEXT' ? protocolOf(flags) : listenerName;
+}
+
+/** Chooses from the mechanisms of the first listener for clients. `settings` are those before the flags are applied. */
+export function clientMechanismOf(settings: ReadonlyMap<string, string>, protocol: SecurityProtocol): string | null {
+  const [listener = 'PLAINTEXT'] = brokerListenerNames(settings);
+  const ofListener = (name: string): string | undefined => settings.get(mechanismsSetting(name));
+  const pinned = ofListener(listener) ?? ofListener(protocol) ?? settings.get(MECHANISMS);
+  const enabled = pinned?.trim() ? elementsOf(pinned) : PASSWORD_MECHANISMS;
+  return ['SCRAM-SHA-256', 'SCRAM-SHA-512', 'PLAIN'].find((mechanism) => enabled.includes(mechanism)) ?? null;
+}
+
+function brokerListenerNames(settings: ReadonlyMap<string, string>): string[] {
+  return [...listenerProtocols(settings).keys()].filter((name) => !controllerNamesOf(settings).includes(name));
+}
+
+function mechanismsSetting(listenerName: string): string {
+  return `listener.name.${listenerName.toLowerCase()}.${MECHANISMS}`;
 }
 
 export function applySecurityFlags(context: ListenerContext, flags: SecurityFlags): void {
@@ -79,21 +109,19 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
   }
   if (sasl === null) return;
   const { users, node } = sasl;
-  const cloudMechanisms = [...(awsIam ? ['AWS_MSK_IAM'] : []), ...(awsIam || oidc ? ['OAUTHBEARER'] : [])];
-  settings.set(
-    'sasl.enabled.mechanisms',
-    [...PASSWORD_MECHANISMS, ...cloudMechanisms, ...(kerberos === null ? [] : ['GSSAPI'])].join(','),
-  );
+  const added = [...new Set(ADDED_MECHANISMS.flatMap(([flag, mechanisms]) => (flags[flag] ? mechanisms : [])))];
+  const isPinned = enableMechanisms(context, flags, [...PASSWORD_MECHANISMS, ...added]);
+  const plainModule = { own: node, users: [...users, node], extra: isPinned ? { [NODE_LOGIN_OPTION]: 'true' } : {} };
   // The nodes log in to each other with PLAIN. With SCRAM, a client could replace their credential through the admin
   // API.
   settings.set('sasl.mechanism.inter.broker.protocol', 'PLAIN');
   settings.set('sasl.mechanism.controller.protocol', 'PLAIN');
   for (const mechanism of PASSWORD_MECHANISMS) {
-    const text = loginModuleText(mechanism, mechanism === 'PLAIN' ? { own: node, users: [...users, node] } : { users });
+    const text = loginModuleText(mechanism, mechanism === 'PLAIN' ? plainModule : { users });
     for (const name of listenerNames) settings.set(loginModuleSetting(name, mechanism), text);
   }
   const tokenOptions = { ...(awsIam && { ottlaAwsIam: 'true' }), ...(oidc && { ottlaOidcSecret: oidc.secretBase64 }) };
-  for (const mechanism of cloudMechanisms) {
+  for (const mechanism of added.filter((each) => each !== 'GSSAPI')) {
     const text = loginModuleText(mechanism, { users, extra: mechanism === 'OAUTHBEARER' ? tokenOptions : {} });
     for (const name of listenerNames) settings.set(loginModuleSetting(name, mechanism), text);
   }
@@ -107,6 +135,36 @@ export function applySecurityFlags(context: ListenerContext, flags: SecurityFlag
   if (!settings.get('authorizer.class.name')?.trim()) return;
   const superUsers = [...(acl ? users.slice(0, 1) : []), node].map(({ username }) => `User:${username}`);
   settings.set('super.users', [...superUsers, settings.get('super.users')?.trim()].filter(Boolean).join(';'));
+}
+
+/** Enables the offered mechanisms unless the user has chosen among them, and returns whether the user has. */
+function enableMechanisms(
+  { given, settings, findings }: ListenerContext,
+  flags: SecurityFlags,
+  offered: readonly string[],
+): boolean {
+  const pins = [...given].filter(([name, { text }]) => baseName(name) === MECHANISMS && text.trim() !== '');
+  if (!pins.some(([name]) => name === MECHANISMS)) settings.set(MECHANISMS, offered.join(','));
+  if (pins.length === 0) return false;
+  const typed = pins.map(([, setting]) => setting.typed).join(' or ');
+  const enabled = brokerListenerNames(settings).flatMap((name) =>
+    elementsOf(settings.get(mechanismsSetting(name)) ?? settings.get(MECHANISMS) ?? ''),
+  );
+  const other = enabled.find((mechanism) => !offered.includes(mechanism));
+  if (other !== undefined) {
+    const ways = ADDED_MECHANISMS.filter(([, mechanisms]) => mechanisms.some((each) => each === other)).map(
+      ([flag]) => `, or add ${flags.names[flag]}`,
+    );
+    findings.problem(
+      `${typed} has ${JSON.stringify(other)}, which ${flags.names.sasl} does not offer. Choose from ${offered.join(', ')}${ways.join('')}.`,
+      [],
+    );
+  }
+  for (const [flag, mechanisms] of ADDED_MECHANISMS) {
+    if (!flags[flag] || mechanisms.some((mechanism) => enabled.includes(mechanism))) continue;
+    findings.problem(`${flags.names[flag]} needs ${mechanisms.join(' or ')}. Add that to ${typed}.`, []);
+  }
+  return true;
 }
 
 /** Renames the PLAINTEXT listener, because that name on a secured listener would be misleading in logs and metrics. */
@@ -135,6 +193,14 @@ function reportConflicts({ given, settings, profile, findings }: ListenerContext
     const typed = [...new Set(own.map(([, setting]) => setting.typed))].join(', ');
     reasons.push(
       `${flags.names[flag]} cannot be combined with ${typed}, because it makes that choice itself. Remove one or the other.`,
+    );
+  }
+  const audience = [...given].find(
+    ([name, { text }]) => name.endsWith('sasl.oauthbearer.expected.audience') && text.trim() !== '',
+  );
+  if (audience !== undefined && flags.awsIam && !flags.oidc) {
+    reasons.push(
+      `${audience[1].typed} is set, but IAM tokens have no audience. Remove it, or add ${flags.names.oidc}.`,
     );
   }
   const secured = [...listenerProtocols(settings)].find(([, protocol]) => protocol !== 'PLAINTEXT');

@@ -25,6 +25,7 @@ import {
   type LoginModule,
   SASL_MECHANISMS,
 } from '../../security/sasl/jaas.ts';
+import { nodeLoginOf } from '../../security/sasl/node-login.ts';
 import { SaslError } from '../../security/sasl/sasl-error.ts';
 import { loadKeyMaterial } from '../../security/tls/key-material.ts';
 import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
@@ -122,7 +123,8 @@ export class NodePeers {
     }
     const settings = new ListenerSettings(config, name, mechanism);
     const enabled = settings.list('sasl.enabled.mechanisms');
-    if (config.listeners.some((bound) => bound.name === name) && !enabled.includes(mechanism)) {
+    const isServed = enabled.includes(mechanism) || (mechanism === 'PLAIN' && nodeLoginOf(config, name) !== undefined);
+    if (config.listeners.some((bound) => bound.name === name) && !isServed) {
       throw new ConfigError(
         `${setting} is ${mechanism}, which listener ${name} does not enable. Add it to ` +
           `${settings.nameAsSet('sasl.enabled.mechanisms')}, or choose one of ${enabled.join(', ')}.`,

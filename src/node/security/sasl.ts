@@ -7,6 +7,7 @@
  */
 
 import { errorMessage } from '../../base/error-text.ts';
+import type { EventSink } from '../../base/event-log.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { BrokerSettings } from '../../config/broker-settings.ts';
 import { ConfigError } from '../../config/config-key.ts';
@@ -20,8 +21,10 @@ import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
 import { GssapiMechanisms } from '../../security/kerberos/gssapi-mechanisms.ts';
 import { type JaasFile, jaasSettingName, parseJaasFile } from '../../security/sasl/jaas.ts';
 import { listenerMechanisms } from '../../security/sasl/listener-mechanisms.ts';
+import { assertPinsApply, pinnedRegion } from '../../security/sasl/login-pins.ts';
 import { LoginTerms } from '../../security/sasl/login-terms.ts';
 import type { ServerMechanism } from '../../security/sasl/mechanism.ts';
+import { nodeLoginOf } from '../../security/sasl/node-login.ts';
 import { SaslCounters, type SaslListener } from '../../security/sasl/sasl-session.ts';
 import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
 import { decodeMetadataRecord } from '../../wire/record-framing.ts';
@@ -39,6 +42,7 @@ export interface NodeSaslOptions {
   readonly platform: Platform;
   readonly logger: Logger;
   readonly lasting?: LastingStates;
+  readonly events?: EventSink;
 }
 
 type Mechanisms = ReadonlyMap<string, ServerMechanism>;
@@ -58,6 +62,7 @@ export class NodeSasl {
   /** Whether the dynamic configs from the committed metadata have been applied since the node started. */
   #isUpToDate = false;
   #jaasFile: JaasFile | null | undefined;
+  #terms: LoginTerms | null = null;
   #jwks: JwksEndpoints | null = null;
   #gssapi: GssapiMechanisms | null = null;
   #metadata: Metadata | null = null;
@@ -80,18 +85,21 @@ export class NodeSasl {
   /** Checks the static configuration and loads the JWKS. Rejects with ConfigError. */
   async start(): Promise<void> {
     const { brokerConfig, platform, logger } = this.#options;
-    if (this.#listenerNames.length === 0) return;
+    if (this.#listenerNames.length === 0) return this.#checkPins();
     this.#jwks = new JwksEndpoints(platform, logger, allowsWeakCertificates(brokerConfig.node.settings));
     const settings = brokerConfig.current;
     const terms = this.#options.lasting?.get(LoginTerms) ?? new LoginTerms();
+    this.#terms = terms;
     for (const name of this.#listenerNames) {
       const mechanisms = this.#build(settings, name, (message) => logger.warn(message));
       const own = new ListenerSettings(settings, name);
       terms.hasTokenEndpoint ||= mechanisms.get('OAUTHBEARER')?.issuer !== undefined;
+      terms.acceptsIam ||= [...mechanisms.values()].some(({ acceptsIam }) => acceptsIam);
       this.#mechanisms.set(name, mechanisms);
       this.#applied.set(name, saslText(settings, name));
       this.#listeners.set(name, {
         mechanisms: () => this.#mechanisms.get(name)!,
+        nodeLogin: nodeLoginOf(settings, name),
         frameSizeMax: own.number('sasl.server.max.receive.size'),
         failureDelayMs: own.number('connection.failed.authentication.delay.ms'),
         servesOldClients: servesOldClients(brokerConfig.node),
@@ -101,10 +109,20 @@ export class NodeSasl {
         timer: platform.timer,
       });
     }
+    this.#checkPins();
     brokerConfig.addCheck((next) => this.#check(next));
     for (const name of unprefixedJaasNames(settings)) logger.warn(unprefixedProblem(name));
     this.#reviewJaasFile();
     await this.#jwks.load();
+  }
+
+  /** A controller may share its configuration with the brokers, which enforce the pins. */
+  #checkPins(): void {
+    const { node } = this.#options.brokerConfig;
+    // A start without security must not load its code.
+    if (![...node.settings.keys()].some((name) => name.includes('ottla.sasl.'))) return;
+    const mechanisms = [...this.#mechanisms.values()].flatMap((byName) => [...byName.values()]);
+    if (node.isBroker) assertPinsApply(node, mechanisms);
   }
 
   stop(): void {
@@ -137,10 +155,11 @@ export class NodeSasl {
 
   /** A user of PLAIN alone does not count, because giving it a stored credential is the usual way to move to SCRAM. */
   isStartupUser(userName: string): boolean {
-    return [...this.#mechanisms.values()].some((mechanisms) => {
-      const names = [...mechanisms].flatMap(([name, { configuredUsers }]) =>
+    return [...this.#listeners.values()].some(({ mechanisms, nodeLogin }) => {
+      const names = [...mechanisms()].flatMap(([name, { configuredUsers }]) =>
         configuredUsers?.has(userName) ? name : [],
       );
+      if (nodeLogin !== undefined) return names.length > 0;
       return names.includes('PLAIN') && names.length > 1;
     });
   }
@@ -224,6 +243,7 @@ export class NodeSasl {
       tokens: (tokenId) => tokens.loginOf(this.#metadata!.image.delegationTokens.get(tokenId)),
       keysOf: (listener, module) => this.#jwks!.keysOf(listener, module).resolve,
       gssapi: (listener, module) => this.#gssapiMechanisms().build(listener, module),
+      iam: { region: pinnedRegion(settings), terms: this.#terms!, events: this.#options.events, clock },
       warn,
       clock,
       random,

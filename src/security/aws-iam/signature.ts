@@ -7,6 +7,11 @@ import { malformed, type SignedRequest } from './signed-request.ts';
 /** The secret access keys by access key id. */
 export type AccessKeys = ReadonlyMap<string, string>;
 
+export interface ValidSignature extends ValidToken {
+  readonly region: string;
+  readonly signedAtMs: number;
+}
+
 const ALGORITHM = 'AWS4-HMAC-SHA256';
 const FIXED_PARAMETERS = [
   ['Action', 'kafka-cluster:Connect'],
@@ -19,11 +24,7 @@ const EXPIRES_SECONDS_MAX = 604_800;
 const CLOCK_SKEW_MS_MAX = 300_000;
 
 /** Throws SaslError. Its message reveals whether the key exists, so it must not reach the client. */
-export function verifyRequest(
-  request: SignedRequest,
-  keys: AccessKeys,
-  nowMs: number,
-): ValidToken & { readonly region: string } {
+export function verifyRequest(request: SignedRequest, keys: AccessKeys, nowMs: number): ValidSignature {
   const { parameters, signature } = request;
   for (const [name, value] of FIXED_PARAMETERS) {
     if (parameters.get(name) !== value) throw malformed(`its ${name} is not ${value}`);
@@ -48,7 +49,7 @@ export function verifyRequest(
   if (signedAtMs > nowMs + CLOCK_SKEW_MS_MAX) {
     throw new SaslError(`the signature of ${key} is dated in the future; check the client's clock`);
   }
-  return { subject: keyId, expiresAtMs, region };
+  return { subject: keyId, expiresAtMs, region, signedAtMs };
 }
 
 function parseDate(text: string): number {

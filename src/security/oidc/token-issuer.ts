@@ -33,11 +33,12 @@ export class TokenIssuer {
   readonly #crypto = process.getBuiltinModule('node:crypto');
   readonly #passwords: ReadonlyMap<string, string>;
   readonly #clock: Clock;
+  readonly #audiences: readonly string[];
   readonly #key: KeyObject;
   readonly #header: string;
 
-  /** Throws ConfigError unless `secret` is the Base64 of 32 bytes. */
-  constructor(secret: string, passwords: ReadonlyMap<string, string>, clock: Clock) {
+  /** Without `audiences`, any is accepted. Throws ConfigError unless `secret` is the Base64 of 32 bytes. */
+  constructor(secret: string, passwords: ReadonlyMap<string, string>, clock: Clock, audiences: readonly string[] = []) {
     const { createECDH, createHash, createPrivateKey } = this.#crypto;
     const seed = Buffer.from(secret, 'base64');
     if (seed.length !== SECRET_BYTES) {
@@ -58,6 +59,7 @@ export class TokenIssuer {
     this.#header = encoded({ alg: 'ES256', typ: 'JWT', kid });
     this.#passwords = passwords;
     this.#clock = clock;
+    this.#audiences = audiences;
   }
 
   /** Returns the client's id if one of the readings of its credentials is right. Throws SaslError. */
@@ -93,9 +95,15 @@ export class TokenIssuer {
       bytes.toString('base64url') === signature &&
       this.#crypto.verify('sha256', Buffer.from(`${header}.${payload}`), { key: this.#key, dsaEncoding }, bytes);
     if (!isSigned) throw new TokenError('its signature is wrong');
-    const { sub, exp }: Claims & { exp: number } = JSON.parse(Buffer.from(payload, 'base64url').toString());
+    const { sub, aud, exp }: Claims & { exp: number } = JSON.parse(Buffer.from(payload, 'base64url').toString());
     if (!this.#passwords.has(sub)) throw new TokenError(`its client ${loggedName(sub)} is no longer a user`);
     if (exp * 1000 <= this.#clock.nowMs()) throw new TokenError('it has expired');
+    if (this.#audiences.length > 0 && !this.#audiences.includes(aud)) {
+      throw new TokenError(
+        `its audience ${loggedName(aud)} is not in sasl.oauthbearer.expected.audience; ` +
+          'a client chooses it with the parameter audience of its token request',
+      );
+    }
     return { subject: sub, expiresAtMs: exp * 1000 };
   };
 }

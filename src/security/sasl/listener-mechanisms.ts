@@ -5,6 +5,7 @@ import { ConfigError } from '../../config/config-key.ts';
 import { saslServerHandlers } from '../../config/definitions/known-classes.ts';
 import { ListenerSettings } from '../../config/listener-settings.ts';
 import { scramMechanisms } from '../../metadata/scram-credential.ts';
+import type { IamRules } from '../aws-iam/admission.ts';
 import { iamExchange, iamTokenValidator } from '../aws-iam/iam-server.ts';
 import { TokenIssuer } from '../oidc/token-issuer.ts';
 import {
@@ -14,6 +15,7 @@ import {
   SERVER_MECHANISMS,
   type ServerMechanismName,
 } from './jaas.ts';
+import { withPinnedScopes } from './login-pins.ts';
 import type { ServerMechanism } from './mechanism.ts';
 import { oauthBearerExchange } from './oauthbearer-exchange.ts';
 import { TokenError, type TokenValidator } from './oauthbearer-server.ts';
@@ -29,6 +31,7 @@ export interface MechanismSources extends ScramSources {
   /** Returns the keys at the listener's JWKS URL. The login module may hold the TLS settings for that URL. */
   readonly keysOf: (settings: ListenerSettings, module: LoginModule) => JWTVerifyGetKey;
   readonly gssapi: (settings: ListenerSettings, module: LoginModule) => Pick<ServerMechanism, 'begin'>;
+  readonly iam: IamRules;
   readonly warn: (message: string) => void;
 }
 
@@ -39,14 +42,11 @@ const IAM_OPTION = 'ottlaAwsIam';
 const OIDC_OPTION = 'ottlaOidcSecret';
 const HANDLER = 'sasl.server.callback.handler.class';
 const JWKS_URL = 'sasl.oauthbearer.jwks.endpoint.url';
-const SIGNED_TOKEN_SETTINGS = [
-  JWKS_URL,
-  'sasl.oauthbearer.expected.issuer',
-  'sasl.oauthbearer.expected.audience',
-] as const;
+const AUDIENCE = 'sasl.oauthbearer.expected.audience';
+const SIGNED_TOKEN_SETTINGS = [JWKS_URL, 'sasl.oauthbearer.expected.issuer', AUDIENCE] as const;
 /** Each claim, the setting with its expected value, and the setting that allows it to have none. */
 const VERIFIED_CLAIMS = [
-  ['audience', 'sasl.oauthbearer.expected.audience', 'sasl.oauthbearer.allow.unverified.audience'],
+  ['audience', AUDIENCE, 'sasl.oauthbearer.allow.unverified.audience'],
   ['issuer', 'sasl.oauthbearer.expected.issuer', 'sasl.oauthbearer.allow.unverified.issuer'],
 ] as const;
 
@@ -117,7 +117,9 @@ function serverOf(
   if (name === 'OAUTHBEARER') {
     const issuer = issuerOf(settings, modules[0]!, sources);
     const validate = tokenValidator(settings, modules, sources, issuer);
-    return { begin: () => oauthBearerExchange(validate), checkToken: validate, issuer };
+    const acceptsIam = modules[0]!.options.has(IAM_OPTION);
+    const acceptsJwts = !acceptsIam || issuer !== undefined || Boolean(settings.textOrNull(JWKS_URL));
+    return { begin: () => oauthBearerExchange(validate), checkToken: validate, issuer, acceptsIam, acceptsJwts };
   }
   const passwords = passwordsOf(modules);
   if (scram !== undefined) {
@@ -133,7 +135,8 @@ function serverOf(
       `${modules[0]!.source} has no ${USER_PREFIX}<name>="password" option, so nobody can log in with ${name}`,
     );
   }
-  if (name === 'AWS_MSK_IAM') return { begin: () => iamExchange(passwords, sources.clock, sources.random) };
+  if (name === 'AWS_MSK_IAM')
+    return { begin: () => iamExchange(passwords, sources.iam, sources.random), acceptsIam: true };
   return {
     begin: () => plainExchange(passwords),
     checkPassword: (login) => plainIdentity(passwords, login),
@@ -156,8 +159,8 @@ function issuerOf(
   const secret = module.options.get(OIDC_OPTION);
   if (secret === undefined) return undefined;
   const names = [HANDLER, ...SIGNED_TOKEN_SETTINGS, 'sasl.oauthbearer.sub.claim.name'] as const;
-  const conflict = names.find((name) => settings.settings.get(name)?.trim());
-  if (conflict === undefined) return new TokenIssuer(secret, passwordsOf([module]), clock);
+  const conflict = names.find((name) => name !== AUDIENCE && settings.settings.get(name)?.trim());
+  if (conflict === undefined) return new TokenIssuer(secret, passwordsOf([module]), clock, settings.list(AUDIENCE));
   throw new ConfigError(
     `${settings.nameAsSet(conflict)} is set, but with --oidc listener ${settings.listenerName} accepts only its own ` +
       'JWTs. Remove the setting, or remove --oidc to use another provider.',
@@ -173,10 +176,10 @@ function tokenValidator(
   const module = modules[0]!;
   if (modules.length > 1) throw new ConfigError(`${module.source} has several OAUTHBEARER login modules. Keep one.`);
   const iamOption = module.options.get(IAM_OPTION);
-  const jwt = issuer?.validate ?? jwtValidator(settings, module, sources);
+  const jwt = issuer ? withPinnedScopes(issuer.validate, settings, 'scope') : jwtValidator(settings, module, sources);
   if (iamOption === undefined) return jwt;
   if (iamOption !== 'true') throw new ConfigError(`${module.source} must set ${IAM_OPTION} to "true", or omit it.`);
-  const iam = iamTokenValidator(passwordsOf(modules), sources.clock);
+  const iam = iamTokenValidator(passwordsOf(modules), sources.iam);
   return (token) => (token.split('.', 4).length === 3 ? jwt(token) : iam(token));
 }
 
@@ -194,7 +197,8 @@ function jwtValidator(
       );
     }
     checkUnverifiedClaims(settings, warn);
-    return signedTokenValidator(settings, keysOf(settings, module), clock);
+    const validate = signedTokenValidator(settings, keysOf(settings, module), clock);
+    return withPinnedScopes(validate, settings, settings.text('sasl.oauthbearer.scope.claim.name'));
   }
   // Without a handler for signed tokens, Kafka ignores the settings for signed tokens and accepts unsigned tokens from
   // anyone. Ottla refuses that configuration, unless the handler for unsigned tokens is set explicitly.
@@ -219,7 +223,8 @@ function jwtValidator(
     );
   }
   warn(`listener ${settings.listenerName} accepts unsigned OAUTHBEARER tokens, so a client can log in as any user`);
-  return unsecuredTokenValidator(module, clock);
+  const scopeClaim = module.options.get('unsecuredValidatorScopeClaimName')?.trim() || 'scope';
+  return withPinnedScopes(unsecuredTokenValidator(module, clock), settings, scopeClaim);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** The interface between a connection's SASL session and the server side of a mechanism. */
 import type { TokenIssuer } from '../oidc/token-issuer.ts';
+import type { TokenKinds } from './login-pins.ts';
 import type { TokenValidator } from './oauthbearer-server.ts';
 import type { SaslError } from './sasl-error.ts';
 
@@ -35,7 +36,7 @@ export type PasswordCheck = (login: {
   readonly password: string;
 }) => Identity | Promise<Identity>;
 
-export interface ServerMechanism {
+export interface ServerMechanism extends TokenKinds {
   begin(): SaslExchange;
   /** It is omitted if the mechanism's users have no passwords. */
   readonly checkPassword?: PasswordCheck;

@@ -42,6 +42,8 @@ export class SaslCounters {
 export interface SaslListener {
   /** The mechanisms that are enabled at present, by name. */
   mechanisms(): ReadonlyMap<string, ServerMechanism>;
+  /** Serves the nodes' PLAIN login if PLAIN is not enabled. */
+  readonly nodeLogin?: ServerMechanism | undefined;
   /** `sasl.server.max.receive.size` */
   readonly frameSizeMax: number;
   /** `connection.failed.authentication.delay.ms` */
@@ -226,9 +228,10 @@ export class SaslSession {
     const enabled = this.#listener.mechanisms();
     const mechanisms = [...enabled.keys()];
     const mechanismName = request.body.mechanism;
-    const mechanism = enabled.get(mechanismName);
     this.attempt.clientId = request.clientId;
     this.#isOwn = frame.readInt32BE(CORRELATION_ID_OFFSET) === OWN_HANDSHAKE_ID;
+    const nodeLogin = this.#isOwn && mechanismName === 'PLAIN' ? this.#listener.nodeLogin : undefined;
+    const mechanism = enabled.get(mechanismName) ?? nodeLogin;
     if (mechanism === undefined) {
       this.attempt.error = 'UNSUPPORTED_SASL_MECHANISM';
       this.attempt.setting = 'sasl.enabled.mechanisms';

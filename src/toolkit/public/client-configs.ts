@@ -39,8 +39,13 @@ interface Address {
 
 export type Login = Sasl<ScramMechanism> | null;
 
+interface StartupLogins {
+  readonly users: readonly { readonly username: string; readonly password: string }[];
+  readonly clientMechanism: string | null;
+}
+
 export function loginOf(
-  users: readonly { readonly username: string; readonly password: string }[],
+  { users, clientMechanism }: StartupLogins,
   added: ReadonlyMap<string, UserOptions>,
   options: ClientConfigOptions | undefined,
 ): Login {
@@ -57,7 +62,9 @@ export function loginOf(
       `"${user}" is not one of the users from the start or from setUser (${[...logins.keys()].join(', ')}).`,
     );
   }
-  return { mechanism: login.mechanism ?? 'SCRAM-SHA-256', username: user, password: login.password };
+  // This is PLAIN if the broker enables no SCRAM. Every client takes it in the same form, so the released types stay.
+  const mechanism = login.mechanism ?? (clientMechanism as ScramMechanism | null);
+  return mechanism && { mechanism, username: user, password: login.password };
 }
 
 export function forKafkajs({ bootstrapServers, caCertificate: ca }: Address, login: Login): KafkajsConfig {

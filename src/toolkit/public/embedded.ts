@@ -23,10 +23,10 @@ export abstract class EmbeddedTestkit extends Testkit {
   readonly #addedUsers = new Map<string, UserOptions>();
   readonly #login: (options?: ClientConfigOptions) => Login;
 
-  protected constructor(backend: Backend, users: Parameters<typeof loginOf>[0] = []) {
+  protected constructor(backend: Backend, sasl?: Parameters<typeof loginOf>[0] | null) {
     super(backend);
     backends.set(this, backend);
-    this.#login = (options) => loginOf(users, this.#addedUsers, options);
+    this.#login = (options) => loginOf(sasl ?? { users: [], clientMechanism: null }, this.#addedUsers, options);
   }
 
   /** Returns the addresses, the certificate and a login for kafkajs's `new Kafka(…)`. */

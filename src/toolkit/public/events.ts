@@ -21,6 +21,7 @@ export type EventKind =
   | 'schema-rejected'
   | 'schema-warning'
   | 'login-denied'
+  | 'login-warning'
   | 'access-denied'
   | 'client-throttled'
   | 'address-unreachable'

@@ -4,7 +4,7 @@
 export interface LoginChange {
   /** The longest session that a new login gets. With 0, only the configuration and the credential limit it. */
   sessionLifetimeMs?: number;
-  /** The lifetime of new tokens from the test token endpoint. */
+  /** The lifetime of new tokens from the test token endpoint, and the longest that an IAM signature lasts. */
   tokenLifetimeMs?: number;
   /** The number of re-authentications that the cluster refuses from now on. */
   refuseRenewals?: number;
@@ -18,7 +18,7 @@ export interface LoginStatus {
   enabled: boolean;
   /** The limit that a test has set for new sessions, or 0. */
   sessionLifetimeMs: number;
-  /** The lifetime of new tokens from the test token endpoint. */
+  /** The lifetime of new tokens from the test token endpoint, and the longest that an IAM signature lasts. */
   tokenLifetimeMs: number;
   /** The number of re-authentications that are still to be refused. */
   refuseRenewals: number;

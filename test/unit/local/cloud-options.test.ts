@@ -38,6 +38,7 @@ test("a command gets the made-up keys in place of the developer's, and keeps its
   const security = await LocalSecurity.prepare(securityOf({ awsIam: true, users }), () => ({
     directory: null,
     hosts: [],
+    settings: new Map(),
   }));
   const variables = brokerVariables({ bootstrapServers: 'localhost:1' } as BrokerInfo, security, {});
   expect({ AWS_PROFILE: 'real', AWS_SESSION_TOKEN: 'real', ...variables }).toMatchObject({
@@ -47,4 +48,7 @@ test("a command gets the made-up keys in place of the developer's, and keeps its
     AWS_PROFILE: undefined,
     AWS_SESSION_TOKEN: undefined,
   });
+  for (const name of ['AWS_REGION', 'AWS_DEFAULT_REGION']) vi.stubEnv(name, '');
+  const pinned = brokerVariables({ bootstrapServers: 'localhost:1' } as BrokerInfo, security, {}, 'eu-north-1');
+  expect(pinned).toMatchObject({ AWS_REGION: 'eu-north-1' });
 });

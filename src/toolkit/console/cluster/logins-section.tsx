@@ -57,26 +57,24 @@ export function LoginsSection(): JSX.Element | null {
 }
 
 function LifetimesDialog({ status, onClose }: { status: LoginStatus; onClose: () => void }): JSX.Element {
-  const hasTokens = status.tokenEndpoint !== 'off';
+  const token = formatKdcDuration(status.tokenLifetimeMs);
   const [form, bound] = useForm({
     session: formatKdcDuration(status.sessionLifetimeMs),
-    token: formatKdcDuration(status.tokenLifetimeMs),
+    token,
   });
   const save = async (): Promise<void> =>
     apply({
       sessionLifetimeMs: parseLifetime(form.session, 'The session lifetime'),
-      ...(hasTokens && { tokenLifetimeMs: parseLifetime(form.token, 'The token lifetime') }),
+      ...(form.token !== token && { tokenLifetimeMs: parseLifetime(form.token, 'The token lifetime') }),
     });
   return (
     <Dialog title="Change the lifetimes" submitLabel="Save" onSubmit={save} onClose={onClose}>
       <Field label="Session lifetime" hint="For example 5s. With 0, the configuration applies.">
         <input required {...VERBATIM} {...bound('session')} />
       </Field>
-      {hasTokens && (
-        <Field label="Token lifetime" hint="Tokens that were already issued do not change.">
-          <input required {...VERBATIM} {...bound('token')} />
-        </Field>
-      )}
+      <Field label="Token lifetime" hint="For new OIDC tokens, and for all IAM signatures.">
+        <input required {...VERBATIM} {...bound('token')} />
+      </Field>
     </Dialog>
   );
 }

@@ -15,6 +15,7 @@ export const KINDS: Readonly<Record<EventKind, readonly [label: string, severity
   'schema-warning': ['Schema warning', 'warn'],
   'access-denied': ['Access denied', 'bad'],
   'login-denied': ['Login denied', 'bad'],
+  'login-warning': ['Login warning', 'warn'],
   'producer-fenced': ['Producer fenced', 'bad'],
   'address-unreachable': ['Address unreachable', 'bad'],
   'internal-topic-unavailable': ['Topic unavailable', 'bad'],

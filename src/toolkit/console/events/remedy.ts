@@ -100,6 +100,8 @@ function adviceOf({ kind, error, details, message }: KafkaEvent): string | undef
       return 'Correct the schema before you generate code from it.';
     case 'partitions-unassigned':
       return 'Restart the consumers, or create the topic and its partitions before they start.';
+    case 'login-warning':
+      return "Correct the client's AWS region.";
     case 'login-denied':
       if (message.includes('never renewed')) return 'Use a client that re-authenticates, or let it reconnect.';
       if (message.includes('refuseRenewals')) return 'A test asked for this. Check that the client recovers.';

@@ -16,6 +16,7 @@ const RESOURCE_TYPES = ['TOPIC', 'GROUP', 'TRANSACTIONAL_ID'] as const;
 /** These events are about a connection, and are raised where no topic, group or transactional ID is known. */
 const KINDS_WITHOUT_RESOURCES: ReadonlySet<EventKind> = new Set<EventKind>([
   'login-denied',
+  'login-warning',
   'client-throttled',
   'address-unreachable',
 ]);

@@ -1449,7 +1449,11 @@ export const TYPES = {
     properties: {
       enabled: { type: 'boolean', description: 'Whether any listener uses SASL.' },
       sessionLifetimeMs: { type: 'integer', description: 'The limit that a test has set for new sessions, or 0.' },
-      tokenLifetimeMs: { type: 'integer', description: 'The lifetime of new tokens from the test token endpoint.' },
+      tokenLifetimeMs: {
+        type: 'integer',
+        description:
+          'The lifetime of new tokens from the test token endpoint, and the longest that an IAM signature lasts.',
+      },
       refuseRenewals: {
         type: 'integer',
         description: 'The number of re-authentications that are still to be refused.',

@@ -1,5 +1,5 @@
 /** Reads and changes the terms of SASL logins on all brokers. */
-import { TOKEN_LIFETIME_DEFAULT_MS } from '../../../security/sasl/login-terms.ts';
+import { LoginTerms, TOKEN_LIFETIME_DEFAULT_MS } from '../../../security/sasl/login-terms.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { LoginChange, LoginStatus } from '../../public/logins.ts';
 import { callMembers } from '../faults/cluster-faults.ts';
@@ -13,8 +13,9 @@ export async function changeLogins(cluster: ClusterLinks, change: LoginChange): 
     const message = 'This broker has no SASL logins. Start it with --user NAME:PASSWORD, or with the option users.';
     throw new TestkitError('OTTLA_NOT_ENABLED', message);
   }
-  const concernsTokens = change.tokenLifetimeMs !== undefined || change.tokenEndpoint !== undefined;
-  if (concernsTokens && (await changeTerms.run(cluster.home, {})).tokenEndpoint === 'off') {
+  const { hasTokenEndpoint, acceptsIam } = cluster.home.lasting(LoginTerms);
+  const needsEndpoint = change.tokenEndpoint !== undefined || (change.tokenLifetimeMs !== undefined && !acceptsIam);
+  if (needsEndpoint && !hasTokenEndpoint) {
     const message = 'This broker issues no tokens. Start it with --oidc or the option oidc, or shorten the sessions.';
     throw new TestkitError('OTTLA_NOT_ENABLED', message);
   }

@@ -25,7 +25,7 @@ export const loginOperations = {
         ),
         tokenLifetimeMs: optional(
           integer(LIFETIME_MIN_MS, LIFETIME_MAX_MS),
-          'The lifetime of new tokens from the test token endpoint.',
+          'The lifetime of new tokens from the test token endpoint, and the longest that an IAM signature lasts.',
         ),
         refuseRenewals: optional(
           integer(0, REFUSALS_MAX),

@@ -1,15 +1,17 @@
 /** Describes a LoginStatus in the CLI and the console. */
+import { TOKEN_LIFETIME_DEFAULT_MS } from '../../../security/sasl/login-terms.ts';
 import type { LoginStatus } from '../../public/logins.ts';
 import { formatDuration } from '../time/duration.ts';
 
 /** Returns pairs of a label and a value. */
 export function loginFacts(status: LoginStatus): string[][] {
   if (!status.enabled) return [['SASL', 'off']];
-  const { sessionLifetimeMs, tokenEndpoint } = status;
+  const { sessionLifetimeMs, tokenLifetimeMs, tokenEndpoint } = status;
+  const limitsTokens = tokenEndpoint !== 'off' || tokenLifetimeMs !== TOKEN_LIFETIME_DEFAULT_MS;
   return [
     ['session lifetime', sessionLifetimeMs === 0 ? 'as configured' : formatDuration(sessionLifetimeMs)],
     ['token endpoint', tokenEndpoint],
-    ...(tokenEndpoint === 'off' ? [] : [['token lifetime', formatDuration(status.tokenLifetimeMs)]]),
+    ...(limitsTokens ? [['token lifetime', formatDuration(tokenLifetimeMs)]] : []),
     ['renewals to refuse', `${status.refuseRenewals}`],
     ['renewals', `${status.renewals}`],
     ['refused renewals', `${status.refusedRenewals}`],

@@ -78,9 +78,7 @@ describe('the token endpoint', () => {
   });
 
   it('does not start with a setting for tokens that it would ignore', async () => {
-    await expect(startOidc({ config: { 'sasl.oauthbearer.expected.audience': 'a' } })).rejects.toThrow(
-      /oidc.*audience/,
-    );
+    await expect(startOidc({ config: { 'sasl.oauthbearer.expected.issuer': 'a' } })).rejects.toThrow(/oidc.*issuer/);
   });
 });
 

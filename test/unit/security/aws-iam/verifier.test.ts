@@ -1,6 +1,7 @@
 import crypto from 'node:crypto';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { iamExchange, iamTokenValidator } from '../../../../src/security/aws-iam/iam-server.ts';
+import { LoginTerms } from '../../../../src/security/sasl/login-terms.ts';
 import { SaslError } from '../../../../src/security/sasl/sasl-error.ts';
 import { mutateBytes } from '../../../fuzz/mutation.ts';
 import { SeededRandom } from '../../../fuzz/seeded-random.ts';
@@ -12,12 +13,12 @@ const REFERENCE = formsOf(
   'https://kafka.eu-west-1.amazonaws.com/?Action=kafka-cluster%3AConnect&X-Amz-Algorithm=AWS4-HMAC-SHA256&X-Amz-Credential=alice%2F20261229%2Feu-west-1%2Fkafka-cluster%2Faws4_request&X-Amz-Date=20261229T180133Z&X-Amz-Expires=900&X-Amz-SignedHeaders=host&X-Amz-Security-Token=a%2Bb%2Fc%3D%20%21%27%28%29%2A~%C3%A9&X-Amz-Signature=708e0160da0bf25bd93aef73346e93c7e6602e9085272837657f5226df3ad689',
 );
 const keys = new Map(['alice', 'bob', 'a/é'].map((key) => [key, `${key}-secret`]));
-const clock = { nowMs: () => NOW_MS };
+const rules = { region: null, terms: new LoginTerms(), clock: { nowMs: () => NOW_MS } };
 const sign = (options = {}) => signed({ atMs: NOW_MS, ...options });
 const verifiers = {
-  json: (text) => iamExchange(keys, clock, new SeededRandom(1))(Buffer.from(text)).identity,
+  json: (text) => iamExchange(keys, rules, new SeededRandom(1))(Buffer.from(text)).identity,
   url: (text) => {
-    const { subject, expiresAtMs } = iamTokenValidator(keys, clock)(Buffer.from(text).toString('base64url'));
+    const { subject, expiresAtMs } = iamTokenValidator(keys, rules)(Buffer.from(text).toString('base64url'));
     return { principal: `User:${subject}`, expiresAtMs };
   },
 };

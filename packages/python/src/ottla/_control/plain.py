@@ -723,7 +723,8 @@ class PlainApi(BaseApi):
         Args:
             session_lifetime: The longest session that a new login gets. With 0, only the configuration and the
                 credential limit it.
-            token_lifetime: The lifetime of new tokens from the test token endpoint.
+            token_lifetime: The lifetime of new tokens from the test token endpoint, and the longest that an IAM
+                signature lasts.
             refuse_renewals: The number of re-authentications that the cluster refuses from now on.
             token_endpoint: The state of the test token endpoint. Its tokens stay valid while it is stopped.
         """

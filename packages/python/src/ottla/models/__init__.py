@@ -738,6 +738,8 @@ class FaultRule:
     """Holds the request until the fault is released or removed."""
     disk: Literal["full", "slow"] | None
     """Makes the disk full or slow until the fault is removed."""
+    until_restart: bool | None = dataclasses.field(default=None, kw_only=True)
+    """Ends the fault on a broker when that broker stops or restarts. By default, it outlives a restart."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -995,7 +997,7 @@ class LoginStatus:
     session_lifetime_ms: int
     """The limit that a test has set for new sessions, or 0."""
     token_lifetime_ms: int
-    """The lifetime of new tokens from the test token endpoint."""
+    """The lifetime of new tokens from the test token endpoint, and the longest that an IAM signature lasts."""
     refuse_renewals: int
     """The number of re-authentications that are still to be refused."""
     token_endpoint: Literal["running", "stopped", "off"]

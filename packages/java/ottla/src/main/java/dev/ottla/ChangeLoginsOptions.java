@@ -14,7 +14,7 @@ public final class ChangeLoginsOptions extends Fields {
     return this;
   }
 
-  /** The lifetime of new tokens from the test token endpoint. */
+  /** The lifetime of new tokens from the test token endpoint, and the longest that an IAM signature lasts. */
   public ChangeLoginsOptions tokenLifetime(Duration tokenLifetime) {
     set("tokenLifetimeMs", tokenLifetime);
     return this;

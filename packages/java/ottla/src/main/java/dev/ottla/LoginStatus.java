@@ -25,7 +25,7 @@ public final class LoginStatus extends Result {
     return sessionLifetimeMs;
   }
 
-  /** The lifetime of new tokens from the test token endpoint. */
+  /** The lifetime of new tokens from the test token endpoint, and the longest that an IAM signature lasts. */
   public long tokenLifetimeMs() {
     return tokenLifetimeMs;
   }
