@@ -26,7 +26,7 @@ test('a fault that ended everywhere is not listed, but keeps its hits and is sti
   await kafka.fault({ api: 'SchemaRegistry', error: '503', untilRestart: true });
   expect(await countErrors(addresses, 1)).toBe(1);
   await kafka.kill(1);
-  await expect(kafka.fault({ untilRestart: true })).rejects.toThrow('No broker is running');
+  await expect(kafka.fault({ untilRestart: true })).rejects.toThrow('are down');
   await kafka.restart(1);
   expect(await countErrors(addresses, 1)).toBe(0);
   await kafka.produce('orders', [{ value: 'a' }]);
