@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../../src/index.ts';
 import { ottlaMainPath } from '../../support/clusters/brokers.ts';
 import { freePortRow, runOrThrow, startProcess, temporaryFolder } from '../../support/processes.ts';
+import { until } from '../../support/until.ts';
 
 const RECORD_COUNT = 500;
 const folder = temporaryFolder('seeds');
@@ -54,4 +55,15 @@ it('ottla wait returns only when a cluster has the whole seed', async () => {
   const port = await freePortRow(3);
   start(port, '--brokers', '3', '--ephemeral', '--override', 'default.replication.factor=1');
   expect(await offsetsAfterWait(port)).toMatchObject([{ endOffset: RECORD_COUNT }]);
+});
+
+it('a cluster that restarts warns of an expired seed', async () => {
+  const port = await freePortRow(2);
+  const args = ['--brokers', '2', '--data-dir', `${folder.path}/expired`, '--override', 'log.retention.ms=1'];
+  const first = start(port, ...args);
+  await offsetsAfterWait(port);
+  await first.stop();
+  const second = start(port, ...args);
+  await offsetsAfterWait(port);
+  await until(() => second.output().includes('to load the seed again'));
 });

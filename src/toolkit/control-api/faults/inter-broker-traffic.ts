@@ -29,7 +29,8 @@ export function isInterBrokerTraffic(schema: MessageSchema, request: unknown, co
       return context.apiVersion >= FIRST_VERIFICATION_VERSION;
     case fetchRequest.apiKey: {
       const { replicaId, replicaState } = request as FetchRequest;
-      return replicaId >= 0 || replicaState.replicaId >= 0;
+      if (replicaId >= 0 || replicaState.replicaId >= 0) return true;
+      break;
     }
     case apiVersionsRequest.apiKey:
       softwareName = (request as ValueOf<typeof apiVersionsRequest>).clientSoftwareName;
