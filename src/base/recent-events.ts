@@ -8,11 +8,14 @@
  * truncated copy would do.
  */
 import type { Clock } from './clock.ts';
+import { SUBJECT_FIELDS, type SubjectField, subjectsOf } from './event-subjects.ts';
 
 export const EVENTS_PER_KIND_MAX = 1000;
 export const EVENT_BYTES_PER_KIND_MAX = 1024 * 1024;
 /** V8 stores a string in one or two bytes per character. */
 const BYTES_PER_CHARACTER = 2;
+/** The approximate size of an entry in `Ring.droppedByName`, without its key. */
+const NAME_ENTRY_BYTES = 64;
 
 export interface StoredEvent {
   readonly kind: string;
@@ -27,12 +30,17 @@ export interface StoredEvent {
   readonly json: string;
 }
 
+type Drop = Pick<StoredEvent, 'sequence' | 'timeMs'>;
+
 interface Ring {
   /** The events in the order of their positions, by repeat key or else by position. */
   readonly events: Map<string | number, StoredEvent>;
   bytes: number;
   /** The newest event that was dropped to make space. */
-  dropped: StoredEvent | null;
+  dropped: Drop | null;
+  /** The same by field and name, such as `topic orders`. The field alone stands for the names that did not fit. */
+  readonly droppedByName: Map<string, Drop>;
+  nameBytes: number;
 }
 
 export class RecentEvents {
@@ -73,23 +81,30 @@ export class RecentEvents {
     while (ring.events.size > EVENTS_PER_KIND_MAX || ring.bytes > EVENT_BYTES_PER_KIND_MAX) {
       const [oldestKey, oldest] = ring.events.entries().next().value!;
       remove(ring, oldestKey, oldest);
-      ring.dropped = oldest;
+      noteDrop(ring, oldest);
     }
     for (const watcher of this.#watchers) watcher();
   }
 
-  /** Returns the events of the given kinds after a position, oldest first, and whether any from `sinceMs` on were dropped. */
+  /**
+   * Returns the events of the given kinds after a position, oldest first, and whether one from `sinceMs` on that may have
+   * had all of `names` was dropped.
+   */
   after(
     sequence: number,
     kinds: Iterable<string> = this.#rings.keys(),
     sinceMs = 0,
+    names: readonly (readonly [SubjectField, string])[] = [],
   ): { events: StoredEvent[]; dropped: boolean } {
     const rings = [...new Set(kinds)].flatMap((kind) => this.#rings.get(kind) ?? []);
     const events = rings.flatMap((ring) => [...ring.events.values()].filter((event) => event.sequence > sequence));
+    const isInRange = (drop?: Drop | null): boolean => !!drop && drop.sequence > sequence && drop.timeMs >= sinceMs;
     return {
       events: events.sort((a, b) => a.sequence - b.sequence),
       dropped: rings.some(
-        ({ dropped }) => dropped !== null && dropped.sequence > sequence && dropped.timeMs >= sinceMs,
+        ({ dropped, droppedByName }) =>
+          isInRange(dropped) &&
+          names.every(([field, name]) => [field, `${field} ${name}`].some((key) => isInRange(droppedByName.get(key)))),
       ),
     };
   }
@@ -109,10 +124,24 @@ export class RecentEvents {
   #ringOf(kind: string): Ring {
     let ring = this.#rings.get(kind);
     if (ring === undefined) {
-      ring = { events: new Map(), bytes: 0, dropped: null };
+      ring = { events: new Map(), bytes: 0, dropped: null, droppedByName: new Map(), nameBytes: 0 };
       this.#rings.set(kind, ring);
     }
     return ring;
+  }
+}
+
+function noteDrop(ring: Ring, { sequence, timeMs, json }: StoredEvent): void {
+  ring.dropped = { sequence, timeMs };
+  const subjects = subjectsOf(JSON.parse(json).fields ?? {});
+  for (const field of SUBJECT_FIELDS) {
+    for (const name of subjects[field]) {
+      const key = `${field} ${name}`;
+      const bytes = ring.droppedByName.has(key) ? 0 : NAME_ENTRY_BYTES + key.length * BYTES_PER_CHARACTER;
+      const fits = ring.nameBytes + bytes <= EVENT_BYTES_PER_KIND_MAX;
+      if (fits) ring.nameBytes += bytes;
+      ring.droppedByName.set(fits ? key : field, ring.dropped);
+    }
   }
 }
 

@@ -42,3 +42,18 @@ test('positions continue after the events are cleared', () => {
   recent.add('kind', {}, 'retry');
   expect(recent.after(1).events).toMatchObject([{ sequence: 2, count: 1 }]);
 });
+
+test('remembers the names of dropped events, and beyond a limit only their fields', () => {
+  const recent = new RecentEvents(new FakeTime());
+  const flood = (count) => {
+    for (let i = 0; i < count; i++) recent.add('kind', { fields: { topic: `topic-${i}` } });
+  };
+  const isDropped = (name, after = 0) => recent.after(after, undefined, 0, [name.split(' ')]).dropped;
+  recent.add('kind', { fields: { topics: ['a', 'b'], resourceType: 'GROUP', resourceName: 'g' } });
+  flood(1100);
+  const names = ['topic b', 'group g', 'topic none', 'group none'];
+  expect(names.map((name) => isDropped(name))).toEqual([true, true, false, false]);
+  expect(isDropped('group g', 1)).toBe(false);
+  flood(15_000);
+  expect(names.map((name) => isDropped(name))).toEqual([true, true, true, false]);
+});

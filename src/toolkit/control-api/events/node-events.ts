@@ -1,10 +1,11 @@
 /** The steps that read, watch and clear the recent events of one broker. */
-import type { RecordedEvent } from '../../../base/event-log.ts';
+import { fieldText, type RecordedEvent } from '../../../base/event-log.ts';
+import { SUBJECT_FIELDS } from '../../../base/event-subjects.ts';
 import type { EventFilter, KafkaEvent } from '../../public/events.ts';
 import type { Caller, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { Position } from './cursor.ts';
 import { matches, publicEvent } from './public-event.ts';
-import { EventView } from './visibility.ts';
+import { EventView, isVisible } from './visibility.ts';
 
 /** How long a watch lasts. A follower then also notices brokers that have started meanwhile. */
 export const WATCH_MS = 1000;
@@ -22,13 +23,19 @@ export const readEvents: NodeOperation<
   name: 'events.read',
   worksWhileDown: true,
   run(node, { caller, filter, after, limit }) {
-    const view = new EventView(node.permissionsOf(caller));
+    const permissions = node.permissionsOf(caller);
+    const view = new EventView(permissions);
     const { recent } = node.events;
     const incarnation = incarnationOf(node);
     const kinds = typeof filter.kind === 'string' ? [filter.kind] : filter.kind;
     const sinceMs = Number(filter.since ?? 0);
     const continues = after?.incarnation === incarnation;
-    const { events: stored, dropped: overflowed } = recent.after(continues ? after.sequence : 0, kinds, sinceMs);
+    // `dropped` must not reveal whether a hidden resource had events.
+    const fields = isVisible({ ...filter, details: {} }, permissions) ? SUBJECT_FIELDS : [];
+    const names = fields.flatMap((field) =>
+      filter[field] === undefined ? [] : [[field, fieldText(filter[field])] as const],
+    );
+    const { events: stored, dropped: overflowed } = recent.after(continues ? after.sequence : 0, kinds, sinceMs, names);
     const isLost = after === null ? sinceMs <= (recent.lostUntilMs ?? -1) : !continues;
     const dropped = (overflowed || isLost) && (filter.nodeId ?? node.nodeId) === node.nodeId;
     const events: KafkaEvent[] = [];

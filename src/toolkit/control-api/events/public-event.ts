@@ -1,5 +1,6 @@
 /** Converts a stored event to its public form, and matches it against a filter. */
 import { type BrokerEventKind, fieldText, type RecordedEvent } from '../../../base/event-log.ts';
+import { subjectsOf } from '../../../base/event-subjects.ts';
 import { printable } from '../../../base/printable.ts';
 import type { StoredEvent } from '../../../base/recent-events.ts';
 import type { EventFilter, KafkaEvent } from '../../public/events.ts';
@@ -11,13 +12,11 @@ export function publicEvent(
   { nodeId, incarnation }: { readonly nodeId: number; readonly incarnation: string },
 ): KafkaEvent {
   const { topic, group, transactionalId, clientId, error, setting, ...details } = fields;
-  // The log lines of denials and of config changes name a resource, and those of Metadata requests list topics.
-  const resource = (type: string): unknown =>
-    details['resourceType'] === type ? (details['resourceName'] ?? details['resource']) : undefined;
+  const subjects = subjectsOf(fields);
   const named = {
-    topic: topic ?? resource('TOPIC') ?? topicsOf(details)[0],
-    group: group ?? resource('GROUP'),
-    transactionalId: transactionalId ?? resource('TRANSACTIONAL_ID'),
+    topic: subjects.topic[0],
+    group: subjects.group[0],
+    transactionalId: subjects.transactionalId[0],
     clientId,
     error,
     setting,

@@ -29,7 +29,10 @@ const SAFE_DETAILS: ReadonlySet<string> = new Set([
 ]);
 
 /** Whether the caller may describe every topic, group and transactional ID in the event's fields. */
-export function isVisible({ topic, group, transactionalId, details }: KafkaEvent, permissions: Permissions): boolean {
+export function isVisible(
+  { topic, group, transactionalId, details }: Pick<KafkaEvent, 'topic' | 'group' | 'transactionalId' | 'details'>,
+  permissions: Permissions,
+): boolean {
   if (isUnrestricted(permissions)) return true;
   const allows = (type: NamedResource[0], name: unknown): boolean =>
     typeof name !== 'string' || mayDescribe(permissions, [type, name]);

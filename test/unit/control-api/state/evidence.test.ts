@@ -62,7 +62,15 @@ test('events() is not empty because the matching events were dropped', async () 
   await kafka.fault({ api: 'ListGroups', times: 'always' });
   await asManyClients(kafka, EVENTS_PER_KIND_MAX + 1, { api: 'ListGroups', version: 4, body: {} });
   await expect(kafka.events({ clientId: 'c0' })).rejects.toMatchObject({ code: 'OTTLA_LIMIT_EXCEEDED' });
-  for (const narrower of [{ kind: 'rebalance' }, { since: Date.now() + 1 }, { nodeId: 2 }]) {
+  for (const narrower of [
+    { kind: 'rebalance' },
+    { since: Date.now() + 1 },
+    { nodeId: 2 },
+    { group: 'c0' },
+    { topic: 'none' },
+    { transactionalId: 'none' },
+    { clientId: 'none' },
+  ]) {
     expect(await kafka.events({ clientId: 'c0', ...narrower })).toEqual([]);
   }
   await kafka.reset();
