@@ -110,7 +110,7 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
     const { interesting, erroneous } = splitUnreadable(session.partitions, context, reader, metadata);
     const complete = (read: readonly FetchResult[]): Response | Promise<Response> => {
       if (replicaId === consumerReplicaId) {
-        services.habits?.fetched(context, read, request.isolationLevel === readCommitted);
+        services.habits?.fetched(context, read, request.isolationLevel === readCommitted, request.maxBytes);
         if (request.isolationLevel === readCommitted) services.blockedReaders?.fetchedCommitted(read, context);
       }
       const results = erroneous.length === 0 ? read : [...read, ...erroneous];

@@ -32,6 +32,8 @@ export interface Habit {
   readCommitted: boolean;
   readUncommitted: boolean;
   receivedTransaction: boolean;
+  /** kafka-go reports no name, but it sends Fetch v10 with the same size limit for the response and its partition. */
+  fetchedLikeKafkaGo: boolean;
   /** These three reveal `auto.offset.reset`, which no request carries. */
   foundNoCommit: boolean;
   listedLatestOffset: boolean;
@@ -108,7 +110,7 @@ export class ClientHabits {
     note.nextSample = (note.nextSample + 1) % SAMPLES_MAX;
   }
 
-  fetched(client: Client, results: readonly FetchResult[], isReadCommitted: boolean): void {
+  fetched(client: Client, results: readonly FetchResult[], isReadCommitted: boolean, maxBytes: number): void {
     for (const { request, records } of results) {
       if (records.length < batch.RECORD_BATCH_OVERHEAD) continue;
       const topic = this.#topicOf(client, request.topic);
@@ -116,6 +118,7 @@ export class ClientHabits {
       const { habit } = this.#noteOf(client, topic);
       habit.readCommitted ||= isReadCommitted;
       habit.readUncommitted ||= !isReadCommitted;
+      habit.fetchedLikeKafkaGo ||= client.apiVersion === 10 && request.partitionMaxBytes === maxBytes;
       habit.receivedTransaction ||= batch.isTransactional(batch.attributes(records, 0));
     }
   }
@@ -184,6 +187,7 @@ function newHabit({ clientId, topicId, softwareName }: Pick<Habit, 'clientId' | 
     readCommitted: false,
     readUncommitted: false,
     receivedTransaction: false,
+    fetchedLikeKafkaGo: false,
     foundNoCommit: false,
     listedLatestOffset: false,
     listedOtherOffset: false,

@@ -13,6 +13,7 @@ import { callReachable, type NodeOperation } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';
 import { CommitWatches, commitAdvice, type EarlyCommit } from './early-commits.ts';
 import { type BrokerGap, brokerGap, keysGap } from './gaps.ts';
+import { libraryOf } from './libraries.ts';
 import { findAbortedTopics, readKeys } from './log-evidence.ts';
 import { partitionerAdvice } from './partitioners.ts';
 import { clientOf, consumerAdvice, producerAdvice, sequenceAdvice, transactionEvidence } from './settings-advice.ts';
@@ -62,7 +63,7 @@ export async function advice(session: Session): Promise<Advice[]> {
     topics.flatMap(({ id, all }) => (test(all) ? id : []));
   const shared = idsWhere((all) => new Set(all.flatMap(({ wrote, clientId }) => (wrote ? clientId : []))).size > 1);
   const keys = groupedBy(await fromBrokers(session, readKeys, shared), ({ topicId }) => topicId);
-  const unguarded = idsWhere((all) => all.some(({ readUncommitted }) => readUncommitted));
+  const unguarded = idsWhere((all) => all.some((habit) => habit.readUncommitted || libraryOf(habit) === 'kafka-go'));
   const aborted = new Set(await fromBrokers(session, findAbortedTopics, unguarded));
 
   const budget = timeSlices(session);

@@ -1,4 +1,4 @@
-/** Recognizes a client's library. The result only selects the words of a remedy, and never decides a verdict. */
+/** Recognizes a client's library. The result selects the words of advice, and never decides a verdict of `ottla check`. */
 import { rewindsWholeRequest } from '../../../apis/produce/whole-request-rewind.ts';
 import { describeGroupsRequest, describeGroupsResponse } from '../../../wire/schema/describe-groups.ts';
 import { unlessUnreachable } from '../../client/request-errors.ts';
@@ -11,6 +11,7 @@ export interface ClientIdentity {
   /** The assignor of its group, which reveals kafkajs under any client ID. */
   readonly assignor?: string | null | undefined;
   readonly produceVersion?: number;
+  readonly fetchedLikeKafkaGo?: boolean;
 }
 
 /** `java` includes Spring Kafka, which a broker cannot tell from it. `confluent-kafka` is the Python package. */
@@ -59,13 +60,20 @@ export async function assignorOf({ client, cluster }: Session, groups: readonly 
   );
 }
 
-export function libraryOf({ clientId, softwareName, assignor, produceVersion = -1 }: ClientIdentity): Library {
+export function libraryOf({
+  clientId,
+  softwareName,
+  assignor,
+  produceVersion = -1,
+  fetchedLikeKafkaGo,
+}: ClientIdentity): Library {
   if (softwareName && softwareName !== 'unknown') {
     const library = SOFTWARE_NAMES.find(([pattern]) => pattern.test(softwareName))?.[1] ?? 'other';
     return library === 'java' && clientId.includes('-StreamThread-') ? 'streams' : library;
   }
   const byDefaultId = DEFAULT_CLIENT_IDS.find(([pattern]) => pattern.test(clientId))?.[1];
   if (byDefaultId !== undefined) return byDefaultId;
+  if (fetchedLikeKafkaGo === true) return 'kafka-go';
   // NestJS appends this suffix to the client ID of a microservice.
   if (assignor === 'RoundRobinAssigner') return clientId.endsWith('-server') ? 'possibly-nestjs' : 'kafkajs';
   // The Writer of kafka-go has no name and no default client ID, but it sends a later version than kafkajs.

@@ -5,7 +5,7 @@ import { type ClientIdentity, type Library, libraryOf } from './libraries.ts';
 type Remedies = { readonly principle: string } & { readonly [library in Library]?: string };
 
 /** A library also has the settings of the one that it is built on. */
-const BUILT_ON: { readonly [library in Library]?: Library } = {
+export const BUILT_ON: { readonly [library in Library]?: Library } = {
   nestjs: 'kafkajs',
   streams: 'java',
   'confluent-kafka': 'librdkafka',
@@ -34,7 +34,8 @@ const LOSS: Remedies = {
     'Write with a SyncProducer, and call MarkMessage only after SendMessage has succeeded. If it fails, exit without marking a later record.',
 };
 
-const REMEDIES = {
+/** test/compat/remedies applies these texts with each library. */
+export const REMEDIES = {
   'commit-overtakes-output': LOSS,
   'crash-before-commit': LOSS,
   'lost-write-response': LOSS,
@@ -49,6 +50,7 @@ const REMEDIES = {
     java: 'Set acks=all.',
     librdkafka: 'Set acks=all.',
     kafkajs: 'Set acks: -1 in the options of send().',
+    nestjs: 'Set send: { acks: -1 } in the options of the transport.',
     aiokafka: 'Set acks="all".',
     sarama: 'Set Producer.RequiredAcks to WaitForAll.',
     'franz-go': 'Use kgo.RequiredAcks(kgo.AllISRAcks()).',
@@ -57,11 +59,11 @@ const REMEDIES = {
   'no-idempotence': {
     principle: DEDUPLICATE,
     other: `${DEDUPLICATE} If the library has an idempotent producer, you can enable that instead.`,
-    'possibly-kafkajs': `${DEDUPLICATE} If the library has an idempotent producer, you can enable that instead. If it is kafkajs, set idempotent: true, and ${ONE_SEND}`,
+    'possibly-kafkajs': `${DEDUPLICATE} If the library has an idempotent producer, you can enable that instead. If it is kafkajs, set idempotent: true with acks: -1, and ${ONE_SEND}`,
     java: 'Set enable.idempotence=true. It needs acks=all and retries above 0.',
     librdkafka: 'Set enable.idempotence=true. It needs acks=all and retries above 0.',
-    kafkajs: `Set idempotent: true, and ${ONE_SEND}`,
-    aiokafka: 'Set enable_idempotence=True.',
+    kafkajs: `Set idempotent: true with acks: -1, and ${ONE_SEND}`,
+    aiokafka: 'Set enable_idempotence=True. It needs acks="all".',
     sarama: 'Set Producer.Idempotent to true, Producer.RequiredAcks to WaitForAll and Net.MaxOpenRequests to 1.',
     'franz-go': 'Remove kgo.DisableIdempotentWrite(), and use kgo.RequiredAcks(kgo.AllISRAcks()).',
   },
@@ -71,13 +73,15 @@ const REMEDIES = {
   },
   'read-uncommitted': {
     principle:
-      'If the library has isolation levels, choose the one that reads only committed records. Otherwise, read this topic with another library.',
+      'If the library has isolation levels, choose the one that reads only committed records. Otherwise, or with kafka-go, which returns aborted records at either level, read this topic with another library.',
     java: 'Set isolation.level=read_committed.',
     librdkafka: 'Set isolation.level=read_committed.',
     kafkajs: 'Set readUncommitted: false.',
     aiokafka: 'Set isolation_level="read_committed".',
     sarama: 'Set Consumer.IsolationLevel to ReadCommitted.',
     'franz-go': 'Use kgo.FetchIsolationLevel(kgo.ReadCommitted()).',
+    'kafka-go':
+      'Read this topic with another library, such as franz-go or sarama. kafka-go 0.4.51 returns aborted records even with ReadCommitted (segmentio/kafka-go#1332).',
   },
   'offset-reset-latest': {
     principle: 'Make the consumer start at the earliest offset when its group has no committed offset.',
@@ -85,7 +89,6 @@ const REMEDIES = {
     librdkafka: 'Set auto.offset.reset=earliest.',
     kafkajs: 'Subscribe with fromBeginning: true.',
     aiokafka: 'Set auto_offset_reset="earliest".',
-    sarama: 'Set Consumer.Offsets.Initial to OffsetOldest.',
   },
   'partitioners-disagree': {
     principle:

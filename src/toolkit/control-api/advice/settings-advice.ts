@@ -2,7 +2,7 @@
 import type { Habit } from '../../../apis/shared/client-habits.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { Advice } from '../../public/delivery.ts';
-import type { ClientIdentity } from './libraries.ts';
+import { type ClientIdentity, libraryOf } from './libraries.ts';
 import { remedyFor } from './remedies.ts';
 
 interface Usage {
@@ -93,15 +93,17 @@ export function* consumerAdvice(
       remedy: remedyFor('offset-reset-latest', clientOf(habits)),
     };
   }
-  if (transactions === null || !has('readUncommitted')) return;
+  const kafkaGo = habits.find((habit) => habit.readCommitted && libraryOf(habit) === 'kafka-go');
+  if (transactions === null || !(has('readUncommitted') || kafkaGo)) return;
+  const means = kafkaGo ? 'kafka-go, which does not skip aborted records' : 'read_uncommitted';
   yield {
     kind: 'read-uncommitted',
     clientId,
     topic,
-    group: has('readCommitted') ? null : onlyGroup,
-    evidence: `Client ${quoted(clientId)} fetched records from ${topic} with read_uncommitted, and ${transactions}.`,
+    group: has('readCommitted') && !kafkaGo ? null : onlyGroup,
+    evidence: `Client ${quoted(clientId)} fetched records from ${topic} with ${means}, and ${transactions}.`,
     risk: 'The consumer also receives the records of aborted transactions, and receives them again if the producer repeats its work.',
     setting: 'isolation.level',
-    remedy: remedyFor('read-uncommitted', clientOf(habits)),
+    remedy: remedyFor('read-uncommitted', kafkaGo ?? clientOf(habits)),
   };
 }
