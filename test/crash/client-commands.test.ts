@@ -13,6 +13,7 @@ const OTTLA = 'ottla() { "$NODE" "$MAIN" "$@" --bootstrap "$BOOTSTRAP"; }';
 const shell = (script: string) => run('bash', ['-c', `set -eo pipefail; ${OTTLA}; ${script}`], { env });
 
 test('records flow through pipes, and a closed pipe ends consume quietly', async () => {
+  for (const topic of ['numbers', 'copy']) await broker.createTopic(topic);
   const script = `seq -f '%.100f' 3000 | ottla produce numbers
     ottla consume numbers --until-end --json | ottla produce copy --json | wc -l | tr -d ' '
     ottla consume copy --from-beginning | head -n 2 | cut -c 1`;

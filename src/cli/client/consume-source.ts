@@ -1,6 +1,6 @@
 /** Opens the records that `ottla consume` reads, with or without a group. */
 import { setMaxListeners } from 'node:events';
-import { quoted } from '../../base/phrases.ts';
+import { counted, quoted } from '../../base/phrases.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { listed, partitionName } from '../../toolkit/client/admin/phrases.ts';
 import type { ClientSession } from '../../toolkit/client/client-session.ts';
@@ -76,6 +76,13 @@ async function joinGroup(context: Context, membership: Membership, startsAtEnd: 
     { ...session, client: fetching.client },
     {
       ...membership,
+      limits: {
+        ...membership.limits,
+        onDeleted(topic, { partition, offset, endOffset }) {
+          const place = `${counted(endOffset - offset, 'offset')} of ${partitionName({ topic, partition })}`;
+          output.warn(`The group skips records that were deleted unread: ${place} from offset ${offset}.`);
+        },
+      },
       coordination: connect(context, addresses),
       onAssigned: assignmentReporter(output, membership, startsAtEnd),
     },

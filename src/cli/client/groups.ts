@@ -121,9 +121,10 @@ async function seek(
   flags: SeekFlags,
 ): Promise<void> {
   const { topic, partition, share, dryRun } = flags;
+  const found = await session.client.retrying(() => findGroup(session.client, group));
   const partitions = await kafka('seekGroup', { group, to, ...given({ topic, partition, share, dryRun }) });
-  // Only a terminal gets the column titles, which depend on the type.
-  const found = output.isTerminal ? await session.client.retrying(() => findGroup(session.client, group)) : null;
+  if (found === null && dryRun !== true)
+    output.warn(`Group ${quoted(group)} did not exist, so this command created it.`);
   const type = found?.type ?? (share === true ? 'share' : '');
   await output.result(partitions, partitionLines({ type, members: [], partitions }, output));
   if (dryRun === true) output.hint('This was a dry run. No offset was changed.');

@@ -20,17 +20,20 @@ export interface HttpBackendOptions {
 export function httpBackend(options: HttpBackendOptions): Backend {
   const { session } = options;
   const { control } = options.properties;
-  const backend = remoteBackend(control ? new ApiClient({ ...control, timer: systemTimer }) : brokerApiClient(options));
+  const backend = remoteBackend(
+    control ? new ApiClient({ ...control, timer: systemTimer, warn: session.warn }) : brokerApiClient(options),
+  );
   return async (name, input) => withKafkaDiagnosis(session, backend(name, input, session.signal));
 }
 
-export function brokerApiClient({ bootstrap, properties }: HttpBackendOptions): ApiClient {
+export function brokerApiClient({ bootstrap, properties, session }: HttpBackendOptions): ApiClient {
   return new ApiClient({
     addresses: bootstrap,
     tls: properties.tls ?? undefined,
     login: brokerLogin(properties, bootstrap),
     tokens: brokerTokens(properties),
     timer: systemTimer,
+    warn: session.warn,
     hints: httpHints(properties),
   });
 }

@@ -1,8 +1,9 @@
-/** Lets the CLI learn the last subscription of an empty group from Ottla's HTTP API, which the Kafka protocol cannot tell it. */
+/** Lets the CLI learn from Ottla's HTTP API what the Kafka protocol does not report about a group. */
 
 import type { BrokerInsight } from '../../toolkit/client/broker-insight.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
+import { INT32_MAX } from './flag-values.ts';
 
 /** Apache Kafka logs an HTTP request as invalid, so no request follows one that has failed. */
 export function httpInsight(http: Backend): BrokerInsight {
@@ -21,6 +22,15 @@ export function httpInsight(http: Backend): BrokerInsight {
   };
   return {
     lastSubscriptions: (_coordinator, groupIds) => Promise.all(groupIds.map(uncommittedTopics)),
+    async relayLagWarning(group) {
+      try {
+        if (isServed) await http('wait', { group, lag: INT32_MAX, timeoutMs: 0 });
+        return isServed;
+      } catch (error) {
+        if (error instanceof TestkitError) return false;
+        throw error;
+      }
+    },
     fullDisk: async () => null,
     lastFailedWrite: async () => null,
   };

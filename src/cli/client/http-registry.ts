@@ -3,7 +3,7 @@
  * followed, because they could lead a login to another host.
  */
 import { systemTimer } from '../../base/system.ts';
-import { formatEndpoint } from '../../config/listeners.ts';
+import { formatEndpoint, isLoopback } from '../../config/listeners.ts';
 import { httpsClientTls, tlsErrorText } from '../../net/tls-context.ts';
 import type {
   RegistryRequest,
@@ -48,6 +48,15 @@ export function httpRegistry(options: HttpRegistryOptions): RegistryTransport {
     transport ??= open();
     return transport(request);
   };
+}
+
+/** Apache Kafka logs an HTTP request as invalid, so a lookup that the user did not request needs a sign of a registry. */
+export async function mayHaveSubjects({ url, properties, bootstrap, session }: HttpRegistryOptions): Promise<boolean> {
+  if ((url ?? properties.registry.url) !== null) return true;
+  if (!bootstrap.every(({ host }) => isLoopback(host))) return false;
+  // ACLs usually hide the registry's topic from a user.
+  if (properties.sasl?.credential !== undefined) return true;
+  return (await session.client.metadata(null)).topics.some(({ name }) => name === '_schemas');
 }
 
 function brokerRegistry(options: HttpRegistryOptions): RegistryTransport {

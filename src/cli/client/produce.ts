@@ -9,6 +9,7 @@ import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.
 import { Producer } from '../../toolkit/client/records/producer.ts';
 import { RecordEncoder } from '../../toolkit/client/schemas/record-encoder.ts';
 import { topicMapping } from '../../toolkit/client/schemas/topic-mapping.ts';
+import { lacksSchemaId, unusedSubjectNotes } from '../../toolkit/client/schemas/unused-subjects.ts';
 import { hasSchema } from '../../toolkit/control-api/seeds/seed.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { compressionTypes } from '../../wire/records/record-batch.ts';
@@ -32,6 +33,7 @@ import { splitInput, textLines } from './split-input.ts';
 
 interface ProduceFlags extends InputFlags {
   delimiter?: Separator;
+  topicSchema?: boolean;
 }
 
 interface Input {
@@ -145,7 +147,7 @@ export function subjectOrId(text: string): string | number {
 async function withTopicSchemas(
   { session, output }: Context,
   topic: string,
-  flags: ProduceFlags & { topicSchema?: boolean },
+  flags: ProduceFlags,
 ): Promise<ProduceFlags> {
   if (flags.topicSchema === false) return flags;
   const { keySchema, valueSchema } = await topicMapping(session, topic, () => {
@@ -171,11 +173,15 @@ async function writeAll(
   const producer = new Producer(session, { ...flags, partitioner });
   // A wrong schema, address or topic is reported before the command waits for input.
   const encoder = await RecordEncoder.create(session, topic, flags);
+  const missing = await session.client.topic(topic).catch((error: unknown) => error);
   await producer.check([{ topic, records: [] }]);
+  if (missing instanceof TestkitError && missing.code === 'OTTLA_NOT_FOUND')
+    output.warn(`${missing.message} This command has created ${quoted(topic)}.`);
   if (flags.tombstone === true && flags.partition === undefined)
     await warnOfStrayTombstones(context, { topic, partitioner });
   const parseText = recordParser(flags);
   const warnOfSchemaId = schemaIdWarner(output, flags);
+  const warnOfSubjects = subjectWarner(context, topic, flags);
   const parse: RecordParser = (piece, name) => {
     const record = parseText(piece, name);
     if (record !== null) warnOfSchemaId(record, name);
@@ -193,6 +199,7 @@ async function writeAll(
       const positions =
         records.length === 0 ? [] : await producer.send({ topic, records, nameOf: (index) => names[index]! });
       written += positions.length;
+      await warnOfSubjects(records);
       // The rest of the input is written even if nobody reads the positions.
       if (output.isJson)
         await output.jsonLines(positions.map((each) => JSON.stringify(each))).catch(ignoreClosedOutput);
@@ -202,6 +209,20 @@ async function writeAll(
     throw error instanceof TestkitError ? withProgress(error, written, flags) : error;
   }
   if (!output.isJson) await output.done(null, `Wrote ${counted(written, 'record')} to ${quoted(topic)}.`);
+}
+
+/** Returns a function that warns of the first key, and of the first value, that ignores the topic's subject. */
+function subjectWarner({ session, output }: Context, topic: string, flags: ProduceFlags) {
+  const all = flags.topicSchema === false ? [] : (['key', 'value'] as const);
+  const fields = new Set(all.filter((field) => flags[`${field}Schema`] === undefined));
+  return async (records: readonly EncodedRecord[]): Promise<void> => {
+    const plain = [...fields].filter((field) =>
+      records.some((each) => lacksSchemaId(field, each[field], each.headers)),
+    );
+    for (const field of plain) fields.delete(field);
+    for (const note of await unusedSubjectNotes(session, topic, plain))
+      output.warn(`${note} If the data is meant to be plain, add --no-topic-schema.`);
+  };
 }
 
 const numbered = (unit: string) => (index: number) => `${unit} ${index + 1}`;

@@ -16,7 +16,7 @@ import type { Context, KafkaOperation } from './context.ts';
 import { exitCodeOf, INCOMPATIBLE_EXIT_CODE, IncompatibleSchemaError, NegativeResultError } from './exit-codes.ts';
 import { httpBackend } from './http-backend.ts';
 import { httpInsight } from './http-insight.ts';
-import { httpRegistry } from './http-registry.ts';
+import { httpRegistry, mayHaveSubjects } from './http-registry.ts';
 import { withClusterAddresses } from './local-brokers.ts';
 import { Output, OutputClosedError, type OutputStream } from './output.ts';
 import { SocketBrokers } from './socket-brokers.ts';
@@ -52,11 +52,14 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
     // The HTTP API is normally on only on loopback, and a remote broker is more likely to be Apache Kafka.
     const isLocal = bootstrap.every(({ host }) => isLoopback(host));
     const insight = isLocal ? { insight: httpInsight((name, input) => http(name, input)) } : {};
-    const session = { ...waits, random: systemRandom, client: new ClusterClient({ ...waits, brokers, ...insight }) };
+    const client = new ClusterClient({ ...waits, brokers, ...insight });
+    const session = { ...waits, random: systemRandom, client, warn: (message: string) => output.warn(message) };
     const http: Backend = httpBackend({ bootstrap, properties, session });
+    const registryOptions = { bootstrap, properties, session, url: command.registryUrl };
     const withRegistry = {
       ...session,
-      registry: httpRegistry({ bootstrap, properties, session, url: command.registryUrl }),
+      registry: httpRegistry(registryOptions),
+      mayHaveSubjects: () => mayHaveSubjects(registryOptions),
     };
     const operations: OperationTable<KafkaOperation, ClientSession> = KAFKA_OPERATIONS;
     await command.run({

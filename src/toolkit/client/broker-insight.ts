@@ -12,6 +12,8 @@ export interface BrokerInsight {
   fullDisk(nodeId: number): Promise<string | null>;
   /** Returns sentences about the last write to the topic that failed, if the caller may read the event that reports it. */
   lastFailedWrite(topic: string): Promise<string | null>;
+  /** Lets the broker warn of the group's deleted records, because only it knows of resets. Returns false if it cannot. */
+  relayLagWarning?(groupId: string): Promise<boolean>;
   /** Only a client inside a broker has this. */
   readonly home?: HomeBroker;
 }
@@ -28,5 +30,7 @@ interface HomeBroker {
   dynamicConfigs(resourceType: number, resourceName: string): ReadonlyMap<string, string>;
   /** Asks the brokers at which offset the last reset left each partition of the topic. */
   resetOffsets(topic: string): Promise<ReadonlyMap<number, number>>;
+  /** Returns the latest deleted offsets that one of these clients tried to fetch, by partition name. */
+  skippedOffsets(clientIds: readonly string[]): Promise<ReadonlyMap<string, { offset: number; endOffset: number }>>;
   registeredBrokers(): { readonly nodeId: number; readonly isDown: boolean }[];
 }

@@ -21,6 +21,8 @@ export interface ClientSession {
   readonly idleProducers?: () => IdleProducers;
   /** Calls the schema registry with the caller's permissions. */
   readonly registry?: RegistryTransport;
+  /** Whether to call the registry for a lookup that the operation does not depend on. */
+  readonly mayHaveSubjects?: () => Promise<boolean>;
   /** Reports to the caller that a result may be incomplete. */
   readonly warn?: ((message: string) => void) | undefined;
   /** Receives the size of a large result whenever it changes, and throws a TestkitError if memory is short. */

@@ -5,7 +5,7 @@ import { CLUSTER_RESOURCE_NAME } from '../../security/authorization/acl-types.ts
 import { SUPER_USER_PERMISSIONS } from '../../security/authorization/permissions.ts';
 import type { BrokerInsight } from '../client/broker-insight.ts';
 import { TestkitError } from '../public/errors.ts';
-import type { KafkaEvent } from '../public/events.ts';
+import type { EventFilter, KafkaEvent } from '../public/events.ts';
 import { readHistory, readTransactionEnds } from './delivery/history.ts';
 import { readEvents } from './events/node-events.ts';
 import { fullDiskFault } from './faults/broker-faults.ts';
@@ -43,6 +43,11 @@ export const insightNodeOperations = (): NodeOperations => [
 export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsight {
   const ask = <Args, Result>(nodeId: number, operation: NodeOperation<Args, Result>, args: Args) =>
     cluster.call(nodeId, operation, args, CALL_TIMEOUT_MS).catch(nullIfRefused);
+  const eventsOf = async (filter: EventFilter): Promise<KafkaEvent[]> => {
+    if (!cluster.home.permissionsOf(caller).allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return [];
+    const pages = await askAll(cluster, readEvents, { caller, filter, after: null, limit: null });
+    return pages.flatMap((page) => page?.events ?? []).sort((a, b) => a.time - b.time);
+  };
   return {
     lastSubscriptions: async (coordinator, ids) => (await ask(coordinator, lastSubscriptions, ids)) ?? [],
     async fullDisk(nodeId) {
@@ -52,15 +57,10 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
         : `Fault ${id} has filled the disk of broker ${nodeId}. Remove the fault to write again.`;
     },
     async lastFailedWrite(topic) {
-      const { home } = cluster;
-      if (!home.permissionsOf(caller).allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return null;
-      const filter = { topic, kind: ['record-rejected', 'access-denied', 'fault-hit'] } as const;
-      const query = { caller, filter, after: null, limit: null };
-      const pages = await askAll(cluster, readEvents, query);
-      const events = pages.flatMap((page) => page?.events.filter(isAboutWrite) ?? []);
-      const event = events.sort((a, b) => a.time - b.time).at(-1);
+      const events = await eventsOf({ topic, kind: ['record-rejected', 'access-denied', 'fault-hit'] });
+      const event = events.findLast(isAboutWrite);
       if (event === undefined) return null;
-      return `A write failed ${Math.max(0, home.clock.nowMs() - event.time)} ms ago: ${event.message}`;
+      return `A write failed ${Math.max(0, cluster.home.clock.nowMs() - event.time)} ms ago: ${event.message}`;
     },
     home: {
       isSuperUser: () => cluster.home.permissionsOf(caller) === SUPER_USER_PERMISSIONS,
@@ -72,6 +72,16 @@ export function brokerInsight(cluster: ClusterLinks, caller: Caller): BrokerInsi
         const entries = (await askAll(cluster, resetOffsets, topic)).flatMap((each) => each ?? []);
         // A replica that has restarted reports 0, so the largest offset wins.
         return new Map(entries.sort((a, b) => a[1] - b[1]));
+      },
+      async skippedOffsets(clientIds) {
+        const events = clientIds.length === 0 ? [] : await eventsOf({ kind: 'offset-out-of-range' });
+        return new Map(
+          events.flatMap(({ topic, clientId = '', details }) => {
+            const [offset, endOffset] = [Number(details['offset']), Number(details['logStartOffset'])];
+            const isSkip = clientIds.includes(clientId) && offset >= 0 && offset < endOffset;
+            return isSkip ? [[`${topic}-${details['partition']}`, { offset, endOffset }] as const] : [];
+          }),
+        );
       },
       registeredBrokers: () =>
         [...cluster.home.image().brokers.keys()].map((nodeId) => ({

@@ -61,6 +61,7 @@ export async function inSession<T>(
         insight: brokerInsight(cluster, caller),
       }),
       permissions,
+      mayHaveSubjects: async () => cluster.home.image().topicsByName.has(cluster.home.config.registry.topic),
       registry: registryTransport(cluster, caller, ended.signal),
     });
   } finally {

@@ -9,8 +9,9 @@ import { awaitRecords } from '../records/read-topic.ts';
 import { requestError } from '../request-errors.ts';
 import { assertTopicName } from '../topic-names.ts';
 import { WAIT_DEFAULT_MS } from '../wait-timeouts.ts';
+import { warnOfDeletedUnread } from './deleted-unread.ts';
 import { holdersOf } from './holders.ts';
-import { lagOf } from './lag.ts';
+import { type GroupLag, lagOf } from './lag.ts';
 import { locate } from './log-offsets.ts';
 import { existingGroup, type FoundGroup } from './membership.ts';
 import { listed, membersPhrase, partitionName } from './phrases.ts';
@@ -28,7 +29,10 @@ interface Fields {
   readonly atLeast?: number;
 }
 
-type Condition = Omit<Poll, 'timeoutMs'>;
+interface Condition extends Omit<Poll, 'timeoutMs'> {
+  /** Runs after the condition holds, so that it cannot cause a timeout. */
+  warn?(session: ClientSession): Promise<void> | undefined;
+}
 
 const COMMIT_WORDS = {
   offset: 'committed',
@@ -54,6 +58,7 @@ export async function waitFor(session: ClientSession, input: WaitCondition): Pro
     // Reading needs the leader of every partition, so this also waits for `leaders`.
     await awaitRecords(session, { topic, atLeast, timeoutMs, ...(filter === undefined ? {} : { filter }) });
   }
+  await condition.warn?.(session);
   return null;
 }
 
@@ -86,13 +91,18 @@ function groupCondition(
   if (members === 0) goals.push('have no members');
   else if (checksMembers) goals.push(`be stable${members === undefined ? '' : ` with ${counted(members, 'member')}`}`);
   if (lag !== undefined) goals.push(`have a lag of ${lag === 0 ? 0 : `at most ${lag}`}`);
+  let measured: [FoundGroup, GroupLag] | undefined;
   return {
     goal: `group ${quoted(id)} to ${goals.join(' and ')}`,
     async check() {
       const group = await existingGroup(client, id);
       const problem = checksMembers ? await membersProblem(group, members) : null;
-      return problem ?? (lag === undefined ? null : lagProblem(group, lag));
+      if (problem !== null || lag === undefined) return problem;
+      if (group.subscribedTopics === null) return `${stateOf(group)} Its topics are unknown until the rebalance ends.`;
+      measured = [group, await lagOf(group)];
+      return lagProblem(...measured, lag);
     },
+    warn: (session) => measured && warnOfDeletedUnread(session, ...measured),
   };
 }
 
@@ -112,15 +122,17 @@ async function membersProblem(group: FoundGroup, count: number | undefined): Pro
   return unassigned.length === 0 ? null : `${stateOf(group)} No member has ${listed(unassigned, partitionName)} yet.`;
 }
 
-async function lagProblem(group: FoundGroup, lagMax: number): Promise<string | null> {
-  if (group.subscribedTopics === null) return `${stateOf(group)} Its topics are unknown until the rebalance ends.`;
-  const { partitions, lag, next, hiddenTopics } = await lagOf(group);
+function lagProblem(
+  group: FoundGroup,
+  { partitions, lag, next, hiddenTopics }: GroupLag,
+  lagMax: number,
+): string | null {
   if (hiddenTopics.length > 0) {
     const message = 'The group subscribes to a topic for which the caller lacks the Describe permission.';
     throw requestError(`measure the lag of group ${quoted(group.id)}`, 'TOPIC_AUTHORIZATION_FAILED', message);
   }
   if (partitions.length === 0) {
-    const topics = [...group.subscribedTopics];
+    const topics = [...(group.subscribedTopics ?? [])];
     const subscription = topics.length === 0 ? 'no subscription' : `its topics do not exist: ${listed(topics, quoted)}`;
     return `${stateOf(group)} It has no committed offsets, and ${subscription}.`;
   }

@@ -18,6 +18,8 @@ export interface GroupLag {
   readonly lag: number;
   /** The next record of each partition with lag, by partition name. */
   readonly next: ReadonlyMap<string, NextRecord>;
+  /** Where each log starts, by partition name. */
+  readonly ranges: ReadonlyMap<string, { readonly startOffset: number }>;
   /** The subscribed topics that the caller may not describe, and whose lag is therefore missing. */
   readonly hiddenTopics: readonly string[];
 }
@@ -66,5 +68,5 @@ export async function lagOf(group: FoundGroup): Promise<GroupLag> {
       memberId: holders({ topic, partition })[0] ?? null,
     };
   });
-  return { partitions, lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0), next, hiddenTopics };
+  return { partitions, lag: partitions.reduce((sum, { lag }) => sum + (lag ?? 0), 0), next, ranges, hiddenTopics };
 }

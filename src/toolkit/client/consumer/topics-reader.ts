@@ -8,6 +8,8 @@ import type { Delivery, RecordSource } from './record-source.ts';
 export type TopicStart = Pick<ReadOptions, 'topic' | 'partitions' | 'awaitsPartitions' | 'from'>;
 
 export interface ReadLimits extends Pick<ReadOptions, 'isolation' | 'follow' | 'describesBatches' | 'reset'> {
+  /** Receives the offsets that were deleted before they could be read. */
+  readonly onDeleted?: (topic: string, range: { partition: number; offset: number; endOffset: number }) => void;
   /** Each partition ends before its first record with this timestamp or a later one. Following ends at this time. */
   readonly untilMs?: number | undefined;
   /** How long a partition may be unreadable. */
@@ -96,7 +98,9 @@ export class TopicsReader implements RecordSource {
 
   #open(start: TopicStart): Promise<Reader> {
     const { isolation, describesBatches, reset, retryMs } = this.#limits;
-    return Reader.open(this.#session, { ...start, isolation, describesBatches, reset, follow: this.#follows }, retryMs);
+    const onDeleted: ReadOptions['onDeleted'] = (range) => this.#limits.onDeleted?.(start.topic, range);
+    const options = { ...start, isolation, describesBatches, reset, onDeleted, follow: this.#follows };
+    return Reader.open(this.#session, options, retryMs);
   }
 
   /** The records that arrived in time may not have been read yet, so each topic is still read to its present end. */

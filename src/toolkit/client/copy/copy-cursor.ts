@@ -32,6 +32,8 @@ export interface CopyProgress {
   readonly deletions: Deletion[];
   /** The partitioners that explain the source's keys so far. The list is empty if the caller has made a choice. */
   partitioners: readonly Partitioner[];
+  /** The fields that had no schema id in some copied record. */
+  readonly plain: { key: boolean; value: boolean };
 }
 
 export function encodeCursor(progress: CopyProgress): string {
@@ -50,6 +52,7 @@ export function decodeCursor(cursor: string): CopyProgress {
     failures: v.object({ count, reasons }),
     blocked: v.optional(v.array(v.tuple([count, count])), []),
     deletions: v.optional(v.array(v.object({ partition: count, offset: count, count })), []),
+    plain: v.optional(v.object({ key: v.boolean(), value: v.boolean() }), { key: false, value: false }),
     partitioners: v.optional(
       v.pipe(v.array(v.picklist(CLIENT_PARTITIONERS)), v.maxLength(CLIENT_PARTITIONERS.length)),
       [],

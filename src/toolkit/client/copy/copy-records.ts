@@ -13,6 +13,7 @@ import { RecordMatcher } from '../filter/record-matcher.ts';
 import { CLIENT_PARTITIONERS, partitionersThatFit } from '../records/partitioner.ts';
 import { awaitMarkers } from '../records/pending-markers.ts';
 import { Reader } from '../records/reader.ts';
+import { lacksSchemaId, unusedSubjectNotes } from '../schemas/unused-subjects.ts';
 import { assertTopicName } from '../topic-names.ts';
 import { type CopyProgress, decodeCursor, encodeCursor, type UnreadRange } from './copy-cursor.ts';
 import { copyNotes } from './copy-notes.ts';
@@ -20,6 +21,8 @@ import { CopyWriter } from './copy-writer.ts';
 import { RangeReader } from './range-reader.ts';
 
 type Query = Input<'copyRecords'>;
+
+const FIELDS = ['key', 'value'] as const;
 
 export async function copyRecords(session: ClientSession, query: Query): Promise<CopyStep> {
   const { topic, filter, search, cursor, max = Number.POSITIVE_INFINITY } = query;
@@ -40,15 +43,16 @@ export async function copyRecords(session: ClientSession, query: Query): Promise
   } catch (error) {
     throw query.dryRun === true || progress === null ? error : withProgress(error, topic, progress);
   }
-  const { copied, scanned } = progress;
+  const { copied, scanned, plain } = progress;
   const { failures } = matcher;
   const ranges = copied >= max ? [] : progress.ranges.filter(isUnread);
   const remaining = ranges.reduce((sum, { offset, endOffset }) => sum + endOffset - offset, 0);
+  const plainFields = remaining === 0 ? FIELDS.filter((field) => plain[field]) : [];
   return {
     copied,
     scanned,
     failures,
-    notes: copyNotes(topic, progress),
+    notes: [...copyNotes(topic, progress), ...(await unusedSubjectNotes(session, query.to, plainFields))],
     remaining,
     cursor: remaining === 0 ? null : encodeCursor({ ...progress, ranges, failures }),
   };
@@ -96,7 +100,16 @@ async function beginCopy(session: ClientSession, query: Query, topicId: string):
     }))
     .filter(({ count }) => count > 0);
   const partitioners = query.partitioner === undefined && query.keepPartitions !== true ? CLIENT_PARTITIONERS : [];
-  return { topicId, ranges, copied: 0, scanned: 0, blocked, deletions, partitioners };
+  return {
+    topicId,
+    ranges,
+    copied: 0,
+    scanned: 0,
+    blocked,
+    deletions,
+    partitioners,
+    plain: { key: false, value: false },
+  };
 }
 
 /** Copies until the step's time is over. `progress` passes a record only when its copy has been acknowledged. */
@@ -123,6 +136,8 @@ async function copyStep(
     const { scanned, deletions } = reader.advance();
     progress.copied += matches.length;
     progress.scanned += scanned;
+    for (const field of FIELDS)
+      progress.plain[field] ||= matches.some((each) => lacksSchemaId(field, each[field], each.rawHeaders));
     for (const deletion of deletions) {
       const earlier = progress.deletions.find(({ partition }) => partition === deletion.partition);
       if (earlier === undefined) progress.deletions.push(deletion);

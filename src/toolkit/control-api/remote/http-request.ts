@@ -20,6 +20,8 @@ export interface HttpTarget {
   readonly timer: Timer;
   /** Whether this may be another server than a broker. It gets its real name in `Host`, and a body without waiting. */
   readonly isForeign?: boolean;
+  /** Receives the broker's warnings, which are otherwise emitted as warnings of the process. */
+  readonly warn?: ((message: string) => void) | undefined;
 }
 
 export interface HttpCall {
@@ -114,7 +116,7 @@ export function sendHttp(
     });
     request.on('response', (response) => {
       const warning = response.headers[WARNING_HEADER];
-      if (typeof warning === 'string' && target.isForeign !== true) warnCaller(warning);
+      if (typeof warning === 'string' && target.isForeign !== true) (target.warn ?? warnCaller)(warning);
       const chunks: Buffer[] = [];
       let size = 0;
       response.on('data', (chunk: Buffer) => {

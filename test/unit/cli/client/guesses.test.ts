@@ -60,6 +60,7 @@ describe('a time', () => {
 });
 
 test('a pipe warns that it carries schema ids, and its recipe translates them', async () => {
+  for (const topic of ['raw', 'orders']) await outputOf(cli(`produce ${topic}`));
   await source.produce('orders', [{ value: { total: 12 } }, { value: { total: 13 } }], { valueSchema: 'orders' });
   const read = (flags: string) =>
     outputOf(clientCli('--bootstrap', source.bootstrapServers)(`consume orders --until-end ${flags}`));
