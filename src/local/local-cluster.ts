@@ -235,6 +235,7 @@ export class LocalCluster implements BrokerControl {
     const members = [...this.#members.values()];
     await Promise.all(members.map(({ broker }) => broker.change('heal')));
     const nodes = members.flatMap(({ broker }) => broker.node ?? []);
+    await Promise.all(nodes.map((node) => node.removeDeadMembers()));
     // All brokers complete their controlled shutdown before any node stops, because a controlled shutdown needs the
     // controller quorum.
     await Promise.all(nodes.map((node) => node.leaveCluster()));

@@ -264,9 +264,10 @@ export class Connection implements SlowReader {
 
   #noteEnd(side: 'client' | 'broker'): void {
     const { fate } = this.peer;
-    if (fate === undefined) return;
-    fate.closedAtMs ??= this.#clock.nowMs();
-    fate.closedBy ??= this.#closed || this.#draining ? 'broker' : side;
+    if (fate?.closedBy !== null) return;
+    fate.closedAtMs = this.#clock.nowMs();
+    fate.closedBy = this.#closed || this.#draining ? 'broker' : side;
+    this.peer.onEnded?.(fate);
   }
 
   #onEnd(): void {

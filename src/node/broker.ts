@@ -9,6 +9,7 @@ import { ClusterChanges } from '../apis/admin/cluster-changes.ts';
 import { ClientPresence } from '../apis/pipeline/client-presence.ts';
 import { ConnectionHistory } from '../apis/pipeline/connection-history.ts';
 import { ForwardedRequests } from '../apis/pipeline/forwarded-requests.ts';
+import { MemberWatch, Removals } from '../apis/pipeline/member-watch.ts';
 import type { SchemaChecks } from '../apis/produce/schema-checks.ts';
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { EventLog } from '../base/event-log.ts';
@@ -108,6 +109,8 @@ export class BrokerParts {
    * directed to leaders and coordinators from this image, so that they do not arrive too early.
    */
   #openedImage: MetadataImage = emptyImage;
+  #fastRejoin: FastRejoin | null = null;
+  #memberCheck: Promise<void> | null = null;
   #stopped = false;
   #hasWarnedOfTiering = false;
 
@@ -174,15 +177,18 @@ export class BrokerParts {
       created.interception.presence = options.lasting(ClientPresence);
       if (options.config.isFastRejoinEnabled) {
         history = options.lasting(ConnectionHistory);
-        created.interception.presence.onJoin = (groupId) => {
-          if (!this.#stopped && !this.testkit.stopped.aborted) this.testkit.service(FastRejoin).joined(groupId);
+        const { clock, timer, events } = options;
+        const check = (groupId: string) => {
+          this.#memberCheck = this.#checkMembers(groupId);
         };
+        const removals = options.lasting(Removals);
+        created.interception.presence.observer = new MemberWatch({ clock, timer, events, removals, check });
       }
       return created;
     };
     this.dispatch = (frame, connection) => {
       const reply = apis().dispatch(frame, connection);
-      history?.note(connection, nowMs);
+      history?.note(frame, connection, nowMs);
       return reply;
     };
     this.#newTestkit = () => new BrokerTestkit(options, parts(), apis());
@@ -312,6 +318,27 @@ export class BrokerParts {
     const allowsUncleanElection = (topic: string) => this.#topicSettings.of(topic).uncleanLeaderElectionEnable;
     const reporter = { brokerId: config.nodeId, brokerEpoch: brokerEpoch(), allowsUncleanElection };
     reportLeaderChanges(events, reporter, changes, image);
+  }
+
+  /** Fast rejoin is part of the control API, so it is loaded only when some member has disconnected. */
+  async #checkMembers(groupId: string): Promise<void> {
+    const presence = this.#options.lasting(ClientPresence);
+    const memberIds = await this.#services.coordinators.groups.dynamicMemberIds(groupId);
+    if (this.#stopped || !memberIds.some((id) => presence.departureOf(groupId, id))) return;
+    if (this.testkit.stopped.aborted) return;
+    this.#fastRejoin = this.testkit.service(FastRejoin);
+    this.#fastRejoin.check(groupId);
+  }
+
+  /** Lets fast rejoin finish before a clean stop. The clients and the other brokers must still be served. */
+  async removeDeadMembers(): Promise<void> {
+    const { ephemeral, timeBudget } = this.#options;
+    if (!this.#options.config.isFastRejoinEnabled || ephemeral) return;
+    // The sockets are polled between two iterations, so a client that ended just before the stop is noticed.
+    await timeBudget.nextIteration();
+    await timeBudget.nextIteration();
+    await this.#memberCheck;
+    await this.#fastRejoin?.beforeStop();
   }
 
   /** Ends the waits of fetches and of intercepted requests, so that the connections can close without delay. */

@@ -127,6 +127,11 @@ export class Node {
     return this.#context.addresses.listening;
   }
 
+  /** When several nodes stop together, call this on all of them before `leaveCluster`, because it needs the replicas. */
+  async removeDeadMembers(): Promise<void> {
+    await this.#broker?.removeDeadMembers();
+  }
+
   /**
    * Runs the controlled shutdown but keeps serving. When several nodes stop together, call this on all of them before
    * stopping any of them.
@@ -236,6 +241,7 @@ export class Node {
     // The controlled shutdown runs before the connections close, so that this broker keeps serving while its leadership
     // moves to other brokers. If this node is the quorum's only voter, it closes its connections first instead.
     if (!quorum.isSoleVoter) role?.addControlledShutdown();
+    started.push({ name: 'fast rejoin', stop: () => this.removeDeadMembers(), kill: () => {} });
     this.#logServing(startMs);
   }
 

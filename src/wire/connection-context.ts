@@ -49,6 +49,8 @@ export interface ConnectionContext {
   hasClientLeft?: boolean;
   /** It is absent unless the connection is a socket. */
   readonly fate?: ConnectionFate;
+  /** Called once when either side ends the connection. Pending requests can keep the socket open for longer. */
+  onEnded?: (fate: ConnectionFate) => void;
   /** Called once when the socket has closed. Share sessions set it, because they end with their connection. */
   onClosed?: () => void;
   /**
@@ -63,6 +65,8 @@ export interface ConnectionFate {
   closedBy: 'client' | 'broker' | null;
   /** The wall-clock time, which the brokers of a local cluster can compare. */
   closedAtMs?: number;
+  /** Whether the broker had just been unresponsive. It is set only for group members, and only with fast rejoin. */
+  followsStall?: boolean;
 }
 
 /**

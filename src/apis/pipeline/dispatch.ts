@@ -268,6 +268,7 @@ export function apiOf<Req extends MessageSchema, Res extends MessageSchema>(
     };
     try {
       const failed = handler.failed(body, errorName, message, context);
+      if (isIdentifying) dependencies.interception.presence?.responded(apiKey, body, failed, context);
       if (failed !== null) dependencies.observers?.get(apiKey)?.(body, failed, context);
       const reply = failed === null ? close : respond(failed, context, dependencies);
       return reply instanceof Promise ? reply.catch(failedAgain) : reply;

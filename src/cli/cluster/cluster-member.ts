@@ -2,7 +2,7 @@
  * One broker process of `ottla --brokers N`. It exchanges messages with its supervisor over Node's IPC channel. If the
  * channel closes, the supervisor has died, and the broker shuts down.
  *
- *     supervisor: start ──> (admit) ──> leave ──> stop
+ *     supervisor: start ──> (admit) ──> prepare ──> leave ──> stop
  *     broker:     serving | failed      left      (exits)
  *
  * In between, the broker can be killed and restarted within this process (change-messages.ts).
@@ -95,6 +95,8 @@ export type MemberCommand =
   | Extract<KeptState, { kind: 'snapshot' }>
   | RelayMessage
   | { readonly kind: 'admit'; readonly content: StartupContent }
+  /** Precedes `leave`, for the writes that need all replicas. */
+  | { readonly kind: 'prepare' }
   | { readonly kind: 'leave' }
   | { readonly kind: 'stop' };
 
@@ -108,6 +110,7 @@ export type MemberReport =
   | KeptState
   | RelayMessage
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
+  | { readonly kind: 'prepared' }
   | { readonly kind: 'left' }
   /** The broker received a stop signal, and waits for the supervisor's `stop`. */
   | { readonly kind: 'signalled' }
@@ -232,6 +235,11 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
         Object.assign(startup, command.content);
         if (node !== null && startup.from !== undefined) discountSavedTime(node.testkit, startup.from.topics);
         if (!stopping) node?.testkit.service(ClientGate).resume(SEEDING_HOLD);
+        break;
+      case 'prepare':
+        void healedNode()
+          .then((healed) => healed?.removeDeadMembers())
+          .finally(() => report({ kind: 'prepared' }));
         break;
       case 'leave':
         void leave().finally(() => report({ kind: 'left' }));

@@ -176,23 +176,29 @@ export class Supervisor {
       logger.warn('shutdown timed out; killing the remaining brokers');
       void this.kill();
     });
-    const left = new Set<ChildProcess>();
-    for (const { child, bootstrapServers } of this.#members) {
-      if (child === null || bootstrapServers === null) continue;
-      child.on('message', (report: MemberReport) => {
-        if (report.kind === 'left') left.add(child);
-        this.#wake();
-      });
-      send(child, { kind: 'leave' });
-    }
-    await this.#until(() =>
-      this.#members.every(
-        ({ child, bootstrapServers }) => child === null || bootstrapServers === null || left.has(child),
-      ),
-    );
+    await this.#commandAll('prepare', 'prepared');
+    await this.#commandAll('leave', 'left');
     for (const { child } of this.#members) if (child !== null) send(child, { kind: 'stop' });
     await this.#untilAllExited();
     timeout.cancel();
+  }
+
+  /** Sends a command to the brokers that are serving, and waits until each has replied or exited. */
+  async #commandAll(kind: 'prepare' | 'leave', reply: MemberReport['kind']): Promise<void> {
+    const done = new Set<ChildProcess>();
+    for (const { child, bootstrapServers } of this.#members) {
+      if (child === null || bootstrapServers === null) continue;
+      child.on('message', (report: MemberReport) => {
+        if (report.kind === reply) done.add(child);
+        this.#wake();
+      });
+      send(child, { kind });
+    }
+    await this.#until(() =>
+      this.#members.every(
+        ({ child, bootstrapServers }) => child === null || bootstrapServers === null || done.has(child),
+      ),
+    );
   }
 
   /** Sends SIGKILL to all brokers, and resolves when they have exited. */

@@ -87,7 +87,7 @@ export function memberLeft(groupId: string, member: EventMember, departure: Depa
     return {
       kind: 'member-timed-out',
       message: 'member removed: its client disconnected without leaving the group',
-      explanation: text`member ${plain(member.memberId)} disconnected without leaving group ${groupName(groupId)}, so ottla.fast.rejoin.enable removed it when another member joined; in production, its partitions would wait for its session timeout of ${plain(String(timeoutMs))} ms`,
+      explanation: text`member ${plain(member.memberId)} disconnected without leaving group ${groupName(groupId)}, so Ottla assumed that its client had ended and removed it (ottla.fast.rejoin.enable); in production, its partitions would wait for its session timeout of ${plain(String(timeoutMs))} ms`,
       fields: {
         ...fields,
         setting: timeoutSetting('session-timeout', { ...member, isNew: false }, hasOwnSessionTimeout),

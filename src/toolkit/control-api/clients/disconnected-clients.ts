@@ -1,5 +1,11 @@
 /** Finds the group members and the open transactions whose clients have no connection left to any broker. */
-import { ClientPresence, clientKey, memberKey, producerKey } from '../../../apis/pipeline/client-presence.ts';
+import {
+  ClientPresence,
+  type ConnectionUse,
+  clientKey,
+  memberKey,
+  producerKey,
+} from '../../../apis/pipeline/client-presence.ts';
 import type { ListedMember } from '../../../coordinator/group/group-coordinator.ts';
 import type { ConnectionFate } from '../../../wire/connection-context.ts';
 import { requestError } from '../../client/request-errors.ts';
@@ -12,6 +18,8 @@ export interface Disconnected {
   readonly coordinatorId: number;
   /** Whether the client closed its last connection. Otherwise a restart or a fault did, and the client may return. */
   readonly hasLeft: boolean;
+  /** Whether it has left, but was told to rejoin, has reconnected before, or may have given up on a stalled broker. */
+  readonly mayReconnect: boolean;
   /** Whether some open connection has the same client ID and address, and so may be the client's. */
   readonly hasLookalike: boolean;
 }
@@ -21,7 +29,7 @@ export interface AllBrokers {
 }
 
 type Coordinated = Pick<Disconnected, 'participant' | 'coordinatorId'>;
-type Use = ConnectionFate & { readonly client: string; readonly lastUsedMs: number };
+type Use = ConnectionFate & Omit<ConnectionUse, 'fate'>;
 
 export const listParticipants: NodeOperation<null, Coordinated[]> = {
   name: 'clients.participants',
@@ -69,12 +77,13 @@ export async function disconnectedClients(brokers: AllBrokers): Promise<Disconne
     // A producer sends no heartbeats, so an idle one that the broker disconnected may be alive without reconnecting.
     if ('transactionalId' in participant && !hasLeft) return [];
     const client = 'groupId' in participant ? clientKey(participant.clientId, participant.clientHost) : last!.client;
-    return { participant, coordinatorId, hasLeft, hasLookalike: clients.has(client) };
+    const mayReconnect = hasLeft && (last.isToldToRejoin || last.hasReconnected || last.followsStall === true);
+    return { participant, coordinatorId, hasLeft, mayReconnect, hasLookalike: clients.has(client) };
   });
 }
 
 /** The first key that a broker has seen counts. */
-function keysOf(participant: Participant): string[] {
+export function keysOf(participant: Participant): string[] {
   if ('transactionalId' in participant) return [producerKey(participant.transactionalId)];
   return [participant.memberId, ''].map((memberId) => memberKey(participant.groupId, memberId));
 }

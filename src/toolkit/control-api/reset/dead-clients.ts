@@ -1,8 +1,9 @@
 /** The step of a reset that removes the group members and aborts the transactions of clients that have died. */
 import { memberKey } from '../../../apis/pipeline/client-presence.ts';
+import { Removals } from '../../../apis/pipeline/member-watch.ts';
 import { pause } from '../../../base/abortable-waits.ts';
 import { quoted } from '../../../base/phrases.ts';
-import { type AllBrokers, type Disconnected, disconnectedClients } from '../clients/disconnected-clients.ts';
+import { type AllBrokers, type Disconnected, disconnectedClients, keysOf } from '../clients/disconnected-clients.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import { ClientHold } from './client-hold.ts';
 import { allFinished, notReady, untilClear } from './step-waits.ts';
@@ -12,6 +13,8 @@ const RECONNECT_MS = 3000;
 /** The time for a client that has closed its connection to use another one, as after its coordinator has moved. */
 const SWITCH_MS = 250;
 const POLL_MS = 25;
+/** The limit of the whole wait, including the time in which the brokers did not respond. */
+const WAIT_MS_MAX = 10_000;
 
 /** The keys of the members that the latest reset removed, in any of its attempts. */
 class RemovedMembers {
@@ -23,23 +26,43 @@ export const forgetRemovedMembers: NodeOperation<null, null> = {
   worksWhileDown: true,
   run(node) {
     node.lasting(RemovedMembers).keys = [];
+    node.lasting(Removals).exempt.clear();
     return null;
   },
 };
 
-/** Waits for the clients that may be alive. This must precede the hold, which would keep them from returning. */
-export async function awaitReconnections(cluster: AllBrokers & { readonly home: TestkitNode }): Promise<void> {
+const keyOf = ({ participant }: Disconnected): string => keysOf(participant)[0]!;
+
+/**
+ * Waits for the clients that may be alive, and returns the keys of those that stayed away throughout. This must precede
+ * the hold, which would keep them from returning.
+ */
+export async function awaitReconnections(cluster: AllBrokers & { readonly home: TestkitNode }): Promise<Set<string>> {
   const { clock, timer, stopped } = cluster.home;
-  const startMs = clock.monotonicMs();
-  const mayReturn = ({ hasLeft, hasLookalike }: Disconnected): boolean => {
-    const elapsedMs = clock.monotonicMs() - startMs;
-    return hasLeft ? hasLookalike && elapsedMs < SWITCH_MS : !hasLookalike && elapsedMs < RECONNECT_MS;
-  };
-  while ((await disconnectedClients(cluster)).some(mayReturn)) await pause({ timer, signal: stopped }, POLL_MS);
+  const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
+  let absent: Set<string> | undefined;
+  // Only the intended pauses count, because a client cannot return while a broker is stalled.
+  for (let waitedMs = 0; ; waitedMs += POLL_MS) {
+    const clients = await disconnectedClients(cluster);
+    absent = new Set(clients.map(keyOf).filter((key) => absent?.has(key) ?? true));
+    if (clock.monotonicMs() >= untilMs || clients.every((client) => waitedMs >= returnTimeMs(client))) return absent;
+    await pause({ timer, signal: stopped }, POLL_MS);
+  }
 }
 
-export async function removeDeadClients(cluster: AllBrokers & { readonly key: string }): Promise<void> {
-  const dead = (await disconnectedClients(cluster)).filter(({ hasLeft, hasLookalike }) => hasLeft || !hasLookalike);
+function returnTimeMs({ hasLeft, hasLookalike, mayReconnect }: Disconnected): number {
+  if (mayReconnect) return RECONNECT_MS;
+  if (hasLeft) return hasLookalike ? SWITCH_MS : 0;
+  return hasLookalike ? 0 : RECONNECT_MS;
+}
+
+export async function removeDeadClients(
+  cluster: AllBrokers & { readonly key: string; readonly absentClients: ReadonlySet<string> },
+): Promise<void> {
+  // A member that began to reconnect after the wait is kept away by the hold itself.
+  const dead = (await disconnectedClients(cluster)).filter((client) =>
+    client.mayReconnect ? cluster.absentClients.has(keyOf(client)) : client.hasLeft || !client.hasLookalike,
+  );
   if (dead.length > 0) await cluster.callAll(removeClients, { key: cluster.key, dead });
 }
 

@@ -27,6 +27,8 @@ export class HeldCluster {
   readonly home: TestkitNode;
   /** The running brokers that are not fenced. A fenced broker serves no partition, and may not receive metadata. */
   readonly brokerIds: readonly number[];
+  /** The result of `awaitReconnections`. */
+  absentClients: ReadonlySet<string> = new Set();
   readonly #links: ClusterLinks;
   #renewal: TimerHandle | null = null;
 
@@ -51,7 +53,7 @@ export class HeldCluster {
     // The requests that faults were delaying belong to the previous test, so they run before the hold begins. The records
     // are hidden by then, because a delayed Fetch would otherwise deliver them to the next test.
     if (removesFaults) await Promise.all([removeAllFaults(this.#links), endsChaos && leaveAllRuns(this.#links)]);
-    if (removesFaults) await awaitReconnections(this);
+    if (removesFaults) this.absentClients = await awaitReconnections(this);
     await untilCurrent(this.home, Math.max(...(await this.callAll(holdClients, this.key))));
   }
 

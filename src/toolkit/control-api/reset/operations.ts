@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { listParticipants, readPresence } from '../clients/disconnected-clients.ts';
-import { mayBeAlive } from '../clients/fast-rejoin.ts';
+import { noteRemoval, readSigns } from '../clients/fast-rejoin.ts';
 import { described, noInput } from '../input-fields.ts';
 import { callReachable, type NodeOperations } from '../link/cluster-links.ts';
 import type { Implementations } from '../operation.ts';
@@ -66,7 +66,8 @@ export const resetNodeOperations: NodeOperations = [
   prepareReset,
   listParticipants,
   readPresence,
-  mayBeAlive,
+  noteRemoval,
+  readSigns,
   forgetRemovedMembers,
   removeClients,
   restoreLogs,

@@ -1,5 +1,7 @@
 /** Ends a group member's session through the coordinator's own handling of a session timeout. */
 
+import { memberKey } from '../../../apis/pipeline/client-presence.ts';
+import { Removals } from '../../../apis/pipeline/member-watch.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { MemberExpiry } from '../../../coordinator/group/commands.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
@@ -8,7 +10,6 @@ import { suggestion } from '../../client/checked-input.ts';
 import { requestError } from '../../client/request-errors.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { Input } from '../../public/operations.ts';
-import { FastRejoin } from '../clients/fast-rejoin.ts';
 import type { NodeOperation } from '../link/cluster-links.ts';
 import { wasRemovedByReset } from '../reset/dead-clients.ts';
 import type { Session } from '../session.ts';
@@ -20,7 +21,8 @@ export const expireInGroup: NodeOperation<Member, MemberExpiry | ErrorName> = {
   async run(node, { group, memberId }) {
     const result = await node.groups.expireMember(group, memberId);
     // Tests written for releases whose reset kept dead members expire them after the reset.
-    const wasRemoved = wasRemovedByReset(node, group, memberId) || node.service(FastRejoin).hasRemoved(group, memberId);
+    const wasRemoved =
+      wasRemovedByReset(node, group, memberId) || node.lasting(Removals).members.has(memberKey(group, memberId));
     return typeof result !== 'string' && wasRemoved ? { kind: 'expired' } : result;
   },
 };

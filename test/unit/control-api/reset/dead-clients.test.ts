@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Broker, type Cluster } from '../../../../src/index.ts';
 import { errorOf, isCoordinatorStarting } from '../../../support/clients/plain-client.ts';
+import { temporaryFolder } from '../../../support/processes.ts';
 import { until } from '../../../support/until.ts';
 import { CONFIG, clientOf, coordinatorOf, transactionalProducer } from './clients.ts';
 
@@ -189,4 +190,70 @@ it('fast rejoin keeps a member whose connection the broker closed', async () => 
   await join(kafka, 'consumer', 'cut', { memberId: 'next' });
   await new Promise((resolve) => setTimeout(resolve, 1200));
   expect((await kafka.group('cut')).members).toHaveLength(2);
+});
+
+describe.each([1, 3])('fast rejoin with %i brokers', (brokers) => {
+  const types = ['classic', 'consumer', 'share', 'streams'] as const;
+  const fast = { ...options, brokers, config: { ...config, 'ottla.fast.rejoin.enable': true } };
+  /** Leaves no other connection open, because it would count as the member's. */
+  async function coordinator(kafka: Cluster, key: string) {
+    const finder = await clientOf(kafka.bootstrapServers);
+    const { host, port } = await until(
+      () => finder.send('FindCoordinator', 0, { key }),
+      (each) => errorOf(each) === 'NONE',
+    );
+    finder.close();
+    return `${host}:${port}`;
+  }
+
+  it('admits that it removed a live member, and exempts its client until a reset', async () => {
+    const kafka = await Broker.start(fast);
+    onTestFinished(() => kafka.stop());
+    const enter = async (type: Type, memberId: string) =>
+      join(kafka, type, type, type === 'classic' ? {} : { memberId }, await coordinator(kafka, type));
+    const removals = (group: string) => kafka.events({ kind: 'member-timed-out', group });
+    const replace = async (type: Type, suffix: string) => {
+      const old = await enter(type, `old ${suffix}`);
+      old.client.close();
+      const next = await enter(type, `next ${suffix}`);
+      await until(async () => (await removals(type)).length > 0);
+      return { memberId: old.memberId, client: next.client };
+    };
+    const exempt = async (type: (typeof types)[number]) => {
+      const { memberId, client } = await replace(type, 'before');
+      const [api, version, body] = JOINS[type];
+      await client.send(api, version, { ...body, groupId: type, memberId });
+      expect(await kafka.events({ kind: 'request-rejected', group: type })).toMatchObject([
+        { setting: 'ottla.fast.rejoin.enable', details: { cause: 'removed-by-ottla', member: memberId } },
+      ]);
+      client.close();
+      const third = await clientOf(await coordinator(kafka, type));
+      third.send(api, version, { ...body, groupId: type }).catch(() => {});
+      await new Promise((resolve) => setTimeout(resolve, 1200));
+      expect(await removals(type)).toHaveLength(1);
+      third.close();
+    };
+    await Promise.all(types.map(exempt));
+    await kafka.reset();
+    await Promise.all(types.map((type) => replace(type, 'after')));
+  });
+
+  it('removes the dead members at a clean stop', async () => {
+    const folder = temporaryFolder('rejoin');
+    const durable = { ...fast, ephemeral: false, dataDir: folder.path };
+    let kafka = await Broker.start(durable);
+    onTestFinished(() => kafka.stop().then(folder.remove));
+    const enter = async (type: Type, group: string) => join(kafka, type, group, {}, await coordinator(kafka, group));
+    await enter('consumer', 'live');
+    // The classic member of these tests is not stored, because it sends no SyncGroup.
+    const stored = ['consumer', 'share', 'streams', 'static consumer'] as const;
+    const dead = await Promise.all(stored.map((type) => enter(type, type)));
+    // The joins can stall a busy machine, and a disconnect right after a stall proves nothing.
+    await new Promise((resolve) => setTimeout(resolve, 1200));
+    for (const { client } of dead) client.close();
+    await kafka.stop();
+    kafka = await Broker.start(durable);
+    const groups = await Promise.all([...stored, 'live'].map((id) => kafka.group(id)));
+    expect(groups.map(({ members }) => members.length)).toEqual([0, 0, 0, 1, 1]);
+  });
 });
