@@ -14,7 +14,7 @@ import { ClusterClient } from '../test/release/cluster-client.ts';
 import { exportedSnapshotOf } from '../test/release/exported-snapshot.ts';
 import { type Expectation, fixtureKinds, startArguments } from '../test/release/fixture.ts';
 import { nameListers } from '../test/release/package-names.ts';
-import { schemaSnapshotOf, writeSchemasAndKeys } from '../test/release/schemas-and-keys.ts';
+import { schemaExportOf, schemaSnapshotOf, writeSchemasAndKeys } from '../test/release/schemas-and-keys.ts';
 import { readStoredState } from '../test/release/stored-state.ts';
 import { surfaceOf } from '../test/release/surface.ts';
 import { WORKLOAD_ARGUMENTS, Workload } from '../test/release/workload.ts';
@@ -77,6 +77,7 @@ async function main([checkout, release]: readonly string[]): Promise<string | nu
     'schemas-and-keys.json': () =>
       writeSchemasAndKeys(resolve(checkout), join(folder, 'schemas-and-keys.br'), WRITTEN_AT_MS),
     'schema-snapshot.json': () => schemaSnapshotOf(resolve(checkout)),
+    'schema-export.txt': () => schemaExportOf(resolve(checkout)),
     'snapshot.json': () => exportedSnapshotOf(resolve(checkout)),
     'surface.txt': async () => (await surfaceOf(resolve(checkout))).join('\n'),
   };

@@ -22,6 +22,9 @@ export const releases = readdirSync(import.meta.dirname, { withFileTypes: true }
 /** These releases also have fixtures for schemas, Kerberos and the language packages. */
 export const releasesSince95cfd12 = releases.filter((name) => name !== '5dc382f' && name !== 'e388e52');
 
+/** These releases also have a schema export. */
+export const releasesSince35aa0e6 = releasesSince95cfd12.filter((name) => name !== '95cfd12');
+
 export const fixtureKinds = [
   { name: 'one-broker-stopped', brokers: 1, isKilled: false },
   { name: 'one-broker-killed', brokers: 1, isKilled: true },

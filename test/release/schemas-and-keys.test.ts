@@ -10,15 +10,26 @@ import { temporaryFolder } from '../support/processes.ts';
 import { ADMIN } from './access-and-shares.ts';
 import { unpackDirectory } from './archive.ts';
 import { CliProcess, shiftedClock, testedPackage } from './cli-process.ts';
-import { releasesSince95cfd12 } from './fixture.ts';
+import { releasesSince35aa0e6, releasesSince95cfd12 } from './fixture.ts';
 import { ENCODED_RECORDS, HIGHEST_SCHEMA_ID, httpAt, readSchemas } from './schemas.ts';
 import { KAFKA_SERVICE, KDC_SERVICE, KEYTAB_FILE, kerberosArguments } from './schemas-and-keys.ts';
 
 const { Broker, connect } = createRequire(join(testedPackage, 'package.json'))('ottla');
 
+async function expectRegistry(kafka, registry, isSecured = false) {
+  const call = httpAt(kafka.bootstrapServers.split(',')[0], isSecured);
+  expect(await readSchemas(call)).toMatchObject(registry);
+  if (!registry['/subjects'].includes('revised')) return;
+  // Only a record without `textRevision` is also found by its descriptor, which has no `syntax` line.
+  const { id, schema, schemaType } = await call('GET', '/subjects/revised/versions/1');
+  expect(await call('POST', '/subjects/revised', { schema, schemaType })).toMatchObject({ id });
+  const descriptor = (await call('GET', `/schemas/ids/${id}?format=serialized`)).schema;
+  await expect(call('POST', '/subjects/revised', { schema: descriptor, schemaType })).rejects.toThrow('40403');
+}
+
 /** Also registers a schema, which must not get the id of a stored one. */
 async function expectSchemas(kafka, registry, isSecured = false) {
-  expect(await readSchemas(httpAt(kafka.bootstrapServers.split(',')[0], isSecured))).toMatchObject(registry);
+  await expectRegistry(kafka, registry, isSecured);
   const records = await kafka.records('encoded', { decode: true, timeoutMs: 60_000 });
   expect(records.map(({ decodedValue }) => decodedValue)).toEqual(ENCODED_RECORDS.map(({ value }) => value));
   expect((await kafka.registerSchema('later', { schema: '"boolean"' })).id).toBeGreaterThan(HIGHEST_SCHEMA_ID);
@@ -68,4 +79,11 @@ describe.each(releasesSince95cfd12)('release %s', (release) => {
     await kafka.reset({ schemas: true });
     await expectSchemas(kafka, registry);
   });
+});
+
+test.each(releasesSince35aa0e6)('the schema export of release %s fills a registry', async (release) => {
+  const folder = join(import.meta.dirname, release);
+  const kafka = await Broker.start({ port: 0, ephemeral: true, schemaExport: join(folder, 'schema-export.txt') });
+  onTestFinished(() => kafka.stop());
+  await expectRegistry(kafka, JSON.parse(readFileSync(join(folder, 'schema-snapshot.json'), 'utf8')).registry);
 });

@@ -1,11 +1,11 @@
-/** The fixtures with schemas: a data directory that also has the test KDC's keys, and an exported snapshot. */
+/** The fixtures with schemas: a data directory that also has the test KDC's keys, an exported snapshot and a schema export. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseKeytab } from '../../src/security/kerberos/keytab.ts';
 import { overTcp, requestTicket } from '../support/clients/kerberos-client.ts';
-import { temporaryFolder } from '../support/processes.ts';
+import { runOrThrow, temporaryFolder } from '../support/processes.ts';
 import { packDirectory } from './archive.ts';
-import { CliProcess, shiftedClock } from './cli-process.ts';
+import { CliProcess, cliOf, shiftedClock } from './cli-process.ts';
 import { startArguments } from './fixture.ts';
 import { httpAt, readSchemas, writeSchemas } from './schemas.ts';
 
@@ -49,6 +49,19 @@ export async function schemaSnapshotOf(checkout: string): Promise<string> {
     const { id } = (await call('POST', '/api/v1/snapshots', {})) as { id: string };
     const snapshot = await call('GET', `/api/v1/snapshots/${id}`);
     return JSON.stringify({ registry: await readSchemas(call), snapshot }, null, 2);
+  } finally {
+    await cli.stop();
+  }
+}
+
+/** Returns what `ottla schemas export` writes for the registry of `schemaSnapshotOf`. */
+export async function schemaExportOf(checkout: string): Promise<string> {
+  const cli = new CliProcess(['--ephemeral', '--host', '127.0.0.1', '--port', '0'], { checkout });
+  try {
+    const address = await cli.bootstrapServers();
+    await writeSchemas(httpAt(address));
+    const args = [cliOf(checkout), 'schemas', 'export', '--bootstrap', address];
+    return (await runOrThrow(process.execPath, args, { env: {} })).trimEnd();
   } finally {
     await cli.stop();
   }

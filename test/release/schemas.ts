@@ -36,6 +36,8 @@ export async function writeSchemas(call: HttpCall): Promise<void> {
   const messages = 'syntax = "proto3"; message Label { string text = 1; } message Parcel { int32 grams = 1; }';
   await register('parcel', messages, { schemaType: 'PROTOBUF' });
   await register('click', '{"type":"object","properties":{"page":{"type":"string"}}}', { schemaType: 'JSON' });
+  // The record of a proto2 schema has a `textRevision`.
+  await register('revised', 'syntax = "proto2"; message A { optional int32 a = 1; }', { schemaType: 'PROTOBUF' });
   await register('hidden', '"int"');
   await register('removed', '"bytes"');
   for (const path of ['hidden', 'removed', 'removed?permanent=true']) await call('DELETE', `/subjects/${path}`);
