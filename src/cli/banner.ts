@@ -46,7 +46,8 @@ export function banner(
   const first = firstAddress(bootstrapServers);
   const isCluster = brokers.length > 1;
   const status = isPublished ? `${command} status --port ${first.port}` : null;
-  const firstSteps = isBroker && (isPlaintext || client !== null) ? clientCommands(command, first, client) : [];
+  const canLogIn = client !== null && (client.username === null || client.saslMechanism !== null);
+  const firstSteps = isBroker && (isPlaintext || canLogIn) ? clientCommands(command, first, client) : [];
   const url = `${usesTls(securityProtocol) ? 'https' : 'http'}://${formatEndpoint(first)}`;
   const httpRows = [
     ['console', servesHttp ? url : null],
