@@ -213,6 +213,7 @@ async function handOver(first: Kind, end: 'clean stop' | 'kill -9', release: '4.
     return new Side(next, host);
   };
   try {
+    expect(existsSync(join(dataPath, '.gitignore'))).toBe(first === 'ottla');
     const filled = new Side(broker, host);
     await fill(filled);
     const shares = new ShareProgress('shared', [[1], [1]]);
