@@ -421,6 +421,10 @@ export class LogDirectories {
     for (const directory of this.#directories) directory.checkMemoryRetention(log);
   }
 
+  get isAtMemoryLimit(): boolean {
+    return (this.#options.memoryLimit?.refusal() ?? null) !== null;
+  }
+
   /**
    * Decides once per Produce request, before anything is appended, whether there is space for it. Returns null if all
    * batches are accepted. Otherwise returns one element per batch: the reason for its rejection, or null. Free disk

@@ -90,7 +90,7 @@ export class PartitionLog implements LeaderLog {
     return records.length === 0 ? endOffset : read.nextOffset;
   }
 
-  append(records: readonly NewRegistryRecord[]): void {
+  append(records: readonly NewRegistryRecord[], isCleanup = false): void {
     const partition = this.#partition;
     this.#assertLeader();
     const { compact, delete: deletes } = partition.log.config.cleanupPolicy;
@@ -107,7 +107,8 @@ export class PartitionLog implements LeaderLog {
     // On a full disk, an append would stay in memory with an unknown outcome.
     const incoming = batches.map((bytes) => ({ topic: partition.topic, partition: 0, records: bytes }));
     const shortage = this.#node.logDirectories.admit(incoming, true)?.[0] ?? null;
-    if (shortage !== null) {
+    // A reset restores the subjects before it frees the memory, so the limit must not stop it.
+    if (shortage !== null && !(isCleanup && this.#node.logDirectories.isAtMemoryLimit)) {
       throw new RegistryError(REGISTRY_ERRORS.storeFailure, `Topic ${this.#name} cannot be written. ${shortage}`);
     }
     for (const bytes of batches) {

@@ -26,6 +26,6 @@ export interface LeaderLog {
   untilCommitted(offset: number, timeoutMs: number): Promise<string | null>;
   /** Passes on some of the committed records from `offset` on, and returns the offset to continue from. */
   read(offset: number, onRecord: (record: StoredRegistryRecord) => void): Promise<number>;
-  /** Throws a NotReadyError or a RegistryError if nothing was appended. */
-  append(records: readonly NewRegistryRecord[]): void;
+  /** Throws a NotReadyError or a RegistryError if nothing was appended. A cleanup may exceed the memory limit. */
+  append(records: readonly NewRegistryRecord[], isCleanup?: boolean): void;
 }

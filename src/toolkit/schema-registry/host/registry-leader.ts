@@ -109,7 +109,7 @@ export class RegistryLeader {
     const isStillValid = writeRefusal === null && first.offset === this.#nextOffset;
     const decision = isStillValid ? first.decision : this.#decide(request, writeRefusal);
     if (decision.records.length === 0) return decision;
-    log.append(decision.records);
+    log.append(decision.records, request.method === 'DELETE' || 'saved' in request);
     const failure = await log.untilCommitted(log.logEndOffset, LEADER_WAIT_MS);
     if (failure !== null) throw new UnknownOutcomeError(failure);
     return decision;
