@@ -51,10 +51,6 @@ CompatibilityLevel = Literal[
     "FULL_TRANSITIVE",
 ]
 Compression = Literal["none", "gzip", "snappy", "lz4", "zstd"]
-PatternType = Literal["LITERAL", "PREFIXED"]
-ResourceType = Literal["TOPIC", "GROUP", "CLUSTER", "TRANSACTIONAL_ID", "DELEGATION_TOKEN", "USER"]
-SchemaType = Literal["AVRO", "PROTOBUF", "JSON"]
-ScramMechanism = Literal["SCRAM-SHA-256", "SCRAM-SHA-512"]
 Partitioner = Literal[
     "java",
     "librdkafka",
@@ -67,6 +63,10 @@ Partitioner = Literal[
     "fnv1a_random",
     "random",
 ]
+PatternType = Literal["LITERAL", "PREFIXED"]
+ResourceType = Literal["TOPIC", "GROUP", "CLUSTER", "TRANSACTIONAL_ID", "DELEGATION_TOKEN", "USER"]
+SchemaType = Literal["AVRO", "PROTOBUF", "JSON"]
+ScramMechanism = Literal["SCRAM-SHA-256", "SCRAM-SHA-512"]
 _Source = TypeVar("_Source")
 
 
@@ -401,6 +401,16 @@ class SchemaDetails(RegisteredSchema):
     """The subject's own level, or else the global one."""
     referenced_by: list[SubjectVersion]
     """The versions that refer to this one."""
+
+
+@dataclasses.dataclass(frozen=True)
+class SchemaExample:
+    """A value that a schema encodes."""
+
+    text: str | None
+    """JSON text, or None if no example was found."""
+    problem: str | None
+    """The reason why there is no example."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -822,6 +832,27 @@ class ChaosStatus:
 
 
 @dataclasses.dataclass(frozen=True)
+class CrashMoment:
+    """A moment at which a crash of the application would do the most harm. The broker holds the application there."""
+
+    number: int
+    """Identifies the moment within its run."""
+    description: str
+    """One sentence that says what the application has just done."""
+    client_id: str
+    group: str | None
+
+
+@dataclasses.dataclass(frozen=True)
+class CrashWait:
+    """The result of waiting for a moment to crash the application."""
+
+    moment: CrashMoment | None
+    """None if no moment came in time, or if chaos has stopped."""
+    running: bool
+
+
+@dataclasses.dataclass(frozen=True)
 class DeliveryReport:
     """The numbers of records in a check that found no violation."""
 
@@ -870,6 +901,30 @@ class KdcStatus:
     ticket_lifetime_ms: int
     renew_lifetime_ms: int
     clock_offset_ms: int
+
+
+@dataclasses.dataclass(frozen=True)
+class LoginStatus:
+    """The terms of SASL logins, and the counts since the last reset."""
+
+    enabled: bool
+    """Whether any listener uses SASL."""
+    session_lifetime_ms: int
+    """The limit that a test has set for new sessions, or 0."""
+    token_lifetime_ms: int
+    """The lifetime of new tokens from the test token endpoint, and the longest that an IAM signature lasts."""
+    refuse_renewals: int
+    """The number of re-authentications that are still to be refused."""
+    token_endpoint: Literal["running", "stopped", "off"]
+    """The state of the test token endpoint, which is `off` without the `oidc` option."""
+    renewals: int
+    """The number of successful re-authentications. A login on a new connection is not one."""
+    refused_renewals: int
+    """The number of re-authentications that failed, for any cause."""
+    expired_sessions: int
+    """The number of connections that were closed because the client used a session that it had not renewed."""
+    earlier_sessions: int
+    """The number of open connections that logged in before a lifetime last changed, and still have that session."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -955,61 +1010,6 @@ class EventPage:
     """Whether a broker has dropped older events of the requested kinds, which this page would otherwise contain."""
     unreachable: list[int]
     """The brokers that did not respond. A later call with the cursor returns their events."""
-
-
-@dataclasses.dataclass(frozen=True)
-class SchemaExample:
-    """A value that a schema encodes."""
-
-    text: str | None
-    """JSON text, or None if no example was found."""
-    problem: str | None
-    """The reason why there is no example."""
-
-
-@dataclasses.dataclass(frozen=True)
-class CrashMoment:
-    """A moment at which a crash of the application would do the most harm. The broker holds the application there."""
-
-    number: int
-    """Identifies the moment within its run."""
-    description: str
-    """One sentence that says what the application has just done."""
-    client_id: str
-    group: str | None
-
-
-@dataclasses.dataclass(frozen=True)
-class CrashWait:
-    """The result of waiting for a moment to crash the application."""
-
-    moment: CrashMoment | None
-    """None if no moment came in time, or if chaos has stopped."""
-    running: bool
-
-
-@dataclasses.dataclass(frozen=True)
-class LoginStatus:
-    """The terms of SASL logins, and the counts since the last reset."""
-
-    enabled: bool
-    """Whether any listener uses SASL."""
-    session_lifetime_ms: int
-    """The limit that a test has set for new sessions, or 0."""
-    token_lifetime_ms: int
-    """The lifetime of new tokens from the test token endpoint, and the longest that an IAM signature lasts."""
-    refuse_renewals: int
-    """The number of re-authentications that are still to be refused."""
-    token_endpoint: Literal["running", "stopped", "off"]
-    """The state of the test token endpoint, which is `off` without the `oidc` option."""
-    renewals: int
-    """The number of successful re-authentications. A login on a new connection is not one."""
-    refused_renewals: int
-    """The number of re-authentications that failed, for any cause."""
-    expired_sessions: int
-    """The number of connections that were closed because the client used a session that it had not renewed."""
-    earlier_sessions: int
-    """The number of open connections that logged in before a lifetime last changed, and still have that session."""
 
 
 __all__ = [
