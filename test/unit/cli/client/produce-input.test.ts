@@ -16,6 +16,7 @@ describe.each([
 ])('%s', (_, chunksOf) => {
   async function produce(flags: string[], bytes: Buffer | string) {
     const topic = `t${topics++}`;
+    await broker.createTopic(topic);
     const chunks = chunksOf(Buffer.from(bytes));
     const input = new Readable({ read: () => void setImmediate(() => input.push(chunks.shift() ?? null)) });
     const result = await cli(['produce', topic, ...flags], { input });
