@@ -55,8 +55,8 @@ const PARTS = {
     'replication/delete-records',
     'controller/acl-candidates',
   ],
-  embedded: ['local/(embedded-start|start-options|checked-options|(acls|schemas)-option)'],
-  project: ['local/project', 'cli/project-flags', 'io/path-outside', 'npm/yaml'],
+  embedded: ['local/(start-options|checked-options|(acls|schemas)-option)'],
+  project: ['local/project', 'io/path-outside', 'npm/yaml'],
   fixtures: ['local/fixtures', 'toolkit/public/client-configs'],
   sandbox: ['local/caller-realm'],
   terminal: ['cli/terminal-format'],
@@ -135,7 +135,7 @@ const PARTS = {
 };
 
 /** Every start compiles the core, so a feature that joins it by mistake must fail the build. */
-const CORE_BYTES_MAX = 1_300_000;
+const CORE_BYTES_MAX = 1_335_000;
 /** The folders in which a file needs a pattern, because almost nothing in them belongs to the core. */
 const FEATURE_FOLDERS = /^(toolkit|releases)\//;
 

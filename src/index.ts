@@ -34,8 +34,9 @@ import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { startBroker, startCluster } from './local/embedded-start.ts';
 import type { LocalCluster } from './local/local-cluster.ts';
 import type { LocalSecurity } from './local/local-security.ts';
-import { startWithProject } from './local/project/project-option.ts';
-import { checkStartOptions, isCluster } from './local/start-options.ts';
+import { FRONT_ENDS, fixtureOptions } from './local/start/front-ends.ts';
+import { withPlan } from './local/start/plan.ts';
+import { checkSource } from './local/start-options.ts';
 import type { Node } from './node/node.ts';
 import { localBackend } from './toolkit/control-api/backend.ts';
 import { connectTo } from './toolkit/control-api/remote/connect.ts';
@@ -135,11 +136,12 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
    */
   static start(options?: BrokerOptions): Promise<Broker>;
   static async start(options: BrokerOptions | ClusterOptions = {}): Promise<Broker | Cluster> {
-    checkStartOptions(options);
-    if (options.project !== undefined) return startWithProject(options, (merged) => Broker.start(merged));
-    if (isCluster(options)) return newCluster(await startCluster(options).catch(rejectStart));
-    const { node, security } = await startBroker(options).catch(rejectStart);
-    return new Broker(node, security);
+    checkSource(options);
+    return withPlan(options, fixtureOptions.has(options) ? FRONT_ENDS.fixture : FRONT_ENDS.library, async (plan) => {
+      if (plan.cluster) return newCluster(await startCluster(plan).catch(rejectStart));
+      const { node, security } = await startBroker(plan).catch(rejectStart);
+      return new Broker(node, security);
+    });
   }
 
   /**

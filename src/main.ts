@@ -21,7 +21,6 @@ import { namesKafkaTool } from './cli/kafka-tools/tool-names.ts';
 import { createLogger } from './cli/logger.ts';
 import { reportUsageError, runManaged } from './cli/managed/managed-command.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
-import { withProject } from './cli/project-flags.ts';
 import { runWithBroker } from './cli/run/run-command.ts';
 import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
 import { hideSecrets } from './cli/secret-arguments.ts';
@@ -31,15 +30,18 @@ import {
   bootstrapServesHttp,
   bootstrapServesRegistry,
   loadFormatConfig,
-  loadStartConfig,
 } from './cli/start-config.ts';
-import { startNode } from './cli/start-node.ts';
+import { notify } from './cli/start-flags.ts';
 import { startGentleChaos } from './cli/startup-chaos.ts';
 import { onStopSignals } from './cli/stop-signals.ts';
 import { ConfigError } from './config/config-key.ts';
 import { formatListener, type Listener } from './config/listeners.ts';
 import { NodeFileSystem } from './io/node-file-system.ts';
 import { ClusterError } from './local/cluster-layout.ts';
+import { startBroker } from './local/embedded-start.ts';
+import { FRONT_ENDS } from './local/start/front-ends.ts';
+import { type PlanHooks, type StartPlan, withPlan } from './local/start/plan.ts';
+import { loadPlanConfig } from './local/start/plan-config.ts';
 import { addressOf } from './net/host-lookup.ts';
 import { waitUntilServing } from './net/wait-until-serving.ts';
 import type { Node } from './node/node.ts';
@@ -54,15 +56,15 @@ const STARTING_GRACE_MS = 2000;
  */
 const DEFERRED_INIT_DELAY_MS = 50;
 
-async function start(typed: StartCommand, adaptStart: AdaptStart): Promise<void> {
-  if (typed.managed !== null) return runManaged(adaptStart(typed));
-  let command = typed;
+async function start(command: StartCommand, adaptStart: AdaptStart): Promise<void> {
+  const hooks: PlanHooks = { notify, adapt: (merged) => adaptStart({ ...command, ...merged }) };
+  if (command.managed !== null) return runManaged(command, hooks);
   try {
-    command = adaptStart(typed.projectFlags ? withProject(typed) : typed);
-    await (command.brokers > 1 ? startCluster(command) : startBroker(command));
+    await withPlan(command, { ...FRONT_ENDS.start, ...hooks }, (plan) =>
+      plan.cluster ? startCluster(plan) : serve(plan),
+    );
   } catch (error) {
     if (!isForUser(error)) throw error;
-    command.project?.locate(error);
     console.error(`ottla: ${withRunnableCommands(error.message)}`);
     process.exitCode = 1;
   }
@@ -78,7 +80,7 @@ function isForUser(error: unknown): error is Error {
   );
 }
 
-async function startBroker(command: StartCommand): Promise<void> {
+async function serve(plan: StartPlan): Promise<void> {
   // Logs go directly to the file descriptor, so this avoids creating the `process.stdout` stream.
   const logger = createLogger({ pretty: isatty(STDOUT) });
   /**
@@ -111,17 +113,17 @@ async function startBroker(command: StartCommand): Promise<void> {
     },
     forceExit: () => process.exit(1),
   });
-  const { config, security } = await loadStartConfig(command);
+  const { config, security } = await loadPlanConfig(plan);
   record = new InstanceRecord({
     listening: config.listeners,
     securityProtocol: bootstrapProtocol(config),
-    dataDirectories: command.ephemeral ? [] : config.logDirs,
+    dataDirectories: plan.ephemeral ? [] : config.logDirs,
   });
   if (security.caCertificate !== null) record.update({ caCertificate: security.caCertificate });
-  const started = await startNode(command, { config, security }, logger);
+  const { node: started } = await startBroker(plan, logger, { config, security });
   let chaosSeed: number | undefined;
   try {
-    chaosSeed = command.chaos && (await startGentleChaos(started.testkit.cluster, command.chaos));
+    chaosSeed = plan.chaos && (await startGentleChaos(started.testkit.cluster, plan.chaos));
   } catch (error) {
     await started.stop();
     throw error;

@@ -16,7 +16,7 @@ const STOCK_LOG_DIRS = '/tmp/kraft-combined-logs';
 
 export function adaptStart(typed: StartCommand): StartCommand {
   const command = { ...typed, host: typed.host ?? '0.0.0.0', propertiesFile: chooseFile(typed) };
-  const inFile = settingsIn(command.propertiesFile);
+  const inFile = settingsIn(command.propertiesFile ?? null);
   if (inFile === null || command.managed !== null) return command;
   if (command.ephemeral) {
     for (const path of unusedVolumes([])) log('warn', `the volume at ${path} is not used, because of --ephemeral`);
@@ -24,12 +24,13 @@ export function adaptStart(typed: StartCommand): StartCommand {
     return command;
   }
   const direct = settingsInEnvironment();
-  if (command.dataDir !== null) direct.set('log.dirs', command.dataDir);
-  for (const [name, value] of command.overrides) direct.set(name, value);
+  if (command.dataDir !== undefined) direct.set('log.dirs', command.dataDir);
+  for (const [name, value] of Object.entries(command.config ?? {})) direct.set(name, String(value));
   const settings = new Map([...inFile, ...direct]);
 
   // A file that the user did not name must not hide the data that Ottla already has.
-  const fileYields = typed.propertiesFile === null && (ownData() !== undefined || logDirsOf(inFile) === STOCK_LOG_DIRS);
+  const fileYields =
+    typed.propertiesFile === undefined && (ownData() !== undefined || logDirsOf(inFile) === STOCK_LOG_DIRS);
   const named = logDirsOf(fileYields ? direct : settings);
   if (named === undefined) command.dataDir = chooseDirectory();
   const logDirs = elementsOf(named ?? command.dataDir!);
@@ -53,23 +54,23 @@ export function adaptStart(typed: StartCommand): StartCommand {
   const problem = accessProblem(first);
   if (problem !== null) throw new Error(problem);
   if (!holdsData(first)) runInitScripts();
-  if (command.brokers > 1) return command;
+  if ((command.brokers ?? 1) > 1) return command;
   // A script may have edited a properties file.
   command.propertiesFile ??= chooseFile(typed);
   if (stored !== null) {
     checkClusterId(first, stored);
-    command.overrides = new Map([...command.overrides, ...adoptNodeId(first, { stored, settings })]);
-  } else if (settings.get('process.roles') && command.from === null && clusterIdVariable() === undefined) {
+    command.config = { ...command.config, ...Object.fromEntries(adoptNodeId(first, { stored, settings })) };
+  } else if (settings.get('process.roles') && command.from === undefined && clusterIdVariable() === undefined) {
     process.env['CLUSTER_ID'] = DEFAULT_CLUSTER_ID;
   }
   return command;
 }
 
-function chooseFile({ propertiesFile, brokers }: StartCommand): string | null {
+function chooseFile({ propertiesFile, brokers = 1 }: StartCommand): string | undefined {
   const files = userFiles();
-  const chosen = propertiesFile ?? (brokers > 1 ? null : files[0]) ?? null;
+  const chosen = propertiesFile ?? (brokers > 1 ? undefined : files[0]);
   for (const path of files) {
-    if (chosen === null) log('warn', `${path} is ignored, because --brokers reads no properties file`);
+    if (chosen === undefined) log('warn', `${path} is ignored, because --brokers reads no properties file`);
     else if (path === resolve(chosen)) log('info', `reading settings from ${path}`);
     else log('warn', `${path} is ignored, because the settings are read from ${chosen}`);
   }

@@ -5,11 +5,12 @@ import { javaFiles } from './java/files.ts';
 import { type Api, type Files, readApi } from './model.ts';
 import { pythonFiles } from './python.ts';
 import { referenceFiles } from './reference.ts';
+import { startOptionFiles } from './start-options.ts';
 
 const GENERATORS: readonly ((api: Api) => Files)[] = [javaFiles, pythonFiles, goFiles];
 
 export function generatedFiles(document: object = openApiDocument()): Files {
   const api = readApi(document);
   const files: Files = Object.assign({}, ...GENERATORS.map((generate) => generate(api)));
-  return { ...files, ...referenceFiles(api, files) };
+  return { ...files, ...referenceFiles(api, files), ...startOptionFiles() };
 }

@@ -1,20 +1,9 @@
 // Parses the command line into a command object, which main.ts runs.
 
-import { existsSync } from 'node:fs';
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
-import { CHAOS_SEED_MAX } from '../base/chaos-seed.ts';
-import { errorMessage } from '../base/error-text.ts';
-import { KAFKA_RELEASE } from '../base/version.ts';
-import { type Endpoint, isWildcardAddress, parseEndpoint } from '../config/listeners.ts';
-import { REGISTRY_ENABLE, REGISTRY_PORT } from '../config/registry-settings.ts';
-import { parseTopicSpec, type TopicSpec } from '../config/sources/topic-spec.ts';
-import { BROKERS_MAX } from '../local/cluster-layout.ts';
-import type { SecurityOptions } from '../local/local-security.ts';
-import type { Project } from '../local/project/project.ts';
-import type { SeedArgument } from '../local/seed-files.ts';
-import { DEFAULT_METADATA_VERSION, metadataVersionLevel, releaseChoices, releaseOf } from '../metadata/features.ts';
-import { EMULATE_RELEASE, expectedRelease, parseRelease } from '../releases/emulation/emulated-release.ts';
-import type { Partitioner } from '../toolkit/public/schemas.ts';
+import type { Endpoint } from '../config/listeners.ts';
+import type { GivenOptions } from '../local/start/given-options.ts';
+import { DEFAULT_METADATA_VERSION, releaseOf } from '../metadata/features.ts';
 import { type CheckArguments, defineCheck } from './check/check-arguments.ts';
 import type { ClientCommand } from './client/client-command.ts';
 import { isClientCommand } from './client/command-names.ts';
@@ -26,59 +15,19 @@ import { configureHelp } from './help-text.ts';
 import { addManagedOptions, type ManagedArguments, managedArguments } from './managed/managed-arguments.ts';
 import { addRunCommand, type RunArguments } from './run/run-arguments.ts';
 import type { Selector } from './running-brokers.ts';
-import { collectSchema, oneSchemaDir, type SchemaArgument } from './schema-arguments.ts';
-import { parseSecurityArguments, type SecurityArguments } from './security-arguments.ts';
-import { collectSeed, parsePartitioner } from './seed-arguments.ts';
-import type { StartupChaos } from './startup-chaos.ts';
+import { addStartFlags } from './start-flags.ts';
+import { collectText, parsePort } from './start-values.ts';
 import {
   adviceForArgument,
   adviceForStraySecret,
   COMMAND_NAMES,
   type Flag,
   flagsSwallowedByNpm,
-  SECRET_NAME,
   withAdvice,
 } from './usage-hints.ts';
 
-export interface StartCommand {
+export interface StartCommand extends GivenOptions {
   readonly kind: 'start';
-  /** The path of the properties file, or null if none was given. */
-  readonly propertiesFile: string | null;
-  readonly overrides: ReadonlyMap<string, string>;
-  readonly port: number | null;
-  readonly host: string | null;
-  /** The address to advertise to clients. It does not change the listening address. */
-  readonly advertise: Endpoint | null;
-  readonly logLevel: string | null;
-  readonly dataDir: string | null;
-  /** If null, metrics are served only if `ottla.metrics.port` is set. */
-  readonly metricsPort: number | null;
-  readonly ephemeral: boolean;
-  /** False with `--no-format`, which makes an unformatted directory an error. */
-  readonly format: boolean;
-  /** The release whose feature levels a new directory gets. */
-  readonly releaseVersion?: string | undefined;
-  readonly topics: readonly TopicSpec[];
-  readonly schemas: readonly SchemaArgument[];
-  readonly schemaExport?: string | undefined;
-  readonly schemaDir?: string | undefined;
-  readonly seeds: readonly SeedArgument[];
-  readonly partitioner?: Partitioner | undefined;
-  /** The path of an exported snapshot to start from, or null if none was given. */
-  readonly from: string | null;
-  /** With 1, a single broker runs in this process, without a supervisor. */
-  readonly brokers: number;
-  readonly security: SecurityOptions;
-  readonly aclFiles?: readonly string[] | undefined;
-  readonly chaos?: StartupChaos | undefined;
-  /** Present if a project file was named or found. `hasBrokers` says whether `--brokers` was given. */
-  readonly projectFlags?: {
-    readonly paths: readonly string[];
-    readonly isNamed: boolean;
-    readonly hasBrokers: boolean;
-  };
-  /** The project file, once `withProject` has merged it. */
-  readonly project?: Project;
   /** Null without `--managed`. */
   readonly managed: ManagedArguments | null;
 }
@@ -120,35 +69,6 @@ export type CommandLine =
       readonly managedError?: string;
     };
 
-interface StartFlags extends SecurityArguments {
-  override?: Map<string, string>;
-  port?: number;
-  host?: string;
-  advertise?: Endpoint;
-  logLevel?: string;
-  dataDir?: string;
-  metricsPort?: number;
-  ephemeral?: boolean;
-  http?: boolean;
-  registry?: boolean;
-  registryPort?: number;
-  format: boolean;
-  releaseVersion?: string;
-  emulate?: string;
-  topic?: TopicSpec[];
-  schema?: SchemaArgument[];
-  schemaExport?: string;
-  schemaDir?: string;
-  seed?: SeedArgument[];
-  partitioner?: Partitioner;
-  from?: string;
-  project?: string | false;
-  managed?: boolean;
-  aclFile?: string[];
-  chaos?: StartupChaos | true;
-  brokers: number;
-}
-
 interface SelectionFlags {
   dataDir?: string;
   port?: number;
@@ -168,7 +88,6 @@ interface FormatFlags {
   addScram: string[];
 }
 
-const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'];
 const DEFAULT_RELEASE = releaseOf(DEFAULT_METADATA_VERSION);
 const USAGE_EXIT_CODE = 2;
 /** The exit code of `format` for any error, including a usage error, as in `kafka-storage.sh format`. */
@@ -198,121 +117,14 @@ export function parseCommandLine(
   const startCommand: Command = program
     .command('start', { isDefault: true })
     .description('start a broker (the default)')
-    .argument('[server.properties]', 'a Kafka broker configuration file')
-    .option('--override <name=value>', 'set a Kafka broker setting; repeatable', collectOverride)
-    .option('--port <port>', 'port to listen on; 0 picks a free port (default 9092)', parsePort)
-    .option('--host <address>', 'address to listen on (default 127.0.0.1 and ::1)', parseHost)
-    .option(
-      '--advertise <host:port>',
-      'address to advertise to clients, for use behind a port mapping',
-      parseAdvertised,
-    )
-    .option('--log-level <level>', `${LOG_LEVELS.join(', ')} (default info)`, parseLogLevel)
-    .option('--brokers <count>', 'start a cluster of this many brokers, one process each', parseBrokers, 1)
-    .option('--data-dir <folder>', 'data directory (default ./data)')
-    .option(
-      '--metrics-port <port>',
-      'serve /metrics, /healthz and /readyz on this port; 0 picks a free port',
-      parsePort,
-    )
-    .addOption(new Option('--ephemeral', 'keep all data in memory and write no files').conflicts('dataDir'))
-    .option('--no-format', 'fail instead of formatting an unformatted data directory')
-    .option(
-      '--release-version <version>',
-      `Kafka feature levels of new data (default ${DEFAULT_RELEASE}; ${KAFKA_RELEASE} if ephemeral)`,
-      parseReleaseVersion,
-    )
-    .option(
-      '--topic <name:partitions[:rf[:k=v,…]]>',
-      'create this topic if it does not exist; repeatable',
-      collectTopic,
-    );
-  // The bundle has one line for each statement, and Node prints the whole line above an uncaught error.
-  startCommand
-    .option('--project <file>', 'read options from this file (default ./ottla.yaml, if it exists)')
-    .option('--no-project', 'ignore ./ottla.yaml')
-    .option('--emulate <release>', 'behave like this Kafka release towards clients, such as 3.9', parseEmulated)
-    .option('--chaos [seed]', 'inject occasional faults that a correct application survives', parseChaos)
-    .option('--http', 'serve the HTTP API on every broker listener (default: only on loopback)')
-    .option('--registry', 'serve the schema registry on every broker listener (default: with the HTTP API)')
-    .option('--no-registry', 'turn the schema registry off')
-    .option('--registry-port <port>', 'also serve the schema registry on this port; 0 picks a free port', parsePort)
-    .option('--schema <subject=file>', 'register an .avsc, .proto or .json file; repeatable', collectSchema)
-    .option('--schema-export <file>', 'load the subjects, IDs and settings that "schemas export" wrote')
-    .option('--schema-dir <dir>', 'register the schema files of a folder, with their imports', oneSchemaDir)
-    .option('--seed <topic=file>', 'load a JSON Lines file into this topic if it is new; repeatable', collectSeed)
-    .option(
-      '--partitioner <name>',
-      'hash the keys of --seed like java (the default), librdkafka or sarama',
-      parsePartitioner,
-    )
-    .option('--from <file>', 'start as a copy of a snapshot that "ottla snapshot export" wrote');
-  startCommand
-    .option('--tls', 'encrypt all connections, with certificates from a generated CA')
-    .option(
-      '--user <name:password>',
-      'require a SASL login (PLAIN or SCRAM), and add this user; repeatable',
-      collectText,
-    )
-    .option('--kerberos', 'start a test KDC, so that each --user can also log in with GSSAPI')
-    .option('--aws-iam', "accept Amazon MSK's IAM logins, with each --user as an access key")
-    .option('--oidc', 'serve test tokens at /oauth/token, with each --user as a client')
-    .option('--acl', 'enforce ACLs, with the first --user as a super user')
-    .option('--acl-file <file>', 'add the ACLs in this JSON file; repeatable', collectText)
-    .action((propertiesFile: string | undefined, flags: StartFlags) => {
-      const paths = projectPaths(flags, propertiesFile);
-      const security = parseSecurityArguments(flags, paths.length > 0);
-      if (typeof security === 'string') return program.error(`error: ${security}`);
-      if (flags.registry === false && flags.registryPort !== undefined) {
-        return program.error('error: --registry-port cannot be used with --no-registry');
-      }
-      if (flags.partitioner !== undefined && flags.seed === undefined) {
-        return program.error('error: --partitioner needs --seed, because clients choose their own partitions');
-      }
-      if (/(^|[\\/])ottla\.ya?ml$/.test(propertiesFile ?? ''))
-        program.error('error: name a project file with --project');
-      if (propertiesFile !== undefined) refuseMistypedArgument(propertiesFile);
-      command = {
-        kind: 'start',
-        propertiesFile: propertiesFile ?? null,
-        // As overrides, these flags also reach the brokers of a cluster. An explicit --override takes precedence.
-        overrides: new Map([
-          ...(flags.http ? [['ottla.http.enable', 'true'] as const] : []),
-          ...(flags.registry === undefined ? [] : [[REGISTRY_ENABLE, String(flags.registry)] as const]),
-          ...(flags.registryPort === undefined ? [] : [[REGISTRY_PORT, String(flags.registryPort)] as const]),
-          ...(flags.emulate === undefined ? [] : [[EMULATE_RELEASE, flags.emulate] as const]),
-          ...(flags.override ?? []),
-        ]),
-        port: flags.port ?? null,
-        host: flags.host ?? null,
-        advertise: flags.advertise ?? null,
-        logLevel: flags.logLevel ?? null,
-        dataDir: flags.dataDir ?? null,
-        metricsPort: flags.metricsPort ?? null,
-        ephemeral: flags.ephemeral ?? false,
-        format: flags.format,
-        releaseVersion: flags.releaseVersion,
-        topics: flags.topic ?? [],
-        schemas: flags.schema ?? [],
-        schemaExport: flags.schemaExport,
-        schemaDir: flags.schemaDir,
-        seeds: flags.seed ?? [],
-        partitioner: flags.partitioner,
-        from: flags.from ?? null,
-        brokers: flags.brokers,
-        security,
-        ...(paths.length > 0 && {
-          projectFlags: {
-            paths,
-            isNamed: typeof flags.project === 'string',
-            hasBrokers: startCommand.getOptionValueSource('brokers') === 'cli',
-          },
-        }),
-        aclFiles: flags.aclFile,
-        chaos: flags.chaos === true ? {} : flags.chaos,
-        managed: managedArguments(startCommand),
-      };
-    });
+    .argument('[server.properties]', 'a Kafka broker configuration file');
+  const readFlags = addStartFlags(startCommand);
+  startCommand.action((propertiesFile: string | undefined) => {
+    const given = readFlags(propertiesFile);
+    if (/(^|[\\/])ottla\.ya?ml$/.test(propertiesFile ?? '')) program.error('error: name a project file with --project');
+    if (propertiesFile !== undefined) refuseMistypedArgument(propertiesFile);
+    command = { kind: 'start', ...given, managed: managedArguments(startCommand) };
+  });
   addManagedOptions(startCommand);
   const refuseMistypedArgument = (word: string): void => {
     const advice =
@@ -353,13 +165,6 @@ export function parseCommandLine(
     return { kind: 'exit', code: args[0] === 'format' ? FORMAT_EXIT_CODE : USAGE_EXIT_CODE };
   }
   return command;
-}
-
-/** A launcher's options and a properties file each describe a whole broker, so no file is looked for beside them. */
-function projectPaths({ project, managed }: StartFlags, propertiesFile: string | undefined): string[] {
-  if (typeof project === 'string') return [project];
-  if (project === false || managed || propertiesFile !== undefined) return [];
-  return ['ottla.yaml', 'ottla.yml'].filter((path) => existsSync(path));
 }
 
 function isPlainStart(args: readonly string[]): boolean {
@@ -468,79 +273,6 @@ function refuseBothControllerOptions(formatCommand: Command): void {
       given = name;
     });
   }
-}
-
-function collectOverride(text: string, overrides = new Map<string, string>()): Map<string, string> {
-  const equals = text.indexOf('=');
-  // If the user types a colon instead of `=`, as in `ssl.key.password:c2VjcmV0==`, the secret becomes part of the name.
-  // Such an argument is rejected, because unknown names are logged.
-  const name = text.slice(0, equals).trim();
-  const hasSecretInName = (SECRET_NAME.exec(name)?.[0] ?? name) !== name;
-  if (equals <= 0 || hasSecretInName) throw new InvalidArgumentError('It must be of the form name=value.');
-  return overrides.set(name, text.slice(equals + 1).trim());
-}
-
-function collectTopic(text: string, topics: TopicSpec[] = []): TopicSpec[] {
-  try {
-    return [...topics, parseTopicSpec(text)];
-  } catch (error) {
-    throw new InvalidArgumentError(errorMessage(error));
-  }
-}
-
-function collectText(text: string, texts: string[] = []): string[] {
-  return [...texts, text];
-}
-
-function parseBrokers(text: string): number {
-  const brokers = Number(text);
-  if (!/^\d+$/.test(text) || brokers < 1 || brokers > BROKERS_MAX) {
-    throw new InvalidArgumentError(`It must be a number from 1 to ${BROKERS_MAX}.`);
-  }
-  return brokers;
-}
-
-function parsePort(text: string): number {
-  const port = Number(text);
-  if (!/^\d+$/.test(text) || port > 65_535) throw new InvalidArgumentError('It must be a number from 0 to 65535.');
-  return port;
-}
-
-function parseHost(text: string): string {
-  if (parseEndpoint(text) !== null) throw new InvalidArgumentError('Give the address alone, and the port with --port.');
-  return text.replace(/^\[(.*)\]$/, '$1');
-}
-
-function parseAdvertised(text: string): Endpoint {
-  const endpoint = parseEndpoint(text);
-  if (endpoint === null) throw new InvalidArgumentError('It must be of the form host:port, such as localhost:29092.');
-  if (isWildcardAddress(endpoint.host))
-    throw new InvalidArgumentError('Clients cannot connect to a wildcard address; to listen on it, use --host.');
-  return endpoint;
-}
-
-function parseLogLevel(text: string): string {
-  if (!LOG_LEVELS.includes(text.toLowerCase()))
-    throw new InvalidArgumentError(`It must be one of ${LOG_LEVELS.join(', ')}.`);
-  return text.toLowerCase();
-}
-
-function parseReleaseVersion(text: string): string {
-  if (metadataVersionLevel(text) === null) throw new InvalidArgumentError(`It must be ${releaseChoices()}.`);
-  return text;
-}
-
-function parseEmulated(text: string): string {
-  const release = parseRelease(text);
-  if (release === null) throw new InvalidArgumentError(`It must be ${expectedRelease(text)}.`);
-  return release;
-}
-
-function parseChaos(text: string): StartupChaos {
-  if (/^\d+$/.test(text) && Number(text) <= CHAOS_SEED_MAX) return { seed: Number(text) };
-  throw new InvalidArgumentError(
-    `The seed must be a number from 0 to ${CHAOS_SEED_MAX}. Put a properties file before --chaos, and use "ottla chaos" for a running broker.`,
-  );
 }
 
 function parseSeconds(text: string): number {

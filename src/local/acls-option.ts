@@ -1,33 +1,29 @@
-/** Checks the `acls` option of `Broker.start`. */
+/** Checks the `acls` option, and reads the files of `--acl-file`. */
 import { runToCompletion } from '../base/steps.ts';
-import { authorizerSettings } from '../config/definitions/authorizer-settings.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
 import { checked } from '../toolkit/client/checked-input.ts';
 import { aclRuleValidator } from '../toolkit/control-api/security/acl-fields.ts';
 import { expandRules } from '../toolkit/control-api/security/acl-rules.ts';
 import type { Acl, AclRule } from '../toolkit/public/security.ts';
-import type { BrokerOptions } from './broker-options.ts';
+import { readAclFile } from './acl-file.ts';
 import { invalidOption } from './checked-options.ts';
+import type { GivenOptions } from './start/given-options.ts';
 
-/** `settings` are those of the `config` option. Throws a StartError. */
-export function aclsOption({ acls, acl, authorizer }: BrokerOptions, settings: ReadonlyMap<string, string>): Acl[] {
-  if (acls === undefined) return [];
+/** Throws a StartError. */
+export function aclsOption({ acls = [], aclFiles = [], authorizer }: GivenOptions): Acl[] {
   if (!Array.isArray(acls)) {
     throw invalidOption("'acls' must be an array, such as [{ principal: 'bob', producer: true, topic: 'orders' }]");
   }
   if (authorizer !== undefined) {
     throw invalidOption('acls and authorizer cannot be combined, because the authorizer function replaces ACLs');
   }
-  if (acl !== true && !authorizerSettings(settings).enforcesAcls) {
-    throw invalidOption(
-      "'acls' would not be enforced. Set 'acl' to true and give 'users', or set authorizer.class.name",
-    );
-  }
   const schema = aclRuleValidator();
-  const placeOf = (index: number): string => `acls[${index}]`;
+  const placeOf = (index: number): string => (index < acls.length ? `acls[${index}]` : '--acl-file');
   try {
     const rules = Array.from(acls, (rule, index) => checked(placeOf(index), schema, rule) as AclRule);
-    return runToCompletion(expandRules(rules, { purpose: 'add', placeOf }));
+    // All ACLs are added in one request, so the limits apply to their sum.
+    const inFiles = aclFiles.flatMap((path) => readAclFile(path, 'add'));
+    return runToCompletion(expandRules([...rules, ...inFiles], { purpose: 'add', placeOf }));
   } catch (error) {
     return rejectSeeds(error);
   }

@@ -1,17 +1,16 @@
-/** Starts the broker or the cluster behind `Broker.start`. The options must have passed `checkStartOptions`. */
+/** Carries out a plan in this process. Only the cluster of `ottla start` has other processes (cli/cluster/). */
 import { inspect } from 'node:util';
+import { errorMessage } from '../base/error-text.ts';
 import { type Logger, type LogSink, loggerTo } from '../base/logger.ts';
-import { providerAccess } from '../io/regular-file.ts';
+import { DEFAULT_PORT } from '../config/sources/developer-profile.ts';
 import { Node } from '../node/node.ts';
-import { loadConfig } from '../node/settings/load-config.ts';
 import { reportRefusals } from '../toolkit/control-api/kdc/refusals.ts';
-import { aclsOption } from './acls-option.ts';
-import type { BrokerOptions, ClusterOptions } from './broker-options.ts';
 import { invalidOption } from './checked-options.ts';
-import { isFormatted } from './formatted-directory.ts';
 import { LocalCluster } from './local-cluster.ts';
-import { LocalSecurity, placeOfNode } from './local-security.ts';
-import { securityOf, settingsOf, startupOf } from './start-options.ts';
+import { LocalSecurity } from './local-security.ts';
+import { readAcls, readStartup } from './start/content.ts';
+import type { StartPlan } from './start/plan.ts';
+import { loadPlanConfig, type PlanConfig } from './start/plan-config.ts';
 
 /**
  * The default logger of a single broker. A cluster does not use it, because tests kill a cluster's brokers on purpose,
@@ -31,48 +30,37 @@ const AUTHORIZER_ERRORS_AS_WARNINGS: LogSink = {
   },
 };
 
-/** `owner` replaces the `logger` option for a caller that owns the process. */
 export async function startBroker(
-  options: BrokerOptions,
-  owner?: { readonly logger: Logger; readonly onFatal: () => void },
+  plan: StartPlan,
+  logger: Logger = loggerTo(plan.logger ?? ERRORS_AS_WARNINGS),
+  loaded?: PlanConfig,
 ): Promise<{ node: Node; security: LocalSecurity }> {
-  const host = options.host ?? '127.0.0.1';
-  const flags = new Map([
-    ['listeners', `PLAINTEXT://${host.includes(':') ? `[${host}]` : host}:${options.port ?? 9092}`],
-  ]);
-  if (options.dataDir !== undefined) flags.set('log.dirs', options.dataDir);
-  if (options.metricsPort !== undefined) flags.set('ottla.metrics.port', String(options.metricsPort));
-  const { ephemeral = false } = options;
-  const sources = {
-    flags,
-    overrides: settingsOf(options),
-    providerAccess,
-    isFormatted: ephemeral ? undefined : isFormatted,
-  };
-  const security = await LocalSecurity.prepare(securityOf(options), () => placeOfNode(sources, ephemeral));
+  const { config, security } = loaded ?? (await loadPlanConfig(plan));
+  const { ephemeral, policies, authorizer, frontEnd } = plan;
   return security.closingOnFailure(async () => {
-    const config = loadConfig({ ...sources, securityFlags: security.flags });
-    const logger = owner?.logger ?? loggerTo(options.logger ?? ERRORS_AS_WARNINGS);
-    const startup = await startupOf(
-      options,
-      { count: 1, firstId: config.nodeId },
-      ephemeral ? [] : [config.metadataLogDir, ...config.logDirs],
-    );
+    const needsBroker = plan.chaos ? '--chaos' : frontEnd.ownsProcess && !frontEnd.isStandalone && '--managed';
+    if (needsBroker && !config.isBroker)
+      throw invalidOption(`${needsBroker} needs a broker, but process.roles is only controller.`);
+    const startup = await readStartup(plan, config, [config.metadataLogDir, ...config.logDirs]);
     const node = await Node.start({
       config,
       ephemeral,
-      format: true,
-      releaseVersion: options.releaseVersion,
+      format: plan.format ?? true,
+      releaseVersion: plan.releaseVersion,
+      clusterId: config.clusterId,
       ...startup,
       startup,
-      acls: aclsOption(options, sources.overrides),
+      acls: readAcls(plan, config),
       kdc: security.kdc,
       logger,
-      ...owner,
+      onDirectoriesLocked() {
+        if (!ephemeral) security.save(config.metadataLogDir, logger);
+        else if (frontEnd.ownsProcess) saveEphemeralClientFiles(security, logger);
+      },
       onStopped: () => security.close(),
-      ...(ephemeral ? {} : { onDirectoriesLocked: () => security.save(config.metadataLogDir, logger) }),
-      ...(options.policies === undefined ? {} : { policies: options.policies }),
-      authorizer: options.authorizer && { authorize: options.authorizer },
+      ...(frontEnd.ownsProcess && { onFatal: () => process.exit(1) }),
+      ...(policies && { policies }),
+      authorizer: authorizer && { authorize: authorizer },
     });
     security.saveAddress(node.bootstrapServers, logger);
     reportRefusals(security.kdc, () => node.testkit);
@@ -80,36 +68,51 @@ export async function startBroker(
   });
 }
 
-export async function startCluster(options: ClusterOptions, logger?: Logger): Promise<LocalCluster> {
-  const { brokers, port = 9092, host = '127.0.0.1', ephemeral, dataDir = './data', policies } = options;
-  const directory = ephemeral === true ? null : dataDir;
-  const settings = new Map(settingsOf(options));
-  // Tests that were written for Kafka's or Spring's embedded cluster name broker 0.
-  const firstId = settings.get('node.id') === '0' ? 0 : 1;
-  if (firstId === 0) {
-    if (directory !== null) throw invalidOption("a cluster's IDs can start at 0 (node.id=0) only if it is ephemeral");
-    settings.delete('node.id');
-  }
-  const startup = await startupOf(options, { count: brokers, firstId }, directory === null ? [] : [directory]);
-  const security = await LocalSecurity.prepare(securityOf(options), () => ({ directory, hosts: [host], settings }));
-  const clusterLogger = logger ?? loggerTo(options.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS);
+export async function startCluster(
+  plan: StartPlan,
+  logger: Logger = loggerTo(plan.logger ?? AUTHORIZER_ERRORS_AS_WARNINGS),
+): Promise<LocalCluster> {
+  const { port = DEFAULT_PORT, host = '127.0.0.1', dataDir = './data', ephemeral, logLevel } = plan;
+  const directory = ephemeral ? null : dataDir;
+  const startup = await readStartup(plan, null, [dataDir]);
+  const security = await LocalSecurity.prepare(plan.security, () => ({
+    directory,
+    hosts: [host],
+    settings: plan.settings,
+  }));
   const cluster = await security.closingOnFailure(() =>
     LocalCluster.start({
-      brokers,
-      firstId,
+      brokers: plan.cluster!.count,
+      firstId: plan.cluster!.firstId,
       port,
       host,
       dataDir: directory,
-      releaseVersion: options.releaseVersion,
+      releaseVersion: plan.releaseVersion,
       security,
-      settings,
-      acls: aclsOption(options, settings),
+      settings: new Map([...(logLevel ? [['ottla.log.level', logLevel] as const] : []), ...plan.settings]),
+      acls: readAcls(plan, null),
       ...startup,
-      policies,
-      authorizer: options.authorizer,
-      logger: clusterLogger,
+      policies: plan.policies,
+      authorizer: plan.authorizer,
+      logger,
     }),
   );
-  security.saveAddress(cluster.bootstrapServers, clusterLogger);
+  if (ephemeral && plan.frontEnd.ownsProcess) saveEphemeralClientFiles(security, logger);
+  security.saveAddress(cluster.bootstrapServers, logger);
   return cluster;
+}
+
+/**
+ * Writes the files that clients need to connect. An ephemeral broker has no data directory, so they go into a temporary
+ * directory that lasts only as long as the process.
+ */
+export function saveEphemeralClientFiles(security: LocalSecurity, logger: Logger): void {
+  try {
+    security.saveForClients();
+  } catch (error) {
+    logger.warn('cannot write client.properties; set TMPDIR to a writable directory', {
+      error: errorMessage(error),
+      caCertificate: security.caCertificate,
+    });
+  }
 }

@@ -31,6 +31,7 @@ import { CA_CERTIFICATE_FILE, KDC_STATE_FILE, OIDC_SECRET_FILE } from '../quorum
 import type { KdcControl } from '../toolkit/control-api/kdc/kdc-control.ts';
 import type { KerberosFiles } from '../toolkit/public/kerberos.ts';
 import { type Certificates, certifiedNames, prepareCertificates } from './certificates.ts';
+import { invalidOption } from './checked-options.ts';
 import { removeClientProperties, writeAddress, writeClientProperties } from './client-properties.ts';
 import { type LocalKerberos, removeLocalKerberos, startLocalKerberos } from './kerberos/local-kerberos.ts';
 
@@ -65,8 +66,35 @@ const EVENT_HUBS_USERNAME = '$ConnectionString';
 /** The name becomes part of a keytab's file name. */
 const PRINCIPAL_LENGTH_MAX = 128;
 
+/** Throws a StartError. */
+export function securityOf(
+  {
+    tls = false,
+    users = [],
+    kerberos = false,
+    awsIam = false,
+    oidc = false,
+    acl = false,
+  }: Partial<Omit<SecurityOptions, 'names'>>,
+  nameOf = (option: Exclude<keyof SecurityOptions, 'names'>): string => `'${option}'`,
+): SecurityOptions {
+  const names = {
+    tls: nameOf('tls'),
+    sasl: nameOf('users'),
+    kerberos: nameOf('kerberos'),
+    awsIam: nameOf('awsIam'),
+    oidc: nameOf('oidc'),
+    acl: nameOf('acl'),
+  };
+  const logins = users.map(({ username, password }) => ({ username, password }));
+  const security = { tls, users: logins, kerberos, awsIam, oidc, acl, names };
+  const problem = securityOptionsProblem(security);
+  if (problem !== null) throw invalidOption(problem);
+  return security;
+}
+
 /** Returns what is wrong with the options, or null. The text never contains a password. */
-export function securityOptionsProblem({ users, kerberos, awsIam, oidc, acl, names }: SecurityOptions): string | null {
+function securityOptionsProblem({ users, kerberos, awsIam, oidc, acl, names }: SecurityOptions): string | null {
   if (kerberos && users.length === 0) {
     return `${names.kerberos} needs ${names.sasl}, because the KDC's principals are those users.`;
   }

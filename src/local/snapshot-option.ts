@@ -10,12 +10,14 @@ import { downloadOf } from '../toolkit/public/snapshot-origins.ts';
 import type { ExportedSnapshot, Snapshot } from '../toolkit/public/snapshots.ts';
 import { invalidOption } from './checked-options.ts';
 import { isFormatted } from './formatted-directory.ts';
+import { loadSnapshotFile } from './snapshot-file.ts';
 
 /** Returns the content to copy into brokers with these IDs. Rejects with StartError. */
 export async function snapshotOption(
-  from: Snapshot | ExportedSnapshot,
+  from: Snapshot | ExportedSnapshot | string,
   brokers: { readonly count: number; readonly firstId: number },
 ): Promise<StoredSnapshot> {
+  if (typeof from === 'string') return fittedTo(brokers, loadSnapshotFile(from).stored);
   const fitted = fittedTo(brokers, await storedSnapshot(from));
   // This registers the ID, so that the copy's `reset` accepts the original snapshot.
   if (!isExported(from)) snapshotHandle(from.id, fitted);
@@ -39,16 +41,6 @@ async function storedSnapshot(from: Snapshot | ExportedSnapshot): Promise<Stored
     });
   });
   return imported(exported);
-}
-
-/** Throws StartError if one of the directories already belongs to a broker or a cluster. */
-export function refuseCopyInto(directories: readonly string[]): void {
-  const used = usedDirectory(directories);
-  if (used === undefined) return;
-  throw invalidOption(
-    `'from' needs a new data directory, but ${used} already has data. Choose another dataDir, use ephemeral: true, or ` +
-      "omit 'from' to keep the existing data",
-  );
 }
 
 /** Returns a directory that already has data. Throws StartError if that data is an unfinished copy. */

@@ -1,52 +1,15 @@
-/** Checks the options of `Broker.start`, and converts them to what a node or a cluster starts with. */
+/** Checks the options of `Broker.start`, of `--options` and of a project file. */
 import { ConfigError } from '../config/config-key.ts';
 import { likelySetting, unknownNames } from '../config/definitions/setting-names.ts';
-import { REGISTRY_ENABLE, REGISTRY_PORT } from '../config/registry-settings.ts';
-import type { TopicSpec } from '../config/sources/topic-spec.ts';
-import { metadataVersionLevel, releaseChoices } from '../metadata/features.ts';
-import { rejectSeeds } from '../node/startup-seeds.ts';
-import { EMULATE_RELEASE, expectedRelease, parseRelease } from '../releases/emulation/emulated-release.ts';
-import { mappingIn } from '../toolkit/client/schemas/topic-mapping.ts';
-import type { StartupState } from '../toolkit/control-api/reset/startup-state.ts';
-import type { StoredSnapshot } from '../toolkit/control-api/reset/stored-snapshot.ts';
-import { hasSchema, type Seed, seedOf } from '../toolkit/control-api/seeds/seed.ts';
-import { hasTopic, topicsOfCopy } from '../toolkit/control-api/snapshots/copy-snapshot.ts';
-import type { BrokerOptions, BrokerTopic, ClusterOptions, Settings } from './broker-options.ts';
+import type { BrokerTopic } from './broker-options.ts';
 import { checkOptions, invalidOption, type OptionType, typeName } from './checked-options.ts';
-import { type SecurityOptions, securityOptionsProblem } from './local-security.ts';
-import { readSchemaExport } from './schema-export-file.ts';
-import { checkEncoding, schemasOption, withSchemaDir } from './schemas-option.ts';
-import { refuseCopyInto, snapshotOption } from './snapshot-option.ts';
+import type { GivenOptions } from './start/given-options.ts';
+import { flagOnlyProblem, OPTION_ROWS, PLAIN_TYPES } from './start/option-table.ts';
 
-const OPTION_TYPES = {
-  brokers: 'number',
-  port: 'number',
-  host: 'string',
-  ephemeral: 'boolean',
-  dataDir: 'string',
-  releaseVersion: 'string',
-  emulate: 'string',
-  config: 'object',
-  tls: 'boolean',
-  users: 'object',
-  kerberos: 'boolean',
-  awsIam: 'boolean',
-  oidc: 'boolean',
-  acl: 'boolean',
-  acls: 'object',
-  authorizer: 'function',
-  topics: 'object',
-  schemas: 'object',
-  schemaExport: 'string',
-  schemaDir: 'string',
-  from: 'object',
-  policies: 'object',
-  metricsPort: 'number',
-  schemaRegistry: 'boolean',
-  registryPort: 'number',
-  logger: 'object',
-  project: 'string',
-} satisfies Record<keyof (BrokerOptions & ClusterOptions), OptionType>;
+const TYPES: Partial<Record<string, OptionType>> = { ...PLAIN_TYPES, authorizer: 'function' };
+const OPTION_TYPES = Object.fromEntries(
+  OPTION_ROWS.flatMap(([name, { type, flagOnly }]) => (flagOnly ? [] : [[name, TYPES[type] ?? 'object']])),
+);
 
 const TOPIC_OPTION_TYPES = {
   name: 'string',
@@ -62,36 +25,39 @@ const TOPIC_OPTION_TYPES = {
   partitioner: 'string',
 } satisfies Record<keyof BrokerTopic, OptionType>;
 
-export function isCluster(options: BrokerOptions | ClusterOptions): options is ClusterOptions {
-  return 'brokers' in options && options.brokers !== undefined;
-}
-
-/** Throws StartError if an option is unknown, has the wrong type, or conflicts with another. */
-export function checkStartOptions(options: BrokerOptions | ClusterOptions): void {
+/** Throws StartError if an option is unknown, has the wrong type, or contradicts another of the same source. */
+export function checkSource(options: GivenOptions): void {
   // `users` and `tls` are checked first. `checkOptions` quotes a value of the wrong type in its error message, and
   // could therefore reveal a password.
   checkUsers(options?.users);
   checkTls(options?.tls);
+  const flagOnly = Object.keys(options ?? {})
+    .map(flagOnlyProblem)
+    .find(Boolean);
+  if (flagOnly) throw invalidOption(flagOnly);
   checkOptions('Broker.start', options, OPTION_TYPES);
+  checkTopics(options);
   if (options.ephemeral === true && options.dataDir !== undefined) {
     throw invalidOption('ephemeral and dataDir cannot be combined, because an ephemeral broker writes no files');
   }
-  if (options.releaseVersion !== undefined && metadataVersionLevel(options.releaseVersion) === null) {
-    throw invalidOption(`'releaseVersion' must be ${releaseChoices()}, not ${JSON.stringify(options.releaseVersion)}`);
-  }
-  if (options.emulate !== undefined && parseRelease(options.emulate) === null) {
-    throw invalidOption(
-      `'emulate' must be ${expectedRelease(options.emulate)}, not ${JSON.stringify(options.emulate)}`,
-    );
-  }
-  if (options.acl === true && options.authorizer !== undefined) {
-    throw invalidOption('acl and authorizer cannot be combined, because the authorizer function replaces ACLs');
+  for (const [name, { expected }] of OPTION_ROWS) {
+    const wanted = options[name] !== undefined && expected?.(String(options[name]));
+    if (wanted) throw invalidOption(`'${name}' must be ${wanted}, not ${JSON.stringify(options[name])}`);
   }
   if (options.schemaRegistry === false && options.registryPort !== undefined) {
     throw invalidOption('registryPort cannot be combined with schemaRegistry: false');
   }
-  if (isCluster(options) && 'metricsPort' in options && options.metricsPort !== undefined) {
-    throw invalidOption('metricsPort cannot be combined with brokers; it is supported only for a single broker');
+}
+
+/** Throws StartError if the merged options of a program conflict. */
+export function checkCombination(options: GivenOptions): void {
+  if (options.acl === true && options.authorizer !== undefined) {
+    throw invalidOption('acl and authorizer cannot be combined, because the authorizer function replaces ACLs');
+  }
+  if (options.brokers !== undefined && options.metricsPort !== undefined) {
+    throw invalidOption(
+      'metricsPort cannot be combined with brokers, because the brokers of this cluster share a process',
+    );
   }
 }
 
@@ -121,122 +87,20 @@ function checkTls(tls: unknown): void {
   );
 }
 
-export function securityOf({
-  tls = false,
-  users = [],
-  kerberos = false,
-  awsIam = false,
-  oidc = false,
-  acl = false,
-}: BrokerOptions): SecurityOptions {
-  const logins = users.map(({ username, password }) => ({ username, password }));
-  const security = {
-    tls,
-    users: logins,
-    kerberos,
-    awsIam,
-    oidc,
-    acl,
-    names: { tls: "'tls'", sasl: "'users'", kerberos: "'kerberos'", awsIam: "'awsIam'", oidc: "'oidc'", acl: "'acl'" },
-  };
-  const problem = securityOptionsProblem(security);
-  if (problem !== null) throw invalidOption(problem);
-  return security;
-}
-
-/** Returns what the brokers start with. `directories` is empty if they are ephemeral. */
-export async function startupOf(
-  options: Pick<BrokerOptions, 'topics' | 'schemaExport' | 'schemas' | 'schemaDir' | 'from'>,
-  brokers: { readonly count: number; readonly firstId: number },
-  directories: readonly string[],
-): Promise<StartupState & { readonly seeds: readonly Seed[] }> {
-  const topics = topicsOf(options);
-  const schemaExport = options.schemaExport === undefined ? undefined : readSchemaExport(options.schemaExport);
-  const schemas = withSchemaDir(options.schemaDir, schemasOption(options.schemas));
-  const seeds = seedsOf(options);
-  if (options.from === undefined) return { topics, schemaExport, schemas, seeds };
-  refuseCopyInto(directories);
-  const from = await snapshotOption(options.from, brokers);
-  return startupOfCopy(from, { topics, schemaExport, schemas, seeds });
-}
-
-/** The snapshot's topics replace the given topics of the same name, and their seeds. */
-export function startupOfCopy(
-  from: StoredSnapshot,
-  { topics, schemaExport, schemas, seeds }: StartupState & { readonly seeds: readonly Seed[] },
-): StartupState & { readonly seeds: readonly Seed[] } {
-  return {
-    from,
-    schemaExport,
-    schemas,
-    topics: topicsOfCopy(from, topics),
-    seeds: seeds.filter(({ topic }) => !hasTopic(from, topic)),
-  };
-}
-
-export function topicsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): TopicSpec[] {
+function checkTopics({ topics = [] }: GivenOptions): void {
   if (!Array.isArray(topics)) throw invalidOption("'topics' must be an array, such as [{ name: 'orders' }]");
-  return topics.map((topic: BrokerTopic) => {
+  for (const topic of topics) {
     if (typeof topic === 'string') {
       throw invalidOption(`a topic takes an object, not ${JSON.stringify(topic)}. Write { name: '${topic}' }`);
     }
     checkOptions('a topic', topic, TOPIC_OPTION_TYPES);
     if (topic.name === undefined) throw invalidOption('a topic needs a name');
-    const { name, partitions = -1, replicas = -1, configs } = topic;
-    return {
-      name,
-      partitions,
-      replicationFactor: replicas,
-      configs: textOf({ ...mappingSettings(topic), ...configs }),
-    };
-  });
-}
-
-function mappingSettings(topic: BrokerTopic): Settings {
-  if (topic.schemaIdIn !== 'none') return {};
-  return {
-    'ottla.key.schema': topic.keySchema,
-    'ottla.key.message': topic.keyMessage,
-    'ottla.value.schema': topic.valueSchema,
-    'ottla.value.message': topic.valueMessage,
-  };
-}
-
-/** Call this after `topicsOf`, which checks the other fields. */
-export function seedsOf({ topics = [] }: Pick<BrokerOptions, 'topics'>): Seed[] {
-  try {
-    return topics.flatMap(({ name, partitions, replicas, configs, records, ...encoding }) => {
-      checkEncoding(name, encoding, records !== undefined);
-      if (records === undefined) return [];
-      const { schemaIdIn, ...mapped } = mappingIn(textOf(configs));
-      // With a schema of its own, the encoder decides for each field whether it gets a prefix.
-      return [
-        seedOf(name, records, { ...mapped, ...(schemaIdIn && !hasSchema(encoding) && { schemaIdIn }), ...encoding }),
-      ];
-    });
-  } catch (error) {
-    return rejectSeeds(error);
   }
 }
 
-/** Rejects unknown settings. The CLI only logs a warning, as Kafka does, but an embedded broker often has no log. */
-export function settingsOf(
-  options: Pick<BrokerOptions, 'config' | 'schemaRegistry' | 'registryPort' | 'emulate'>,
-): Map<string, string> {
-  const ofOptions = textOf({
-    [REGISTRY_ENABLE]: options.schemaRegistry,
-    [REGISTRY_PORT]: options.registryPort,
-    [EMULATE_RELEASE]: options.emulate,
-  });
-  const settings = new Map([...ofOptions, ...textOf(options.config)]);
-  const [unknown] = unknownNames(settings.keys());
-  if (unknown === undefined) return settings;
+export function refuseUnknownSettings(names: Iterable<string>): void {
+  const [unknown] = unknownNames(names);
+  if (unknown === undefined) return;
   const likely = likelySetting(unknown);
   throw new ConfigError(`Kafka has no setting '${unknown}'${likely === null ? '' : `; did you mean '${likely}'?`}`);
-}
-
-function textOf(settings: Settings = {}): Map<string, string> {
-  return new Map(
-    Object.entries(settings).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]])),
-  );
 }

@@ -10,9 +10,13 @@ import { DEFAULT_PORT } from '../../config/sources/developer-profile.ts';
 import { givenInEnvironment } from '../../config/sources/environment.ts';
 import { MemoryFileSystem } from '../../io/memory-file-system.ts';
 import { NodeFileSystem } from '../../io/node-file-system.ts';
-import { brokerPorts, ClusterDirectory, ClusterError, refuseMemberSettings } from '../../local/cluster-layout.ts';
+import { brokerPorts, ClusterDirectory, refuseMemberSettings } from '../../local/cluster-layout.ts';
 import { inSessionAt, SEEDING_CLIENT_ID } from '../../local/cluster-seeds.ts';
 import { createTopicsAt } from '../../local/cluster-topics.ts';
+import { saveEphemeralClientFiles } from '../../local/embedded-start.ts';
+import { readAcls, readStartup } from '../../local/start/content.ts';
+import type { StartPlan } from '../../local/start/plan.ts';
+import { loadPlanConfig } from '../../local/start/plan-config.ts';
 import { FreePorts } from '../../net/free-ports.ts';
 import { rejectSeeds } from '../../node/startup-seeds.ts';
 import { emulatedRelease } from '../../releases/emulation/emulated-release.ts';
@@ -20,19 +24,15 @@ import { hasSeedingWork, loadSeeds } from '../../toolkit/control-api/seeds/load-
 import { SeedJournal } from '../../toolkit/control-api/seeds/seed-journal.ts';
 import { needsRegistry, type StartupContent } from '../../toolkit/control-api/seeds/startup-schemas.ts';
 import { banner } from '../banner.ts';
-import type { StartCommand } from '../command-line.ts';
 import { createLogger } from '../logger.ts';
 import { DEFAULT_DATA_DIR, firstAddress, InstanceRecord } from '../running-brokers.ts';
-import { saveEphemeralClientFiles } from '../security-arguments.ts';
 import {
   bootstrapHttpLogin,
   bootstrapProtocol,
   bootstrapServesHttp,
   bootstrapServesRegistry,
   bootstrapUrl,
-  loadStartConfig,
 } from '../start-config.ts';
-import { readStartup, readStartupAcls } from '../startup-arguments.ts';
 import { requestChaos } from '../startup-chaos.ts';
 import { onStopSignals } from '../stop-signals.ts';
 import { copyToMembers } from './member-copy.ts';
@@ -51,14 +51,16 @@ const ORPHAN_POLL_MS = 50;
  * Resolves when all brokers accept requests. A stop signal stops them and then exits the process. Rejects with
  * ClusterError or WantedTopicError.
  */
-export async function startCluster(command: StartCommand): Promise<void> {
-  const { brokers, port, host, metricsPort, overrides, ephemeral, advertise, releaseVersion } = command;
-  refuseOptions(command);
-  const { config, security } = await loadStartConfig(command);
+export async function startCluster(plan: StartPlan): Promise<void> {
+  const { port, host, metricsPort = null, settings: overrides, ephemeral, advertise = null, releaseVersion } = plan;
+  const brokers = plan.cluster!.count;
+  const variables = givenInEnvironment(process.env);
+  refuseMemberSettings([...variables.keys(), ...overrides.keys()], (name) => variables.get(name)?.typed ?? name);
+  const { config, security } = await loadPlanConfig(plan);
   const emulated = emulatedRelease(config);
-  const path = resolve(command.dataDir ?? DEFAULT_DATA_DIR);
-  const startup = readStartup(command, config, ephemeral ? [] : [path]);
-  const acls = readStartupAcls(command, config);
+  const path = resolve(plan.dataDir ?? DEFAULT_DATA_DIR);
+  const startup = await readStartup(plan, config, [path]);
+  const acls = readAcls(plan, config);
   const { topics, seeds, from } = startup;
   const advertised =
     advertise === null ? null : brokerPorts(advertise.port, brokers).map((each) => ({ ...advertise, port: each }));
@@ -167,7 +169,7 @@ export async function startCluster(command: StartCommand): Promise<void> {
       });
       supervisor.admitClients(content);
     }
-    chaosSeed = command.chaos && (await requestChaos(supervisor.processOf(1), command.chaos));
+    chaosSeed = plan.chaos && (await requestChaos(supervisor.processOf(1), plan.chaos));
   } catch (error) {
     await supervisor.stop();
     directory.close();
@@ -208,18 +210,4 @@ async function waitForOrphanedBrokers(directory: ClusterDirectory, logger: Logge
   while (directory.isHeldByMembers && systemClock.monotonicMs() < deadlineMs) {
     await sleep(systemTimer, ORPHAN_POLL_MS);
   }
-}
-
-function refuseOptions({ propertiesFile, format, overrides }: StartCommand): void {
-  if (propertiesFile !== null) {
-    throw new ClusterError(
-      `${propertiesFile} describes one broker, but --brokers starts several. Use --override for settings that they share, ` +
-        'or start each broker with its own file.',
-    );
-  }
-  if (!format) {
-    throw new ClusterError('--no-format cannot be used with --brokers, which formats the directories of its brokers.');
-  }
-  const variables = givenInEnvironment(process.env);
-  refuseMemberSettings([...variables.keys(), ...overrides.keys()], (name) => variables.get(name)?.typed ?? name);
 }

@@ -11,10 +11,8 @@ import { formatListener } from '../../config/listeners.ts';
 import { givenInEnvironment } from '../../config/sources/environment.ts';
 import { ConfigFindings, type GivenSettings, spelledLike } from '../../config/sources/given-settings.ts';
 import { dropObsolete, dropZooKeeper } from '../../config/sources/legacy-settings.ts';
-import type { BrokerOptions, ClusterOptions } from '../../local/broker-options.ts';
-import { isCluster } from '../../local/start-options.ts';
-
-type Options = BrokerOptions | ClusterOptions;
+import { type GivenOptions, givenTopic } from '../../local/start/given-options.ts';
+import { EMULATE_RELEASE } from '../../releases/emulation/emulated-release.ts';
 
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 /** These describe the inside of a container. On the host, they would open fixed ports and name the wrong folders. */
@@ -24,7 +22,7 @@ const LAYOUT =
 const isVariable = ([name]: [string, unknown]): boolean => name.startsWith('KAFKA_') || name === 'CLUSTER_ID';
 
 /** A setting or a topic in the options takes precedence over a variable. */
-export function withContainerVariables(options: Options, logger: Logger): Options {
+export function withContainerVariables(options: GivenOptions, logger: Logger): GivenOptions {
   const entries = Object.entries(options.config ?? {});
   if (!entries.some(isVariable)) return options;
   const environment = Object.fromEntries(entries.filter(isVariable).map(([name, value]) => [name, String(value)]));
@@ -32,7 +30,7 @@ export function withContainerVariables(options: Options, logger: Logger): Option
   const findings = new ConfigFindings(given);
   const image = readImageVariables(environment, findings);
   dropZooKeeper(given, false, findings);
-  if (options.emulate === undefined) dropObsolete(given, findings, null);
+  if (options.config?.[EMULATE_RELEASE] === undefined) dropObsolete(given, findings, null);
   for (const variable of needingContainer(environment, given)) {
     findings.problem(
       `${variable} needs a real container. Remove it, or use Ottla's image. See docs/start/containers.md in Ottla's repository.`,
@@ -56,11 +54,7 @@ export function withContainerVariables(options: Options, logger: Logger): Option
   for (const { level, message, fields } of findings.notes) logger[level](message, fields);
   const topics = image.topics
     .filter(({ name }) => !options.topics?.some((topic) => topic.name === name))
-    .map(({ replicationFactor, configs, ...topic }) => ({
-      ...topic,
-      replicas: replicationFactor,
-      configs: Object.fromEntries(configs),
-    }));
+    .map(givenTopic);
   return { ...options, config, ...(topics.length > 0 && { topics: [...(options.topics ?? []), ...topics] }) };
 }
 
@@ -79,10 +73,14 @@ function needingContainer(environment: Readonly<Record<string, string>>, given: 
 }
 
 /** Returns the container's listeners on this host if the protocol map secures any of them. */
-function securedListeners(options: Options, given: GivenSettings, findings: ConfigFindings): Record<string, string> {
+function securedListeners(
+  options: GivenOptions,
+  given: GivenSettings,
+  findings: ConfigFindings,
+): Record<string, string> {
   const map = elementsOf(given.get(PROTOCOL_MAP)?.text ?? '');
   if (map.every((entry) => /:\s*PLAINTEXT$/i.test(entry))) return {};
-  if (isCluster(options))
+  if (options.brokers !== undefined)
     findings.problem("This secures only a single broker. For a cluster, use 'tls' and 'users'.", [PROTOCOL_MAP]);
   const { host = '127.0.0.1', port = 9092 } = options;
   const missing = ['BROKER', 'CONTROLLER'].filter((name) => !map.some((entry) => entry.toUpperCase().startsWith(name)));

@@ -6,10 +6,9 @@ import { isTooLarge, readLimited } from '../../io/limited-read.ts';
 import type { BrokerOptions, ClusterOptions } from '../../local/broker-options.ts';
 import { invalidOption } from '../../local/checked-options.ts';
 import { readSnapshotFile } from '../../local/snapshot-file.ts';
-import { checkStartOptions } from '../../local/start-options.ts';
-import { newRecordsInSteps } from '../../toolkit/client/records/record-json.ts';
-import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
-import { hasSchema, ParsedRecords } from '../../toolkit/control-api/seeds/seed.ts';
+import { isCallback, OPTION_ROWS } from '../../local/start/option-table.ts';
+import { checkSource } from '../../local/start-options.ts';
+import { RecordSource } from '../../toolkit/control-api/seeds/seed.ts';
 import {
   assertJson,
   JsonLimitError,
@@ -22,7 +21,6 @@ import {
 /** The options can hold a snapshot, whose 64 MiB of records take 86 MiB as base64. */
 export const OPTIONS_BYTES_MAX = 256 * 1024 * 1024;
 const JSON_LIMITS = { depthMax: 1010, valuesMax: 2_000_000 } as const;
-const CALLBACK_OPTIONS = ['authorizer', 'policies', 'logger'];
 const EXAMPLE = '{"port":0,"ephemeral":true}';
 
 type Fields = Record<string, unknown>;
@@ -48,11 +46,11 @@ export function parseJsonOptions(bytes: Buffer): BrokerOptions | ClusterOptions 
   const text = decodeTextFile(bytes);
   if (text === null) throw invalidOption('--options is not valid UTF-8. Encode the JSON as UTF-8.');
   const fields = fieldsOf(Buffer.from(text.trim()));
-  const callback = CALLBACK_OPTIONS.find((name) => name in fields);
+  const callback = OPTION_ROWS.find(([name, row]) => name in fields && isCallback(row))?.[0];
   if (callback !== undefined)
     throw invalidOption(`'${callback}' takes JavaScript functions, so --options cannot set it.`);
   if (typeof fields['from'] === 'string') fields['from'] = readSnapshotFile(fields['from']);
-  checkStartOptions(fields);
+  checkSource(fields);
   return fields;
 }
 
@@ -82,18 +80,13 @@ function readTopics(reader: JsonReader): unknown[] {
   return topics;
 }
 
-/**
- * Records are parsed from their source, because `JSON.parse` would round the large integers in their values. They are
- * parsed last, because their schemas may be named after them.
- */
+/** Records stay text, because `JSON.parse` would round the large integers in their values. */
 function readTopic(reader: JsonReader, subject: string): Fields {
-  const topic = readObject(reader, (name) =>
-    name === 'records' && reader.peek() === OPEN_ARRAY ? runToCompletion(reader.value()) : readOption(reader, name),
+  return readObject(reader, (name) =>
+    name === 'records' && reader.peek() === OPEN_ARRAY
+      ? RecordSource.ofJson(runToCompletion(reader.value()), subject)
+      : readOption(reader, name),
   );
-  if (!Buffer.isBuffer(topic['records'])) return topic;
-  const encoding = { ...mappingIn(new Map(Object.entries(topic['configs'] ?? {}))), ...topic };
-  const records = runToCompletion(newRecordsInSteps(topic['records'], subject, undefined, encoding));
-  return { ...topic, records: hasSchema(encoding) ? new ParsedRecords(records) : records };
 }
 
 /** A schema that is given as an object stays text, so that its defaults keep their digits. */

@@ -4,8 +4,6 @@ import type { Command } from 'commander';
 export interface ManagedArguments {
   /** The file that holds the options as JSON, `-` for standard input, or null if the flags apply. */
   readonly options: string | null;
-  /** Whether `--brokers` was given. A cluster of one broker can be killed and restarted, unlike a single broker. */
-  readonly isCluster: boolean;
 }
 
 const ALLOWED_WITH_OPTIONS = ['managed', 'options', 'logLevel', 'chaos'];
@@ -29,5 +27,5 @@ export function managedArguments(start: Command): ManagedArguments | null {
     if (conflict !== null)
       start.error(`error: --options cannot be used with ${conflict}. Put that setting into the JSON.`);
   }
-  return managed ? { options, isCluster: isGiven('brokers') } : null;
+  return managed ? { options } : null;
 }

@@ -8,17 +8,18 @@ import type { Logger } from '../../base/logger.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
 import { invalidOption } from '../../local/checked-options.ts';
+import { FRONT_ENDS } from '../../local/start/front-ends.ts';
+import { type PlanHooks, type StartPlan, withPlan } from '../../local/start/plan.ts';
 import { StartError } from '../../node/public-errors.ts';
 import type { StartCommand } from '../command-line.ts';
 import { openOutput, STDERR } from '../descriptor-output.ts';
 import { createLogger } from '../logger.ts';
 import { prepareForLoad } from '../process-tuning.ts';
-import { withProject } from '../project-flags.ts';
-import { startGentleChaos } from '../startup-chaos.ts';
 import { onStopSignals } from '../stop-signals.ts';
+import { withContainerVariables } from './container-variables.ts';
 import { parseJsonOptions, readOptionsFile } from './json-options.ts';
 import { firstLine, inputClosed } from './launcher-input.ts';
-import { type Managed, startFromFlags, startFromOptions } from './managed-start.ts';
+import { type Managed, startManaged } from './managed-start.ts';
 import { failedLine, printLine, readyLine } from './ready-line.ts';
 
 /** The launcher may be dead, so nothing else would end a start or a shutdown that hangs. */
@@ -26,7 +27,7 @@ const STOP_TIMEOUT_MS = 15_000;
 /** Optional initialization is delayed by this much, so that the launcher's first calls are served first. */
 const DEFERRED_INIT_DELAY_MS = 50;
 
-export async function runManaged(command: StartCommand): Promise<void> {
+export async function runManaged(command: StartCommand, hooks: PlanHooks): Promise<void> {
   const logger = createLogger({ pretty: true, descriptor: STDERR });
   let hasPrinted = false;
   const print = (line: object): void => {
@@ -42,9 +43,8 @@ export async function runManaged(command: StartCommand): Promise<void> {
   void stopRequested.then(() => systemTimer.schedule(STOP_TIMEOUT_MS, () => process.exit(1)));
   let managed: Managed;
   try {
-    managed = await start(command, logger);
-    const chaosSeed = command.chaos && (await startGentleChaos(managed.links(), command.chaos));
-    print({ ...(await readyLine(managed, logger)), chaosSeed });
+    managed = await start(command, hooks, logger);
+    print(await readyLine(managed, logger));
   } catch (error) {
     openOutput(STDERR).write(`ottla: ${error instanceof OttlaError ? error.message : errorStack(error)}\n`);
     print(failedLine(error));
@@ -55,17 +55,20 @@ export async function runManaged(command: StartCommand): Promise<void> {
   await stop(managed, await stopRequested, logger);
 }
 
-async function start(command: StartCommand, logger: Logger): Promise<Managed> {
+async function start(command: StartCommand, hooks: PlanHooks, logger: Logger): Promise<Managed> {
+  const run = (plan: StartPlan): Promise<Managed> => startManaged(plan, logger);
   const path = command.managed?.options ?? null;
-  if (path === null) return startFromFlags(command.projectFlags ? withProject(command) : command, logger);
-  const bytes = path === '-' ? await firstLine(process.stdin) : readOptionsFile(path);
-  return startFromOptions(parseJsonOptions(bytes), { logLevel: command.logLevel, logger });
+  if (path === null) return withPlan(command, { ...FRONT_ENDS.managedFlags, ...hooks }, run);
+  const options = parseJsonOptions(path === '-' ? await firstLine(process.stdin) : readOptionsFile(path));
+  const config = { ...options.config, ...(command.logLevel && { 'ottla.log.level': command.logLevel }) };
+  const adapt: PlanHooks['adapt'] = (merged) => withContainerVariables(merged, logger);
+  return withPlan({ ...command, ...options, config }, { ...FRONT_ENDS.managedOptions, adapt }, run);
 }
 
 async function stop(managed: Managed, cause: string, logger: Logger): Promise<never> {
   try {
     // Data in memory ends with the process, so a controlled shutdown would only make the test runner wait.
-    if (!managed.isEphemeral) await managed.stop();
+    if (!managed.plan.ephemeral) await managed.stop();
   } catch (error) {
     logger.error('shutdown failed', { error: errorStack(error) });
     process.exit(1);

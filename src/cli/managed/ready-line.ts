@@ -21,7 +21,7 @@ export async function readyLine(managed: Managed, logger: Logger): Promise<objec
   const servesHttp = bootstrapServesHttp(config);
   // The control port stands in for the Kafka ports of a cluster, which a test may take down, if it allows no more.
   const isOpen =
-    managed.isCluster &&
+    managed.plan.cluster !== null &&
     servesHttp &&
     securityProtocol === 'PLAINTEXT' &&
     !authorizerSettings(config.settings).enforcesAcls;
@@ -29,7 +29,8 @@ export async function readyLine(managed: Managed, logger: Logger): Promise<objec
   const brokerUrl = bootstrapUrl(config, brokers[0]!.address);
   const registryUrl = isOpen && config.registry.port === null ? control.url : managed.schemaRegistryUrl;
   const { saslMechanism = null, username = null, caFile = null } = security.client ?? {};
-  const password = managed.hasProject ? security.flags?.sasl?.users[0]?.password : undefined;
+  // The launcher does not know the passwords of a project file.
+  const password = managed.plan.file ? security.flags?.sasl?.users[0]?.password : undefined;
   return {
     event: 'ready',
     protocol: PROTOCOL,
@@ -46,6 +47,7 @@ export async function readyLine(managed: Managed, logger: Logger): Promise<objec
     client: { securityProtocol, saslMechanism, username, password, caFile, caCertificate: security.caCertificate },
     kerberos: security.kerberos,
     oidcTokenUrl: security.oidcTokenUrl(brokers[0]!.address),
+    chaosSeed: managed.chaosSeed,
   };
 }
 

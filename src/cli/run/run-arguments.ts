@@ -2,8 +2,6 @@
 import type { Command } from 'commander';
 
 export interface BrokerArguments {
-  /** Whether `--brokers` was given. */
-  readonly isCluster: boolean;
   /** The template of each variable of `--env`. */
   readonly env: Readonly<Record<string, string>>;
 }
@@ -69,6 +67,5 @@ export function brokerArguments(command: Command, start: Command): BrokerArgumen
     start.setOptionValueWithSource(name, value, command.getOptionValueSource(name));
   }
   start.setOptionValueWithSource('ephemeral', true, 'cli').parse([], { from: 'user' });
-  const isCluster = command.getOptionValueSource('brokers') === 'cli';
-  return { isCluster, env: Object.fromEntries(variables) };
+  return { env: Object.fromEntries(variables) };
 }

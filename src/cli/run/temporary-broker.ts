@@ -1,6 +1,8 @@
 /** Starts a broker for a user's command. The broker and its client files last until this process exits. */
 
 import type { Logger } from '../../base/logger.ts';
+import { FRONT_ENDS } from '../../local/start/front-ends.ts';
+import { withPlan } from '../../local/start/plan.ts';
 import { pinnedRegion } from '../../security/sasl/login-pins.ts';
 import { localBackend } from '../../toolkit/control-api/backend.ts';
 import type { BrokerInfo } from '../../toolkit/control-api/remote/enclosing-broker.ts';
@@ -8,10 +10,9 @@ import type { Backend } from '../../toolkit/public/operations.ts';
 import type { StartCommand } from '../command-line.ts';
 import { STDERR } from '../descriptor-output.ts';
 import { createLogger } from '../logger.ts';
-import { type Managed, startFromFlags } from '../managed/managed-start.ts';
+import { type Managed, startManaged } from '../managed/managed-start.ts';
 import { readyLine } from '../managed/ready-line.ts';
-import { withProject } from '../project-flags.ts';
-import { startGentleChaos } from '../startup-chaos.ts';
+import { notify } from '../start-flags.ts';
 import { allowTokenUrl, trustAuthority } from './added-trust.ts';
 import { brokerVariables } from './environment.ts';
 import type { BrokerArguments } from './run-arguments.ts';
@@ -24,44 +25,26 @@ export interface TemporaryBroker {
   readonly environment: NodeJS.ProcessEnv;
 }
 
-const SHORT_WAITS = { 'ottla.fast.rejoin.enable': 'true', 'ottla.fetch.max.wait.ms': '500' };
-
 /** Rejects with an OttlaError, after which the process must exit. */
-export async function startTemporaryBroker(
-  typed: StartCommand,
-  { isCluster, env }: BrokerArguments,
-): Promise<TemporaryBroker> {
-  const command = typed.projectFlags ? withProject(typed, { isTemporary: true }) : typed;
-  let hasStarted = false;
-  const log = createLogger({ pretty: true, descriptor: STDERR });
-  const hasLogLevel = command.logLevel !== null || command.overrides.has('ottla.log.level');
-  const logger = hasLogLevel ? log : quiet(log, () => hasStarted);
-  const managed = await startFromFlags(
-    {
-      ...command,
-      port: command.port ?? (command.overrides.has('listeners') ? null : 0),
-      overrides: new Map([...Object.entries(SHORT_WAITS), ...command.overrides]),
-      managed: { options: null, isCluster: isCluster || command.project?.options.brokers !== undefined },
-    },
-    logger,
-  );
-  const chaosSeed = command.chaos && (await startGentleChaos(managed.links(), command.chaos));
-  const ready = { ...((await readyLine(managed, logger)) as BrokerInfo), chaosSeed };
-  hasStarted = true;
-  try {
+export function startTemporaryBroker(command: StartCommand, { env }: BrokerArguments): Promise<TemporaryBroker> {
+  return withPlan(command, { ...FRONT_ENDS.temporary, notify }, async (plan) => {
+    let hasStarted = false;
+    const log = createLogger({ pretty: true, descriptor: STDERR });
+    const logger = plan.logLevel || plan.settings.has('ottla.log.level') ? log : quiet(log, () => hasStarted);
+    const managed = await startManaged(plan, logger);
+    const ready = (await readyLine(managed, logger)) as BrokerInfo;
+    hasStarted = true;
     const { security } = managed;
     const region = security.flags?.awsIam ? pinnedRegion(managed.links().home.config) : null;
     const environment = {
       ...process.env,
-      ...brokerVariables(ready, security, { ...command.project?.env, ...env }, region),
+      ...brokerVariables(ready, security, { ...plan.file?.env, ...env }, region),
     };
     const { tls, awsIam, oidc } = security.flags ?? {};
     if (tls && (awsIam || oidc)) await trustAuthority(environment, tls.caPem, log);
     if (oidc) allowTokenUrl(environment, security.oidcTokenUrl(ready.bootstrapServers)!);
     return { managed, backend: localBackend(managed.links, 'owner'), environment };
-  } catch (error) {
-    throw command.project?.locate(error) ?? error;
-  }
+  });
 }
 
 /** The terminal belongs to the command, so this logs only errors, and the warnings of the start. */

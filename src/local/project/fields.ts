@@ -3,13 +3,15 @@ import { OPERATION_CODES, RESOURCE_TYPE_CODES } from '../../security/authorizati
 import { PARTITIONERS } from '../../toolkit/client/records/partitioner.ts';
 import type { NewSchema } from '../../toolkit/public/schemas.ts';
 import type { AclRule } from '../../toolkit/public/security.ts';
-import type { BrokerOptions, BrokerTopic, ClusterOptions } from '../broker-options.ts';
+import type { BrokerTopic } from '../broker-options.ts';
 import { BROKERS_MAX } from '../cluster-layout.ts';
+import { type DataType, isCallback, OPTION_ROWS } from '../start/option-table.ts';
 
 /** A shape without a type takes any value, which is read as JSON text. */
 export interface Shape {
   readonly type?: 'object' | 'array' | 'integer' | 'boolean' | readonly string[];
   readonly description?: string;
+  readonly $comment?: string;
   readonly anyOf?: readonly Shape[];
   readonly enum?: readonly string[];
   readonly minimum?: number;
@@ -21,11 +23,10 @@ export interface Shape {
 }
 
 const text: Shape = { type: ['string', 'number', 'boolean'] };
-/** The reader resolves every field that has this shape. */
-export const PATH: Shape = { ...text, description: 'A path, relative to this file.' };
+/** The reader resolves every field that has this comment. */
+export const PATH: Shape = { ...text, $comment: 'A path, relative to this file.' };
 const flag: Shape = { type: 'boolean' };
 const integer = (minimum: number, maximum = 2 ** 31 - 1): Shape => ({ type: 'integer', minimum, maximum });
-const port = integer(0, 65_535);
 const choice = (names: readonly string[]): Shape => ({ ...text, enum: names });
 const either = (...anyOf: Shape[]): Shape => ({ anyOf });
 const list = (items: Shape): Shape => ({ type: 'array', items });
@@ -85,35 +86,27 @@ const rule = fields<keyof AclRule>(
   'principal',
 );
 
-/** A new option of `Broker.start` does not compile until it is in the table or excluded here. */
-export type FileOption = Exclude<
-  keyof (BrokerOptions & ClusterOptions),
-  'authorizer' | 'policies' | 'logger' | 'project'
->;
-
-export const PROJECT_SHAPE = fields<FileOption | 'env'>({
-  brokers: integer(1, BROKERS_MAX),
-  port,
+const SHAPES: Record<DataType, Shape> = {
+  boolean: flag,
+  count: integer(0),
+  brokerCount: integer(1, BROKERS_MAX),
+  port: integer(0, 65_535),
+  text,
   host: text,
-  ephemeral: flag,
-  dataDir: PATH,
-  releaseVersion: text,
-  emulate: text,
-  config: settings,
-  tls: flag,
+  path: PATH,
+  snapshot: PATH,
+  settings,
   users: list(fields({ username: text, password: text }, 'username', 'password')),
-  kerberos: flag,
-  awsIam: flag,
-  oidc: flag,
-  acl: flag,
   acls: either(PATH, list(either(PATH, rule))),
   topics: list(either(text, topic)),
   schemas: map(either(PATH, schema)),
-  schemaExport: PATH,
-  schemaDir: PATH,
-  from: PATH,
-  metricsPort: port,
-  schemaRegistry: flag,
-  registryPort: port,
+};
+
+export const PROJECT_SHAPE = fields({
+  ...Object.fromEntries(
+    OPTION_ROWS.filter(([name, row]) => !row.flagOnly && !isCallback(row) && name !== 'project').map(
+      ([name, { type, description }]) => [name, { ...SHAPES[type as DataType], description }],
+    ),
+  ),
   env: map(text),
 });

@@ -16,10 +16,10 @@ import {
   PATH_SETTING,
   URL_SETTING,
 } from './outside-values.ts';
-import type { Project } from './project.ts';
+import type { Project, ProjectInputs } from './project.ts';
 
 /** The part of the file that applies to this start, after the flags have taken precedence. */
-export interface Applied {
+export interface Applied extends ProjectInputs {
   readonly config: ReadonlyMap<string, string>;
   readonly host: string | null;
   readonly port: number | null;
@@ -51,13 +51,13 @@ export function checkFoundFile(project: Project, applied: Applied, others: Other
   const add = (key: string, notice: string | null): void => {
     if (notice !== null) notices.set(key, project.describe(key, `${notice.slice(0, SHOWN_LENGTH_MAX)}.`));
   };
-  for (const [key, path] of project.inputs) add(key, pathNotice('It reads', folder, [path]));
+  for (const [key, path] of applied.inputs) add(key, pathNotice('It reads', folder, [path]));
   for (const setting of settings) add(setting.key, settingNotice(setting, folder));
   for (const [name, text] of Object.entries(project.env)) add(`env/${name}`, variableNotice(name, text));
   return [...notices.values()];
 }
 
-function settingsIn({ options, snapshotSettings }: Project, { config, ...fields }: Applied): FileSetting[] {
+function settingsIn({ options }: Project, { config, snapshotSettings, inputs, ...fields }: Applied): FileSetting[] {
   const users = options.users?.flatMap(({ username, password }) => [username, password]).join(' ');
   return [
     ...Object.entries({ ...fields, users }).map(([name, text]) => ({ key: name, name, text })),

@@ -4,7 +4,6 @@ import { dirname } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
-import { runToCompletion } from '../../base/steps.ts';
 import { allTopicConfigs, topicConfigs } from '../../config/definitions/topic-configs.ts';
 import { readFailure } from '../../config/sources/read-failure.ts';
 import { parseTopicSpec } from '../../config/sources/topic-spec.ts';
@@ -12,29 +11,28 @@ import { isRemovedTopicConfig } from '../../config/stored-topic-configs.ts';
 import { readLimited } from '../../io/limited-read.ts';
 import { missingPart } from '../../io/missing-path.ts';
 import { WantedTopicError } from '../../node/public-errors.ts';
-import { newRecordsInSteps } from '../../toolkit/client/records/record-json.ts';
-import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
-import { ParsedRecords } from '../../toolkit/control-api/seeds/seed.ts';
+import { RecordSource } from '../../toolkit/control-api/seeds/seed.ts';
 import type { NewSchema } from '../../toolkit/public/schemas.ts';
 import type { AclRule } from '../../toolkit/public/security.ts';
 import { readAclFile } from '../acl-file.ts';
 import { aclsOption } from '../acls-option.ts';
 import type { BrokerOptions, BrokerTopic } from '../broker-options.ts';
 import { invalidOption } from '../checked-options.ts';
+import { securityOf } from '../local-security.ts';
 import { readSchemaExport } from '../schema-export-file.ts';
 import { readSchemaFile } from '../schema-file.ts';
 import { schemaPaths, withSchemaDir } from '../schemas-option.ts';
-import { readSeeds } from '../seed-files.ts';
+import { seedSources } from '../seed-files.ts';
 import { loadSnapshotFile } from '../snapshot-file.ts';
-import { checkStartOptions, securityOf, seedsOf, settingsOf } from '../start-options.ts';
+import { type GivenOptions, type GivenTopic, givenTopic } from '../start/given-options.ts';
+import { checkSource, refuseUnknownSettings } from '../start-options.ts';
 import { PROJECT_SHAPE } from './fields.ts';
 import { unknownName, YamlFile } from './yaml-file.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;
 
-type Options = Omit<BrokerOptions, 'from'> & { readonly brokers?: number };
 type FileTopic = Omit<BrokerTopic, 'records'> & { seed?: string; records?: string[] };
-type Content = Omit<Options, 'topics' | 'schemas' | 'acls'> & {
+type Content = Omit<BrokerOptions, 'topics' | 'schemas' | 'acls' | 'from'> & {
   topics?: (string | FileTopic)[];
   schemas?: Record<string, string | NewSchema>;
   acls?: string | (string | AclRule)[];
@@ -42,18 +40,21 @@ type Content = Omit<Options, 'topics' | 'schemas' | 'acls'> & {
   env?: Record<string, string>;
 };
 
-export class Project {
-  readonly path: string;
-  readonly options: Options;
-  /** The path of a snapshot. */
-  readonly from: string | undefined;
-  /** The templates of the variables that `ottla run` sets. */
-  readonly env: Readonly<Record<string, string>>;
+export interface ProjectInputs {
   /** The dynamic configs that the snapshot sets. */
   readonly snapshotSettings: readonly (readonly [string, string])[];
   /** The files and folders that were read, each after the key of the line that names it. */
   readonly inputs: readonly (readonly [string, string])[];
+}
+
+export class Project {
+  readonly path: string;
+  readonly options: GivenOptions;
+  /** The templates of the variables that `ottla run` sets. */
+  readonly env: Readonly<Record<string, string>>;
   readonly #file: YamlFile;
+  /** The errors that have their line already. */
+  readonly #located = new WeakSet<Error>();
 
   /** Throws a StartError that names the line. */
   constructor(path: string) {
@@ -62,26 +63,15 @@ export class Project {
     const { topics = [], schemas = {}, acls, from, env = {}, ...plain } = this.#file.read(PROJECT_SHAPE) as Content;
     const checked = {};
     for (const [name, value] of Object.entries(plain)) {
-      this.#at(name, () => checkStartOptions(Object.assign(checked, { [name]: value })));
+      this.#at(name, () => checkSource(Object.assign(checked, { [name]: value })));
     }
-    for (const name of Object.keys(plain.config ?? {}))
-      this.#at(`config/${name}`, () => settingsOf({ config: { [name]: '' } }));
+    for (const name of Object.keys(plain.config ?? {})) this.#at(`config/${name}`, () => refuseUnknownSettings([name]));
     this.#at('users', () => securityOf({ users: plain.users ?? [] }));
-    this.from = from;
-    const stored = from ? this.#at('from', () => loadSnapshotFile(existing(from))).stored.configs : [];
-    this.snapshotSettings = stored.flatMap(({ configs }) => Object.entries(configs));
     this.env = env;
     const names = new Set<string>();
-    const inFolder = this.#at('schemaDir', () => withSchemaDir(plain.schemaDir, []));
-    this.inputs = [
-      ...inFolder.map((schema) => ['schemaDir', schema.path!] as const),
-      ...[...this.#file.paths].filter(([key]) => key !== 'dataDir'),
-    ];
-    const { schemaExport } = plain;
-    const exported = schemaExport ? this.#at('schemaExport', () => readSchemaExport(schemaExport)).latest : [];
-    const subjects = new Set([...Object.keys(schemas), ...[...inFolder, ...exported].map(({ subject }) => subject)]);
     this.options = {
       ...plain,
+      ...(from && { from }),
       schemas: Object.fromEntries(
         Object.entries(schemas).map(([subject, schema]) => [
           subject,
@@ -90,28 +80,40 @@ export class Project {
       ),
       topics: topics.map((given, index) => {
         const key = `topics/${index}`;
-        const topic = this.#at(key, () => (typeof given === 'string' ? shortTopic(given) : given));
+        const topic = this.#at(key, () => (typeof given === 'string' ? givenTopic(parseTopicSpec(given)) : given));
         if (names.has(topic.name)) this.fail(key, `The topic '${topic.name}' is listed twice. Keep one of them.`);
         names.add(topic.name);
-        return this.#seeded(key, topic, subjects);
+        return this.#seeded(key, topic);
       }),
       ...(acls && {
         acls: [acls]
           .flat()
           .flatMap((rule, index) =>
             this.#at(`acls/${index}`, () =>
-              typeof rule === 'string'
-                ? readAclFile(existing(rule), 'add')
-                : aclsOption({ acl: true, acls: [rule] }, new Map()),
+              typeof rule === 'string' ? readAclFile(existing(rule), 'add') : aclsOption({ acls: [rule] }),
             ),
           ),
       }),
     };
   }
 
+  /** Reads the snapshot and the schemas that a start takes from this file, so that an error has its line. */
+  readInputs({ from, schemaDir, schemaExport }: GivenOptions): ProjectInputs {
+    const snapshot = typeof from === 'string' ? this.#at('from', () => loadSnapshotFile(existing(from))) : null;
+    const inFolder = this.#at('schemaDir', () => withSchemaDir(schemaDir, []));
+    if (schemaExport) this.#at('schemaExport', () => readSchemaExport(schemaExport));
+    return {
+      snapshotSettings: snapshot?.stored.configs.flatMap(({ configs }) => Object.entries(configs)) ?? [],
+      inputs: [
+        ...inFolder.map((schema) => ['schemaDir', schema.path!] as const),
+        ...[...this.#file.paths].filter(([key]) => key !== 'dataDir'),
+      ],
+    };
+  }
+
   /** Adds the line to an error of the start, if it names something that the file sets, and escapes the file's text in it. */
   locate(error: unknown): unknown {
-    if (error instanceof OttlaError) {
+    if (error instanceof OttlaError && !this.#located.has(error)) {
       const ofTopic = [error, error.cause].find((each) => each instanceof WantedTopicError);
       error.message = ofTopic ? this.#topicMessage(ofTopic) : this.#otherMessage(error);
     }
@@ -130,7 +132,9 @@ export class Project {
   }
 
   fail(key: string, message: string): never {
-    throw invalidOption(this.describe(key, message));
+    const error = invalidOption(this.describe(key, message));
+    this.#located.add(error);
+    throw error;
   }
 
   #topicMessage({ topic, error, message }: WantedTopicError): string {
@@ -160,27 +164,16 @@ export class Project {
     return key === undefined ? message : this.describe(key, '') + message;
   }
 
-  #seeded(key: string, { seed, records, ...given }: FileTopic, subjects: ReadonlySet<string>): BrokerTopic {
-    const { name } = given;
+  #seeded(key: string, { seed, records, ...topic }: FileTopic): GivenTopic {
     if (seed && records) this.fail(key, "A topic takes 'seed' or 'records'. Keep one of them.");
-    const topic: BrokerTopic = {
-      ...((seed || records) && subjects.has(`${name}-key`) && { keySchema: `${name}-key` }),
-      ...((seed || records) && subjects.has(`${name}-value`) && { valueSchema: `${name}-value` }),
-      ...mappingIn(new Map(Object.entries(given.configs ?? {}))),
-      ...given,
-    };
-    return this.#at(`${key}/${seed ? 'seed' : 'records'}`, () => {
-      if (seed) {
-        const encoded = [topic.keySchema ? `${name}-key` : '', topic.valueSchema ? `${name}-value` : ''];
-        const read = readSeeds([{ topic: name, path: existing(seed) }], encoded)[0]!;
-        Object.assign(topic, { records: new ParsedRecords(read.records, read.files) });
-      } else if (records) {
-        const steps = newRecordsInSteps(Buffer.from(`[${records}]`), `topic "${name}"`, undefined, topic);
-        Object.assign(topic, { records: new ParsedRecords(runToCompletion(steps)) });
-      }
-      seedsOf({ topics: [topic] });
-      return topic;
-    });
+    if (!seed && !records) return topic;
+    const source = (): RecordSource =>
+      seed
+        ? seedSources([{ topic: topic.name, path: existing(seed) }]).get(topic.name)!
+        : RecordSource.ofJson(Buffer.from(`[${records}]`), `topic "${topic.name}"`);
+    const place = `${key}/${seed ? 'seed' : 'records'}`;
+    const located = new RecordSource((encoding) => this.#at(place, () => source().read(encoding)));
+    return { ...topic, records: located, seededBy: 'file' };
   }
 
   #at<T>(key: string, read: () => T): T {
@@ -194,11 +187,6 @@ export class Project {
 
 function wordsOf(message: string): string[] {
   return message.match(/\w+(?:[.-]+\w+)*/g) ?? [];
-}
-
-function shortTopic(text: string): FileTopic {
-  const { name, partitions, replicationFactor, configs } = parseTopicSpec(text);
-  return { name, partitions, replicas: replicationFactor, configs: Object.fromEntries(configs) };
 }
 
 function existing(path: string): string {

@@ -5,6 +5,7 @@ import { nearestName } from '../../base/closest-name.ts';
 import { printable } from '../../base/printable.ts';
 import { decodeTextFile, undecodableLine } from '../../base/text-file.ts';
 import { invalidOption } from '../checked-options.ts';
+import { flagOnlyProblem } from '../start/option-table.ts';
 import { PATH, type Shape } from './fields.ts';
 import { DEPTH_MAX, parseYaml, TOO_DEEP, type YamlDocument } from './yaml-document.ts';
 
@@ -66,7 +67,7 @@ export class YamlFile {
     if (shape.type === 'integer') return Number(text);
     if (shape.type === 'boolean') return /^(true|yes|on)$/i.test(text);
     if (shape.enum?.includes(text) === false) this.fail(line, unknownName('value', text, shape.enum));
-    if (shape !== PATH) return text;
+    if (shape.$comment !== PATH.$comment) return text;
     const path = resolve(dirname(this.#path), text.replaceAll('\\', '/'));
     this.paths.set(keys.join('/'), path);
     return path;
@@ -78,7 +79,11 @@ export class YamlFile {
       if (keys.length === 0 && /^(x-|\$schema$)/.test(name)) return [];
       const shape = Object.hasOwn(properties, name) ? properties[name] : additionalProperties;
       if (!shape && keys[0] === 'users') this.fail(line, "A user has only 'username' and 'password'.");
-      if (!shape) this.fail(line, unknownName('field', name, Object.keys(properties)));
+      if (!shape)
+        this.fail(
+          line,
+          (keys.length === 0 && flagOnlyProblem(name)) || unknownName('field', name, Object.keys(properties)),
+        );
       // The entries of a section may all be commented out, but that must not turn off logins.
       if (isEmpty(value) && name !== 'users' && (shape.type === 'array' || shape.type === 'object')) return [];
       return [[name, this.#value(value, shape, [...keys, name.slice(0, KEY_LENGTH_MAX)], line)]];

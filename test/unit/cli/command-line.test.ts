@@ -12,23 +12,8 @@ describe('the command line', () => {
   test('without arguments starts a broker with everything at its default', () => {
     expect(parse()).toEqual({
       kind: 'start',
-      propertiesFile: null,
-      advertise: null,
-      logLevel: null,
-      overrides: new Map(),
-      port: null,
-      host: null,
-      dataDir: null,
+      foundProjects: [],
       managed: null,
-      metricsPort: null,
-      ephemeral: false,
-      format: true,
-      topics: [],
-      schemas: [],
-      seeds: [],
-      from: null,
-      brokers: 1,
-      security: expect.objectContaining({ tls: false, users: [], acl: false }),
     });
   });
 
@@ -55,14 +40,8 @@ describe('the command line', () => {
   test('collects repeated options', () => {
     const command = parse('--override', 'a.b=1', '--override', 'c=x=y', '--topic', 'orders:3', '--topic', 'audit');
     expect(command).toMatchObject({
-      overrides: new Map([
-        ['a.b', '1'],
-        ['c', 'x=y'],
-      ]),
-      topics: [
-        { name: 'orders', partitions: 3 },
-        { name: 'audit', partitions: -1 },
-      ],
+      config: { 'a.b': '1', c: 'x=y' },
+      topics: [{ name: 'orders', partitions: 3 }, { name: 'audit' }],
     });
   });
 

@@ -1,17 +1,12 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: Config providers use this syntax.
+
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { parseCommandLine, type StartCommand } from '../../../src/cli/command-line.ts';
-import { withProject } from '../../../src/cli/project-flags.ts';
 import { Broker } from '../../../src/index.ts';
+import { FRONT_ENDS } from '../../../src/local/start/front-ends.ts';
 import { temporaryFolder } from '../../support/processes.ts';
-
-const written = vi.hoisted(() => [] as string[]);
-vi.mock('../../../src/cli/descriptor-output.ts', () => ({
-  STDERR: 2,
-  openOutput: () => ({ write: (text: string) => written.push(text) }),
-}));
+import { planOfFlags } from '../../support/start-plan.ts';
 
 function folder(): string {
   const { path, remove } = temporaryFolder('found');
@@ -20,7 +15,7 @@ function folder(): string {
 }
 
 /** Merges the file without starting a broker, and returns the notices. `link` leads out of its folder. */
-function notices(content: object, { flags = [], isNamed = false, isTemporary = false } = {}): string[] {
+async function notices(content: object, { flags = [], isNamed = false, isTemporary = false } = {}) {
   const [own, other] = [folder(), folder()];
   const path = join(own, 'ottla.yaml');
   writeFileSync(path, JSON.stringify(content));
@@ -28,10 +23,11 @@ function notices(content: object, { flags = [], isNamed = false, isTemporary = f
   writeFileSync(join(other, 'a.jsonl'), '{"value":1}');
   symlinkSync(other, join(own, 'link'), 'junction');
   const previous = process.cwd();
-  written.length = 0;
+  const written: string[] = [];
   process.chdir(own);
   try {
-    withProject(parseCommandLine(isNamed ? ['--project', path] : flags, '0') as StartCommand, { isTemporary });
+    const frontEnd = FRONT_ENDS[isTemporary ? 'temporary' : 'start'];
+    await planOfFlags(isNamed ? ['--project', path] : flags, { ...frontEnd, notify: (line) => written.push(line) });
   } finally {
     process.chdir(previous);
   }
@@ -59,20 +55,20 @@ test.each([
   { ...LOGIN, 'advertised.listeners': 'A://example.invalid:9092' },
   { 'controller.quorum.voters': '2@127.0.0.1:1' },
   { 'controller.quorum.bootstrap.servers': 'example.invalid:1' },
-])('only a named file may set %j', (config) => {
-  expect(() => notices({ config })).toThrow(REFUSAL);
-  expect(notices({ config }, { isNamed: true })).toEqual([]);
+])('only a named file may set %j', async (config) => {
+  await expect(notices({ config })).rejects.toThrow(REFUSAL);
+  expect(await notices({ config }, { isNamed: true })).toEqual([]);
 });
 
 test.each([
   ['KAFKA_SASL_OAUTHBEARER_CLIENT_CREDENTIALS_CLIENT_SECRET', 'x'],
   ['KAFKA_OPTS', '-Djava.security.auth.login.config=x'],
   ['KAFKA_INTER_BROKER_PASSWORD', 'x'],
-])('a found file cannot choose who receives %s', (name, value) => {
+])('a found file cannot choose who receives %s', async (name, value) => {
   vi.stubEnv(name, value);
   onTestFinished(() => void vi.unstubAllEnvs());
-  expect(() => notices({ config: TOKEN })).toThrow(name);
-  expect(notices({ config: TOKEN }, { isTemporary: true })).toHaveLength(1);
+  await expect(notices({ config: TOKEN })).rejects.toThrow(name);
+  expect(await notices({ config: TOKEN }, { isTemporary: true })).toHaveLength(1);
 });
 
 test("the configs of a found file's snapshot count as its own", async () => {
@@ -81,7 +77,7 @@ test("the configs of a found file's snapshot count as its own", async () => {
   const from = join(folder(), 'snapshot.json');
   const configs = [{ resourceType: 4, resourceName: '1', configs: LOGIN }];
   writeFileSync(from, JSON.stringify({ ...snapshot, content: { ...snapshot.content, configs } }));
-  expect(() => notices({ from, config: TOKEN })).toThrow(REFUSAL);
+  await expect(notices({ from, config: TOKEN })).rejects.toThrow(REFUSAL);
 });
 
 test.each([
@@ -102,14 +98,14 @@ test.each([
   [{ env: { 'NODE_OPTIONS=--require': './a.js' } }, 'NODE_OPTIONS'],
   [{ env: { Path: '.' } }, 'Path'],
   [{ env: { API: 'http://localhost:1@example.invalid' } }, 'another machine'],
-])('a found file may set %j, with a notice', (content, text) => {
-  expect(notices(content).join('')).toContain(text);
+])('a found file may set %j, with a notice', async (content, text) => {
+  expect((await notices(content)).join('')).toContain(text);
 });
 
-test('an ordinary file gets no notice, nor does a field that does not apply', () => {
+test('an ordinary file gets no notice, nor does a field that does not apply', async () => {
   const config = { listeners: 'A://[::1]:1,C://localhost:2', 'controller.quorum.voters': '1@127.0.0.1:2' };
   const env = { NODE_ENV: 'test', URL: 'kafka://{host}:{port}', DB: 'postgres://a:b@localhost:5432/c' };
-  expect(notices({ host: '::1', dataDir: 'a/b', config, env })).toEqual([]);
+  expect(await notices({ host: '::1', dataDir: 'a/b', config, env })).toEqual([]);
   const wide = { host: '0.0.0.0', dataDir: '../other' };
-  expect(notices(wide, { flags: ['--host', '0.0.0.0', '--ephemeral'] })).toEqual([]);
+  expect(await notices(wide, { flags: ['--host', '0.0.0.0', '--ephemeral'] })).toEqual([]);
 });

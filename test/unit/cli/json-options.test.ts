@@ -2,6 +2,7 @@ import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { parseJsonOptions } from '../../../src/cli/managed/json-options.ts';
 import { firstLine } from '../../../src/cli/managed/launcher-input.ts';
+import { Broker } from '../../../src/index.ts';
 
 const parse = (text: string | Buffer) => parseJsonOptions(Buffer.from(text));
 
@@ -11,7 +12,7 @@ test('keeps large integers in settings and records exact, and treats null as abs
   const topic = `{"name":"a","replicas":null,"configs":{"retention.ms":${large}},"records":${records}}`;
   const { topics, ...others } = parse(`{"dataDir":null,"config":{"x":true,"y":${large}},"topics":[${topic}]}`);
   expect(others).toEqual({ config: { x: true, y: large } });
-  expect(topics![0]).toEqual({
+  expect({ ...topics![0], records: topics![0].records.read({}).records }).toEqual({
     name: 'a',
     configs: { 'retention.ms': large },
     records: [Buffer.from(`{"id":${large}}`), Buffer.of(255)].map((value) => expect.objectContaining({ value })),
@@ -35,13 +36,20 @@ test.each([
   ['{"port":"0"}', "'port' must be of type number"],
   ['{"policies":{}}', "'policies' takes JavaScript functions"],
   ['{"from":"absent.json"}', 'cannot read the snapshot file absent.json'],
-  ['{"topics":[{"name":"a"},{"name":"b","records":[{"key":"k"}]}]}', 'topics[1]'],
   [`{"topics":${'['.repeat(2000)}`, 'levels of nesting'],
   [`{"config":${'{"config":'.repeat(20_000)}`, 'levels of nesting'],
   [Buffer.from('{"host":"é"}', 'latin1'), 'not valid UTF-8'],
 ])('rejects bad input (%#)', (text, message) => {
   expect(() => parse(text)).toThrow(message);
   expect(() => parse(text)).toThrow(expect.objectContaining({ code: 'OTTLA_INVALID_OPTION' }));
+});
+
+test('a bad record stops the start, which names its topic', async () => {
+  const options = parse('{"port":0,"ephemeral":true,"topics":[{"name":"a"},{"name":"b","records":[{"key":"k"}]}]}');
+  await expect(Broker.start(options)).rejects.toMatchObject({
+    code: 'OTTLA_INVALID_OPTION',
+    message: expect.stringContaining('topics[1]'),
+  });
 });
 
 test('takes the first line of standard input, which may arrive in pieces or lack its newline', async () => {

@@ -4,15 +4,9 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Alias } from 'yaml';
-import { parseCommandLine, type StartCommand } from '../../../src/cli/command-line.ts';
-import { withProject } from '../../../src/cli/project-flags.ts';
 import { Broker } from '../../../src/index.ts';
-import { PROJECT_SHAPE } from '../../../src/local/project/fields.ts';
 import { Project } from '../../../src/local/project/project.ts';
-import { startWithProject } from '../../../src/local/project/project-option.ts';
-
-// The CLI names the file on standard error, which Vitest does not capture.
-vi.mock('../../../src/cli/descriptor-output.ts', () => ({ STDERR: 2, openOutput: () => ({ write: vi.fn() }) }));
+import { planOfFlags, planOfOptions } from '../../support/start-plan.ts';
 
 function saved(content: string | Buffer): string {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-project-'));
@@ -22,15 +16,6 @@ function saved(content: string | Buffer): string {
   writeFileSync(join(folder, 'ottla.yaml'), content);
   return join(folder, 'ottla.yaml');
 }
-
-test('ottla.schema.json equals the table of fields (vitest -u rewrites it)', async () => {
-  const schema = {
-    $schema: 'http://json-schema.org/draft-07/schema#',
-    ...PROJECT_SHAPE,
-    patternProperties: { '^(x-|\\$schema$)': {} },
-  };
-  await expect(`${JSON.stringify(schema, null, 2)}\n`).toMatchFileSnapshot('../../../ottla.schema.json');
-});
 
 test.each(['utf8', 'utf16le'] as const)('keeps values as typed in %s with a BOM and CRLF', (encoding) => {
   const lines = [
@@ -59,6 +44,7 @@ test.each(['', '# Nothing yet.', '---', 'topics:'])('accepts %j', (text) => {
 
 const bomb = Array.from({ length: 30 }, (_, n) => `&a${n + 1} [*a${n}, *a${n}]`);
 test.each([
+  ['\nadvertise: a:1', /line 2: .*only as the flag --advertise/],
   ['\ntopcs: []', /line 2: .*'topics'/],
   ['\nemulate: 3.10', /line 2: .*"3.10"/],
   ['topics:\n\t- a', /line 2: .*tabs/],
@@ -88,14 +74,14 @@ test.each([
   await expect(Broker.start({ project: saved(text), port: 0, ephemeral: true })).rejects.toThrow(message);
 });
 
-test('flags win, and merge by name', () => {
+test('flags win, and merge by name', async () => {
   const path = saved('brokers: 3\nport: 1\ndataDir: d\ntopics: [a:2:1, b]\nusers: [{username: u, password: p}]');
   const args = ['--project', path, ...'--brokers 1 --port 0 --ephemeral --topic a:5 --acl'.split(' ')];
-  expect(withProject(parseCommandLine(args, '0') as StartCommand)).toMatchObject({
+  expect(await planOfFlags(args)).not.toHaveProperty('dataDir');
+  expect(await planOfFlags(args)).toMatchObject({
     brokers: 1,
     port: 0,
-    dataDir: null,
-    topics: [{ partitions: 5, replicationFactor: 1 }, { name: 'b' }],
+    topics: [{ partitions: 5, replicas: 1 }, { name: 'b' }],
     security: { acl: true, users: [{ username: 'u' }] },
   });
 });
@@ -126,20 +112,18 @@ test.each([
   const broker = await Broker.start({ project, port: 0, ephemeral: true });
   onTestFinished(() => broker.stop());
   expect(broker.metricsPort).toBeGreaterThan(0);
-  const ports = (...flags: string[]) => {
-    const { overrides, metricsPort } = withProject(
-      parseCommandLine(['--project', project, ...flags], '0') as StartCommand,
-    );
+  const ports = async (...flags: string[]) => {
+    const { settings: overrides, metricsPort } = await planOfFlags(['--project', project, ...flags]);
     return [overrides.get('ottla.schema.registry.port'), String(metricsPort ?? overrides.get('ottla.metrics.port'))];
   };
-  expect(ports()).toEqual([taken, taken]);
-  expect(ports('--port', '0')).toEqual(['0', '0']);
-  expect(ports('--port', '0', '--registry-port', '1', '--metrics-port', '2')).toEqual(['1', '2']);
+  expect(await ports()).toEqual([taken, taken]);
+  expect(await ports('--port', '0')).toEqual(['0', '0']);
+  expect(await ports('--port', '0', '--registry-port', '1', '--metrics-port', '2')).toEqual(['1', '2']);
 });
 
 test("options win over the file's settings of the same meaning", async () => {
   const project = saved('config: {log.dirs: stored, ottla.metrics.port: 1}');
-  const { config } = await startWithProject({ project, dataDir: 'other', metricsPort: 2 }, async (merged) => merged);
+  const { config } = await planOfOptions({ project, dataDir: 'other', metricsPort: 2 });
   expect(config).toEqual({});
 });
 

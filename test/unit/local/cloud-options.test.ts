@@ -3,8 +3,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { brokerVariables } from '../../../src/cli/run/environment.ts';
 import { Broker } from '../../../src/index.ts';
-import { LocalSecurity } from '../../../src/local/local-security.ts';
-import { securityOf } from '../../../src/local/start-options.ts';
+import { LocalSecurity, securityOf } from '../../../src/local/local-security.ts';
 import type { BrokerInfo } from '../../../src/toolkit/control-api/remote/enclosing-broker.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 

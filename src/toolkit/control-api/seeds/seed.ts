@@ -1,9 +1,11 @@
 /** The records that a topic receives at startup, from `--seed` or from the `topics` option. */
 import * as v from 'valibot';
 import { quoted } from '../../../base/phrases.ts';
+import { runToCompletion } from '../../../base/steps.ts';
 import { checked } from '../../client/checked-input.ts';
 import { type EncodedRecord, newRecordsValidator, recordForSchemas } from '../../client/records/encoded-record.ts';
 import { partitionOf } from '../../client/records/partitioner.ts';
+import { newRecordsInSteps } from '../../client/records/record-json.ts';
 import { withCopiedRecords } from '../../public/copied-record.ts';
 import type { NewRecord } from '../../public/records.ts';
 import type { Partitioner, ProduceOptions } from '../../public/schemas.ts';
@@ -28,14 +30,20 @@ export interface SeedFile {
   readonly lines: readonly number[] | null;
 }
 
-/** Records from `--options` or a project file. With a schema, a key or value is JSON text, which a Buffer would not be. */
-export class ParsedRecords {
-  readonly records: readonly EncodedRecord[];
-  readonly files: readonly SeedFile[];
+/** Records as JSON text. Their bytes depend on their schemas, so they are parsed only when all sources are merged. */
+export class RecordSource {
+  readonly read: (encoding: ProduceOptions) => Pick<Seed, 'records' | 'files'>;
 
-  constructor(records: readonly EncodedRecord[], files: readonly SeedFile[] = []) {
-    this.files = files;
-    this.records = records;
+  constructor(read: RecordSource['read']) {
+    this.read = read;
+  }
+
+  /** Errors begin with `subject`. */
+  static ofJson(array: Buffer, subject: string): RecordSource {
+    return new RecordSource((encoding) => ({
+      records: runToCompletion(newRecordsInSteps(array, subject, undefined, encoding)),
+      files: [],
+    }));
   }
 }
 
@@ -47,7 +55,7 @@ export function hasSchema({ keySchema, valueSchema }: ProduceOptions): boolean {
 export function seedOf(topic: string, given: unknown, options: ProduceOptions = {}): Seed {
   const subject = `topic ${quoted(topic)}`;
   const seed = { topic, files: [], partitioner: options.partitioner, ...(hasSchema(options) && { encoding: options }) };
-  if (given instanceof ParsedRecords) return { ...seed, records: given.records, files: given.files };
+  if (given instanceof RecordSource) return { ...seed, ...given.read(options) };
   const records = withCopiedRecords(given as readonly NewRecord[], options);
   checked(subject, v.object({ records: newRecordsValidator() }), { records });
   return { ...seed, records: records.map((record, index) => recordForSchemas(record, index, options, subject)) };

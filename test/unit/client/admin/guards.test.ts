@@ -1,4 +1,5 @@
 /** A deletion must not reach anything but what the caller saw and named. */
+
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../../../src/index.ts';
 import { startBroker } from '../../../../src/local/embedded-start.ts';
@@ -9,10 +10,11 @@ import { applyTrim, planTrim } from '../../../../src/toolkit/client/admin/trim.t
 import { inSession } from '../../../../src/toolkit/control-api/session.ts';
 import { hangTransaction, UNVERIFIED } from '../../../support/clients/open-transactions.ts';
 import { PlainClient } from '../../../support/clients/plain-client.ts';
+import { planOfOptions } from '../../../support/start-plan.ts';
 
 async function start() {
   const topics = [{ name: 'orders', records: [{ value: 'old' }] }];
-  const { node } = await startBroker({ port: 0, ephemeral: true, topics, config: UNVERIFIED });
+  const { node } = await startBroker(await planOfOptions({ port: 0, ephemeral: true, topics, config: UNVERIFIED }));
   onTestFinished(() => node.stop());
   const kafka = await connect(node.bootstrapServers);
   return {

@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { Broker, type ClusterOptions, connect } from '../../../../src/index.ts';
 import { startCluster } from '../../../../src/local/embedded-start.ts';
 import { localBackend } from '../../../../src/toolkit/control-api/backend.ts';
+import { planOfOptions } from '../../../support/start-plan.ts';
 import { until } from '../../../support/until.ts';
 import { addressOf, call, rawConnection, rawRequest, received } from '../http/http-client.ts';
 
@@ -25,7 +26,9 @@ const post = (address: string, path: string, body: unknown = {}) =>
 
 describe('the owner of a cluster', () => {
   it('restarts and heals when no broker is running', async () => {
-    const cluster = await startCluster({ brokers: 1, port: 0, ephemeral: true, topics: [{ name: 'orders' }] });
+    const cluster = await startCluster(
+      await planOfOptions({ brokers: 1, port: 0, ephemeral: true, topics: [{ name: 'orders' }] }),
+    );
     onTestFinished(() => cluster.stop());
     const backend = localBackend(() => cluster.links, 'owner');
     await backend('produce', { topic: 'orders', records: RECORDS });

@@ -3,6 +3,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { silentLogger } from '../../../../src/base/logger.ts';
 import { parseCommandLine } from '../../../../src/cli/command-line.ts';
 import { loadNodeConfig } from '../../../../src/config/node-config.ts';
+import { textOf } from '../../../../src/local/start/given-options.ts';
+import { expanded } from '../../../../src/local/start/option-table.ts';
 import { Node } from '../../../../src/node/node.ts';
 import { systemPlatform } from '../../../../src/node/platform.ts';
 import { freePort } from '../../../support/processes.ts';
@@ -133,7 +135,8 @@ describe('the listeners that serve HTTP', () => {
   function namesFor(args: string[], sources = {}): string[] {
     const command = parseCommandLine(args, '0.0.0');
     if (command.kind !== 'start') throw new Error('not a start command');
-    const { overrides, host, port, advertise } = command;
+    const { config, host, port, advertise } = expanded(command);
+    const overrides = textOf(config);
     return [...loadNodeConfig({ overrides, listenerFlags: { host, port, advertise }, ...sources }).httpListenerNames];
   }
 

@@ -1,4 +1,5 @@
 /** A reset that is refused, or a step of it that comes too late, deletes nothing. */
+
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { systemRandom } from '../../../../src/base/system.ts';
 import { Broker, connect } from '../../../../src/index.ts';
@@ -8,10 +9,11 @@ import { finishReset } from '../../../../src/toolkit/control-api/reset/finish-re
 import { HeldCluster } from '../../../../src/toolkit/control-api/reset/held-cluster.ts';
 import { restoreLogs } from '../../../../src/toolkit/control-api/reset/restore-logs.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
+import { planOfOptions } from '../../../support/start-plan.ts';
 
 /** The snapshot is empty, so a step that runs deletes the record or the group. */
 async function start() {
-  const { node } = await startBroker({ port: 0, ephemeral: true, topics: [{ name: 'orders' }] });
+  const { node } = await startBroker(await planOfOptions({ port: 0, ephemeral: true, topics: [{ name: 'orders' }] }));
   onTestFinished(() => node.stop());
   const kafka = await connect(node.bootstrapServers);
   const { id: snapshotId } = await kafka.snapshot();

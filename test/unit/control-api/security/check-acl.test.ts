@@ -6,6 +6,7 @@ import { checkWithListedAcls } from '../../../../src/toolkit/control-api/securit
 import { inSession } from '../../../../src/toolkit/control-api/session.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { fc } from '../../../support/seeded-check.ts';
+import { planOfOptions } from '../../../support/start-plan.ts';
 
 const OPERATIONS = ['READ', 'WRITE', 'DESCRIBE', 'ALTER_CONFIGS', 'DESCRIBE_CONFIGS'] as const;
 const resource = {
@@ -32,13 +33,15 @@ test.each([false, true])(
   { timeout: 60_000 },
   async (isOpen) => {
     const users = [{ username: 'admin', password: 'x' }];
-    const { node } = await startBroker({
-      port: 0,
-      ephemeral: true,
-      users,
-      acl: true,
-      config: { 'allow.everyone.if.no.acl.found': isOpen },
-    });
+    const { node } = await startBroker(
+      await planOfOptions({
+        port: 0,
+        ephemeral: true,
+        users,
+        acl: true,
+        config: { 'allow.everyone.if.no.acl.found': isOpen },
+      }),
+    );
     onTestFinished(() => node.stop());
     const outcomes = new Set<string>();
     await inSession({ cluster: node.testkit.cluster, caller: 'owner' }, async (session) => {

@@ -1,8 +1,8 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { collectSeed } from '../../../../src/cli/seed-arguments.ts';
+import { collectSeed } from '../../../../src/cli/start-values.ts';
 import { Broker } from '../../../../src/index.ts';
-import { readSeeds } from '../../../../src/local/seed-files.ts';
+import { seedSources } from '../../../../src/local/seed-files.ts';
 import { recordName } from '../../../../src/toolkit/control-api/seeds/seed.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
 import { numbered, texts } from '../../client/records/scenarios.ts';
@@ -121,7 +121,9 @@ describe('--seed', () => {
     const path = folder();
     writeFileSync(`${path}/a`, '{"value":1}\n');
     writeFileSync(`${path}/b=c`, '\n\n{"value":2}\n');
-    const [seed] = readSeeds(collectSeed(`orders=${path}/b=c`, collectSeed(`orders=${path}/a`)));
+    const seed = seedSources(collectSeed(`orders=${path}/b=c`, collectSeed(`orders=${path}/a`)))
+      .get('orders')
+      .read({});
     expect(texts(seed.records)).toEqual(['1', '2']);
     expect(recordName(seed, 1)).toBe(`line 3 of ${path}/b=c`);
   });
@@ -132,6 +134,6 @@ describe('--seed', () => {
     ['orders=no-such-file.jsonl', 'there is no such file in'],
     ['orders=.', 'it is a directory'],
   ])('refuses %s', (text, message) => {
-    expect(() => readSeeds(collectSeed(text))).toThrow(message);
+    expect(() => [...seedSources(collectSeed(text)).values()][0].read({})).toThrow(message);
   });
 });

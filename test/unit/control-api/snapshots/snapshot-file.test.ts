@@ -1,13 +1,13 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
-import { parseCommandLine, type StartCommand } from '../../../../src/cli/command-line.ts';
-import { loadStartConfig } from '../../../../src/cli/start-config.ts';
-import { readStartup } from '../../../../src/cli/startup-arguments.ts';
 import { Broker } from '../../../../src/index.ts';
 import { readSnapshotFile } from '../../../../src/local/snapshot-file.ts';
+import { readStartup } from '../../../../src/local/start/content.ts';
+import { loadPlanConfig } from '../../../../src/local/start/plan-config.ts';
 import { clientCli, outputOf } from '../../../support/clients/client-cli.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
+import { planOfFlags } from '../../../support/start-plan.ts';
 import { call } from '../http/http-client.ts';
 
 const folder = temporaryFolder('snapshot-file');
@@ -80,9 +80,9 @@ it.each([
   [['--no-format'], 'cannot be used with --no-format'],
   [['--override', 'controller.quorum.voters=1@127.0.0.1:1,2@127.0.0.1:2'], 'one of several'],
 ])('--from is refused with %j', async (args, message) => {
-  const command = parseCommandLine(['--from', path, '--data-dir', `${folder.path}/data`, ...args], '') as StartCommand;
-  const { config } = await loadStartConfig(command);
-  expect(() => readStartup(command, config, [])).toThrow(message);
+  const plan = await planOfFlags(['--from', path, '--data-dir', `${folder.path}/data`, ...args]);
+  const { config } = await loadPlanConfig(plan);
+  await expect(readStartup(plan, config, [])).rejects.toThrow(message);
 });
 
 it.each([{}, { brokers: 1 }])('Broker.start(%j) refuses the directory of a copy that failed', async (options) => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { parseCommandLine } from '../../../../src/cli/command-line.ts';
 import { loadNodeConfig } from '../../../../src/config/node-config.ts';
+import { planOfFlags } from '../../../support/start-plan.ts';
 
 const ON = { 'ottla.schema.registry.enable': 'true' };
 const COMPOSE = {
@@ -58,8 +58,8 @@ describe("the registry's flags", () => {
     [['--registry'], ON],
     [['--no-registry'], { 'ottla.schema.registry.enable': 'false' }],
     [['--registry-port', '0'], { 'ottla.schema.registry.port': '0' }],
-  ])('%j set %o', (args, settings) => {
-    expect(parseCommandLine(args, '0')).toMatchObject({ overrides: new Map(Object.entries(settings)) });
+  ])('%j set %o', async (args, settings) => {
+    expect(await planOfFlags(args)).toMatchObject({ settings: new Map(Object.entries(settings)) });
   });
 });
 

@@ -1,0 +1,150 @@
+/** Reads what the brokers of a plan start with: topics, schemas, seeds, a snapshot and ACLs. */
+import { authorizerSettings } from '../../config/definitions/authorizer-settings.ts';
+import type { NodeConfig } from '../../config/node-config.ts';
+import type { TopicSpec } from '../../config/sources/topic-spec.ts';
+import { rejectSeeds } from '../../node/startup-seeds.ts';
+import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
+import type { StartupState } from '../../toolkit/control-api/reset/startup-state.ts';
+import { hasSchema, type Seed, seedOf } from '../../toolkit/control-api/seeds/seed.ts';
+import type { StartupSchema } from '../../toolkit/control-api/seeds/startup-schemas.ts';
+import { hasTopic, topicsOfCopy } from '../../toolkit/control-api/snapshots/copy-snapshot.ts';
+import type { Acl } from '../../toolkit/public/security.ts';
+import { aclsOption } from '../acls-option.ts';
+import { invalidOption } from '../checked-options.ts';
+import { readSchemaExport } from '../schema-export-file.ts';
+import { readSchemaFile } from '../schema-file.ts';
+import { checkEncoding, schemasOption, withSchemaDir } from '../schemas-option.ts';
+import { seedSources } from '../seed-files.ts';
+import { snapshotOption, usedDirectory } from '../snapshot-option.ts';
+import { type GivenTopic, givenTopic, mergedBy, textOf } from './given-options.ts';
+import type { StartPlan } from './plan.ts';
+
+type Startup = StartupState & { readonly seeds: readonly Seed[] };
+
+/** `config` is null for a cluster in one process, which has only the plan's settings. Rejects with a StartError. */
+export async function readStartup(
+  plan: StartPlan,
+  config: NodeConfig | null,
+  directories: readonly string[],
+): Promise<Startup> {
+  const startup = await readFiles(plan, config).catch(rejectSeeds);
+  if (plan.from === undefined) return startup;
+  refuseCopy(plan, config, plan.ephemeral ? [] : directories);
+  const from = await snapshotOption(plan.from, plan.cluster ?? { count: 1, firstId: config!.nodeId });
+  // The snapshot's topics replace the given topics of the same name, and their seeds.
+  const seeds = startup.seeds.filter(({ topic }) => !hasTopic(from, topic));
+  return { ...startup, from, topics: topicsOfCopy(from, startup.topics), seeds };
+}
+
+/** Throws a StartError. */
+export function readAcls(plan: StartPlan, config: NodeConfig | null): Acl[] {
+  if (!plan.acls && !plan.aclFiles) return [];
+  const { nameOf } = plan;
+  const acls = aclsOption(plan);
+  const name = nameOf(plan.aclFiles ? 'aclFiles' : 'acls');
+  if (!plan.acl && !authorizerSettings((config ?? plan).settings).enforcesAcls) {
+    throw invalidOption(
+      `${name} would not be enforced. Add ${nameOf('acl')} and ${nameOf('users')}, or set authorizer.class.name.`,
+    );
+  }
+  if (config?.isBroker === false) throw invalidOption(`${name} needs a broker, but process.roles is only controller.`);
+  return acls;
+}
+
+async function readFiles(plan: StartPlan, config: NodeConfig | null): Promise<Startup> {
+  const schemaExport = plan.schemaExport === undefined ? undefined : readSchemaExport(plan.schemaExport);
+  const schemas = schemasOf(plan);
+  const subjects = new Set([...(schemaExport?.latest ?? []), ...schemas].map(({ subject }) => subject));
+  const topics = topicsOf(plan, config).map((topic) => withEncoding(topic, subjects));
+  return { topics: topics.map(specOf), schemaExport, schemas, seeds: topics.flatMap(seedsOf) };
+}
+
+function schemasOf({ schemas, schemaFiles = [], schemaDir }: StartPlan): StartupSchema[] {
+  const flags: StartupSchema[] = schemaFiles.map((file) => ({ ...file, ...readSchemaFile(file.path) }));
+  // The order decides the ids. A subject's versions from the flags take its place in the project file.
+  const listed = !schemas
+    ? flags
+    : mergedBy('subject', schemasOption(schemas), flags).flatMap((last) =>
+        flags.includes(last) ? flags.filter(({ subject }) => subject === last.subject) : last,
+      );
+  return schemaDir === undefined ? listed : withSchemaDir(schemaDir, listed);
+}
+
+/** A listed topic replaces one of KAFKA_CREATE_TOPICS. `--seed` replaces only a topic's records. */
+function topicsOf({ topics = [], seeds, partitioner }: StartPlan, config: NodeConfig | null): readonly GivenTopic[] {
+  const all = config?.topics.length ? mergedBy<GivenTopic>('name', config.topics.map(givenTopic), topics) : topics;
+  const hashed = partitioner && { partitioner };
+  if (seeds === undefined) {
+    if (hashed && !all.some(({ records }) => records)) throw invalidOption(PARTITIONER_PROBLEM);
+    return all.map((topic) => ({ ...topic, ...(topic.records && hashed) }));
+  }
+  const seeded = [...seedSources(seeds)].map(
+    ([name, records]): GivenTopic => ({
+      ...all.find((topic) => topic.name === name),
+      name,
+      records,
+      seededBy: 'flag',
+      ...hashed,
+    }),
+  );
+  return mergedBy('name', all, seeded);
+}
+
+export const PARTITIONER_PROBLEM = '--partitioner needs --seed, because clients choose their own partitions';
+
+/** Adds the schemas that the topic's settings name, and the subjects that are named after it. */
+function withEncoding(topic: GivenTopic, subjects: ReadonlySet<string>): GivenTopic {
+  const { name, seededBy, records, keySchema, valueSchema, keyMessage, valueMessage, schemaIdIn } = topic;
+  // A topic that has nothing to encode must not load the codecs.
+  const isEncoded = records ? seededBy : (keySchema ?? valueSchema ?? keyMessage ?? valueMessage ?? schemaIdIn);
+  if (isEncoded === undefined) return topic;
+  const mapping = mappingIn(textOf(topic.configs));
+  // Releases differ here: beside such settings, a subject encodes the other field of a file's seed, but not of `--seed`.
+  if (seededBy === 'flag' && hasSchema(mapping)) return { ...topic, ...mapping };
+  return {
+    ...(seededBy && subjects.has(`${name}-key`) && { keySchema: `${name}-key` }),
+    ...(seededBy && subjects.has(`${name}-value`) && { valueSchema: `${name}-value` }),
+    ...mapping,
+    ...topic,
+  };
+}
+
+function specOf({ name, partitions = -1, replicas = -1, configs, ...topic }: GivenTopic): TopicSpec {
+  const mapping = topic.schemaIdIn === 'none' && {
+    'ottla.key.schema': topic.keySchema,
+    'ottla.key.message': topic.keyMessage,
+    'ottla.value.schema': topic.valueSchema,
+    'ottla.value.message': topic.valueMessage,
+  };
+  return { name, partitions, replicationFactor: replicas, configs: textOf({ ...mapping, ...configs }) };
+}
+
+function seedsOf({ name, partitions, replicas, configs, records, seededBy, ...encoding }: GivenTopic): Seed[] {
+  if (Object.keys(encoding).length > 0) checkEncoding(name, encoding, records !== undefined);
+  if (records === undefined) return [];
+  const { schemaIdIn, ...mapped } = mappingIn(textOf(configs));
+  // With a schema of its own, the encoder decides for each field whether it gets a prefix.
+  return [seedOf(name, records, { ...mapped, ...(schemaIdIn && !hasSchema(encoding) && { schemaIdIn }), ...encoding })];
+}
+
+function refuseCopy(
+  { cluster, format, frontEnd, nameOf }: StartPlan,
+  config: NodeConfig | null,
+  directories: readonly string[],
+): void {
+  const from = nameOf('from');
+  const isAlone = config?.isBroker && config.isController && config.quorumVoters.length <= 1;
+  if (frontEnd.syntax === 'flags' && cluster === null && !isAlone) {
+    throw invalidOption(
+      `${from} needs a single broker, or a cluster that is started with --brokers. This node is one of several.`,
+    );
+  }
+  if (format === false)
+    throw invalidOption(`${from} cannot be used with --no-format, because it needs a new data directory.`);
+  const used = usedDirectory(directories);
+  if (used === undefined) return;
+  throw invalidOption(
+    `${from} needs a new data directory, but ${used} already has data. Choose another with ${nameOf('dataDir')}, use ` +
+      `${nameOf('ephemeral')}, or omit ${from} to keep the existing data.`,
+  );
+}
