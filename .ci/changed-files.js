@@ -23,7 +23,7 @@ export function changedFiles(cwd, base) {
   } catch (error) {
     throw new Error(
       `The changed files cannot be listed: ${error.stderr?.trim() || error.message}\n` +
-        'Set OTTLA_BASE to a commit of this clone, or OTTLA_SHARD to a number, "core" or "all".',
+        'Set OTTLA_BASE to a commit of this clone, or OTTLA_SHARD to "core", "all" or the names of shards.',
     );
   }
 }

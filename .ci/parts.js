@@ -14,44 +14,51 @@ const CORE = [
   { title: 'Core, compatibility', script: 'test:compat', shard: 'core' },
 ];
 
-/** @type {(shard: Shard, index: number) => Part} */
-const partOf = ({ title, node }, index) => {
-  return { title: `Shard ${index + 1}, ${title}`, script: 'test:compat', shard: String(index + 1), node };
-};
+/** @type {(shard: Shard) => Part} */
+const partOf = ({ name, title, node }) => ({ title: `${title} (${name})`, script: 'test:compat', shard: name, node });
 
 /**
- * Returns the core and the named shards.
- * @param {string} choice A shard's number, counted from 1, `core` or `all`.
+ * @param {string} choice A comma-separated list of shards' names, which may include `core`.
  * @param {readonly Shard[]} shards
- * @returns {Part[]}
+ * @returns {Shard[]}
  */
-export function partsOf(choice, shards) {
-  const parts = shards.map(partOf);
-  if (choice === 'core') return CORE;
-  if (choice === 'all') return [...CORE, ...parts];
-  const chosen = parts[Number(choice) - 1];
-  if (chosen !== undefined) return [...CORE, chosen];
-  throw new Error(`There is no shard "${choice}". Use a number from 1 to ${parts.length}, "core" or "all".`);
+export function namedShards(choice, shards) {
+  const known = ['core', ...shards.map(({ name }) => name)];
+  const names = [...new Set(choice.split(','))];
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown === undefined) return names.flatMap((name) => shards.filter((shard) => shard.name === name));
+  throw new Error(`There is no shard "${unknown}". Use "all", or a comma-separated list from: ${known.join(',')}`);
 }
 
-/** @type {(shard: Shard, file: string) => boolean} */
-export const isCovered = ({ covers, files, repeats = [], caseInsensitive = [] }, file) =>
-  [...covers, ...files, ...repeats, ...caseInsensitive].some((prefix) => file.startsWith(prefix));
+/** @type {(choice: string, shards: readonly Shard[]) => Part[]} */
+export const partsOf = (choice, shards) =>
+  CORE.concat((choice === 'all' ? shards : namedShards(choice, shards)).map(partOf));
+
+/**
+ * Returns the length of the shard's longest entry that covers the file, or 0.
+ * @type {(shard: Shard, file: string) => number}
+ */
+export function specificity({ covers, files, repeats = [], caseInsensitive = [] }, file) {
+  const entries = [...covers, ...files, ...repeats, ...caseInsensitive];
+  return Math.max(0, ...entries.filter((prefix) => file.startsWith(prefix)).map(({ length }) => length));
+}
 
 /**
  * Returns the core, the shards that cover the changed files, and the shard that the commit's hash selects, as far as they fit.
- * A file's weight is divided among its shards, so the only shard that tests a file goes before several that overlap.
+ * A file's weight is divided among the shards with the most specific entry for it. Shards with a broader entry follow.
  * @param {{ head: string, files: readonly string[] }} change
  * @param {readonly Shard[]} shards
  * @returns {{ parts: Part[], leftOut: Part[] }}
  */
 export function partsOfChange({ head, files }, shards) {
-  const candidates = shards.map((shard, index) => ({ shard, part: partOf(shard, index), weight: 0 }));
+  const candidates = shards.map((shard) => ({ shard, part: partOf(shard), weight: 0 }));
+  const affected = candidates.filter(({ shard }) => files.some((file) => specificity(shard, file) > 0));
   for (const file of files) {
-    const covering = candidates.filter(({ shard }) => isCovered(shard, file));
-    for (const candidate of covering) candidate.weight += 1 / covering.length;
+    const longest = Math.max(1, ...shards.map((shard) => specificity(shard, file)));
+    const closest = affected.filter(({ shard }) => specificity(shard, file) === longest);
+    for (const candidate of closest) candidate.weight += 1 / closest.length;
   }
-  const affected = candidates.filter(({ weight }) => weight > 0).sort((a, b) => b.weight - a.weight);
+  affected.sort((a, b) => b.weight - a.weight);
   const rotating = candidates[Number.parseInt(head.slice(0, 8), 16) % candidates.length];
   const [parts, leftOut] = [[...CORE], []];
   let freeSeconds = SHARD_SECONDS_MAX;

@@ -4,21 +4,20 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { changedFiles } from '../../.ci/changed-files.js';
-import { partsOfChange, SHARD_SECONDS_MAX } from '../../.ci/parts.js';
+import { partsOf, partsOfChange, SHARD_SECONDS_MAX } from '../../.ci/parts.js';
 import { SHARDS } from '../support/gate/shards.ts';
 import { temporaryFolder } from '../support/processes.ts';
 
 function plan(files: string[], rotating: number, shards = SHARDS) {
-  const { parts, leftOut } = partsOfChange({ head: (rotating - 1).toString(16).padStart(8, '0'), files }, shards);
+  const named = shards.map((each, index) => ({ name: `${index + 1}`, ...each }));
+  const { parts, leftOut } = partsOfChange({ head: (rotating - 1).toString(16).padStart(8, '0'), files }, named);
   return [parts, leftOut].map((list) => list.map(({ shard }) => shard).join(' '));
 }
 
 const shard = (share: number, ...covers: string[]) => ({ files: [], covers, seconds: share * SHARD_SECONDS_MAX });
 
 test('without a change, consecutive hashes choose each shard once, and each fits beside the core', () => {
-  expect(SHARDS.map((_, index) => plan([], index + 1))).toEqual(
-    SHARDS.map((_, index) => [`core core ${index + 1}`, '']),
-  );
+  expect(SHARDS.map((_, index) => plan([], index + 1))).toEqual(SHARDS.map(({ name }) => [`core core ${name}`, '']));
 });
 
 test('the most affected shard runs first and the rotating one last, each once', () => {
@@ -32,12 +31,28 @@ test('a shard that does not fit is reported, and a shorter one takes its place',
   expect(plan(['a', 'b', 'c'], 4, shards)).toEqual(['core core 1 3', '2 4']);
 });
 
+test('the most specific entry decides, and shards with a broader one follow', () => {
+  const shards = [shard(0.2, 'a/'), shard(0.2, 'a/', 'a/b/'), shard(0.2, 'a/b/c'), shard(0.2)];
+  expect(plan(['a/b/1', 'uncovered'], 4, shards)).toEqual(['core core 2 1 4', '']);
+  expect(plan(['a/b/1', 'a/b/c1', 'a/b/c2'], 4, shards)).toEqual(['core core 3 2 1 4', '']);
+});
+
 test.each([
-  ['packages/java/pom.xml', 11],
-  ['src/security/kerberos/kdc.ts', 17],
-  ['test/compat/java/connect.test.ts', 9],
-])('a change to %s runs shard %i', (file, number) => {
-  expect(plan([file], 1)[0].split(' ')).toContain(`${number}`);
+  ['src/toolkit/control-api/clients/fast-rejoin.ts', 'shortcuts'],
+  ['packages/java/pom.xml', 'packages'],
+  ['packages/python/pyproject.toml', 'packages'],
+  ['src/security/kerberos/kdc.ts', 'kerberos'],
+  ['test/compat/java/connect.test.ts', 'java-clients'],
+])('a change to %s runs the shard %s first', (file, name) => {
+  expect(plan([file], 1)[0].split(' ')[2]).toBe(name);
+});
+
+test('a list runs the core and each named shard once, in its order', () => {
+  expect(partsOf('image,core,cost,image', SHARDS).map(({ shard }) => shard)).toEqual(['core', 'core', 'image', 'cost']);
+});
+
+test.each(['1', 'first', '', 'cost,', 'cost,first'])('the choice "%s" is refused with the names', (choice) => {
+  expect(() => partsOf(choice, SHARDS)).toThrow(/There is no shard .*core,official-tools,/);
 });
 
 test('the change is the six hours before HEAD and the working tree, unless a base is given', () => {

@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { isCovered, partsOf } from '../../.ci/parts.js';
+import { partsOf, specificity } from '../../.ci/parts.js';
 import { ALONE, benchMain, COMPARED, WITH_PACKAGES } from '../compat/bench/smoke-runs.ts';
-import { owns, SHARDS, selectShard } from '../support/gate/shards.ts';
+import { owns, SHARDS } from '../support/gate/shards.ts';
 import { listedFiles } from '../support/gate/suites.ts';
 import { repositoryPath, runOrThrow } from '../support/processes.ts';
 import { prepareGo, prepareJava, prepareKcat, preparePython } from '../support/toolchain.ts';
@@ -12,16 +12,17 @@ import { prepareGo, prepareJava, prepareKcat, preparePython } from '../support/t
 const read = (path: string) => readFileSync(join(repositoryPath, path), 'utf8');
 const { scripts } = JSON.parse(read('package.json'));
 
-async function filesRunBy({ script, shard }) {
+async function filesRunBy(script: string, choice: string) {
   const [, filter] = /&& vitest run "(\S+)"$/.exec(scripts[script])!;
   const vitest = join(repositoryPath, 'node_modules', 'vitest', 'vitest.mjs');
   const listing = await runOrThrow(process.execPath, [vitest, 'list', filter!, '--filesOnly', '--json'], {
-    env: { ...process.env, OTTLA_SHARD: shard },
+    env: { ...process.env, OTTLA_SHARD: choice },
   });
   return (JSON.parse(listing) as { file: string; projectName: string }[]).map(({ file, projectName }) => {
     const path = relative(repositoryPath, file).replaceAll('\\', '/');
-    const isRepeat = shard !== 'core' && !owns(SHARDS[shard - 1]!, path);
-    return { path, shard, isRepeat, ignoresCase: projectName.endsWith('case-insensitive') };
+    const shard = SHARDS.find(({ name }) => name === projectName.split(':')[1]);
+    const isRepeat = shard !== undefined && !owns(shard, path);
+    return { path, shard, isRepeat, ignoresCase: projectName.includes('case-insensitive') };
   });
 }
 
@@ -41,7 +42,24 @@ const pathsOf = (isWanted: (run: (typeof runs)[0]) => boolean) =>
     .sort();
 
 beforeAll(async () => {
-  for (const part of partsOf('all', SHARDS)) runs.push(...(await filesRunBy(part)));
+  const parts = partsOf('all', SHARDS);
+  for (const script of new Set(parts.map((part) => part.script))) {
+    const names = parts.filter((part) => part.script === script).map(({ shard }) => shard);
+    runs.push(...(await filesRunBy(script, names.join())));
+  }
+});
+
+test('a shard that is chosen alone runs the same files as in a list', async () => {
+  const inList = runs.filter(({ shard }) => shard?.name === 'simulation');
+  expect(new Set(await filesRunBy('test:compat', 'simulation'))).toEqual(new Set(inList));
+});
+
+test('every shard has tests, a name of its own and a row in the manual', () => {
+  const names = SHARDS.map(({ name }) => name);
+  const [table] = /^\| Shard \|.*?\n\n/ms.exec(read('docs/internals/testing.md'))!;
+  expect([...table.matchAll(/^\| `([a-z][a-z\d-]*)`/gm)].map(([, name]) => name).sort()).toEqual(names.sort());
+  expect(new Set([...names, 'all', 'changed', 'core']).size).toBe(names.length + 3);
+  expect(SHARDS.filter((shard) => !runs.some((run) => run.shard === shard))).toEqual([]);
 });
 
 test('every test file belongs to the core or to exactly one shard', () => {
@@ -56,7 +74,7 @@ test("each of the log's test files runs once more on disks that ignore case", ()
 
 test('a shard runs every process test on the release of Node.js that the Dockerfile ships', () => {
   const major = Number(/^FROM node:(\d+)/m.exec(read('Dockerfile'))![1]);
-  const paths = pathsOf((run) => SHARDS[run.shard - 1]?.node === major);
+  const paths = pathsOf((run) => run.shard?.node === major);
   expect(paths).toEqual(expect.arrayContaining(filesIn('test/crash')));
 });
 
@@ -72,7 +90,7 @@ test('no environment variable enables tests or seeds that the gate does not run'
     /^(CI|PATH|KAFKAJS_\w+|\w+_(DIR|RUNS|SEEDS|ONLY|DUMP|TIMES)|OTTLA_(TEST_\w+|FUZZ_\w+|RECORD|MAIN|CHROMIUM|SCREENSHOTS|COMPAT_SELFTEST))$/;
   const wrong = filesIn('test', /\.ts$/).flatMap((path) =>
     [...read(path).matchAll(/process\.env\['(\w+)'\]/g)].flatMap(([, name]) => {
-      const isSet = runs.some((run) => run.path === path && SHARDS[run.shard - 1]?.env?.[name!] !== undefined);
+      const isSet = runs.some((run) => run.path === path && run.shard?.env?.[name!] !== undefined);
       return isSet || forDevelopers.test(name!) ? [] : [`${path}: ${name}`];
     }),
   );
@@ -93,12 +111,9 @@ test('a shard covers each source folder and package, and each covered path exist
     SHARDS.flatMap(({ covers }) => covers).filter((prefix) => !paths.some((path) => path.startsWith(prefix))),
   ).toEqual([]);
   const foldersOf = (list: string[]) => new Set(list.flatMap((file) => /^(?:src|packages)\/[^/]+\//.exec(file) ?? []));
-  expect(foldersOf(files.filter((file) => SHARDS.some((shard) => isCovered(shard, file))))).toEqual(foldersOf(files));
-});
-
-test.each(['0', '99', 'first', ''])('the shard "%s" is refused', (choice) => {
-  expect(() => partsOf(choice, SHARDS)).toThrow(`Use a number from 1 to ${SHARDS.length}`);
-  expect(() => selectShard([], choice)).toThrow(`Use a number from 1 to ${SHARDS.length}`);
+  expect(foldersOf(files.filter((file) => SHARDS.some((shard) => specificity(shard, file) > 0)))).toEqual(
+    foldersOf(files),
+  );
 });
 
 test('the lists of exceptions and the shards name only files that exist', () => {

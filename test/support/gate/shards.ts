@@ -2,6 +2,8 @@
 import { readFileSync } from 'node:fs';
 
 export interface Shard {
+  /** Selects the shard in OTTLA_SHARD, and names its job in the GitHub workflow. */
+  readonly name: string;
   readonly title: string;
   /** The shard's duration on two 2 GHz cores. */
   readonly seconds: number;
@@ -22,15 +24,4 @@ export const SHARDS: readonly Shard[] = JSON.parse(readFileSync(new URL('./shard
 
 export function owns(shard: Shard, path: string): boolean {
   return shard.files.some((entry) => (entry.endsWith('/') ? path.startsWith(entry) : path === entry));
-}
-
-/** Returns what `npm run test:compat` runs for a value of OTTLA_SHARD. `compat` lists all of that command's files. */
-export function selectShard(compat: readonly string[], choice = 'all'): Omit<Shard, 'seconds' | 'covers'> {
-  if (choice === 'all') return { title: 'All files', files: compat };
-  if (choice === 'core') {
-    return { title: 'Core', files: compat.filter((path) => !SHARDS.some((shard) => owns(shard, path))) };
-  }
-  const shard = SHARDS[Number(choice) - 1];
-  if (shard !== undefined) return { ...shard, files: compat.filter((path) => owns(shard, path)) };
-  throw new Error(`OTTLA_SHARD is "${choice}". Use a number from 1 to ${SHARDS.length}, "core" or "all".`);
 }
