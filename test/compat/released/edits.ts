@@ -1,0 +1,67 @@
+/**
+ * Replacements in released Vitest files, by `release:path`. Without a comment, the reason is that a message was reworded, which the promises
+ * allow. The test then expects the new text, and its other assertions still apply.
+ */
+export const EDITS: Record<string, readonly (readonly [released: string, current: string])[]> = {
+  '5dc382f:test/chaos/process/cluster-refusals.test.ts': [
+    ['is running already', 'is already running'],
+    [
+      'each (broker a node\\.id|node needs an id) of its own',
+      'each broker a unique node\\.id|give each node a unique node\\.id',
+    ],
+    ['.* wrong cluster id', 'check the cluster id'],
+    ['not of 2', 'not 2'],
+    ['one broker, --brokers', 'one broker, but --brokers'],
+    ['cannot be understood', 'is corrupt'],
+  ],
+  '5dc382f:test/chaos/process/compaction-thread.test.ts': [['a log is compacted', 'compacted a log']],
+  '5dc382f:test/chaos/process/quorum.test.ts': [
+    [
+      'a snapshot of the leader took the place of the log',
+      'replaced the metadata log with a snapshot from the quorum leader',
+    ],
+    [
+      'a controller with node.id 1 leads the quorum already',
+      'another controller with node.id 1 already leads the quorum',
+    ],
+    ['you must specify one of the following', 'Add --standalone, --initial-controllers or'],
+  ],
+  '5dc382f:test/chaos/process/start.test.ts': [
+    [
+      'clients are sent to a host that this machine does not know',
+      'an advertised host name does not resolve on this machine',
+    ],
+    // An application's KAFKA_ variables no longer prevent the start, so the released test would wait forever.
+    ['expect(await broker.exited).toBe(1)', `await until(() => broker.output().includes('"serving"'))`],
+    ['because environment variables set compression.type.', 'KAFKA_CLIENT_ID'],
+  ],
+  '5dc382f:test/compat/local-cluster.test.ts': [
+    ['is running already', 'is already running'],
+    ['not of 2', 'not 2'],
+    ['broker 4: they are', 'broker 4. The broker IDs are'],
+    ['is down, it cannot be isolated', 'cannot be isolated, because it is down'],
+    ['for a cluster of several brokers', 'for a cluster, because each broker'],
+    ['from port 65534 on need', 'starting at port 65534 would need'],
+    [
+      "'The cluster cannot have its data in /dev/null: EEXIST'",
+      `"Cannot use /dev/null as the cluster's data directory: EEXIST"`,
+    ],
+  ],
+  '5dc382f:test/unit/index.test.ts': [
+    ["takes no 'epheremal', only", "has no option 'epheremal'. Its options are"],
+    ["takes no 'topic', only", "has no option 'topic'. Its options are"],
+    ['has to be', 'must be'],
+    ['is for a single broker', 'cannot be combined with brokers'],
+  ],
+  'e388e52:test/unit/security/sasl/logins.test.ts': [
+    ['/GSSAPI \\(Kerberos\\)/', '/GSSAPI, but has no JAAS/'],
+    ['Ottla does not support its default, GSSAPI', 'its default is GSSAPI'],
+    ['has GSSAPI \\(Kerberos\\)', 'enables GSSAPI, but has no JAAS configuration'],
+  ],
+  'e388e52:test/unit/testkit/events/events.test.ts': [
+    ["'User:app was denied", "expect.stringContaining('User:app was denied"],
+    ["no ACL allows it'", "no ACL allows it')"],
+  ],
+  'e388e52:test/unit/testkit/remote/connect.test.ts': [['from "atLeast"', 'from "filter", "atLeast"']],
+  '95cfd12:test/compat/commands/interruption.test.ts': [['ottla groups seek', 'main.cjs groups seek -b 127.0.0.1:']],
+};
