@@ -67,6 +67,7 @@ const COVERED: readonly OperationName[] = [
   'pauseBroker',
   'isolateBroker',
   'healBroker',
+  'recover',
   'faultChoices',
   'listFaults',
   'addFault',

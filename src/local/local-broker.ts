@@ -114,6 +114,8 @@ export class LocalBroker {
         return this.#network.cut();
       case 'heal':
         return this.#heal();
+      case 'recover':
+        return this.#node === null ? this.start() : this.#heal();
       default:
         action satisfies never;
     }

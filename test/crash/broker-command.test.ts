@@ -86,6 +86,9 @@ test('a client loses nothing across a kill, a restart and a pause, and ephemeral
   expect(new Set((await kafka.records('orders')).map((record) => record.text()))).toEqual(new Set(sent));
   expect(await kafka.records('solo')).toHaveLength(3);
 
+  for (const line of ['kill 1', 'kill 2', 'recover', 'isolate 2', 'pause 3', 'recover']) await ok(line);
+  expect((await kafka.topic('orders')).partitions.map(({ isr }) => isr.length)).toEqual([3, 3, 3]);
+
   await ok('pause 1');
   await ok('isolate 2');
   for (const action of ['kill', 'restart', 'pause', 'isolate']) {

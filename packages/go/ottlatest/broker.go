@@ -25,8 +25,6 @@ type Broker struct {
 	mutex sync.Mutex
 	// users holds the names of the test and the subtests that are using a shared broker, outermost first.
 	users []string
-	// disrupted holds the brokers that were killed, paused or isolated, and whether each of them is down.
-	disrupted map[int]bool
 }
 
 type readyLine struct {
@@ -98,7 +96,7 @@ func Launch(ctx context.Context, options ...Option) (*Broker, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Broker{process: child, client: newHTTPClient(nil), waitTimeout: applied.waitTimeout, disrupted: map[int]bool{}}
+	b := &Broker{process: child, client: newHTTPClient(nil), waitTimeout: applied.waitTimeout}
 	if err := json.Unmarshal(line, &b.ready); err != nil || b.ready.ControlURL == "" {
 		child.kill()
 		return nil, newError(CodeStartFailed, err, "%s printed a ready line that is not Ottla's. %s", path, installAdvice)

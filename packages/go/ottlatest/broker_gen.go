@@ -222,6 +222,36 @@ func (b *Broker) Quotas(ctx context.Context) ([]ClientQuota, error) {
 	return fetch[[]ClientQuota](ctx, b, get("quotas"))
 }
 
+// Kill ends a broker of a cluster as kill -9 would. It stays down until it is restarted.
+func (b *Broker) Kill(ctx context.Context, nodeID int) error {
+	return b.run(ctx, post("brokers", nodeID, "kill"))
+}
+
+// Restart starts a broker of a cluster again with its data. A running broker is stopped first.
+func (b *Broker) Restart(ctx context.Context, nodeID int) error {
+	return b.run(ctx, post("brokers", nodeID, "restart"))
+}
+
+// Pause freezes a broker of a cluster, as a long garbage collection would, until it is healed.
+func (b *Broker) Pause(ctx context.Context, nodeID int) error {
+	return b.run(ctx, post("brokers", nodeID, "pause"))
+}
+
+// Isolate cuts a broker of a cluster off from the other brokers and from clients, until it is healed.
+func (b *Broker) Isolate(ctx context.Context, nodeID int) error {
+	return b.run(ctx, post("brokers", nodeID, "isolate"))
+}
+
+// Heal ends a pause or an isolation.
+func (b *Broker) Heal(ctx context.Context, nodeID int) error {
+	return b.run(ctx, post("brokers", nodeID, "heal"))
+}
+
+// Recover brings back all killed, paused and isolated brokers, and waits until every ISR is full.
+func (b *Broker) Recover(ctx context.Context) error {
+	return b.run(ctx, post("cluster", "recover"))
+}
+
 // FaultChoices returns the API and error names that a rule accepts.
 func (b *Broker) FaultChoices(ctx context.Context) (FaultChoices, error) {
 	return fetch[FaultChoices](ctx, b, get("fault-choices"))

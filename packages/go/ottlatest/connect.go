@@ -55,7 +55,7 @@ func Connect(ctx context.Context, options ConnectOptions) (*Broker, error) {
 
 func newRemote(config *tls.Config) *Broker {
 	client := newHTTPClient(config)
-	return &Broker{client: client, tls: config, waitTimeout: applyOptions(nil).waitTimeout, disrupted: map[int]bool{}}
+	return &Broker{client: client, tls: config, waitTimeout: applyOptions(nil).waitTimeout}
 }
 
 func connectByAddress(ctx context.Context, options ConnectOptions) (*Broker, error) {

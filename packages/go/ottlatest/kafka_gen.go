@@ -191,6 +191,42 @@ func (k *Kafka) Quotas() []ClientQuota {
 	return result
 }
 
+// Kill ends a broker of a cluster as kill -9 would. It stays down until it is restarted.
+func (k *Kafka) Kill(nodeID int) {
+	k.t.Helper()
+	k.check(k.broker.Kill(context.Background(), nodeID))
+}
+
+// Restart starts a broker of a cluster again with its data. A running broker is stopped first.
+func (k *Kafka) Restart(nodeID int) {
+	k.t.Helper()
+	k.check(k.broker.Restart(context.Background(), nodeID))
+}
+
+// Pause freezes a broker of a cluster, as a long garbage collection would, until it is healed.
+func (k *Kafka) Pause(nodeID int) {
+	k.t.Helper()
+	k.check(k.broker.Pause(context.Background(), nodeID))
+}
+
+// Isolate cuts a broker of a cluster off from the other brokers and from clients, until it is healed.
+func (k *Kafka) Isolate(nodeID int) {
+	k.t.Helper()
+	k.check(k.broker.Isolate(context.Background(), nodeID))
+}
+
+// Heal ends a pause or an isolation.
+func (k *Kafka) Heal(nodeID int) {
+	k.t.Helper()
+	k.check(k.broker.Heal(context.Background(), nodeID))
+}
+
+// Recover brings back all killed, paused and isolated brokers, and waits until every ISR is full.
+func (k *Kafka) Recover() {
+	k.t.Helper()
+	k.check(k.broker.Recover(context.Background()))
+}
+
 // Faults lists the installed faults with their hits.
 func (k *Kafka) Faults() []FaultStatus {
 	k.t.Helper()
@@ -262,7 +298,7 @@ func (k *Kafka) RemoveACLs(rules ...ACLRule) ACLBindings {
 }
 
 // LeaderOf returns the ID of a partition's leader. It waits, up to the [WaitTimeout] option, while the partition has no
-// leader or its leader is a broker that this Broker has killed, paused or isolated.
+// leader or its leader has been killed, paused or isolated.
 func (k *Kafka) LeaderOf(topic string, partition int) int {
 	k.t.Helper()
 	result, err := k.broker.LeaderOf(context.Background(), topic, partition)
@@ -314,36 +350,6 @@ func (k *Kafka) ChangeKDC(change KDCChange) KDCStatus {
 	result, err := k.broker.ChangeKDC(context.Background(), change)
 	k.check(err)
 	return result
-}
-
-// Kill ends a broker of a cluster as kill -9 would. It stays down until it is restarted.
-func (k *Kafka) Kill(nodeID int) {
-	k.t.Helper()
-	k.check(k.broker.Kill(context.Background(), nodeID))
-}
-
-// Restart starts a broker of a cluster again with its data. A running broker is stopped first.
-func (k *Kafka) Restart(nodeID int) {
-	k.t.Helper()
-	k.check(k.broker.Restart(context.Background(), nodeID))
-}
-
-// Pause freezes a broker of a cluster, as a long garbage collection would, until it is healed.
-func (k *Kafka) Pause(nodeID int) {
-	k.t.Helper()
-	k.check(k.broker.Pause(context.Background(), nodeID))
-}
-
-// Isolate cuts a broker of a cluster off from the other brokers and from clients, until it is healed.
-func (k *Kafka) Isolate(nodeID int) {
-	k.t.Helper()
-	k.check(k.broker.Isolate(context.Background(), nodeID))
-}
-
-// Heal ends a pause or an isolation.
-func (k *Kafka) Heal(nodeID int) {
-	k.t.Helper()
-	k.check(k.broker.Heal(context.Background(), nodeID))
 }
 
 // SetQuotas sets limits of an entity, and keeps its other limits.

@@ -173,7 +173,7 @@ func callMethod(method reflect.Method, target SeekTarget, respond func(*http.Req
 		body := io.NopCloser(bytes.NewReader(must(json.Marshal(respond(r)))))
 		return &http.Response{StatusCode: http.StatusOK, Body: body}, nil
 	})
-	broker := &Broker{client: &http.Client{Transport: transport}, disrupted: map[int]bool{}}
+	broker := &Broker{client: &http.Client{Transport: transport}}
 	args := []reflect.Value{reflect.ValueOf(broker), reflect.ValueOf(ctx)}
 	for i := len(args); i < method.Type.NumIn(); i++ {
 		args = append(args, filled(method.Type.In(i), target))

@@ -2,6 +2,7 @@ package ottlatest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -47,7 +48,11 @@ func (b *Broker) UseWith(t testing.TB, options ResetOptions) *Kafka {
 	}
 	t.Cleanup(func() { b.release(t.Name()) })
 	kafka := b.For(t)
-	kafka.check(b.restoreNodes(context.Background()))
+	// After Connect, the brokers may not form a local cluster, and then no test can have disrupted them.
+	var refusal *Error
+	if err := b.Recover(context.Background()); !errors.As(err, &refusal) || refusal.Code != CodeNotEnabled {
+		kafka.check(err)
+	}
 	kafka.check(b.Reset(context.Background(), options))
 	return kafka
 }

@@ -83,6 +83,15 @@ def test_seeds_and_copies_of_a_snapshot(tmp_path):
         Broker.start(from_snapshot=snapshot)
 
 
+@pytest.mark.parametrize(("brokers", "attempt"), [(1, 1), (1, 2), (3, 1), (3, 2)])
+def test_the_fixture_recovers_after_all_brokers_were_killed(request, brokers, attempt):
+    request.applymarker(pytest.mark.ottla(brokers=brokers, topics=[{"name": "orders", "replicas": brokers}]))
+    cluster = request.getfixturevalue("ottla")
+    assert {len(each.isr) for each in cluster.partitions()} == {brokers}
+    for node_id in cluster.addresses:
+        cluster.kill(node_id)
+
+
 @pytest.mark.ottla(brokers=3, topics=[{"name": "orders", "replicas": 3}])
 @pytest.mark.parametrize(("disrupt", "repair"), [("kill", "restart"), ("pause", "heal"), ("isolate", None)])
 def test_a_cluster_fails_over(ottla, disrupt, repair):

@@ -1,5 +1,11 @@
 /** Comments that replace the control API's description in Go. Each continues a sentence that starts with the name. */
 export const COMMENTS: Record<string, string> = {
+  'Broker.Kill': 'ends a broker of a cluster as kill -9 would. It stays down until it is restarted.',
+  'Broker.Restart': 'starts a broker of a cluster again with its data. A running broker is stopped first.',
+  'Broker.Pause': 'freezes a broker of a cluster, as a long garbage collection would, until it is healed.',
+  'Broker.Isolate': 'cuts a broker of a cluster off from the other brokers and from clients, until it is healed.',
+  'Broker.Heal': 'ends a pause or an isolation.',
+  'Broker.Recover': 'brings back all killed, paused and isolated brokers, and waits until every ISR is full.',
   Operation: 'is what an ACL allows or denies.',
   ResourceType: 'is the kind of resource to which an ACL applies.',
   Compatibility:

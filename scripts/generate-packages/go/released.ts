@@ -9,7 +9,7 @@ type Table<Value = string> = Record<string, Value>;
 /** The operations whose methods do more than send their arguments. openapi_test.go fails if one lacks a field. */
 export const HAND_WRITTEN = `createTopic addPartitions trimTopic records produce copyRecords browseRecords
   exportRecords setCompatibility seekGroup brokerConfigs setBrokerConfigs abortTransaction addAcls removeAcls
-  setQuotas killBroker restartBroker pauseBroker isolateBroker healBroker addFault startChaos stopChaos
+  setQuotas addFault startChaos stopChaos
   verifyDelivery advance changeKdc`.split(/\s+/);
 
 /** The methods that `Kafka` leaves out, because they are rare in tests or belong to a handle. */
@@ -20,6 +20,11 @@ export const BROKER_ONLY = `BrowseRecords BrowseColumns TailRecords ExportRecord
 /** By default, a method has the name of its operation, and takes the required inputs. */
 export const SIGNATURES: Table = {
   index: 'Info()',
+  killBroker: 'Kill(nodeID int)',
+  restartBroker: 'Restart(nodeID int)',
+  pauseBroker: 'Pause(nodeID int)',
+  isolateBroker: 'Isolate(nodeID int)',
+  healBroker: 'Heal(nodeID int)',
   listTopics: 'Topics(options TopicsOptions)',
   describeTopic: 'Topic(name string)',
   tailRecords: 'TailRecords(topic string, options TailOptions)',

@@ -1,18 +1,17 @@
 /** `ottla broker` */
 import type { Command } from 'commander';
 import { formatEndpoint } from '../../config/listeners.ts';
-import type { BrokerAction } from '../../toolkit/control-api/brokers/broker-control.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
 import { INT32_MAX, wholeNumber } from './flag-values.ts';
 
-const ACTIONS: readonly (readonly [action: BrokerAction, done: string, description: string])[] = [
+const ACTIONS = [
   ['kill', 'Killed', 'crash a broker, which stays down until it is restarted'],
   ['restart', 'Restarted', 'start a broker again with its data; a running one is stopped first'],
   ['pause', 'Paused', 'freeze a broker, whose connections stay open'],
   ['isolate', 'Isolated', 'disconnect a broker from clients and other brokers'],
   ['heal', 'Healed', "end a broker's pause or isolation"],
-];
+] as const;
 
 export function defineBroker(broker: Command, select: Select): void {
   defaultSubcommand(broker, 'list')
@@ -30,6 +29,15 @@ export function defineBroker(broker: Command, select: Select): void {
         }),
       );
   }
+  broker
+    .command('recover')
+    .description('bring back all brokers, and wait until every ISR is full')
+    .action(() =>
+      select(async ({ http, output }) => {
+        await http('recover', {});
+        await output.done({ action: 'recover' }, 'All brokers are running and in sync.');
+      }),
+    );
   addExamples(
     broker,
     [

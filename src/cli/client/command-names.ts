@@ -19,7 +19,7 @@ export const CLIENT_COMMANDS = {
   fault: 'make requests fail, wait or disconnect on purpose',
   chaos: 'start, show or stop a seeded schedule of faults',
   advice: 'list risky settings of the clients',
-  broker: 'list, kill, restart, pause, isolate or heal brokers',
+  broker: 'list, kill, restart, pause, isolate, heal or recover brokers',
   kdc: 'show, stop, start or configure the test KDC',
   logins: 'shorten SASL logins, or make their renewal fail',
   advance: 'age the data, so that retention and timeouts apply now',

@@ -31,6 +31,8 @@ interface Member {
   readonly pending: Map<number, { readonly action: BrokerAction; readonly settle: (outcome: Outcome) => void }>;
 }
 
+const isRepair = (action: BrokerAction): boolean => action === 'heal' || action === 'recover';
+
 export class MemberChanges {
   readonly #options: MemberChangesOptions;
   readonly #members: ReadonlyMap<number, Member>;
@@ -101,7 +103,8 @@ export class MemberChanges {
       const message = `Cannot ${action} broker ${nodeId}, because its process is starting. Try again when it serves.`;
       throw new ClusterError(message, { code: 'OTTLA_NOT_RUNNING' });
     }
-    if (action !== 'heal') this.#assertNotLast(nodeId, action);
+    if (action === 'recover' && member.state === 'running' && member.pending.size === 0) return;
+    if (!isRepair(action)) this.#assertNotLast(nodeId, action);
     const id = this.#nextId++;
     const { state, failure } = await new Promise<Outcome>((settle) => {
       member.pending.set(id, { action, settle });
@@ -118,7 +121,7 @@ export class MemberChanges {
   /** A restart is refused too, because a broker that finds no quorum does not serve again. */
   #assertNotLast(nodeId: number, action: BrokerAction): void {
     const staysReachable = ({ state, pending }: Member): boolean =>
-      state === 'running' && [...pending.values()].every((change) => change.action === 'heal');
+      state === 'running' && [...pending.values()].every((change) => isRepair(change.action));
     if (this.#members.get(nodeId)!.state !== 'running') return;
     if ([...this.#members].some(([id, member]) => id !== nodeId && staysReachable(member))) return;
     throw new ClusterError(

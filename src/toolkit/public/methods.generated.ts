@@ -184,6 +184,14 @@ export abstract class PlainMethods {
     await this.#call('setQuotas', { ...optional(entity, "{ user: 'bob' }"), quotas });
   }
 
+  /**
+   * Brings back every killed, paused and isolated broker. Resolves when the cluster has a controller, and every partition
+   * has a leader and a full ISR. On a single broker, it does nothing.
+   */
+  async recover(): Promise<void> {
+    await this.#call('recover', {});
+  }
+
   /** List the faults. */
   async faults(): Promise<FaultStatus[]> {
     return this.#call('listFaults', {});

@@ -418,6 +418,17 @@ export const DEFINITIONS = {
     ...brokerChange('isolate', 'Disconnect a broker from clients and other brokers'),
   ),
   healBroker: define<BrokerInput, null>(...brokerChange('heal', "End a broker's pause or isolation")),
+  /**
+   * Brings back every killed, paused and isolated broker. Resolves when the cluster has a controller, and every partition
+   * has a leader and a full ISR. On a single broker, it does nothing.
+   */
+  recover: define<NoInput, null>('POST /cluster/recover', {
+    summary: 'Bring back all killed, paused and isolated brokers, and wait for full ISRs',
+    signature: 'recover()',
+    needs: ['ALTER CLUSTER'],
+    command: 'broker recover',
+    status: 204,
+  }),
 
   faultChoices: define<NoInput, FaultChoices>('GET /fault-choices', {
     summary: 'List the APIs and errors that a fault can name',

@@ -1,12 +1,11 @@
 """The brokers that the tests of one pytest process share, and their preparation for each test."""
 
 import contextlib
-import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ._broker import Broker
-from ._errors import OttlaError, with_log
+from ._errors import OttlaError
 from ._options import NewTopic, ProduceOptions
 from .models import Snapshot
 
@@ -15,8 +14,6 @@ __tracebackhide__ = True
 # Each broker is a process, so a suite with many different markers must not keep them all.
 _UNPINNED_MAX = 3
 _EXCLUSIVE_OPTIONS = ("port", "registry_port", "data_dir")
-_POLL_SECONDS = 0.05
-_RECOVERY_POLLS = 1200
 
 
 class BrokerPool:
@@ -54,7 +51,11 @@ class BrokerPool:
         reset_schemas: bool,
     ) -> Iterator[None]:
         """Undoes what the previous test did, and creates the topics of the next one, whose `reset` restores them."""
-        _recover(broker)
+        try:
+            broker.recover()
+        except OttlaError:
+            broker.stop()  # The next test then gets a new cluster.
+            raise
         # The previous test may have left the cluster unable to delete its snapshot.
         if (previous := self._baselines.pop(broker, None)) is not None:
             with contextlib.suppress(OttlaError):
@@ -104,31 +105,3 @@ def _create(broker: Broker, topic: NewTopic) -> None:
     if records := topic.get("records"):
         options: dict[str, Any] = {key: value for key, value in topic.items() if key in ProduceOptions.__annotations__}
         broker.produce(name, records, **options)
-
-
-def _recover(broker: Broker) -> None:
-    """A reset needs every partition to have a leader, and the next test expects a healthy cluster."""
-    members = broker.cluster().brokers
-    # A broker may need the others to start, so they are healed first.
-    for member in members:
-        if member.local_state in ("paused", "isolated"):
-            broker.heal(member.node_id)
-    for member in members:
-        if member.local_state == "down":
-            broker.restart(member.node_id)
-    # The polls are counted, because a test may have frozen the clock.
-    for _ in range(_RECOVERY_POLLS):
-        if _is_healthy(broker):
-            return
-        time.sleep(_POLL_SECONDS)
-    message = "The cluster did not recover from the previous test."
-    raise OttlaError("OTTLA_TIMEOUT", with_log(message, broker.log()[-20:]))
-
-
-def _is_healthy(broker: Broker) -> bool:
-    cluster = broker.cluster()
-    return (
-        cluster.active_controller is not None
-        and all(each.state == "running" for each in cluster.brokers)
-        and all(each.leader is not None and len(each.isr) == len(each.replicas) for each in broker.partitions())
-    )

@@ -55,6 +55,7 @@ ROUTES = {
     "pauseBroker": ("POST", "/brokers/{broker}/pause"),
     "isolateBroker": ("POST", "/brokers/{broker}/isolate"),
     "healBroker": ("POST", "/brokers/{broker}/heal"),
+    "recover": ("POST", "/cluster/recover"),
     "faultChoices": ("GET", "/fault-choices"),
     "listFaults": ("GET", "/faults"),
     "addFault": ("POST", "/faults"),

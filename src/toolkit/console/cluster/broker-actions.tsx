@@ -24,9 +24,33 @@ const OFFERED: Readonly<Record<LocalState, readonly Label[]>> = {
   down: ['Restart'],
 };
 
+function useChange(): [isBusy: boolean, run: (action: () => Promise<unknown>) => void] {
+  const [isBusy, setBusy] = useState(false);
+  const run = (action: () => Promise<unknown>): void => {
+    setBusy(true);
+    void action()
+      .catch((error: Error) => toast(error.message))
+      .finally(() => {
+        setBusy(false);
+        refresh();
+      });
+  };
+  return [isBusy, run];
+}
+
+export function RecoverButton(): JSX.Element {
+  const [isBusy, run] = useChange();
+  const recover = () => call('recover', {}).then(() => toast('All brokers are running and in sync.'));
+  return (
+    <button type="button" disabled={isBusy} onClick={() => run(recover)}>
+      Recover all
+    </button>
+  );
+}
+
 /** The buttons that disrupt and restore one broker of a local cluster. */
 export function BrokerActions({ nodeId, state }: { nodeId: number; state: LocalState }): JSX.Element {
-  const [isBusy, setBusy] = useState(false);
+  const [isBusy, run] = useChange();
   const choose = (label: Label): void => {
     const { operation, done, wayBack } = ACTIONS[label];
     const action = async (): Promise<void> => {
@@ -50,13 +74,7 @@ export function BrokerActions({ nodeId, state }: { nodeId: number; state: LocalS
       });
       return;
     }
-    setBusy(true);
-    void action()
-      .catch((error: Error) => toast(error.message))
-      .finally(() => {
-        setBusy(false);
-        refresh();
-      });
+    run(action);
   };
   return (
     <span class="row-actions">

@@ -8,7 +8,7 @@ import { formatBytes, formatCompact, formatCount } from '../ui/format.ts';
 import { Badge, ErrorNotice, Section, Stats } from '../ui/layout.tsx';
 import { type Column, Table } from '../ui/table.tsx';
 import { Text } from '../ui/text.tsx';
-import { BrokerActions } from './broker-actions.tsx';
+import { BrokerActions, RecoverButton } from './broker-actions.tsx';
 import { type Health, healthOf } from './partition-health.ts';
 import { type Reading, rateBetween } from './traffic.ts';
 
@@ -73,7 +73,8 @@ export function OverviewTab({
     rate('Bytes in/s', 'bytesIn', formatBytes),
     rate('Bytes out/s', 'bytesOut', formatBytes),
   ];
-  if (cluster.mayAlter && brokers.some(({ localState }) => localState !== null)) {
+  const mayChange = cluster.mayAlter && brokers.some(({ localState }) => localState !== null);
+  if (mayChange) {
     columns.push({
       title: '',
       cell: ({ nodeId, localState }) => localState !== null && <BrokerActions nodeId={nodeId} state={localState} />,
@@ -101,7 +102,7 @@ export function OverviewTab({
         ]}
       />
       {partitions === undefined && <ErrorNotice error={error} />}
-      <Section title="Brokers">
+      <Section title="Brokers" actions={mayChange && <RecoverButton />}>
         <div class="brokers">
           <Table label="Brokers" columns={columns} rows={brokers} keyOf={({ nodeId }) => nodeId} />
         </div>

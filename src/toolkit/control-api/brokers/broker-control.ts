@@ -3,7 +3,8 @@
 import type { LocalState } from '../../public/cluster.ts';
 import type { SnapshotChange } from '../reset/startup-state.ts';
 
-export type BrokerAction = 'kill' | 'restart' | 'pause' | 'isolate' | 'heal';
+/** `recover` starts a broker that is down, and heals any other. Unlike `restart`, it can be repeated without effect. */
+export type BrokerAction = 'kill' | 'restart' | 'pause' | 'isolate' | 'heal' | 'recover';
 
 export interface RelayLink {
   call<Result>(operation: { readonly name: string }, args: unknown, timeoutMs?: number): Promise<Result>;

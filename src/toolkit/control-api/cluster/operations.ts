@@ -1,5 +1,6 @@
 import { errors } from '../../../wire/errors.ts';
 import type { FaultChoices } from '../../public/cluster.ts';
+import { checkWhole } from '../brokers/recover.ts';
 import { REGISTRY_API } from '../faults/matching.ts';
 import { subjectKeysOf } from '../faults/request-subjects.ts';
 import { apiExemption } from '../faults/rule.ts';
@@ -16,7 +17,7 @@ export const clusterOperations = {
   faultChoices: { input: noInput, run: faultChoices },
 } satisfies Implementations;
 
-export const clusterNodeOperations: NodeOperations = [listAssignedMembers, readTraffic];
+export const clusterNodeOperations: NodeOperations = [listAssignedMembers, readTraffic, checkWhole];
 
 async function faultChoices({ cluster }: Session): Promise<FaultChoices> {
   return {

@@ -59,6 +59,7 @@ export const OUTPUTS = {
   pauseBroker: null,
   isolateBroker: null,
   healBroker: null,
+  recover: null,
   faultChoices: { $ref: '#/components/schemas/FaultChoices' },
   listFaults: { type: 'array', items: { $ref: '#/components/schemas/FaultStatus' } },
   addFault: { $ref: '#/components/schemas/FaultStatus' },

@@ -194,6 +194,7 @@ describe('the OpenAPI description', () => {
 
     await using cluster = await Broker.start({ brokers: 1, port: 0, ephemeral: true });
     address = cluster.bootstrapServers;
+    await use('recover');
     for (const name of ['describeCluster', 'restartBroker', 'healBroker'] as const) await use(name, { broker: '1' });
     for (const name of ['pauseBroker', 'isolateBroker', 'killBroker'] as const) {
       await cluster.heal(1);

@@ -655,6 +655,10 @@ class PlainApi(BaseApi):
         """Ends a pause or an isolation."""
         self._port.call("healBroker", object, broker=node_id)
 
+    def recover(self) -> None:
+        """Bring back all killed, paused and isolated brokers, and wait for full ISRs."""
+        self._port.call("recover", object)
+
     def fault_choices(self) -> models.FaultChoices:
         """Returns the API and error names that a fault accepts."""
         return self._port.call("faultChoices", models.FaultChoices)
@@ -793,6 +797,7 @@ class AsyncPlainApi(Counterpart[Target_co]):
     pause = awaitable(PlainApi.pause)
     isolate = awaitable(PlainApi.isolate)
     heal = awaitable(PlainApi.heal)
+    recover = awaitable(PlainApi.recover)
     fault_choices = awaitable(PlainApi.fault_choices)
     faults = awaitable(PlainApi.faults)
     verify_faults = awaitable(PlainApi.verify_faults)

@@ -41,6 +41,11 @@ public non-sealed class ControlApi implements BrowseApi, ChaosApi, ClusterApi, C
     return bind(http(this).get("/schemas/" + segment(subject) + "/example", options.toJson()), SchemaExample.class);
   }
 
+  /** Bring back all killed, paused and isolated brokers, and wait for full ISRs. */
+  public void recover() {
+    http(this).post("/cluster/recover");
+  }
+
   /** Describe the SASL logins and count their renewals. */
   public LoginStatus logins() {
     return bind(http(this).get("/logins"), LoginStatus.class);

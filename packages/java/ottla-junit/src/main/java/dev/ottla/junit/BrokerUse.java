@@ -37,15 +37,11 @@ final class BrokerUse {
   }
 
   /** Undoes what a reset does not: it keeps new topics, and needs every broker. */
-  void end() throws InterruptedException {
+  void end() {
     if (!options.reset() || !broker.isRunning()) {
       return;
     }
-    // A run that the test has left would keep restarting its application until the next reset.
-    broker.stopChaos();
-    if (options.brokers() != 0 || !options.project().isEmpty() || options.customizers().length > 0) {
-      ClusterRecovery.recover(broker);
-    }
+    ClusterRecovery.recover(broker);
     for (TopicSummary topic : broker.topics()) {
       if (!lastingTopics.contains(topic.name())) {
         broker.deleteTopic(topic.name());

@@ -39,7 +39,7 @@ final class BrokerUse {
   }
 
   /** The failure is null if the test has passed. */
-  void end(Throwable failure) throws InterruptedException {
+  void end(Throwable failure) {
     if (failure != null) {
       String earlier = resets ? STARTUP_REJECTIONS.get(broker) : rejectionsBefore(start);
       failure.addSuppressed(new Report(broker.failureReport(start) + earlier));
@@ -47,7 +47,6 @@ final class BrokerUse {
     if (resets && broker.isRunning()) {
       // A test that has timed out leaves an interrupt, which would prevent the recovery.
       Thread.interrupted();
-      broker.stopChaos();
       ClusterRecovery.recover(broker);
     }
   }
