@@ -55,10 +55,11 @@ test.each(['1', 'first', '', 'cost,', 'cost,first'])('the choice "%s" is refused
   expect(() => partsOf(choice, SHARDS)).toThrow(/There is no shard .*core,official-tools,/);
 });
 
-test('the change is the six hours before HEAD and the working tree, unless a base is given', () => {
+function repository(...creation: string[]) {
   const { path: cwd, remove } = temporaryFolder('changes');
   onTestFinished(remove);
-  execFileSync('git', ['init', '-q'], { cwd });
+  const git = (...args: string[]) => execFileSync('git', args, { cwd, stdio: 'pipe' });
+  git(...creation, '.');
   const commit = (file: string, time: string) => {
     writeFileSync(join(cwd, file), file);
     execFileSync('git', ['add', '.'], { cwd });
@@ -66,6 +67,32 @@ test('the change is the six hours before HEAD and the working tree, unless a bas
     const env = { ...process.env, GIT_COMMITTER_DATE: `2020-01-01T${time}:00Z` };
     execFileSync('git', [...identity, 'commit', '-m', file], { cwd, env });
   };
+  return { cwd, git, commit, changed: (base?: string) => changedFiles(cwd, base).files };
+}
+
+test('the base is the merge base with the upstream branch, unless nothing differs from that', () => {
+  const origin = repository('init');
+  origin.commit('old', '00:00');
+  origin.commit('recent', '09:00');
+  const { cwd, git, commit, changed } = repository('clone', origin.cwd);
+  expect(changed()).toEqual(['recent']);
+  writeFileSync(join(cwd, 'old'), 'edited');
+  expect(changed()).toEqual(['old']);
+  commit('mine', '09:30');
+  origin.commit('theirs', '09:40');
+  git('fetch');
+  expect(changed()).toEqual(['mine', 'old']);
+  git('checkout', '-b', 'feature');
+  expect(changed()).toEqual(['mine', 'old']);
+  git('push', '-u', 'origin', 'feature');
+  expect(changed()).toEqual(['mine', 'old']);
+  commit('unpushed', '09:50');
+  expect(changed()).toEqual(['unpushed']);
+  expect(changed('HEAD')).toEqual([]);
+});
+
+test('without an upstream, the change is the six hours before HEAD and the working tree', () => {
+  const { cwd, commit } = repository('init');
   commit('moved', '00:00');
   commit('old', '03:59');
   expect(changedFiles(cwd, undefined).files).toEqual(['moved', 'old']);

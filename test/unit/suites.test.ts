@@ -89,7 +89,7 @@ test('no environment variable enables tests or seeds that the gate does not run'
   const forDevelopers =
     /^(CI|PATH|KAFKAJS_\w+|\w+_(DIR|RUNS|SEEDS|ONLY|DUMP|TIMES)|OTTLA_(TEST_\w+|FUZZ_\w+|RECORD|MAIN|CHROMIUM|SCREENSHOTS|COMPAT_SELFTEST))$/;
   const wrong = filesIn('test', /\.ts$/).flatMap((path) =>
-    [...read(path).matchAll(/process\.env\['(\w+)'\]/g)].flatMap(([, name]) => {
+    [...read(path).matchAll(/process\.env\['(\w+)'\](?! = )/g)].flatMap(([, name]) => {
       const isSet = runs.some((run) => run.path === path && run.shard?.env?.[name!] !== undefined);
       return isSet || forDevelopers.test(name!) ? [] : [`${path}: ${name}`];
     }),
