@@ -1,6 +1,6 @@
 // The test phase of .ci/run. It runs the core (`npm test` and most of `npm run test:compat`) and the chosen shards, reruns what
 // test/support/gate/reruns.ts allows, and prints each file's time, the failures and `N passed, N failed`.
-// --passed and --failed count the earlier steps of the gate.
+// --passed and --failed count the earlier steps of the gate, and --without-core leaves the core to another job.
 //
 // The unit of a rerun is the file, because the tests of a file share a broker and often do their work in `beforeAll`. A file is rerun
 // only if every failure in it qualifies, and then all of its tests must pass.
@@ -52,7 +52,7 @@ function list(title, lines) {
 }
 
 const options = { shard: { type: 'string', default: 'all' }, passed: { type: 'string' }, failed: { type: 'string' } };
-const { values } = parseArgs({ options });
+const { values } = parseArgs({ options: { ...options, 'without-core': { type: 'boolean' } } });
 let passed = Number(values.passed ?? 0);
 let failed = Number(values.failed ?? 0);
 
@@ -68,7 +68,8 @@ function chooseParts() {
   }
 }
 
-const { parts, leftOut } = chooseParts();
+const { parts: chosen, leftOut } = chooseParts();
+const parts = chosen.filter(({ shard }) => shard !== 'core' || !values['without-core']);
 list(
   'Parts of this run:',
   parts.map(({ title }) => title),

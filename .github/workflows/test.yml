@@ -1,4 +1,4 @@
-# Runs the quick tests, builds a release, and tries its packages on each system. See docs/internals/workflows.md.
+# Runs the gate and the quick tests, builds a release, and tries its packages on each system. See docs/internals/workflows.md.
 name: Test
 
 on:
@@ -30,6 +30,56 @@ defaults:
     shell: bash
 
 jobs:
+  shards:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - id: list
+        run: jq -r '"names=" + (["core", .[].name] | tojson)' test/support/gate/shards.json >>"$GITHUB_OUTPUT"
+
+  gate:
+    needs: shards
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: ${{ fromJSON(needs.shards.outputs.names) }}
+    runs-on: ubuntu-latest
+    # The tests install Debian's packages as root, and some create namespaces or start a container engine.
+    container:
+      image: node:20-bookworm
+      options: --init --privileged
+    timeout-minutes: 60
+    env:
+      OTTLA_SHARD: ${{ matrix.shard }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          # Some tests compare the packages with those of a release's commit.
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --system --add safe.directory '*'
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Run the linters and the core
+        if: matrix.shard == 'core'
+        run: bash .ci/run
+      - name: Run the shard
+        if: matrix.shard != 'core'
+        run: |
+          node scripts/ci-install.js
+          npm ci
+          node .ci/tests.js --shard "$OTTLA_SHARD" --without-core
+
   test:
     strategy:
       fail-fast: false
