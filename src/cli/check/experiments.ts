@@ -1,5 +1,6 @@
 /** Runs the experiments one by one. Each is judged before the next, whose replay could otherwise repair its loss. */
 import { counted, quoted } from '../../base/phrases.ts';
+import { SurvivedCrashError } from '../../toolkit/control-api/chaos/cluster-chaos.ts';
 import type { ChaosExperimentName, ChaosReport } from '../../toolkit/public/chaos.ts';
 import { failure, type Stage } from './failure.ts';
 import { crashAfterCommit, type Outcome, restartInstance, slowWrites, writeOutage } from './own-experiments.ts';
@@ -124,7 +125,7 @@ async function directed(trial: Trial, id: string): Promise<Outcome> {
       await trial.crash();
       await backend('finishCrash', { id, number: moment.number }).catch((error: unknown) => {
         // Chaos refuses a crash that closed no connection. The survivor may disconnect before the trial notices it.
-        throw error instanceof Error && error.message.includes('survived crash') ? survived() : error;
+        throw error instanceof SurvivedCrashError ? survived() : error;
       });
     }
     report = await backend('describeChaos', { id });

@@ -43,9 +43,9 @@ export async function failure(
     kind === 'lost' && (stage === 'commit-overtakes-output' || stage === 'slow-writes')
       ? 'it commits offsets before its output is acknowledged'
       : `it ${VERBS[kind]} records ${OCCASIONS[stage]}`;
-  const { timelines } = await explainDelivery(trial.session, [example]);
   // The check itself expires the members that it has killed.
-  const lines = (timelines[0]?.lines ?? []).filter((line) => !line.includes('missed its session timeout'));
+  const { timelines } = await explainDelivery(trial.session, [example], 'session-timeout');
+  const lines = [...(timelines[0]?.lines ?? [])];
   const { run } = await trial.backend('chaosStatus', {});
   if (kind === 'lost' && run !== null) {
     const seconds = ((trial.service.killTime - run.startTime) / 1000).toFixed(3);

@@ -271,11 +271,14 @@ async function hasSurvived(session: Session, crash: Input<'finishCrash'>): Promi
   }
 }
 
+/** Releases report this with a general code, so `ottla check` recognises it by its class. */
+export class SurvivedCrashError extends TestkitError {}
+
 export async function finishCrash(session: Session, { id, number }: Input<'finishCrash'>): Promise<null> {
   const { cluster } = session;
   if (await hasSurvived(session, { id, number })) {
     await callDirector(cluster, director.refuteCrash, { id });
-    throw new TestkitError(
+    throw new SurvivedCrashError(
       'OTTLA_REQUEST_FAILED',
       `Chaos has stopped, because the application survived crash ${number}: its connections stayed open. ` +
         'If a wrapper such as "sh -c" or "npm start" runs it, kill the whole process group.',

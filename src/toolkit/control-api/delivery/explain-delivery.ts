@@ -20,7 +20,11 @@ export async function untestedNotes({ cluster, caller }: Session): Promise<strin
     .map(({ name, description }) => `The chaos experiment ${name} did not meet real work. ${description}`);
 }
 
-export async function explainDelivery(session: Session, paths: readonly RecordPath[]): Promise<DeliveryHistory> {
+export async function explainDelivery(
+  session: Session,
+  paths: readonly RecordPath[],
+  hiddenCause?: string,
+): Promise<DeliveryHistory> {
   const { cluster, caller } = session;
   const permissions = cluster.home.permissionsOf(caller);
   if (!permissions.allowsSilently('ALTER', 'CLUSTER', CLUSTER_RESOURCE_NAME)) {
@@ -34,7 +38,9 @@ export async function explainDelivery(session: Session, paths: readonly RecordPa
     askAll(cluster, readHistory, { runId: run.id, paths }),
     askAll(cluster, readEvents, { caller, filter, after: null, limit: null }),
   ]);
-  const groupEvents = pages.flatMap((page) => page?.events ?? []);
+  const groupEvents = pages
+    .flatMap((page) => page?.events ?? [])
+    .filter(({ details }) => !hiddenCause || details['cause'] !== hiddenCause);
   const isVisible = ({ group, transaction }: Observation): boolean =>
     (group === undefined || permissions.allowsSilently('DESCRIBE', 'GROUP', group)) &&
     (transaction === undefined ||
