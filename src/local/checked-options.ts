@@ -1,11 +1,12 @@
 // Validates options at run time. JavaScript callers have no type checks, and a misspelled option would be ignored.
 import { inspect } from 'node:util';
+import { blame } from '../base/blame.ts';
 import { StartError } from '../node/public-errors.ts';
 
 export type OptionType = 'string' | 'number' | 'string or number' | 'boolean' | 'object' | 'function';
 
-export function invalidOption(message: string): StartError {
-  return new StartError(message, { code: 'OTTLA_INVALID_OPTION' });
+export function invalidOption(message: string, ...keys: string[]): StartError {
+  return blame(new StartError(message, { code: 'OTTLA_INVALID_OPTION' }), ...keys);
 }
 
 /** Describes a value by its type alone, as in "an object". */

@@ -65,6 +65,12 @@ const OIDC_SECRET_BYTES = 32;
 const EVENT_HUBS_USERNAME = '$ConnectionString';
 /** The name becomes part of a keytab's file name. */
 const PRINCIPAL_LENGTH_MAX = 128;
+const NEEDS_USERS = {
+  kerberos: "because the KDC's principals are those users.",
+  awsIam: 'whose name and password are the access key ID and the secret key.',
+  oidc: 'whose name and password are the client ID and the client secret.',
+  acl: 'because ACLs apply to authenticated users. The first user is a super user.',
+};
 
 /** Throws a StartError. */
 export function securityOf(
@@ -88,25 +94,17 @@ export function securityOf(
   };
   const logins = users.map(({ username, password }) => ({ username, password }));
   const security = { tls, users: logins, kerberos, awsIam, oidc, acl, names };
-  const problem = securityOptionsProblem(security);
-  if (problem !== null) throw invalidOption(problem);
+  for (const name of ['kerberos', 'awsIam', 'oidc', 'acl'] as const) {
+    if (security[name] && users.length === 0)
+      throw invalidOption(`${names[name]} needs ${names.sasl}, ${NEEDS_USERS[name]}`, name);
+  }
+  const problem = usersProblem(security);
+  if (problem !== null) throw invalidOption(problem, 'users');
   return security;
 }
 
-/** Returns what is wrong with the options, or null. The text never contains a password. */
-function securityOptionsProblem({ users, kerberos, awsIam, oidc, acl, names }: SecurityOptions): string | null {
-  if (kerberos && users.length === 0) {
-    return `${names.kerberos} needs ${names.sasl}, because the KDC's principals are those users.`;
-  }
-  if (awsIam && users.length === 0) {
-    return `${names.awsIam} needs ${names.sasl}, whose name and password are the access key ID and the secret key.`;
-  }
-  if (oidc && users.length === 0) {
-    return `${names.oidc} needs ${names.sasl}, whose name and password are the client ID and the client secret.`;
-  }
-  if (acl && users.length === 0) {
-    return `${names.acl} needs ${names.sasl}, because ACLs apply to authenticated users. The first user is a super user.`;
-  }
+/** Returns what is wrong with the users, or null. The text never contains a password. */
+function usersProblem({ users, kerberos, names }: SecurityOptions): string | null {
   for (const [index, { username, password }] of users.entries()) {
     // An invalid name may be a password in the wrong place, so it is not quoted.
     if (username !== EVENT_HUBS_USERNAME && !/^[\p{L}\p{N}_.@+-]+$/u.test(username)) {

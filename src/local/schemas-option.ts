@@ -1,5 +1,6 @@
 /** Checks the `schemas` option of `Broker.start`, and the schemas that its topics name. */
 import * as v from 'valibot';
+import { blame } from '../base/blame.ts';
 import { quoted } from '../base/phrases.ts';
 import { rejectSeeds } from '../node/startup-seeds.ts';
 import { checked } from '../toolkit/client/checked-input.ts';
@@ -37,7 +38,10 @@ export function schemasOption(schemas: BrokerOptions['schemas'] = {}): StartupSc
     const name = `schemas[${quoted(subject)}]`;
     if (subject === '') throw invalidOption(`${name} needs the name of a subject`);
     if (typeof given !== 'object' || given === null || !('schema' in given)) {
-      throw invalidOption(`${name} must be an object with the field 'schema', such as ${EXAMPLE}`);
+      throw invalidOption(
+        `${name} must be an object with the field 'schema', such as ${EXAMPLE}`,
+        `schemas/${subject}`,
+      );
     }
     try {
       checked(name, v.strictObject(newSchemaFields()), given, { abortEarly: true });
@@ -50,7 +54,7 @@ export function schemasOption(schemas: BrokerOptions['schemas'] = {}): StartupSc
         schema: schemaTextOf(given),
       };
     } catch (error) {
-      return rejectSeeds(error);
+      return rejectSeeds(blame(error, `schemas/${subject}`));
     }
   });
 }
@@ -60,13 +64,24 @@ export function checkEncoding(topic: string, options: ProduceOptions, hasRecords
   const names = Object.entries(options).flatMap(([option, value]) => (value === undefined ? [] : option));
   if (names.length === 0) return;
   const name = `topic ${quoted(topic)}`;
-  checked(name, v.strictObject(produceOptionFields()), options);
+  const key = `topics/${topic}`;
+  try {
+    checked(name, v.strictObject(produceOptionFields()), options);
+  } catch (error) {
+    throw blame(error, key);
+  }
   if (options.partitioner !== undefined && !hasRecords) {
-    throw invalidOption(`${name} has 'partitioner', which applies only to its 'records'. Pass it to produce() instead`);
+    throw invalidOption(
+      `${name} has 'partitioner', which applies only to its 'records'. Pass it to produce() instead`,
+      key,
+    );
   }
   const given = names.find((option) => option !== 'partitioner');
   if (given === undefined) return;
-  if (!hasSchema(options)) throw invalidOption(`${name} has '${given}', which needs 'keySchema' or 'valueSchema'`);
+  if (!hasSchema(options)) throw invalidOption(`${name} has '${given}', which needs 'keySchema' or 'valueSchema'`, key);
   if (hasRecords || options.schemaIdIn === 'none') return;
-  throw invalidOption(`${name} names a schema, but has no 'records' to encode. To register a schema, use 'schemas'`);
+  throw invalidOption(
+    `${name} names a schema, but has no 'records' to encode. To register a schema, use 'schemas'`,
+    key,
+  );
 }

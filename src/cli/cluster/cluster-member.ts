@@ -11,6 +11,7 @@
 import { Ages } from '../../base/ages.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import { systemTimer } from '../../base/system.ts';
+import { keysAtFault } from '../../config/sources/given-settings.ts';
 import type { SecurityFlags } from '../../config/sources/security-flags.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import { providerAccess } from '../../io/regular-file.ts';
@@ -115,7 +116,7 @@ export type MemberReport =
   /** The broker received a stop signal, and waits for the supervisor's `stop`. */
   | { readonly kind: 'signalled' }
   /** Startup failed. The message is written for the user. */
-  | { readonly kind: 'failed'; readonly message: string };
+  | { readonly kind: 'failed'; readonly message: string; readonly keys: readonly string[] };
 
 /** Installs the message handlers. The process exits on a `stop` command, or when its supervisor dies. */
 export function runClusterMember(isForUser: (error: unknown) => error is Error): void {
@@ -183,7 +184,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
           (error: unknown) => {
             // An unexpected error crashes the process with a stack trace.
             if (!isForUser(error)) throw error;
-            report({ kind: 'failed', message: error.message });
+            report({ kind: 'failed', message: error.message, keys: keysAtFault(error) });
             process.disconnect?.();
             process.exitCode = 1;
           },

@@ -3,6 +3,7 @@
  * registry's HTTP routes, so it asks a broker over the IPC channel.
  */
 import type { ChildProcess } from 'node:child_process';
+import { blame, blamedKeys } from '../../base/blame.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import { ClusterError } from '../../local/cluster-layout.ts';
 import { applySchemasIn } from '../../node/startup-seeds.ts';
@@ -16,7 +17,7 @@ export interface SchemasCommand {
 
 export type SchemasReport = { readonly kind: 'applied' } & (
   | { readonly content: StartupContent }
-  | { readonly failure: string }
+  | { readonly failure: string; readonly keys?: readonly string[] }
 );
 
 /** Runs in the supervisor. Rejects with a ClusterError. */
@@ -29,7 +30,7 @@ export function requestSchemas(child: ChildProcess | null): Promise<StartupConte
       // The broker's other reports are for the supervisor.
       if (report.kind !== 'applied') return;
       if ('content' in report) resolve(report.content);
-      else reject(new ClusterError(report.failure));
+      else reject(blame(new ClusterError(report.failure), ...(report.keys ?? [])));
     });
     // Sending fails if the process has just exited, which `onExit` reports.
     child.send({ kind: 'schemas' } satisfies SchemasCommand, () => undefined);
@@ -41,6 +42,6 @@ export async function applyOwnSchemas(node: TestkitNode): Promise<SchemasReport>
   try {
     return { kind: 'applied', content: await applySchemasIn(node.cluster, node.startup(), node.logger) };
   } catch (error) {
-    return { kind: 'applied', failure: errorMessage(error) };
+    return { kind: 'applied', failure: errorMessage(error), keys: blamedKeys(error) };
   }
 }

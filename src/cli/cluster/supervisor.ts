@@ -7,6 +7,7 @@
  * - Shutdown makes all brokers hand over their partitions, and then stops them. A second signal kills them.
  */
 import { type ChildProcess, fork } from 'node:child_process';
+import { blame } from '../../base/blame.ts';
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { Endpoint } from '../../config/listeners.ts';
@@ -274,6 +275,7 @@ export class Supervisor {
     });
     this.#changes.spawned(nodeId, (command) => send(child, command));
     let reason: string | null = null;
+    let keys: readonly string[] = [];
     let steady: TimerHandle | null = null;
     child.on('message', (report: MemberReport) => {
       if (report.kind === 'serving') {
@@ -285,7 +287,7 @@ export class Supervisor {
         steady = this.#options.timer.schedule(STEADY_MS, () => {
           member.failures = 0;
         });
-      } else if (report.kind === 'failed') reason = report.message;
+      } else if (report.kind === 'failed') [reason, keys] = [report.message, report.keys];
       else if (report.kind === 'signalled') this.#stopOne(child);
       else if (report.kind === 'request' || report.kind === 'changed') this.#changes.receive(nodeId, report);
       else if (report.kind === 'snapshot' || report.kind === 'startup-configs') this.#keep(report);
@@ -301,7 +303,7 @@ export class Supervisor {
       member.child = null;
       this.#changes.exited(nodeId);
       this.#reportChange();
-      this.#onExit(member, reason ?? (signal === null ? `exit code ${code}` : `signal ${signal}`));
+      this.#onExit(member, reason ?? (signal === null ? `exit code ${code}` : `signal ${signal}`), keys);
       this.#wake();
     });
   }
@@ -316,11 +318,11 @@ export class Supervisor {
     });
   }
 
-  #onExit(member: Member, reason: string): void {
+  #onExit(member: Member, reason: string, keys: readonly string[]): void {
     const { timer, logger } = this.#options;
     if (this.#isStopping) return;
     if (!this.#isRunning) {
-      this.#startFailure ??= new ClusterError(`Broker ${member.nodeId} did not start: ${reason}`);
+      this.#startFailure ??= blame(new ClusterError(`Broker ${member.nodeId} did not start: ${reason}`), ...keys);
       return;
     }
     if (this.#options.ephemeral) this.#quorumWatch ??= this.#watchQuorum();

@@ -31,7 +31,7 @@ export function brokerVariables(
     template.replace(/(?<!\$)\{([a-z]\w*)\}/gi, (placeholder, key: string) => {
       if (Object.hasOwn(values, key)) return String(values[key] ?? '');
       const advice = suggestion(key, Object.keys(values));
-      throw invalidOption(`The variable ${name} has the unknown placeholder ${placeholder}.${advice}`);
+      throw invalidOption(`The variable ${name} has the unknown placeholder ${placeholder}.${advice}`, `env/${name}`);
     }),
   ]);
   return {

@@ -1,4 +1,6 @@
 /** The settings as the user gave them, each with its origin, and the problems and warnings found in them. */
+
+import { blame, blamedKeys } from '../../base/blame.ts';
 import { printable } from '../../base/printable.ts';
 import { ConfigError } from '../config-key.ts';
 
@@ -36,6 +38,7 @@ export class ConfigFindings {
   readonly #given: ReadonlyMap<string, GivenSetting>;
   /** Maps each problem's reason to the places where its settings were given. */
   readonly #problems = new Map<string, readonly string[]>();
+  readonly #keys: string[] = [];
 
   constructor(given: ReadonlyMap<string, GivenSetting> = new Map()) {
     this.#given = given;
@@ -52,6 +55,7 @@ export class ConfigFindings {
 
   /** Records a problem. `names` lists the settings at fault, and defaults to the settings that `reason` mentions. */
   problem(reason: string, names: readonly string[] = reason.match(/[a-z]+(?:\.[a-z0-9]+)+/g) ?? []): void {
+    this.#keys.push(...names.map((name) => `config/${name}`));
     const places = names.flatMap((name) => this.#given.get(name)?.place ?? []);
     this.#problems.set(this.conceal(reason), [...new Set(places)]);
   }
@@ -80,8 +84,14 @@ export class ConfigFindings {
     const list = [`The configuration has ${lines.length} problems:`, ...lines].join('\n  - ');
     const error = new ConfigError([lines.length === 1 ? lines[0]! : list, ...hints().map(printable)].join('\n'));
     // The property is not enumerable, because Node would otherwise print every problem a second time.
-    throw Object.defineProperty(error, 'reasons', { value: [...this.#problems.keys()] });
+    throw Object.defineProperty(blame(error, ...this.#keys), 'reasons', { value: [...this.#problems.keys()] });
   }
+}
+
+/** A ConfigError always names its setting, but checks outside ConfigFindings, such as those of TLS, do not record it. */
+export function keysAtFault(error: unknown): readonly string[] {
+  const named = error instanceof ConfigError ? error.message.match(/\w+(?:[.-]+\w+)*/g) : null;
+  return [...blamedKeys(error), ...(named ?? []).map((name) => `config/${name}`)];
 }
 
 /** Spells `name` in the same style as `example`: as an environment variable or as a plain setting. */

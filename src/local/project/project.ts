@@ -5,9 +5,10 @@ import { errorMessage } from '../../base/error-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
 import { allTopicConfigs, topicConfigs } from '../../config/definitions/topic-configs.ts';
+import { keysAtFault } from '../../config/sources/given-settings.ts';
 import { readFailure } from '../../config/sources/read-failure.ts';
 import { parseTopicSpec } from '../../config/sources/topic-spec.ts';
-import { isRemovedTopicConfig } from '../../config/stored-topic-configs.ts';
+import { isRemovedTopicConfig, isSettableTopicConfig } from '../../config/stored-topic-configs.ts';
 import { readLimited } from '../../io/limited-read.ts';
 import { missingPart } from '../../io/missing-path.ts';
 import { WantedTopicError } from '../../node/public-errors.ts';
@@ -24,7 +25,7 @@ import { readSchemaFile } from '../schema-file.ts';
 import { schemaPaths, withSchemaDir } from '../schemas-option.ts';
 import { seedSources } from '../seed-files.ts';
 import { loadSnapshotFile } from '../snapshot-file.ts';
-import { type GivenOptions, type GivenTopic, givenTopic } from '../start/given-options.ts';
+import { type GivenOptions, type GivenTopic, givenTopic, textOf } from '../start/given-options.ts';
 import { checkSource, refuseUnknownSettings } from '../start-options.ts';
 import { PROJECT_SHAPE } from './fields.ts';
 import { unknownName, YamlFile } from './yaml-file.ts';
@@ -53,8 +54,6 @@ export class Project {
   /** The templates of the variables that `ottla run` sets. */
   readonly env: Readonly<Record<string, string>>;
   readonly #file: YamlFile;
-  /** The errors that have their line already. */
-  readonly #located = new WeakSet<Error>();
 
   /** Throws a StartError that names the line. */
   constructor(path: string) {
@@ -111,11 +110,11 @@ export class Project {
     };
   }
 
-  /** Adds the line to an error of the start, if it names something that the file sets, and escapes the file's text in it. */
+  /** Adds the line to an error of the start, if it blames something that the file sets, and escapes the file's text in it. */
   locate(error: unknown): unknown {
-    if (error instanceof OttlaError && !this.#located.has(error)) {
+    if (error instanceof OttlaError) {
       const ofTopic = [error, error.cause].find((each) => each instanceof WantedTopicError);
-      error.message = ofTopic ? this.#topicMessage(ofTopic) : this.#otherMessage(error);
+      error.message = ofTopic ? this.#topicMessage(ofTopic) : this.#placeOf(keysAtFault(error)) + error.message;
     }
     // Node.js prints the stack and the causes of an uncaught error.
     for (let each = error; each instanceof Error; each = each.cause) {
@@ -132,36 +131,26 @@ export class Project {
   }
 
   fail(key: string, message: string): never {
-    const error = invalidOption(this.describe(key, message));
-    this.#located.add(error);
-    throw error;
+    throw invalidOption(this.describe(key, message));
   }
 
+  /** The controller's response has no field for the refused setting, so the file's settings are checked again. */
   #topicMessage({ topic, error, message }: WantedTopicError): string {
-    const index = this.options.topics!.findIndex(({ name }) => name === topic);
-    const key = `topics/${index}`;
-    const setting = wordsOf(message).find((word) => this.#file.lines.has(`${key}/configs/${word}`));
-    if (setting === undefined) return index < 0 ? message : this.describe(key, message);
-    const isUnknown =
-      error === 'INVALID_CONFIG' && !Object.hasOwn(allTopicConfigs, setting) && !isRemovedTopicConfig(setting);
-    return this.describe(
-      `${key}/configs/${setting}`,
-      isUnknown ? unknownName('topic setting', setting, Object.keys(topicConfigs)) : message,
-    );
+    const configs = error === 'INVALID_CONFIG' ? this.options.topics!.find(({ name }) => name === topic)?.configs : {};
+    const refused = [...textOf(configs)].filter((each) => !isSettableTopicConfig(null, ...each)).map(([name]) => name);
+    const unknown = refused.find((name) => !Object.hasOwn(allTopicConfigs, name) && !isRemovedTopicConfig(name));
+    const setting = unknown ?? (refused.length === 1 ? refused[0] : '');
+    const place = this.#placeOf([`topics/${topic}/configs/${setting}`, `topics/${topic}`]);
+    return place + (unknown ? unknownName('topic setting', unknown, Object.keys(topicConfigs)) : message);
   }
 
-  /** These errors have no field for their subject, so the line is that of the first name that they mention. */
-  #otherMessage({ message }: OttlaError): string {
-    const named = (prefix: string): string[] => wordsOf(message).map((word) => prefix + word);
-    const topic = `topics/${this.options.topics!.findIndex(({ name }) => message.includes(`"${name}"`))}`;
-    const keys = [
-      ...named(`${topic}/configs/`),
-      topic,
-      ...['config/', 'schemas/', 'env/'].flatMap(named),
-      /^'(\w+)'/.exec(message)?.[1],
-    ];
-    const key = keys.find((each) => each !== undefined && this.#file.lines.has(each));
-    return key === undefined ? message : this.describe(key, '') + message;
+  /** Returns an empty string if the file has none of the keys. They name a topic, which the file lists by position. */
+  #placeOf(keys: readonly string[]): string {
+    const indexOf = (topic: string): string => String(this.options.topics!.findIndex(({ name }) => name === topic));
+    const key = keys
+      .map((each) => each.replace(/(?<=^topics\/).*?(?=\/configs\/|$)/s, indexOf))
+      .find((each) => this.#file.lines.has(each));
+    return key === undefined ? '' : this.describe(key, '');
   }
 
   #seeded(key: string, { seed, records, ...topic }: FileTopic): GivenTopic {
@@ -183,10 +172,6 @@ export class Project {
       return this.fail(key, errorMessage(error));
     }
   }
-}
-
-function wordsOf(message: string): string[] {
-  return message.match(/\w+(?:[.-]+\w+)*/g) ?? [];
 }
 
 function existing(path: string): string {

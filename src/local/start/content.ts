@@ -45,9 +45,11 @@ export function readAcls(plan: StartPlan, config: NodeConfig | null): Acl[] {
   if (!plan.acl && !authorizerSettings((config ?? plan).settings).enforcesAcls) {
     throw invalidOption(
       `${name} would not be enforced. Add ${nameOf('acl')} and ${nameOf('users')}, or set authorizer.class.name.`,
+      'acls',
     );
   }
-  if (config?.isBroker === false) throw invalidOption(`${name} needs a broker, but process.roles is only controller.`);
+  if (config?.isBroker === false)
+    throw invalidOption(`${name} needs a broker, but process.roles is only controller.`, 'acls');
   return acls;
 }
 
@@ -137,14 +139,16 @@ function refuseCopy(
   if (frontEnd.syntax === 'flags' && cluster === null && !isAlone) {
     throw invalidOption(
       `${from} needs a single broker, or a cluster that is started with --brokers. This node is one of several.`,
+      'from',
     );
   }
   if (format === false)
-    throw invalidOption(`${from} cannot be used with --no-format, because it needs a new data directory.`);
+    throw invalidOption(`${from} cannot be used with --no-format, because it needs a new data directory.`, 'from');
   const used = usedDirectory(directories);
   if (used === undefined) return;
   throw invalidOption(
     `${from} needs a new data directory, but ${used} already has data. Choose another with ${nameOf('dataDir')}, use ` +
       `${nameOf('ephemeral')}, or omit ${from} to keep the existing data.`,
+    'from',
   );
 }

@@ -68,22 +68,31 @@ function resolved(options: GivenOptions, context: Pick<StartPlan, 'frontEnd' | '
     cluster: isCluster ? { count: brokers, firstId } : null,
   };
   const problem = isCluster ? clusterProblem(plan) : null;
-  if (problem !== null) throw invalidOption(problem);
+  if (problem !== null) throw invalidOption(...problem);
   return plan;
 }
 
-function clusterProblem(plan: StartPlan): string | null {
+function clusterProblem(plan: StartPlan): [message: string, key: string] | null {
   const { frontEnd, nameOf } = plan;
   const brokers = nameOf('brokers');
   if (plan.propertiesFile !== undefined) {
-    return `${plan.propertiesFile} describes one broker, but ${brokers} starts several. Use --override for settings that they share, or start each broker with its own file.`;
+    return [
+      `${plan.propertiesFile} describes one broker, but ${brokers} starts several. Use --override for settings that they share, or start each broker with its own file.`,
+      'brokers',
+    ];
   }
   if (plan.format === false)
-    return `--no-format cannot be used with ${brokers}, which formats the directories of its brokers.`;
+    return [`--no-format cannot be used with ${brokers}, which formats the directories of its brokers.`, 'brokers'];
   if (plan.cluster?.firstId === 0 && (!plan.ephemeral || frontEnd.isStandalone)) {
-    return `a cluster's IDs can start at 0 (node.id=0) only if it is ephemeral and runs in one process, as in a test or under "ottla run". Other clusters name their folders and processes from 1, so remove node.id.`;
+    return [
+      `a cluster's IDs can start at 0 (node.id=0) only if it is ephemeral and runs in one process, as in a test or under "ottla run". Other clusters name their folders and processes from 1, so remove node.id.`,
+      'config/node.id',
+    ];
   }
   const perProcess = (['advertise', 'metricsPort'] as const).find((name) => plan[name] !== undefined);
   if (perProcess === undefined || frontEnd.isStandalone) return null;
-  return `${nameOf(perProcess)} needs a process for each broker, but this cluster runs in one. Remove it or ${brokers}, or use "ottla start".`;
+  return [
+    `${nameOf(perProcess)} needs a process for each broker, but this cluster runs in one. Remove it or ${brokers}, or use "ottla start".`,
+    perProcess,
+  ];
 }

@@ -4,6 +4,7 @@
  * acknowledged.
  */
 
+import { blame } from '../../../base/blame.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
@@ -125,7 +126,10 @@ export class Producer {
       if (!(error instanceof TestkitError) || write.acknowledged === 0) throw error;
       const total = inputs.reduce((sum, { records }) => sum + records.length, 0);
       const message = `${error.message} ${write.acknowledged} of the ${total} records were written.`;
-      throw new TestkitError(error.code, message, error.kafkaError === null ? {} : { kafkaError: error.kafkaError });
+      throw new TestkitError(error.code, message, {
+        cause: error,
+        ...(error.kafkaError && { kafkaError: error.kafkaError }),
+      });
     }
     // A failed write may still have requests in flight, so its ID is not reused.
     if (this.#isIdempotent) this.#idle.release(identity);
@@ -152,7 +156,10 @@ export class Producer {
         partitioner: this.#partitioner,
         nextPartition,
       };
-      const plan = await runTimeSliced(planBatches(topic, input.records, options), budget);
+      const planned = async () => runTimeSliced(planBatches(topic, input.records, options), budget);
+      const plan = await planned().catch((error: unknown) => {
+        throw blame(error, `topics/${input.topic}`);
+      });
       for (const { partitionIndex: partition, leaderId } of partitions) {
         const batches = plan.get(partition);
         if (batches === undefined) continue;
@@ -300,7 +307,8 @@ function failureOf(queue: Queue, result: PartitionResponse | undefined): Testkit
     index === undefined
       ? actionOn(queue)
       : `write ${(queue.input.nameOf ?? nameByIndex)(index)} to topic ${quoted(queue.input.topic)}`;
-  return partitionError(action, errorName(result.errorCode), rejected?.batchIndexErrorMessage ?? result.errorMessage);
+  const reason = rejected?.batchIndexErrorMessage ?? result.errorMessage;
+  return blame(partitionError(action, errorName(result.errorCode), reason), `topics/${queue.input.topic}`);
 }
 
 function acknowledge(queue: Queue, { baseOffset, logAppendTimeMs }: PartitionResponse, write: Write): void {

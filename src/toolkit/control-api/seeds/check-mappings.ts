@@ -1,4 +1,6 @@
 /** Checks that the topics of a start are mapped to schemas and messages that exist. */
+
+import { blame } from '../../../base/blame.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { ClientSession } from '../../client/client-session.ts';
 import { checkPlainSchemas } from '../../client/schemas/record-encoder.ts';
@@ -17,12 +19,16 @@ export async function checkMappings(
     const source = `The schema mapping of topic ${quoted(name)}`;
     for (const prefix of ['ottla.key', 'ottla.value']) {
       if (configs.get(`${prefix}.message`) && !configs.get(`${prefix}.schema`)) {
-        throw new TestkitError('OTTLA_INVALID_ARGUMENT', `${source}: ${prefix}.message requires ${prefix}.schema.`);
+        const error = new TestkitError(
+          'OTTLA_INVALID_ARGUMENT',
+          `${source}: ${prefix}.message requires ${prefix}.schema.`,
+        );
+        throw blame(error, `topics/${name}/configs/${prefix}.message`, `topics/${name}`);
       }
     }
     await checkPlainSchemas(session, name, mappingIn(configs)).catch((cause: unknown) => {
       if (!(cause instanceof TestkitError)) throw cause;
-      throw new TestkitError(cause.code, `${source}: ${cause.message}`, { cause });
+      throw new TestkitError(cause.code, `${source}: ${cause.message}`, { cause: blame(cause, `topics/${name}`) });
     });
   }
 }

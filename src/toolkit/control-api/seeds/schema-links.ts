@@ -1,6 +1,7 @@
 /** Finds the schemas that each schema imports or names, and an order in which they can be registered. */
 import { dirname, resolve, sep } from 'node:path';
 import { unescape as percentDecoded } from 'node:querystring';
+import { blame } from '../../../base/blame.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { NewSchema, SchemaType } from '../../public/schemas.ts';
@@ -84,7 +85,7 @@ function bestInFolder<T extends StartupSchema>(user: T, name: string, matches: E
   if (other === undefined) return best[0];
   const files = `${nameOf(best[0]!.given)} and ${nameOf(other.given)}`;
   const message = `${nameOf(user)} uses ${quoted(name)}, which both ${files} define. Keep it in one file of its own.`;
-  throw new TestkitError('OTTLA_INVALID_ARGUMENT', message);
+  throw blame(new TestkitError('OTTLA_INVALID_ARGUMENT', message), `schemas/${user.subject}`, 'schemaDir');
 }
 
 /** Returns the absolute paths at which an import or a `$ref` may be, the most likely first. */

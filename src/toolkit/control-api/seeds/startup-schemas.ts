@@ -1,4 +1,6 @@
 /** Registers the schemas of the start's flags or options, and encodes the seeds that have a schema. */
+
+import { blame } from '../../../base/blame.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { ClientSession } from '../../client/client-session.ts';
@@ -55,7 +57,9 @@ export async function applySchemas(
       ...(exported?.referencesOf(given, links) ?? []),
     ];
     const advice = cycle ?? 'To use a shared schema, give it too, or a folder that has it (--schema-dir or schemaDir).';
-    const registered = await registerSchema(session, { ...given, references }).catch(rejectWith(source, ` ${advice}`));
+    const registered = await registerSchema(session, { ...given, references }).catch(
+      rejectWith(`schemas/${subject}`, source, ` ${advice}`),
+    );
     earlier.set(given, registered);
     versions.push(registered);
     ids.set(subject, registered.id);
@@ -65,7 +69,11 @@ export async function applySchemas(
   await warnOfLaterVersions(session, versions, logger);
   const seeds: Seed[] = [];
   for (const seed of content.seeds ?? []) {
-    seeds.push(await encoded(session, seed, ids).catch(rejectWith(`The seed of topic ${quoted(seed.topic)}`)));
+    seeds.push(
+      await encoded(session, seed, ids).catch(
+        rejectWith(`topics/${seed.topic}`, `The seed of topic ${quoted(seed.topic)}`),
+      ),
+    );
   }
   return { schemas, schemaEntries: await startupEntries(session, versions), seeds };
 }
@@ -103,10 +111,10 @@ async function encoded(session: ClientSession, given: Seed, ids: ReadonlyMap<str
   return { ...seed, encodedWith: options, records: await encodeWithSchemas(session, { ...seed, nameOf }, options) };
 }
 
-function rejectWith(source: string, adviceOnReference = ''): (cause: unknown) => never {
+function rejectWith(key: string, source: string, adviceOnReference = ''): (cause: unknown) => never {
   return (cause) => {
     if (!(cause instanceof TestkitError)) throw cause;
     const advice = lacksReference(cause) ? adviceOnReference : '';
-    throw new TestkitError(cause.code, `${source}: ${cause.message}${advice}`, { cause });
+    throw new TestkitError(cause.code, `${source}: ${cause.message}${advice}`, { cause: blame(cause, key) });
   };
 }
