@@ -52,6 +52,7 @@ async function check(trial: Trial): Promise<CheckResult> {
   const startMs = session.clock.monotonicMs();
   await createTopics(trial);
   await trial.feeder.prepare(backend, trial.command);
+  // Except on Windows, the instances have process groups of their own, which Ctrl-C does not reach.
   process.on('exit', () => void service.kill().catch(() => undefined));
   const experiments: ExperimentResult[] = [];
   const hideProgress = showProgress(trial, startMs);

@@ -1,4 +1,11 @@
-/** Runs the experiments one by one. Each is judged before the next, whose replay could otherwise repair its loss. */
+/**
+ * Runs the experiments one by one. Each is judged before the next, whose replay could otherwise repair its loss.
+ *
+ *     start chaos → cause the fault → settle → stop chaos → met | missed (tried once more) | failed (ends the check)
+ *
+ * A fault that met no real work proves nothing, so a missed stage turns PASS into INCONCLUSIVE. `no-faults` comes first,
+ * because it measures the pace and the commit interval by which the other stages wait.
+ */
 import { counted, quoted } from '../../base/phrases.ts';
 import { SurvivedCrashError } from '../../toolkit/control-api/chaos/cluster-chaos.ts';
 import type { ChaosExperimentName, ChaosReport } from '../../toolkit/public/chaos.ts';

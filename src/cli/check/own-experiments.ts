@@ -59,6 +59,7 @@ export async function slowWrites(trial: Trial): Promise<Outcome> {
   const isMet = await trial.until(async ({ isCommitAhead }) => {
     if (isCommitAhead) await trial.crash();
     if (isCommitAhead || hasEnoughHits) return true;
+    // This takes effect one poll later, so that the commits are read once more after the last hit.
     hasEnoughHits = (await backend('listFaults', {})).some(
       (each) => each.hits >= hits && faults.some(({ id }) => id === each.id),
     );
@@ -104,6 +105,7 @@ async function crashAtNextCommit(trial: Trial): Promise<Outcome> {
     return isDue;
   });
   await backend('removeFault', { id });
+  // This poll restarts the service, and reads the commit whose response was held.
   await trial.until(() => true);
   return hasCrashed && [...trial.progress.committed].some(([name, offset]) => offset > (before.get(name) ?? 0))
     ? { isMet: true, description: 'The service was killed just after it had committed new offsets.' }

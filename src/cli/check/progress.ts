@@ -95,6 +95,7 @@ export class Progress {
 
   /** Grows while the service works towards these offsets, even if it only repeats work. */
   workBelow(offsets: Offsets): number {
+    // Repeats count only up to a limit, so that a service that repeats one record forever still times out.
     const work = ({ input, outputCount }: Case): number =>
       Math.min(outputCount, 3) + Number(isBelow(input, this.committed));
     return this.cases.reduce((sum, each) => sum + (isBelow(each.input, offsets) ? work(each) : 0), 0);

@@ -56,6 +56,7 @@ export async function settle(trial: Trial, { hasCrashed }: { hasCrashed: boolean
     }
     if (missing().length === 0) break;
     if (isFinal) return violation('lost', missing());
+    // The process may still have the missing records in memory. Only its death shows that they are lost.
     await trial.crash();
   }
   const { repeated, reordered } = await trial.progress.comparison.findings();

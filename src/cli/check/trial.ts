@@ -1,4 +1,9 @@
-/** Keeps the service running and supplied with input while the check waits for something. */
+/**
+ * Keeps the service running and supplied with input while the check waits for something.
+ *
+ * Neither happens in the background. Only `until` restarts instances and replaces `progress`, so a killed service stays
+ * dead until the next poll. Its timeout counts from the last progress, so a slow service is not taken for a stuck one.
+ */
 import { pause } from '../../base/abortable-waits.ts';
 import { counted } from '../../base/phrases.ts';
 import { expireDeadMembers } from '../../toolkit/control-api/chaos/agent.ts';

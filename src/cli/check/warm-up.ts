@@ -13,6 +13,7 @@ const SLOW_HINT = 'If it is only slow, raise --timeout.';
 
 export async function createTopics({ backend, session, command: { delivery, flags } }: Trial): Promise<void> {
   const existing = (await backend('listTopics', {})).map(({ name }) => name);
+  // A leader can move only to another replica.
   const replicas = Math.min(3, session.cluster.memberIds().length);
   for (const name of [...delivery.from, ...delivery.to]) {
     if (!existing.includes(name))

@@ -1,4 +1,9 @@
-/** Runs one of Kafka's commands, such as `ottla kafka-topics`, and turns its outcome into Kafka's exit code. */
+/**
+ * Runs one of Kafka's commands, such as `ottla kafka-topics`, and turns its outcome into Kafka's exit code.
+ *
+ * Existing scripts and health checks call these commands, so standard output and exit codes follow Kafka's even where they
+ * look wrong, such as code 1 after `--help`. test/compat/tools/own-tools.test.ts compares them with the official tools.
+ */
 import { setMaxListeners } from 'node:events';
 import { printable } from '../../base/printable.ts';
 import { version } from '../../base/version.ts';
@@ -34,6 +39,7 @@ export async function runTool(
     if (tool === undefined) {
       throw new ToolError(`Ottla does not implement ${name}. It has ${Object.keys(TOOLS).sort().join(', ')}.`);
     }
+    // This precedes parsing, which would only report --zookeeper as an unknown option.
     if ('bootstrap-server' in tool.options) refuseZooKeeper(script!, args);
     const options = new ToolOptions({ ...STANDARD_OPTIONS, ...tool.options }, args, tool.usesArgparse);
     if (args.length === 0) throw new ToolError(helpLines(name, tool).join('\n'));

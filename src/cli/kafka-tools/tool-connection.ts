@@ -91,6 +91,7 @@ export async function waitForBrokers(
     state = `Expected ${count} brokers but found only ${brokers.length}.`;
     if (brokers.length < count) throw new TestkitError('OTTLA_UNREACHABLE', state);
   }, Infinity);
+  // A timer of Node.js cannot wait this long.
   if (timeoutMs >= 2 ** 31) return listed;
   const expired = AbortSignal.timeout(Math.max(0, timeoutMs));
   await unlessAborted(listed, expired).catch((error: unknown) => {

@@ -106,10 +106,12 @@ function namesBySpelling(specs: OptionSpecs): Map<string, string> {
   );
 }
 
+/** A negative number is a value. */
 function looksLikeOption(argument: string): boolean {
   return /^-\D/.test(argument);
 }
 
+/** A prefix is accepted only where Kafka's tool accepts it, so that a script that works here also works there. */
 function completed(typed: string, names: ReadonlyMap<string, string>, acceptsPrefixes: boolean): string {
   if (names.has(typed)) return typed;
   const matches = [...names.keys()].filter((spelling) => spelling.startsWith(typed));

@@ -26,6 +26,7 @@ export function mergeProject(
 ): GivenOptions {
   const file = appliedPart(expanded(project.options), given, frontEnd);
   const inputs = project.readInputs(file);
+  // This precedes the merge, after which the file's values cannot be told from those that the user gave.
   if (given.project === undefined) {
     const { host = null, port = given.port ?? null, dataDir = null } = file;
     const others = { overrides: textOf(given.config), environment: frontEnd.isStandalone ? process.env : {} };

@@ -1,4 +1,11 @@
-/** Loads ottla.yaml and the files that it names as options of `Broker.start`. */
+/**
+ * Loads ottla.yaml and the files that it names as options of `Broker.start`.
+ *
+ *     parse and check the file → read the inputs that no option replaces → parse the seeds → locate an error of the start
+ *
+ * The seeds come late, because their bytes depend on schemas that another source may give. For the same reason, the
+ * constructor must not refuse an option that only lacks another, such as `acl` without `users`.
+ */
 
 import { dirname } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
@@ -60,6 +67,7 @@ export class Project {
     this.path = path;
     this.#file = new YamlFile(path, readBytes(path));
     const { topics = [], schemas = {}, acls, from, env = {}, ...plain } = this.#file.read(PROJECT_SHAPE) as Content;
+    // The options are added one by one, so that a contradiction gets the line of the later one.
     const checked = {};
     for (const [name, value] of Object.entries(plain)) {
       this.#at(name, () => checkSource(Object.assign(checked, { [name]: value })));

@@ -9,6 +9,7 @@ import { flagOnlyProblem } from '../start/option-table.ts';
 import { PATH, type Shape } from './fields.ts';
 import { DEPTH_MAX, parseYaml, TOO_DEEP, type YamlDocument } from './yaml-document.ts';
 
+/** Aliases of aliases grow exponentially, so the limit on the file's size does not bound the result. */
 const ALIASES_MAX = 1000;
 const EXPANDED_LENGTH_MAX = 16 * 1024 * 1024;
 /** A name is repeated in the key of every value below it. */
@@ -78,6 +79,7 @@ export class YamlFile {
       // As in Compose files, a top-level `x-` field only holds anchors.
       if (keys.length === 0 && /^(x-|\$schema$)/.test(name)) return [];
       const shape = Object.hasOwn(properties, name) ? properties[name] : additionalProperties;
+      // The usual message quotes the unknown name, which here may be part of a password.
       if (!shape && keys[0] === 'users') this.fail(line, "A user has only 'username' and 'password'.");
       if (!shape)
         this.fail(

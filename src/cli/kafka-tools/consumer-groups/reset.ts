@@ -45,6 +45,7 @@ export async function resetOffsets(context: GroupsContext): Promise<void> {
   const reset: Reset = { ...context, timestamp: timestampOf(context), fromFile, notes: [] };
   if (!options.has('execute') && !options.has('dry-run'))
     output.warn('This is a dry run. Add --execute to commit the offsets.');
+  // Every group is planned before the first commit, so that an error in one plan leaves all offsets unchanged.
   const plans = new Map<string, PartitionOffset[]>();
   for (const id of await chosenGroups(context))
     plans.set(id, await retrying(async () => plan(reset, await descriptionOf(client, id))));

@@ -1,4 +1,11 @@
-/** One run of chaos, in the broker that directs it. It decides about each request of the whole cluster, and keeps the report. */
+/**
+ * One run of chaos, in the broker that directs it. It decides about each request of the whole cluster, and keeps the report.
+ *
+ *     running ──end──> ending (reported as running) ──no crash or cluster change is in progress──> stopped
+ *
+ * `decide` never awaits, so the requests of all brokers advance the schedule in one order. No new fault is chosen
+ * between the decision to crash and the end of that crash.
+ */
 import { errorMessage } from '../../../base/error-text.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { GROUP_METADATA_TOPIC } from '../../../coordinator/group/group-coordinator.ts';
@@ -147,6 +154,7 @@ export class ChaosRun {
   }
 
   #due(sighting: Sighting, isWork: boolean, nowMs: number): Step | 'withhold' | null {
+    // With auto.offset.reset=latest, a crash before the first commit makes even a correct application skip input.
     const mayCrash = !this.experiments.workload.wouldSkipInput(sighting.group);
     const held = this.experiments.duringHold(sighting, nowMs, mayCrash);
     this.#commits.saw(this.node, sighting, this.experiments.hold);

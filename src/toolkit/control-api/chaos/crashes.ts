@@ -1,4 +1,13 @@
-/** The crash moments of a run. One at a time is offered, then taken by the caller, and then finished. */
+/**
+ * The crash moments of a run. One at a time is offered, then taken by the caller, and then finished.
+ *
+ *     offered ──take──> taken ──finish──> finished
+ *     offered ──CRASH_HOLD_MS, or the run ends──> withdrawn
+ *     taken ──CRASH_LIMIT_MS, a reset, or the application survives──> withdrawn
+ *
+ * Only the caller can kill the application. A crash is reported as a fault when it is taken, but it counts for an
+ * experiment only when it is finished.
+ */
 import type { Clock } from '../../../base/clock.ts';
 import type { CrashMoment } from '../../public/chaos.ts';
 import { CRASH_LIMIT_MS } from '../../public/chaos-handle.ts';

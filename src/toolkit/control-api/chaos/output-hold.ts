@@ -1,4 +1,11 @@
-/** Holds an application's writes for longer than its commit interval, to see whether a commit overtakes them. */
+/**
+ * Holds an application's writes for longer than its commit interval, to see whether a commit overtakes them.
+ *
+ *     holding ──a commit overtook, and the interval has passed──> crash
+ *     holding ──the time limit──> crash if the experiment was chosen or saw a commit, and otherwise release
+ *
+ * An early commit alone loses nothing, because the writes would still arrive. After the crash they are dropped.
+ */
 import type { ChaosExperiment } from '../../public/chaos.ts';
 import type { Sighting } from './sighting.ts';
 

@@ -103,6 +103,7 @@ export class Schedule {
     const allowed = (effects: readonly Effect[] = []): Effect[] => effects.filter(({ kind }) => kinds.includes(kind));
     this.#busyUntilMs = nowMs + BUSY_MS;
     this.#cursors = allLanes().flatMap((whole) => {
+      // Every lane draws its seed, even an unused one, so that excluding a kind does not change the other lanes' steps.
       const random = new SeededRandom(seeds.below(SEED_LIMIT));
       const lane = {
         ...whole,
