@@ -20,8 +20,8 @@ export function isLink(path: string): boolean {
  */
 export function detachLink(path: string): boolean {
   if (!isLink(path)) return false;
-  // A broken link to a segment must fail below, because its disk may only be unmounted.
-  const hasContent = fs.existsSync(path) ? fs.statSync(path).isFile() : path.endsWith('.log');
+  // A broken link to records or aborted transactions must fail below, because its disk may only be unmounted.
+  const hasContent = fs.existsSync(path) ? fs.statSync(path).isFile() : /\.(log|txnindex)$/.test(path);
   if (TEMPORARY_FILE.test(path) || !hasContent) {
     removeFile(path);
     return false;

@@ -3,6 +3,7 @@ import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Broker } from '../../../src/index.ts';
+import { NodeFileSystem } from '../../../src/io/node-file-system.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 
 const ZERO = '0'.repeat(20);
@@ -87,6 +88,12 @@ test.each([
   fs.renameSync(join(dataDir, name), join(outside, target));
   link(name, target);
   expect(await run()).toBe(2);
+  expect(fs.lstatSync(join(dataDir, name)).isSymbolicLink()).toBe(true);
+});
+
+test.each([`${ZERO}.log`, `${ZERO}.txnindex`])('a link to %s on an unmounted disk is not replaced', (name) => {
+  link(name, `unmounted/${name}`);
+  expect(() => new NodeFileSystem().open(join(dataDir, name), 'write').close()).toThrow('ENOENT');
   expect(fs.lstatSync(join(dataDir, name)).isSymbolicLink()).toBe(true);
 });
 
