@@ -62,14 +62,12 @@ for (const release of newestFirst) {
   const pages = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((path) =>
     /^(README|docs\/.*)\.md$/.test(path),
   );
-  const programs = pages
-    .sort()
-    .flatMap((page) =>
-      programsOf(readFileSync(join(root, page), 'utf8')).map((code, index) => ({
-        name: `${page}, program ${index + 1}`,
-        code,
-      })),
-    );
+  const programs = pages.sort().flatMap((page) =>
+    programsOf(readFileSync(join(root, page), 'utf8')).map((code, index) => ({
+      name: `${page}, program ${index + 1}`,
+      code,
+    })),
+  );
   symlinkSync(join(repositoryPath, 'node_modules'), join(root, 'node_modules'));
   const sessions = await sessionsOf(root);
 
