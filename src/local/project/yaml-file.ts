@@ -26,6 +26,8 @@ export class YamlFile {
   readonly #path: string;
   readonly #counter = new LineCounter();
   readonly #document: YamlDocument;
+  /** The JSON of each anchor that has no alias inside, and a depth at which it fits. A further use costs nothing. */
+  readonly #anchored = new Map<unknown, { readonly text: string; readonly depth: number }>();
   #aliases = 0;
   #expandedLength = 0;
 
@@ -119,10 +121,12 @@ export class YamlFile {
   /** Appends the JSON text to `parts`. Aliases can make it deeper than the file itself. */
   #json(given: unknown, depth: number, parts: string[]): string[] {
     const node = this.#resolved(given);
-    if (!isSeq(node) && !isMap(node)) {
-      parts.push(scalarJson(node));
+    const known = this.#anchored.get(node);
+    if ((known && depth <= known.depth) || (!isSeq(node) && !isMap(node))) {
+      parts.push(known?.text ?? scalarJson(node));
       return parts;
     }
+    const [start, aliases] = [parts.length, this.#aliases];
     if (depth >= DEPTH_MAX) this.fail(this.#lineOf(given), TOO_DEEP);
     const members = isSeq(node)
       ? node.items.map((value) => ({ label: '', value }))
@@ -133,6 +137,10 @@ export class YamlFile {
       this.#json(value, depth + 1, parts);
     }
     parts.push(isSeq(node) ? ']' : '}');
+    if (node.anchor && aliases === this.#aliases) {
+      parts.push(parts.splice(start).join(''));
+      this.#anchored.set(node, { text: parts[start]!, depth });
+    }
     return parts;
   }
 

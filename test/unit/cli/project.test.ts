@@ -172,3 +172,10 @@ test.each([
   expect(error.message).toContain('[2J');
   expect(error.message + inspect(error)).not.toContain('\x1b');
 });
+
+test('every use of an anchor in a record gives the same JSON', () => {
+  const { topics } = new Project(saved('topics: [{name: a, records: [{value: &v [1, {a: b}]}, {value: [*v, *v]}]}]'))
+    .options;
+  const values = topics[0].records.read({}).records.map(({ value }) => String(value));
+  expect(values).toEqual(['[1,{"a":"b"}]', '[[1,{"a":"b"}],[1,{"a":"b"}]]']);
+});
