@@ -10,7 +10,7 @@ const PASSING = "test('passes', () => {});";
 const failsOnce = (name: string) => `test('${name}', () => expect(attempt).toBeGreaterThan(1));`;
 
 /** Runs the gate on these files, after three steps that passed. Each file can read its number of runs so far as `attempt`. */
-async function runGate(files: Record<string, string>) {
+async function runGate(files: Record<string, string>, ...flags: string[]) {
   const folder = temporaryFolder('gate');
   onTestFinished(() => folder.remove());
   const write = (path: string, text: string) => {
@@ -19,7 +19,7 @@ async function runGate(files: Record<string, string>) {
   };
   const scripts = { test: 'vitest run --project quick', 'test:compat': 'vitest run --project compat' };
   write('package.json', JSON.stringify({ type: 'module', scripts }));
-  write('test/support/gate/shards.json', '[]');
+  write('test/support/gate/shards.json', JSON.stringify(flags.length > 0 ? [{ name: 'tools', title: 'Tools' }] : []));
   const projects = [
     { test: { name: 'quick', include: ['test/unit/**/*.test.ts'] } },
     { test: { name: 'compat', include: ['test/{compat,crash,simulation,release}/**/*.test.ts'] } },
@@ -41,10 +41,14 @@ async function runGate(files: Record<string, string>) {
       ${body}`,
     );
   }
-  const { exitCode, stdout } = await run(process.execPath, [join(repositoryPath, '.ci/tests.js'), '--passed', '3'], {
-    cwd: folder.path,
-    env: { ...process.env, CI: 'true' },
-  });
+  const { exitCode, stdout } = await run(
+    process.execPath,
+    [join(repositoryPath, '.ci/tests.js'), '--passed', '3', ...flags],
+    {
+      cwd: folder.path,
+      env: { ...process.env, CI: 'true' },
+    },
+  );
   const runs = Object.keys(files).map((path) => readFileSync(join(folder.path, `${path}.runs`)).length);
   return { exitCode, stdout, runs, lines: stdout.split('\n').filter(Boolean) };
 }
@@ -59,6 +63,11 @@ test('a tool test that fails once is rerun, and listed as flaky before the last 
   expect(lines.slice(-3, -1).sort()).toEqual(['  test/compat/tools/setup.test.ts > tools', `  ${TOOLS} > topics-life`]);
   expect(lines.at(-1)).toBe('7 passed, 0 failed');
   expect(exitCode).toBe(0);
+});
+
+test('--without-core runs only the named shards', async () => {
+  const { lines, runs } = await runGate({ [TOOLS]: PASSING }, '--shard', 'tools', '--without-core');
+  expect([runs, lines.at(-1)]).toEqual([[1], '4 passed, 0 failed']);
 });
 
 test('a tool test that fails twice, or is skipped the second time, is a failure', async () => {
