@@ -33,6 +33,6 @@ for (const file of [...publicFiles, '../control-api/http/body-types.ts', '../con
 /** @type {{ name: string, doc?: string, input: Node, output: Node, details: Record<string, string> }[]} */
 export const definitions = declarations.get('DEFINITIONS').init.properties.map(({ key, value, doc }) => {
   const [input, output] = value.typeArguments.params;
-  const details = (value.arguments[1]?.properties ?? []).map((detail) => [detail.key.name, detail.value.value]);
+  const details = (value.arguments[0]?.properties ?? []).map((detail) => [detail.key.name, detail.value.value]);
   return { name: key.name, doc, input, output, details: Object.fromEntries(details) };
 });

@@ -11,7 +11,8 @@ export type Need = `${Permission[0]} ${Resource}`;
  * The path is below `/api/v1`. A segment in braces is a field of the input. The other fields are the JSON body of a POST,
  * and otherwise the query parameters.
  */
-export type RequestLine = `${HttpMethod} /${string}`;
+type RequestLine = `${HttpMethod} /${string}`;
+type PathField<Line> = Line extends `${string}{${infer Name}}${infer Rest}` ? Name | PathField<Rest> : never;
 
 interface Traits {
   readonly summary: string;
@@ -49,7 +50,12 @@ export interface Definition<Input = unknown, Output = unknown> extends Traits {
   readonly types?: { input: Input; output: Output };
 }
 
-export function define<Input, Output>(line: RequestLine, details: Details<Input, Output>): Definition<Input, Output> {
+/** There are two calls, because TypeScript cannot infer `Line` in a call that states `Input` and `Output`. */
+export function define<Line extends RequestLine>(line: Line) {
   const [method, path] = line.split(' ') as [HttpMethod, string];
-  return { ...details, method, path, permissions: details.needs.map((need) => need.split(' ') as [...Permission]) };
+  return <Input extends { [Name in PathField<Line>]: unknown }, Output>(
+    details: Details<Input, Output>,
+  ): Definition<Input, Output> => {
+    return { ...details, method, path, permissions: details.needs.map((need) => need.split(' ') as [...Permission]) };
+  };
 }
