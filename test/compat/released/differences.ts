@@ -120,6 +120,12 @@ export const DIFFERENCES: readonly Difference[] = [
     reason: 'The oidc option no longer refuses sasl.oauthbearer.expected.audience.',
   },
   {
+    file: '35aa0e6:test/unit/control-api/http/openapi.test.ts',
+    test: 'responses of every operation',
+    error: /to deeply equal \[\].*"recover"/s,
+    reason: NEW_OPERATIONS,
+  },
+  {
     file: '95cfd12:packages/python/tests/test_plugin.py',
     test: 'test_a_failure_is_reported_with_its_cause',
     error: /The options are topics, \*/,
