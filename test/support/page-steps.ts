@@ -90,7 +90,7 @@ export function openingOf(markdown: string): Step[] {
  * use `npx`, which stand for the reader's own setup.
  */
 export function examplesOf(markdown: string): Step[] {
-  if (!/^\$ (npx|node) /m.test(markdown)) return openingOf(markdown);
+  if (!markdown.includes('```console')) return openingOf(markdown);
   const runnable = markdown.replace(FENCED_BLOCK, (whole, language, text, index) => {
     if (language === 'sh') return text.includes('npx ') ? whole : '';
     return ['console', 'js'].includes(language) || FILE_NAME.test(markdown.slice(0, index)) ? whole : '';

@@ -14,7 +14,6 @@ const RESULTS: Record<string, readonly [output: RegExp, command?: string]> = {
   'guides/console.md': [/<title>.*Ottla/, "curl -fL --noproxy '*' --compressed -H 'Accept: text/html' localhost:9092"],
   'guides/durability.md': [/^log.flush.interval.messages\tstartup\t1\b/m, 'npx ottla configs --broker 1'],
   'guides/operations.md': [/"msg":"stopped"/, 'cat ottla.log'],
-  'guides/records.md': [/^0:0 a \{"total":12\}$/m],
   'guides/security.md': [/^paid\npayments\t/m],
   'guides/share-and-streams-groups.md': [/\tearliest/, 'npx ottla configs --group workers'],
   'testing/check-libraries.md': [/\| FAIL \| 1 of 1/],
