@@ -173,6 +173,10 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's cluster vi
       await expectTexts(states).toEqual(['running', state, 'running']);
     }
     await screenshots(page, 'overview-isolated');
+    await button(page, 'Kill broker 2').click();
+    await button(page, 'Kill broker 2').waitFor({ state: 'detached' });
+    await button(page, 'Recover all').click();
+    await button(page, 'Kill broker 2').waitFor();
     await button(page, 'Kill broker 1').click();
     await page.getByText('ottla broker restart 1').waitFor();
   });

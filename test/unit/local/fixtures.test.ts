@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { Broker } from '../../../src/index.ts';
+import { expect, onTestFinished, test } from 'vitest';
 import { BrokerPool } from '../../../src/local/fixtures/broker-pool.ts';
 import { planOf } from '../../../src/local/fixtures/lifecycle.ts';
+import { backends } from '../../../src/toolkit/public/embedded.ts';
 import { UserProject } from '../../support/clusters/user-project.ts';
 
 function newPool() {
@@ -14,11 +14,14 @@ function newPool() {
 test("a project file's settings win over the fixture's, but its port and storage do not apply", async () => {
   const folder = new UserProject();
   const name = folder.write('ottla.yaml', 'port: 1\ndataDir: data\nconfig: { ottla.fetch.max.wait.ms: "123" }');
-  const start = vi.spyOn(Broker, 'start');
-  onTestFinished(() => start.mockRestore());
-  await newPool().acquire(planOf({ project: join(folder.path, name) }), 'test');
-  const config = { 'ottla.fetch.max.wait.ms': '123', 'ottla.fast.rejoin.enable': true };
-  expect(start.mock.calls).toMatchObject([[{ port: 0, ephemeral: true, config }]]);
+  const { kafka } = await newPool().acquire(planOf({ project: join(folder.path, name) }), 'test');
+  const configs = await backends.get(kafka)!('brokerConfigs', { broker: 1 });
+  expect(Object.fromEntries(configs.map((each) => [each.name, each.value]))).toMatchObject({
+    'ottla.fetch.max.wait.ms': '123',
+    'ottla.fast.rejoin.enable': 'true',
+  });
+  expect(kafka.bootstrapServers).not.toMatch(/:1$/);
+  expect((await kafka.describeCluster()).ephemeral).toBe(true);
 });
 
 test('a broker with other options takes over a data directory, and resets it', async () => {
