@@ -68,3 +68,16 @@ raise SystemExit(7)"""
 def test_a_markers_topic_takes_precedence_over_the_file(project, request):
     request.applymarker(pytest.mark.ottla(project=project, topics=[{"name": "orders", "partitions": 5}]))
     assert request.getfixturevalue("ottla").topic("orders").partition_count == 5
+
+
+def test_the_fixture_does_not_overrule_a_file_that_forbids_resets(tmp_path, request):
+    file = tmp_path / "ottla.yaml"
+    file.write_text("dataDir: stored\nconfig: {ottla.reset.enable: false}\n")
+    request.applymarker(pytest.mark.ottla(project=file, ephemeral=False))
+    with fails("OTTLA_NOT_ENABLED"):
+        request.getfixturevalue("ottla")
+
+
+def test_the_fixture_resets_a_data_directory_by_default(tmp_path, request):
+    request.applymarker(pytest.mark.ottla(data_dir=tmp_path))
+    assert request.getfixturevalue("ottla").cluster().reset_enabled

@@ -13,7 +13,6 @@ __tracebackhide__ = True
 
 # Each broker is a process, so a suite with many different markers must not keep them all.
 _UNPINNED_MAX = 3
-_EXCLUSIVE_OPTIONS = ("port", "registry_port", "data_dir")
 
 
 class BrokerPool:
@@ -78,15 +77,17 @@ class BrokerPool:
 
     def _make_space(self, wanted: Mapping[str, Any]) -> None:
         unpinned = [entry for entry in self._entries if entry[1] not in self._pinned]
+        exclusive = [name for name in wanted if name in ("port", "data_dir") or name.endswith("_port")]
         for age, (options, broker) in enumerate(reversed(unpinned), start=1):
-            collides = any(wanted.get(name) and wanted[name] == options.get(name) for name in _EXCLUSIVE_OPTIONS)
+            collides = any(wanted[name] and wanted[name] == options.get(name) for name in exclusive)
             if collides or age >= _UNPINNED_MAX:
                 broker.stop()
 
 
 def _start(options: Mapping[str, Any]) -> Broker:
     if options.get("data_dir") is not None or options.get("ephemeral") is False:
-        options = {**options, "config": {"ottla.reset.enable": True, **options["config"]}}
+        # In the form of a variable, this default also yields to a project file that protects its data.
+        options = {**options, "config": {"KAFKA_OTTLA_RESET_ENABLE": True, **options["config"]}}
     return Broker.start(**options)
 
 
