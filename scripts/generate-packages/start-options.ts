@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { PROJECT_SHAPE } from '../../src/local/project/fields.ts';
 import { flagOf, isCallback, OPTION_ROWS, PLAIN_TYPES } from '../../src/local/start/option-table.ts';
+import { languageOptionFiles } from './language-options.ts';
 import type { Files } from './model.ts';
 import { wrap } from './text.ts';
 
@@ -40,6 +41,7 @@ export function startOptionFiles(): Files {
     patternProperties: { '^(x-|\\$schema$)': {} },
   };
   return {
+    ...languageOptionFiles(OPTION_ROWS),
     'ottla.schema.json': `${JSON.stringify(schema, null, 2)}\n`,
     ...afterMarker('src/local/broker-options.ts', [
       '/** The options of `Broker.start` for a single broker. Unknown options are rejected. */',

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import { generatedFiles } from '../../scripts/generate-packages/files.ts';
+import { startOptionFiles } from '../../scripts/generate-packages/start-options.ts';
 import { MARK } from '../../scripts/generate-packages/text.ts';
 
 const files = generatedFiles();
@@ -19,5 +20,7 @@ test('exactly the generated files are marked as generated', () => {
       .filter((entry) => entry.isFile() && read(`${folder}/${entry.name}`).includes(MARK))
       .map(({ name }) => `${folder}/${name}`),
   );
-  expect(marked.sort(), 'Delete the files that are no longer generated.').toEqual(paths.toSorted());
+  const ofOptions = startOptionFiles();
+  const ofApi = paths.filter((path) => !(path in ofOptions));
+  expect(marked.sort(), 'Delete the files that are no longer generated.').toEqual(ofApi.sort());
 });

@@ -18,32 +18,20 @@ type launchOptions struct {
 	waitTimeout  time.Duration
 }
 
-// brokerOptions is the document that ottla --options reads.
+// brokerOptions is the document that ottla --options reads. An option with a field here is not generated.
 type brokerOptions struct {
-	Project        *string        `json:"project,omitempty"`
+	plainOptions
 	Port           int            `json:"port"`
 	Host           string         `json:"host,omitempty"`
 	Ephemeral      bool           `json:"ephemeral,omitempty"`
 	DataDir        *string        `json:"dataDir,omitempty"`
 	ReleaseVersion string         `json:"releaseVersion,omitempty"`
-	Emulate        *string        `json:"emulate,omitempty"`
 	Config         Settings       `json:"config,omitempty"`
-	TLS            bool           `json:"tls,omitempty"`
 	Users          []user         `json:"users,omitempty"`
-	Kerberos       bool           `json:"kerberos,omitempty"`
-	AWSIAM         bool           `json:"awsIam,omitempty"`
-	OIDC           bool           `json:"oidc,omitempty"`
-	ACL            bool           `json:"acl,omitempty"`
 	ACLs           []ACLRule      `json:"acls,omitempty"`
 	Topics         []topicOptions `json:"topics,omitempty"`
 	Schemas        startupSchemas `json:"schemas,omitempty"`
-	SchemaDir      *string        `json:"schemaDir,omitempty"`
-	SchemaExport   *string        `json:"schemaExport,omitempty"`
-	SchemaRegistry *bool          `json:"schemaRegistry,omitempty"`
-	RegistryPort   *int           `json:"registryPort,omitempty"`
 	From           any            `json:"from,omitempty"`
-	MetricsPort    *int           `json:"metricsPort,omitempty"`
-	Brokers        *int           `json:"brokers,omitempty"`
 }
 
 type user struct {
@@ -63,9 +51,6 @@ func applyOptions(options []Option) launchOptions {
 	return applied
 }
 
-// Project reads an ottla.yaml file. The other options take precedence, and the file's port and storage do not apply.
-func Project(path string) Option { return func(o *launchOptions) { o.broker.Project = &path } }
-
 // Topic creates a topic at startup, unless it exists. With 0 partitions, the broker's num.partitions applies.
 func Topic(name string, partitions int, options ...TopicOption) Option {
 	return func(o *launchOptions) {
@@ -78,16 +63,6 @@ func Schema(subject string, schema NewSchema) Option {
 	return func(o *launchOptions) { o.broker.Schemas = append(o.broker.Schemas, subjectSchema{subject, schema}) }
 }
 
-// SchemaRegistry switches the schema registry on or off. By default it is on if the broker listens on loopback.
-func SchemaRegistry(on bool) Option { return func(o *launchOptions) { o.broker.SchemaRegistry = &on } }
-
-// RegistryPort also serves the schema registry on a port of its own, such as 8081, or with 0 on a free one.
-func RegistryPort(port int) Option { return func(o *launchOptions) { o.broker.RegistryPort = &port } }
-
-// Brokers starts a cluster whose brokers have the IDs 1 to count. Only the brokers of a cluster can be killed, restarted,
-// paused or isolated, so Brokers(1) differs from the default.
-func Brokers(count int) Option { return func(o *launchOptions) { o.broker.Brokers = &count } }
-
 // Config sets a broker setting by its Kafka name. [Settings] lists the types that the value can have.
 func Config(name string, value any) Option {
 	return func(o *launchOptions) { o.broker.Config[name] = value }
@@ -98,16 +73,6 @@ func Port(port int) Option { return func(o *launchOptions) { o.broker.Port = por
 
 // Host listens on this address instead of 127.0.0.1.
 func Host(host string) Option { return func(o *launchOptions) { o.broker.Host = host } }
-
-// SchemaDir registers the .avsc, .proto and JSON Schema files of a folder at startup, with their imports.
-func SchemaDir(path string) Option {
-	return func(o *launchOptions) { o.broker.SchemaDir = &path }
-}
-
-// SchemaExport starts the registry with the subjects, ids and settings in a file of "ottla schemas export".
-func SchemaExport(path string) Option {
-	return func(o *launchOptions) { o.broker.SchemaExport = &path }
-}
 
 // DataDir keeps the data in a directory, where it survives the broker. Advance is then not available, and Reset needs the
 // setting ottla.reset.enable.
@@ -120,29 +85,10 @@ func ReleaseVersion(version string) Option {
 	return func(o *launchOptions) { o.broker.ReleaseVersion = version }
 }
 
-// Emulate makes the broker behave like an Apache Kafka release towards clients, such as "3.9".
-func Emulate(release string) Option { return func(o *launchOptions) { o.broker.Emulate = &release } }
-
-// TLS encrypts all connections. Give [Broker.TLSConfig] to the clients.
-func TLS() Option { return func(o *launchOptions) { o.broker.TLS = true } }
-
 // User adds a user. Every client must then log in, with SASL PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.
 func User(username, password string) Option {
 	return func(o *launchOptions) { o.broker.Users = append(o.broker.Users, user{username, password}) }
 }
-
-// Kerberos starts a test KDC with a principal for each [User], and also accepts GSSAPI logins. [Broker.Kerberos] returns
-// the settings for the clients.
-func Kerberos() Option { return func(o *launchOptions) { o.broker.Kerberos = true } }
-
-// AWSIAM also accepts Amazon MSK's IAM logins, with each [User] as an access key ID and its secret.
-func AWSIAM() Option { return func(o *launchOptions) { o.broker.AWSIAM = true } }
-
-// OIDC issues tokens for tests at [Broker.OIDCTokenURL], and accepts them. Each [User] is a client.
-func OIDC() Option { return func(o *launchOptions) { o.broker.OIDC = true } }
-
-// ACL enforces ACLs. The first [User] is a super user, and the others can do nothing until an ACL allows it.
-func ACL() Option { return func(o *launchOptions) { o.broker.ACL = true } }
 
 // ACLs adds the ACLs that the rules stand for at startup. It needs the [ACL] option.
 func ACLs(rules ...ACLRule) Option {
@@ -156,10 +102,6 @@ func From(snapshot ExportedSnapshot) Option {
 
 // FromFile is like [From], for a file that holds an [ExportedSnapshot] as JSON.
 func FromFile(path string) Option { return func(o *launchOptions) { o.broker.From = path } }
-
-// MetricsPort serves /metrics, /healthz and /readyz on a port of 127.0.0.1, or with 0 on a free one. It is not available
-// for a cluster.
-func MetricsPort(port int) Option { return func(o *launchOptions) { o.broker.MetricsPort = &port } }
 
 // Binary names the ottla command. It takes precedence over OTTLA_BINARY and the PATH.
 func Binary(path string) Option { return func(o *launchOptions) { o.binary = path } }

@@ -70,19 +70,24 @@ class Broker(ControlApi):
     @staticmethod
     def start(
         *,
-        project: FilePath | None = None,
-        topics: Iterable[str | NewTopic] | None = None,
-        schemas: Mapping[str, NewSchema] | None = None,
-        schema_dir: FilePath | None = None,
-        schema_export: FilePath | None = None,
+        # "npm run generate" writes the next lines from the table of start options.
         brokers: int | None = None,
-        config: Settings | None = None,
         port: int = 0,
         host: str | None = None,
-        ephemeral: bool | None = None,
+        config: Settings | None = None,
         data_dir: FilePath | None = None,
+        metrics_port: int | None = None,
+        ephemeral: bool | None = None,
         release_version: str | None = None,
+        topics: Iterable[str | NewTopic] | None = None,
+        project: FilePath | None = None,
         emulate: str | None = None,
+        schema_registry: bool | None = None,
+        registry_port: int | None = None,
+        schemas: Mapping[str, NewSchema] | None = None,
+        schema_export: FilePath | None = None,
+        schema_dir: FilePath | None = None,
+        from_snapshot: ExportedSnapshot | FilePath | None = None,
         tls: bool | None = None,
         users: Mapping[str, str] | None = None,
         kerberos: bool | None = None,
@@ -90,58 +95,85 @@ class Broker(ControlApi):
         oidc: bool | None = None,
         acl: bool | None = None,
         acls: AclRules | None = None,
-        from_snapshot: ExportedSnapshot | FilePath | None = None,
-        metrics_port: int | None = None,
-        schema_registry: bool | None = None,
-        registry_port: int | None = None,
         log_level: str | None = None,
         start_timeout: Duration = 120,
     ) -> "Broker":
         """Returns when the broker serves, or raises a `StartError`. Use the result in a `with` block, or call `stop`.
 
         Args:
-            project: An ottla.yaml file. The other options take precedence, and its port and storage do not apply.
-            topics: The topics to create, each as a name or a `NewTopic`.
-            schemas: The schemas to register by subject, before the topics' records are written.
+            brokers: Starts a cluster with IDs from 1. Only the brokers of a cluster, even of one, can be killed and
+                restarted.
+            port: The port, from which those of a cluster count up. The default is 0, which takes free ports.
+            host: The address to listen on. Defaults to `127.0.0.1`.
+            config: Broker settings under their Kafka names, such as `num.partitions`. An unknown name or an invalid
+                value makes the start fail.
+            data_dir: Keeps the data in a directory instead of in memory. An empty directory is formatted.
+            metrics_port: Serves `/metrics`, `/healthz` and `/readyz` over HTTP on this port of `127.0.0.1`. Pass 0
+                to pick a free port, and read it from the broker's `metrics_port`. By default, no HTTP server is
+                started.
+            ephemeral: Whether the data is only in memory. That is the default without `data_dir`.
+            release_version: The Apache Kafka release whose feature levels new data gets, such as `4.4`. An
+                ephemeral broker defaults to the newest release. A `data_dir` defaults to `4.3`, so that Apache Kafka
+                4.3 can take it over. The start fails if `data_dir` already has the levels of another release;
+                `kafka-features.sh upgrade` raises those.
+            topics: Topics to create before the start completes.
+            project: Reads an ottla.yaml file. The other options take precedence, and the file's port and storage do
+                not apply.
+            emulate: The Apache Kafka release whose API versions, features, defaults and validation clients see,
+                from `2.8` to `4.4`. A patch number, as in `3.9.1`, is ignored. Unlike `release_version`, it does not
+                affect the format of the data.
+            schema_registry: Whether `schema_registry_url` serves the schema registry. By default it does if the
+                broker listens on loopback. `true` serves it on any `host`, and `false` also turns off the methods that
+                need it.
+            registry_port: Also serves the schema registry on this port, such as 8081, with the same TLS and logins
+                as the Kafka port. Pass 0 to pick a free port, and read it from `schema_registry_url`.
+            schemas: Schemas by subject, which are registered before the topics' `records` are written. A schema
+                that imports or names another one gets that reference without listing it. The start fails if one is
+                invalid or incompatible.
+            schema_export: The path of a file from `ottla schemas export`. Its subjects, ids and settings are loaded
+                before other schemas.
             schema_dir: A folder whose .avsc, .proto and JSON Schema files are registered with their imports.
-            schema_export: A file of `ottla schemas export`, whose subjects, ids and settings the registry starts with.
-            brokers: Starts a cluster of this size. Only the brokers of a cluster can be killed, paused and isolated.
-            config: Broker settings under Kafka's names.
-            port: The port of the first broker. 0 takes a free one.
-            host: The address to listen on, by default 127.0.0.1.
-            ephemeral: Keeps everything in memory. This is the default without `data_dir`.
-            data_dir: Keeps the data in this directory.
-            release_version: The Kafka release whose feature levels new data gets, such as "4.3".
-            emulate: The Kafka release that the broker behaves like towards clients, such as "3.9".
-            tls: Encrypts all connections, with a generated CA.
+                `orders-value.avsc` gets the subject `orders-value`, and a file that is not named after a topic's key or
+                value gets its path in the folder.
+            from_snapshot: Starts as a copy of a snapshot, with the same topics, configs, records, offsets and
+                committed group offsets. `reset()` returns to it. Its topics replace those of the same name in `topics`.
+                A `data_dir` must be new. A snapshot has no feature levels, so the copy gets those of `release_version`.
+            tls: Encrypts all connections, with a certificate from a generated CA.
             users: Requires a SASL login. It maps names to passwords.
-            kerberos: Starts a test KDC with a principal for each of the `users`, and also accepts GSSAPI logins.
-            aws_iam: Also accepts Amazon MSK's IAM logins, with each user as an access key ID and its secret.
-            oidc: Starts a token endpoint for tests, and accepts its tokens. Each user is a client.
-            acl: Enforces ACLs, with the first user as a super user.
-            acls: The ACLs to add at startup, each as an `AclRule`. They need `acl`.
-            from_snapshot: Starts as a copy of a result of `export_snapshot`, or of a file that holds one.
-            metrics_port: Serves metrics and health checks on this port of a single broker. 0 takes a free one.
-            schema_registry: Switches the schema registry on or off. It is on by default if `host` is on loopback.
-            registry_port: Also serves the schema registry on this port, such as 8081. 0 takes a free one.
+            kerberos: Starts a KDC for tests on loopback, so that `users` can also log in with SASL GSSAPI. The
+                broker's `kerberos` names the files that clients need.
+            aws_iam: Also accepts Amazon MSK's IAM logins, with each of `users` as an access key ID and secret.
+            oidc: Issues tokens for tests at `oidc_token_url`, and accepts them. The `users` are the clients.
+            acl: Enforces ACLs. The first of `users` is a super user, and the others can do nothing until an ACL
+                allows it.
+            acls: ACLs to add before any client is served. It needs `acl` or `authorizer.class.name`. Other ACLs in
+                `data_dir` remain, and `reset()` changes no ACL.
             log_level: The level of the lines that `log` returns, such as "debug".
             start_timeout: The time limit for the start.
         """
+        # End of the generated code.
+        if ephemeral is None:
+            ephemeral = data_dir is None
         try:
             options = {
-                "project": encode_path(project),
-                "topics": encode_topics(topics),
-                "schemas": encode_schemas(schemas),
-                "schemaDir": encode_path(schema_dir),
-                "schemaExport": encode_path(schema_export),
+                # "npm run generate" writes the next lines from the table of start options.
                 "brokers": brokers,
-                "config": exact_settings(config),
                 "port": port,
                 "host": host,
-                "ephemeral": data_dir is None if ephemeral is None else ephemeral,
+                "config": exact_settings(config),
                 "dataDir": encode_path(data_dir),
+                "metricsPort": metrics_port,
+                "ephemeral": ephemeral,
                 "releaseVersion": release_version,
+                "topics": encode_topics(topics),
+                "project": encode_path(project),
                 "emulate": emulate,
+                "schemaRegistry": schema_registry,
+                "registryPort": registry_port,
+                "schemas": encode_schemas(schemas),
+                "schemaExport": encode_path(schema_export),
+                "schemaDir": encode_path(schema_dir),
+                "from": encode_snapshot(from_snapshot),
                 "tls": tls,
                 "users": encode_users(users),
                 "kerberos": kerberos,
@@ -149,10 +181,7 @@ class Broker(ControlApi):
                 "oidc": oidc,
                 "acl": acl,
                 "acls": None if acls is None else encode_acls(acls),
-                "from": encode_snapshot(from_snapshot),
-                "metricsPort": metrics_port,
-                "schemaRegistry": schema_registry,
-                "registryPort": registry_port,
+                # End of the generated code.
             }
             line = to_json(without_none(options), "An option").encode()
             timeout = (duration_ms("start_timeout", start_timeout) or 0) / 1000

@@ -270,54 +270,6 @@ public final class Ottla extends ControlApi implements AutoCloseable {
 
     private Builder() {}
 
-    /** Reads an ottla.yaml file. The other options take precedence, and the file's port and storage do not apply. */
-    public Builder project(Path file) {
-      set("project", file.toAbsolutePath().toString());
-      return this;
-    }
-
-    /** Starts a cluster, whose brokers have the IDs 1, 2 and so on. Even a cluster of one can be killed and restarted. */
-    public Builder brokers(int count) {
-      set("brokers", count);
-      return this;
-    }
-
-    /** Sets the port, from which those of a cluster count up. The default is 0, which takes free ports. */
-    public Builder port(int port) {
-      set("port", port);
-      return this;
-    }
-
-    /** Sets the address to listen on. The default is 127.0.0.1. */
-    public Builder host(String host) {
-      set("host", host);
-      return this;
-    }
-
-    /** Keeps the data in a directory instead of in memory. An empty directory is formatted. */
-    public Builder dataDir(Path directory) {
-      set("dataDir", directory.toAbsolutePath().toString());
-      return this;
-    }
-
-    /** Sets whether the data is only in memory. That is the default without {@link #dataDir}. */
-    public Builder ephemeral(boolean ephemeral) {
-      set("ephemeral", ephemeral);
-      return this;
-    }
-
-    /** Sets the Kafka release, such as {@code "4.3"}, whose feature levels new data gets. */
-    public Builder releaseVersion(String version) {
-      set("releaseVersion", version);
-      return this;
-    }
-
-    /** Makes the broker behave like this Kafka release towards clients, such as {@code "3.9"}. */
-    public Builder emulate(String release) {
-      set("emulate", release);
-      return this;
-    }
-
     /** Adds a broker setting. A Duration becomes milliseconds, and a collection a comma-separated list. */
     public Builder config(String name, Object value) {
       config.put(name, Objects.requireNonNull(value, name));
@@ -352,63 +304,9 @@ public final class Ottla extends ControlApi implements AutoCloseable {
       return this;
     }
 
-    /** Registers the .avsc, .proto and JSON Schema files of a folder at startup, with their imports. */
-    public Builder schemaDir(Path directory) {
-      set("schemaDir", directory.toAbsolutePath().toString());
-      return this;
-    }
-
-    /** Starts the registry with the subjects, ids and settings in a file of {@code ottla schemas export}. */
-    public Builder schemaExport(Path file) {
-      set("schemaExport", file.toAbsolutePath().toString());
-      return this;
-    }
-
-    /** Switches the schema registry on or off. By default it is on if the broker listens on loopback. */
-    public Builder schemaRegistry(boolean on) {
-      set("schemaRegistry", on);
-      return this;
-    }
-
-    /** Also serves the schema registry on a port of its own, such as 8081. 0 takes a free one. */
-    public Builder registryPort(int port) {
-      set("registryPort", port);
-      return this;
-    }
-
-    /** Encrypts all connections, with a certificate from a new CA. */
-    public Builder tls(boolean tls) {
-      set("tls", tls);
-      return this;
-    }
-
     /** Adds a user. With users, every client must log in through SASL. */
     public Builder user(String username, String password) {
       passwords.put(Objects.requireNonNull(username, "username"), Objects.requireNonNull(password, "password"));
-      return this;
-    }
-
-    /** Starts a test KDC with a principal for each {@link #user}. {@link Ottla#clientProperties()} then uses GSSAPI. */
-    public Builder kerberos(boolean kerberos) {
-      set("kerberos", kerberos);
-      return this;
-    }
-
-    /** Also accepts Amazon MSK's IAM logins, with each user as an access key ID and its secret. */
-    public Builder awsIam(boolean awsIam) {
-      set("awsIam", awsIam);
-      return this;
-    }
-
-    /** Starts a token endpoint for tests, and accepts its tokens. Each user is a client. */
-    public Builder oidc(boolean oidc) {
-      set("oidc", oidc);
-      return this;
-    }
-
-    /** Enforces ACLs, with the first user as a super user. */
-    public Builder acl(boolean acl) {
-      set("acl", acl);
       return this;
     }
 
@@ -433,12 +331,6 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     /** Starts as a copy of the exported snapshot in a file. */
     public Builder from(Path file) {
       set("from", file.toAbsolutePath().toString());
-      return this;
-    }
-
-    /** Serves metrics and health checks of a single broker on this port. 0 takes a free one. */
-    public Builder metricsPort(int port) {
-      set("metricsPort", port);
       return this;
     }
 
@@ -496,5 +388,142 @@ public final class Ottla extends ControlApi implements AutoCloseable {
       }
       return json;
     }
+
+    // "npm run generate" writes the next lines from the table of start options.
+    /** Starts a cluster with IDs from 1. Only the brokers of a cluster, even of one, can be killed and restarted. */
+    public Builder brokers(int brokers) {
+      set("brokers", brokers);
+      return this;
+    }
+
+    /** The port, from which those of a cluster count up. The default is 0, which takes free ports. */
+    public Builder port(int port) {
+      set("port", port);
+      return this;
+    }
+
+    /** The address to listen on. Defaults to {@code 127.0.0.1}. */
+    public Builder host(String host) {
+      set("host", host);
+      return this;
+    }
+
+    /** Keeps the data in a directory instead of in memory. An empty directory is formatted. */
+    public Builder dataDir(Path dataDir) {
+      set("dataDir", dataDir.toAbsolutePath().toString());
+      return this;
+    }
+
+    /**
+     * Serves {@code /metrics}, {@code /healthz} and {@code /readyz} over HTTP on this port of {@code 127.0.0.1}. Pass 0
+     * to pick a free port, and read it from the broker's {@code metricsPort}. By default, no HTTP server is started.
+     */
+    public Builder metricsPort(int metricsPort) {
+      set("metricsPort", metricsPort);
+      return this;
+    }
+
+    /** Whether the data is only in memory. That is the default without {@code dataDir}. */
+    public Builder ephemeral(boolean ephemeral) {
+      set("ephemeral", ephemeral);
+      return this;
+    }
+
+    /**
+     * The Apache Kafka release whose feature levels new data gets, such as {@code 4.4}. An ephemeral broker defaults to
+     * the newest release. A {@code dataDir} defaults to {@code 4.3}, so that Apache Kafka 4.3 can take it over. The start
+     * fails if {@code dataDir} already has the levels of another release; {@code kafka-features.sh upgrade} raises those.
+     */
+    public Builder releaseVersion(String releaseVersion) {
+      set("releaseVersion", releaseVersion);
+      return this;
+    }
+
+    /** Reads an ottla.yaml file. The other options take precedence, and the file's port and storage do not apply. */
+    public Builder project(Path project) {
+      set("project", project.toAbsolutePath().toString());
+      return this;
+    }
+
+    /**
+     * The Apache Kafka release whose API versions, features, defaults and validation clients see, from {@code 2.8} to
+     * {@code 4.4}. A patch number, as in {@code 3.9.1}, is ignored. Unlike {@code releaseVersion}, it does not affect the
+     * format of the data.
+     */
+    public Builder emulate(String emulate) {
+      set("emulate", emulate);
+      return this;
+    }
+
+    /**
+     * Whether {@code schemaRegistryUrl} serves the schema registry. By default it does if the broker listens on loopback.
+     * {@code true} serves it on any {@code host}, and {@code false} also turns off the methods that need it.
+     */
+    public Builder schemaRegistry(boolean schemaRegistry) {
+      set("schemaRegistry", schemaRegistry);
+      return this;
+    }
+
+    /**
+     * Also serves the schema registry on this port, such as 8081, with the same TLS and logins as the Kafka port. Pass 0
+     * to pick a free port, and read it from {@code schemaRegistryUrl}.
+     */
+    public Builder registryPort(int registryPort) {
+      set("registryPort", registryPort);
+      return this;
+    }
+
+    /**
+     * The path of a file from {@code ottla schemas export}. Its subjects, ids and settings are loaded before other
+     * schemas.
+     */
+    public Builder schemaExport(Path schemaExport) {
+      set("schemaExport", schemaExport.toAbsolutePath().toString());
+      return this;
+    }
+
+    /**
+     * A folder whose .avsc, .proto and JSON Schema files are registered with their imports. {@code orders-value.avsc}
+     * gets the subject {@code orders-value}, and a file that is not named after a topic's key or value gets its path in
+     * the folder.
+     */
+    public Builder schemaDir(Path schemaDir) {
+      set("schemaDir", schemaDir.toAbsolutePath().toString());
+      return this;
+    }
+
+    /** Encrypts all connections, with a certificate from a generated CA. */
+    public Builder tls(boolean tls) {
+      set("tls", tls);
+      return this;
+    }
+
+    /**
+     * Starts a KDC for tests on loopback, so that {@code users} can also log in with SASL GSSAPI. The broker's {@code
+     * kerberos} names the files that clients need.
+     */
+    public Builder kerberos(boolean kerberos) {
+      set("kerberos", kerberos);
+      return this;
+    }
+
+    /** Also accepts Amazon MSK's IAM logins, with each of {@code users} as an access key ID and secret. */
+    public Builder awsIam(boolean awsIam) {
+      set("awsIam", awsIam);
+      return this;
+    }
+
+    /** Issues tokens for tests at {@code oidcTokenUrl}, and accepts them. The {@code users} are the clients. */
+    public Builder oidc(boolean oidc) {
+      set("oidc", oidc);
+      return this;
+    }
+
+    /** Enforces ACLs. The first of {@code users} is a super user, and the others can do nothing until an ACL allows it. */
+    public Builder acl(boolean acl) {
+      set("acl", acl);
+      return this;
+    }
+    // End of the generated code.
   }
 }

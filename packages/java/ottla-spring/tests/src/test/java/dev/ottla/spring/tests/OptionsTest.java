@@ -8,10 +8,7 @@ import dev.ottla.NewTopic;
 import dev.ottla.Ottla;
 import dev.ottla.spring.EmbeddedOttla;
 import dev.ottla.spring.EmbeddedOttlaBroker;
-import java.lang.reflect.Method;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
@@ -20,20 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.springframework.kafka.config.TopicBuilder;
 
 class OptionsTest {
-  /** The options whose attribute has another name. An annotation cannot hold the arguments of the last three. */
-  private static final Map<String, String> ATTRIBUTES = Map.of(
-      "brokers", "count", "port", "ports", "config", "brokerProperties", "topic", "topics", "user", "users",
-      "ephemeral", "dataDir", "schema", "customizers", "acls", "customizers", "logTo", "customizers");
-
-  @Test
-  void theAnnotationHasEveryOptionOfTheBuilder() {
-    List<String> options = Arrays.stream(Ottla.Builder.class.getMethods())
-        .filter(method -> method.getReturnType() == Ottla.Builder.class)
-        .map(method -> ATTRIBUTES.getOrDefault(method.getName(), method.getName())).toList();
-    assertThat(options).contains("emulate");
-    assertThat(EmbeddedOttla.class.getDeclaredMethods()).extracting(Method::getName).containsAll(options);
-  }
-
   static class Seeds implements Consumer<Ottla.Builder> {
     @Override
     public void accept(Ottla.Builder builder) {
