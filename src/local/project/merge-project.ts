@@ -1,9 +1,18 @@
 /** Merges a project file under what was given beside it, by the rules of the option table. */
 import { printable } from '../../base/printable.ts';
 import { REGISTRY_ENABLE, REGISTRY_PORT } from '../../config/registry-settings.ts';
+import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
+import { hasSchema } from '../../toolkit/control-api/seeds/seed.ts';
 import { invalidOption } from '../checked-options.ts';
 import type { FrontEnd } from '../start/front-ends.ts';
-import { defined, type GivenOptions, type GivenTopic, mergedBy, textOf } from '../start/given-options.ts';
+import {
+  defined,
+  type GivenOptions,
+  type GivenTopic,
+  mappingSettings,
+  mergedBy,
+  textOf,
+} from '../start/given-options.ts';
 import { expanded, OPTION_ROWS } from '../start/option-table.ts';
 import { checkFoundFile } from './found-file.ts';
 import { Project } from './project.ts';
@@ -72,7 +81,14 @@ function mergedTopics(file: readonly GivenTopic[], given: readonly GivenTopic[])
   const listed = new Map(file.map((topic) => [topic.name, topic]));
   const topics = given.map((topic) => {
     const base = listed.get(topic.name);
-    return { ...base, ...defined(topic), configs: { ...base?.configs, ...defined(topic.configs ?? {}) } };
+    if (base === undefined) return topic;
+    // A schema can be named by a field or by a setting. The given one replaces both, because the seed would otherwise
+    // be written with one schema and read with another.
+    const isPlain = (topic.schemaIdIn ?? base.schemaIdIn ?? 'none') === 'none';
+    const fields = isPlain && hasSchema(base) && mappingIn(textOf(topic.configs));
+    const settings = isPlain && hasSchema(mappingIn(textOf(base.configs))) && mappingSettings(topic);
+    const configs = { ...base.configs, ...settings, ...defined(topic.configs ?? {}) };
+    return { ...base, ...fields, ...defined(topic), configs };
   });
   return mergedBy('name', file, topics);
 }

@@ -16,7 +16,7 @@ import { readSchemaFile } from '../schema-file.ts';
 import { checkEncoding, schemasOption, withSchemaDir } from '../schemas-option.ts';
 import { seedSources } from '../seed-files.ts';
 import { snapshotOption, usedDirectory } from '../snapshot-option.ts';
-import { type GivenTopic, givenTopic, mergedBy, textOf } from './given-options.ts';
+import { type GivenTopic, givenTopic, mappingSettings, mergedBy, textOf } from './given-options.ts';
 import type { StartPlan } from './plan.ts';
 
 type Startup = StartupState & { readonly seeds: readonly Seed[] };
@@ -100,7 +100,7 @@ function withEncoding(topic: GivenTopic, subjects: ReadonlySet<string>): GivenTo
   // A topic that has nothing to encode must not load the codecs.
   const isEncoded = records ? seededBy : (keySchema ?? valueSchema ?? keyMessage ?? valueMessage ?? schemaIdIn);
   if (isEncoded === undefined) return topic;
-  const mapping = mappingIn(textOf(topic.configs));
+  const mapping = mappingIn(specOf(topic).configs);
   // Releases differ here: beside such settings, a subject encodes the other field of a file's seed, but not of `--seed`.
   if (seededBy === 'flag' && hasSchema(mapping)) return { ...topic, ...mapping };
   return {
@@ -112,12 +112,7 @@ function withEncoding(topic: GivenTopic, subjects: ReadonlySet<string>): GivenTo
 }
 
 function specOf({ name, partitions = -1, replicas = -1, configs, ...topic }: GivenTopic): TopicSpec {
-  const mapping = topic.schemaIdIn === 'none' && {
-    'ottla.key.schema': topic.keySchema,
-    'ottla.key.message': topic.keyMessage,
-    'ottla.value.schema': topic.valueSchema,
-    'ottla.value.message': topic.valueMessage,
-  };
+  const mapping = topic.schemaIdIn === 'none' && mappingSettings(topic);
   return { name, partitions, replicationFactor: replicas, configs: textOf({ ...mapping, ...configs }) };
 }
 

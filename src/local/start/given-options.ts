@@ -2,7 +2,7 @@
 import type { Endpoint } from '../../config/listeners.ts';
 import type { TopicSpec } from '../../config/sources/topic-spec.ts';
 import type { RecordSource } from '../../toolkit/control-api/seeds/seed.ts';
-import type { Partitioner } from '../../toolkit/public/schemas.ts';
+import type { Partitioner, ProduceOptions } from '../../toolkit/public/schemas.ts';
 import type { BrokerOptions, BrokerTopic, Settings } from '../broker-options.ts';
 import type { SeedArgument } from '../seed-files.ts';
 
@@ -40,6 +40,16 @@ export function givenTopic({ name, partitions, replicationFactor, configs }: Top
     ...(replicationFactor >= 0 && { replicas: replicationFactor }),
     configs: Object.fromEntries(configs),
   };
+}
+
+/** Returns the topic settings that name these schemas, for records that carry no schema id. */
+export function mappingSettings(encoding: ProduceOptions): Settings {
+  return defined({
+    'ottla.key.schema': encoding.keySchema,
+    'ottla.key.message': encoding.keyMessage,
+    'ottla.value.schema': encoding.valueSchema,
+    'ottla.value.message': encoding.valueMessage,
+  });
 }
 
 export function defined<T extends object>(fields: T): T {

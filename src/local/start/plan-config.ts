@@ -13,6 +13,8 @@ import { LocalSecurity, placeOfNode } from '../local-security.ts';
 import { OPTION_ROWS } from './option-table.ts';
 import type { StartPlan } from './plan.ts';
 
+const ADVERTISED = 'advertised.listeners';
+
 export interface PlanConfig {
   /** For a cluster, this is what all its brokers have in common. */
   readonly config: NodeConfig;
@@ -36,13 +38,18 @@ function sourcesOf(plan: StartPlan): NodeConfigSources {
   for (const [name, { overrules }] of OPTION_ROWS) {
     if (overrules && plan[name] !== undefined) flags.set(overrules, String(plan[name]));
   }
+  // `--advertise` yields to an override, but must replace the client listener's address in the project file's list.
+  const overrides = new Map(plan.settings);
+  const inFile = plan.file?.options.config?.[ADVERTISED];
+  if (advertise && inFile === plan.config?.[ADVERTISED] && overrides.delete(ADVERTISED))
+    flags.set(ADVERTISED, String(inFile));
   return {
     file: plan.propertiesFile === undefined ? null : readPropertiesFile(plan.propertiesFile),
     // A copy is several times faster to enumerate.
     environment: isStandalone ? { ...process.env } : {},
     flags,
     listenerFlags: syntax === 'flags' ? { host, port, advertise } : {},
-    overrides: plan.settings,
+    overrides,
     isStandalone,
     providerAccess,
     isFormatted: plan.ephemeral ? undefined : isFormatted,

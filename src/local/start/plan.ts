@@ -1,3 +1,4 @@
+import { REGISTRY_ENABLE, REGISTRY_PORT } from '../../config/registry-settings.ts';
 import { invalidOption } from '../checked-options.ts';
 import { type SecurityOptions, securityOf } from '../local-security.ts';
 import { mergeProject, openProject } from '../project/merge-project.ts';
@@ -53,6 +54,10 @@ function resolved(options: GivenOptions, context: Pick<StartPlan, 'frontEnd' | '
     checkCombination(options);
     refuseUnknownSettings(settings.keys());
   }
+  // A registry port also wins over a variable or a properties file that turns the registry off.
+  const hasLowerSources = frontEnd.isStandalone || options.propertiesFile !== undefined;
+  if (hasLowerSources && settings.get(REGISTRY_PORT) && !settings.has(REGISTRY_ENABLE))
+    settings.set(REGISTRY_ENABLE, 'true');
   const isCluster = brokers !== undefined && !(frontEnd.isStandalone && brokers === 1);
   // Tests that were written for Kafka's or Spring's embedded cluster name broker 0.
   const firstId = isCluster && settings.get('node.id') === '0' && settings.delete('node.id') ? 0 : 1;
