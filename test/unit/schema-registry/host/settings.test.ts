@@ -57,7 +57,7 @@ describe("the registry's flags", () => {
     [[], {}],
     [['--registry'], ON],
     [['--no-registry'], { 'ottla.schema.registry.enable': 'false' }],
-    [['--registry-port', '0'], { 'ottla.schema.registry.port': '0' }],
+    [['--registry-port', '0'], { 'ottla.schema.registry.port': '0', 'ottla.schema.registry.enable': 'true' }],
   ])('%j set %o', async (args, settings) => {
     expect(await planOfFlags(args)).toMatchObject({ settings: new Map(Object.entries(settings)) });
   });
