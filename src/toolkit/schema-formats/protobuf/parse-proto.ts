@@ -44,7 +44,8 @@ class Parser {
 
   file(): ProtoFile {
     const tokens = this.#tokens;
-    if (tokens.is('edition')) throw tokens.error('editions are not supported. Use syntax = "proto3" or "proto2"');
+    if (tokens.is('edition'))
+      throw tokens.error('editions are not supported, as in Confluent\'s registry. Use syntax = "proto3" or "proto2"');
     if (tokens.accept('syntax')) this.#syntaxStatement();
     const declarations: Declarations = { options: [], messages: [], enums: [], extends: [] };
     const imports: Import[] = [];
