@@ -1,5 +1,6 @@
 /** `ottla run` on the command line. */
 import type { Command } from 'commander';
+import { collectText } from '../start-values.ts';
 
 export interface BrokerArguments {
   /** The template of each variable of `--env`. */
@@ -38,7 +39,7 @@ export function addBrokerOptions(command: Command, start: Command): void {
   command.option(
     '--env <name[=template]>',
     'also set this variable, to the address or to a template such as {host}:{port}; repeatable',
-    (text: string, texts: string[] = []) => [...texts, text],
+    collectText,
   );
   for (const option of start.options) {
     // The defaults of these flags differ from those of `start`.

@@ -20,10 +20,10 @@ export const PLAIN_TYPES = {
   path: 'string',
 } as const;
 /** These hold JavaScript functions, so only `Broker.start` takes them. */
-export const CALLBACK_TYPES = ['authorizer', 'policies', 'logger'] as const;
+const CALLBACK_TYPES = ['authorizer', 'policies', 'logger'] as const;
 
 export type DataType = keyof typeof PLAIN_TYPES | 'settings' | 'topics' | 'schemas' | 'snapshot' | 'users' | 'acls';
-export type FlagType = 'endpoint' | 'logLevel' | 'chaos' | 'schemaFiles' | 'seeds' | 'partitioner' | 'paths';
+type FlagType = 'endpoint' | 'logLevel' | 'chaos' | 'schemaFiles' | 'seeds' | 'partitioner' | 'paths';
 export type OptionName = Exclude<keyof GivenOptions, 'propertiesFile' | 'foundProjects'>;
 
 export interface StartOption {
