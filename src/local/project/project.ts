@@ -118,6 +118,14 @@ export class Project {
     };
   }
 
+  /** Returns the file's subjects if a program replaced this topic's seed. Its own subjects encode nothing unless named. */
+  subjectsFor({ seededBy, records }: GivenTopic): Set<string> | null {
+    const { topics, schemas, schemaDir, schemaExport } = this.options;
+    if (seededBy !== 'file' || topics!.some((topic) => topic.records === records)) return null;
+    const read = [...withSchemaDir(schemaDir, []), ...(schemaExport ? readSchemaExport(schemaExport).latest : [])];
+    return new Set([...Object.keys(schemas!), ...read.map(({ subject }) => subject)]);
+  }
+
   /** Adds the line to an error of the start, if it blames something that the file sets, and escapes the file's text in it. */
   locate(error: unknown): unknown {
     if (error instanceof OttlaError) {

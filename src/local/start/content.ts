@@ -57,8 +57,8 @@ async function readFiles(plan: StartPlan, config: NodeConfig | null): Promise<St
   const schemaExport = plan.schemaExport === undefined ? undefined : readSchemaExport(plan.schemaExport);
   const schemas = schemasOf(plan);
   const subjects = new Set([...(schemaExport?.latest ?? []), ...schemas].map(({ subject }) => subject));
-  const topics = topicsOf(plan, config).map((topic) => withEncoding(topic, subjects));
-  return { topics: topics.map(specOf), schemaExport, schemas, seeds: topics.flatMap(seedsOf) };
+  const topics = topicsOf(plan, config).map((topic) => withEncoding(topic, plan.file?.subjectsFor(topic) ?? subjects));
+  return { topics: mergedBy('name', topics.map(specOf)), schemaExport, schemas, seeds: topics.flatMap(seedsOf) };
 }
 
 function schemasOf({ schemas, schemaFiles = [], schemaDir }: StartPlan): StartupSchema[] {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
@@ -178,4 +178,25 @@ test('every use of an anchor in a record gives the same JSON', () => {
     .options;
   const values = topics[0].records.read({}).records.map(({ value }) => String(value));
   expect(values).toEqual(['[1,{"a":"b"}]', '[[1,{"a":"b"}],[1,{"a":"b"}]]']);
+});
+
+test.each([
+  ['', 'A'],
+  ['schemas: {o-value: order.avsc}', '\0\0\0\0\x01\x02A'],
+])("only the file's subjects encode records that replace its seed: %s", async (extra, stored) => {
+  await using broker = await Broker.start({
+    project: saved(`ephemeral: true\ntopics: [{name: o, seed: orders.jsonl}]\n${extra}`),
+    port: 0,
+    schemas: { 'o-value': { schema: { type: 'string' } } },
+    topics: [{ name: 'o', records: [{ value: 'A' }] }],
+  });
+  expect(await broker.records('o')).toMatchObject([{ value: Buffer.from(stored) }]);
+});
+
+test('a topic that is given twice is created once, also without a file', async () => {
+  const dataDir = join(saved(''), '../data');
+  const broker = await Broker.start({ port: 0, dataDir, topics: [{ name: 'o' }, { name: 'o', partitions: 2 }] });
+  const folders = readdirSync(dataDir).filter((name) => name.startsWith('o-'));
+  await broker.stop();
+  expect(folders).toEqual(['o-0', 'o-1']);
 });
