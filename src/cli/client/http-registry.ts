@@ -2,9 +2,10 @@
  * Calls a schema registry over HTTP. The broker's password goes only to a bootstrap address, and redirects are not
  * followed, because they could lead a login to another host.
  */
-import { systemTimer } from '../../base/system.ts';
+import { systemClock, systemTimer } from '../../base/system.ts';
 import { formatEndpoint, isLoopback } from '../../config/listeners.ts';
 import { httpsClientTls, tlsErrorText } from '../../net/tls-context.ts';
+import { isTransient, StatusError } from '../../toolkit/client/schemas/registry-api.ts';
 import type {
   RegistryRequest,
   RegistryResponse,
@@ -75,7 +76,7 @@ function brokerRegistry(options: HttpRegistryOptions): RegistryTransport {
 }
 
 function otherRegistry(locations: readonly RegistryLocation[], options: HttpRegistryOptions): RegistryTransport {
-  /** The instance that responded last comes first. */
+  /** The instance that responded last comes first, unless it failed. */
   let ordered = locations;
   let isRegistry = false;
   const targets = new Map<RegistryLocation, HttpTarget>();
@@ -88,16 +89,17 @@ function otherRegistry(locations: readonly RegistryLocation[], options: HttpRegi
       const result = await sendHttp(target, { ...call, path: location.prefix + call.path });
       options.session.signal.throwIfAborted();
       if (!('error' in result)) {
-        ordered = [...new Set([location, ...locations])];
+        const others = ordered.filter((each) => each !== location);
+        ordered = result.status >= 500 ? [...others, location] : [location, ...others];
         if (!isMissingRoute(result)) {
-          const response = responseOf(location, target, result);
-          isRegistry = true;
+          const response = responseOf(location, target, result, isRegistry);
+          isRegistry ||= !isTransient(response.status);
           return response;
         }
         // The callers do without a route that an older registry lacks, but a wrong URL must not pass for such a registry.
         isRegistry ||= await listsSubjects(target, { ...callOf(PROBE, options), path: location.prefix + PROBE.url });
-        if (isRegistry) return { status: result.status, body: result.body.toString() };
-        throw noRegistry(location, result);
+        if (isRegistry) return decoded(result);
+        throw unexpected(location, decoded(result), false);
       }
       problems.push(problemOf(location, result));
       if (result.phase === 'sent' && !call.isReadOnly) break;
@@ -127,9 +129,18 @@ async function targetOf(location: RegistryLocation, options: HttpRegistryOptions
 }
 
 /** Returns null for a failure that does not come from the registry's own code, and for a refused login. */
-function registryError({ status, body }: HttpResponse): RegistryResponse | null {
-  const text = body.toString();
-  return status !== 401 && /^\s*\{/.test(text) && text.includes('"error_code"') ? { status, body: text } : null;
+function registryError(result: HttpResponse): RegistryResponse | null {
+  const response = decoded(result);
+  const { status, body } = response;
+  return status !== 401 && /^\s*\{/.test(body) && body.includes('"error_code"') ? response : null;
+}
+
+/** Retry-After holds seconds, or a date on the server's clock. */
+function decoded({ status, body, headers = {} }: HttpResponse): RegistryResponse {
+  const wait = String(headers['retry-after']);
+  const nowMs = Date.parse(String(headers['date'])) || systemClock.nowMs();
+  const retryAfterMs = Number.isNaN(Number(wait)) ? Date.parse(wait) - nowMs : 1000 * Number(wait);
+  return { status, body: body.toString(), ...(retryAfterMs > 0 && { retryAfterMs }) };
 }
 
 function isMissingRoute({ status, body }: HttpResponse): boolean {
@@ -141,28 +152,38 @@ async function listsSubjects(target: HttpTarget, call: HttpCall): Promise<boolea
   return 'status' in result && result.status === 200;
 }
 
-function responseOf(location: RegistryLocation, { login }: HttpTarget, response: HttpResponse): RegistryResponse {
+function responseOf(
+  location: RegistryLocation,
+  { login }: HttpTarget,
+  result: HttpResponse,
+  isRegistry: boolean,
+): RegistryResponse {
+  const response = decoded(result);
   const { status, body } = response;
-  const text = body.toString();
   const isSuccess = status >= 200 && status < 300;
-  const known = isSuccess && !/^\s*</.test(text) ? { status, body: text } : registryError(response);
+  const known = isSuccess && !/^\s*</.test(body) ? response : registryError(result);
   if (known !== null) return known;
   const registry = `The registry at ${location.origin}`;
   if (status === 401) {
     const problem = login === undefined ? 'requires a login' : 'refused the login';
     const advice = 'Give it as USER:PASSWORD@ in the URL, or as basic.auth.user.info in --command-config.';
-    throw new TestkitError('OTTLA_NOT_AUTHENTICATED', `${registry} ${problem}. ${advice}`);
+    throw new StatusError('OTTLA_NOT_AUTHENTICATED', `${registry} ${problem}. ${advice}`, response);
   }
-  if (status === 403) throw new TestkitError('OTTLA_NOT_AUTHORIZED', `${registry} denied the request (status 403).`);
-  throw noRegistry(location, response);
+  if (status !== 403) throw unexpected(location, response, isRegistry);
+  throw new StatusError('OTTLA_NOT_AUTHORIZED', `${registry} denied the request (status 403).`, response);
 }
 
-function noRegistry({ origin }: RegistryLocation, { status }: HttpResponse): TestkitError {
-  const advice = status >= 300 && status < 400 ? 'Give the URL that it redirects to.' : 'Check the URL and its path.';
-  return new TestkitError(
-    'OTTLA_UNREACHABLE',
-    `No schema registry responds at ${origin} (status ${status}). ${advice}`,
-  );
+function unexpected({ origin }: RegistryLocation, response: RegistryResponse, isRegistry: boolean): StatusError {
+  const { status } = response;
+  const error = (problem: string, advice: string): StatusError =>
+    new StatusError('OTTLA_UNREACHABLE', `${problem} (status ${status}). ${advice}`, response);
+  const registry = `The registry at ${origin}`;
+  if (status === 429) return error(`${registry} limits the rate of requests`, 'Try again later.');
+  if (isTransient(status)) return error(`${registry} is unavailable`, 'Try again later.');
+  if (isRegistry) return error(`${registry} sent an unexpected response`, "Check its log, and any proxy's.");
+  const path = 'Check the URL and its path, which is /apis/ccompat/v7 for Apicurio.';
+  const advice = status >= 300 && status < 400 ? 'Give the URL that it redirects to.' : path;
+  return error(`No schema registry responds at ${origin}`, advice);
 }
 
 function problemOf({ origin, isHttps }: RegistryLocation, { error, phase }: HttpFailure): string {

@@ -76,7 +76,10 @@ export function defineSchemas(schemas: Command, select: Select): void {
     .command('export')
     .description('write all subjects, IDs and settings to a file for "ottla --schema-export"')
     .argument('[file]', 'the default is standard output')
-    .action((path: string | undefined) => select((context) => exportSchemas(context, path)));
+    .option('--partial', 'leave out what the registry refuses, with a warning, instead of failing')
+    .action((path: string | undefined, { partial }: { partial?: boolean }) =>
+      select((context) => exportSchemas(context, path, partial)),
+    );
   addExamples(
     schemas,
     [

@@ -1,12 +1,10 @@
 /** `ottla snapshot` */
 
-import { writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
-import { errorMessage } from '../../base/error-text.ts';
 import { counted } from '../../base/phrases.ts';
-import { TestkitError } from '../../toolkit/public/errors.ts';
 import { addExamples, defaultSubcommand, type Select } from './client-command.ts';
 import type { Context } from './context.ts';
+import { writeOutputFile } from './output-file.ts';
 
 export function defineSnapshot(snapshot: Command, select: Select): void {
   defaultSubcommand(snapshot, 'create')
@@ -53,20 +51,10 @@ export function defineSnapshot(snapshot: Command, select: Select): void {
 async function exportSnapshot({ http, output }: Context, path: string, givenId: string | undefined): Promise<void> {
   const id = givenId ?? (await http('snapshot', {})).id;
   try {
-    writeFile(path, `${JSON.stringify(await http('exportSnapshot', { id }))}\n`);
+    writeOutputFile({ path, text: `${JSON.stringify(await http('exportSnapshot', { id }))}\n` });
   } finally {
     // A broker keeps only a limited number of snapshots. If it cannot be reached now, the file is still valid.
     if (givenId === undefined) await http('deleteSnapshot', { id }).catch(() => undefined);
   }
   await output.done({ file: path }, `Wrote the snapshot to ${path}.`);
-}
-
-function writeFile(path: string, text: string): void {
-  try {
-    writeFileSync(path, text);
-  } catch (cause) {
-    const reasons: Record<string, string> = { ENOENT: 'its directory does not exist', EISDIR: 'it is a directory' };
-    const reason = reasons[(cause as NodeJS.ErrnoException).code ?? ''] ?? errorMessage(cause);
-    throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Cannot write the snapshot to ${path}: ${reason}.`, { cause });
-  }
 }

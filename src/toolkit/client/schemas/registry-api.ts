@@ -15,20 +15,36 @@ export type RegistrySession = Pick<ClientSession, 'registry' | 'clock' | 'timer'
 const MESSAGE_LENGTH_MAX = 4000;
 const DENIAL_ADVICE = 'Add an ACL that allows it, or log in as another user.';
 
-/** The registry responded with an error. */
-export class RegistryRefusal extends TestkitError {
+/** The registry, or a proxy in front of it, responded with a status that is no result. */
+export class StatusError extends TestkitError {
   readonly status: number;
+  readonly retryAfterMs: number;
+
+  constructor(code: OttlaErrorCode, message: string, { status, retryAfterMs = 0 }: RegistryResponse) {
+    const seconds = isTransient(status) ? Math.ceil(retryAfterMs / 1000) : 0;
+    super(code, seconds > 0 ? `${message.replace(/\.?$/, '.')} The server requests a wait of ${seconds} s.` : message);
+    this.status = status;
+    this.retryAfterMs = retryAfterMs;
+  }
+}
+
+export function isTransient(status: number): boolean {
+  return status === 408 || status === 429 || status >= 502;
+}
+
+/** The registry responded with an error. */
+export class RegistryRefusal extends StatusError {
   /** Such as 40401. It is null if the response is not an error of a registry, as when it comes from a proxy. */
   readonly errorCode: number | null;
 
-  constructor(action: string, { status, body }: RegistryResponse) {
+  constructor(action: string, response: RegistryResponse) {
+    const { status, body } = response;
     const error = parsed(v.object({ error_code: v.number(), message: v.nullish(v.string()) }), body);
     const errorCode = error?.error_code ?? null;
     const reason = error?.message
       ? registryText(error.message)
       : `The schema registry responded with status ${status}. ${status === 403 ? DENIAL_ADVICE : 'Check its URL.'}`;
-    super(codeOf(status, errorCode), `Could not ${action}. ${reason}`);
-    this.status = status;
+    super(codeOf(status, errorCode), `Could not ${action}. ${reason}`, response);
     this.errorCode = errorCode;
   }
 }

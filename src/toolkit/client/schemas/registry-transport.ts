@@ -12,6 +12,8 @@ export interface RegistryResponse {
   readonly status: number;
   /** JSON text, or the bare text of a schema. */
   readonly body: string;
+  /** How long the server wants its client to wait. */
+  readonly retryAfterMs?: number;
 }
 
 /** Resolves with the registry's errors too. It rejects with a TestkitError if the registry is off or unreachable. */

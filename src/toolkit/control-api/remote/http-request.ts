@@ -40,6 +40,7 @@ export interface HttpCall {
 export interface HttpResponse {
   readonly status: number;
   readonly body: Buffer;
+  readonly headers?: NodeJS.Dict<string | string[]>;
 }
 
 export interface HttpFailure {
@@ -125,7 +126,9 @@ export function sendHttp(
         if (size > responseBytesMax) fail(new Error(`the response is over the limit of ${responseBytesMax} bytes`));
       });
       response.on('error', fail);
-      response.on('end', () => settle({ status: response.statusCode ?? 0, body: Buffer.concat(chunks) }));
+      response.on('end', () =>
+        settle({ status: response.statusCode ?? 0, body: Buffer.concat(chunks), headers: response.headers }),
+      );
     });
     if (!waitsForContinue) request.end(body);
     else {
