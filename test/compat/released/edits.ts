@@ -64,6 +64,8 @@ export const EDITS: Record<string, readonly (readonly [released: string, current
   ],
   'e388e52:test/unit/testkit/remote/connect.test.ts': [['from "atLeast"', 'from "filter", "atLeast"']],
   '95cfd12:test/compat/commands/interruption.test.ts': [['ottla groups seek', 'main.cjs groups seek -b 127.0.0.1:']],
+  // The installed release of @platformatic/kafka takes no such argument.
+  '35aa0e6:test/unit/control-api/faults/clients.test.ts': [['producer.close(true)', 'producer.close()']],
   // These tests expect no warning about their input, and produce now also warns when it creates the topic.
   '35aa0e6:test/unit/cli/client/produce-input.test.ts': [
     ['topics++}`;', 'topics++}`;\n  await broker.createTopic(topic);'],
