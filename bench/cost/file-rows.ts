@@ -203,6 +203,17 @@ const schemaFile = (path: string): Reader => ({
 });
 
 const schemas = [
+  ...['--schema-dir', '--schema-import-dir'].flatMap((entry) =>
+    rowsOf(
+      { entry, path: 'schemas/data.json', run: () => ({ args: [...START, entry, 'schemas'] }) },
+      {
+        shape: 'JSON Lines',
+        usual: 30_000,
+        diagnosis: /has no \.avsc/,
+        content: (size) => '{"type": 1}\n'.repeat(size),
+      },
+    ),
+  ),
   ...rowsOf(
     schemaFile('input.avsc'),
     { ...tooLarge(4), limit: /1048576 characters.*limit/ },

@@ -24,9 +24,13 @@ const TYPES: Record<string, { python: string; java: string; go: string }> = {
   number: { python: 'int', java: 'int', go: 'int' },
   string: { python: 'str', java: 'String', go: 'string' },
   path: { python: 'FilePath', java: 'Path', go: 'string' },
+  paths: { python: 'Iterable[FilePath]', java: 'Path...', go: '[]string' },
+  texts: { python: 'Iterable[str]', java: 'String...', go: '[]string' },
 };
 const PYTHON_ENCODED: Record<string, [annotation: string, encoder: string]> = {
   path: ['FilePath', 'encode_path'],
+  paths: ['Iterable[FilePath]', 'encode_texts'],
+  texts: ['Iterable[str]', 'encode_texts'],
   settings: ['Settings', 'exact_settings'],
   topics: ['Iterable[str | NewTopic]', 'encode_topics'],
   schemas: ['Mapping[str, NewSchema]', 'encode_schemas'],
@@ -106,7 +110,12 @@ function pythonSections(options: readonly Option[]): string[] {
 
 function javaSetter({ name, type, doc }: Option): string {
   const own = javaName(name);
-  const value = type === 'path' ? `${own}.toAbsolutePath().toString()` : own;
+  const encoded: Record<string, string> = {
+    path: `${own}.toAbsolutePath().toString()`,
+    paths: `List.of(${own}).stream().map(path -> path.toAbsolutePath().toString()).toList()`,
+    texts: `List.of(${own})`,
+  };
+  const value = encoded[type] ?? own;
   return method(doc, `public Builder ${own}(${TYPES[type]!.java} ${own})`, `set("${name}", ${value})`, 'return this');
 }
 
@@ -125,7 +134,10 @@ function goOptions(plain: readonly Option[]): string {
     // The options share the package's namespace with its types and the options of a topic.
     const isTaken = others.some((source) => new RegExp(`^(func|type) ${field}\\b`, 'm').test(source));
     const own = GO_SWITCHES[name] ?? (isTaken ? `With${field}` : field);
-    const [parameter, value] = name in GO_SWITCHES ? ['', 'true'] : [`value ${TYPES[type]!.go}`, '&value'];
+    const [parameter, value] =
+      name in GO_SWITCHES ? ['', 'true'] : [`value ${TYPES[type]!.go.replace('[]', '...')}`, '&value'];
+    // A nil slice would be sent as null.
+    const copy = parameter.includes('...') ? ['\tvalue = append([]string{}, value...)'] : [];
     const body = `\treturn func(o *launchOptions) { o.broker.${field} = ${value} }`;
     return [
       ...wrap(
@@ -133,6 +145,7 @@ function goOptions(plain: readonly Option[]): string {
         '// ',
       ),
       `func ${own}(${parameter}) Option {`,
+      ...copy,
       body,
       '}',
     ].join('\n');

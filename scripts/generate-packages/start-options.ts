@@ -8,6 +8,8 @@ import { wrap } from './text.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
   ...PLAIN_TYPES,
+  paths: 'readonly string[]',
+  texts: 'readonly string[]',
   settings: 'Settings',
   topics: 'readonly BrokerTopic[]',
   schemas: 'Readonly<Record<string, NewSchema>>',

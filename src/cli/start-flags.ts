@@ -26,8 +26,6 @@ export function addStartFlags(start: Command): (propertiesFile: string | undefin
     const parse = (text: string, previous: unknown): unknown => {
       const wanted = expected?.(text);
       if (wanted) throw new InvalidArgumentError(`It must be ${wanted}.`);
-      if (name === 'schemaDir' && previous !== undefined)
-        throw new InvalidArgumentError('It can be given only once. Name a folder that contains both.');
       return PARSERS[type]?.(text, previous as never) ?? text;
     };
     start.addOption(type === 'boolean' ? option : option.argParser(parse));

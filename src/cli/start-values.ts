@@ -33,6 +33,7 @@ export const PARSERS: Partial<Record<StartOption['type'], (text: string, previou
   seeds: collectSeed,
   schemaFiles: collectSchema,
   paths: collectText,
+  texts: collectText,
   // A parser must not validate a user, because its errors quote the argument.
   users: collectText,
 };

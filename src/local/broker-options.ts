@@ -133,6 +133,18 @@ export interface BrokerOptions {
    */
   readonly schemaDir?: string;
   /**
+   * The folders to load like `schemaDir`, and after it. Either option replaces both of a project file.
+   */
+  readonly schemaDirs?: readonly string[];
+  /**
+   * The folders whose files are registered only if another schema imports or names them.
+   */
+  readonly schemaImportDirs?: readonly string[];
+  /**
+   * The globs of the files and subfolders to leave out of the schema folders, such as `*.example.json`.
+   */
+  readonly schemaExcludes?: readonly string[];
+  /**
    * Starts as a copy of a snapshot, with the same topics, configs, records, offsets and committed group offsets.
    * `reset()` returns to it. Its topics replace those of the same name in `topics`. A `dataDir` must be new. A snapshot
    * has no feature levels, so the copy gets those of `releaseVersion`.

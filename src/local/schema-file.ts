@@ -1,6 +1,7 @@
 /** Reads an .avsc, .proto or .json file as editors save it. */
-import { extname, isAbsolute } from 'node:path';
+import { dirname, extname, isAbsolute } from 'node:path';
 import { errorMessage } from '../base/error-text.ts';
+import { printable } from '../base/printable.ts';
 import { decodeTextFile, undecodableLine } from '../base/text-file.ts';
 import { isTooLarge, readLimited } from '../io/limited-read.ts';
 import { type Json, parseExactJson } from '../toolkit/json/exact-json.ts';
@@ -21,6 +22,7 @@ export const SCHEMA_FILE_BYTES_MAX = 4 * SCHEMA_LENGTH_MAX;
 const JSON_DEPTH_MAX = 1000;
 const TYPES_BY_EXTENSION: Readonly<Record<string, SchemaType>> = {
   '.avsc': 'AVRO',
+  '.avro': 'AVRO',
   '.proto': 'PROTOBUF',
   '.json': 'JSON',
 };
@@ -34,11 +36,8 @@ export function readSchemaFile(path: string, type?: SchemaType): SchemaFile {
 
 /** Like `readSchemaFile`, for the file's content. */
 export function parseSchemaFile(path: string, bytes: Buffer, givenType?: SchemaType): SchemaFile {
-  const extension = extname(path).toLowerCase();
-  if (extension === '.avdl') {
-    throw invalid(`${path} is Avro IDL. Convert it to .avsc first, for example with "avro-tools idl2schemata".`);
-  }
-  const type = givenType ?? TYPES_BY_EXTENSION[extension];
+  if (/\.avdl$/i.test(path)) throw invalid(idlAdvice(path));
+  const type = givenType ?? typeOfName(path);
   if (type === undefined) {
     const advice = 'Name it .avsc, .proto or .json, or use "ottla schemas" with --type.';
     throw invalid(`${path}: the name does not say whether this is Avro, Protobuf or JSON Schema. ${advice}`);
@@ -53,6 +52,15 @@ export function parseSchemaFile(path: string, bytes: Buffer, givenType?: SchemaT
   }
   const isAvro = givenType === undefined && AVRO_NAMED_TYPES.includes(root.get('type') ?? null);
   return { type: isAvro ? 'AVRO' : type, schema };
+}
+
+export function typeOfName(path: string): SchemaType | undefined {
+  return TYPES_BY_EXTENSION[extname(path).toLowerCase()];
+}
+
+export function idlAdvice(path: string): string {
+  const command = `avro-tools idl2schemata ${JSON.stringify(path)} ${JSON.stringify(dirname(path))}`;
+  return printable(`${path} is Avro IDL. Convert it to .avsc first, and any others likewise: ${command}`);
 }
 
 function readBytes(path: string): Buffer {

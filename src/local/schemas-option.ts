@@ -11,23 +11,11 @@ import type { StartupSchema } from '../toolkit/control-api/seeds/startup-schemas
 import type { ProduceOptions } from '../toolkit/public/schemas.ts';
 import type { BrokerOptions } from './broker-options.ts';
 import { invalidOption } from './checked-options.ts';
-import { readSchemaFolder } from './schema-folder.ts';
 
 const EXAMPLE = "{ type: 'AVRO', schema }";
 
 /** The files of a project file's schemas, to which their imports are relative. The public option has no such field. */
 export const schemaPaths = new WeakMap<object, { readonly path: string }>();
-
-/** Adds the schemas of a folder, except for the subjects that are given. Throws a StartError. */
-export function withSchemaDir(folder: string | undefined, given: StartupSchema[]): StartupSchema[] {
-  if (folder === undefined) return given;
-  try {
-    const subjects = new Set(given.map(({ subject }) => subject));
-    return [...readSchemaFolder(folder).filter(({ subject }) => !subjects.has(subject)), ...given];
-  } catch (error) {
-    return rejectSeeds(error);
-  }
-}
 
 /** Throws a StartError. */
 export function schemasOption(schemas: BrokerOptions['schemas'] = {}): StartupSchema[] {

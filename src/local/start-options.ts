@@ -35,6 +35,7 @@ export function checkSource(options: GivenOptions): void {
     .map(flagOnlyProblem)
     .find(Boolean);
   if (flagOnly) throw invalidOption(flagOnly);
+  checkLists(options ?? {});
   checkOptions('Broker.start', options, OPTION_TYPES);
   checkTopics(options);
   if (options.ephemeral === true && options.dataDir !== undefined) {
@@ -58,6 +59,16 @@ export function checkCombination(options: GivenOptions): void {
     throw invalidOption(
       'metricsPort cannot be combined with brokers, because the brokers of this cluster share a process',
     );
+  }
+}
+
+function checkLists(options: GivenOptions): void {
+  if (Array.isArray(options.schemaDir)) throw invalidOption("'schemaDir' is one folder. For several, use 'schemaDirs'");
+  for (const [name, { type }] of OPTION_ROWS) {
+    const value: unknown = options[name];
+    if (value === undefined || (type !== 'paths' && type !== 'texts')) continue;
+    if (!Array.isArray(value) || value.some((each) => typeof each !== 'string'))
+      throw invalidOption(`'${name}' must be an array of strings`);
   }
 }
 

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import { fileRows } from '../../bench/cost/file-rows.ts';
 import { brokerConfigs } from '../../src/config/definitions/broker-configs.ts';
 import { ottlaConfigs } from '../../src/config/definitions/ottla-configs.ts';
+import { flagOf, OPTION_ROWS } from '../../src/local/start/option-table.ts';
 import { repositoryPath } from '../support/processes.ts';
 
 const entries = new Set(fileRows.map(({ entry }) => entry));
@@ -17,6 +18,9 @@ test('every flag that takes a file has a row', () => {
       ...readFileSync(join(folder, path), 'utf8').matchAll(/(--[\w-]+) <[^>]*(file|path|properties)[^>]*>'/gi),
     ])
     .map(([, flag]) => flag!);
+  flags.push(
+    ...OPTION_ROWS.flatMap(([name, { flag }]) => (/<.*(file|dir)>/.test(flag?.[0] ?? '') ? flagOf(name)! : [])),
+  );
   expect(flags).toContain('--command-config');
   expect(flags.filter((flag) => !entries.has(flag))).toEqual([]);
 });

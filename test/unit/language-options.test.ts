@@ -21,6 +21,8 @@ test.each([
   ['boolean', 'bool', 'boolean', 'bool'],
   ['text', 'str', 'String', 'string'],
   ['path', 'FilePath', 'Path', 'string'],
+  ['paths', 'Iterable[FilePath]', 'Path...', '...string'],
+  ['texts', 'Iterable[str]', 'String...', '...string'],
 ] as const)('a new %s row reaches every language', (type, inPython, inJava, inGo) => {
   const row = { type, description: 'A test.' };
   const [python, builder, go] = Object.values(languageOptionFiles(Object.entries({ myOption: row, replicas: row })));

@@ -3,19 +3,22 @@
 package ottlatest
 
 type plainOptions struct {
-	Brokers        *int    `json:"brokers,omitempty"`
-	MetricsPort    *int    `json:"metricsPort,omitempty"`
-	Project        *string `json:"project,omitempty"`
-	Emulate        *string `json:"emulate,omitempty"`
-	SchemaRegistry *bool   `json:"schemaRegistry,omitempty"`
-	RegistryPort   *int    `json:"registryPort,omitempty"`
-	SchemaExport   *string `json:"schemaExport,omitempty"`
-	SchemaDir      *string `json:"schemaDir,omitempty"`
-	TLS            bool    `json:"tls,omitempty"`
-	Kerberos       bool    `json:"kerberos,omitempty"`
-	AwsIam         bool    `json:"awsIam,omitempty"`
-	Oidc           bool    `json:"oidc,omitempty"`
-	ACL            bool    `json:"acl,omitempty"`
+	Brokers          *int      `json:"brokers,omitempty"`
+	MetricsPort      *int      `json:"metricsPort,omitempty"`
+	Project          *string   `json:"project,omitempty"`
+	Emulate          *string   `json:"emulate,omitempty"`
+	SchemaRegistry   *bool     `json:"schemaRegistry,omitempty"`
+	RegistryPort     *int      `json:"registryPort,omitempty"`
+	SchemaExport     *string   `json:"schemaExport,omitempty"`
+	SchemaDir        *string   `json:"schemaDir,omitempty"`
+	SchemaDirs       *[]string `json:"schemaDirs,omitempty"`
+	SchemaImportDirs *[]string `json:"schemaImportDirs,omitempty"`
+	SchemaExcludes   *[]string `json:"schemaExcludes,omitempty"`
+	TLS              bool      `json:"tls,omitempty"`
+	Kerberos         bool      `json:"kerberos,omitempty"`
+	AwsIam           bool      `json:"awsIam,omitempty"`
+	Oidc             bool      `json:"oidc,omitempty"`
+	ACL              bool      `json:"acl,omitempty"`
 }
 
 // Brokers starts a cluster with IDs from 1. Only the brokers of a cluster, even of one, can be killed and restarted.
@@ -62,6 +65,24 @@ func SchemaExport(value string) Option {
 // gets the subject orders-value, and a file that is not named after a topic's key or value gets its path in the folder.
 func SchemaDir(value string) Option {
 	return func(o *launchOptions) { o.broker.SchemaDir = &value }
+}
+
+// SchemaDirs is the folders to load like schemaDir, and after it. Either option replaces both of a project file.
+func SchemaDirs(value ...string) Option {
+	value = append([]string{}, value...)
+	return func(o *launchOptions) { o.broker.SchemaDirs = &value }
+}
+
+// SchemaImportDirs is the folders whose files are registered only if another schema imports or names them.
+func SchemaImportDirs(value ...string) Option {
+	value = append([]string{}, value...)
+	return func(o *launchOptions) { o.broker.SchemaImportDirs = &value }
+}
+
+// SchemaExcludes is the globs of the files and subfolders to leave out of the schema folders, such as *.example.json.
+func SchemaExcludes(value ...string) Option {
+	value = append([]string{}, value...)
+	return func(o *launchOptions) { o.broker.SchemaExcludes = &value }
 }
 
 // TLS encrypts all connections, with a certificate from a generated CA.

@@ -1,5 +1,5 @@
 /** Follows the imports of the file of `ottla schemas register` or `check`. */
-import { readImportable } from '../../local/schema-folder.ts';
+import { readImportable } from '../../local/schema-folder/imported-files.ts';
 import {
   contextOf,
   nullIfAbsent,
@@ -28,6 +28,8 @@ export async function referencesOf(
   const api = new RegistryApi(session);
   const others = readImportable(file, file.folder).filter(({ subject }) => subject !== file.subject);
   const linked = new Map(linkSchemas([file, ...others], [file]).map((each) => [each.given, each]));
+  for (const { ambiguity } of linked.values())
+    if (ambiguity) throw new TestkitError('OTTLA_INVALID_ARGUMENT', ambiguity);
   const resolved = new Map<StartupSchema, Version>();
   const visit = async (user: StartupSchema, subject: string): Promise<SchemaReference[]> => {
     const { links, cycle } = linked.get(user)!;

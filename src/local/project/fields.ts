@@ -94,6 +94,8 @@ const SHAPES: Record<DataType, Shape> = {
   text,
   host: text,
   path: PATH,
+  paths: list(PATH),
+  texts: list(text),
   snapshot: PATH,
   settings,
   users: list(fields({ username: text, password: text }, 'username', 'password')),

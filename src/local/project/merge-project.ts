@@ -1,6 +1,7 @@
 /** Merges a project file under what was given beside it, by the rules of the option table. */
 import { printable } from '../../base/printable.ts';
 import { REGISTRY_ENABLE, REGISTRY_PORT } from '../../config/registry-settings.ts';
+import { rejectSeeds } from '../../node/startup-seeds.ts';
 import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
 import { hasSchema } from '../../toolkit/control-api/seeds/seed.ts';
 import { invalidOption } from '../checked-options.ts';
@@ -14,8 +15,9 @@ import {
   textOf,
 } from '../start/given-options.ts';
 import { expanded, OPTION_ROWS } from '../start/option-table.ts';
+import { readSchemas } from '../start/schemas.ts';
 import { checkFoundFile } from './found-file.ts';
-import { Project } from './project.ts';
+import { Project, type ProjectInputs } from './project.ts';
 
 export function openProject({ project, foundProjects = [] }: GivenOptions, notify?: (line: string) => void): Project {
   const [path = project!, other] = foundProjects;
@@ -34,14 +36,7 @@ export function mergeProject(
   notify?: (line: string) => void,
 ): GivenOptions {
   const file = appliedPart(expanded(project.options), given, frontEnd);
-  const inputs = project.readInputs(file);
-  // This precedes the merge, after which the file's values cannot be told from those that the user gave.
-  if (given.project === undefined) {
-    const { host = null, port = given.port ?? null, dataDir = null } = file;
-    const others = { overrides: textOf(given.config), environment: frontEnd.isStandalone ? process.env : {} };
-    const applied = { config: textOf(file.config), host, port, dataDir, ...inputs };
-    for (const notice of checkFoundFile(project, applied, others)) notify?.(notice);
-  }
+  const { snapshotSettings, inputs } = project.readInputs(file);
   const merged: Record<string, unknown> = { ...file, ...given };
   for (const [name, { type, merge }] of OPTION_ROWS) {
     if (merge === undefined || !(name in file && name in given)) continue;
@@ -50,7 +45,37 @@ export function mergeProject(
     else if (type === 'users') merged[name] = mergedBy('username', file.users, given.users);
     else merged[name] = Object.assign({}, file[name], given[name]);
   }
+  if (given.project === undefined) {
+    const { host = null, port = given.port ?? null, dataDir = null } = file;
+    const others = { overrides: textOf(given.config), environment: frontEnd.isStandalone ? process.env : {} };
+    const applied = {
+      config: textOf(file.config),
+      host,
+      port,
+      dataDir,
+      snapshotSettings,
+      inputs: [...folderInputs(project, file, merged), ...inputs],
+    };
+    for (const notice of checkFoundFile(project, applied, others)) notify?.(notice);
+  }
   return merged;
+}
+
+/** Links and imports can lead out of the file's folders. Which files are loaded depends on the other sources too. */
+function folderInputs({ options }: Project, file: GivenOptions, merged: GivenOptions): ProjectInputs['inputs'] {
+  if (!file.schemaDirs && !file.schemaImportDirs) return [];
+  const key = file.schemaDirs ? ('schemaDir' in options ? 'schemaDir' : 'schemaDirs') : 'schemaImportDirs';
+  const typed = [
+    ...(file.schemaDirs ? [] : (merged.schemaDirs ?? [])),
+    ...(merged.schemaImportDirs ?? []).slice(file.schemaImportDirs?.length),
+  ];
+  try {
+    return readSchemas(merged).schemas.flatMap(({ path, folder }) =>
+      folder === undefined || typed.includes(folder) ? [] : [[key, path!] as const],
+    );
+  } catch (error) {
+    return rejectSeeds(error);
+  }
 }
 
 /** Removes what the front end ignores, and what is replaced or contradicted by something that was given. */

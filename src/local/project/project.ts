@@ -29,10 +29,12 @@ import { invalidOption } from '../checked-options.ts';
 import { securityOf } from '../local-security.ts';
 import { readSchemaExport } from '../schema-export-file.ts';
 import { readSchemaFile } from '../schema-file.ts';
-import { schemaPaths, withSchemaDir } from '../schemas-option.ts';
+import { schemaPaths } from '../schemas-option.ts';
 import { seedSources } from '../seed-files.ts';
 import { loadSnapshotFile } from '../snapshot-file.ts';
 import { type GivenOptions, type GivenTopic, givenTopic, textOf } from '../start/given-options.ts';
+import { expanded } from '../start/option-table.ts';
+import { readSchemas } from '../start/schemas.ts';
 import { checkSource, refuseUnknownSettings } from '../start-options.ts';
 import { PROJECT_SHAPE } from './fields.ts';
 import { unknownName, YamlFile } from './yaml-file.ts';
@@ -104,26 +106,21 @@ export class Project {
     };
   }
 
-  /** Reads the snapshot and the schemas that a start takes from this file, so that an error has its line. */
-  readInputs({ from, schemaDir, schemaExport }: GivenOptions): ProjectInputs {
+  /** Reads the snapshot and the schema export that a start takes from this file, so that an error has its line. */
+  readInputs({ from, schemaExport }: GivenOptions): ProjectInputs {
     const snapshot = typeof from === 'string' ? this.#at('from', () => loadSnapshotFile(existing(from))) : null;
-    const inFolder = this.#at('schemaDir', () => withSchemaDir(schemaDir, []));
     if (schemaExport) this.#at('schemaExport', () => readSchemaExport(schemaExport));
     return {
       snapshotSettings: snapshot?.stored.configs.flatMap(({ configs }) => Object.entries(configs)) ?? [],
-      inputs: [
-        ...inFolder.map((schema) => ['schemaDir', schema.path!] as const),
-        ...[...this.#file.paths].filter(([key]) => key !== 'dataDir'),
-      ],
+      inputs: [...this.#file.paths].filter(([key]) => key !== 'dataDir'),
     };
   }
 
   /** Returns the file's subjects if a program replaced this topic's seed. Its own subjects encode nothing unless named. */
   subjectsFor({ seededBy, records }: GivenTopic): Set<string> | null {
-    const { topics, schemas, schemaDir, schemaExport } = this.options;
-    if (seededBy !== 'file' || topics!.some((topic) => topic.records === records)) return null;
-    const read = [...withSchemaDir(schemaDir, []), ...(schemaExport ? readSchemaExport(schemaExport).latest : [])];
-    return new Set([...Object.keys(schemas!), ...read.map(({ subject }) => subject)]);
+    if (seededBy !== 'file' || this.options.topics!.some((topic) => topic.records === records)) return null;
+    const { schemas, schemaExport } = readSchemas(expanded(this.options));
+    return new Set([...schemas, ...(schemaExport?.latest ?? [])].map(({ subject }) => subject));
   }
 
   /** Adds the line to an error of the start, if it blames something that the file sets, and escapes the file's text in it. */

@@ -6,18 +6,16 @@ import { rejectSeeds } from '../../node/startup-seeds.ts';
 import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
 import type { StartupState } from '../../toolkit/control-api/reset/startup-state.ts';
 import { hasSchema, type Seed, seedOf } from '../../toolkit/control-api/seeds/seed.ts';
-import type { StartupSchema } from '../../toolkit/control-api/seeds/startup-schemas.ts';
 import { hasTopic, topicsOfCopy } from '../../toolkit/control-api/snapshots/copy-snapshot.ts';
 import type { Acl } from '../../toolkit/public/security.ts';
 import { aclsOption } from '../acls-option.ts';
 import { invalidOption } from '../checked-options.ts';
-import { readSchemaExport } from '../schema-export-file.ts';
-import { readSchemaFile } from '../schema-file.ts';
-import { checkEncoding, schemasOption, withSchemaDir } from '../schemas-option.ts';
+import { checkEncoding } from '../schemas-option.ts';
 import { seedSources } from '../seed-files.ts';
 import { snapshotOption, usedDirectory } from '../snapshot-option.ts';
 import { type GivenTopic, givenTopic, mappingSettings, mergedBy, textOf } from './given-options.ts';
 import type { StartPlan } from './plan.ts';
+import { readSchemas } from './schemas.ts';
 
 type Startup = StartupState & { readonly seeds: readonly Seed[] };
 
@@ -54,22 +52,10 @@ export function readAcls(plan: StartPlan, config: NodeConfig | null): Acl[] {
 }
 
 async function readFiles(plan: StartPlan, config: NodeConfig | null): Promise<Startup> {
-  const schemaExport = plan.schemaExport === undefined ? undefined : readSchemaExport(plan.schemaExport);
-  const schemas = schemasOf(plan);
+  const { schemaExport, schemas } = readSchemas(plan);
   const subjects = new Set([...(schemaExport?.latest ?? []), ...schemas].map(({ subject }) => subject));
   const topics = topicsOf(plan, config).map((topic) => withEncoding(topic, plan.file?.subjectsFor(topic) ?? subjects));
   return { topics: mergedBy('name', topics.map(specOf)), schemaExport, schemas, seeds: topics.flatMap(seedsOf) };
-}
-
-function schemasOf({ schemas, schemaFiles = [], schemaDir }: StartPlan): StartupSchema[] {
-  const flags: StartupSchema[] = schemaFiles.map((file) => ({ ...file, ...readSchemaFile(file.path) }));
-  // The order decides the ids. A subject's versions from the flags take its place in the project file.
-  const listed = !schemas
-    ? flags
-    : mergedBy('subject', schemasOption(schemas), flags).flatMap((last) =>
-        flags.includes(last) ? flags.filter(({ subject }) => subject === last.subject) : last,
-      );
-  return schemaDir === undefined ? listed : withSchemaDir(schemaDir, listed);
 }
 
 /** A listed topic replaces one of KAFKA_CREATE_TOPICS. `--seed` replaces only a topic's records. */

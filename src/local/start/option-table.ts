@@ -22,8 +22,17 @@ export const PLAIN_TYPES = {
 /** These hold JavaScript functions, so only `Broker.start` takes them. */
 const CALLBACK_TYPES = ['authorizer', 'policies', 'logger'] as const;
 
-export type DataType = keyof typeof PLAIN_TYPES | 'settings' | 'topics' | 'schemas' | 'snapshot' | 'users' | 'acls';
-type FlagType = 'endpoint' | 'logLevel' | 'chaos' | 'schemaFiles' | 'seeds' | 'partitioner' | 'paths';
+export type DataType =
+  | keyof typeof PLAIN_TYPES
+  | 'paths'
+  | 'texts'
+  | 'settings'
+  | 'topics'
+  | 'schemas'
+  | 'snapshot'
+  | 'users'
+  | 'acls';
+type FlagType = 'endpoint' | 'logLevel' | 'chaos' | 'schemaFiles' | 'seeds' | 'partitioner';
 export type OptionName = Exclude<keyof GivenOptions, 'propertiesFile' | 'foundProjects'>;
 
 export interface StartOption {
@@ -181,9 +190,25 @@ export const START_OPTIONS: Readonly<Record<OptionName, StartOption>> = {
   },
   schemaDir: {
     type: 'path',
-    flag: ['--schema-dir <dir>', 'register the schema files of a folder, with their imports'],
     description:
       "A folder whose .avsc, .proto and JSON Schema files are registered with their imports. `orders-value.avsc` gets the subject `orders-value`, and a file that is not named after a topic's key or value gets its path in the folder.",
+  },
+  schemaDirs: {
+    type: 'paths',
+    flag: ['--schema-dir <dir>', 'register the schema files of a folder, with their imports; repeatable'],
+    description: 'The folders to load like `schemaDir`, and after it. Either option replaces both of a project file.',
+  },
+  schemaImportDirs: {
+    type: 'paths',
+    flag: ['--schema-import-dir <dir>', 'also look for imported schemas in this folder; repeatable'],
+    merge: 'append',
+    description: 'The folders whose files are registered only if another schema imports or names them.',
+  },
+  schemaExcludes: {
+    type: 'texts',
+    flag: ['--schema-exclude <glob>', 'leave out these files of the schema folders; repeatable'],
+    merge: 'append',
+    description: 'The globs of the files and subfolders to leave out of the schema folders, such as `*.example.json`.',
   },
   seeds: {
     type: 'seeds',
@@ -282,9 +307,10 @@ export function flagOnlyProblem(name: string): string | undefined {
   return flagOnly && `'${name}' exists only as the flag ${flagOf(known!)}. ${flagOnly.replaceAll('`', "'")}`;
 }
 
-/** Replaces each shorthand with its setting, so that precedence does not depend on which of the two a source uses. */
-export function expanded(given: GivenOptions): GivenOptions {
+/** Replaces each shorthand with its long form, so that precedence does not depend on which of the two a source uses. */
+export function expanded({ schemaDir, ...given }: GivenOptions): GivenOptions {
   const options: Record<string, unknown> = defined({ ...given });
+  if (schemaDir !== undefined) options['schemaDirs'] = [schemaDir, ...(given.schemaDirs ?? [])];
   const config: Record<string, unknown> = defined({ ...given.config });
   for (const [name, { setting }] of OPTION_ROWS) {
     if (setting === undefined || !(name in options)) continue;

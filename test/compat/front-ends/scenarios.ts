@@ -38,6 +38,11 @@ const RULE = { principal: 'bob', operation: 'READ', topic: 'orders' };
 export const FILES = {
   'int.avsc': avro('int'),
   'schemas/in-folder-value.avsc': avro('int'),
+  'first/a.avsc': avro('Shared'),
+  'second/b.avsc': avro('int'),
+  'second/broken.avsc': '{',
+  'library/shared.avsc': JSON.stringify({ type: 'fixed', name: 'Shared', size: 1 }),
+  'library/unused.avsc': avro('long'),
   'export.json': JSON.stringify({
     ottlaSchemaExport: 1,
     versions: [{ subject: 'exported-value', version: 1, id: 70, schema: avro('long') }],
@@ -85,6 +90,13 @@ export const SCENARIOS: Record<string, Scenario> = {
       expect((await setting(kafka, 'ottla.fetch.max.wait.ms')) === '500').toBe(hasShortWaits);
       const rejoinsFast = hasShortWaits || STANDALONE.includes(frontEnd);
       expect((await setting(kafka, 'ottla.fast.rejoin.enable')) === 'true').toBe(rejoinsFast);
+    },
+  },
+  'several schema folders': {
+    options: { schemaDirs: ['first', 'second'], schemaImportDirs: ['library'], schemaExcludes: ['broken.*'] },
+    split: ['schemaExcludes'],
+    async verify(kafka) {
+      expect((await kafka.schemas()).map(({ subject }) => subject)).toEqual(['a.avsc', 'b.avsc', 'shared.avsc']);
     },
   },
   security: {

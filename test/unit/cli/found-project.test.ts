@@ -93,6 +93,8 @@ test.each([
   [{ dataDir: '../other\x1b[2J' }, 'other\\u001b[2J'],
   [{ dataDir: 'link/new/data' }, 'outside'],
   [{ schemaDir: '.' }, 'a.avsc'],
+  [{ schemaDirs: ['.'] }, 'a.avsc'],
+  [{ schemaImportDirs: ['link'] }, 'outside'],
   [{ topics: [{ name: 'a', seed: 'link/a.jsonl' }] }, 'outside'],
   [{ env: { NODE_OPTIONS: '-r ./a.js' } }, 'NODE_OPTIONS'],
   [{ env: { 'NODE_OPTIONS=--require': './a.js' } }, 'NODE_OPTIONS'],

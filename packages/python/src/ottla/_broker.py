@@ -13,7 +13,7 @@ from ._counterpart import Arguments, awaitable
 from ._errors import OttlaError, StartError
 from ._event_loop import run_in_thread
 from ._http import ControlPort
-from ._options import FilePath, NewTopic, encode_path, encode_snapshot, encode_topics, encode_users
+from ._options import FilePath, NewTopic, encode_path, encode_snapshot, encode_texts, encode_topics, encode_users
 from ._process import BrokerProcess
 from ._remote import Found, find_broker
 from ._schemas import NewSchema, encode_schemas
@@ -87,6 +87,9 @@ class Broker(ControlApi):
         schemas: Mapping[str, NewSchema] | None = None,
         schema_export: FilePath | None = None,
         schema_dir: FilePath | None = None,
+        schema_dirs: Iterable[FilePath] | None = None,
+        schema_import_dirs: Iterable[FilePath] | None = None,
+        schema_excludes: Iterable[str] | None = None,
         from_snapshot: ExportedSnapshot | FilePath | None = None,
         tls: bool | None = None,
         users: Mapping[str, str] | None = None,
@@ -135,6 +138,11 @@ class Broker(ControlApi):
             schema_dir: A folder whose .avsc, .proto and JSON Schema files are registered with their imports.
                 `orders-value.avsc` gets the subject `orders-value`, and a file that is not named after a topic's key or
                 value gets its path in the folder.
+            schema_dirs: The folders to load like `schema_dir`, and after it. Either option replaces both of a
+                project file.
+            schema_import_dirs: The folders whose files are registered only if another schema imports or names them.
+            schema_excludes: The globs of the files and subfolders to leave out of the schema folders, such as
+                `*.example.json`.
             from_snapshot: Starts as a copy of a snapshot, with the same topics, configs, records, offsets and
                 committed group offsets. `reset()` returns to it. Its topics replace those of the same name in `topics`.
                 A `data_dir` must be new. A snapshot has no feature levels, so the copy gets those of `release_version`.
@@ -173,6 +181,9 @@ class Broker(ControlApi):
                 "schemas": encode_schemas(schemas),
                 "schemaExport": encode_path(schema_export),
                 "schemaDir": encode_path(schema_dir),
+                "schemaDirs": encode_texts(schema_dirs),
+                "schemaImportDirs": encode_texts(schema_import_dirs),
+                "schemaExcludes": encode_texts(schema_excludes),
                 "from": encode_snapshot(from_snapshot),
                 "tls": tls,
                 "users": encode_users(users),

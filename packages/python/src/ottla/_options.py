@@ -73,6 +73,13 @@ def encode_path(path: FilePath | None) -> str | None:
     return os.fspath(path) if isinstance(path, os.PathLike) else path
 
 
+def encode_texts(texts: Iterable[FilePath] | FilePath | None) -> list[str | None] | None:
+    # A string is iterable too, but is not meant as a list of its characters.
+    if isinstance(texts, (str, os.PathLike)):
+        return [encode_path(texts)]
+    return None if texts is None else [encode_path(text) for text in texts]
+
+
 def encode_snapshot(snapshot: ExportedSnapshot | FilePath | None) -> object:
     given: object = snapshot
     if isinstance(given, Snapshot):

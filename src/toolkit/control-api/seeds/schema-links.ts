@@ -1,9 +1,7 @@
 /** Finds the schemas that each schema imports or names, and an order in which they can be registered. */
 import { dirname, resolve, sep } from 'node:path';
 import { unescape as percentDecoded } from 'node:querystring';
-import { blame } from '../../../base/blame.ts';
 import { quoted } from '../../../base/phrases.ts';
-import { TestkitError } from '../../public/errors.ts';
 import type { NewSchema, SchemaType } from '../../public/schemas.ts';
 import { outlineOf, type SchemaOutline } from './schema-outline.ts';
 
@@ -18,6 +16,16 @@ export interface StartupSchema extends NewSchema {
   readonly folder?: string;
   /** How an error names the schema. The default is its `--schema` flag. */
   readonly source?: string;
+  /** The reason why a folder's file is not registered. It is only counted. */
+  readonly skipped?: string;
+  /** A sentence that names a folder's file, and says why it cannot be loaded. */
+  readonly problem?: string;
+  /** The file may be a record that only resembles a schema, so it is skipped if it is invalid. */
+  readonly mayBeData?: boolean;
+  /** This is off unless it is needed, because a `$ref` in an unused definition would add a reference. */
+  readonly followsFileUrls?: boolean;
+  /** The glob that would leave the file out. */
+  readonly exclusion?: string | undefined;
 }
 
 export interface LinkedSchema<T> {
@@ -26,6 +34,8 @@ export interface LinkedSchema<T> {
   readonly links: Map<string, T>;
   /** A sentence about a link that was left out because it would close a cycle. */
   cycle?: string;
+  /** A sentence about a name that several files define. Such a schema must not be registered. */
+  ambiguity?: string;
 }
 
 type Entry<T> = SchemaOutline & { readonly given: T; readonly index: number };
@@ -52,14 +62,17 @@ export function linkSchemas<T extends StartupSchema>(schemas: readonly T[], root
     const subjects = new Set(references.map((each) => each.subject));
     for (const [name, spellings] of entry.used) {
       if (references.some((each) => each.name === name)) continue;
-      const matches = [...importPaths(given, name).map(slashed), name, ...spellings]
-        .map((each) => byName.get(`${type} ${each}`)?.filter((match) => match.given.subject !== subject) ?? [])
-        .find((each) => each.length > 0);
+      const fallbacks = fileUrlPaths(given, name).map(slashed);
+      const isOther = (match: Entry<T>): boolean => match.given.subject !== subject;
+      const matches = [...importPaths(given, name).map(slashed), name, ...spellings, ...fallbacks]
+        .map((each) => byName.get(`${type} ${each}`))
+        .find((each) => each?.some(isOther))
+        ?.filter(isOther);
       if (matches === undefined) continue;
       // One Avro reference brings all the types that its schema defines.
       if (type === 'AVRO' && matches.some((each) => subjects.has(each.given.subject))) continue;
       const before = (end: number) => matches.findLast((each) => each.index < end);
-      const target = bestInFolder(given, name, matches) ?? before(index) ?? before(nextIndex) ?? matches[0]!;
+      const target = bestInFolder(linked, name, matches) ?? before(index) ?? before(nextIndex) ?? matches[0]!;
       visit(target);
       subjects.add(target.given.subject);
       if (done.has(target.given)) linked.links.set(name, target.given);
@@ -68,12 +81,18 @@ export function linkSchemas<T extends StartupSchema>(schemas: readonly T[], root
     }
     done.set(given, linked);
   };
-  entries.filter(({ given }) => roots.includes(given)).forEach(visit);
+  const wanted = new Set(roots);
+  entries.filter(({ given }) => wanted.has(given)).forEach(visit);
   return [...done.values()];
 }
 
 /** A folder has no order that could decide between two files, so a tie is an error. */
-function bestInFolder<T extends StartupSchema>(user: T, name: string, matches: Entry<T>[]): Entry<T> | undefined {
+function bestInFolder<T extends StartupSchema>(
+  linked: LinkedSchema<T>,
+  name: string,
+  matches: Entry<T>[],
+): Entry<T> | undefined {
+  const user = linked.given;
   let best = matches.filter(({ given }) => given.folder !== undefined);
   const preferences: ((entry: Entry<T>) => boolean)[] = [
     ({ given }) => given.subject === name,
@@ -84,8 +103,8 @@ function bestInFolder<T extends StartupSchema>(user: T, name: string, matches: E
   const other = best.find(({ given }) => given.schema !== best[0]!.given.schema);
   if (other === undefined) return best[0];
   const files = `${nameOf(best[0]!.given)} and ${nameOf(other.given)}`;
-  const message = `${nameOf(user)} uses ${quoted(name)}, which both ${files} define. Keep it in one file of its own.`;
-  throw blame(new TestkitError('OTTLA_INVALID_ARGUMENT', message), `schemas/${user.subject}`, 'schemaDir');
+  linked.ambiguity ??= `${nameOf(user)} uses ${quoted(name)}, which both ${files} define. Keep it in one file of its own.`;
+  return best[0];
 }
 
 /** Returns the absolute paths at which an import or a `$ref` may be, the most likely first. */
@@ -98,21 +117,31 @@ export function importPaths({ type, path, folder }: StartupSchema, name: string)
   return paths.filter((each) => each !== resolve(path));
 }
 
+/** Some repositories write a relative `$ref` as `file://sibling.json`. A schema with that `$id` takes precedence. */
+export function fileUrlPaths(user: StartupSchema, name: string): string[] {
+  return user.followsFileUrls && name.startsWith('file:') ? importPaths(user, name.replace(/^file:(\/\/)?/, '')) : [];
+}
+
+/** Returns the absolute path, and then ever shorter endings of it. */
+export function pathEndings(path: string): string[] {
+  const segments = slashed(resolve(path)).split('/');
+  return segments.map((_, start) => segments.slice(start).join('/'));
+}
+
 function namesOf({ given: { type, subject, path }, defined }: Entry<StartupSchema>): string[] {
   // An import may be relative to an unknown root, so any ending of the path may be its name.
-  const segments = path === undefined ? [] : slashed(resolve(path)).split('/');
-  const endings = segments.map((_, start) => segments.slice(start).join('/'));
+  const endings = path === undefined ? [] : pathEndings(path);
   // Serializers register an imported file under its import path, so a subject also counts as a name.
   return [...defined, ...(type === 'AVRO' ? [] : [subject, ...endings])].map((name) => `${type} ${name}`);
 }
 
 function indexed<T>(items: readonly T[], keysOf: (item: T) => string[]): Map<string, T[]> {
   const index = new Map<string, T[]>();
-  for (const item of items) for (const key of keysOf(item)) index.set(key, [...(index.get(key) ?? []), item]);
+  for (const item of items) for (const key of keysOf(item)) if (!index.get(key)?.push(item)) index.set(key, [item]);
   return index;
 }
 
-function nameOf({ path, subject }: StartupSchema): string {
+export function nameOf({ path, subject }: StartupSchema): string {
   return path ?? `subject ${quoted(subject)}`;
 }
 

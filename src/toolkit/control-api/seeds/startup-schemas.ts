@@ -11,6 +11,7 @@ import { lacksReference, registerSchema } from '../../client/schemas/subject-cha
 import { TestkitError } from '../../public/errors.ts';
 import type { RegisteredSchema } from '../../public/schemas.ts';
 import { startupEntries } from '../reset/startup-entries.ts';
+import { FolderReport } from './folder-report.ts';
 import { ExportedNames, loadExport, type SchemaExport } from './load-export.ts';
 import { linkSchemas, type StartupSchema } from './schema-links.ts';
 import { recordName, type Seed } from './seed.ts';
@@ -49,7 +50,12 @@ export async function applySchemas(
   const exported = content.schemaExport && content.schemas?.length ? new ExportedNames(content.schemaExport) : null;
   const schemas: StartupSchema[] = [];
   const versions: RegisteredSchema[] = [];
-  for (const { given, links, cycle } of linkSchemas(content.schemas ?? [])) {
+  const all = content.schemas ?? [];
+  const ordered = linkSchemas(all.filter(({ skipped }) => skipped === undefined));
+  const report = new FolderReport(all, ordered);
+  for (const linked of ordered) {
+    if (!report.admits(linked)) continue;
+    const { given, links, cycle } = linked;
     const { subject, path, source = `--schema ${subject}=${path}` } = given;
     const references = [
       ...(given.references ?? []),
@@ -57,15 +63,17 @@ export async function applySchemas(
       ...(exported?.referencesOf(given, links) ?? []),
     ];
     const advice = cycle ?? 'To use a shared schema, give it too, or a folder that has it (--schema-dir or schemaDir).';
-    const registered = await registerSchema(session, { ...given, references }).catch(
-      rejectWith(`schemas/${subject}`, source, ` ${advice}`),
-    );
+    const registered = await registerSchema(session, { ...given, references })
+      .catch((error) => report.refuse(linked, error))
+      .catch(rejectWith(`schemas/${subject}`, source, ` ${advice}`));
+    if (!registered) continue;
     earlier.set(given, registered);
     versions.push(registered);
     ids.set(subject, registered.id);
     schemas.push({ ...given, references: registered.references });
     logger.info('the schema is registered', { subject, version: registered.version, id: registered.id });
   }
+  report.finish(logger);
   await warnOfLaterVersions(session, versions, logger);
   const seeds: Seed[] = [];
   for (const seed of content.seeds ?? []) {

@@ -1,6 +1,7 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
 import { clientCli } from '../../../support/clients/client-cli.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
@@ -104,4 +105,135 @@ it.each([
   expect(await run('check', change)).toMatchObject({ exitCode: 7 });
   expect(await run('register', change)).toMatchObject({ exitCode: 7 });
   expect(await kafka.schemas()).toEqual(registered);
+});
+
+it('skips and counts the files that are not schemas', async () => {
+  const schemaDir = folderOf({
+    'a.avsc': avro('A'),
+    'example.json': { type: 'Feature', properties: { height: 3 } },
+    'empty.json': '',
+    'lines.json': '{"type":"object"}\n{"type":"object"}\n',
+    'large.json': { text: 'x'.repeat(2 ** 21) },
+    'data.avro': `Obj\x01${JSON.stringify(avro('A'))}\0`,
+  });
+  if (process.platform === 'win32') writeFileSync(join(schemaDir, 'pipe.json'), '');
+  else execFileSync('mkfifo', [join(schemaDir, 'pipe.avsc')]);
+  const logger = { info: vi.fn() };
+  expect(await subjectsOf(await start({ schemaDir, logger }))).toBe('a.avsc');
+  expect(logger.info.mock.calls.join()).toContain('skipped 6 files');
+});
+
+it('lists every broken file, and the exclusions with which the rest loads', async () => {
+  const root = folderOf({
+    'a/s/new.proto': '\nedition = "2023";',
+    'a/s/user.proto': proto('message U { N n = 1; }', 'new.proto'),
+    'a/s/hyphen.avsc': '{"type":"record","name":"A",\n\n"namespace":"a-b","fields":[]}',
+    'a/s/$cut off.json': '{"type":"object",\n]',
+    'a/s/typo.json': '{"properties":{\n"a":{"type":"strin"}}}',
+    'a/s/t-key.avsc': '"int"',
+    'b/s/t-key.avsc': '"long"',
+    'b/s/sub/new.proto': proto('message Fine {}'),
+  });
+  const schemaDirs = [join(root, 'a/s'), join(root, 'b/s')];
+  const { message } = await start({ schemaDirs }).catch((error) => error);
+  for (const line of [
+    /^6 schema files/,
+    /new.proto.*line 2/,
+    /hyphen.avsc.*line 3/,
+    /off.json.*line 2/,
+    /typo.json.*line 2/,
+  ])
+    expect(message).toMatch(line);
+  const schemaExcludes = message
+    .split(' --schema-exclude ')
+    .slice(1)
+    .map((glob) => glob.replaceAll('"', ''));
+  expect(await subjectsOf(await start({ schemaDirs, schemaExcludes }))).toBe('sub/new.proto t-key');
+});
+
+it.each([
+  ['a.avsc', 'x/y/b.avsc'],
+  ['./a.avsc', 'x/a.avsc x/y/b.avsc'],
+  ['y/', 'a.avsc x/a.avsc'],
+  ['x/*.avsc', 'a.avsc x/y/b.avsc'],
+  ['x/**/?.{json,avsc}', 'a.avsc'],
+  ['top\\x\\**', 'a.avsc'],
+  ['**/top/**', 'a.avsc x/a.avsc x/y/b.avsc'],
+])('the exclusion %s leaves %s', async (glob, subjects) => {
+  const root = folderOf({ 'top/a.avsc': '"int"', 'top/x/a.avsc': '"int"', 'top/x/y/b.avsc': '"int"' });
+  expect(await subjectsOf(await start({ schemaDir: join(root, 'top'), schemaExcludes: [glob] }))).toBe(subjects);
+});
+
+it('registers only the used files of a folder for imports', async () => {
+  const schemaDir = folderOf({
+    'a.proto': proto('message A { Status s = 1; }', 'google/rpc/status.proto'),
+    'a.json': { allOf: [{ $ref: 'file://sibling.json' }, { $ref: 'urn:shared' }] },
+    'sibling.json': { minLength: 1 },
+    'vendor/google/rpc/status.proto': proto('message Status {}'),
+    'vendor/shared.json': { $id: 'urn:shared' },
+    'vendor/money.avsc': avro('Money'),
+    'vendor/broken.avsc': '{',
+    'vendor/unused.proto': proto('message Unused {}'),
+  });
+  const schemas = { named: { schema: avro('Bill', 'Money') } };
+  const kafka = await start({ schemaDir, schemas, schemaImportDirs: [join(schemaDir, 'vendor')] });
+  expect(await subjectsOf(kafka)).toBe(
+    'a.json a.proto google/rpc/status.proto money.avsc named shared.json sibling.json',
+  );
+});
+
+const MODULE = { 'p/a.proto': proto('message A {}'), 'p/old/b.proto': '{' };
+const BUF = 'version: v2\nmodules: [{ path: p, excludes: [p/old] }]';
+
+it.each([
+  [{ 'a.avro': avro('A') }, 'a.avro'],
+  [{ 'a.avro': avro('A'), 'b.avsc': avro('B', 'A') }, 'a.avro b.avsc'],
+  [{ 'a.avro': avro('A'), 'b.avsc': avro('B') }, 'b.avsc'],
+  [{ ...MODULE, 'buf.yaml': BUF }, 'a.proto'],
+  [{ ...MODULE, 'buf.work.yaml': 'directories: [p]', 'p/buf.yaml': 'build: { excludes: [old] }' }, 'a.proto'],
+  [{ ...MODULE, 'buf.yaml': BUF, 'p/old/b.proto': proto('message B {}') }, 'p/a.proto p/old/b.proto'],
+])('uses .avro files and buf.yaml only if the folder needs them (%#)', async (files, subjects) => {
+  expect(await subjectsOf(await start({ schemaDir: folderOf(files) }))).toBe(subjects);
+});
+
+it.each([
+  [{ 'a.avdl': 'protocol A {}' }, {}, /avro-tools idl2schemata ".*a\.avdl"/],
+  [{ ...MODULE, 'buf.yaml': 'modules: 3' }, {}, /buf\.yaml: modules has the wrong type/],
+  [MODULE, { schemaExcludes: ['p'] }, /that is not excluded/],
+  [MODULE, { schemaExcludes: 'p' }, /array of strings/],
+  [MODULE, { schemaExcludes: ['{a,b}'.repeat(40)] }, /limit of 100/],
+])('explains a folder or an option that cannot be used (%#)', (files, options, message) =>
+  expect(start({ schemaDir: folderOf(files), ...options })).rejects.toThrow(message),
+);
+
+it.each(['schemaDir: missing', 'schemaDirs: [missing]'])(
+  'given folders replace %s, and exclusions add up',
+  async (line) => {
+    const folder = folderOf({ ...MODULE, 'c.avsc': '{', 'ottla.yaml': `${line}\nschemaExcludes: [old]` });
+    for (const given of [{ schemaDir: folder }, { schemaDirs: [folder] }]) {
+      const kafka = await start({ ...given, project: join(folder, 'ottla.yaml'), schemaExcludes: ['c.avsc'] });
+      expect(await subjectsOf(kafka)).toBe('p/a.proto');
+    }
+  },
+);
+
+it('follows file URLs, also to the same file, at a start and in a command', async () => {
+  const schemaDir = folderOf({
+    'a.json': { type: 'array', items: { $ref: 'file://b.json' } },
+    'b.json': { allOf: [{ $ref: 'file://b.json#/definitions/n' }], definitions: { n: { type: 'integer' } } },
+  });
+  const kafka = await start({ schemaDir });
+  await kafka.produce('t', [{ value: [1] }], { valueSchema: 'a.json' });
+  await expect(kafka.produce('t', [{ value: ['x'] }], { valueSchema: 'a.json' })).rejects.toThrow(/integer/);
+  const loaded = await kafka.schemas();
+  const cli = clientCli('--bootstrap', kafka.bootstrapServers);
+  for (const name of ['a.json', 'b.json'])
+    expect(await cli(['schemas', 'register', name, join(schemaDir, name)])).toMatchObject({ exitCode: 0 });
+  expect(await kafka.schemas()).toEqual(loaded);
+});
+
+it('adds no reference for a file URL that a folder loads without', async () => {
+  const files = { 'a.json': { definitions: { unused: { $ref: 'file://b.json' } } }, 'b.json': { type: 'string' } };
+  const kafka = await start({ schemaDir: folderOf(files) });
+  expect(await kafka.schema('a.json')).toMatchObject({ id: 1, references: [] });
 });

@@ -492,6 +492,24 @@ public final class Ottla extends ControlApi implements AutoCloseable {
       return this;
     }
 
+    /** The folders to load like {@code schemaDir}, and after it. Either option replaces both of a project file. */
+    public Builder schemaDirs(Path... schemaDirs) {
+      set("schemaDirs", List.of(schemaDirs).stream().map(path -> path.toAbsolutePath().toString()).toList());
+      return this;
+    }
+
+    /** The folders whose files are registered only if another schema imports or names them. */
+    public Builder schemaImportDirs(Path... schemaImportDirs) {
+      set("schemaImportDirs", List.of(schemaImportDirs).stream().map(path -> path.toAbsolutePath().toString()).toList());
+      return this;
+    }
+
+    /** The globs of the files and subfolders to leave out of the schema folders, such as {@code *.example.json}. */
+    public Builder schemaExcludes(String... schemaExcludes) {
+      set("schemaExcludes", List.of(schemaExcludes));
+      return this;
+    }
+
     /** Encrypts all connections, with a certificate from a generated CA. */
     public Builder tls(boolean tls) {
       set("tls", tls);

@@ -1,0 +1,142 @@
+/**
+ * Chooses the files of a start's schema folders, and names their subjects. A folder has two layouts:
+ *
+ * - The plain one has its .avsc, .proto and .json files. It applies whenever it loads, so that subjects and ids are stable.
+ * - The extended one adds .avro files, follows `file:` URLs, and takes the roots and exclusions of Protobuf files from buf.yaml.
+ *
+ * A broken file is returned with its `problem`, so that one error can list it with those that the registry refuses.
+ */
+import { resolve } from 'node:path';
+import { errorMessage } from '../../base/error-text.ts';
+import { quoted } from '../../base/phrases.ts';
+import type { SchemaExport } from '../../toolkit/control-api/seeds/load-export.ts';
+import { linkSchemas, type StartupSchema } from '../../toolkit/control-api/seeds/schema-links.ts';
+import { outlineOf } from '../../toolkit/control-api/seeds/schema-outline.ts';
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import type { BrokerOptions } from '../broker-options.ts';
+import { idlAdvice } from '../schema-file.ts';
+import { findBufFile, readBufModules } from './buf-layout.ts';
+import { wouldLoad } from './dry-run.ts';
+import { excluder, exclusionOf, pathIn } from './exclusions.ts';
+import { hasFileUrls, withFileUrls } from './file-urls.ts';
+import { type FileSchema, filesIn, isBuiltIn, isDotAvro, readEntry, skippedFile, subjectOf } from './folder-entry.ts';
+import { withImports } from './imported-files.ts';
+
+interface FolderOptions extends Pick<BrokerOptions, 'schemaDirs' | 'schemaImportDirs' | 'schemaExcludes'> {
+  /** The schemas that the user named. They replace the folders' subjects of the same name. */
+  readonly given: readonly StartupSchema[];
+  readonly exported?: SchemaExport | undefined;
+}
+
+interface Layout {
+  readonly files: FileSchema[];
+  readonly roots?: string[];
+}
+
+/** Also returns the files that are imported from elsewhere, and those that were skipped. Throws a TestkitError. */
+export function readSchemaFolders(options: FolderOptions): FileSchema[] {
+  const { schemaDirs = [], schemaImportDirs = [], schemaExcludes = [], given } = options;
+  const folders = [...schemaDirs, ...schemaImportDirs];
+  const excluders = folders.map((folder) => excluder(folder, schemaExcludes));
+  const isExcluded = (path: string): boolean => excluders.some((each) => each(path));
+  const importOnly = new Set(schemaImportDirs.map((folder) => resolve(folder)));
+  const layouts = schemaDirs.map((folder) => {
+    const paths = filesIn(folder, (path) => isExcluded(path) || importOnly.has(resolve(path)));
+    const layout = layoutOf(folder, paths, options, isExcluded);
+    if (layout.files.some(isLoaded)) return layout;
+    const idl = paths.find((path) => /\.avdl$/i.test(path));
+    const rest = `${schemaExcludes.length > 0 || layout.roots ? ' that is not excluded' : ''}.${idl ? ` ${idlAdvice(idl)}` : ''}`;
+    throw new TestkitError(
+      'OTTLA_INVALID_ARGUMENT',
+      `The folder ${folder} has no .avsc, .proto or JSON Schema file${rest}`,
+    );
+  });
+  const entries = layouts.flatMap(({ files }) => files);
+  const library = schemaImportDirs.flatMap((folder) =>
+    filesIn(folder, isExcluded).flatMap((path) => (/\.proto$/i.test(path) ? [] : readEntry(path, folder))),
+  );
+  const roots = [...layouts.flatMap((layout) => layout.roots ?? []), ...schemaImportDirs];
+  const files = named(withImports(entries.filter(isLoaded), { roots, library, given, isExcluded }), given);
+  const loaded = new Set(files.map(({ path }) => resolve(path)));
+  return [
+    ...files.map((file) => ({ ...file, exclusion: exclusionOf(file.path, folders) })),
+    ...entries.filter((file) => !isLoaded(file) && !loaded.has(resolve(file.path))),
+  ];
+}
+
+function isLoaded({ skipped }: FileSchema): boolean {
+  return skipped === undefined;
+}
+
+function layoutOf(
+  folder: string,
+  paths: string[],
+  options: FolderOptions,
+  isExcluded: (path: string) => boolean,
+): Layout {
+  const files = paths.map((path) => readEntry(path, folder));
+  const found = files.some(({ type }) => type === 'PROTOBUF') ? findBufFile(folder) : undefined;
+  const bufFile = found !== undefined && !isExcluded(found) ? found : undefined;
+  const isExtra = (file: FileSchema): boolean => isDotAvro(file) && isLoaded(file);
+  if (bufFile === undefined && !files.some(isExtra) && !files.some(hasFileUrls)) return { files };
+  if (!loadsPlainly(folder, options)) {
+    const extended = files.map(withFileUrls);
+    return bufFile === undefined ? { files: extended } : bufLayout(bufFile, folder, extended);
+  }
+  const reason = 'the folder loads without its .avro files; name them .avsc to load them';
+  return { files: files.map((file) => (isExtra(file) ? skippedFile(file.path, reason) : file)) };
+}
+
+/** This ignores the exclusions and the other folders, so that following an error's advice does not change the layout. */
+function loadsPlainly(folder: string, { given, exported }: FolderOptions): boolean {
+  try {
+    const files = filesIn(folder)
+      .map((path) => readEntry(path, folder))
+      .filter((file) => isLoaded(file) && !isDotAvro(file));
+    return files.length > 0 && wouldLoad([...named(withImports(files), given), ...given], exported);
+  } catch (error) {
+    // An excluded subfolder may be unreadable or too large.
+    if (error instanceof TestkitError) return false;
+    throw error;
+  }
+}
+
+function bufLayout(bufFile: string, folder: string, files: FileSchema[]): Layout {
+  try {
+    const modules = readBufModules(bufFile);
+    const moduleOf = ({ path }: FileSchema) => modules.find((each) => each.has(path));
+    // A file further up may describe other folders only.
+    if (!files.some((file) => file.type === 'PROTOBUF' && moduleOf(file))) return { files };
+    const placed = files.map((file) => {
+      if (file.type !== 'PROTOBUF') return file;
+      const root = moduleOf(file)?.root;
+      if (root === undefined) return skippedFile(file.path, `left out by ${bufFile}`);
+      return pathIn(folder, root) === null ? file : { ...file, folder: root, subject: subjectOf(file.path, root) };
+    });
+    return { files: placed, roots: modules.map(({ root }) => root) };
+  } catch (error) {
+    const problem = errorMessage(error);
+    return { files: [...files, { subject: bufFile, type: 'JSON', schema: '', path: bufFile, folder, problem }] };
+  }
+}
+
+/** Serializers look up an imported .proto file under its import path, so that is one of its subjects. */
+function named(files: FileSchema[], given: readonly StartupSchema[]): FileSchema[] {
+  const subjects = new Set(files.map(({ subject }) => subject));
+  const imports = linkSchemas(files.filter(({ type }) => type === 'PROTOBUF')).flatMap(({ links }) => [...links]);
+  const aliases = imports.flatMap(([subject, file]) =>
+    subjects.size === subjects.add(subject).size ? [] : { ...file, subject },
+  );
+  const replaced = new Set(given.map(({ subject }) => subject));
+  const owners = new Map(files.toReversed().map((file) => [file.subject, file]));
+  return [...files, ...aliases].flatMap((file) => {
+    const { subject, path, type, schema } = file;
+    if (replaced.has(subject)) return [];
+    const owner = owners.get(subject) ?? file;
+    if (owner === file) return file;
+    // Two folders may each have a copy of a shared file. With imports, equal text need not mean an equal schema.
+    const isCopy = owner.folder !== file.folder && owner.schema === schema;
+    if (isCopy && [...outlineOf(type, schema).used.keys()].every(isBuiltIn)) return file;
+    return { ...file, problem: `${owner.path} and ${path} both have the subject ${quoted(subject)}. Rename one.` };
+  });
+}
