@@ -37,10 +37,12 @@ func (b *Broker) TailRecords(ctx context.Context, topic string, options TailOpti
 // RecordAt returns the record at an offset.
 func (b *Broker) RecordAt(ctx context.Context, topic string, options RecordAtOptions) (BrowsedRecord, error) {
 	return fetch[BrowsedRecord](ctx, b, get("topics", topic, "record-at").withQuery(query{
-		"partition": &options.Partition,
-		"offset":    &options.Offset,
-		"maxBytes":  options.MaxBytes,
-		"decode":    options.Decode,
+		"partition":   &options.Partition,
+		"offset":      &options.Offset,
+		"maxBytes":    options.MaxBytes,
+		"decode":      options.Decode,
+		"expandAny":   options.ExpandAny,
+		"formatTimes": options.FormatTimes,
 	}))
 }
 

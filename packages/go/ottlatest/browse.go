@@ -58,6 +58,10 @@ type PageOptions struct {
 	Filter string `json:"filter,omitempty"`
 	// OldestFirst makes the pages run from the start of the topic, or from Offset or Timestamp, toward newer records.
 	OldestFirst bool `json:"-"`
+	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type.
+	ExpandAny bool `json:"expandAny,omitempty"`
+	// FormatTimes, with Decode, shows Avro's dates and times as ISO 8601 text. Filter, Search and exports keep the numbers.
+	FormatTimes bool `json:"formatTimes,omitempty"`
 }
 
 // ExportOptions selects a page of records to export.
@@ -98,6 +102,7 @@ func (b *Broker) BrowseColumns(ctx context.Context, topic string, options PageOp
 // ExportRecords returns a page of records in the format of a seed file.
 func (b *Broker) ExportRecords(ctx context.Context, topic string, options ExportOptions) (ExportPage, error) {
 	body := options.body()
+	body.FormatTimes = false
 	if options.Base64 {
 		body.Encoding = "base64"
 	}

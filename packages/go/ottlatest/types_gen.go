@@ -150,6 +150,9 @@ type CopyOptions struct {
 	DryRun bool `json:"dryRun,omitempty"`
 	// Partitioner is as in [ProduceOptions].
 	Partitioner string `json:"partitioner,omitempty"`
+	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
+	// import.
+	ExpandAny bool `json:"expandAny,omitempty"`
 }
 
 // CopyResult holds the counts of a copy.
@@ -185,6 +188,12 @@ type RecordAtOptions struct {
 	MaxBytes int
 	// Decode decodes the keys and values that name a registered schema, and those of internal topics.
 	Decode bool
+	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
+	// import.
+	ExpandAny bool
+	// FormatTimes: With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still see their
+	// numbers.
+	FormatTimes bool
 }
 
 // Content is a key, a value or a header value, or the start of one.
@@ -278,6 +287,12 @@ type TailOptions struct {
 	Filter string `json:"filter,omitempty"`
 	// Columns holds up to 10 expressions, such as value.customer.name, to evaluate for each record.
 	Columns []string `json:"columns,omitempty"`
+	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
+	// import.
+	ExpandAny bool `json:"expandAny,omitempty"`
+	// FormatTimes: With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still see their
+	// numbers.
+	FormatTimes bool `json:"formatTimes,omitempty"`
 }
 
 // RecordTail holds the newest records after a position, newest first.
@@ -498,6 +513,9 @@ type Condition struct {
 	Filter string `json:"filter,omitempty"`
 	// AtLeast waits until the topic has this many committed records, or matches of filter.
 	AtLeast int `json:"atLeast,omitempty"`
+	// ExpandAny gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not
+	// import.
+	ExpandAny bool `json:"expandAny,omitempty"`
 }
 
 // ClusterStatus describes the brokers and the controllers.

@@ -108,7 +108,7 @@ export const HAND_WRITTEN: Record<string, readonly string[]> = {
   addPartitions: ['count', 'total'],
   describeSchema: ['version'],
   listTopics: ['internal'],
-  readRecord: ['maxBytes', 'decode'],
+  readRecord: ['maxBytes', 'decode', 'expandAny', 'formatTimes'],
   stopChaos: ['afterFaults', 'timeoutMs'],
   topicStatistics: ['internal', 'topic'],
   waitForCrash: ['timeoutMs'],
@@ -136,6 +136,7 @@ const PAGE = {
   limit: 'The maximum is 500.',
   decode: 'A search then also matches their decoded text.',
   columns: 'There can be up to 10, and an export has none.',
+  formatTimes: 'An export keeps the numbers.',
   offset: 'It applies to each partition.',
 };
 
@@ -183,7 +184,8 @@ export const BUILDERS: Record<string, Builder> = {
 export const RECORDS: Record<string, string> = { Index: 'ServerInfo', Event: 'KafkaEvent' };
 
 /** The boolean fields whose setters take no argument. */
-export const FLAGS = /^(decode|disconnect|dryRun|hold|keepPartitions|keepTimestamps|leaders|spread)$/;
+export const FLAGS =
+  /^(decode|disconnect|dryRun|expandAny|formatTimes|hold|keepPartitions|keepTimestamps|leaders|spread)$/;
 
 /** The integer fields that are an `int`, and those that are an `Instant`. */
 export const INTS = /^(atLeast|iterations|limit|members|nodeId|partitions?|replicas|seed|skip|version|\w+Schema)$/;

@@ -4,6 +4,7 @@ import { partitionName } from '../../toolkit/client/admin/phrases.ts';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 import { Producer } from '../../toolkit/client/records/producer.ts';
 import { RecordEncoder } from '../../toolkit/client/schemas/record-encoder.ts';
+import { afterLookups, LookupNeeded } from '../../toolkit/client/schemas/registered-messages.ts';
 import { topicMapping } from '../../toolkit/client/schemas/topic-mapping.ts';
 import type { Session } from '../../toolkit/control-api/session.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
@@ -58,9 +59,9 @@ export class Feeder {
         topic,
         partitions: partitions.map(({ partition }) => partition),
         samples: await readSamples(flags, schemas),
-        encoder: await RecordEncoder.create(this.#session, topic, schemas),
+        encoder: await RecordEncoder.create(this.#session, topic, { ...schemas, expandAny: flags.expandAny === true }),
       };
-      for (const index of target.samples.keys()) this.#record(target, index);
+      for (const index of target.samples.keys()) await afterLookups(() => this.#record(target, index));
       this.#targets.push(target);
     }
   }
@@ -90,7 +91,8 @@ export class Feeder {
     const record = withId(String(this.#nextId));
     try {
       return encoder.encode(record, index, name);
-    } catch {
+    } catch (error) {
+      if (error instanceof LookupNeeded) throw error;
       // The schema of the key may want a JSON string. Any other error is thrown again.
       return encoder.encode({ ...record, key: Buffer.from(JSON.stringify(String(record.key))) }, index, name);
     }

@@ -8,6 +8,7 @@ import { counted, quoted } from '../../base/phrases.ts';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 import { Producer } from '../../toolkit/client/records/producer.ts';
 import { RecordEncoder } from '../../toolkit/client/schemas/record-encoder.ts';
+import { afterLookups } from '../../toolkit/client/schemas/registered-messages.ts';
 import { topicMapping } from '../../toolkit/client/schemas/topic-mapping.ts';
 import { lacksSchemaId, unusedSubjectNotes } from '../../toolkit/client/schemas/unused-subjects.ts';
 import { hasSchema } from '../../toolkit/control-api/seeds/seed.ts';
@@ -27,7 +28,7 @@ import {
   warnOfStrayTombstones,
 } from './partitioner-choice.ts';
 import { collectHeaderFormat } from './record-formats.ts';
-import { type InputFlags, type RecordParser, recordParser } from './record-input.ts';
+import { type InputFlags, recordParser } from './record-input.ts';
 import { keySeparator, type Separator, separator } from './separators.ts';
 import { splitInput, textLines } from './split-input.ts';
 
@@ -35,6 +36,8 @@ interface ProduceFlags extends InputFlags {
   delimiter?: Separator;
   topicSchema?: boolean;
 }
+
+type EncodingParser = (piece: Buffer, name: string) => EncodedRecord | null | Promise<EncodedRecord | null>;
 
 interface Input {
   /** One piece per record, in the groups in which they arrive. */
@@ -98,6 +101,7 @@ export function defineProduce(produce: Command, select: Select): void {
     .option('--value-schema <subject|id>', 'the same for each value', subjectOrId)
     .option('--key-message <name>', "the Protobuf message of each key (default: the schema's first)")
     .option('--value-message <name>', 'the same for each value')
+    .option('--expand-any', 'look up the type of a Protobuf Any in all subjects')
     .option('--keep-schema-ids', "the input's schema ids are valid in this cluster's registry, so do not warn of them")
     .option('--schema-id-in <place>', 'prefix (the default), header or none', oneOf(['prefix', 'header', 'none']))
     .option('--no-topic-schema', "do not encode with the schema that the topic's settings name")
@@ -182,10 +186,11 @@ async function writeAll(
   const parseText = recordParser(flags);
   const warnOfSchemaId = schemaIdWarner(output, flags);
   const warnOfSubjects = subjectWarner(context, topic, flags);
-  const parse: RecordParser = (piece, name) => {
+  const parse: EncodingParser = (piece, name) => {
     const record = parseText(piece, name);
     if (record !== null) warnOfSchemaId(record, name);
-    return record && encoder.encode(record, 0, name);
+    const encode = (): EncodedRecord | null => record && encoder.encode(record, 0, name);
+    return flags.expandAny ? afterLookups(encode) : encode();
   };
   const input =
     values.length > 0
@@ -194,7 +199,7 @@ async function writeAll(
   let [read, written] = [0, 0];
   try {
     for await (const pieces of input.pieces) {
-      const { records, names, failure } = parseAll(pieces, parse, (index) => input.nameOf(read + index));
+      const { records, names, failure } = await parseAll(pieces, parse, (index) => input.nameOf(read + index));
       read += pieces.length;
       const positions =
         records.length === 0 ? [] : await producer.send({ topic, records, nameOf: (index) => names[index]! });
@@ -250,13 +255,14 @@ async function* readInput({ input, output }: Context): AsyncGenerator<Buffer> {
 }
 
 /** Stops at the first bad piece, so that the records before it are written wherever the chunks of the input end. */
-function parseAll(pieces: readonly Buffer[], parse: RecordParser, nameOf: (index: number) => string) {
+async function parseAll(pieces: readonly Buffer[], parse: EncodingParser, nameOf: (index: number) => string) {
   const records: EncodedRecord[] = [];
   const names: string[] = [];
   try {
     for (const [index, piece] of pieces.entries()) {
       const name = nameOf(index);
-      const record = parse(piece, name);
+      const parsed = parse(piece, name);
+      const record = parsed instanceof Promise ? await parsed : parsed;
       if (record === null) continue;
       records.push(record);
       names.push(name);

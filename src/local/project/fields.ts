@@ -51,6 +51,7 @@ const topic = fields<keyof BrokerTopic | 'seed'>(
     keyMessage: text,
     valueMessage: text,
     schemaIdIn: text,
+    expandAny: flag,
     partitioner: choice(PARTITIONERS),
   },
   'name',

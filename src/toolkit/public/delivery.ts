@@ -21,6 +21,8 @@ export interface DeliveryCheck {
   readonly outputId?: RecordIdentity;
   /** An expression of the filter language. Only the inputs that match it must have an output. */
   readonly filter?: string;
+  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
+  readonly expandAny?: boolean;
   /** Whether a change of order within a key is a violation. Defaults to true with `to`, and to false with `ids`. */
   readonly ordered?: boolean;
 }

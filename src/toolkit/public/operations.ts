@@ -155,7 +155,7 @@ export const DEFINITIONS = {
     waits: true,
   }),
   exportRecords: define('POST /topics/{topic}/export')<
-    Omit<PageOptions, 'columns'> & { encoding?: RecordEncoding },
+    Omit<PageOptions, 'columns' | 'formatTimes'> & { encoding?: RecordEncoding },
     ExportPage
   >({
     summary: 'Read a page as JSON Lines',

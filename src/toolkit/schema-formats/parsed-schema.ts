@@ -83,6 +83,15 @@ export interface DecodedValue {
   readonly message?: string;
 }
 
+/** Returns the schema that declares a Protobuf message, for an Any whose type the record's schema does not import. */
+export type MessageFinder = (fullName: string) => ParsedSchema | undefined;
+
+export interface DecodeOptions {
+  readonly findMessage?: MessageFinder | undefined;
+  /** Writes Avro's dates and times as ISO 8601 text. This is for display, because a union may encode the text as a string. */
+  readonly formatTimes?: boolean;
+}
+
 export interface ParsedSchema {
   readonly type: SchemaType;
   text(form: TextForm): string;
@@ -100,11 +109,11 @@ export interface ParsedSchema {
   /** Proposes a value as JSON text, if it finds one. Throws a ValueError or a SchemaError. */
   example(message: string | undefined, nowMs: () => number): string | undefined;
   /** `message` names a Protobuf message. Throws a ValueError. */
-  encode(value: Json, message?: string): EncodedValue;
+  encode(value: Json, message?: string, findMessage?: MessageFinder): EncodedValue;
   /**
    * `messagePath` is what follows the GUID in a header. Without it, Protobuf's index path is at the start of `bytes`.
    * A string is the name of the Protobuf message, or empty for the first one.
    * Throws a ValueError unless the payload parses to its end.
    */
-  decode(bytes: Buffer, messagePath?: Buffer | string): DecodedValue;
+  decode(bytes: Buffer, messagePath?: Buffer | string, options?: DecodeOptions): DecodedValue;
 }

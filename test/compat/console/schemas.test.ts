@@ -210,6 +210,52 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle("the console's schemas", 
     await expectTexts(page.locator('.schema-text')).toEqual(['"string"']);
   });
 
+  test("shows Avro's times as text, and resends their numbers", async () => {
+    const kafka = await startTestkit('broker');
+    const at = { name: 'at', type: ['string', { type: 'long', logicalType: 'timestamp-millis' }] };
+    const days = { name: 'days', type: { type: 'array', items: { type: 'int', logicalType: 'date' } } };
+    await kafka.registerSchema('orders-value', { schema: order(at, days) });
+    const value = { id: 1, at: 1738315800000, days: [20119] };
+    await kafka.produce('orders', [{ value }], { valueSchema: 'orders-value' });
+    const page = await openConsole(kafka, '#/topics/orders?record=0:0');
+    await expectTexts(region(page, 'Value').locator('time')).toEqual(['2025-01-31T09:30:00Z', '2025-01-31']);
+    await screenshots(page, 'avro-times');
+    await button(page, 'Edit and resend').click();
+    await field(page, 'Value').fill((await field(page, 'Value').inputValue()).replace('"id": 1', '"id": 2'));
+    await submit(page, 'Produce');
+    expect((await kafka.records('orders', { decode: true }))[1]?.decodedValue).toEqual({ ...value, id: 2 });
+    await button(page, 'Close').click();
+    await page.mouse.move(0, 0);
+    await expectTexts(page.locator('td.record-value')).toEqual(
+      [2, 1].map((id) => `{"id":${id},"at":"2025-01-31T09:30:00Z","days":["2025-01-31"]}`),
+    );
+  });
+
+  test('filters and resends an Any whose type is in another subject', async () => {
+    const kafka = await startTestkit('broker');
+    const schema =
+      'syntax = "proto3"; import "google/protobuf/any.proto"; message Event { google.protobuf.Any body = 1; }';
+    await kafka.registerSchema('events-value', { type: 'PROTOBUF', schema });
+    await kafka.registerSchema('shop', { type: 'PROTOBUF', schema: SHOP });
+    const event = (id: string) => ({ body: { '@type': 'x/shop.Cart', id } });
+    await kafka.produce('events', [{ value: event('first') }, { value: event('other') }], {
+      valueSchema: 'events-value',
+      expandAny: true,
+    });
+    const page = await openConsole(
+      kafka,
+      `#/topics/events?record=0:0&filter=${encodeURIComponent('value.body.id != "other"')}`,
+    );
+    await button(page, 'Edit and resend').click();
+    await field(page, 'Value').fill((await field(page, 'Value').inputValue()).replace('first', 'edited'));
+    await submit(page, 'Produce');
+    await button(page, 'Close').click();
+    await page.mouse.move(0, 0);
+    await expectTexts(page.locator('td.record-value')).toEqual(
+      ['edited', 'first'].map((id) => JSON.stringify(event(id))),
+    );
+  });
+
   test("resends a record with its own schema, message and place of the schema's ID", async () => {
     const kafka = await startTestkit('broker', { topics: [{ name: 'lines' }] });
     const { id } = await kafka.registerSchema('lines-value', { type: 'PROTOBUF', schema: SHOP });

@@ -37,7 +37,7 @@ const UNKNOWN: Place = { offset: null, timestamp: null };
 const AT_ZERO: Place = { offset: 0, timestamp: null };
 
 export async function browseRecords(session: ClientSession, options: PageOptions): Promise<RecordPage> {
-  const log = await TopicLog.open(session, options.topic);
+  const log = await TopicLog.open(session, options.topic, options.expandAny);
   const { records, onRecord } = collector(log, PREVIEW, options);
   const { progress, position } = await readPage(log, options, onRecord);
   return { records, position, ...progress };
@@ -47,7 +47,7 @@ export async function exportRecords(session: ClientSession, options: Input<'expo
   const budget = timeSlices(session);
   const lines: string[] = [];
   let bytes = 0;
-  const log = await TopicLog.open(session, options.topic);
+  const log = await TopicLog.open(session, options.topic, options.expandAny);
   const { progress } = await readPage(log, options, async (record, scanBytes) => {
     const line = await runTimeSliced(lineOf(session, record, bytes + scanBytes, options.encoding), budget);
     lines.push(line);
@@ -83,7 +83,7 @@ function* lineOf(
 
 export async function tailRecords(session: ClientSession, options: TailOptions): Promise<RecordTail> {
   const previous = decodeBookmark(options.position, 'position');
-  const log = await TopicLog.open(session, options.topic);
+  const log = await TopicLog.open(session, options.topic, options.expandAny);
   const recreated = previous.topicId !== log.id;
   const placeOf = (partition: number): Place => (recreated ? undefined : previous.places.get(partition)) ?? AT_ZERO;
   const partitions = log.partitions(options.partition);
@@ -114,7 +114,7 @@ export async function tailRecords(session: ClientSession, options: TailOptions):
 
 export async function readRecord(session: ClientSession, options: ReadRecordOptions): Promise<BrowsedRecord> {
   const { topic, partition, offset, maxBytes = RECORD_BYTES_MAX } = options;
-  const log = await TopicLog.open(session, topic);
+  const log = await TopicLog.open(session, topic, options.expandAny);
   const range = (await log.ranges(log.partitions(partition))).get(partition);
   const place = `offset ${offset} in partition ${partition} of topic ${quoted(topic)}`;
   const missing = (reason: string) => new TestkitError('OTTLA_NOT_FOUND', `There is no record at ${place}. ${reason}`);
@@ -125,7 +125,11 @@ export async function readRecord(session: ClientSession, options: ReadRecordOpti
   const limits = { keyBytes: maxBytes, valueBytes: maxBytes, headersBytes: maxBytes, headerCount: RECORD_HEADERS_MAX };
   const { records, onRecord } = collector(log, limits, options);
   const only = { partition, startOffset: offset, endOffset: offset + 1 };
-  const { scans } = await scanPartitions(log, [only], { limit: 1, decode: options.decode, onRecord });
+  const { scans } = await scanPartitions(log, [only], {
+    limit: 1,
+    decode: options.decode ?? options.expandAny,
+    onRecord,
+  });
   if (records[0] !== undefined) return records[0];
   throw scans[0]!.isUnavailable
     ? unavailable()
@@ -224,12 +228,25 @@ function collector(
   return {
     records,
     async onRecord(data) {
-      const record = { ...browsedRecord(data, limits), ...(await runTimeSliced(details.of(data), log.budget)) };
+      const formatted = options.formatTimes ? await runTimeSliced(withTimes(log, data), log.budget) : data;
+      const record = {
+        ...browsedRecord(formatted, limits),
+        ...(await runTimeSliced(details.of(data, formatted !== data), log.budget)),
+      };
       records.push(record);
       bytes += Math.min(record.size, bytesMax) + decodedSize(record);
       return bytes;
     },
   };
+}
+
+/** Returns the same record if it has no Avro times, or if their text would make it too long. */
+function* withTimes({ decoder }: TopicLog, record: RecordData): Steps<RecordData> {
+  if (record.keySchema?.type !== 'AVRO' && record.valueSchema?.type !== 'AVRO') return record;
+  const fields = yield* decoder.steps(record, true);
+  const isSame = (name: keyof typeof fields): boolean => fields[name] === record[name];
+  if (isSame('decodedKeyJson') && isSame('decodedValueJson')) return record;
+  return isSame('keyError') && isSame('valueError') ? { ...record, ...fields } : record;
 }
 
 function endOf(range: LogRange | undefined): Place | null {

@@ -13,27 +13,32 @@ type Details = { -readonly [Name in 'match' | 'columns']?: NonNullable<BrowsedRe
 
 const CELL_LENGTH_MAX = 200;
 const HEADER_NAME_LENGTH_MAX = 60;
+const FIELD_PATH = /^(?:key|value)(?:\.\w+|\[\d+\]|\["[^"]*"\])*$/;
 
 export class RowDetails {
   readonly #search: TextSearch | null;
   readonly #columns: readonly Expression[];
+  /** Only a column that names a field shows formatted times, because any other may compute with their numbers. */
+  readonly #isField: readonly boolean[];
   readonly #loader: VariableLoader;
 
   /** Throws a TestkitError if a column is not valid. */
   constructor({ decoder, session }: TopicLog, { search = '', columns = [] }: Pick<RecordFilter, 'search' | 'columns'>) {
     this.#search = search === '' ? null : new TextSearch(search);
     this.#columns = columns.map((column) => new Expression(column, 'column'));
+    this.#isField = columns.map((column) => FIELD_PATH.test(column));
     this.#loader = new VariableLoader(this.#columns, decoder, session.clock);
   }
 
-  *of(record: RecordData): Steps<Details> {
+  *of(record: RecordData, formatTimes: boolean): Steps<Details> {
     const match = this.#search === null ? null : yield* matchIn(record, this.#search);
     const details: Details = match === null ? {} : { match };
     if (this.#columns.length === 0) return details;
     const variables = yield* this.#loader.load(record);
+    const shown = formatTimes ? yield* this.#loader.load(record, true) : variables;
     const columns: (string | null)[] = [];
-    for (const column of this.#columns) {
-      const result = column.evaluate(variables);
+    for (const [index, column] of this.#columns.entries()) {
+      const result = column.evaluate(this.#isField[index] ? shown : variables);
       columns.push(result instanceof Failure ? null : startOf(textOf(result) ?? jsonOf(result), CELL_LENGTH_MAX));
       yield;
     }

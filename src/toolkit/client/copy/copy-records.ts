@@ -13,6 +13,7 @@ import { RecordMatcher } from '../filter/record-matcher.ts';
 import { CLIENT_PARTITIONERS, partitionersThatFit } from '../records/partitioner.ts';
 import { awaitMarkers } from '../records/pending-markers.ts';
 import { Reader } from '../records/reader.ts';
+import { RecordDecoder } from '../schemas/record-decoder.ts';
 import { lacksSchemaId, unusedSubjectNotes } from '../schemas/unused-subjects.ts';
 import { assertTopicName } from '../topic-names.ts';
 import { type CopyProgress, decodeCursor, encodeCursor, type UnreadRange } from './copy-cursor.ts';
@@ -28,7 +29,8 @@ export async function copyRecords(session: ClientSession, query: Query): Promise
   const { topic, filter, search, cursor, max = Number.POSITIVE_INFINITY } = query;
   assertValid(query);
   const earlier = cursor === undefined ? null : decodeCursor(cursor);
-  const matcher = new RecordMatcher(session, { filter, search, decode: true, failures: earlier?.failures });
+  const decoder = new RecordDecoder(session, { expandAny: query.expandAny });
+  const matcher = new RecordMatcher(session, { filter, search, decode: true, decoder, failures: earlier?.failures });
   let progress = earlier;
   try {
     const { topicId, partitions } = await session.client.retrying(() => session.client.topic(topic));

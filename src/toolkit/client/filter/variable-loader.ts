@@ -23,20 +23,23 @@ export class VariableLoader {
   }
 
   /** The steps need a budget from the decoder's `withLookups`. */
-  *load(record: RecordData): Steps<RecordVariables> {
-    const decoded = this.#fields.length === 0 ? {} : yield* this.#decode(record);
+  *load(record: RecordData, formatTimes = false): Steps<RecordVariables> {
+    const decoded = this.#fields.length === 0 ? {} : yield* this.#decode(record, formatTimes);
     const variables = new RecordVariables(record, decoded, this.#nowMs);
     if (variables.isLarge) for (const field of this.#fields) yield* variables.checkLimits(field);
     return variables;
   }
 
-  #decode({ topic, key, value, rawHeaders }: RecordData): Steps<DecodedFields> {
-    return this.#decoder.steps({
-      topic,
-      // The key of an internal record gives the type of its value.
-      key: this.#fields.includes('key') || isInternalTopic(topic) ? key : null,
-      value: this.#fields.includes('value') ? value : null,
-      rawHeaders,
-    });
+  #decode({ topic, key, value, rawHeaders }: RecordData, formatTimes: boolean): Steps<DecodedFields> {
+    return this.#decoder.steps(
+      {
+        topic,
+        // The key of an internal record gives the type of its value.
+        key: this.#fields.includes('key') || isInternalTopic(topic) ? key : null,
+        value: this.#fields.includes('value') ? value : null,
+        rawHeaders,
+      },
+      formatTimes,
+    );
   }
 }

@@ -9,9 +9,10 @@ import { timeSlices } from '../../../base/time-slices.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { RecordData } from '../../public/records.ts';
 import type { DecodedFields, PlainSchemas, RecordSchema } from '../../public/schemas.ts';
-import { SchemaError, ValueError } from '../../schema-formats/parsed-schema.ts';
+import { type DecodeOptions, SchemaError, ValueError } from '../../schema-formats/parsed-schema.ts';
 import { decodeInternalRecord } from './internal-records.ts';
 import { type FoundSchema, RecordSchemas } from './record-schemas.ts';
+import { LookupNeeded, RegisteredMessages } from './registered-messages.ts';
 import { framedPayload, ID_HEADERS, type RecordField } from './schema-ids.ts';
 import { type MappingSession, topicMapping } from './topic-mapping.ts';
 
@@ -24,6 +25,10 @@ interface Payload {
 
 export type RecordContent = Pick<RecordData, 'topic' | 'key' | 'value' | 'rawHeaders'>;
 
+export interface DecoderOptions extends PlainSchemas {
+  readonly expandAny?: boolean | undefined;
+}
+
 interface Decoded {
   readonly schema?: RecordSchema;
   readonly json?: string;
@@ -31,18 +36,22 @@ interface Decoded {
 }
 
 const REASON_LENGTH_MAX = 500;
+/** A reader that follows a topic must learn of new types and new versions. */
+const MESSAGES_MEMORY_MS = 10_000;
 
 export class RecordDecoder {
   readonly #schemas: RecordSchemas;
   readonly #budget: SliceBudget;
   readonly #session: MappingSession;
-  readonly #given: PlainSchemas;
+  readonly #given: DecoderOptions;
   readonly #mappings = new Map<string, PlainSchemas>();
-  #mappingMs = 0;
+  #messages: RegisteredMessages | undefined;
+  #messagesExpiryMs = Number.POSITIVE_INFINITY;
+  #otherLookupsMs = 0;
   #lookup: Promise<void> | null = null;
 
   /** The given schemas take precedence over a topic's mapping, which takes precedence over what a record names. */
-  constructor(session: MappingSession, given: PlainSchemas = {}) {
+  constructor(session: MappingSession, given: DecoderOptions = {}) {
     this.#session = session;
     this.#given = given;
     this.#schemas = new RecordSchemas(session);
@@ -51,7 +60,7 @@ export class RecordDecoder {
 
   /** The time that has gone into looking up and parsing schemas. */
   get lookupMs(): number {
-    return this.#schemas.lookupMs + this.#mappingMs;
+    return this.#schemas.lookupMs + this.#otherLookupsMs;
   }
 
   /** Rejects only if the session has ended, or the topic's settings cannot be requested. */
@@ -69,14 +78,14 @@ export class RecordDecoder {
   }
 
   /** Like `decode`, but without a promise for each record. The steps need a budget from `withLookups`. */
-  *steps(record: RecordContent): Steps<DecodedFields> {
+  *steps(record: RecordContent, formatTimes = false): Steps<DecodedFields> {
     if (isInternalTopic(record.topic)) return yield* decodeInternalRecord(record);
     const fields: { -readonly [Name in keyof DecodedFields]: DecodedFields[Name] } = {};
-    const key = record.key === null ? null : yield* this.#decode('key', record.key, record);
+    const key = record.key === null ? null : yield* this.#decode('key', record.key, record, formatTimes);
     if (key?.schema !== undefined) fields.keySchema = key.schema;
     if (key?.json !== undefined) fields.decodedKeyJson = key.json;
     if (key?.error !== undefined) fields.keyError = key.error;
-    const value = record.value === null ? null : yield* this.#decode('value', record.value, record);
+    const value = record.value === null ? null : yield* this.#decode('value', record.value, record, formatTimes);
     if (value?.schema !== undefined) fields.valueSchema = value.schema;
     if (value?.json !== undefined) fields.decodedValueJson = value.json;
     if (value?.error !== undefined) fields.valueError = value.error;
@@ -86,22 +95,49 @@ export class RecordDecoder {
   /** The steps need a budget from `withLookups`. */
   *mappingOf(topic: string): Steps<PlainSchemas> {
     while (!this.#mappings.has(topic)) {
-      this.#lookup ??= this.#lookUpMapping(topic).finally(() => {
-        this.#lookup = null;
+      this.#startLookup(async () => {
+        this.#mappings.set(topic, await topicMapping(this.#session, topic));
       });
       yield;
     }
     return this.#mappings.get(topic)!;
   }
 
-  async #lookUpMapping(topic: string): Promise<void> {
+  /** Does nothing while another lookup is in flight, so the caller must check again after it has yielded. */
+  #startLookup(lookUp: () => Promise<void>): void {
     const { clock } = this.#session;
     const startMs = clock.monotonicMs();
-    this.#mappings.set(topic, await topicMapping(this.#session, topic));
-    this.#mappingMs += clock.monotonicMs() - startMs;
+    this.#lookup ??= lookUp().finally(() => {
+      this.#otherLookupsMs += clock.monotonicMs() - startMs;
+      this.#lookup = null;
+    });
   }
 
-  *#decode(field: RecordField, bytes: Buffer, { topic, rawHeaders }: RecordContent): Steps<Decoded | null> {
+  *#expanded(field: RecordField, payload: Payload, found: FoundSchema): Steps<Decoded> {
+    const { clock } = this.#session;
+    if (this.#messages === undefined || clock.monotonicMs() >= this.#messagesExpiryMs) {
+      this.#messages = new RegisteredMessages(this.#session);
+      this.#messagesExpiryMs = Number.POSITIVE_INFINITY;
+    }
+    const findMessage = this.#messages.finder(found.subject);
+    for (;;) {
+      try {
+        return decoded(field, payload, found, { findMessage });
+      } catch (error) {
+        if (!(error instanceof LookupNeeded)) throw error;
+        this.#startLookup(error.lookUp);
+      }
+      yield;
+      this.#messagesExpiryMs = clock.monotonicMs() + MESSAGES_MEMORY_MS;
+    }
+  }
+
+  *#decode(
+    field: RecordField,
+    bytes: Buffer,
+    { topic, rawHeaders }: RecordContent,
+    formatTimes: boolean,
+  ): Steps<Decoded | null> {
     const plain =
       plainPayload(field, bytes, this.#given) ??
       plainPayload(field, bytes, this.#mappings.get(topic) ?? (yield* this.mappingOf(topic)));
@@ -114,7 +150,8 @@ export class RecordDecoder {
     for (;;) {
       const found = this.#schemas.get(query);
       if (typeof found === 'string') return { error: shortened(found, REASON_LENGTH_MAX) };
-      if (found !== undefined) return decoded(field, framed, found);
+      if (found?.type === 'PROTOBUF' && this.#given.expandAny) return yield* this.#expanded(field, framed, found);
+      if (found !== undefined) return decoded(field, framed, found, { formatTimes });
       this.#lookup ??= this.#schemas.lookUp(query).finally(() => {
         this.#lookup = null;
       });
@@ -133,12 +170,17 @@ function plainPayload(field: RecordField, payload: Buffer, schemas: PlainSchemas
   return schema === undefined ? null : { schema, payload, messagePath: schemas[`${field}Message`] ?? '' };
 }
 
-function decoded(field: RecordField, { payload, messagePath }: Payload, found: FoundSchema): Decoded {
+function decoded(
+  field: RecordField,
+  { payload, messagePath }: Payload,
+  found: FoundSchema,
+  options: DecodeOptions,
+): Decoded {
   const { id, type, parsed } = found;
   const idIn = typeof messagePath === 'string' ? 'none' : 'header';
   const schema: RecordSchema = messagePath === undefined ? { id, type } : { id, type, idIn };
   try {
-    const { json, message } = parsed.decode(payload, messagePath);
+    const { json, message } = parsed.decode(payload, messagePath, options);
     return { schema: message === undefined ? schema : { ...schema, message }, json };
   } catch (error) {
     if (!(error instanceof ValueError || error instanceof SchemaError)) throw error;

@@ -3,7 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { quoted } from '../../../base/phrases.ts';
 import { printable } from '../../../base/printable.ts';
-import { runTimeSliced, runToCompletion, type Steps } from '../../../base/steps.ts';
+import { runToCompletion } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { type Json, parseExactJson } from '../../json/exact-json.ts';
 import { assertJson, JsonLimitError, JsonSyntaxError } from '../../json/json-reader.ts';
@@ -13,6 +13,7 @@ import {
   DECODED_LENGTH_MAX,
   DEPTH_MAX,
   type EncodedValue,
+  type MessageFinder,
   type ParsedSchema,
   SchemaError,
   ValueError,
@@ -21,6 +22,7 @@ import type { EncodedRecord } from '../records/encoded-record.ts';
 import type { TopicRecords } from '../records/producer.ts';
 import { TAG_PREFIX, untagged } from './javascript-values.ts';
 import { problemOf } from './record-decoder.ts';
+import { afterLookups, RegisteredMessages } from './registered-messages.ts';
 import { RegistryApi } from './registry-api.ts';
 import { type StoredSchema, schemaById, subjectVersion } from './registry-entries.ts';
 import { guidPrefix, ID_HEADERS, idPrefix, type RecordField } from './schema-ids.ts';
@@ -36,6 +38,7 @@ interface FieldSchema {
   readonly field: RecordField;
   readonly parsed: ParsedSchema;
   readonly message: string | undefined;
+  readonly findMessage: MessageFinder | undefined;
   /** Such as `schema 5 of subject "orders-value"`. */
   readonly name: string;
   readonly prefix: Buffer;
@@ -53,13 +56,14 @@ export class RecordEncoder {
   static async create(session: MappingSession, topic: string, options: ProduceOptions): Promise<RecordEncoder> {
     const api = new RegistryApi(session);
     const loader = new SchemaLoader(api);
+    const messages = options.expandAny ? new RegisteredMessages(session) : undefined;
     const schemas: FieldSchema[] = [];
     const hasSchema = (options.keySchema ?? options.valueSchema) !== undefined;
     if (!hasSchema && options.schemaIdIn === 'none') throw invalid('schemaIdIn requires keySchema or valueSchema.');
     const mapping = hasSchema ? await topicMapping(session, topic) : {};
     for (const field of ['key', 'value'] as const) {
       if (options[`${field}Schema`] !== undefined)
-        schemas.push(await schemaOf({ api, loader, topic, field }, options, mapping));
+        schemas.push(await schemaOf({ api, loader, messages, topic, field }, options, mapping));
       else if (options[`${field}Message`] !== undefined) throw invalid(`${field}Message requires ${field}Schema.`);
     }
     return new RecordEncoder(schemas);
@@ -77,7 +81,10 @@ export class RecordEncoder {
     }
   }
 
-  /** Each field that has a schema holds JSON text. `name`, such as "line 3", replaces the index in error messages. */
+  /**
+   * Each field that has a schema holds JSON text. `name`, such as "line 3", replaces the index in error messages. With
+   * `expandAny`, call this through `afterLookups`.
+   */
   encode(record: EncodedRecord, index: number, name?: string): EncodedRecord {
     let result = record;
     for (const schema of this.#schemas) {
@@ -106,23 +113,22 @@ export async function encodeWithSchemas(
 ): Promise<readonly EncodedRecord[]> {
   const encoder = await RecordEncoder.create(session, topic, options);
   if (options.keySchema === undefined && options.valueSchema === undefined) return records;
-  function* encodeAll(): Steps<EncodedRecord[]> {
-    const results: EncodedRecord[] = [];
-    let bytes = 0;
-    for (const record of records) {
-      const result = encoder.encode(record, results.length, nameOf?.(results.length));
-      results.push(result);
-      bytes += (result.key?.length ?? 0) + (result.value?.length ?? 0);
-      if (bytes > ENCODED_BYTES_MAX) {
-        const problem = `The encoded records take more than ${ENCODED_BYTES_MAX / 2 ** 20} MiB`;
-        throw new TestkitError('OTTLA_LIMIT_EXCEEDED', `${problem}, which is the limit of one call. Split them.`);
-      }
-      session.onResultBytes?.(bytes);
-      yield;
+  const budget = timeSlices(session);
+  const results: EncodedRecord[] = [];
+  let bytes = 0;
+  for (const record of records) {
+    const encode = (): EncodedRecord => encoder.encode(record, results.length, nameOf?.(results.length));
+    const result = options.expandAny ? await afterLookups(encode) : encode();
+    results.push(result);
+    bytes += (result.key?.length ?? 0) + (result.value?.length ?? 0);
+    if (bytes > ENCODED_BYTES_MAX) {
+      const problem = `The encoded records take more than ${ENCODED_BYTES_MAX / 2 ** 20} MiB`;
+      throw new TestkitError('OTTLA_LIMIT_EXCEEDED', `${problem}, which is the limit of one call. Split them.`);
     }
-    return results;
+    session.onResultBytes?.(bytes);
+    if (budget.isSpent()) await budget.nextIteration();
   }
-  return runTimeSliced(encodeAll(), timeSlices(session));
+  return results;
 }
 
 /** Rejects if a reader's options are incomplete, or name a schema that cannot be used. */
@@ -138,6 +144,7 @@ export async function checkPlainSchemas(session: MappingSession, topic: string, 
 interface Lookup {
   readonly api: RegistryApi;
   readonly loader: SchemaLoader;
+  readonly messages: RegisteredMessages | undefined;
   readonly topic: string;
   readonly field: RecordField;
 }
@@ -158,8 +165,9 @@ async function schemaOf(lookup: Lookup, options: ProduceOptions, mapping: PlainS
     throw invalid(`The registry has no GUID for ${name}, so a header cannot name it. Put the id in the prefix.`);
   }
   const prefix = isInHeader ? guidPrefix(stored.guid!) : idPrefix(stored.id);
+  const findMessage = lookup.messages?.finder(stored.subject);
   try {
-    return { field, parsed: await loader.load(stored), message, name, prefix, idIn };
+    return { field, parsed: await loader.load(stored), message, findMessage, name, prefix, idIn };
   } catch (cause) {
     if (!(cause instanceof SchemaError)) throw cause;
     throw new TestkitError('OTTLA_REQUEST_FAILED', `Could not use ${name}. ${printable(cause.message)}`, { cause });
@@ -177,11 +185,15 @@ async function storedSchema({ api, topic, field }: Lookup, wanted: string | numb
 }
 
 /** `place` precedes the name of the field in an error message. */
-function encoded({ field, parsed, message, name }: FieldSchema, text: Buffer, place: string): EncodedValue {
+function encoded(
+  { field, parsed, message, findMessage, name }: FieldSchema,
+  text: Buffer,
+  place: string,
+): EncodedValue {
   try {
     const value = parsedJson(text);
     const hasTags = text.includes(TAG_PREFIX);
-    return parsed.encode(hasTags ? untagged(parsed.type, value) : value, message);
+    return parsed.encode(hasTags ? untagged(parsed.type, value) : value, message, findMessage);
   } catch (cause) {
     if (cause instanceof JsonLimitError) {
       const problem = `${place}${field} has ${cause.message}, which is the limit with a schema.`;

@@ -21,6 +21,8 @@ export interface SchemaQuery {
 
 export interface FoundSchema extends Pick<RecordSchema, 'id' | 'type'> {
   readonly parsed: ParsedSchema;
+  /** A subject in the schema's context. */
+  readonly subject: string;
 }
 
 /** Keys and values are counted apart, so that binary keys do not keep the values from being decoded. */
@@ -76,7 +78,8 @@ export class RecordSchemas {
         ? schemaById(this.#api, schema, `${topic}-${field}`)
         : (query.isPlain ? subjectVersion : schemaByGuid)(this.#api, schema));
       if (stored !== null) {
-        this.#found.set(keyOf(query), { id: stored.id, type: stored.type, parsed: await this.#loader.load(stored) });
+        const { id, type, subject } = stored;
+        this.#found.set(keyOf(query), { id, type, subject, parsed: await this.#loader.load(stored) });
         return;
       }
     } catch (error) {

@@ -15,27 +15,30 @@ const REFERRERS_MAX = 1000;
 const ALL_CONTEXTS = encodeURIComponent(':*:');
 
 export async function listSchemas(session: RegistrySession): Promise<SubjectSummary[]> {
-  const api = new RegistryApi(session);
-  const names = await subjectNames(api);
-  const missing = new Set(names);
   const summaries: SubjectSummary[] = [];
-  const add = ({ subject, version, id, type }: RegisteredSchema): void => {
-    if (missing.delete(subject)) summaries.push({ subject, version, id, type });
-  };
+  for await (const { subject, version, id, type } of latestVersions(new RegistryApi(session))) {
+    summaries.push({ subject, version, id, type });
+  }
+  return summaries.sort(bySubjectAndVersion);
+}
+
+/** Yields the latest version of every subject. `skip` handles the failure to read a page or a subject. */
+export async function* latestVersions(api: RegistryApi, skip = nullIfAbsent): AsyncGenerator<RegisteredSchema> {
+  const missing = new Set(await subjectNames(api));
   const entry = entrySchema();
   for (let offset = 0; missing.size > 0; offset += PAGE_ENTRIES) {
     const url = `/schemas?latestOnly=true&subjectPrefix=${ALL_CONTEXTS}&offset=${offset}&limit=${PAGE_ENTRIES}`;
-    const count = summaries.length;
-    for (const each of (await api.get(url, v.array(entry), 'list the schemas').catch(nullIfAbsent)) ?? []) add(each);
-    if (summaries.length === count) break;
+    const page = (await api.get(url, v.array(entry), 'list the schemas').catch(skip)) ?? [];
+    const found = page.filter(({ subject }) => missing.delete(subject));
+    if (found.length === 0) break;
+    yield* found;
   }
   // Not every registry has that route or its parameters, and a change may shift the pages.
-  for (const subject of [...missing]) {
+  for (const subject of missing) {
     const url = `${subjectUrl(subject)}/versions/latest`;
-    const latest = await api.get(url, entry, `read subject ${quoted(subject)}`).catch(nullIfAbsent);
-    if (latest !== null) add({ ...latest, subject });
+    const latest = await api.get(url, entry, `read subject ${quoted(subject)}`).catch(skip);
+    if (latest !== null) yield { ...latest, subject };
   }
-  return summaries.sort(bySubjectAndVersion);
 }
 
 export async function describeSchema(

@@ -34,11 +34,11 @@ const INLINE_HEADER_BYTES_MAX = 120;
 
 export function RecordPanel({ topic, partitionCount, address, onClose, ...shown }: RecordPanelProps): JSX.Element {
   // A stored record never changes, so a refresh keeps the first result, and with it what the user has expanded.
-  const [loaded] = useState<{ record?: BrowsedRecord }>({});
-  const polled = usePoll(
-    async (signal) => (loaded.record ??= await call('readRecord', { topic, ...address, decode: true }, signal)),
-    { everyMs: loaded.record === undefined ? 2000 : null, stopsOn: isPermanent },
-  );
+  const [loaded] = useState<{ record?: RecordForms }>({});
+  const polled = usePoll(async (signal) => (loaded.record ??= await readForms(topic, address, signal)), {
+    everyMs: loaded.record === undefined ? 2000 : null,
+    stopsOn: isPermanent,
+  });
   return (
     <aside class="card record-panel" aria-label="Record">
       <div class="row">
@@ -50,17 +50,28 @@ export function RecordPanel({ topic, partitionCount, address, onClose, ...shown 
         </button>
       </div>
       <Loaded polled={polled}>
-        {(record) => <Details topic={topic} partitionCount={partitionCount} record={record} {...shown} />}
+        {(forms) => <Details topic={topic} partitionCount={partitionCount} {...forms} {...shown} />}
       </Loaded>
     </aside>
   );
 }
 
-interface DetailsProps extends DisplayProps, Pick<RecordPanelProps, 'topic' | 'partitionCount'> {
+interface RecordForms {
   readonly record: BrowsedRecord;
+  /** Has Avro's times as text. It is never resent, because a union might store that text as a string. */
+  readonly formatted: BrowsedRecord | undefined;
 }
 
-function Details({ topic, partitionCount, record, ...shown }: DetailsProps): JSX.Element {
+async function readForms(topic: string, address: RecordAddress, signal: AbortSignal): Promise<RecordForms> {
+  const input = { topic, ...address, decode: true, expandAny: true };
+  const record = await call('readRecord', input, signal);
+  const hasAvro = [record.key, record.value].some((content) => decodedOf(content)?.schema.type === 'AVRO');
+  return { record, formatted: hasAvro ? await call('readRecord', { ...input, formatTimes: true }, signal) : undefined };
+}
+
+type DetailsProps = DisplayProps & RecordForms & Pick<RecordPanelProps, 'topic' | 'partitionCount'>;
+
+function Details({ topic, partitionCount, record, formatted, ...shown }: DetailsProps): JSX.Element {
   const [isResending, setResending] = useState(false);
   const [resent, setResent] = useState<RecordPosition | null>(null);
   const [headerLimit, setHeaderLimit] = useState(HEADERS_PER_STEP);
@@ -100,7 +111,15 @@ function Details({ topic, partitionCount, record, ...shown }: DetailsProps): JSX
       )}
       <section aria-label="Key">
         <h3>Key</h3>
-        <Part content={record.key} bytes={key} topic={topic} part="key" {...shown} nullLabel="No key" />
+        <Part
+          content={record.key}
+          formatted={formatted?.key}
+          bytes={key}
+          topic={topic}
+          part="key"
+          {...shown}
+          nullLabel="No key"
+        />
       </section>
       {record.headerCount > 0 && (
         <section aria-label="Headers">
@@ -121,6 +140,7 @@ function Details({ topic, partitionCount, record, ...shown }: DetailsProps): JSX
         <h3>Value</h3>
         <Part
           content={record.value}
+          formatted={formatted?.value}
           bytes={value}
           topic={topic}
           part="value"
@@ -191,12 +211,15 @@ interface PartProps extends FieldProps {
   readonly topic: string;
   readonly part: 'key' | 'value';
   readonly nullLabel: string;
+  readonly formatted: Content | null | undefined;
 }
 
-function Part({ content, bytes, topic, part, nullLabel, display, onDisplay }: PartProps): JSX.Element {
+function Part({ content, formatted, bytes, topic, part, nullLabel, display, onDisplay }: PartProps): JSX.Element {
   const format = display.formats.get(part);
   const json = content?.decodedJson;
-  const decoded = json === undefined ? undefined : { json, isPrefix: content?.decodedTruncated === true };
+  const formattedJson = decodedOf(formatted ?? null)?.json;
+  const decoded =
+    json === undefined ? undefined : { json, formattedJson, isPrefix: content?.decodedTruncated === true };
   return (
     <>
       {content?.schema && <RecordSchemaLink schema={content.schema} subject={`${topic}-${part}`} />}

@@ -56,7 +56,7 @@ export function RecordsTab({ topic, partitionCount, hasRecords }: RecordsTabProp
   const selected = address && addressOf(address);
   const [search, partition] = [query.get('search') || undefined, wholeNumberIn(query.get('partition'))];
   const filter = query.get('filter')?.trim() || undefined;
-  const selection: Selection = { topic, search, filter, partition, order, decode: true, ...jump };
+  const selection: Selection = { topic, search, filter, partition, order, decode: true, expandAny: true, ...jump };
   const shown = useDisplay(topic);
   const columns = shown.display.columns.length > 0 ? shown.display.columns : undefined;
 
@@ -66,7 +66,7 @@ export function RecordsTab({ topic, partitionCount, hasRecords }: RecordsTabProp
   const [copied, setCopied] = useState<CopyOutcome | null>(null);
   const [isHovered, setHovered] = useState(false);
   const isPaused = query.has('paused') || jump !== null || address !== null || isScrolled;
-  const [feed, state] = useFeed({ ...selection, columns }, isNewestFirst && (isPaused || isHovered));
+  const [feed, state] = useFeed({ ...selection, columns, formatTimes: true }, isNewestFirst && (isPaused || isHovered));
   const { entries, unavailable } = state;
   const reachable = useStore(isReachable);
   const isFilterInvalid = filter !== undefined && hasCode(state.error, 'OTTLA_INVALID_ARGUMENT');

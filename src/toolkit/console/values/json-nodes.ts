@@ -10,6 +10,8 @@ const INITIAL_DEPTH_MAX = 8;
 
 export class JsonNode {
   readonly source: string;
+  /** The source with text in place of the numbers that are dates or times. */
+  readonly formatted: string;
   /** The source of a member's name, or an element's index. It is null for the root. */
   readonly name: string | null;
   readonly parent: JsonNode | null;
@@ -19,8 +21,9 @@ export class JsonNode {
   isOpen = false;
   #parts: string[] | undefined;
 
-  constructor(source: string, place?: { name: string; parent: JsonNode }) {
+  constructor(source: string, place?: { name: string; parent: JsonNode }, formatted = source) {
     this.source = source;
+    this.formatted = formatted;
     this.name = place?.name ?? null;
     this.parent = place?.parent ?? null;
     this.depth = place === undefined ? 0 : place.parent.depth + 1;
@@ -49,10 +52,10 @@ export class JsonNode {
   showMore(): void {
     const end = Math.min(this.childCount, this.children.length + CHILDREN_PER_STEP);
     const parts = this.#parts ?? [];
+    const formatted = this.hasChildren && this.formatted !== this.source ? partsOf(this.formatted) : parts;
     for (let index = this.children.length; index < end; index++) {
-      const [name, source] =
-        this.kind === 'object' ? [parts[2 * index]!, parts[2 * index + 1]!] : [String(index), parts[index]!];
-      this.children.push(new JsonNode(source, { name, parent: this }));
+      const [name, at] = this.kind === 'object' ? [parts[2 * index]!, 2 * index + 1] : [String(index), index];
+      this.children.push(new JsonNode(parts[at]!, { name, parent: this }, formatted[at]));
     }
   }
 }
@@ -73,8 +76,8 @@ export function isJson(text: string): boolean {
 }
 
 /** Opens the upper levels of valid JSON, as far as they fit into a few screens. */
-export function treeOf(json: string): JsonNode {
-  const root = new JsonNode(json.trim());
+export function treeOf(json: string, formatted?: string): JsonNode {
+  const root = new JsonNode(json.trim(), undefined, formatted);
   const queue = [root];
   for (const node of queue) {
     if (!node.hasChildren || node.depth >= INITIAL_DEPTH_MAX) continue;

@@ -14,13 +14,18 @@ const INDENT_LEVELS_MAX = 16;
 
 export interface JsonTreeProps {
   readonly json: string;
+  /** The same document with text in place of the numbers that are dates or times. */
+  readonly formattedJson?: string | undefined;
   /** Lets the user choose fields as columns. `root` names the document in the filter language. */
   readonly columns?: (ColumnChoice & { readonly root: string }) | undefined;
 }
 
 /** Shows valid JSON with the keys of the WAI-ARIA tree pattern. The rows are a flat list, so depth costs no stack. */
-export function JsonTree({ json, columns }: JsonTreeProps): JSX.Element {
-  const root = useMemo(() => treeOf(readableJson(json)), [json]);
+export function JsonTree({ json, formattedJson, columns }: JsonTreeProps): JSX.Element {
+  const root = useMemo(
+    () => treeOf(readableJson(json), formattedJson && readableJson(formattedJson)),
+    [json, formattedJson],
+  );
   const tree = useRef<HTMLDivElement>(null);
   // The nodes are mutable, so each action stores a new object to render them again.
   const [cursor, setCursor] = useState<{ index: number } | null>(null);
@@ -101,6 +106,10 @@ function RowContent({ node, isRest }: JsonRow): JSX.Element {
       )}
       {node.hasChildren ? (
         <span class="muted">{summaryOf(node)}</span>
+      ) : node.kind === 'literal' && node.formatted.startsWith('"') ? (
+        <>
+          <time class="json-literal">{node.formatted.slice(1, -1)}</time> <span class="muted">({node.source})</span>
+        </>
       ) : (
         <span class={`json-${node.kind}`}>
           <Source text={node.source} lengthMax={node.isOpen ? OPEN_LENGTH_MAX : CLOSED_LENGTH_MAX} />
@@ -114,8 +123,8 @@ function summaryOf(node: JsonNode): JSX.Element | string {
   if (node.isOpen) {
     return node.kind === 'array' ? `[${plural(node.childCount, 'item')}]` : `{${plural(node.childCount, 'key')}}`;
   }
-  const start = visible(node.source.slice(0, SUMMARY_LENGTH_MAX).replace(/[\t\n\r]\s*/g, ' '));
-  return <bdi dir="ltr">{node.source.length > SUMMARY_LENGTH_MAX ? `${start}…` : start}</bdi>;
+  const start = visible(node.formatted.slice(0, SUMMARY_LENGTH_MAX).replace(/[\t\n\r]\s*/g, ' '));
+  return <bdi dir="ltr">{node.formatted.length > SUMMARY_LENGTH_MAX ? `${start}…` : start}</bdi>;
 }
 
 function Source({ text, lengthMax }: { text: string; lengthMax: number }): JSX.Element {

@@ -22,8 +22,7 @@ export interface ValueViewProps {
   readonly columns?: JsonTreeProps['columns'];
 }
 
-export interface DecodedText {
-  readonly json: string;
+export interface DecodedText extends Pick<JsonTreeProps, 'json' | 'formattedJson'> {
   readonly isPrefix: boolean;
 }
 
@@ -112,7 +111,7 @@ function Content({ stored, storedSize, decoded, columns, ...props }: ContentProp
       {formatted !== null ? (
         <pre class="value-body">{formatted}</pre>
       ) : isTree ? (
-        <JsonTree json={text!} columns={columns} />
+        <JsonTree json={text!} formattedJson={source?.formattedJson} columns={columns} />
       ) : (
         <Plain bytes={shown} form={form} isPrefix={shown.length < size} />
       )}

@@ -4,7 +4,7 @@ import { browseRecords, exportRecords, RECORD_BYTES_MAX, readRecord, tailRecords
 import { topicStatistics } from '../../client/browse/topic-statistics.ts';
 import { integer } from '../../client/checked-input.ts';
 import { PARTITION_MAX } from '../../client/records/encoded-record.ts';
-import { expression, filterField, optional, searchField, topicField } from '../input-fields.ts';
+import { expandAnyField, expression, filterField, flag, optional, searchField, topicField } from '../input-fields.ts';
 import type { Implementations } from '../operation.ts';
 import { encodingField } from '../records/operations.ts';
 import { decodeField } from '../schemas/operations.ts';
@@ -23,6 +23,7 @@ const filterFields = () => ({
   filter: filterField(),
   limit: optional(integer(1, LIMIT_MAX), 'The most records to return. Defaults to 50.'),
   decode: decodeField(),
+  expandAny: expandAnyField(),
 });
 
 const columnsField = () =>
@@ -32,6 +33,12 @@ const columnsField = () =>
       v.maxLength(COLUMNS_MAX, `must have at most ${COLUMNS_MAX} items`),
     ),
     'CEL expressions, such as value.customer.name, whose results are returned with each record.',
+  );
+
+const formatTimesField = () =>
+  optional(
+    flag(),
+    "With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still see their numbers.",
   );
 
 const pageFields = () => ({
@@ -47,7 +54,7 @@ const pageFields = () => ({
 
 export const browseOperations = {
   browseRecords: {
-    input: () => v.strictObject({ ...pageFields(), columns: columnsField() }),
+    input: () => v.strictObject({ ...pageFields(), columns: columnsField(), formatTimes: formatTimesField() }),
     run: browseRecords,
   },
   exportRecords: {
@@ -59,6 +66,7 @@ export const browseOperations = {
       v.strictObject({
         ...filterFields(),
         columns: columnsField(),
+        formatTimes: formatTimesField(),
         position: v.pipe(
           v.string('must be the position of a page'),
           v.description('The position from the first page or from the previous call.'),
@@ -80,6 +88,8 @@ export const browseOperations = {
         ...addressFields(),
         maxBytes: optional(integer(0, RECORD_BYTES_MAX), 'The limit on the key, the value and the headers, each.'),
         decode: decodeField(),
+        expandAny: expandAnyField(),
+        formatTimes: formatTimesField(),
       }),
     run: readRecord,
   },

@@ -4,6 +4,7 @@ import {
   type ComparisonOptions,
   DEPTH_MAX,
   type DecodedValue,
+  type DecodeOptions,
   type Direction,
   type EncodedValue,
   type Incompatibility,
@@ -89,8 +90,8 @@ class AvroSchema implements ParsedSchema {
     return { messagePath: Buffer.alloc(0), payload: encodeValue(this.#root, value) };
   }
 
-  decode(bytes: Buffer): DecodedValue {
-    return { json: decodeValue(this.#root, bytes) };
+  decode(bytes: Buffer, _messagePath?: Buffer | string, options?: DecodeOptions): DecodedValue {
+    return { json: decodeValue(this.#root, bytes, options?.formatTimes) };
   }
 
   #allReferences(): Set<AvroSchema> {

@@ -2,11 +2,19 @@
 import { counted } from '../../../base/phrases.ts';
 import { parseExactJson } from '../../json/exact-json.ts';
 import { DECODED_LENGTH_MAX, DEPTH_MAX, ValueError } from '../parsed-schema.ts';
-import { type AvroType, branchName, type Decimal, type RecordType, type UnionType } from './avro-types.ts';
+import {
+  type AvroType,
+  branchName,
+  type Decimal,
+  type PrimitiveType,
+  type RecordType,
+  type UnionType,
+} from './avro-types.ts';
 import { BinaryReader, damaged } from './binary-reader.ts';
 import { DECIMAL_BYTES_MAX, decimalText } from './decimals.ts';
 import { Encoder } from './encode-value.ts';
 import { Mismatch } from './mismatch.ts';
+import { timeTextOf, timeTypeOf } from './time-types.ts';
 import { type Shape, UnionPlan } from './union-plan.ts';
 
 /** Nulls and empty records take no bytes, so a few bytes could otherwise stand for millions of values. */
@@ -17,12 +25,20 @@ const TRIAL_WORK_BASE = 10_000;
 const TRIAL_WORK_PER_BYTE = 32;
 const TRIAL_WORK_MAX = 2_000_000;
 
+/**
+ * A formatted time keeps its number until the end, so that unions get the same wrappers as without formatting. The two
+ * forms are delimited by tabs, which occur nowhere else in the text.
+ */
+const BOTH_TIME_FORMS = /\t([^\t]+)\t([^\t]+)\t/g;
+const BOTH_TIME_FORMS_LENGTH_MAX = 64;
+
 /** Holds the JSON text before each field's value, such as `,"total":`. */
 let labelsByRecord: WeakMap<RecordType, readonly string[]> | undefined;
 
-export function decodeValue(type: AvroType, bytes: Buffer): string {
+export function decodeValue(type: AvroType, bytes: Buffer, formatsTimes = false): string {
   try {
-    return new Decoder(bytes).document(type);
+    const json = new Decoder(bytes, formatsTimes).document(type);
+    return formatsTimes ? json.replace(BOTH_TIME_FORMS, '$2') : json;
   } catch (error) {
     throw error instanceof Mismatch ? error.toError() : error;
   }
@@ -30,13 +46,15 @@ export function decodeValue(type: AvroType, bytes: Buffer): string {
 
 class Decoder {
   readonly #in: BinaryReader;
+  readonly #formatsTimes: boolean;
   #valuesLeft: number;
   /** The length of the text so far. A part is counted when it is made, so that nested parts are counted once. */
   #length = 0;
   #trialWorkLeft: number;
   #encoder: Encoder | undefined;
 
-  constructor(bytes: Buffer) {
+  constructor(bytes: Buffer, formatsTimes: boolean) {
+    this.#formatsTimes = formatsTimes;
     this.#in = new BinaryReader(bytes);
     this.#valuesLeft = VALUES_BASE + VALUES_PER_BYTE * bytes.length;
     this.#trialWorkLeft = Math.min(TRIAL_WORK_BASE + TRIAL_WORK_PER_BYTE * bytes.length, TRIAL_WORK_MAX);
@@ -58,9 +76,9 @@ class Decoder {
       case 'string':
         return this.#text(input.size(), 'utf8');
       case 'long':
-        return this.#counted(String(input.long()));
+        return this.#integer(type, input.long());
       case 'int':
-        return this.#counted(String(input.int()));
+        return this.#integer(type, input.int());
       case 'union':
         return this.#union(type, depth);
       case 'record':
@@ -91,6 +109,12 @@ class Decoder {
       case 'fixed':
         return this.#bytes(type.size, type.decimal);
     }
+  }
+
+  #integer(type: PrimitiveType, value: number | bigint): string {
+    const time = this.#formatsTimes ? timeTypeOf(type) : null;
+    const text = time && timeTextOf(BigInt(value), time);
+    return this.#counted(text === null ? String(value) : `\t${value}\t"${text}"\t`);
   }
 
   #counted(text: string): string {
@@ -183,7 +207,9 @@ class Decoder {
   }
 
   /** A wrapper is always correct, so this returns false once the trials have used up their work. */
-  #encodesBack(union: UnionType, index: number, json: string): boolean {
+  #encodesBack(union: UnionType, index: number, text: string): boolean {
+    const mayFit = text.length <= BOTH_TIME_FORMS_LENGTH_MAX * this.#trialWorkLeft;
+    const json = this.#formatsTimes && mayFit ? text.replace(BOTH_TIME_FORMS, '$1') : text;
     if (json.length > this.#trialWorkLeft) return false;
     this.#encoder ??= new Encoder(this.#trialWorkLeft);
     this.#trialWorkLeft -= json.length;

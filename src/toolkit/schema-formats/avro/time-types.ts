@@ -1,4 +1,4 @@
-/** Converts ISO 8601 text to the numbers of Avro's logical types for dates and times. */
+/** Converts between ISO 8601 text and the numbers of Avro's logical types for dates and times. */
 import type { PrimitiveType } from './avro-types.ts';
 
 export interface TimeType {
@@ -36,6 +36,18 @@ export function timeValueOf(text: string, { form, places }: TimeType): bigint | 
   const [days, units, offsetSeconds] = [daysOf(date), unitsOfDay(time, places), secondsOfOffset(offset ?? 'Z')];
   if (days === null || units === null || offsetSeconds === null) return null;
   return (days * 86_400n - offsetSeconds) * 10n ** BigInt(places) + units;
+}
+
+/** Returns null for a time outside the day, or a date outside the years 0 to 9999. */
+export function timeTextOf(value: bigint, { form, places }: TimeType): string | null {
+  const unit = 10n ** BigInt(places);
+  const fraction = ((value % unit) + unit) % unit;
+  const seconds = Number((value - fraction) / unit) * (form === 'date' ? 86_400 : 1);
+  const [, date, whole] = /^(\d{4}-\d\d-\d\d)T(.{8})/.exec(new Date(seconds * 1000).toJSON() ?? '') ?? [];
+  if (date === undefined || form === 'date') return date ?? null;
+  const time = fraction === 0n ? whole! : `${whole}.${String(fraction).padStart(places, '0')}`;
+  if (form === 'time') return date === '1970-01-01' ? time : null;
+  return `${date}T${time}${form === 'timestamp' ? 'Z' : ''}`;
 }
 
 function daysOf(text: string): bigint | null {

@@ -29,6 +29,11 @@ export class Catalog {
     return this.#messages.get(fullName);
   }
 
+  /** Whether the message is in these files, and need not be looked up elsewhere. */
+  has(fullName: string): boolean {
+    return this.#messages.has(fullName);
+  }
+
   /** Returns a field or an extension. */
   fieldNumbered(type: MessageType, number: number): Field | undefined {
     return type.fields.get(number) ?? this.#extension(type, number);
@@ -40,8 +45,44 @@ export class Catalog {
     return member?.kind === 'field' && member.extendee === null ? member : this.#extension(type, key);
   }
 
+  extension(key: string): Field | undefined {
+    return this.#extensions.get(key);
+  }
+
   #extension(type: MessageType, id: number | string): Field | undefined {
     if (type.node.extensions.length === 0 || (typeof id === 'string' && !id.startsWith('['))) return undefined;
-    return this.#extensions.get(`${type.fullName} ${id}`);
+    return this.extension(`${type.fullName} ${id}`);
+  }
+}
+
+/** The catalog of one record, which adds the catalogs in which the types of its Any fields are found. */
+export class ExpandingCatalog extends Catalog {
+  readonly #own: Catalog;
+  readonly #find: (fullName: string) => Catalog | undefined;
+  readonly #used: Set<Catalog>;
+
+  constructor(own: Catalog, find: (fullName: string) => Catalog | undefined) {
+    super([]);
+    this.#own = own;
+    this.#find = find;
+    this.#used = new Set([own]);
+  }
+
+  override message(fullName: string): MessageType | undefined {
+    const catalog = fullName === '' || this.has(fullName) ? this.#own : this.#find(fullName);
+    if (catalog !== undefined) this.#used.add(catalog);
+    return catalog?.message(fullName);
+  }
+
+  override has(fullName: string): boolean {
+    return this.#own.has(fullName);
+  }
+
+  override extension(key: string): Field | undefined {
+    for (const catalog of this.#used) {
+      const field = catalog.extension(key);
+      if (field !== undefined) return field;
+    }
+    return undefined;
   }
 }

@@ -5,7 +5,7 @@ import { quoted, shortened } from '../../../base/phrases.ts';
 import type { Json, JsonObject } from '../../json/exact-json.ts';
 import { NativeBytes } from '../native-values.ts';
 import { ValueError } from '../parsed-schema.ts';
-import type { Catalog } from './catalog.ts';
+import { type Catalog, ExpandingCatalog } from './catalog.ts';
 import { mismatch, NULL_VALUE, scalarOfJson } from './json-scalars.ts';
 import { wire } from './library.ts';
 import { type Field, isMessage, type MessageType, mapOf, typeNameOf } from './linked-file.ts';
@@ -93,20 +93,25 @@ class Encoder {
     const url = object.get('@type');
     if (typeof url !== 'string')
       throw new ValueError('.@type', 'must be a type URL such as "type.googleapis.com/shop.Order"');
-    const type = this.#catalog.message(url.slice(url.lastIndexOf('/') + 1));
     const members = new Map(object);
     members.delete('@type');
+    const type = this.#contentType(url, members);
     let bytes: WireValue;
     if (type !== undefined && jsonFormOf(type) === null)
       bytes = new Encoder(this.#catalog).encode(type, members, depth + 1);
     else {
       const value = members.get('value');
       if (value === undefined || members.size > 1) {
+        const search =
+          this.#catalog instanceof ExpandingCatalog
+            ? 'No subject that you may read declares it either'
+            : 'To look for it in the other subjects, use --expand-any or expandAny';
         const reason =
           type === undefined
             ? 'is not in the schema or its imports, so its bytes in base64'
             : 'has a JSON form of its own, so that form';
-        throw new ValueError('', `has the type ${quoted(url)}, which ${reason} must be the only other member, "value"`);
+        const problem = `has the type ${quoted(url)}, which ${reason} must be the only other member, "value"`;
+        throw new ValueError('', type === undefined ? `${problem}. ${search}` : problem);
       }
       try {
         bytes =
@@ -117,6 +122,14 @@ class Encoder {
     }
     writeScalars(this.#writer, any.fields.get(1)!, [url]);
     if (!isZero(bytes)) writeScalars(this.#writer, any.fields.get(2)!, [bytes]);
+  }
+
+  /** Returns undefined for base64, which a type of another subject also takes unless it has a field named `value`. */
+  #contentType(url: string, members: JsonObject): MessageType | undefined {
+    const type = this.#catalog.message(url.slice(url.lastIndexOf('/') + 1));
+    if (type === undefined || this.#catalog.has(type.fullName) || members.size > 1 || !members.has('value'))
+      return type;
+    return this.#catalog.fieldNamed(type, 'value') || type.fieldsByJsonName.has('value') ? type : undefined;
   }
 
   #field(field: Field, value: Json, depth: number): void {

@@ -3,9 +3,11 @@ import type { Json } from '../../json/exact-json.ts';
 import {
   type ComparisonOptions,
   type DecodedValue,
+  type DecodeOptions,
   type Direction,
   type EncodedValue,
   type Incompatibility,
+  type MessageFinder,
   type ParsedSchema,
   SchemaError,
   type SchemaSource,
@@ -13,7 +15,7 @@ import {
   ValueError,
 } from '../parsed-schema.ts';
 import { allBuiltInFiles, builtInImport, wellKnownTypes } from './built-in-imports.ts';
-import { Catalog } from './catalog.ts';
+import { Catalog, ExpandingCatalog } from './catalog.ts';
 import { incompatibilities } from './compatibility.ts';
 import { DeclarationCount } from './declaration-count.ts';
 import { decodeRecord } from './decode-record.ts';
@@ -30,6 +32,8 @@ import { printProto } from './print-proto.ts';
 import type { Option, ProtoFile } from './proto-file.ts';
 import { toDescriptor } from './to-descriptor.ts';
 import { validate } from './validate.ts';
+
+let builtInTypes: Catalog | undefined;
 
 /** Throws a SchemaError. */
 export function parseProtobuf(source: SchemaSource): ParsedSchema {
@@ -132,42 +136,52 @@ class ProtobufSchema implements ParsedSchema {
     return protobufExample(this.#recordTypes(), messageToEncode(this.#file, message));
   }
 
-  encode(value: Json, message?: string): EncodedValue {
+  encode(value: Json, message?: string, findMessage?: MessageFinder): EncodedValue {
     const type = messageToEncode(this.#file, message);
-    return { messagePath: encodePath(this.#file, type), payload: encodeRecord(this.#recordTypes(), type, value) };
+    return {
+      messagePath: encodePath(this.#file, type),
+      payload: encodeRecord(this.#recordTypes(findMessage), type, value),
+    };
   }
 
-  decode(bytes: Buffer, messagePath?: Buffer | string): DecodedValue {
-    if (messagePath?.length === 0) return this.#decode(firstMessage(this.#file), bytes);
-    if (typeof messagePath === 'string') return this.#decode(messageToEncode(this.#file, messagePath), bytes);
+  decode(bytes: Buffer, messagePath?: Buffer | string, options?: DecodeOptions): DecodedValue {
+    const decodeAs = (type: MessageType, payload: Buffer): DecodedValue => ({
+      json: decodeRecord(this.#recordTypes(options?.findMessage), type, payload),
+      message: type.fullName,
+    });
+    if (messagePath?.length === 0) return decodeAs(firstMessage(this.#file), bytes);
+    if (typeof messagePath === 'string') return decodeAs(messageToEncode(this.#file, messagePath), bytes);
     const path = decodePath(this.#file, messagePath ?? bytes);
     const noSuchMessage = () => new ValueError('', 'has an index path that names no message of the schema');
     if (messagePath !== undefined) {
       if (path?.length !== messagePath.length) throw noSuchMessage();
-      return this.#decode(path.type, bytes);
+      return decodeAs(path.type, bytes);
     }
     // Some JavaScript clients omit the path. A message never starts with a byte below 8, which would be field 0.
     const mayLackPath = (bytes[0] ?? 8) >= 8;
     if (path === null) {
       if (!mayLackPath) throw noSuchMessage();
-      return this.#decode(firstMessage(this.#file), bytes);
+      return decodeAs(firstMessage(this.#file), bytes);
     }
     try {
-      return this.#decode(path.type, bytes.subarray(path.length));
+      return decodeAs(path.type, bytes.subarray(path.length));
     } catch (error) {
       if (!mayLackPath || !(error instanceof ValueError)) throw error;
-      return this.#decode(firstMessage(this.#file), bytes);
+      return decodeAs(firstMessage(this.#file), bytes);
     }
-  }
-
-  #decode(type: MessageType, payload: Buffer): DecodedValue {
-    return { json: decodeRecord(this.#recordTypes(), type, payload), message: type.fullName };
   }
 
   /** An Any may hold a well-known type that the schema does not import. */
-  #recordTypes(): Catalog {
+  #recordTypes(findMessage?: MessageFinder): Catalog {
     this.#catalog ??= new Catalog([this.#file, ...wellKnownTypes()]);
-    return this.#catalog;
+    if (findMessage === undefined) return this.#catalog;
+    return new ExpandingCatalog(this.#catalog, (fullName) => {
+      const schema = findMessage(fullName);
+      if (schema !== undefined) return ProtobufSchema.#of(schema).#recordTypes();
+      if (!/^(google|confluent)\./.test(fullName)) return undefined;
+      builtInTypes ??= new Catalog(allBuiltInFiles());
+      return builtInTypes;
+    });
   }
 }
 

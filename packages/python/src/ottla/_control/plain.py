@@ -89,11 +89,13 @@ class PlainApi(BaseApi):
         filter: str | None = None,
         limit: int | None = None,
         decode: bool | None = None,
+        expand_any: bool | None = None,
         order: Literal["newest", "oldest"] | None = None,
         cursor: str | None = None,
         offset: int | None = None,
         timestamp: Time | None = None,
         columns: Iterable[str] | None = None,
+        format_times: bool | None = None,
     ) -> models.RecordPage:
         """Returns a page of previews, by default newest first. Pass its `cursor` to get the next page.
 
@@ -104,12 +106,16 @@ class PlainApi(BaseApi):
             filter: A CEL expression that a record must match, such as value.total > 10 && headers.source == "test".
             limit: The most records to return. Defaults to 50.
             decode: Decodes the keys and values that name a registered schema, and those of internal topics.
+            expand_any: Gives a Protobuf Any its JSON form if any subject declares its type, even one that the
+                schema does not import.
             order: The records that come first. Defaults to newest.
             cursor: Continues after the page that had this cursor.
             offset: Starts with the record at this offset.
             timestamp: Starts before each partition's first record that is later than this time, or with order
                 oldest at the first that is not earlier.
             columns: CEL expressions, such as value.customer.name, whose results are returned with each record.
+            format_times: With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still
+                see their numbers.
         """
         return self._port.call(
             "browseRecords",
@@ -120,11 +126,13 @@ class PlainApi(BaseApi):
             filter=filter,
             limit=limit,
             decode=decode,
+            expand_any=expand_any,
             order=order,
             cursor=cursor,
             offset=offset,
             timestamp=epoch_ms(timestamp),
             columns=names(columns),
+            format_times=format_times,
         )
 
     def tail_records(
@@ -137,7 +145,9 @@ class PlainApi(BaseApi):
         filter: str | None = None,
         limit: int | None = None,
         decode: bool | None = None,
+        expand_any: bool | None = None,
         columns: Iterable[str] | None = None,
+        format_times: bool | None = None,
         open: Iterable[models.RecordAddress] = (),
     ) -> models.RecordTail:
         """Returns the newest records after a page's `position`, and the outcome of the transactions of `open`.
@@ -150,7 +160,11 @@ class PlainApi(BaseApi):
             filter: A CEL expression that a record must match, such as value.total > 10 && headers.source == "test".
             limit: The most records to return. Defaults to 50.
             decode: Decodes the keys and values that name a registered schema, and those of internal topics.
+            expand_any: Gives a Protobuf Any its JSON form if any subject declares its type, even one that the
+                schema does not import.
             columns: CEL expressions, such as value.customer.name, whose results are returned with each record.
+            format_times: With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still
+                see their numbers.
             open: Records of open transactions. The response lists those whose transaction has ended.
         """
         return self._port.call(
@@ -162,7 +176,9 @@ class PlainApi(BaseApi):
             filter=filter,
             limit=limit,
             decode=decode,
+            expand_any=expand_any,
             columns=names(columns),
+            format_times=format_times,
             position=position,
             open=[{"partition": each.partition, "offset": each.offset} for each in open],
         )
@@ -176,6 +192,7 @@ class PlainApi(BaseApi):
         filter: str | None = None,
         limit: int | None = None,
         decode: bool | None = None,
+        expand_any: bool | None = None,
         order: Literal["newest", "oldest"] | None = None,
         cursor: str | None = None,
         offset: int | None = None,
@@ -191,6 +208,8 @@ class PlainApi(BaseApi):
             filter: A CEL expression that a record must match, such as value.total > 10 && headers.source == "test".
             limit: The most records to return. Defaults to 50.
             decode: Decodes the keys and values that name a registered schema, and those of internal topics.
+            expand_any: Gives a Protobuf Any its JSON form if any subject declares its type, even one that the
+                schema does not import.
             order: The records that come first. Defaults to newest.
             cursor: Continues after the page that had this cursor.
             offset: Starts with the record at this offset.
@@ -208,6 +227,7 @@ class PlainApi(BaseApi):
             filter=filter,
             limit=limit,
             decode=decode,
+            expand_any=expand_any,
             order=order,
             cursor=cursor,
             offset=offset,
@@ -223,6 +243,8 @@ class PlainApi(BaseApi):
         *,
         max_bytes: int | None = None,
         decode: bool | None = None,
+        expand_any: bool | None = None,
+        format_times: bool | None = None,
     ) -> models.BrowsedRecord:
         """Read one record.
 
@@ -230,6 +252,10 @@ class PlainApi(BaseApi):
             topic: The name of the topic.
             max_bytes: The limit on the key, the value and the headers, each.
             decode: Decodes the keys and values that name a registered schema, and those of internal topics.
+            expand_any: Gives a Protobuf Any its JSON form if any subject declares its type, even one that the
+                schema does not import.
+            format_times: With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still
+                see their numbers.
         """
         return self._port.call(
             "readRecord",
@@ -239,6 +265,8 @@ class PlainApi(BaseApi):
             offset=offset,
             max_bytes=max_bytes,
             decode=decode,
+            expand_any=expand_any,
+            format_times=format_times,
         )
 
     def topic_statistics(
@@ -394,6 +422,7 @@ class PlainApi(BaseApi):
         topic: str | None = None,
         leaders: bool | None = None,
         filter: str | None = None,
+        expand_any: bool | None = None,
         at_least: int | None = None,
         timeout: Duration | None = None,
     ) -> None:
@@ -409,6 +438,8 @@ class PlainApi(BaseApi):
             topic: Waits until this topic exists.
             leaders: Also waits until every partition of the topic has a live leader.
             filter: A CEL expression that a record must match, such as value.total > 10 && headers.source == "test".
+            expand_any: Gives a Protobuf Any its JSON form if any subject declares its type, even one that the
+                schema does not import.
             at_least: Waits until the topic has this many committed records, or matches of filter.
             timeout: The time limit, by default the broker's `timeout`.
         """
@@ -422,6 +453,7 @@ class PlainApi(BaseApi):
             topic=topic,
             leaders=leaders,
             filter=filter,
+            expand_any=expand_any,
             at_least=at_least,
             timeout_ms=self._timeout_ms(timeout),
         )

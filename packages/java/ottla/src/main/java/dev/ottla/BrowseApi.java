@@ -23,6 +23,7 @@ public sealed interface BrowseApi permits ControlApi {
 
   private ExportPage export(String topic, Map<String, Object> json) {
     json.remove("columns");
+    json.remove("formatTimes");
     return bind(http(this).post(topicPath(topic) + "/export", json), ExportPage.class);
   }
 
@@ -39,6 +40,13 @@ public sealed interface BrowseApi permits ControlApi {
   /** Like {@link #recordAt(String, int, long)}, and decodes a key or a value that names a registered schema. */
   default BrowsedRecord decodedRecordAt(String topic, int partition, long offset) {
     return recordAt(topic, Map.of("partition", partition, "offset", offset, "decode", true));
+  }
+
+  /** Like {@link #decodedRecordAt(String, int, long)}, with {@link PageQuery#expandAny} and {@link PageQuery#formatTimes}. */
+  default BrowsedRecord decodedRecordAt(String topic, int partition, long offset, boolean expandAny, boolean formatTimes) {
+    return recordAt(
+        topic,
+        Map.of("partition", partition, "offset", offset, "decode", true, "expandAny", expandAny, "formatTimes", formatTimes));
   }
 
   private BrowsedRecord recordAt(String topic, Map<String, ?> query) {

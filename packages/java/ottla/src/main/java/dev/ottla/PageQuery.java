@@ -50,6 +50,12 @@ public final class PageQuery extends Fields {
     return this;
   }
 
+  /** Gives a Protobuf Any its JSON form if any subject declares its type, even one that the schema does not import. */
+  public PageQuery expandAny() {
+    set("expandAny", true);
+    return this;
+  }
+
   /** Continues after the page that had this cursor. */
   public PageQuery cursor(String cursor) {
     set("cursor", cursor);
@@ -77,6 +83,15 @@ public final class PageQuery extends Fields {
    */
   public PageQuery columns(String... columns) {
     set("columns", List.of(columns));
+    return this;
+  }
+
+  /**
+   * With decode, shows Avro's dates and times as ISO 8601 text. A filter and a search still see their numbers. An
+   * export keeps the numbers.
+   */
+  public PageQuery formatTimes() {
+    set("formatTimes", true);
     return this;
   }
 }
