@@ -4,7 +4,7 @@ import { requireFrom } from '../../base/require.ts';
 import type { PieceCompressor } from './codec-types.ts';
 import { RecordError } from './record-error.ts';
 import { markReused, owned, REUSED_SIZE } from './reused-memory.ts';
-import { compileWasm } from './wasm-module.ts';
+import { compileWasm, requireOwnCopy } from './wasm-module.ts';
 import { decompressFrameNatively } from './zstd-native.ts';
 
 /**
@@ -242,7 +242,7 @@ interface WasmModule {
 function loadWasm(): Zstd {
   // The package exports only its entry point, so its other files are resolved relative to the entry point.
   const require = requireFrom(requireFrom(import.meta.url).resolve('@bokuweb/zstd-wasm'));
-  const { Module: wasm } = require('./zstd.js') as { Module: WasmModule };
+  const { Module: wasm } = requireOwnCopy(require, './zstd.js') as { Module: WasmModule };
   const instantiate = compileWasm(require, './zstd.wasm');
   wasm.instantiateWasm = (imports, receive) => receive(instantiate(imports));
   wasm.init();
