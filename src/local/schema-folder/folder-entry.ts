@@ -89,8 +89,9 @@ function isJsonSchema(root: Json): boolean {
   if (SCHEMA_KEYWORDS.some((keyword) => root.has(keyword))) return true;
   const properties = root.get('properties');
   const values = properties instanceof Map ? [...properties.values()] : [];
-  const hasType = (each: Json): boolean => each instanceof Map && each.has('type');
-  return values.some(isJsonSchema) || (values.length > 0 && values.every(hasType));
+  // With a `type` on either level, nested objects suggest a schema in which that type is misspelled.
+  const isSubschema = (each: Json): boolean => each instanceof Map && (each.has('type') || root.has('type'));
+  return values.some(isJsonSchema) || (values.length > 0 && values.every(isSubschema));
 }
 
 /** Judges a .json or .avro file that `readSchemaFile` has refused. */

@@ -43,7 +43,9 @@ export function readSchemaFolders(options: FolderOptions): FileSchema[] {
   const layouts = schemaDirs.map((folder) => {
     const paths = filesIn(folder, (path) => isExcluded(path) || importOnly.has(resolve(path)));
     const layout = layoutOf(folder, paths, options, isExcluded);
-    if (layout.files.some(isLoaded)) return layout;
+    if (layout.files.some((file) => isLoaded(file) && !file.mayBeData)) return layout;
+    // Skipping these could leave the folder without any schema, and without an error.
+    if (layout.files.some(isLoaded)) return { files: layout.files.map((file) => ({ ...file, mayBeData: false })) };
     const idl = paths.find((path) => /\.avdl$/i.test(path));
     const rest = `${schemaExcludes.length > 0 || layout.roots ? ' that is not excluded' : ''}.${idl ? ` ${idlAdvice(idl)}` : ''}`;
     throw new TestkitError(

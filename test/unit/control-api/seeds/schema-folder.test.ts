@@ -197,6 +197,8 @@ it.each([
 });
 
 it.each([
+  [{ 'a.avsc': avro('A'), 'b.json': { type: 'Object', properties: { a: {} } } }, {}, /b\.json.*"type"/],
+  [{ 'only.json': { properties: { a: 1 } } }, {}, /only\.json/],
   [{ 'a.avdl': 'protocol A {}' }, {}, /avro-tools idl2schemata ".*a\.avdl"/],
   [{ ...MODULE, 'buf.yaml': 'modules: 3' }, {}, /buf\.yaml: modules has the wrong type/],
   [MODULE, { schemaExcludes: ['p'] }, /that is not excluded/],
