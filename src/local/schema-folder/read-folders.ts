@@ -43,9 +43,7 @@ export function readSchemaFolders(options: FolderOptions): FileSchema[] {
   const layouts = schemaDirs.map((folder) => {
     const paths = filesIn(folder, (path) => isExcluded(path) || importOnly.has(resolve(path)));
     const layout = layoutOf(folder, paths, options, isExcluded);
-    if (layout.files.some((file) => isLoaded(file) && !file.mayBeData)) return layout;
-    // Skipping these could leave the folder without any schema, and without an error.
-    if (layout.files.some(isLoaded)) return { files: layout.files.map((file) => ({ ...file, mayBeData: false })) };
+    if (layout.files.some(isLoaded)) return { ...layout, files: withSomeSchema(layout.files) };
     const idl = paths.find((path) => /\.avdl$/i.test(path));
     const rest = `${schemaExcludes.length > 0 || layout.roots ? ' that is not excluded' : ''}.${idl ? ` ${idlAdvice(idl)}` : ''}`;
     throw new TestkitError(
@@ -68,6 +66,12 @@ export function readSchemaFolders(options: FolderOptions): FileSchema[] {
 
 function isLoaded({ skipped }: FileSchema): boolean {
   return skipped === undefined;
+}
+
+/** If every file may be a sample, skipping them could leave the folder without any schema, and without an error. */
+function withSomeSchema(files: FileSchema[]): FileSchema[] {
+  const hasSchema = files.some((file) => isLoaded(file) && !file.mayBeData);
+  return hasSchema ? files : files.map((file) => ({ ...file, mayBeData: false }));
 }
 
 function layoutOf(
@@ -95,7 +99,7 @@ function loadsPlainly(folder: string, { given, exported }: FolderOptions): boole
     const files = filesIn(folder)
       .map((path) => readEntry(path, folder))
       .filter((file) => isLoaded(file) && !isDotAvro(file));
-    return files.length > 0 && wouldLoad([...named(withImports(files), given), ...given], exported);
+    return files.length > 0 && wouldLoad([...named(withImports(withSomeSchema(files)), given), ...given], exported);
   } catch (error) {
     // An excluded subfolder may be unreadable or too large.
     if (error instanceof TestkitError) return false;

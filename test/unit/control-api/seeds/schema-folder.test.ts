@@ -239,3 +239,8 @@ it('adds no reference for a file URL that a folder loads without', async () => {
   const kafka = await start({ schemaDir: folderOf(files) });
   expect(await kafka.schema('a.json')).toMatchObject({ id: 1, references: [] });
 });
+
+it.each([[[]], [['sample.json']]])('loads .avro files beside a sample record, excluding %j', async (schemaExcludes) => {
+  const schemaDir = folderOf({ 'a.avro': avro('A', 'int'), 'sample.json': { properties: { colour: 'red' } } });
+  expect(await subjectsOf(await start({ schemaDir, schemaExcludes }))).toBe('a.avro');
+});
