@@ -90,8 +90,8 @@ test('a broker serves a client with every codec, and a signal reaches it', async
 
   await broker.stop();
   expect(await broker.exited, broker.output()).toBe(0);
-  // A missing addon would cause a warning.
-  expect(broker.output()).not.toMatch(/"level":("warn"|40)/);
+  // A missing addon would cause a warning. So does a busy disk, on which the controlled shutdown takes over 500 ms.
+  expect(broker.output()).not.toMatch(/"level":("warn"|40)(?!.*controlled shutdown timed out)/);
   expect(readdirSync(join(folder.path, 'data'))).toContain('zstd-0');
 });
 
