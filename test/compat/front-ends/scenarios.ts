@@ -133,7 +133,7 @@ export const SCENARIOS: Record<string, Scenario> = {
     async verify(kafka, { frontEnd }) {
       expect(await kafka.describeCluster()).toMatchObject({ ephemeral: true });
       expect(await serves(`${kafka.bootstrapServers}/subjects`)).toBe(false);
-      if (STANDALONE.includes(frontEnd)) await expect(kafka.restart(1)).rejects.toThrow('not a local cluster');
+      if (STANDALONE.includes(frontEnd)) await expect(kafka.restart(1)).rejects.toThrow('has no supervisor');
       else expect((await kafka.describeCluster()).brokers).toMatchObject([{ localState: 'running' }]);
     },
   },
