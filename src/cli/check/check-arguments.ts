@@ -9,7 +9,7 @@ import { addDeliveryOptions, type DeliveryFlags, deliveryRules } from '../client
 import { examplesText } from '../help-text.ts';
 import { addBrokerOptions, type BrokerArguments, brokerArguments } from '../run/run-arguments.ts';
 import { collectText } from '../start-values.ts';
-import { type DependencyAddress, parseDependency } from './dependency/address.ts';
+import { type DependencyAddress, parseDependencies } from './dependency/address.ts';
 
 interface CheckFlags extends DeliveryFlags {
   value?: string;
@@ -84,7 +84,10 @@ export function defineCheck(
   const examples = examplesText([
     [`ottla check orders paid --value '{"id":"{id}"}' --id value.id -- npm start`, ''],
     ['ottla check orders paid --input orders.jsonl --instances 2 --brokers 3 -- java -jar app.jar', ''],
-    [`ottla check orders --dependency PGPORT=5432 --ids-command 'psql -Atc "select id from paid"' -- npm start`, ''],
+    [
+      `ottla check orders --dependency PGHOST,PGPORT=localhost:5432 --ids-command 'psql -Atc "select id from paid"' -- npm start`,
+      '',
+    ],
     [`ottla check orders --feed-command 'curl -fsS localhost:3000/orders -d id={id}' -- npm start`, ''],
   ]);
   check.addHelpText('after', `\n${examples}\n\nExit codes: 0 PASS, 7 FAIL, 8 INCONCLUSIVE, 2 invalid usage or input.`);
@@ -119,13 +122,9 @@ export function defineCheck(
 
 /** An error from a flag's own parser would quote the password. */
 function dependenciesOf(check: Command, { dependency = [] }: CheckFlags): DependencyAddress[] {
-  let addresses: DependencyAddress[];
   try {
-    addresses = dependency.map(parseDependency);
+    return parseDependencies(dependency, process.env);
   } catch (error) {
     check.error(`error: ${errorMessage(error)}`);
   }
-  const twice = addresses.find(({ name }, index) => addresses.findIndex((each) => each.name === name) < index);
-  if (twice !== undefined) check.error(`error: --dependency sets ${twice.name} twice. Give each variable once.`);
-  return addresses;
 }

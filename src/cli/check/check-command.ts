@@ -54,7 +54,7 @@ async function check(trial: Trial): Promise<CheckResult> {
   await createTopics(trial);
   await feeder.prepare();
   for (const { address, proxy } of dependencies)
-    service.environment[address.name] = address.through(await proxy.listen());
+    Object.assign(service.environment, address.through(await proxy.listen()));
   // Except on Windows, the instances have process groups of their own, which Ctrl-C does not reach.
   process.on('exit', () => void service.kill().catch(() => undefined));
   process.on('exit', () => feeder.abandon?.());

@@ -88,7 +88,10 @@ export class Trial {
     this.command = command;
     this.startMs = session.clock.monotonicMs();
     const { flags, dependencies } = command;
-    const env = { ...environment, ...Object.fromEntries(dependencies.map(({ name, text }) => [name, text])) };
+    const env = {
+      ...environment,
+      ...Object.fromEntries(dependencies.flatMap(({ variables }) => Object.entries(variables))),
+    };
     const shell = { env, timeoutMs: flags.timeout, mask: passwordMask(dependencies, env) };
     this.numbers = new InputNumbers(session.random);
     this.service = new Service(session, command, env, shell.mask);

@@ -1,109 +1,104 @@
-/**
- * Finds the host and the port in the value of `--dependency`, and leaves the rest as it was typed. A URL parser would
- * refuse or re-encode much of what drivers accept. No error quotes the value, because it may hold a password.
- */
+/** Turns the value of `--dependency` into a server and variables. No error quotes the address, which may hold a password. */
 import { invalid } from '../../../toolkit/client/delivery/comparison.ts';
+import { isHostName, isPort, NO_SERVER, type Server, serverOf } from './address-server.ts';
+import { type Reading, readingsOf } from './address-syntax.ts';
+import { misdirectionOf } from './misdirection.ts';
+import { passwordsIn } from './passwords.ts';
 
-interface Endpoint {
+export interface DependencyAddress {
+  /** Results use this name. It is the variable, or two of them, as in `DB_HOST,DB_PORT`. */
+  readonly name: string;
+  /** The host and the port are those of the real server. */
   readonly host: string;
   readonly port: number;
-  /** Returns the address with this port of the loopback interface in place of the host and the port. */
-  through(port: number): string;
-}
-
-export interface DependencyAddress extends Endpoint {
-  /** The name of the variable. */
-  readonly name: string;
-  readonly text: string;
   readonly passwords: readonly string[];
+  /** These hold the real address, for the user's shell commands. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** Returns the service's variables, which lead to this port of the loopback interface. */
+  through(port: number): Readonly<Record<string, string>>;
+  /** These sentences say why a service would probably miss the proxy, and which flag to use instead. */
+  readonly misdirection: string | null;
 }
 
-const DEFAULT_PORTS: readonly (readonly [RegExp, number])[] = [
-  [/\b(postgres(ql)?|pgsql)\b/, 5432],
-  [/\b(mysql2?|mariadb)\b/, 3306],
-  [/\b(sqlserver|mssql)\b/, 1433],
-  [/\boracle\b/, 1521],
-  [/\b(redis|valkey)s?\b/, 6379],
-  [/\bmongodb\b/, 27017],
-  [/\bamqps\b/, 5671],
-  [/\bamqp\b/, 5672],
-  [/\b(https|wss)\b/, 443],
-  [/\b(http|ws)\b/, 80],
-];
-const SCHEME = /^(?:jdbc:oracle:\w+:|[a-z][\w+.:-]*:\/\/)/i;
-const HOST_AND_PORT = /^(\[[\da-f:.]+\]|[\w.-]+)(?::(\d+))?(?=$|[/?#;)]|,\w+=|(?<=:\d+):[a-z]\w*$)/i;
-const PASSWORD_SETTING = /(?:password|pwd|secret|token|key)\s*=\s*(?:'([^']*)'|"([^"]*)"|\{([^}]*)\}|([^&;\s]+))/gi;
+export function parseDependencies(args: readonly string[], environment: NodeJS.ProcessEnv): DependencyAddress[] {
+  // One argument can set the PGHOST and PGPORT that complete the address of another.
+  const defaults = args.filter((each) => /^(PGHOST,)?PGPORT=/.test(each)).map((each) => parseDependency(each, {}));
+  const completed = Object.assign({ ...environment }, ...defaults.map(({ variables }) => variables));
+  const addresses = args.map((each) => parseDependency(each, completed));
+  const names = addresses.flatMap(({ name }) => name.split(','));
+  const twice = names.find((name, index) => names.indexOf(name) < index);
+  if (twice !== undefined) throw invalid(`--dependency sets ${twice} twice. Give each variable once.`);
+  return addresses;
+}
 
-export function parseDependency(argument: string): DependencyAddress {
-  const [, name, text = ''] = /^([\w.-]+)=(.+)$/s.exec(argument) ?? [];
+export function parseDependency(argument: string, environment: NodeJS.ProcessEnv): DependencyAddress {
+  const [, name, text = ''] = /^([\w.-]+(?:,[\w.-]+)?)=(.+)$/s.exec(argument) ?? [];
   if (name === undefined)
     throw invalid('--dependency takes NAME=ADDRESS, such as DATABASE_URL=postgres://localhost:5432/shop.');
-  if (/^KAFKA_(BOOTSTRAP_SERVERS|BROKERS)$/.test(name))
+  if (/(^|,)KAFKA_(BOOTSTRAP_SERVERS|BROKERS)(,|$)/.test(name))
     throw invalid(`Leave out --dependency ${name}, because the check starts its own broker.`);
-  const found = barePort(text) ?? inSettings(text) ?? inUrl(text);
-  if (found === null || !(found.port >= 1 && found.port <= 65_535)) {
-    throw invalid(
-      `--dependency ${name} needs one TCP host and its port, as in postgres://localhost:5432/shop, "host=localhost port=5432", localhost:5432 or 5432. A list of hosts, an SRV name and a socket file cannot be proxied.`,
-    );
+  if (name.includes(',')) return inTwoVariables(name, text);
+  const common = { name, variables: { [name]: text } };
+  const [, colon, digits = ''] = /^(:?)(\d+)$/.exec(text) ?? [];
+  if (isPort(digits)) {
+    const port = Number(digits);
+    const misdirection = misdirectionOf(name, port, environment);
+    const through = (own: number) => ({ [name]: `${colon}${own}` });
+    return { ...common, host: 'localhost', port, passwords: [], through, misdirection };
   }
-  const settings = [...text.matchAll(PASSWORD_SETTING)].map((match) => match.slice(1).join(''));
-  const { password = '', ...endpoint } = found;
-  const passwords = [password, ...settings, ...settings.map((each) => each.replace(/,\w+=.*/, ''))];
-  return { ...endpoint, name, text, host: found.host.replace(/^\[|\]$/g, ''), passwords };
+  const { reading, ...server } = chosenReading(name, text, environment);
+  const through = (port: number) => ({ [name]: rewritten(text, reading, { host: server.host, port }) });
+  return { ...common, ...server, passwords: passwordsIn(text, reading), through, misdirection: null };
 }
 
-type Found = (Endpoint & { readonly password?: string }) | null;
+function inTwoVariables(name: string, text: string): DependencyAddress {
+  const [hostName = '', portName = ''] = name.split(',');
+  const [, typedHost = '', port = ''] = /^(.+):(\d+)$/.exec(text) ?? [];
+  const isSwapped = /port$/i.test(hostName) && !/port$/i.test(portName);
+  if (isSwapped || !isHostName(typedHost) || !isPort(port)) {
+    throw invalid(
+      `--dependency ${name} needs the host variable, the port variable, a host and a port, as in DB_HOST,DB_PORT=postgres:5432.`,
+    );
+  }
+  const host = typedHost.replace(/^\[|\]$/g, '');
+  return {
+    name,
+    host,
+    port: Number(port),
+    passwords: [],
+    variables: { [hostName]: host, [portName]: port },
+    through: (own) => ({ [hostName]: loopbackFor(host), [portName]: String(own) }),
+    misdirection: null,
+  };
+}
+
+function chosenReading(name: string, text: string, environment: NodeJS.ProcessEnv): Server & { reading: Reading } {
+  const results = readingsOf(text).map((reading) => ({ reading, ...serverOf(reading, environment) }));
+  const [first, second] = results.flatMap((each) => ('refusal' in each ? [] : [each]));
+  if (first === undefined) {
+    const refusals = results.flatMap((each) => ('refusal' in each ? [each.refusal] : []));
+    throw invalid(`--dependency ${name} ${refusals.find((each) => each !== NO_SERVER.refusal) ?? NO_SERVER.refusal}`);
+  }
+  // The first reading is that of ADO.NET, and libpq's keys are in lower case.
+  const mayBeLibpq = second !== undefined && !/^\s*[A-Z]/.test(text);
+  if (mayBeLibpq && rewritten(text, first.reading, first) !== rewritten(text, second.reading, second))
+    throw invalid(`--dependency ${name} needs quotes around each value that contains a space or a semicolon.`);
+  return first;
+}
+
+/** Every place changes, so a driver reaches the proxy whichever of them it reads. */
+function rewritten(text: string, { places }: Reading, { host, port }: Server): string {
+  // An inserted IPv6 address would need brackets in some forms and not in others.
+  const insertedHost = host.includes(':') ? '' : host;
+  return places
+    .toSorted((a, b) => a.start - b.start)
+    .reduceRight((rest, { role, start, value, prefix = '' }) => {
+      const own = role === 'port' ? port : loopbackFor(value || insertedHost);
+      return `${rest.slice(0, start)}${prefix}${own}${rest.slice(start + value.length)}`;
+    }, text);
+}
 
 /** A name of the loopback interface stays, because a TLS certificate may be for that name. */
 function loopbackFor(host: string): string {
   return /^(localhost|\[?::1\]?)$/i.test(host) ? host : '127.0.0.1';
-}
-
-function barePort(text: string): Found {
-  const [, colon, port] = /^(:?)(\d+)$/.exec(text) ?? [];
-  return port === undefined ? null : { host: 'localhost', port: Number(port), through: (own) => `${colon}${own}` };
-}
-
-/** This is the form of libpq and of ADO.NET, as in `host=localhost port=5432`. */
-function inSettings(text: string): Found {
-  const patterns = {
-    host: /(?<=(?:^|[\s;])(?:host|server)=)[\w.:-]+(?=$|[\s;])/i,
-    port: /(?<=(?:^|[\s;])port=)\d+(?=$|[\s;])/i,
-  };
-  const host = patterns.host.exec(text)?.[0];
-  if (host === undefined || SCHEME.test(text)) return null;
-  // Only libpq's form tells which server it is for.
-  if (!patterns.port.test(text) && /(^|\s)dbname=/.test(text)) return inSettings(`${text} port=5432`);
-  return {
-    host,
-    port: Number(patterns.port.exec(text)?.[0]),
-    through: (own) => text.replace(patterns.host, loopbackFor(host)).replace(patterns.port, String(own)),
-  };
-}
-
-/** The scheme is optional, as in `localhost:5432` and in Go's `user:password@tcp(localhost:3306)/shop`. */
-function inUrl(text: string): Found {
-  const scheme = SCHEME.exec(text)?.[0].toLowerCase() ?? '';
-  if (/\+srv|unix|sqlite|file/.test(scheme)) return null;
-  const rest = text.slice(scheme.length);
-  // An @ may also be in the password, in a parameter or in the path of a web address.
-  const beforeParameters = rest.split(scheme.startsWith('http') ? /[/?#]/ : /[?;,][\w. -]+=/)[0]!;
-  for (const at of [beforeParameters.lastIndexOf('@'), rest.lastIndexOf('@')]) {
-    const opening = /^(tcp\(|\/\/)?/.exec(rest.slice(at + 1))![0];
-    const start = scheme.length + at + 1 + opening.length;
-    const [whole = '', host, port] = HOST_AND_PORT.exec(text.slice(start)) ?? [];
-    if (host === undefined) {
-      // With a list of hosts, a later @ belongs to a parameter.
-      if (/^[\w.-]+(:\d+)?,/.test(text.slice(start))) return null;
-      continue;
-    }
-    const kind = opening === 'tcp(' ? 'mysql' : scheme;
-    return {
-      host,
-      port: Number(port ?? DEFAULT_PORTS.find(([pattern]) => pattern.test(kind))?.[1]),
-      password: /[:/](.*)@$/s.exec(rest.slice(0, at + 1))?.[1] ?? '',
-      through: (own) => `${text.slice(0, start)}${loopbackFor(host)}:${own}${text.slice(start + whole.length)}`,
-    };
-  }
-  return null;
 }
