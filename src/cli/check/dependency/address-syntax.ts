@@ -48,7 +48,9 @@ const QUERY_SETTING = /[?&]+([^=&]+)(?:=([^&]*))?/dgy;
 export function readingsOf(text: string): Reading[] {
   const [start, prefix] = FIRST_KEY.exec(text) ?? [];
   if (start === undefined) return asUrl(text);
-  const strings = [asAdoString(text, prefix?.length), asLibpqString(text)].filter((each) => each !== null);
+  const strings = [asAdoString(text, prefix?.length), asLibpqString(text, prefix?.length)].filter(
+    (each) => each !== null,
+  );
   const quoted = strings.flatMap(({ settings }) => settings).filter(({ isQuoted }) => isQuoted);
   const isQuotedText = ({ start }: Setting): boolean =>
     quoted.some((each) => start > each.start && start < each.start + each.value.length);
@@ -103,9 +105,9 @@ function asAdoString(text: string, offset = 0): Reading {
   return { scheme: isSqlServer ? 'sqlserver://' : '', places, settings, namesInstance: server.value.includes('\\') };
 }
 
-function asLibpqString(text: string): Reading | null {
-  if (text.replace(LIBPQ_SETTING, '') !== '') return null;
-  const settings = settingsOf(text, LIBPQ_SETTING);
+function asLibpqString(text: string, offset = 0): Reading | null {
+  if (text.slice(offset).replace(LIBPQ_SETTING, '') !== '') return null;
+  const settings = settingsOf(text, LIBPQ_SETTING, offset);
   const places = placesOf(settings);
   if (!settings.some(({ key, value }) => /^(dbname|user|sslmode|hostaddr)$/.test(key) && !value.includes(';')))
     return { scheme: '', places, settings };

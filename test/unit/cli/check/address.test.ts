@@ -42,6 +42,7 @@ test.for([
   ['Host=[::1]:5', '::1 5', 'Host=[::1]:7'],
   ['User Id=a;Data Source=db:5/XE', 'db 5', 'User Id=a;Data Source=127.0.0.1:7/XE'],
   ['pgsql:host=db;port=5', 'db 5', 'pgsql:host=127.0.0.1;port=7'],
+  ['pgsql:dbname=a host=db port=5', 'db 5', 'pgsql:dbname=a host=127.0.0.1 port=7'],
   ['Pwd=a host=b port=1 c=d;Host=db;Port=5', 'db 5', 'Pwd=a host=b port=1 c=d;Host=127.0.0.1;Port=7'],
   ['password=a;port=1 host=db port=5', 'db 5', 'password=a;port=1 host=127.0.0.1 port=7'],
 ])('replaces only the host and the port of %s', ([text, target, proxied]) => {
