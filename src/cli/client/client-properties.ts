@@ -69,11 +69,10 @@ export async function loadClientProperties(
   const givenLogin = user === undefined ? undefined : loginOfFlag(user, environment);
   const authorities = ca === undefined ? ca : await reading(null, () => readAuthorities({ name: '--ca', path: ca }));
   return reading(source, async () => {
-    const values: ClientSettings = command.settings ?? (path === null ? new Map() : readClientSettings(path));
+    const values = settingsOf(command);
     const protocol = protocolOf(values);
-    const named = command.bootstrap ?? bootstrapIn(values);
-    const bootstrap = named ?? defaultBootstrap(environment);
-    const enclosing = named === null ? enclosingBroker(environment) : null;
+    const { bootstrap, usesBootstrapVariable } = addressOf(command, environment, values);
+    const enclosing = usesBootstrapVariable ? enclosingBroker(environment) : null;
     const { username, password, caCertificate } = enclosing?.client ?? {};
     const hasIdentity = user !== undefined || [...values.keys()].some((name) => /^(sasl|security)\./.test(name));
     const login = !hasIdentity && username && password ? { username, password } : givenLogin;
@@ -89,7 +88,7 @@ export async function loadClientProperties(
       isFromVariables,
       flags,
       bootstrap,
-      usesBootstrapVariable: named === null && Boolean(environment['OTTLA_BOOTSTRAP']),
+      usesBootstrapVariable,
       tls: hasTls ? await loadTls(values, { authorities, findAuthorities }) : null,
       sasl: hasSasl ? await loadSasl(values, { login, mechanism, environment, isFromVariables }) : null,
       control: hasIdentity ? undefined : enclosing?.control,
@@ -98,6 +97,23 @@ export async function loadClientProperties(
       partitionerClass: values.get('partitioner.class') || undefined,
     };
   });
+}
+
+/** Chooses among the flags, the properties file and OTTLA_BOOTSTRAP. Throws ConfigError if the file is unusable. */
+export function addressOf(
+  command: ConnectionArguments,
+  environment: NodeJS.ProcessEnv,
+  values?: ClientSettings,
+): Pick<ClientProperties, 'bootstrap' | 'usesBootstrapVariable'> {
+  const named = command.bootstrap ?? bootstrapIn(values ?? settingsOf(command));
+  return {
+    bootstrap: named ?? defaultBootstrap(environment),
+    usesBootstrapVariable: named === null && Boolean(environment['OTTLA_BOOTSTRAP']),
+  };
+}
+
+function settingsOf({ settings, propertiesFile }: ConnectionArguments): ClientSettings {
+  return settings ?? (propertiesFile === null ? new Map() : readClientSettings(propertiesFile));
 }
 
 /** Whether the password itself may go to this address, as it does with SASL PLAIN and with HTTP. */

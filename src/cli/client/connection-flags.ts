@@ -1,9 +1,10 @@
 /** Reads the flags that say which broker a client command uses, and repeats them in the commands that it suggests. */
 import { Command, Option } from 'commander';
 import { flagWith, type Wording } from '../../base/suggestion.ts';
+import { ConfigError } from '../../config/config-key.ts';
 import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
 import { forUser } from '../invocation.ts';
-import { type ConnectionArguments, DEFAULT_ADDRESS } from './client-properties.ts';
+import { addressOf, type ConnectionArguments, DEFAULT_ADDRESS } from './client-properties.ts';
 import { addresses, given, wholeNumber } from './flag-values.ts';
 import { addSecurityFlags, type SecurityFlags } from './security-flags.ts';
 
@@ -63,16 +64,22 @@ export function usageText(args: readonly string[], text: Wording): string {
   const parser = new Command().exitOverride().configureOutput({ outputError: () => undefined });
   addConnectionFlags(parser);
   try {
-    const { OTTLA_BOOTSTRAP: variable } = process.env;
     parser.parseOptions([...args]);
-    const connection = connectionOf(parser.opts());
-    const usesVariable = variable && connection.bootstrap === null && connection.propertiesFile === null;
-    return forUser(
-      text,
-      connectionFlags(usesVariable ? { ...connection, bootstrap: addresses(variable) } : connection),
-    );
+    return forUser(text, connectionFlags(withAddressOfVariable(connectionOf(parser.opts()))));
   } catch {
     // The command must not reach the default broker instead.
     return forUser(text, ['-b', 'ADDRESS']);
+  }
+}
+
+/** The shell into which a command is pasted may not have OTTLA_BOOTSTRAP. */
+function withAddressOfVariable(connection: ConnectionArguments): ConnectionArguments {
+  try {
+    const { bootstrap, usesBootstrapVariable } = addressOf(connection, process.env);
+    return usesBootstrapVariable ? { ...connection, bootstrap } : connection;
+  } catch (error) {
+    // The suggested command names the same file, so it reports the mistake and reaches no broker.
+    if (error instanceof ConfigError) return connection;
+    throw error;
   }
 }

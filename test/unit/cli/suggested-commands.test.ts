@@ -109,6 +109,22 @@ test('a hint has the address of OTTLA_BOOTSTRAP', () => {
   expect(parse('groups describ').output).toContain('ottla groups describe -b h:1\n');
 });
 
+test.each([
+  ['has no address', 'client.id=a', '-b h:1 '],
+  ['has an address', 'bootstrap.servers=other:2', ''],
+  ["has librdkafka's address", 'metadata.broker.list=other', ''],
+  ['has an invalid address', 'bootstrap.servers=:', ''],
+  ['is missing', null, ''],
+])('a hint follows the connection if OTTLA_BOOTSTRAP is set and the properties file %s', (_, text, address) => {
+  vi.stubEnv('OTTLA_BOOTSTRAP', 'h:1');
+  onTestFinished(vi.unstubAllEnvs);
+  const file = join(emptyFolder(), 'client.properties');
+  if (text !== null) writeFileSync(file, text);
+  expect(parse(`groups describ --command-config ${file}`).output).toContain(
+    `ottla groups describe ${address}--command-config `,
+  );
+});
+
 test("a user's text that looks like a command stays text", () => {
   const text = wording`No group ${'"ottla groups"'}. Run: ${ottlaClient('groups')}`;
   expect(render(text, { program: 'npx ottla', connection: ['--tls'], isWindows: false })).toBe(
