@@ -106,7 +106,7 @@ export function parseCommandLine(
   let command: CommandLine = { kind: 'exit', code: 0 };
   let usageError = '';
   const program = new Command('ottla')
-    .description('A Kafka broker in Node.js.')
+    .description('Ottla is a Kafka broker for development and tests.')
     .version(version, '-v, --version', 'print the version')
     .exitOverride()
     .configureOutput({

@@ -33,12 +33,18 @@ const EXAMPLES: Readonly<Record<string, Examples>> = {
   format: [['ottla format -c server.properties -t MkU3OEVBNTcwNTJENDM2Qk --standalone', '']],
 };
 
+/** With the lines around them, these fill the first screen of `ottla --help`, which has 24 lines of 80 columns. */
 const FIRST_EXAMPLES: Examples = [
-  ['ottla', 'start a broker on localhost:9092'],
-  ['ottla produce greetings hello', 'write a record'],
-  ['ottla consume greetings --from-beginning', 'read it'],
-  ['ottla run -- npm test', 'test with a temporary broker'],
+  ['ottla', 'start a broker, until Ctrl-C'],
+  ['ottla --ephemeral --topic orders:3', 'in memory, with 3 partitions'],
+  ['ottla produce orders hello', 'write a record'],
+  ['ottla consume orders --from-beginning', 'read it'],
+  ['ottla topics', 'list the topics'],
+  ['ottla groups', 'list the groups and their lag'],
+  ['ottla explain', 'see why a consumer gets nothing'],
   ['ottla events', 'see what happened, and why'],
+  ['ottla run -- npm test', 'test with a temporary broker'],
+  ['ottla check orders paid -- npm start', 'see if a service loses records'],
 ];
 
 /** Each heading has the names that it lists, in order and separated by spaces. */
@@ -90,8 +96,14 @@ export function configureHelp(program: Command, start: Command): void {
         '       ottla <command> [options]',
         '',
         program.description(),
+        'By default, it serves Kafka clients, a web console and a schema registry on',
+        'localhost:9092, and keeps its data in ./data.',
         '',
         examplesText(FIRST_EXAMPLES),
+        '',
+        "'ottla <command> --help' lists a command's options and more examples.",
+        "If you are new to Kafka, read docs/start/tutorial.md in Ottla's repository.",
+        'The rest of this help lists all commands, and then the options of start.',
         '',
         ...sections.flatMap(([heading, lines]) => [heading, ...lines, '']),
         'Other commands:',
@@ -100,7 +112,8 @@ export function configureHelp(program: Command, start: Command): void {
         "Kafka's common scripts run without Java, as in: ottla kafka-topics --help",
         '',
         startHelp.slice(startHelp.indexOf('Options:')).replace('Options:', 'Options of start:'),
-        "'ottla <command> --help' lists a command's options and examples, and 'ottla --version' prints the version.",
+        'The top of this help has the first steps: ottla --help | more',
+        "'ottla --version' prints the version.",
         '',
       ].join('\n');
     },
