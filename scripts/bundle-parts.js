@@ -130,7 +130,7 @@ const PARTS = {
     'npm/(cross-spawn|which|isexe|path-key|shebang-.*)',
   ],
   zookeeper: ['cli/zookeeper', 'membership', 'net/text-sockets'],
-  check: ['cli/check', 'net/tcp-proxy'],
+  check: ['(cli|toolkit)/check', 'net/tcp-proxy'],
   supervisor: ['cli/cluster'],
   managed: ['cli/managed/(?!managed-arguments).*'],
   cli: ['main', 'cli', 'local/seed-files', 'npm'],

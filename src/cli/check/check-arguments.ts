@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander';
 import { BINARY_FORMATS, type BinaryFormat } from '../../base/binary-formats.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import { quoted } from '../../base/phrases.ts';
-import type { DeliveryCheck } from '../../toolkit/public/delivery.ts';
+import type { Delivery } from '../../toolkit/check/spec.ts';
 import { collectPair, oneOf, timeoutMs, wholeNumber } from '../client/flag-values.ts';
 import { addDeliveryOptions, type DeliveryFlags, deliveryRules } from '../client/verify.ts';
 import { examplesText } from '../help-text.ts';
@@ -22,7 +22,9 @@ interface CheckFlags extends DeliveryFlags {
   savedCommand?: string;
   dependency?: string[];
   poison?: string;
+  tombstone?: boolean;
   strict?: boolean;
+  failOnWarning?: boolean;
   instances: number;
   timeout: number;
   json?: boolean;
@@ -32,7 +34,7 @@ export interface CheckArguments extends BrokerArguments {
   readonly kind: 'check';
   /** The service's program and its arguments. */
   readonly words: readonly string[];
-  readonly delivery: Omit<DeliveryCheck, 'from' | 'to'> & Record<'from' | 'to', readonly string[]>;
+  readonly delivery: Delivery;
   readonly dependencies: readonly DependencyAddress[];
   readonly flags: CheckFlags;
 }
@@ -57,17 +59,18 @@ export function defineCheck(
     .option('--header <name=template>', 'add a header to each input; repeatable', collectPair)
     .addOption(new Option('--input <file>', 'sample records, as for "ottla produce --json"').conflicts('value'))
     .option('--poison <value>', 'also put one record with this bad value between good ones')
+    .option('--tombstone', 'also put one record with a null value between good ones')
     .addOption(
       new Option(
         '--feed-command <command>',
         'a shell command that gives the service the input {id}; every topic is then an output',
-      ).conflicts(['value', 'key', 'header', 'input', 'poison', 'filter']),
+      ).conflicts(['value', 'key', 'header', 'input', 'poison', 'tombstone', 'filter']),
     )
     .option('--ids-command <command>', 'a shell command that prints the IDs that arrived outside Kafka')
     .option('--saved-command <command>', 'a shell command that prints the saved IDs, each of which must reach a topic')
     .option(
       '--dependency <name=address>',
-      'set this variable to a proxy for a URL, host:port or port, and fail its writes; repeatable',
+      'set this variable, or HOST,PORT variables, to a proxy for the address, and fail its writes; repeatable',
       collectText,
     );
   addDeliveryOptions(check)
@@ -78,6 +81,7 @@ export function defineCheck(
         .default(TIMEOUT_MS, '60'),
     )
     .option('--strict', 'make a PASS that left something untested INCONCLUSIVE')
+    .option('--fail-on-warning', 'FAIL if the service stalls or does not stop cleanly')
     .option('--json', 'print the result as JSON');
   addBrokerOptions(check, start);
   check.options.find(({ long }) => long === '--chaos')?.hideHelp();

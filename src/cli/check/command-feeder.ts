@@ -3,15 +3,15 @@
  * counts as one record of a partition that exists only here.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import type { Feeder, Offsets, Promises } from '../../toolkit/check/feeder.ts';
+import type { InputNumbers } from '../../toolkit/check/input-numbers.ts';
 import { partitionName } from '../../toolkit/client/admin/phrases.ts';
 import type { Place } from '../../toolkit/client/delivery/record-path.ts';
 import type { Session } from '../../toolkit/control-api/session.ts';
 import type { RecordData } from '../../toolkit/public/records.ts';
 import { IS_WINDOWS } from '../run/process-tree.ts';
 import type { CheckArguments } from './check-arguments.ts';
-import type { Feeder, Offsets, Promises } from './feeder.ts';
 import { exitText, type Shell } from './ids-command.ts';
-import type { InputNumbers } from './input-numbers.ts';
 import { signalGroup } from './service.ts';
 
 const PARTITION = { topic: '--feed-command', partition: 0 };
@@ -37,10 +37,6 @@ export class CommandFeeder implements Feeder {
     this.#flags = flags;
     this.#numbers = numbers;
     this.#shell = shell;
-  }
-
-  get hasSucceeded(): boolean {
-    return this.#accepted.size > 0;
   }
 
   async prepare(): Promise<void> {}

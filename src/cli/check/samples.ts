@@ -1,6 +1,7 @@
 /** The records from which the check makes its input. */
 import { errorMessage } from '../../base/error-text.ts';
 import { quoted } from '../../base/phrases.ts';
+import type { Sample } from '../../toolkit/check/topic-feeder.ts';
 import { invalid } from '../../toolkit/client/delivery/comparison.ts';
 import type { EncodedRecord } from '../../toolkit/client/records/encoded-record.ts';
 import { type Json, JsonNumber, parseExactJson, printExactJson } from '../../toolkit/json/exact-json.ts';
@@ -10,12 +11,6 @@ import { asUtf8 } from '../client/input-encoding.ts';
 import { splitJson } from '../client/json-input.ts';
 import { recordParser } from '../client/record-input.ts';
 import type { CheckArguments } from './check-arguments.ts';
-
-export interface Sample {
-  /** Names the sample in an error message. */
-  readonly name: string;
-  withId(id: string): EncodedRecord;
-}
 
 type Flags = CheckArguments['flags'];
 

@@ -4,31 +4,25 @@ import { once } from 'node:events';
 import { stripVTControlCharacters } from 'node:util';
 import { pause } from '../../base/abortable-waits.ts';
 import { quoted, shortened } from '../../base/phrases.ts';
+import { GRACE_MS, POLLS_MIN, type Service, survived } from '../../toolkit/check/subject.ts';
+import { Inconclusive } from '../../toolkit/check/verdict.ts';
 import type { Session } from '../../toolkit/control-api/session.ts';
 import { IS_WINDOWS, ProcessTree } from '../run/process-tree.ts';
 import type { CheckArguments } from './check-arguments.ts';
 import type { Mask } from './dependency/passwords.ts';
-import { Inconclusive } from './verdict.ts';
 
 const OUTPUT_LENGTH_MAX = 16_384;
 const OUTPUT_LINES = 20;
 const LINE_LENGTH_MAX = 500;
 const POLL_MS = 20;
-const GRACE_MS = 10_000;
-/** On a busy machine, a deadline can pass before this process has seen what happened in time. */
-export const POLLS_MIN = 10;
 
-export class Service {
-  /** How often the service has exited by itself. */
+export class ServiceProcesses implements Service {
   exitCount = 0;
   lastExit = '';
-  /** When all instances were last dead, in milliseconds since the epoch. */
   killTime = 0;
-  /** When an instance was last started, on the monotonic clock. */
   startedMs = 0;
-  /** How many instances have ended, for any reason. */
   endCount = 0;
-  readonly environment: NodeJS.ProcessEnv;
+  readonly #environment: NodeJS.ProcessEnv;
   readonly #session: Session;
   readonly #words: readonly string[];
   readonly #mask: Mask;
@@ -38,7 +32,7 @@ export class Service {
   constructor(session: Session, { words, flags }: CheckArguments, environment: NodeJS.ProcessEnv, mask: Mask) {
     this.#session = session;
     this.#words = words;
-    this.environment = { ...environment };
+    this.#environment = environment;
     this.#mask = mask;
     this.#trees = Array.from({ length: flags.instances }, () => null);
   }
@@ -65,7 +59,6 @@ export class Service {
     }
   }
 
-  /** The signals are sent before this returns. */
   async kill(): Promise<void> {
     // Finding every process of a tree takes time, in which the service would go on working.
     for (const tree of this.#trees) if (tree !== null) signalGroup(tree.child, 'SIGSTOP');
@@ -73,18 +66,18 @@ export class Service {
     this.killTime = this.#session.clock.nowMs();
   }
 
-  /** Stops one instance as a deployment does: with SIGTERM, and with SIGKILL after a grace period. */
-  async stop(index: number): Promise<void> {
+  async stop(index: number): ReturnType<Service['stop']> {
     const tree = this.#trees[index];
-    if (!tree) return;
-    tree.signal('SIGTERM');
-    await this.#hasEnded(tree);
+    tree?.signal('SIGTERM');
+    const hasEnded = !tree || (await this.#hasEnded(tree));
     await this.#end(index);
+    if (IS_WINDOWS) return 'no-signal';
+    return hasEnded ? 'exited' : 'overran';
   }
 
   async #start(index: number): Promise<void> {
     // Python would otherwise keep its last lines in a buffer when it is killed.
-    const env = { PYTHONUNBUFFERED: '1', ...this.environment, OTTLA_INSTANCE: String(index) };
+    const env = { PYTHONUNBUFFERED: '1', ...this.#environment, OTTLA_INSTANCE: String(index) };
     // Standard input stays open, because some services run until it ends.
     const tree = new ProcessTree(this.#words, { env, stdio: 'pipe', detached: !IS_WINDOWS });
     await once(tree.child, 'spawn').catch(({ code }: NodeJS.ErrnoException) => {
@@ -136,13 +129,6 @@ export function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void
   } catch {
     // The group has ended.
   }
-}
-
-export function survived(): Inconclusive {
-  return new Inconclusive(
-    'survived-kill',
-    'it survived a kill, and may still be running. Run the service itself, not a command that hands it to a daemon such as Docker or Gradle.',
-  );
 }
 
 function hasExited({ child }: ProcessTree): boolean {

@@ -108,6 +108,22 @@ export const REMEDIES = {
     principle:
       'Catch the error of parsing or validating each record by itself, skip that record or write it to a dead-letter topic, and go on with the rest of the batch.',
   },
+  tombstone: {
+    principle:
+      'Test each value for null before you parse it. Skip that record, or delete what you have stored for its key.',
+  },
+  stalled: {
+    principle: 'Retry the failed write, or exit when the service can no longer work, so that a supervisor restarts it.',
+    kafkajs:
+      'Exit when the consumer stops for good, so that a supervisor restarts the service: consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1)).',
+    nestjs: null,
+  },
+  'unclean-stop': {
+    principle: 'On SIGTERM, finish the current record, close the consumer so that it leaves its group, and exit.',
+    kafkajs:
+      "Leave the group and exit on SIGTERM: process.on('SIGTERM', () => consumer.disconnect().then(() => process.exit())).",
+    nestjs: null,
+  },
   replay: {
     principle:
       'Kafka delivers uncommitted records again, so make the write idempotent, for example with INSERT ... ON CONFLICT DO NOTHING.',

@@ -1,0 +1,211 @@
+/**
+ * Runs the experiments one by one. Each is judged before the next, whose replay could otherwise repair its loss.
+ *
+ *     start chaos → cause the fault → judge → stop chaos → met | missed (tried once more) | failed (ends the check)
+ *
+ * A record is lost only if the service has promised it, the process that took it is dead, a new process has delivered
+ * later records, and Kafka holds it nowhere else. A lag of 0 decides nothing.
+ *
+ * A fault that met no real work proves nothing, so a missed experiment turns PASS into INCONCLUSIVE. The run without
+ * faults comes first, because it measures the pace and the commit interval by which the others wait.
+ */
+import { counted } from '../../base/phrases.ts';
+import { isRetriable } from '../client/request-errors.ts';
+import { unreachable } from './dependency.ts';
+import type { Experiment, Outcome, Round } from './experiment.ts';
+import { EXPERIMENTS } from './experiment-list.ts';
+import { createTopics, noFaults } from './experiments/no-faults.ts';
+import { failure } from './failure.ts';
+import type { Violation } from './judge.ts';
+import { isDeadLetterName } from './outputs.ts';
+import { passOf } from './pass.ts';
+import { inconclusive, resultOf } from './result.ts';
+import { settle } from './settle.ts';
+import { explainStandstill, hasStopped } from './standstill.ts';
+import { strayText } from './strays.ts';
+import type { Trial } from './trial.ts';
+import {
+  type CheckResult,
+  conclude,
+  type ExperimentResult,
+  type Finding,
+  Inconclusive,
+  type Warning,
+} from './verdict.ts';
+import { stalled } from './warnings.ts';
+
+interface Judged extends Outcome {
+  readonly finding?: Finding;
+  /** A violation that does not fail the check. */
+  readonly harm?: Violation;
+}
+
+/** Rejects only for invalid input. The service is dead afterwards. */
+export function runCheck(trial: Trial): Promise<CheckResult> {
+  return new Check(trial).run();
+}
+
+class Check {
+  readonly #trial: Trial;
+  readonly #results = new Map<Experiment, ExperimentResult>();
+  readonly #warnings: Warning[] = [];
+  /** In these, the service has resumed after a long pause. Their other rounds do not wait for that again. */
+  readonly #backedOff = new Set<Experiment>();
+  #retriedMs = Infinity;
+
+  constructor(trial: Trial) {
+    this.#trial = trial;
+  }
+
+  async run(): Promise<CheckResult> {
+    const trial = this.#trial;
+    await createTopics(trial);
+    await trial.feeder.prepare();
+    const finding = await this.#runAll().catch((error: unknown) => {
+      if (!(error instanceof Inconclusive) && !isRetriable(error)) throw error;
+      return inconclusive(trial, error, this.#results.size > 0);
+    });
+    return resultOf(trial, finding, { experiments: [...this.#results.values()], warnings: this.#warnings });
+  }
+
+  async #runAll(): Promise<Finding> {
+    const trial = this.#trial;
+    const last: (readonly [Experiment, Round])[] = [];
+    const excused: string[] = [];
+    for (const experiment of [noFaults, ...EXPERIMENTS]) {
+      const { name } = experiment;
+      const plan = await experiment.plan(trial);
+      if (plan === null) continue;
+      if (!('rounds' in plan)) {
+        this.#results.set(experiment, { name, ...plan });
+        continue;
+      }
+      const isLenient = experiment.failsOnlyByLoss?.(trial) ?? false;
+      const { isMet, description, finding } = await this.#runRounds(experiment, plan.rounds, isLenient);
+      this.#results.set(experiment, { name, state: finding ? 'failed' : isMet ? 'met' : 'missed', description });
+      if (finding !== undefined) return finding;
+      if (isLenient) excused.push(name);
+      else assertNamed(trial, experiment);
+      await plan.verify?.();
+      last.push(...(plan.lastRounds ?? []).map((round) => [experiment, round] as const));
+    }
+    const usedOutputs = trial.outputs.counts(trial.progress.cases).map(({ name }) => name);
+    const finding = await this.#runLast(last);
+    if (finding !== undefined) return finding;
+    const pass = passOf(trial, { usedOutputs, retriedMs: this.#retriedMs });
+    return conclude([...this.#results.values()], { ...pass, excused, isStrict: trial.spec.isStrict === true });
+  }
+
+  async #runRounds(experiment: Experiment, rounds: readonly Round[], isLenient: boolean): Promise<Judged> {
+    const outcomes: Judged[] = [];
+    try {
+      for (const round of rounds) {
+        let judged = await this.#runRound(experiment, round, isLenient);
+        if (!judged.isMet && !judged.finding && !round.isOptional)
+          judged = await this.#runRound(experiment, round, isLenient);
+        if (judged.finding) return judged;
+        if (judged.isMet || !round.isOptional) outcomes.push(judged);
+      }
+    } catch (error) {
+      if (!(error instanceof Inconclusive)) throw error;
+      if (isLenient) return { isMet: false, description: `It was not decided, because ${error.message}` };
+      const mayBlameInput = hasStopped(error) && experiment !== noFaults && this.#trial.feeder.redelivers;
+      if (!mayBlameInput || unreachable(this.#trial.dependencies)) throw error;
+      return { isMet: true, ...(await explainStandstill(this.#trial, experiment, error)) };
+    }
+    const sentences = outcomes.flatMap(({ description, harm }) =>
+      harm ? [description, `It lost nothing, but ${harmText(harm)}, which fails with --strict.`] : description,
+    );
+    const caveat = outcomes.every((each) => each.caveat !== undefined) ? outcomes[0]?.caveat : undefined;
+    const description = [...new Set(sentences), ...(caveat === undefined ? [] : [caveat])].join(' ');
+    return { isMet: outcomes.every(({ isMet }) => isMet), description };
+  }
+
+  /** What these rounds repeat, reorder or break cannot reach another experiment, so only a loss changes the verdict. */
+  async #runLast(rounds: readonly (readonly [Experiment, Round])[]): Promise<Finding | undefined> {
+    for (const [experiment, round] of rounds) {
+      const earlier = this.#results.get(experiment)!;
+      const add = (sentence: string, state = earlier.state) =>
+        this.#results.set(experiment, { ...earlier, state, description: `${earlier.description} ${sentence}` });
+      try {
+        const { description, finding, harm } = await this.#runRound(experiment, round, true);
+        add(harm ? `${description} It lost nothing, but ${harmText(harm)}.` : description, finding && 'failed');
+        if (finding !== undefined) return finding;
+      } catch (error) {
+        if (!(error instanceof Inconclusive)) throw error;
+        add(`Its last round was not decided, because ${error.message}`);
+        break;
+      }
+    }
+    return undefined;
+  }
+
+  /** Every round has a run of chaos, which measures the commit interval and records the history of each record. */
+  async #runRound(experiment: Experiment, round: Round, isLenient: boolean): Promise<Judged> {
+    const trial = this.#trial;
+    const { cluster, spec } = trial;
+    const groups = trial.progress.groups.map(({ id }) => id);
+    const application = { inputs: spec.delivery.from, outputs: spec.delivery.to, groups };
+    if (experiment !== noFaults) trial.begin(experiment.name);
+    const id = await cluster.startChaos(round.directed ? [round.directed] : [], application);
+    const { outcome, violation } = await this.#strike(experiment, round, id).catch(async (error: unknown) => {
+      // The search for the cause must not meet a fault that is still pending.
+      if (hasStopped(error)) await cluster.backend('stopChaos', { id });
+      throw error;
+    });
+    trial.measured(await cluster.backend('stopChaos', { id }));
+    if (violation === null) return outcome;
+    if (violation.kind !== 'lost' && isLenient) return { ...outcome, isMet: true, harm: violation };
+    // Chaos does not see a commit that came before the first held write.
+    const description = outcome.description.replace('no commit advanced meanwhile', 'the service was then killed');
+    const finding = await failure(
+      trial,
+      { ...experiment, ...(round.diagnose && { diagnose: round.diagnose }) },
+      violation,
+    );
+    return { isMet: true, description: `${description} It ${harmText(violation)}.`, finding };
+  }
+
+  async #strike(
+    experiment: Experiment,
+    round: Round,
+    id: string,
+  ): Promise<{ outcome: Outcome; violation: Violation | null }> {
+    const trial = this.#trial;
+    const { service, feeder } = trial;
+    const { killTime, exitCount } = service;
+    const hasFault = experiment !== noFaults;
+    const outcome = await (hasFault ? trial.withFault(() => round.run(id)) : round.run(id));
+    if (outcome.warning !== undefined) this.#warnings.push(outcome.warning);
+    this.#retriedMs = Math.min(this.#retriedMs, outcome.retriedMs ?? Infinity);
+
+    const hasStalled = this.#warnings.some(({ cause }) => cause === 'stalled');
+    const aftermath = {
+      wasKilled: service.killTime !== killTime,
+      // An endpoint may refuse input after any fault, because its caller is told.
+      mayStop: experiment.mayStopService === true || (hasFault && !feeder.redelivers),
+      watchesStall: service.exitCount === exitCount && !hasStalled && !this.#backedOff.has(experiment),
+      parkedMs: round.parkedMs ?? 0,
+    };
+    let { violation, resumed } = await settle(trial, aftermath);
+    if (resumed === 'by-itself') this.#backedOff.add(experiment);
+    if (resumed === 'after-restart') this.#warnings.push(await stalled(trial, experiment.name));
+    // A fault can also harm the input that was written while the service recovered.
+    if (violation === null && trial.progress.hasGap)
+      ({ violation } = await settle(trial, { ...aftermath, wasKilled: false, mayStop: false }));
+    if (violation === null) await trial.outlastOverrun();
+    return { outcome, violation };
+  }
+}
+
+function harmText({ kind, count }: Violation): string {
+  return `${kind} ${counted(count, 'record')}`;
+}
+
+/** Only the user knows whether a record is safe in another topic, unless it is a dead letter after a fault. */
+function assertNamed({ outputs, progress }: Trial, experiment: Experiment): void {
+  for (const { name, records } of outputs.counts(progress.cases)) {
+    if (outputs.names.includes(name) || (experiment !== noFaults && isDeadLetterName(name))) continue;
+    throw new Inconclusive('unnamed-topic', strayText(name, counted(records, 'record')));
+  }
+}

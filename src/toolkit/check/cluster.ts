@@ -1,0 +1,62 @@
+/** What a check needs of its brokers. */
+import { type BinaryFormat, formatBinary } from '../../base/binary-formats.ts';
+import type { ClientSession } from '../client/client-session.ts';
+import type { Case } from '../client/delivery/ledger.ts';
+import { Reader } from '../client/records/reader.ts';
+import { assignorOf } from '../control-api/advice/libraries.ts';
+import { expireDeadMembers } from '../control-api/chaos/agent.ts';
+import { startChaos } from '../control-api/chaos/cluster-chaos.ts';
+import type { Application } from '../control-api/chaos/workload.ts';
+import { explainDelivery } from '../control-api/delivery/explain-delivery.ts';
+import { callReachable } from '../control-api/link/cluster-links.ts';
+import type { Session } from '../control-api/session.ts';
+import type { ChaosExperimentName } from '../public/chaos.ts';
+import type { Backend } from '../public/operations.ts';
+import type { RecordData } from '../public/records.ts';
+
+/** The broker may notice a closed connection only when it has responded to a request that it holds. */
+export const DISCONNECT_MS = 10_000;
+
+export interface CheckedCluster {
+  /** It supplies the time, and the schemas with which records are compared. */
+  readonly session: ClientSession;
+  readonly backend: Backend;
+  readonly brokerCount: number;
+  /** Returns all records. A key that fits `keyFormat` becomes its text, so that it matches the same ID in a field or a row. */
+  read(topic: string, keyFormat?: BinaryFormat): Promise<RecordData[]>;
+  /** Returns the run's ID. */
+  startChaos(experiments: ChaosExperimentName[], application: Application): Promise<string>;
+  /** Removes the group members whose connections have closed. */
+  removeDeadMembers(): Promise<unknown>;
+  /** Returns what the brokers saw of a record during the latest run of chaos. */
+  historyOf(record: Case): Promise<readonly string[]>;
+  assignorOf(groups: readonly string[]): Promise<string | null>;
+}
+
+export function checkedCluster(session: Session, backend: Backend): CheckedCluster {
+  return {
+    session,
+    backend,
+    brokerCount: session.cluster.memberIds().length,
+    read: (topic, keyFormat) => readTopic(session, topic, keyFormat),
+    startChaos: async (experiments, application) =>
+      (await startChaos(session, { experiments, crash: true }, application)).id,
+    removeDeadMembers: () => callReachable(session.cluster, expireDeadMembers, null, DISCONNECT_MS),
+    // The check itself expires the members that it has killed.
+    historyOf: async (record) =>
+      (await explainDelivery(session, [record], 'session-timeout')).timelines[0]?.lines ?? [],
+    assignorOf: (groups) => assignorOf(session, groups),
+  };
+}
+
+async function readTopic(session: Session, topic: string, keyFormat?: BinaryFormat): Promise<RecordData[]> {
+  const reader = await Reader.open(session, { topic });
+  const records: RecordData[] = [];
+  while (!reader.isCaughtUp) {
+    for (const record of await reader.poll()) {
+      const text = keyFormat && record.key && formatBinary(record.key, keyFormat);
+      records.push(text ? { ...record, key: Buffer.from(text) } : record);
+    }
+  }
+  return records;
+}

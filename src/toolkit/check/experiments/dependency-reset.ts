@@ -1,0 +1,68 @@
+/**
+ * Resets the requests to each dependency: first each kind that an input causes, and at the end of the check all of them.
+ *
+ * Neither replaces the other. A pool can wait out a whole outage, which hides what the service does with a failed write.
+ * The aimed rounds spare a request without an input's ID, such as the lookup of a rate.
+ */
+import type { Dependency } from '../dependency.ts';
+import { type Experiment, type Round, STORES_FAILURES } from '../experiment.ts';
+import type { Target } from '../traffic.ts';
+import type { Trial } from '../trial.ts';
+import { onDependency, REJECTION_MS, strikeBatch, sustain } from '../write-faults.ts';
+
+const VARIATION_MS = 3000;
+
+export const dependencyReset: Experiment = {
+  name: 'dependency-reset',
+  occasion: 'when a write to a dependency fails',
+  plan(trial) {
+    const used = trial.dependencies.filter(({ traffic }) => traffic.targets.length > 0);
+    if (used.length === 0) return null;
+    return {
+      rounds: used.flatMap((each) =>
+        each.traffic.targets.map((target, index) => aimed(trial, each, target, index > 0)),
+      ),
+      lastRounds: used.map((each) => outage(trial, each)),
+    };
+  },
+  mayStopService: true,
+};
+
+function aimed(trial: Trial, dependency: Dependency, target: Target, isOptional: boolean): Round {
+  const durationMs = isOptional && target.kind !== 'after-login' ? VARIATION_MS : REJECTION_MS;
+  const course = { durationMs, kill: 'if-overtaken', isOptional } as const;
+  return {
+    isOptional,
+    run: () => strikeBatch(trial, dependency, { ...target, action: 'reset' }, course),
+    diagnose: ({ remedyFor }) => ({
+      observed: `it goes on after a write to ${dependency.name} has failed`,
+      remedy: remedyFor('dependency-reset'),
+    }),
+  };
+}
+
+function outage(trial: Trial, dependency: Dependency): Round {
+  return {
+    isOptional: true,
+    parkedMs: trial.spec.timeoutMs,
+    async run() {
+      const fault = onDependency(dependency, { kind: 'any', skip: 0, action: 'reset', lastSpared: 0 });
+      // A service may handle the error of an open connection, but not that of a new one.
+      dependency.proxy.dropConnections();
+      const effect = `${dependency.name} was down`;
+      const course = {
+        effect,
+        durationMs: REJECTION_MS,
+        isFixed: true,
+        kill: 'if-overtaken',
+        isOptional: true,
+      } as const;
+      const outcome = await sustain(trial, fault, course);
+      return outcome.isMet ? outcome : { isMet: false, description: `It sent nothing while ${effect}.` };
+    },
+    diagnose: ({ remedyFor }) => ({
+      observed: `it skips records while ${dependency.name} is down`,
+      remedy: `Look at the requests other than its write, such as a lookup or a new connection. ${remedyFor('dependency-reset')} ${STORES_FAILURES}`,
+    }),
+  };
+}

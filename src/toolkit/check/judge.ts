@@ -1,0 +1,238 @@
+/**
+ * Decides what became of the input so far, by the rule in check.ts. It has no clock and does no I/O: it yields the next
+ * step, and gets an observation back.
+ *
+ *     [does it go on by itself?] → later input arrives → the missing input is promised → detours drain → quiet
+ *         → nothing is missing | kill, and once more | lost, if it has been killed
+ */
+import { partitionName } from '../client/admin/phrases.ts';
+import type { Case, Findings, ViolationKind } from '../client/delivery/ledger.ts';
+import { isBelow, type Offsets } from './feeder.ts';
+import { type Input, isDeadLetterName } from './outputs.ts';
+import { hasArrived, type Progress } from './progress.ts';
+
+export interface Observation {
+  readonly nowMs: number;
+  readonly progress: Progress;
+  /** The end of the input that has been written. */
+  readonly endOffsets: Offsets;
+  /** Whether a connection from before the latest kill is still open. */
+  readonly hasOldConnection: boolean;
+  readonly exitCount: number;
+}
+
+/** How long a wait may see no progress. */
+export interface Patience {
+  /** It replaces the check's timeout and the two commit intervals that are added to that. */
+  readonly timeoutMs?: number;
+  readonly extraMs?: number;
+  /** The wait can only lead to a warning, so it must not use up the time limit of the check. */
+  readonly isUncounted?: boolean;
+}
+
+export interface Rules {
+  /** The fault ended with a kill. */
+  readonly wasKilled: boolean;
+  /** A write has failed for good. The service may then stop until it is restarted, or try again much later. */
+  readonly mayStop: boolean;
+  /** Whether a service that has stopped gets the whole timeout, which tells a stall from a back-off. */
+  readonly watchesStall: boolean;
+  /** A record can be repeated for as long as its offset is not committed. */
+  readonly needsAllCommits: boolean;
+  readonly stallMs: number;
+  readonly commitIntervalMs: number;
+  /** How long a missing record may trail later ones. */
+  readonly quietMs: number;
+  /** How long the service may keep a record in a store of its own, which survives a kill. */
+  readonly parkedMs: number;
+}
+
+type Condition = (seen: Observation) => boolean;
+
+export type Step =
+  | { readonly action: 'wait'; readonly until: Condition; readonly patience?: Patience }
+  /** It waits like `wait`, and also reads where the open transactions start. */
+  | { readonly action: 'wait-for-detours'; readonly until: (seen: Observation, open: readonly string[]) => boolean }
+  | { readonly action: 'kill' }
+  /** The inputs count as arrived if they are in such a topic. */
+  | { readonly action: 'accept-strays'; readonly inputs: Input[]; readonly isWanted: (topic: string) => boolean }
+  /** It succeeds if one of the inputs is in a topic whose start the service has skipped. */
+  | { readonly action: 'find-skipped'; readonly inputs: Input[] }
+  /** The service is stuck, and the judge is not resumed. */
+  | { readonly action: 'give-up' };
+
+export interface Reply {
+  readonly seen: Observation;
+  readonly hasSucceeded: boolean;
+}
+
+export interface Violation {
+  readonly kind: ViolationKind;
+  readonly count: number;
+  readonly total: number;
+  readonly example: Case;
+}
+
+export interface Ruling {
+  readonly loss: Violation | null;
+  /** How a service went on that had been idle for longer than `stallMs`. */
+  readonly resumed: 'by-itself' | 'after-restart' | null;
+}
+
+export type Judging<Result> = Generator<Step, Result, Reply>;
+
+export function judge(rules: Rules, seen: Observation): Judging<Ruling> {
+  return new Judge(rules, seen).rule();
+}
+
+/** Finds the violations that need no waiting, once nothing is missing. */
+export function repeatedOrReordered(
+  { cases }: Progress,
+  { reordered }: Findings,
+  { isOnce, isOrdered }: Record<'isOnce' | 'isOrdered', boolean>,
+): Violation | null {
+  const repeated = isOnce ? cases.filter(({ outputCount }) => outputCount > 1) : [];
+  const total = cases.length;
+  if (repeated[0] !== undefined) return { kind: 'repeated', count: repeated.length, total, example: repeated[0] };
+  const [example] = isOrdered ? reordered.cases : [];
+  return example === undefined ? null : { kind: 'reordered', count: reordered.count, total, example };
+}
+
+class Judge {
+  readonly #rules: Rules;
+  /** Later input is not judged. It only shows that the service works. */
+  readonly #endOffsets: Offsets;
+  #seen: Observation;
+  #resumed: Ruling['resumed'] = null;
+
+  constructor(rules: Rules, seen: Observation) {
+    this.#rules = rules;
+    this.#seen = seen;
+    this.#endOffsets = seen.endOffsets;
+  }
+
+  *rule(): Judging<Ruling> {
+    const { wasKilled, mayStop } = this.#rules;
+    if (!wasKilled) {
+      const goesOn = !mayStop || (yield* this.#goesOn());
+      if (goesOn && (yield* this.#settle(this.#endOffsets, false))) return { loss: null, resumed: this.#resumed };
+      // The process may still have the missing records in memory. Only its death shows that they are lost.
+      yield* this.#do({ action: 'kill' });
+    }
+    yield* this.#settle(this.#seen.endOffsets, true);
+    const missing = this.#missing();
+    const [example] = missing;
+    const total = this.#judged().length;
+    const loss = example === undefined ? null : ({ kind: 'lost', count: missing.length, total, example } as const);
+    return { loss, resumed: this.#resumed };
+  }
+
+  /** Returns whether the service has recovered from a failed write without a restart, and has delivered everything. */
+  *#goesOn(): Judging<boolean> {
+    const { watchesStall, stallMs, commitIntervalMs } = this.#rules;
+    const later = this.#endOffsets;
+    if (watchesStall) {
+      const { nowMs: startMs, exitCount } = this.#seen;
+      // A wait after an early promise would give the process time to repair the loss.
+      const acts: Condition = (seen) =>
+        seen.progress.hasPassed(later) || seen.progress.isOvertaken || seen.exitCount > exitCount;
+      const hasActed = yield* this.#wait(acts, { isUncounted: true });
+      if (!hasActed) {
+        this.#resumed = 'after-restart';
+        return false;
+      }
+      if (this.#seen.nowMs - startMs > stallMs) this.#resumed = 'by-itself';
+    }
+    // A service whose connection stays broken may write only dead letters from now on.
+    const isLaterSuccess = ({ input, copies }: Input) =>
+      !isBelow(input, later) && ![...copies.keys()].every(isDeadLetterName);
+    const succeeds: Condition = (seen) => hasRecovered(seen, later) && seen.progress.cases.some(isLaterSuccess);
+    return (
+      (yield* this.#wait(succeeds, { timeoutMs: stallMs })) &&
+      (yield* this.#wait(this.#isDecided, { timeoutMs: stallMs, extraMs: commitIntervalMs })) &&
+      this.#missing().length === 0
+    );
+  }
+
+  /** Returns whether everything has arrived. Input from `later` on shows that the service has finished repeating work. */
+  *#settle(later: Offsets, isFinal: boolean): Judging<boolean> {
+    const { quietMs, parkedMs } = this.#rules;
+    yield* this.#require((seen) => hasRecovered(seen, later));
+    yield* this.#require(this.#isDecided);
+    yield* this.#acceptStrays(isDeadLetterName);
+    const parkedUntilMs = this.#seen.nowMs + (isFinal ? parkedMs : 0);
+    const isComplete: Condition = (seen) => this.#missing(seen).length === 0;
+    // The wait begins again whenever a missing record has arrived during it.
+    for (let count = Infinity; !isComplete(this.#seen) && this.#missing().length < count; ) {
+      count = this.#missing().length;
+      const hasDrained = watchDetours(this.#seen.progress);
+      const isOver = yield* this.#do({
+        action: 'wait-for-detours',
+        until: (seen, open) => isComplete(seen) || hasDrained(seen.progress, open),
+      });
+      // The lag of a topic whose records the service has skipped never ends.
+      if (!isOver && !(yield* this.#do({ action: 'find-skipped', inputs: this.#missing() })))
+        yield { action: 'give-up' };
+      const { nowMs } = this.#seen;
+      const deadlineMs = Math.max(nowMs + quietMs, parkedUntilMs);
+      yield* this.#require((seen) => isComplete(seen) || seen.nowMs > deadlineMs, { extraMs: deadlineMs - nowMs });
+    }
+    yield* this.#acceptStrays((topic) => isFinal || isDeadLetterName(topic));
+    return isComplete(this.#seen);
+  }
+
+  readonly #isDecided: Condition = (seen) =>
+    (this.#rules.needsAllCommits ? this.#judged(seen) : this.#missing(seen)).every((each) =>
+      seen.progress.isPromised(each),
+    );
+
+  #judged({ progress }: Observation = this.#seen): Input[] {
+    return progress.cases.filter(({ input }) => isBelow(input, this.#endOffsets));
+  }
+
+  #missing(seen: Observation = this.#seen): Input[] {
+    return this.#judged(seen).filter((each) => !hasArrived(each));
+  }
+
+  *#acceptStrays(isWanted: (topic: string) => boolean): Judging<void> {
+    const inputs = this.#missing();
+    if (inputs.length > 0) yield* this.#do({ action: 'accept-strays', inputs, isWanted });
+  }
+
+  *#require(until: Condition, patience: Patience = {}): Judging<void> {
+    if (!(yield* this.#wait(until, patience))) yield { action: 'give-up' };
+  }
+
+  #wait(until: Condition, patience: Patience): Judging<boolean> {
+    return this.#do({ action: 'wait', until, patience });
+  }
+
+  *#do(step: Step): Judging<boolean> {
+    const { seen, hasSucceeded } = yield step;
+    this.#seen = seen;
+    return hasSucceeded;
+  }
+}
+
+function hasRecovered({ progress, hasOldConnection }: Observation, later: Offsets): boolean {
+  return progress.hasPassed(later) && progress.isStable && !hasOldConnection;
+}
+
+/**
+ * A record may be in an open transaction, or in a retry or repartition topic. The returned function reports whether
+ * what is there now has moved on. It may move to another such topic, so there is one pass for each.
+ */
+function watchDetours(first: Progress): (progress: Progress, open: readonly string[]) => boolean {
+  let passes = 1 + new Set(first.detours.map(({ topic }) => topic)).size;
+  let endOffsets: Offsets = new Map();
+  let wasOpen: readonly string[] = [];
+  return ({ detours }, open) => {
+    const isBehind = detours.some(
+      (each) => each.lag !== 0 && isBelow({ ...each, offset: each.committedOffset ?? 0 }, endOffsets),
+    );
+    if (isBehind || open.some((each) => wasOpen.includes(each))) return false;
+    endOffsets = new Map(detours.map((each) => [partitionName(each), each.endOffset ?? 0]));
+    wasOpen = open;
+    return passes-- === 0;
+  };
+}

@@ -1,0 +1,67 @@
+/** Carries out the steps of the judge. */
+import { partitionName } from '../client/admin/phrases.ts';
+import { judge, type Rules, type Ruling, repeatedOrReordered, type Step, type Violation } from './judge.ts';
+import { findSkippedDetour, findStrays } from './strays.ts';
+import type { Trial } from './trial.ts';
+
+export type Aftermath = Pick<Rules, 'wasKilled' | 'mayStop' | 'watchesStall' | 'parkedMs'>;
+
+const QUIET_MS = 3000;
+
+/** Rejects with Inconclusive if the service does not work any more. */
+export async function settle(
+  trial: Trial,
+  aftermath: Aftermath,
+): Promise<{ violation: Violation | null; resumed: Ruling['resumed'] }> {
+  const { spec, feeder, stallMs } = trial;
+  const isOnce = spec.delivery.guarantee === 'exactly-once';
+  const rules = {
+    ...aftermath,
+    needsAllCommits: isOnce && feeder.redelivers,
+    stallMs,
+    commitIntervalMs: trial.commitIntervalMs ?? 0,
+    quietMs: aftermath.mayStop ? stallMs : Math.max(QUIET_MS, 2 * trial.pace.longestGapMs),
+    parkedMs: Math.max(aftermath.parkedMs, outboxMs(trial)),
+  };
+  const judging = judge(rules, trial.observation);
+  let next = judging.next();
+  while (!next.done) next = judging.next({ hasSucceeded: await perform(trial, next.value), seen: trial.observation });
+  const { loss, resumed } = next.value;
+  if (loss !== null) return { violation: loss, resumed };
+  const findings = await trial.progress.comparison.findings();
+  return { violation: repeatedOrReordered(trial.progress, findings, { isOnce, isOrdered: trial.isOrdered }), resumed };
+}
+
+/** The relay of an outbox may wait for the lease of a dead process, although it delivers later rows at once. */
+function outboxMs({ spec, savedRows, dependencies, outputs }: Trial): number {
+  if (savedRows !== null) return spec.timeoutMs;
+  const mayHaveUndeclaredOutbox = dependencies.length > 0 && outputs.mainTopics.length > 0;
+  return mayHaveUndeclaredOutbox ? spec.timeoutMs / 2 : 0;
+}
+
+async function perform(trial: Trial, step: Step): Promise<boolean> {
+  switch (step.action) {
+    case 'wait':
+      return trial.until(() => step.until(trial.observation), step.patience);
+    case 'wait-for-detours':
+      return trial.until(async () => step.until(trial.observation, await openTransactions(trial)));
+    case 'kill':
+      await trial.crash();
+      return true;
+    case 'accept-strays': {
+      const found = [...(await findStrays(trial, step.inputs))].filter(([, topic]) => step.isWanted(topic));
+      trial.outputs.acceptStrays(found);
+      return found.length > 0 && trial.until(() => true);
+    }
+    case 'find-skipped':
+      return (await findSkippedDetour(trial, step.inputs)) !== null;
+    case 'give-up':
+      throw trial.stuck();
+  }
+}
+
+async function openTransactions({ cluster }: Trial): Promise<string[]> {
+  return (await cluster.backend('listTransactions', {})).flatMap(({ partitions }) =>
+    partitions.flatMap((each) => (each.startOffset === null ? [] : `${partitionName(each)} ${each.startOffset}`)),
+  );
+}

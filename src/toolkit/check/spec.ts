@@ -1,0 +1,19 @@
+/** What the user wants checked. */
+import type { BinaryFormat } from '../../base/binary-formats.ts';
+import type { DeliveryCheck } from '../public/delivery.ts';
+
+export type Delivery = Omit<DeliveryCheck, 'from' | 'to'> & Record<'from' | 'to', readonly string[]>;
+
+export interface CheckSpec {
+  readonly delivery: Delivery;
+  readonly instances: number;
+  /** How long the service may make no progress. */
+  readonly timeoutMs: number;
+  readonly keyFormat?: BinaryFormat | undefined;
+  /** The value of a record that the service cannot process. */
+  readonly poison?: string | undefined;
+  readonly hasTombstone?: boolean | undefined;
+  /** A partial PASS becomes INCONCLUSIVE. */
+  readonly isStrict?: boolean | undefined;
+  readonly failsOnWarning?: boolean | undefined;
+}

@@ -1,0 +1,134 @@
+/**
+ * Holds or fails the service's writes, to Kafka or to a dependency, so that a promise can overtake them.
+ *
+ *     start the fault → its first hit → its duration, or an exit → kill, if that can show a loss → end the fault
+ */
+import type { FaultRule } from '../public/faults.ts';
+import type { Dependency } from './dependency.ts';
+import type { Outcome } from './experiment.ts';
+import type { Progress } from './progress.ts';
+import type { Strike, Target } from './traffic.ts';
+import type { Trial } from './trial.ts';
+
+interface WriteFault {
+  hits(): Promise<number>;
+  end(): Promise<void>;
+}
+
+interface Course {
+  /** The start of a sentence, to which the duration is added. */
+  readonly effect: string;
+  readonly durationMs: number;
+  /** The fault is not prolonged for a service that pauses between its attempts. */
+  readonly isFixed?: boolean;
+  /**
+   * A kill before the promise would repair the loss of a service that drops a record and commits with its next success.
+   * Only a hold, which the service cannot notice, therefore always ends with one.
+   */
+  readonly kill: 'always' | 'if-overtaken' | 'when-overtaken';
+  readonly isOptional?: boolean;
+}
+
+/** This outlasts the usual few attempts of an error handler. */
+export const REJECTION_MS = 15_000;
+/** A service that pauses between its attempts gets longer, until it has made this many. */
+const RETRIES = { durationMs: 30_000, hits: 25, pauseMs: 10_000 };
+/** A promise can be this late on a busy machine. */
+const MARGIN_MS = 3000;
+const BATCH = 4;
+
+export const holdMs = ({ usualIntervalMs }: Trial): number => usualIntervalMs + MARGIN_MS;
+
+export async function sustain(trial: Trial, fault: WriteFault, course: Course): Promise<Outcome> {
+  const { service } = trial;
+  let { exitCount } = service;
+  const hasHit = async (): Promise<boolean> => {
+    if ((await fault.hits()) > 0) return true;
+    // An exit before the first hit is no reaction to the fault.
+    exitCount = service.exitCount;
+    return false;
+  };
+  try {
+    const patience = course.isOptional ? { timeoutMs: trial.stallMs } : { extraMs: course.durationMs };
+    if (!(await trial.until(hasHit, patience))) {
+      // A write may have been held since the last poll.
+      if ((await fault.hits()) === 0) return { isMet: false, description: 'The service wrote nothing.' };
+    }
+    const startMs = trial.nowMs;
+    const elapsedMs = () => trial.nowMs - startMs;
+    const hasExited = () => service.exitCount > exitCount;
+    const mayProlong = course.kill === 'if-overtaken' && !course.isFixed && trial.feeder.redelivers;
+    const last = { hits: 0, hitMs: 0, arrivedCount: 0, arrivedMs: 0 };
+    let isRetrying = false;
+    const isOver = async ({ isOvertaken, arrivedCount }: Progress): Promise<boolean> => {
+      const [hits, nowMs] = [await fault.hits(), elapsedMs()];
+      if (hits > last.hits) Object.assign(last, { hits, hitMs: nowMs });
+      if (arrivedCount > last.arrivedCount) Object.assign(last, { arrivedCount, arrivedMs: nowMs });
+      const isWaiting = mayProlong && !isOvertaken && !hasExited();
+      isRetrying = isWaiting && nowMs - last.hitMs < RETRIES.pauseMs && nowMs - last.arrivedMs > RETRIES.pauseMs;
+      const limitMs = isRetrying && hits < RETRIES.hits ? RETRIES.durationMs : course.durationMs;
+      return hasExited() || nowMs > limitMs || (isOvertaken && course.kill === 'when-overtaken');
+    };
+    await trial.until(isOver, { extraMs: Math.max(course.durationMs, RETRIES.durationMs) });
+    const retriedMs = isRetrying ? elapsedMs() : undefined;
+    const length = hasExited() ? 'until the service exited' : `for ${(elapsedMs() / 1000).toFixed(1)} s`;
+    // The process might still retry the write of a promised input, and so hide the risk.
+    if (course.kill === 'always' || trial.progress.isOvertaken) await trial.crash();
+    return { isMet: true, description: `${course.effect} ${length}.`, retriedMs };
+  } finally {
+    await fault.end();
+  }
+}
+
+export async function onTopics({ cluster }: Trial, topics: readonly string[], effect: FaultRule): Promise<WriteFault> {
+  const { backend } = cluster;
+  const rule = { api: 'Produce', times: 'always', ...effect } as const;
+  const ids = await Promise.all(topics.map(async (topic) => (await backend('addFault', { ...rule, topic })).id));
+  return {
+    hits: async () =>
+      Math.max(...(await backend('listFaults', {})).map(({ id, hits }) => (ids.includes(id) ? hits : 0))),
+    end: async () => {
+      for (const id of ids) await backend('removeFault', { id });
+    },
+  };
+}
+
+export function onDependency({ traffic, proxy }: Dependency, strike: Strike): WriteFault {
+  traffic.setStrike(strike);
+  return {
+    hits: async () => traffic.hits,
+    end: async () => {
+      if (strike.action === 'hold' && traffic.hits > 0) proxy.dropConnections();
+      traffic.setStrike(null);
+    },
+  };
+}
+
+/** Hits the requests for a new batch of inputs, whose numbers follow `lastSpared` and end with `lastOfBatch`. */
+export async function strikeBatch(
+  trial: Trial,
+  dependency: Dependency,
+  aim: Omit<Strike, 'lastSpared'>,
+  course: Omit<Course, 'effect'>,
+): Promise<Outcome & Record<'lastSpared' | 'lastOfBatch', number>> {
+  const { feeder, numbers } = trial;
+  // The first input of each partition passes, because a service may commit a whole batch after its first write.
+  const lastSpared = numbers.peek(feeder.endOffsets.size);
+  const fault = onDependency(dependency, { ...aim, lastSpared });
+  await feeder.feed(BATCH);
+  const batch = { lastSpared, lastOfBatch: numbers.last };
+  const effect = `${requestsText(aim, dependency.name)} were ${aim.action === 'hold' ? 'held' : 'reset'}`;
+  const outcome = await sustain(trial, fault, { ...course, effect });
+  if (outcome.isMet) return { ...outcome, ...batch };
+  return { isMet: false, description: `The service sent nothing to ${dependency.name}.`, ...batch };
+}
+
+function requestsText({ kind, skip }: Target, name: string): string {
+  if (kind === 'commit') return `The requests to ${name} that follow a write, such as COMMIT,`;
+  if (kind === 'after-login') return `The requests to ${name} that follow a login`;
+  const later = skip === 0 ? '' : `, from the ${['second', 'third', 'fourth'][skip - 1]} on,`;
+  if (kind === 'id') return `The requests to ${name} with an input's ID${later}`;
+  return skip === 0
+    ? `No ID was visible in its traffic, so all requests to ${name}`
+    : `All requests to ${name}${later}`;
+}

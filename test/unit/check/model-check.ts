@@ -1,0 +1,114 @@
+// Runs the check's engine on a model service.
+import { SeededRandom } from '../../../src/base/seeded-random.ts';
+import { runCheck } from '../../../src/toolkit/check/check.ts';
+import { type Feeder, isBelow } from '../../../src/toolkit/check/feeder.ts';
+import { InputNumbers } from '../../../src/toolkit/check/input-numbers.ts';
+import { Rows } from '../../../src/toolkit/check/rows.ts';
+import type { CheckSpec } from '../../../src/toolkit/check/spec.ts';
+import { Traffic } from '../../../src/toolkit/check/traffic.ts';
+import { Trial } from '../../../src/toolkit/check/trial.ts';
+import type { CheckResult } from '../../../src/toolkit/check/verdict.ts';
+import { ModelCluster, PARTITIONS } from './model-cluster.ts';
+import { HABITS, ModelService } from './model-service.ts';
+
+export type Habits = Partial<typeof HABITS>;
+
+export interface Options extends Partial<Omit<CheckSpec, 'delivery'>> {
+  delivery?: Partial<CheckSpec['delivery']>;
+  /** The key of every input. */
+  key?: string;
+  hasDependency?: boolean;
+  misdirection?: string;
+  /** It turns the IDs into the output of the query of rows. */
+  printed?: (ids: string[]) => string[];
+  latencyMs?: number;
+}
+
+export async function check(chosen: Habits, options: Options = {}): Promise<CheckResult> {
+  const habits = { ...HABITS, ...chosen };
+  const { hasDependency, misdirection = null, printed = (ids) => ids, latencyMs = 600, instances = 1 } = options;
+  const cluster = new ModelCluster(latencyMs);
+  const random = new SeededRandom(1);
+  const numbers = new InputNumbers({ nextInt: (bound) => random.below(bound) });
+  const traffic = hasDependency ? new Traffic(numbers) : undefined;
+  const service = new ModelService(cluster, habits, instances, traffic);
+  const rows = habits.writes.includes('row') ? new Rows(async () => printed([...service.rows])) : null;
+  const isFed = habits.endpoint !== null;
+  const to = isFed || habits.writes.includes('topic') ? ['paid'] : [];
+  const delivery = { from: isFed ? [] : ['orders'], to, ...options.delivery };
+  const proxy = { connectError: null, dropConnections: () => undefined };
+  const trial = new Trial(
+    { timeoutMs: 60_000, ...options, instances, delivery },
+    {
+      cluster,
+      service,
+      numbers,
+      feeder: isFed ? requestFeeder(service, numbers) : topicFeeder(cluster, numbers, options.key),
+      dependencies: traffic ? [{ name: 'STORE', misdirection, traffic, proxy }] : [],
+      rows: isFed ? null : rows,
+      savedRows: isFed ? rows : null,
+    },
+  );
+  let isOver = false;
+  const result = runCheck(trial).finally(() => {
+    isOver = true;
+  });
+  result.catch(() => undefined);
+  await new Promise(setImmediate);
+  while (!isOver) if (!(await cluster.time.next())) throw new Error('The check waits for nothing.');
+  return result;
+}
+
+function topicFeeder(cluster: ModelCluster, numbers: InputNumbers, key: string | undefined): Feeder {
+  const endOffsets = new Map(PARTITIONS.map((partition) => [`orders-${partition}`, 0]));
+  const append = (partition: number, oddValue?: string | null) => {
+    const id = Buffer.from(String(numbers.take()));
+    const value = oddValue === undefined ? id : null;
+    cluster.append('orders', partition, { key: key ? Buffer.from(key) : id, value, rawHeaders: [['id', id]] });
+    endOffsets.set(`orders-${partition}`, cluster.log('orders', partition).length);
+  };
+  return {
+    endOffsets,
+    sampleCount: 1,
+    redelivers: true,
+    problem: null,
+    prepare: async () => undefined,
+    async feed(count, oddValue) {
+      for (let index = 0; index < count; index++) {
+        if (oddValue !== undefined && index === count >> 1) append(0, oddValue);
+        for (const partition of PARTITIONS) append(partition);
+      }
+    },
+    inputs: async () => (await cluster.read('orders')).filter(({ value }) => value !== null),
+    numberOf: ({ partition, offset }) => Number(cluster.log('orders', partition)[offset].value),
+    promises:
+      ({ committed }) =>
+      (input) =>
+        isBelow(input, committed) ? 'committed' : null,
+  };
+}
+
+function requestFeeder(service: ModelService, numbers: InputNumbers): Feeder {
+  const [endOffsets, offered, accepted] = [new Map(), [], new Set()];
+  return {
+    endOffsets,
+    sampleCount: 1,
+    redelivers: false,
+    problem: null,
+    prepare: async () => undefined,
+    async feed() {
+      const number = numbers.take();
+      const key = Buffer.from(String(number));
+      offered.push({ topic: 'requests', partition: 0, offset: offered.length, key, value: null, rawHeaders: [] });
+      endOffsets.set('requests-0', offered.length);
+      void service.request(String(number)).then((isAccepted) => isAccepted && accepted.add(number));
+    },
+    inputs: async () => offered,
+    numberOf: ({ offset }) => Number(offered[offset].key),
+    promises({ saved }) {
+      const known = new Set(accepted);
+      return (input) =>
+        known.has(this.numberOf(input)) ? 'accepted' : saved.has(this.numberOf(input)) ? 'saved' : null;
+    },
+  };
+}

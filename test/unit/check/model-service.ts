@@ -1,0 +1,205 @@
+// A service that handles "orders" or requests, on virtual time. With its default habits it is safe.
+import type { Service } from '../../../src/toolkit/check/subject.ts';
+import type { Traffic } from '../../../src/toolkit/check/traffic.ts';
+import { type ModelCluster, ModelProcess, PARTITIONS } from './model-cluster.ts';
+
+type Reaction = 'retries' | 'exits' | 'skips' | 'stalls' | 'dead-letters' | 'parks';
+
+export const HABITS = {
+  startMs: 500,
+  workMs: 200,
+  backoffMs: 1000,
+  /** With 0, it commits after each batch. */
+  commitMs: 0,
+  /** Its library gives up a retriable error after this long. */
+  deliveryMs: 120_000,
+  /** A batch that takes longer costs its member the place in the group. */
+  pollIntervalMs: Infinity,
+  /** How long a parked record waits in a file. */
+  parkedMs: 45_000,
+  writes: ['topic'] as ('row' | 'topic')[],
+  awaits: true,
+  onError: 'exits' as Reaction,
+  /** What it does if the lookup of a rate fails. Without this, it makes none. */
+  onLookupError: null as Reaction | null,
+  onNull: 'skips' as Reaction,
+  onTerm: 'leaves' as 'leaves' | 'exits' | 'ignores' | 'leaves-and-stays',
+  isStatic: false,
+  reverses: false,
+  rekeys: false,
+  /** With one of these, it takes requests and does not read a topic. */
+  endpoint: null as 'direct' | 'outbox' | 'outbox-marks-first' | null,
+  table: 'payments',
+};
+
+export class ModelService implements Service {
+  exitCount = 0;
+  endCount = 0;
+  killTime = 0;
+  startedMs = 0;
+  readonly lastExit = 'code 1';
+  readonly lastLines = [];
+  /** These outlive a process. */
+  readonly rows = new Set<string>();
+  readonly #unsent = new Map();
+  readonly #cluster: ModelCluster;
+  readonly #habits: typeof HABITS;
+  readonly #traffic: Traffic | undefined;
+  readonly #processes: (ModelProcess | null)[];
+
+  constructor(cluster: ModelCluster, habits: typeof HABITS, instances: number, traffic: Traffic | undefined) {
+    this.#cluster = cluster;
+    this.#habits = habits;
+    this.#traffic = traffic;
+    this.#processes = Array.from({ length: instances }, () => null);
+  }
+
+  async keepRunning() {
+    for (const [index, old] of this.#processes.entries()) {
+      if (old?.isOver === false) continue;
+      if (old !== null) this.exitCount++;
+      this.#end(index);
+      this.#processes[index] = new ModelProcess(this.#cluster.time);
+      this.startedMs = this.#cluster.time.nowMs;
+      void this.#main(this.#processes[index], index);
+    }
+  }
+
+  async kill() {
+    for (const index of this.#processes.keys()) this.#end(index);
+    this.killTime = this.#cluster.time.clock.nowMs();
+  }
+
+  async stop(index: number) {
+    const { onTerm } = this.#habits;
+    if (onTerm.startsWith('leaves')) this.#cluster.remove(this.#processes[index], 'member-left');
+    this.#end(index);
+    return onTerm === 'leaves' || onTerm === 'exits' ? 'exited' : 'overran';
+  }
+
+  /** Resolves to true if the endpoint reports success, and never if its process ends. */
+  async request(id: string): Promise<boolean> {
+    const [process] = this.#processes;
+    const { endpoint, workMs, writes, awaits } = this.#habits;
+    if (!process?.memberId || process.isOver) return false;
+    await process.sleep(workMs);
+    const record = { key: Buffer.from(id), value: null, rawHeaders: [], partition: 0 };
+    if (writes.includes('row') && !(await this.#save(process, id))) return this.#habits.onError === 'skips';
+    if (endpoint !== 'direct') return !!this.#unsent.set(record, 0);
+    const sent = this.#send(process, 'paid', record);
+    return !awaits || sent;
+  }
+
+  #end(index: number) {
+    const process = this.#processes[index];
+    if (process === null) return;
+    process.isOver = true;
+    this.endCount++;
+    this.#processes[index] = null;
+  }
+
+  async #main(process: ModelProcess, index: number) {
+    await process.sleep(this.#habits.startMs);
+    process.instanceId = this.#habits.isStatic ? `instance-${index}` : null;
+    this.#cluster.join(process);
+    void this.#relay(process);
+    const own = PARTITIONS.filter((partition) => partition % this.#processes.length === index);
+    while (this.#habits.endpoint === null) {
+      await this.#consume(process, own);
+      await process.sleep(this.#habits.workMs);
+      if (!this.#cluster.members.has(process)) this.#cluster.join(process);
+    }
+  }
+
+  /** Returns when a commit has failed. */
+  async #consume(process: ModelProcess, partitions: number[]) {
+    const [cluster, { commitMs, pollIntervalMs, reverses, awaits }] = [this.#cluster, this.#habits];
+    const positions = new Map(partitions.map((partition) => [partition, cluster.committed.get(partition) ?? 0]));
+    let [queue, committedMs] = [Promise.resolve(), cluster.time.nowMs];
+    for (; ; await process.sleep(100)) {
+      const batch = partitions.flatMap((each) => cluster.log('orders', each).slice(positions.get(each)));
+      const deadline = cluster.time.schedule(process, Math.min(pollIntervalMs, 1e9), '', () => this.#evict(process));
+      for (const record of reverses ? batch.toReversed() : batch) {
+        queue = queue.then(() => this.#handle(process, record));
+        if (awaits) await queue;
+        positions.set(record.partition, Math.max(positions.get(record.partition), record.offset + 1));
+      }
+      deadline.cancel();
+      if (cluster.time.nowMs - committedMs < commitMs) continue;
+      committedMs = cluster.time.nowMs;
+      for (const [partition, offset] of positions) {
+        const isNew = offset > (cluster.committed.get(partition) ?? 0);
+        if (isNew && (await cluster.commit(process, partition, offset))) return;
+      }
+    }
+  }
+
+  #evict(process: ModelProcess) {
+    this.#cluster.remove(process, 'member-timed-out');
+    this.#cluster.findings[0] = { cause: 'slow-handler', message: 'It overran.', remedy: 'Raise the limit.' };
+  }
+
+  async #handle(process: ModelProcess, record) {
+    const { workMs, onError, onLookupError, onNull } = this.#habits;
+    await process.sleep(workMs);
+    if (record.value === null) return void (await this.#attempt(process, record, onNull, async () => false));
+    const lookUp = () => this.#query(process, 'SELECT rate');
+    if (onLookupError && !(await this.#attempt(process, record, onLookupError, lookUp))) return;
+    await this.#attempt(process, record, onError, () => this.#write(process, record));
+  }
+
+  /** Returns whether the action has succeeded. */
+  async #attempt(process: ModelProcess, record, reaction: Reaction, action: () => Promise<boolean>) {
+    while (!(await action())) {
+      if (reaction === 'exits') process.isOver = true;
+      if (reaction === 'exits' || reaction === 'stalls') await new Promise(() => undefined);
+      if (reaction === 'parks') this.#unsent.set(record, this.#cluster.time.nowMs + this.#habits.parkedMs);
+      if (reaction === 'dead-letters' && !(await this.#send(process, 'orders.dlq', record))) continue;
+      if (reaction !== 'retries') return false;
+      await process.sleep(this.#habits.backoffMs);
+    }
+    return true;
+  }
+
+  async #write(process: ModelProcess, record): Promise<boolean> {
+    const { writes, rekeys } = this.#habits;
+    const output = rekeys ? { ...record, key: Buffer.from('other') } : record;
+    for (const each of writes) {
+      const id = String(record.rawHeaders[0][1]);
+      if (!(await (each === 'row' ? this.#save(process, id) : this.#send(process, 'paid', output)))) return false;
+    }
+    return true;
+  }
+
+  /** Delivers the records of the outbox, and the parked ones that are due. */
+  async #relay(process: ModelProcess) {
+    const { endpoint } = this.#habits;
+    for (; ; await process.sleep(500)) {
+      for (const [record, dueMs] of this.#unsent) {
+        if (dueMs > this.#cluster.time.nowMs) continue;
+        if (endpoint === 'outbox-marks-first') this.#unsent.delete(record);
+        if (await (endpoint ? this.#send(process, 'paid', record) : this.#write(process, record)))
+          this.#unsent.delete(record);
+      }
+    }
+  }
+
+  async #send(process: ModelProcess, topic: string, record): Promise<boolean> {
+    const { time } = this.#cluster;
+    for (const endMs = time.nowMs + this.#habits.deliveryMs; ; await process.sleep(300)) {
+      const error = await this.#cluster.produce(process, topic, record.partition, record);
+      if (error === null) return true;
+      if (error === 'UNKNOWN_SERVER_ERROR' || time.nowMs > endMs) return false;
+    }
+  }
+
+  async #save(process: ModelProcess, id: string): Promise<boolean> {
+    return (await this.#query(process, `INSERT INTO ${this.#habits.table} ${id}`)) && !!this.rows.add(id);
+  }
+
+  async #query(process: ModelProcess, text: string): Promise<boolean> {
+    await process.sleep(1);
+    const action = this.#traffic?.newInspector()(Buffer.from(text), true) ?? 'pass';
+    return action === 'hold' ? new Promise(() => undefined) : action === 'pass';
+  }
+}
