@@ -1,6 +1,7 @@
 // Establishes which variants lose records with plain faults and SIGKILL. It uses neither the check, chaos nor verifyDelivery.
 import { Broker, type FaultRule } from 'ottla';
 import { describe, test, vi } from 'vitest';
+import { needsProof } from '../../support/keyed-proof.ts';
 import { suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
 import { type Command, prepareService, startService, TOPICS } from './services.ts';
@@ -86,9 +87,20 @@ async function lostOrders(command: Command, form: string, rule: FaultRule, outag
   }
 }
 
-const services = await Promise.all(LIBRARIES.map(prepareService));
+const libraries = needsProof(import.meta.filename, [
+  'go',
+  'java',
+  'kafka-go',
+  'node',
+  'python',
+  'services.ts',
+  'variants.ts',
+])
+  ? LIBRARIES
+  : [];
+const services = await Promise.all(libraries.map(prepareService));
 
-for (const [index, library] of LIBRARIES.entries()) {
+for (const [index, library] of libraries.entries()) {
   const service = services[index]!;
 
   describe.skipIf(service.kind === 'missing').concurrent(suiteTitle(library, service), () => {

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Broker } from 'ottla';
 import { describe, test, vi } from 'vitest';
+import { needsProof } from '../../support/keyed-proof.ts';
 import { freePort, startProcess } from '../../support/processes.ts';
 import { suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
@@ -112,9 +113,20 @@ async function harmfulFaults([program, ...args]: Command, { shape, form, faults 
   }
 }
 
-const programs = await Promise.all(LANGUAGES.map(prepareProgram));
+const languages = needsProof(import.meta.filename, [
+  'go',
+  'java',
+  'node',
+  'python',
+  'cases.ts',
+  'programs.ts',
+  'stores.ts',
+])
+  ? LANGUAGES
+  : [];
+const programs = await Promise.all(languages.map(prepareProgram));
 
-for (const [index, language] of LANGUAGES.entries()) {
+for (const [index, language] of languages.entries()) {
   const program = programs[index]!;
 
   describe.skipIf(program.kind === 'missing').concurrent(suiteTitle(language, program), () => {

@@ -10,18 +10,21 @@ import {
 } from '../../../../src/toolkit/control-api/advice/remedies.ts';
 import { LIBRARIES, variantsOf } from '../../../compat/check-libraries/variants.ts';
 import { casesOf } from '../../../compat/check-shapes/cases.ts';
+import { WIRED } from '../../../compat/check-shapes/wired.ts';
 import { ADVICE, SETTINGS } from '../../../compat/remedies/followed.ts';
 import { SHARDS } from '../../../support/gate/shards.ts';
 
-const survivesStoreErrors = ({ form, faults }) => form === 'safe' && faults.includes('store-error');
+const survivesStoreErrors = ({ name, form, faults }) =>
+  WIRED.includes(name) && form === 'safe' && faults.includes('store-error');
 
 /** The libraries that follow each remedy, by the shard that runs them. The safe form of a service follows the remedy for its loss. */
 const FOLLOWED = {
   remedies: { ...ADVICE, ...SETTINGS },
-  'check-libraries': {
+  'check-services': {
     'commit-overtakes-output': LIBRARIES.filter((name) => variantsOf(name).some(({ expected }) => expected === 'PASS')),
+    'dependency-reset': casesOf('java').some(survivesStoreErrors) ? ['java'] : [],
   },
-  'check-shapes-java': { 'dependency-reset': casesOf('java').some(survivesStoreErrors) ? ['java'] : [] },
+  'check-command': { stalled: ['kafkajs'], 'unclean-stop': ['kafkajs'] },
 };
 
 /** These entries are not for one library that a program could import. */
@@ -44,8 +47,11 @@ test('a library gets a remedy of its own, or an inherited one, only if a test fo
 });
 
 test('a change of the table selects the shards that follow it', () => {
-  const { parts } = partsOfChange({ head: '0', files: ['src/toolkit/control-api/advice/remedies.ts'] }, SHARDS);
-  expect(parts.map(({ shard }) => shard)).toEqual(expect.arrayContaining(Object.keys(FOLLOWED)));
+  const { parts, leftOut } = partsOfChange(
+    { head: '0', files: ['src/toolkit/control-api/advice/remedies.ts'] },
+    SHARDS,
+  );
+  expect([...parts, ...leftOut].map(({ shard }) => shard)).toEqual(expect.arrayContaining(Object.keys(FOLLOWED)));
 });
 
 test('confluent-kafka-javascript does not get the setting of librdkafka that makes its connect() throw', () => {

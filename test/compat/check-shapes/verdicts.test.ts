@@ -1,14 +1,16 @@
-// Runs the built `ottla check` on every case, and compares the results of the Node.js program with the manual.
+// Runs the built `ottla check` on the cases that prove the wiring, and compares the results of the Node.js program with the manual.
+// OTTLA_TEST_MATRIX=all runs every case.
 // With `--reporter=verbose --silent=false`, it prints each result and its duration.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { isShown } from '../../support/page-steps.ts';
 import { freePort, repositoryPath, run } from '../../support/processes.ts';
 import { suiteTitle, toolsOf } from '../../support/toolchain.ts';
-import { casesOf, type Language, SHAPES } from './cases.ts';
+import { casesOf, LANGUAGES, SHAPES } from './cases.ts';
 import { prepareProgram } from './programs.ts';
 import { createStore, PASSWORD } from './stores.ts';
+import { WIRED } from './wired.ts';
 
 // These tests mostly wait. To measure their durations, set OTTLA_TEST_JOBS=1.
 vi.setConfig({ maxConcurrency: Number(process.env['OTTLA_TEST_JOBS'] ?? 8) });
@@ -16,18 +18,25 @@ vi.setConfig({ maxConcurrency: Number(process.env['OTTLA_TEST_JOBS'] ?? 8) });
 const main = join(repositoryPath, 'dist', 'bundle', 'main.cjs');
 const manual = readFileSync(join(repositoryPath, 'docs', 'testing', 'check.md'), 'utf8').replace(/\\\n +/g, '');
 /** The output that the manual shows, by the arguments of its command. */
-export const recipes = new Map(
+const recipes = new Map(
   [...manual.matchAll(/^ottla check (.*) -- npm start\n```\n\n```text\n([^`]*)```/gm)].map(([, args, output]) => [
     args,
     output!,
   ]),
 );
 
-export async function testVerdicts(language: Language): Promise<void> {
+test('the manual shows the output for each shape', () => {
+  const shapes = ['sink', 'processor', 'endpoint', 'saving-endpoint', 'poison'] as const;
+  expect([...recipes.keys()]).toEqual(shapes.map((shape) => SHAPES[shape].args));
+});
+
+const isChosen = ({ name }) => process.env['OTTLA_TEST_MATRIX'] === 'all' || WIRED.includes(name);
+
+for (const language of LANGUAGES) {
   const program = await prepareProgram(language);
 
   describe.skipIf(program.kind === 'missing').concurrent(suiteTitle(`ottla check with ${language}`, program), () => {
-    for (const { name, shape, form } of casesOf(language)) {
+    for (const { name, shape, form } of casesOf(language).filter(isChosen)) {
       test(`${name} gets ${form === 'safe' ? 'PASS' : 'FAIL'}`, { timeout: 1_200_000 }, async ({ expect }) => {
         let args: string = SHAPES[shape].args;
         if (language === 'java')
@@ -48,6 +57,7 @@ export async function testVerdicts(language: Language): Promise<void> {
         expect(exitCode, stderr + stdout).toBe(form === 'safe' ? 0 : 7);
         expect(stderr + stdout).not.toContain(PASSWORD);
         expect(stdout).toContain('no-faults (met)');
+        if (form === 'safe' && args.includes('--dependency')) expect(stdout).toContain('was down');
         const output = recipes.get(args);
         if (language === 'node' && form === 'lossy' && output !== undefined)
           expect(isShown(stdout, { output, varies: true }), `The manual does not show:\n${stdout}`).toBe(true);

@@ -1,3 +1,0 @@
-import { testVerdicts } from './verdicts.ts';
-
-await testVerdicts('java');

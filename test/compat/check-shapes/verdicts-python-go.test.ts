@@ -1,4 +1,0 @@
-import { testVerdicts } from './verdicts.ts';
-
-await testVerdicts('python');
-await testVerdicts('go');
