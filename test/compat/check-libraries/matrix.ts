@@ -35,7 +35,14 @@ function select(text: string): Variant[] {
 const rows: { variant: Variant; service: Command; targetSeconds: number; results: CheckRun[] }[] = [];
 for (const variant of program.args.length === 0 ? all : new Set(program.args.flatMap(select))) {
   const service = toolsOf(await prepareService(variant.library));
-  rows.push({ variant, service, targetSeconds: 120 + (5 * variant.commitIntervalMs) / 1000, results: [] });
+  // A safe service of kafkajs stalls, which takes the check's timeout to see.
+  const stallSeconds = variant.library === 'kafkajs' && variant.expected === 'PASS' ? 60 : 0;
+  rows.push({
+    variant,
+    service,
+    targetSeconds: 120 + stallSeconds + (5 * variant.commitIntervalMs) / 1000,
+    results: [],
+  });
   if (commands) console.log([...service, variant.form].join(' '));
 }
 if (commands) process.exit();
