@@ -1,5 +1,7 @@
 // Lists the files by which the gate chooses its shards.
 import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 const RECENT_SECONDS = 6 * 60 * 60;
 
@@ -32,4 +34,17 @@ export function changedFiles(cwd, base) {
         'Set OTTLA_BASE to a commit of this clone, or OTTLA_SHARD to "core", "all" or the names of shards.',
     );
   }
+}
+
+/**
+ * Returns the files that git does not ignore.
+ * @param {string} cwd
+ * @returns {import('./affected.js').Checkout}
+ */
+export function checkoutAt(cwd) {
+  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
+  return {
+    files: execFileSync('git', args, { cwd, encoding: 'utf8' }).split('\0').filter(Boolean),
+    read: (file) => (existsSync(join(cwd, file)) ? readFileSync(join(cwd, file), 'utf8') : ''),
+  };
 }

@@ -1,21 +1,40 @@
-// Chooses the parts that one run of the gate consists of. Durations are those on two 2 GHz cores.
+// Chooses the parts that one run of the gate consists of. A part is one run of Vitest. Durations are those on two 2 GHz cores.
+import { readFileSync } from 'node:fs';
 
 /** @typedef {import('../test/support/gate/shards.ts').Shard} Shard */
-/** @typedef {{ title: string, script: string, shard: string, node?: number | undefined }} Part */
+/**
+ * @typedef {object} Part
+ * @property {string} name
+ * @property {string} title
+ * @property {string} script The npm script that runs it.
+ * @property {string} shard The value of OTTLA_SHARD.
+ * @property {number} seconds
+ * @property {number} cpuSeconds
+ * @property {boolean} [exclusive]
+ * @property {number} [node]
+ * @property {boolean} [isOptional] Whether it is left out if time is short.
+ * @property {boolean} [isAffected]
+ */
 
-const GATE_SECONDS = 40 * 60;
-/** The installation, the linters and both parts of the core. */
-const CORE_SECONDS = 1400;
-export const SHARD_SECONDS_MAX = GATE_SECONDS - CORE_SECONDS;
-
-/** @type {Part[]} */
+/**
+ * The core can use any number of cores and binds fixed ports, so nothing runs beside it.
+ * @type {Part[]}
+ */
 const CORE = [
-  { title: 'Core, Node.js only', script: 'test', shard: 'core' },
-  { title: 'Core, compatibility', script: 'test:compat', shard: 'core' },
-];
+  { name: 'core-quick', title: 'Core, Node.js only', script: 'test', seconds: 300 },
+  { name: 'core-compat', title: 'Core, compatibility', script: 'test:compat', seconds: 700 },
+].map((part) => ({ ...part, shard: 'core', cpuSeconds: Number.POSITIVE_INFINITY }));
 
-/** @type {(shard: Shard) => Part} */
-const partOf = ({ name, title, node }) => ({ title: `${title} (${name})`, script: 'test:compat', shard: name, node });
+/** @type {() => Shard[]} */
+export const readShards = () => JSON.parse(readFileSync('test/support/gate/shards.json', 'utf8'));
+
+/** @type {(shard: Shard) => Part[]} */
+function partsOfShard({ name, title, seconds, cpuSeconds, exclusive, nodes }) {
+  const part = { name, title, script: 'test:compat', shard: name, seconds, cpuSeconds, exclusive };
+  return (
+    nodes?.map((node) => ({ ...part, name: `${name}-${node}`, title: `${title} on Node.js ${node}`, node })) ?? [part]
+  );
+}
 
 /**
  * @param {string} choice A comma-separated list of shards' names, which may include `core`.
@@ -32,40 +51,18 @@ export function namedShards(choice, shards) {
 
 /** @type {(choice: string, shards: readonly Shard[]) => Part[]} */
 export const partsOf = (choice, shards) =>
-  CORE.concat((choice === 'all' ? shards : namedShards(choice, shards)).map(partOf));
+  CORE.concat((choice === 'all' ? shards : namedShards(choice, shards)).flatMap(partsOfShard));
 
 /**
- * Returns the length of the shard's longest entry that covers the file, or 0.
- * @type {(shard: Shard, file: string) => number}
- */
-export function specificity({ covers, files, repeats = [], caseInsensitive = [] }, file) {
-  const entries = [...covers, ...files, ...repeats, ...caseInsensitive];
-  return Math.max(0, ...entries.filter((prefix) => file.startsWith(prefix)).map(({ length }) => length));
-}
-
-/**
- * Returns the core, the shards that cover the changed files, and the shard that the commit's hash selects, as far as they fit.
- * A file's weight is divided among the shards with the most specific entry for it. Shards with a broader entry follow.
- * @param {{ head: string, files: readonly string[] }} change
+ * Returns the core, and as optional parts the affected shards and the shard that the commit's hash selects.
+ * @param {{ head: string, affected: readonly Shard[] }} change
  * @param {readonly Shard[]} shards
- * @returns {{ parts: Part[], leftOut: Part[] }}
+ * @returns {Part[]}
  */
-export function partsOfChange({ head, files }, shards) {
-  const candidates = shards.map((shard) => ({ shard, part: partOf(shard), weight: 0 }));
-  const affected = candidates.filter(({ shard }) => files.some((file) => specificity(shard, file) > 0));
-  for (const file of files) {
-    const longest = Math.max(1, ...shards.map((shard) => specificity(shard, file)));
-    const closest = affected.filter(({ shard }) => specificity(shard, file) === longest);
-    for (const candidate of closest) candidate.weight += 1 / closest.length;
-  }
-  affected.sort((a, b) => b.weight - a.weight);
-  const rotating = candidates[Number.parseInt(head.slice(0, 8), 16) % candidates.length];
-  const [parts, leftOut] = [[...CORE], []];
-  let freeSeconds = SHARD_SECONDS_MAX;
-  for (const { shard, part } of new Set([...affected, rotating])) {
-    const fits = shard.seconds <= freeSeconds;
-    (fits ? parts : leftOut).push(part);
-    if (fits) freeSeconds -= shard.seconds;
-  }
-  return { parts, leftOut };
+export function partsOfChange({ head, affected }, shards) {
+  const rotating = shards[Number.parseInt(head.slice(0, 8), 16) % shards.length];
+  const optional = [...new Set([...affected, rotating])].flatMap((shard) =>
+    partsOfShard(shard).map((part) => ({ ...part, isOptional: true, isAffected: affected.includes(shard) })),
+  );
+  return [...CORE, ...optional];
 }

@@ -67,7 +67,7 @@ jobs:
         with:
           go-version: stable
           cache: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Run the linters and the core
@@ -79,13 +79,20 @@ jobs:
           node scripts/ci-install.js
           npm ci
           node .ci/tests.js --shard "$OTTLA_SHARD" --without-core
+      - uses: actions/upload-artifact@v6
+        with:
+          name: test-results-${{ matrix.shard }}
+          path: .cache/test-results
+          include-hidden-files: true
+          overwrite: true
+          retention-days: ${{ inputs.release && 30 || 1 }}
 
   test:
     strategy:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [20, 24]
+        node: [20, 22, 24, 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -113,6 +120,7 @@ jobs:
       - run: npm audit --audit-level=high
 
   build:
+    needs: gate
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
@@ -131,6 +139,12 @@ jobs:
           go-version: stable
           cache: false
       - run: npm ci
+      # Without the results of the core and every shard, the release is a rehearsal.
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: test-results-*
+          merge-multiple: true
+          path: .cache/test-results
       - name: Import the signing key
         if: inputs.release
         env:

@@ -1,4 +1,5 @@
 // Runs the steps of a release, and records what each of them checked.
+import { spawnSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -12,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildArchives } from '../packaging/archives.ts';
-import { manifest } from '../packaging/checkout.ts';
+import { manifest, root } from '../packaging/checkout.ts';
 import { writeTree } from '../packaging/file-tree.ts';
 import { checkNoticesComplete } from '../packaging/licenses.ts';
 import { buildNodeRuntime, nodeVersionOf, PLATFORMS } from '../packaging/node-runtime.ts';
@@ -69,11 +70,17 @@ async function fetchNode({ node, platforms }: ReleaseOptions, folders: Record<st
   return [...lines, `Not checked: that these checksums are the ones at ${NODE_DOWNLOADS}.`];
 }
 
+/** Whether the core and every shard have passed on the files of this checkout. */
+function hasCompletePass(): boolean {
+  return spawnSync(process.execPath, ['.ci/status.js'], { cwd: root }).status === 0;
+}
+
 function verdictOf({ node, platforms, signingKey }: ReleaseOptions): string {
   const gaps = [
     node === 'unverified' && 'Node.js is not verified (--unverified-node)',
     platforms.length < PLATFORMS.length && 'platforms are missing (--platform)',
     signingKey === undefined && 'the Maven bundle is not signed (no --signing-key)',
+    !hasCompletePass() && 'the tests have no complete pass on this tree (npm run test:full)',
   ].filter(Boolean);
   return gaps.length === 0 ? 'The release is complete.' : `REHEARSAL, do not publish: ${gaps.join('; ')}.`;
 }
@@ -121,8 +128,9 @@ async function release(options: ReleaseOptions, scratch: string): Promise<void> 
     `Not checked: that the manual's installation steps name these packages. CONTRIBUTING.md lists what to change.`,
     'Not checked: that the packages run. "bash .ci/smoke FOLDER" tests them on this platform.',
   ]);
-  writeReport(verdictOf(options));
-  console.log(`\nThe files and ${REPORT} are in ${out}. Nothing was uploaded.\n${verdictOf(options)}`);
+  const verdict = verdictOf(options);
+  writeReport(verdict);
+  console.log(`\nThe files and ${REPORT} are in ${out}. Nothing was uploaded.\n${verdict}`);
 }
 
 async function main(args: string[]): Promise<void> {

@@ -1,58 +1,159 @@
-// Which shards the gate runs for a change.
+// Which shards the gate runs for a change, and when.
 import { execFileSync } from 'node:child_process';
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { changedFiles } from '../../.ci/changed-files.js';
-import { partsOf, partsOfChange, SHARD_SECONDS_MAX } from '../../.ci/parts.js';
+import { affectedShards } from '../../.ci/affected.js';
+import { changedFiles, checkoutAt } from '../../.ci/changed-files.js';
+import { partsOf, partsOfChange } from '../../.ci/parts.js';
+import { LIMIT_SECONDS, runScheduled, SETUP_SECONDS, schedule } from '../../.ci/schedule.js';
 import { SHARDS } from '../support/gate/shards.ts';
-import { temporaryFolder } from '../support/processes.ts';
+import { repositoryPath, temporaryFolder } from '../support/processes.ts';
 
-function plan(files: string[], rotating: number, shards = SHARDS) {
-  const named = shards.map((each, index) => ({ name: `${index + 1}`, ...each }));
-  const { parts, leftOut } = partsOfChange({ head: (rotating - 1).toString(16).padStart(8, '0'), files }, named);
-  return [parts, leftOut].map((list) => list.map(({ shard }) => shard).join(' '));
+const namesOf = (list) => list.map(({ name }) => name).join(' ');
+
+/** Returns the numbers of the affected shards, in a checkout of these texts. */
+function affected(changed: string[], shards: object[], texts: Record<string, string> = {}) {
+  const named = shards.map((each, index) => ({ name: `${index + 1}`, files: [], covers: [], ...each }));
+  return namesOf(affectedShards(changed, named, { files: Object.keys(texts), read: (file) => texts[file] ?? '' }));
 }
-
-const shard = (share: number, ...covers: string[]) => ({ files: [], covers, seconds: share * SHARD_SECONDS_MAX });
+const covering = (...covers: string[]) => ({ covers });
 
 test('without a change, consecutive hashes choose each shard once, and each fits beside the core', () => {
-  expect(SHARDS.map((_, index) => plan([], index + 1))).toEqual(SHARDS.map(({ name }) => [`core core ${name}`, '']));
+  const chosen = SHARDS.map((_, index) => {
+    const parts = partsOfChange({ head: index.toString(16).padStart(8, '0'), affected: [] }, SHARDS);
+    const slots = schedule(parts, { cores: 2, now: SETUP_SECONDS });
+    expect(slots.map(({ part }) => part)).toEqual(parts);
+    return parts.at(-1).shard;
+  });
+  expect(chosen).toEqual(SHARDS.map(({ name }) => name));
 });
 
-test('the most affected shard runs first and the rotating one last, each once', () => {
-  const shards = [shard(0.2, 'a/'), shard(0.2, 'a/'), shard(0.2, 'b/'), shard(0.2), shard(0.2)];
-  expect(plan(['a/1', 'b/1'], 5, shards)).toEqual(['core core 3 1 2 5', '']);
-  expect(plan(['a/1', 'a/2', 'a/3', 'b/1'], 2, shards)).toEqual(['core core 1 2 3', '']);
+test('the rotating shard comes last, and only once', () => {
+  const [first, second] = SHARDS;
+  const shardsOf = (affected) => partsOfChange({ head: '0', affected }, SHARDS).map(({ shard }) => shard);
+  expect(shardsOf([second])).toEqual(['core', 'core', second.name, first.name]);
+  expect(shardsOf([first, second])).toEqual(['core', 'core', first.name, second.name]);
 });
 
-test('a shard that does not fit is reported, and a shorter one takes its place', () => {
-  const shards = [shard(0.6, 'a'), shard(0.6, 'b'), shard(0.3, 'c'), shard(0.2)];
-  expect(plan(['a', 'b', 'c'], 4, shards)).toEqual(['core core 1 3', '2 4']);
+test('the most affected shard comes first', () => {
+  const shards = [covering('a/'), covering('a/'), covering('b/'), covering()];
+  expect(affected(['a/1', 'b/1'], shards)).toBe('3 1 2');
+  expect(affected(['a/1', 'a/2', 'a/3', 'b/1'], shards)).toBe('1 2 3');
 });
 
 test('the most specific entry decides, and shards with a broader one follow', () => {
-  const shards = [shard(0.2, 'a/'), shard(0.2, 'a/', 'a/b/'), shard(0.2, 'a/b/c'), shard(0.2)];
-  expect(plan(['a/b/1', 'uncovered'], 4, shards)).toEqual(['core core 2 1 4', '']);
-  expect(plan(['a/b/1', 'a/b/c1', 'a/b/c2'], 4, shards)).toEqual(['core core 3 2 1 4', '']);
+  const shards = [covering('a/'), covering('a/', 'a/b/'), covering('a/b/c'), covering()];
+  expect(affected(['a/b/1', 'uncovered'], shards)).toBe('2 1');
+  expect(affected(['a/b/1', 'a/b/c1', 'a/b/c2'], shards)).toBe('3 2 1');
 });
 
 test.each([
-  ['src/toolkit/control-api/clients/fast-rejoin.ts', 'shortcuts'],
-  ['packages/java/pom.xml', 'packages'],
-  ['packages/python/pyproject.toml', 'packages'],
-  ['src/security/kerberos/kdc.ts', 'kerberos'],
-  ['test/compat/java/connect.test.ts', 'java-clients'],
-])('a change to %s runs the shard %s first', (file, name) => {
-  expect(plan([file], 1)[0].split(' ')[2]).toBe(name);
+  ['test/x/a.test.ts', '2'],
+  ['test/x/other.test.ts', ''],
+  ['test/x/services/main.py', '2'],
+  ['test/support/helper.ts', '2'],
+  ['test/support/unused.ts', ''],
+  ['docs/read.md', '2'],
+  ['docs/mentioned.md', ''],
+  ['examples/shop/pom.xml', '2'],
+  ['scripts/tool/main.ts', '2'],
+  ['src/log/imported.ts', '2 1'],
+  ['src/log/deleted.ts', '1 2'],
+  ['package-lock.json', '1 2'],
+])('without any covers, %s affects the shards "%s"', (file, names) => {
+  const texts = {
+    'test/x/a.test.ts': "import '../support/helper.ts';\n// See `docs/mentioned.md`.\nread('docs/read.md');",
+    'test/support/helper.ts': "import '../../src/log/a.ts'; join(root, 'examples', 'shop'); run('scripts/tool.js');",
+    'scripts/tool.js': "await import('../dist/scripts/tool/main.js');",
+    'src/log/a.ts': "import { b } from './imported.ts';",
+  };
+  expect(affected([file], [{}, { files: ['test/x/a.test.ts'] }], texts)).toBe(names);
 });
 
-test('a list runs the core and each named shard once, in its order', () => {
-  expect(partsOf('image,core,cost,image', SHARDS).map(({ shard }) => shard)).toEqual(['core', 'core', 'image', 'cost']);
+test('a shard that covers some of a bundle part is close to the rest of it', () => {
+  const shards = [covering(), covering('src/coordinator/transaction/')];
+  expect(affected(['src/apis/end-txn.ts'], shards, { 'src/coordinator/transaction/a.ts': '' })).toBe('2 1');
+});
+
+const affectedHere = (file: string) => affectedShards([file], SHARDS, checkoutAt(repositoryPath));
+
+test.each([
+  ['src/toolkit/control-api/clients/fast-rejoin.ts', 'client-libraries'],
+  ['packages/java/pom.xml', 'packages'],
+  ['packages/python/pyproject.toml', 'packages'],
+  ['src/security/kerberos/kdc.ts', 'client-libraries'],
+  ['test/compat/java/connect.test.ts', 'java-clients'],
+  ['docs/migrate/zookeeper.md', 'processes'],
+])('a change to %s runs the shard %s first', (file, name) => {
+  expect(affectedHere(file)[0].name).toBe(name);
+});
+
+test('a change to the broker affects every shard', () => {
+  expect(new Set(affectedHere('src/apis/produce.ts'))).toEqual(new Set(SHARDS));
+});
+
+test('a list runs the core and each named shard once, in its order, and on each of its releases of Node.js', () => {
+  expect(namesOf(partsOf('image,core,newer-node,image', SHARDS))).toBe(
+    'core-quick core-compat image newer-node-24 newer-node-26',
+  );
 });
 
 test.each(['1', 'first', '', 'cost,', 'cost,first'])('the choice "%s" is refused with the names', (choice) => {
-  expect(() => partsOf(choice, SHARDS)).toThrow(/There is no shard .*core,official-tools,/);
+  expect(() => partsOf(choice, SHARDS)).toThrow(/There is no shard .*core,tools,/);
+});
+
+const part = (name: string, seconds: number, share: number, more = {}) => ({
+  name,
+  seconds,
+  cpuSeconds: seconds * share,
+  ...more,
+});
+const optional = { isOptional: true };
+const startsOf = (parts, cores = 2, now = 0) =>
+  schedule(parts, { cores, now })
+    .map(({ part, start }) => `${part.name}@${start}`)
+    .join(' ');
+
+test('parts run concurrently while their CPU shares fit the cores, and a part that needs more runs alone', () => {
+  const parts = [part('a', 100, 1.5), part('b', 50, 0.5), part('c', 100, 1), part('d', 100, 1)];
+  expect(startsOf(parts)).toBe('a@0 b@0 c@100 d@100');
+  expect(startsOf(parts, 4)).toBe('a@0 b@0 c@0 d@0');
+  expect(startsOf(parts, 1)).toBe('a@0 b@100 c@150 d@250');
+});
+
+test('a later part fills a gap only if that delays no earlier part', () => {
+  expect(startsOf([part('a', 100, 1), part('b', 100, 2), part('c', 101, 1), part('d', 100, 1)])).toBe(
+    'a@0 b@100 c@200 d@0',
+  );
+});
+
+test('exclusive parts never overlap', () => {
+  const parts = [part('a', 100, 1, { exclusive: true }), part('b', 100, 1, { exclusive: true }), part('c', 100, 1)];
+  expect(startsOf(parts, 16)).toBe('a@0 b@100 c@0');
+});
+
+test('an optional part needs a margin before the limit, and a shorter one takes its place', () => {
+  const parts = [part('a', 95, 2, optional), part('b', 50, 2, optional), part('required', 500, 2)];
+  expect(startsOf(parts, 2, LIMIT_SECONDS - 100)).toBe(`b@${LIMIT_SECONDS - 100} required@${LIMIT_SECONDS - 50}`);
+});
+
+test.each([
+  [100, 'core long short'],
+  [LIMIT_SECONDS - 500, 'core short'],
+  [LIMIT_SECONDS, 'core'],
+])('if the core really takes %d s, the gate runs "%s"', async (coreSeconds, names) => {
+  let now = 0;
+  const parts = [part('core', 1000, 2), part('long', 1500, 2, optional), part('short', 100, 2, optional)];
+  const run = async ({ name, seconds }) => {
+    now += name === 'core' ? coreSeconds : seconds;
+  };
+  expect(namesOf([...(await runScheduled(parts, { cores: 2, clock: () => now, run })).keys()])).toBe(names);
+});
+
+test('an overdue part keeps its share of the cores', () => {
+  const running = [{ part: part('late', 10, 2), start: 0, end: 10 }];
+  expect(schedule([part('a', 10, 1)], { cores: 2, now: 60, running })[0].start).toBeGreaterThan(60);
 });
 
 function repository(...creation: string[]) {

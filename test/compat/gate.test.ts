@@ -1,16 +1,19 @@
 // The test phase of the gate (.ci/tests.js), run with the real Vitest and reporter on a small project whose tests fail on purpose.
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { LIMIT_SECONDS } from '../../.ci/schedule.js';
 import { mayRerun } from '../support/gate/reruns.ts';
 import { repositoryPath, run, temporaryFolder } from '../support/processes.ts';
 
 const TOOLS = 'test/compat/tools/tools.test.ts';
+const shard = (name: string) => ({ name, title: name, seconds: 10, cpuSeconds: 1, covers: [`${name}/`], files: [] });
 const PASSING = "test('passes', () => {});";
 const failsOnce = (name: string) => `test('${name}', () => expect(attempt).toBeGreaterThan(1));`;
 
-/** Runs the gate on these files, after three steps that passed. Each file can read its number of runs so far as `attempt`. */
-async function runGate(files: Record<string, string>, ...flags: string[]) {
+/** Creates a project with these test files. Each can read its number of runs so far as `attempt`. */
+function project(files: Record<string, string>, shards: object[] = []) {
   const folder = temporaryFolder('gate');
   onTestFinished(() => folder.remove());
   const write = (path: string, text: string) => {
@@ -19,7 +22,7 @@ async function runGate(files: Record<string, string>, ...flags: string[]) {
   };
   const scripts = { test: 'vitest run --project quick', 'test:compat': 'vitest run --project compat' };
   write('package.json', JSON.stringify({ type: 'module', scripts }));
-  write('test/support/gate/shards.json', JSON.stringify(flags.length > 0 ? [{ name: 'tools', title: 'Tools' }] : []));
+  write('test/support/gate/shards.json', JSON.stringify(shards));
   const projects = [
     { test: { name: 'quick', include: ['test/unit/**/*.test.ts'] } },
     { test: { name: 'compat', include: ['test/{compat,crash,simulation,release}/**/*.test.ts'] } },
@@ -41,17 +44,110 @@ async function runGate(files: Record<string, string>, ...flags: string[]) {
       ${body}`,
     );
   }
-  const { exitCode, stdout } = await run(
-    process.execPath,
-    [join(repositoryPath, '.ci/tests.js'), '--passed', '3', ...flags],
-    {
-      cwd: folder.path,
-      env: { ...process.env, CI: 'true' },
-    },
-  );
-  const runs = Object.keys(files).map((path) => readFileSync(join(folder.path, `${path}.runs`)).length);
-  return { exitCode, stdout, runs, lines: stdout.split('\n').filter(Boolean) };
+  const node = async (...args: string[]) => {
+    const env = { ...process.env, CI: 'true', OTTLA_BASE: '' };
+    const { exitCode, stdout } = await run(process.execPath, args, { cwd: folder.path, env });
+    return { exitCode, stdout, lines: stdout.split('\n').filter(Boolean) };
+  };
+  return { path: folder.path, write, node };
 }
+
+const script = (name: string) => join(repositoryPath, '.ci', name);
+
+/** Runs the gate on these files, after three steps that passed. */
+async function runGate(files: Record<string, string>, ...flags: string[]) {
+  const { path, node } = project(files, flags.length > 0 ? [shard('tools')] : []);
+  const result = await node(script('tests.js'), '--passed', '3', ...flags);
+  return { ...result, runs: Object.keys(files).map((file) => readFileSync(join(path, `${file}.runs`)).length) };
+}
+
+/** A repository with the shards `a` and `b`, whose parts only report one test. The files in .cache/ make a part fail or skip. */
+function fakeRepository() {
+  const { path, write, node } = project({}, [shard('a'), shard('b')]);
+  write('package.json', JSON.stringify({ scripts: { test: 'node part.cjs', 'test:compat': 'node part.cjs' } }));
+  write(
+    'part.cjs',
+    `const { existsSync, writeFileSync } = require('node:fs');
+    const { OTTLA_SHARD: name, OTTLA_TEST_SUMMARY: summary } = process.env;
+    const has = (file) => existsSync('.cache/' + file + '-' + name);
+    const failed = has('fail') ? 1 : 0;
+    const files = [{ file: name, durationMs: 1, failed: 0, skippedTests: has('skip') ? ['test'] : [] }];
+    if (has('edit')) writeFileSync('edited', '');
+    console.log('start of ' + name);
+    writeFileSync(summary, JSON.stringify({ passed: 1 - failed, failed, files, isComplete: true }));
+    setTimeout(() => console.log('end of ' + name), 50);`,
+  );
+  write('.gitignore', '.cache/');
+  const identity = ['-c', 'user.name=test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
+  const git = (...args: string[]) => execFileSync('git', [...identity, ...args], { cwd: path, stdio: 'pipe' });
+  const commit = () => [git('add', '.'), git('commit', '-m', 'commit')];
+  git('init');
+  commit();
+  const gate = async (...flags: string[]) => {
+    const result = await node(script('tests.js'), ...flags);
+    return {
+      ...result,
+      ran: [...result.stdout.matchAll(/^start of (\w+)\nend of \1$/gm)].map(([, name]) => name).sort(),
+    };
+  };
+  const hasCompletePass = async () => (await node(script('status.js'))).exitCode === 0;
+  return { path, write, commit, gate, hasCompletePass };
+}
+
+test('a resumed run repeats only what has not passed on the same files, whether or not they are committed', async () => {
+  const { path, write, commit, gate, hasCompletePass } = fakeRepository();
+  write('new-file', '');
+  await gate('--shard', 'core');
+  write('.cache/fail-a', '');
+  write('.cache/skip-b', '');
+  const first = await gate('--resume');
+  expect([first.ran, first.lines.at(-1), first.exitCode]).toEqual([['a', 'b'], '3 passed, 1 failed', 1]);
+  expect(first.stdout).toMatch(/^core-compat +passed +\d+ s +\d+ s\na +failed .*\nb +incomplete /m);
+  expect(await hasCompletePass()).toBe(false);
+
+  for (const name of ['fail-a', 'skip-b']) rmSync(join(path, '.cache', name));
+  const second = await gate('--resume');
+  expect([second.ran, second.lines.at(-1)]).toEqual([['a', 'b'], '4 passed, 0 failed']);
+  commit();
+  expect(await hasCompletePass()).toBe(true);
+  write('new-file', 'edited');
+  expect(await hasCompletePass()).toBe(false);
+});
+
+test('a result is not saved if a file changes during the run', async () => {
+  const { path, write, gate } = fakeRepository();
+  write('.cache/edit-a', '');
+  expect((await gate('--shard', 'a', '--without-core')).stdout).toContain('This result is not saved');
+  expect(existsSync(join(path, '.cache/test-results'))).toBe(false);
+});
+
+test('a late gate runs the core, and names the affected shards that it left out before its count', async () => {
+  const { gate } = fakeRepository();
+  const { ran, lines, exitCode } = await gate('--shard', 'changed', '--elapsed', `${LIMIT_SECONDS}`);
+  expect([ran, lines.at(-1), exitCode]).toEqual([['core', 'core'], '2 passed, 0 failed', 0]);
+  expect(lines.at(-3)).toBe('Affected shards were left out for lack of time: a,b');
+});
+
+test.each([
+  [PASSING, 'stopped 0'],
+  [failsOnce('fails'), 'failed 1'],
+])('stopping a part keeps only its earlier failures: %s', async (first, expected) => {
+  // Vitest starts the larger file first.
+  const { node } = project({
+    'test/crash/first.test.ts': `${first} // ${'x'.repeat(500)}`,
+    'test/crash/hangs.test.ts': "test('hangs', () => new Promise(() => {}), 280_000);",
+  });
+  const program = `
+    import { existsSync } from 'node:fs';
+    import { runPart } from '${script('run-part.js')}';
+    const stopper = new AbortController();
+    let output = '';
+    setInterval(() => output.includes('1 of 2') && existsSync('test/crash/hangs.test.ts.runs') && stopper.abort(), 20).unref();
+    const context = { signal: stopper.signal, write: (text) => (output += text) };
+    const { state, failed } = await runPart({ script: 'test:compat' }, context);
+    console.log(state + ' ' + failed);`;
+  expect((await node('--input-type=module', '--eval', program)).lines).toEqual([expected]);
+});
 
 test('a tool test that fails once is rerun, and listed as flaky before the last line', async () => {
   const { exitCode, lines, runs } = await runGate({

@@ -71,6 +71,9 @@ test('it builds every package with the address, reports what it did not check, a
 
   const report = read('REPORT.txt').toString();
   expect(report).toMatch(/^REHEARSAL.*platforms are missing.*not signed/m);
+  // The shard that runs this test has not passed yet, unless an earlier run on the same files did.
+  const hasCompletePass = (await run(process.execPath, ['.ci/status.js'])).exitCode === 0;
+  expect(report.includes('no complete pass')).toBe(!hasCompletePass);
   expect(report).toContain('Not checked: that these checksums');
 }, 900_000);
 

@@ -2,7 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { partsOf, specificity } from '../../.ci/parts.js';
+import { matches } from '../../.ci/affected.js';
+import { partsOf } from '../../.ci/parts.js';
 import { ALONE, benchMain, COMPARED, WITH_PACKAGES } from '../compat/bench/smoke-runs.ts';
 import { owns, SHARDS } from '../support/gate/shards.ts';
 import { listedFiles } from '../support/gate/suites.ts';
@@ -72,10 +73,12 @@ test("each of the log's test files runs once more on disks that ignore case", ()
   expect(pathsOf((run) => run.ignoresCase)).toEqual(filesIn('test/unit/log').sort());
 });
 
-test('a shard runs every process test on the release of Node.js that the Dockerfile ships', () => {
+test('a shard runs the process tests on the release of Node.js that the Dockerfile ships', () => {
   const major = Number(/^FROM node:(\d+)/m.exec(read('Dockerfile'))![1]);
-  const paths = pathsOf((run) => run.shard?.node === major);
-  expect(paths).toEqual(expect.arrayContaining(filesIn('test/crash')));
+  const paths = pathsOf((run) => run.shard?.nodes?.includes(major) === true);
+  // The tests of `ottla check` mostly wait for services, so they run on one release.
+  const wanted = filesIn('test/crash').filter((path) => !path.startsWith('test/crash/check/'));
+  expect(paths).toEqual(expect.arrayContaining(wanted));
 });
 
 test('every benchmark has a smoke run', async () => {
@@ -111,9 +114,9 @@ test('a shard covers each source folder and package, and each covered path exist
     SHARDS.flatMap(({ covers }) => covers).filter((prefix) => !paths.some((path) => path.startsWith(prefix))),
   ).toEqual([]);
   const foldersOf = (list: string[]) => new Set(list.flatMap((file) => /^(?:src|packages)\/[^/]+\//.exec(file) ?? []));
-  expect(foldersOf(files.filter((file) => SHARDS.some((shard) => specificity(shard, file) > 0)))).toEqual(
-    foldersOf(files),
-  );
+  expect(
+    foldersOf(files.filter((file) => SHARDS.some(({ covers }) => covers.some((entry) => matches(entry, file))))),
+  ).toEqual(foldersOf(files));
 });
 
 test('the lists of exceptions and the shards name only files that exist', () => {
@@ -122,7 +125,9 @@ test('the lists of exceptions and the shards name only files that exist', () => 
     ...repeats,
     ...caseInsensitive,
   ]);
-  expect([...listedFiles, ...sharded].filter((path) => !existsSync(join(repositoryPath, path)))).toEqual([]);
+  const tests = filesIn('test');
+  expect(sharded.filter((entry) => !tests.some((path) => matches(entry, path)))).toEqual([]);
+  expect(listedFiles.filter((path) => !existsSync(join(repositoryPath, path)))).toEqual([]);
 });
 
 test.each([prepareJava, preparePython, prepareGo, prepareKcat])(

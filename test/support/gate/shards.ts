@@ -5,19 +5,23 @@ export interface Shard {
   /** Selects the shard in OTTLA_SHARD, and names its job in the GitHub workflow. */
   readonly name: string;
   readonly title: string;
-  /** The shard's duration on two 2 GHz cores. */
+  /** The shard's wall time on two 2 GHz cores, for each of its `nodes`. */
   readonly seconds: number;
-  /** A change to a path that begins with one of these, or to one of the shard's tests, makes the gate run the shard. */
+  /** Its CPU time. The gate runs shards concurrently while their ratios of CPU time to wall time fit the machine's cores. */
+  readonly cpuSeconds: number;
+  /** Whether it binds fixed ports or runs benchmarks. Two such shards never run concurrently. */
+  readonly exclusive?: boolean;
+  /** The path prefixes that the shard tests most directly. They add to what .ci/affected.js derives, and rank above it. */
   readonly covers: readonly string[];
   /** The test files, or folders with a trailing slash, that the core leaves to this shard. */
   readonly files: readonly string[];
-  /** Files, or folders with a trailing slash, that run again with this shard's `env` or `node`. */
+  /** Files, folders with a trailing slash, or patterns with one `*`, that run again with this shard's `env` or `nodes`. */
   readonly repeats?: readonly string[];
   /** Files that the core runs once, and this shard repeats on disks that ignore case. */
   readonly caseInsensitive?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** The major version of Node.js that the shard needs. */
-  readonly node?: number;
+  /** The gate runs the shard once on each of these major versions of Node.js. */
+  readonly nodes?: readonly number[];
 }
 
 export const SHARDS: readonly Shard[] = JSON.parse(readFileSync(new URL('./shards.json', import.meta.url), 'utf8'));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { partsOfChange } from '../../../../.ci/parts.js';
+import { affectedShards } from '../../../../.ci/affected.js';
 import { type Library, libraryOf } from '../../../../src/toolkit/control-api/advice/libraries.ts';
 import {
   BUILT_ON,
@@ -19,12 +19,13 @@ const survivesStoreErrors = ({ name, form, faults }) =>
 
 /** The libraries that follow each remedy, by the shard that runs them. The safe form of a service follows the remedy for its loss. */
 const FOLLOWED = {
-  remedies: { ...ADVICE, ...SETTINGS },
-  'check-services': {
+  explain: { ...ADVICE, ...SETTINGS },
+  check: {
     'commit-overtakes-output': LIBRARIES.filter((name) => variantsOf(name).some(({ expected }) => expected === 'PASS')),
     'dependency-reset': casesOf('java').some(survivesStoreErrors) ? ['java'] : [],
+    stalled: ['kafkajs'],
+    'unclean-stop': ['kafkajs'],
   },
-  'check-command': { stalled: ['kafkajs'], 'unclean-stop': ['kafkajs'] },
 };
 
 /** These entries are not for one library that a program could import. */
@@ -47,11 +48,9 @@ test('a library gets a remedy of its own, or an inherited one, only if a test fo
 });
 
 test('a change of the table selects the shards that follow it', () => {
-  const { parts, leftOut } = partsOfChange(
-    { head: '0', files: ['src/toolkit/control-api/advice/remedies.ts'] },
-    SHARDS,
-  );
-  expect([...parts, ...leftOut].map(({ shard }) => shard)).toEqual(expect.arrayContaining(Object.keys(FOLLOWED)));
+  const changed = ['src/toolkit/control-api/advice/remedies.ts'];
+  const names = affectedShards(changed, SHARDS, { files: [], read: () => '' }).map(({ name }) => name);
+  expect(new Set(names.slice(0, Object.keys(FOLLOWED).length))).toEqual(new Set(Object.keys(FOLLOWED)));
 });
 
 test('confluent-kafka-javascript does not get the setting of librdkafka that makes its connect() throw', () => {
