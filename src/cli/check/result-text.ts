@@ -13,7 +13,7 @@ export function resultText(result: CheckResult): string {
       ...warnings.flatMap((each) => [`Warning (${each.cause}): ${each.evidence}`, `  Remedy: ${each.remedy}`]),
     ],
     timeline,
-    remedy === null ? [] : [`Remedy: ${remedy}`],
+    remedy === null || remedy === warnings[0]?.remedy ? [] : [`Remedy: ${remedy}`],
     section(
       'Experiments:',
       experiments.map(({ name, state, description }) => `${name} (${state.replace('-', ' ')}): ${description}`),

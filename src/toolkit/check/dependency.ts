@@ -42,6 +42,6 @@ export function misdirected(dependencies: readonly Dependency[], symptom: Inconc
   if (missed === undefined) return null;
   return new Inconclusive(
     symptom.missing,
-    `it did not reach the proxy in ${missed.name}. ${missed.misdirection} This may be why ${symptom.message}`,
+    `it did not reach the proxy in ${missed.name}. ${missed.misdirection} That may explain the symptom, which is that ${symptom.message}`,
   );
 }

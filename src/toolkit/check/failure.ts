@@ -24,7 +24,7 @@ export async function failure(trial: Trial, experiment: Experiment, violation: V
   const { kind, count, total, example } = violation;
   const { redelivers } = trial.feeder;
   const input = trial.progress.cases.find(({ id }) => id === example.id)!;
-  const known = kind === 'lost' ? await diagnose(trial, experiment, input) : {};
+  const known = kind === 'lost' ? await diagnose(trial, experiment, input) : diagnoseRepeat(kind, input);
   const { observed = `it ${VERBS[kind]} records ${experiment.occasion}` } = known;
   const causes = (await trial.cluster.backend('advice', {})).filter(
     (each) => kind === 'lost' && ['acks-below-all', 'sequence-reused'].includes(each.kind),
@@ -84,6 +84,11 @@ async function diagnose(trial: Trial, experiment: Experiment, lost: Input): Prom
   return experiment.diagnose?.({ usualRemedy, remedyFor: (problem) => remedyFor(problem, client) }) ?? {};
 }
 
+/** Kafka's transactions do not protect a row. */
+function diagnoseRepeat(kind: Violation['kind'], { copies }: Input): Diagnosis {
+  return kind === 'repeated' && (copies.get(ROWS) ?? 0) > 1 ? { remedy: remedyFor('repeated-row', null) } : {};
+}
+
 function diagnoseEndpoint(trial: Trial, { holdsWrites, occasion }: Experiment, lost: Input): Diagnosis {
   const { savedRows, numbers, dependencies, progress } = trial;
   const observed = holdsWrites
@@ -127,10 +132,14 @@ function feedHistoryOf({ progress }: Trial, { kind, example }: Violation): strin
 async function historyOf(trial: Trial, { kind, example }: Violation): Promise<string[]> {
   const lines = [...(await trial.cluster.historyOf(example))];
   const { run } = await trial.cluster.backend('chaosStatus', {});
-  if (kind === 'lost' && run !== null) {
+  if (run !== null && (kind === 'lost' || trial.service.killTime >= run.startTime)) {
     const seconds = ((trial.service.killTime - run.startTime) / 1000).toFixed(3);
     const later = lines.findIndex((line) => Number.parseFloat(line) > Number(seconds));
-    lines.splice(later < 0 ? lines.length : later, 0, `${seconds} s: ${KILLED}`);
+    lines.splice(
+      later < 0 ? lines.length : later,
+      0,
+      `${seconds} s: ${kind === 'lost' ? KILLED : 'The service was killed.'}`,
+    );
   }
   return lines;
 }

@@ -97,6 +97,6 @@ function effectsNote({ spec, rows, dependencies }: Trial): string | null {
     ...(resent.length > 0 ? resent : ['After a crash, the service may write an input again.']),
     rows === null
       ? 'Repeated effects outside Kafka were not compared. To see them, add an --ids-command that prints an ID once for each time that it was applied.'
-      : '--ids-command printed no ID twice. That rules out a repeated effect, such as a sum that grew twice, only if it prints an ID once for each time that it was applied.',
+      : 'A query that lists each ID once cannot show a repeated effect, such as a sum that grew twice. To see one, --ids-command must print an ID once for each time that it was applied.',
   ].join(' ');
 }

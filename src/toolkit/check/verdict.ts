@@ -109,6 +109,7 @@ export function conclude(
 export function withWarnings(finding: Finding, warnings: readonly Warning[]): Finding {
   const [first] = warnings;
   if (first === undefined || finding.verdict === 'FAIL') return finding;
-  const summary = `it has ${counted(warnings.length, 'warning')}. Without --fail-on-warning, the verdict is ${finding.verdict}: ${finding.summary}`;
-  return { ...finding, verdict: 'FAIL', cause: first.cause, summary, partial: false };
+  const causes = warnings.map(({ cause }) => cause).join(' and ');
+  const summary = `it has ${counted(warnings.length, 'warning')} (${causes}). Without --fail-on-warning, the verdict is ${finding.verdict}: ${finding.summary}`;
+  return { ...finding, verdict: 'FAIL', cause: first.cause, remedy: first.remedy, summary, partial: false };
 }

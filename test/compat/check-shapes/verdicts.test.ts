@@ -58,7 +58,8 @@ for (const language of LANGUAGES) {
         expect(stderr + stdout).not.toContain(PASSWORD);
         expect(stdout).toContain('no-faults (met)');
         if (form === 'safe' && args.includes('--dependency')) expect(stdout).toContain('was down');
-        const output = recipes.get(args);
+        // With TLS, the check cannot tell that a request is a write.
+        const output = recipes.get(args)?.replace('a write to', shape === 'tls' ? 'a request to' : 'a write to');
         if (language === 'node' && form === 'lossy' && output !== undefined)
           expect(isShown(stdout, { output, varies: true }), `The manual does not show:\n${stdout}`).toBe(true);
       });

@@ -116,6 +116,15 @@ describe('a result claims only what was compared:', () => {
     expect(result.notes.join()).toMatch(/wrote \d+ inputs? to STORE again.*once for each time that it was applied/);
   });
 
+  test('a repeated effect, if the rows show it', async () => {
+    const result = await check(
+      { writes: ['row'], deduplicates: false },
+      { ...STORE, delivery: { guarantee: 'exactly-once' } },
+    );
+    expect(result).toMatchObject({ verdict: 'FAIL', remedy: REMEDIES['repeated-row'].principle });
+    expect(result.timeline.at(-1)).toMatch(/The service was killed\.$/);
+  });
+
   test('no safety from a kill that came too late', async () => {
     const queues = { writes: ['row'], awaits: false, workMs: 20 };
     expect(await check(queues, { latencyMs: 100 })).toMatchObject({ verdict: 'FAIL', cause: 'crash-after-commit' });

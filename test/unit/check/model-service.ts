@@ -24,6 +24,7 @@ export const HABITS = {
   onLookupError: null as Reaction | null,
   onNull: 'skips' as Reaction,
   onTerm: 'leaves' as 'leaves' | 'exits' | 'ignores' | 'leaves-and-stays',
+  deduplicates: true,
   isStatic: false,
   reverses: false,
   rekeys: false,
@@ -40,7 +41,7 @@ export class ModelService implements Service {
   readonly lastExit = 'code 1';
   readonly lastLines = [];
   /** These outlive a process. */
-  readonly rows = new Set<string>();
+  readonly rows: string[] = [];
   readonly #unsent = new Map();
   readonly #cluster: ModelCluster;
   readonly #habits: typeof HABITS;
@@ -194,7 +195,12 @@ export class ModelService implements Service {
   }
 
   async #save(process: ModelProcess, id: string): Promise<boolean> {
-    return (await this.#query(process, `INSERT INTO ${this.#habits.table} ${id}`)) && !!this.rows.add(id);
+    return (await this.#query(process, `INSERT INTO ${this.#habits.table} ${id}`)) && this.#apply(id);
+  }
+
+  #apply(id: string): true {
+    if (!this.#habits.deduplicates || !this.rows.includes(id)) this.rows.push(id);
+    return true;
   }
 
   async #query(process: ModelProcess, text: string): Promise<boolean> {

@@ -29,13 +29,15 @@ export const dependencyReset: Experiment = {
 };
 
 function aimed(trial: Trial, dependency: Dependency, target: Target, isOptional: boolean): Round {
+  // Without an input's ID in it, a request may as well be a lookup.
+  const request = target.kind === 'id' || target.kind === 'commit' ? 'write' : 'request';
   const durationMs = isOptional && target.kind !== 'after-login' ? VARIATION_MS : REJECTION_MS;
   const course = { durationMs, kill: 'if-overtaken', isOptional } as const;
   return {
     isOptional,
     run: () => strikeBatch(trial, dependency, { ...target, action: 'reset' }, course),
     diagnose: ({ remedyFor }) => ({
-      observed: `it goes on after a write to ${dependency.name} has failed`,
+      observed: `it goes on after a ${request} to ${dependency.name} has failed`,
       remedy: remedyFor('dependency-reset'),
     }),
   };
@@ -62,7 +64,7 @@ function outage(trial: Trial, dependency: Dependency): Round {
     },
     diagnose: ({ remedyFor }) => ({
       observed: `it skips records while ${dependency.name} is down`,
-      remedy: `Look at the requests other than its write, such as a lookup or a new connection. ${remedyFor('dependency-reset')} ${STORES_FAILURES}`,
+      remedy: `It survived the failure of its write, so look at its other requests, such as a lookup or a new connection. ${remedyFor('dependency-reset')} ${STORES_FAILURES}`,
     }),
   };
 }

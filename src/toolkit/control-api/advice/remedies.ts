@@ -14,7 +14,7 @@ export const BUILT_ON: { readonly [library in Library]?: Library } = {
 
 const DEDUPLICATE = 'Give each record an ID, and make its consumers ignore an ID that they have already processed.';
 const NO_SWALLOWING =
-  'Do not just log the error: retry the write until it succeeds, write a dead letter, or exit without committing.';
+  'Do not just log the error: retry until it succeeds, write a dead letter, or exit without committing.';
 const ONE_SEND =
   'await each send() before the next: after a retry of concurrent sends, kafkajs 2.2.4 can lose one record and repeat another without an error.';
 
@@ -130,6 +130,10 @@ export const REMEDIES = {
   },
   repeated: {
     principle: `${DEDUPLICATE} If the library has transactions, you can instead write the output and commit the offsets in one.`,
+  },
+  'repeated-row': {
+    principle:
+      "Kafka delivers uncommitted records again. Save each input's ID in the database transaction of its effect, and skip an ID that is already there.",
   },
   'acks-below-all': {
     principle: 'Make the producer wait for all in-sync replicas, which Kafka calls acks=all or -1.',
