@@ -6,7 +6,7 @@ import { partOf } from '../scripts/bundle-parts.js';
 /** @typedef {import('../test/support/gate/shards.ts').Shard} Shard */
 /** @typedef {{ files: readonly string[], read(file: string): string }} Checkout */
 
-const BUILD = ['src/', 'scripts/build.js', 'package.json', 'package-lock.json', 'tsconfig', 'vitest.config.ts'];
+const BUILD = ['src/', 'scripts/build.js', 'package.json', 'package-lock.json', 'tsconfig'];
 /** This is longer than any chain of imports, so that a shard which only runs a file ranks after those that reach it. */
 const BUILD_DISTANCE = 100;
 const RELATIVE_PATH = /['"`](\.\.?\/[\w./-]+)/g;
@@ -62,7 +62,7 @@ function distancesIn({ files, read }) {
   const named = memoized((entry) => (known.has(entry) ? [entry] : files.filter((file) => matches(entry, file))));
   const usedBy = memoized((file) => {
     const paths = /\.[cm]?[jt]sx?$/.test(file) ? pathsUsedBy(file, read(file)) : [];
-    return [...new Set(paths)].flatMap((path) => named(path).filter((each) => each === path || !isTest(each)));
+    return [...new Set(paths)].flatMap((path) => named(path).filter((each) => !isTest(each)));
   });
   const bundlePartOf = memoized((file) => partOf(`/dist/${file.replace(/\.ts$/, '.js')}`));
   const sources = named('src/');
@@ -89,6 +89,8 @@ function distancesIn({ files, read }) {
     addUsedFiles();
     add(BUILD.flatMap(named), BUILD_DISTANCE);
     addUsedFiles();
+    // The configuration names the tests of all shards, so it is not followed.
+    add(['vitest.config.ts'], BUILD_DISTANCE);
     return distances;
   };
 }
