@@ -1,7 +1,7 @@
 // Compares the transcripts of two brokers value by value. Error messages are compared by the names and numbers in them.
 
 import { withKafkasMessages } from '../../support/error-messages.ts';
-import type { TranscriptEntry } from './run-script.ts';
+import type { RecordedStep } from '../../support/recording.ts';
 
 export interface Difference {
   readonly script: string;
@@ -14,8 +14,8 @@ export interface Difference {
 
 export function compareTranscripts(
   script: string,
-  apache: readonly TranscriptEntry[],
-  ottla: readonly TranscriptEntry[],
+  apache: readonly RecordedStep[],
+  ottla: readonly RecordedStep[],
 ): Difference[] {
   const differences: Difference[] = [];
   for (const [index, { step, answer }] of apache.entries()) {

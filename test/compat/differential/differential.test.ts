@@ -2,6 +2,7 @@
 
 import { REFERENCE_RELEASE, startApacheKafka, startTested } from '../../support/clusters/brokers.ts';
 import { deviations } from './deviations.ts';
+import { REFERENCE_VERSION } from './reference.ts';
 import { scripts } from './scripts/index.ts';
 import { describeDifferential } from './suite.ts';
 
@@ -24,11 +25,17 @@ const properties = {
   'log.cleaner.backoff.ms': '50',
 };
 
-describeDifferential({
+await describeDifferential({
   title: 'Requests to both brokers',
-  scripts,
+  reference: {
+    name: 'reference',
+    testFile: 'test/compat/differential/differential.test.ts',
+    kafkaVersion: REFERENCE_VERSION,
+    scripts,
+    properties,
+    start: startApacheKafka,
+  },
   deviations,
   pages: ['reference/deviations.md'],
   startOttla: () => startTested({ properties, releaseVersion: REFERENCE_RELEASE }),
-  startApache: (java) => startApacheKafka(java, { properties }),
 });

@@ -1,21 +1,19 @@
 // Compares the request versions that Kafka 4.0 removed with Apache Kafka 3.9, without an emulation.
 
 import { startOttla } from '../../support/clusters/brokers.ts';
-import { startRelease } from '../../support/clusters/releases.ts';
 import { deviations } from '../differential/deviations.ts';
 import { isOldStep } from '../differential/releases/adapt.ts';
 import { oldVersionDeviations } from '../differential/releases/deviations.ts';
-import { properties, scriptsOfOldVersions } from '../differential/releases/scripts.ts';
+import { properties, referenceOf, scriptsOfOldVersions } from '../differential/releases/scripts.ts';
 import { describeDifferential } from '../differential/suite.ts';
 
-describeDifferential({
+await describeDifferential({
   title: 'Old request versions to Ottla and Apache Kafka 3.9',
+  reference: referenceOf('3.9'),
   scripts: scriptsOfOldVersions(),
   isCompared: isOldStep,
   deviations: oldVersionDeviations,
   inherited: deviations,
   pages: ['guides/emulation.md', 'reference/older-releases.md'],
-  isBefore4: true,
   startOttla: () => startOttla({ properties: { ...properties, 'ottla.old.clients.enable': 'true' } }),
-  startApache: () => startRelease('3.9', { properties }),
 });

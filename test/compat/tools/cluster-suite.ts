@@ -38,8 +38,8 @@ export function clusterSuite(title: string, kind: BrokerCluster['kind']): void {
       await side?.broker.remove();
     });
 
-    for (const script of scripts) {
-      test(script.name, () => {
+    for (const script of threeBrokerScripts) {
+      test.runIf(isChosen(script))(script.name, () => {
         const outcome = outcomes.get(script.name)!;
         expect(failureOf(outcome)).toBeUndefined();
         if (kind === 'apache' && isRecording) recordCluster(script, outcome);

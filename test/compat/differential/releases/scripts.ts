@@ -1,7 +1,8 @@
 // Chooses the scripts for the comparisons with releases before 4.0.
 
-import { usesZooKeeper } from '../../../../src/releases/emulation/tables/releases.ts';
-import type { Release } from '../../../support/clusters/releases.ts';
+import { LAST_PATCHES, usesZooKeeper } from '../../../../src/releases/emulation/tables/releases.ts';
+import { type Release, startRelease } from '../../../support/clusters/releases.ts';
+import type { Reference } from '../reference.ts';
 import type { Script } from '../script.ts';
 import { scripts } from '../scripts/index.ts';
 import { adapted, isOldStep } from './adapt.ts';
@@ -52,6 +53,15 @@ export function scriptsOfOldVersions(): Script[] {
   );
 }
 
-export function scriptsOfRelease(release: Release): Script[] {
-  return [...applicable(release), ...emulationScripts(release)];
+/** Its scripts include `scriptsOfOldVersions`, so the comparison of old versions needs no recording of its own. */
+export function referenceOf(release: Release): Reference {
+  return {
+    name: `release-${release}`,
+    testFile: 'test/compat/emulation/differential.test.ts',
+    kafkaVersion: LAST_PATCHES[release],
+    scripts: [...applicable(release), ...emulationScripts(release)],
+    properties,
+    isBefore4: true,
+    start: (_java, options) => startRelease(release, options),
+  };
 }
