@@ -1,6 +1,6 @@
 // The native zstd decoder, and its agreement with the portable one.
 
-import { afterEach, expect, test, vi } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { compress, decompress } from '../../../../src/wire/records/compression.ts';
 import { withSmallWindow } from '../../../../src/wire/records/zstd.ts';
 import { nativeZstd } from '../../../../src/wire/records/zstd-native.ts';
@@ -77,6 +77,12 @@ test('tiny frames do not reach the native decoder, which allocates the declared 
 });
 
 test('a small frame with many blocks does not get an output buffer for its upper bound', () => {
+  // A small result would otherwise be a slice of Node's shared pool, which exceeds 64 KiB on Node.js 26.
+  const { poolSize } = Buffer;
+  Buffer.poolSize = 0;
+  onTestFinished(() => {
+    Buffer.poolSize = poolSize;
+  });
   const blockOfOneLiteral = [(3 << 3) | (2 << 1), 0, 0, 1 << 3, 0x41, 0];
   const blocks = Array.from({ length: 63 }, () => blockOfOneLiteral).flat();
   const result = decompress('zstd', Buffer.from([...MAGIC, 0, 0x38, ...blocks, ...EMPTY_LAST_BLOCK]), MAX);
