@@ -2,7 +2,7 @@
  * Decides how much input to write. A service needs steady input to commit and to fill its batches, but a slow one must
  * not get a backlog that takes minutes. All counts are for one partition.
  */
-import type { Progress } from './progress.ts';
+import { hasArrived, type Progress } from './progress.ts';
 
 const BACKLOG_MIN = 4;
 const ROUND_MS_MIN = 300;
@@ -14,6 +14,8 @@ export class Pace {
   /** The time that the service took for each next output, while there was no fault. */
   readonly #gapsMs: number[] = [];
   #isMeasuring = true;
+  #arrivedByPartition: number[] = [];
+  #isOneByOne = true;
   readonly #startMs: number;
   #backlogMax = BACKLOG_MIN;
   #roundMs = FIRST_ROUND_MS;
@@ -38,6 +40,11 @@ export class Pace {
     return this.#gapsMs.toSorted((a, b) => a - b)[(this.#gapsMs.length - 1) >> 1] ?? 0;
   }
 
+  /** Whether no poll has found several new outputs of one partition. Otherwise a long gap need not be the time of a write. */
+  get isOneByOne(): boolean {
+    return this.#isOneByOne;
+  }
+
   endMeasuring(): void {
     this.#isMeasuring = false;
   }
@@ -46,6 +53,9 @@ export class Pace {
     const arrived = arrivedCount / Math.max(1, byPartition.length);
     if (arrived > this.#arrived) {
       if (this.#isMeasuring) {
+        const counts = byPartition.map((cases) => cases.filter(hasArrived).length);
+        this.#isOneByOne &&= counts.every((count, index) => count <= (this.#arrivedByPartition[index] ?? 0) + 1);
+        this.#arrivedByPartition = counts;
         this.#gapsMs.push(nowMs - this.#arrivedMs);
         this.#backlogMax = Math.max(this.#backlogMax, 2 * (arrived - this.#arrived));
         this.#roundMs = Math.max(ROUND_MS_MIN, (1.5 * (nowMs - this.#startMs)) / arrived);

@@ -100,7 +100,7 @@ export class Trial implements Subject {
     return this.#observer.clients;
   }
 
-  get pace(): Pick<Pace, 'longestGapMs' | 'usualGapMs'> {
+  get pace(): Pick<Pace, 'longestGapMs' | 'usualGapMs' | 'isOneByOne'> {
     return this.#pace;
   }
 

@@ -128,6 +128,8 @@ describe('a result claims only what was compared:', () => {
   test('no safety from a kill that came too late', async () => {
     const queues = { writes: ['row'], awaits: false, workMs: 20 };
     expect(await check(queues, { latencyMs: 100 })).toMatchObject({ verdict: 'FAIL', cause: 'crash-after-commit' });
+    const starved = await check({ ...queues, workMs: 6, roundTripMs: 2500 }, { latencyMs: 300 });
+    expect(starved).toMatchObject({ verdict: 'FAIL', cause: 'crash-after-commit' });
     const late = await check(queues, { latencyMs: 4000 });
     expect(late).toMatchObject({ verdict: 'PASS', partial: true });
     expect(lineOf(late, 'crash-after-commit')).toContain('could not have shown');

@@ -8,6 +8,8 @@ type Reaction = 'retries' | 'exits' | 'skips' | 'stalls' | 'dead-letters' | 'par
 export const HABITS = {
   startMs: 500,
   workMs: 200,
+  /** The time between the records of two partitions, in which a client waits for the broker. */
+  roundTripMs: 0,
   backoffMs: 1000,
   /** With 0, it commits after each batch. */
   commitMs: 0,
@@ -114,13 +116,15 @@ export class ModelService implements Service {
 
   /** Returns when a commit has failed. */
   async #consume(process: ModelProcess, partitions: number[]) {
-    const [cluster, { commitMs, pollIntervalMs, reverses, awaits }] = [this.#cluster, this.#habits];
+    const [cluster, { commitMs, pollIntervalMs, roundTripMs, reverses, awaits }] = [this.#cluster, this.#habits];
     const positions = new Map(partitions.map((partition) => [partition, cluster.committed.get(partition) ?? 0]));
     let [queue, committedMs] = [Promise.resolve(), cluster.time.nowMs];
     for (; ; await process.sleep(100)) {
       const batch = partitions.flatMap((each) => cluster.log('orders', each).slice(positions.get(each)));
       const deadline = cluster.time.schedule(process, Math.min(pollIntervalMs, 1e9), '', () => this.#evict(process));
       for (const record of reverses ? batch.toReversed() : batch) {
+        if (roundTripMs > 0 && record === batch.find(({ partition }) => partition === 1))
+          await process.sleep(roundTripMs);
         queue = queue.then(() => this.#handle(process, record));
         if (awaits) await queue;
         positions.set(record.partition, Math.max(positions.get(record.partition), record.offset + 1));
@@ -128,7 +132,7 @@ export class ModelService implements Service {
       deadline.cancel();
       if (cluster.time.nowMs - committedMs < commitMs) continue;
       committedMs = cluster.time.nowMs;
-      for (const [partition, offset] of positions) {
+      for (const [partition, offset] of [...positions].reverse()) {
         const isNew = offset > (cluster.committed.get(partition) ?? 0);
         if (isNew && (await cluster.commit(process, partition, offset))) return;
       }

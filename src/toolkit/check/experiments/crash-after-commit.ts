@@ -5,6 +5,7 @@
 import { pause } from '../../../base/abortable-waits.ts';
 import type { Experiment, Outcome, Plan } from '../experiment.ts';
 import { isBelow } from '../feeder.ts';
+import type { Input } from '../outputs.ts';
 import { committedOffsets, hasArrived, type Progress } from '../progress.ts';
 import type { Trial } from '../trial.ts';
 
@@ -18,7 +19,7 @@ const WAITS = { usual: 8, afterBurst: 200 };
 /** A service within these limits gets extra input, so that it is busy when it commits. */
 const FAST = { gapMs: 3000, backlog: 20 };
 /** A burst grows until the service needs this much time for it. On a busy machine, a single poll can take as long. */
-const BURST = { min: 4, max: 64, factor: 4, busyMs: 1000, busyPolls: 4 };
+const BURST = { min: 4, max: 64, factor: 4, busyMs: 1000, busyPolls: 3 };
 const TOO_LATE =
   'The service wrote faster than it could be killed, so this could not have shown the loss of a write that it does not wait for. Add --dependency, which holds the writes.';
 
@@ -33,7 +34,8 @@ function plan(trial: Trial): Plan {
   // The hold of a dependency has already tried a write that lags behind its commit.
   const isRace = trial.dependencies.length === 0;
   const isRepeated = isRace && trial.usualIntervalMs < FREQUENT_COMMITS_MS;
-  const needsBurst = isRace && trial.pace.usualGapMs < FAST.gapMs;
+  const isSlow = trial.pace.isOneByOne && trial.pace.usualGapMs >= FAST.gapMs;
+  const needsBurst = isRace && !isSlow;
   let burst = { size: 0, workMs: trial.pace.usualGapMs };
   const run = async (): Promise<Outcome> => {
     // On a busy machine, one measurement can take a fast service for a slow one.
@@ -57,16 +59,22 @@ async function measureBurst(trial: Trial, sizeMin: number): Promise<{ size: numb
     await feeder.feed(size);
     const later = new Map(feeder.endOffsets);
     await feeder.feed(1);
-    // The time before the first output is that of a fetch or of a starved process, in which no write is queued.
-    const work = { startMs: 0, ms: 0, polls: 0 };
+    // A busy machine also stretches fetches and commits. Only a partition's half-written burst shows a queue of writes.
+    const isHalfWritten = (cases: readonly Input[]): boolean => {
+      const burst = cases.filter(({ input }) => !isBelow(input, earlier) && isBelow(input, later));
+      return burst.some(hasArrived) && !burst.every(hasArrived);
+    };
+    const [startMs, sightingsMs] = [trial.nowMs, [] as number[][]];
+    let longest: number[] = [];
     await trial.until((progress) => {
-      if (progress.hasPassed(later)) return true;
-      if (!progress.cases.some((each) => hasArrived(each) && !isBelow(each.input, earlier))) return false;
-      if (work.polls++ === 0) work.startMs = trial.nowMs;
-      work.ms = trial.nowMs - work.startMs;
-      return work.polls >= BURST.busyPolls && work.ms > BURST.busyMs;
+      for (const [index, cases] of progress.byPartition.entries()) {
+        sightingsMs[index] ??= [];
+        if (isHalfWritten(cases) && sightingsMs[index].push(trial.nowMs) > longest.length) longest = sightingsMs[index];
+      }
+      return progress.hasPassed(later) || (longest.length >= BURST.busyPolls && trial.nowMs - startMs > BURST.busyMs);
     });
-    if (size === BURST.max || !trial.progress.hasPassed(later)) return { size, workMs: work.ms };
+    const workMs = (longest.at(-1) ?? 0) - (longest[0] ?? 0);
+    if (size === BURST.max || !trial.progress.hasPassed(later)) return { size, workMs };
   }
 }
 
