@@ -128,7 +128,7 @@ describe('a result claims only what was compared:', () => {
   test('no safety from a kill that came too late', async () => {
     const queues = { writes: ['row'], awaits: false, workMs: 20 };
     expect(await check(queues, { latencyMs: 100 })).toMatchObject({ verdict: 'FAIL', cause: 'crash-after-commit' });
-    const starved = await check({ ...queues, workMs: 6, roundTripMs: 2500 }, { latencyMs: 300 });
+    const starved = await check({ ...queues, workMs: 10, roundTripMs: 2200 }, { latencyMs: 300 });
     expect(starved).toMatchObject({ verdict: 'FAIL', cause: 'crash-after-commit' });
     const late = await check(queues, { latencyMs: 4000 });
     expect(late).toMatchObject({ verdict: 'PASS', partial: true });
