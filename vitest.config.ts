@@ -1,7 +1,9 @@
+import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { namedShards } from './.ci/parts.js';
 import { SlowestFirst } from './test/support/gate/sequencer.ts';
 import { owns, SHARDS } from './test/support/gate/shards.ts';
+import { STRIPPED_FILE, strippedImports } from './test/support/gate/stripped-source.ts';
 import { findSuites } from './test/support/gate/suites.ts';
 
 const suites = findSuites(import.meta.dirname);
@@ -12,35 +14,50 @@ const shards = choice === 'all' ? [] : namedShards(choice, SHARDS);
 const inCore = (files: string[]): string[] => (choice === 'all' || choice.split(',').includes('core') ? files : []);
 const compat = suites.compat.filter((path) => choice === 'all' || !SHARDS.some((shard) => owns(shard, path)));
 const globOf = (path: string): string => (path.endsWith('/') ? `${path}**/*.test.ts` : path);
+/** `vi.mock` reaches only the modules that Vite loads, so the projects that use it go without this. */
+const stripped = strippedImports(import.meta.dirname);
 const ignoringCase = { env, isolate: false, setupFiles: ['test/support/disks/case-insensitive-disks.ts'] };
+/** Shards start JVMs and benchmarks, and the gate runs several of them at once. Vitest needs a group for each number of workers. */
+const workersOf = (project: string) =>
+  project.startsWith('compat') && choice !== 'core' ? { maxWorkers: 2, sequence: { groupOrder: 1 } } : {};
 
 export default defineConfig({
   test: {
     // `npm run test:compat` runs the projects whose names begin with `compat`, and `npm test` runs the others.
     projects: [
-      { name: 'shared', include: suites.shared, env, isolate: false },
-      { name: 'isolated', include: suites.isolated, env },
-      { name: 'compat-shared', include: inCore(suites.slowShared), env, isolate: false },
-      { name: 'compat', include: inCore(compat) },
+      { name: 'shared', include: suites.shared, env, isolate: false, ...stripped },
+      { name: 'isolated', include: suites.isolated, env, ...stripped },
+      { name: 'mocking', include: suites.mocking, env },
+      { name: 'compat-shared', include: inCore(suites.slowShared), env, isolate: false, ...stripped },
+      { name: 'compat', include: inCore(compat), ...stripped },
       { name: 'compat-case-insensitive', include: inCore(suites.caseInsensitive), ...ignoringCase },
       ...shards.flatMap((shard) => [
         {
           name: `compat:${shard.name}`,
           include: [...suites.compat.filter((path) => owns(shard, path)), ...(shard.repeats ?? []).map(globOf)],
           env: { ...shard.env },
+          ...stripped,
         },
         { name: `compat-case-insensitive:${shard.name}`, include: [...(shard.caseInsensitive ?? [])], ...ignoringCase },
       ]),
-    ].flatMap((test) => (test.include.length > 0 ? [{ extends: true as const, test }] : [])),
+    ]
+      .filter(({ include }) => include.length > 0)
+      .map((test) => ({ extends: true as const, test: { ...test, ...workersOf(test.name) } })),
     // Many tests provoke the broker's warnings. Node's own warnings are still printed.
     execArgv: ['--disable-warning=OttlaWarning'],
     // The first prints only failures. The second shows progress, ends each run with one line, and makes a skip a failure in CI.
     reporters: ['minimal', './test/support/gate/summary-reporter.ts'],
     sequence: { sequencer: SlowestFirst },
-    // Transforming the broker's source takes longer than most test files, so local runs keep the result on disk.
-    experimental: { fsModuleCache: process.env['CI'] !== 'true' },
+    globalSetup: ['test/support/gate/stripped-source.ts'],
+    setupFiles: ['test/support/gate/buffer-equality.ts'],
+    server: { deps: { external: [STRIPPED_FILE] } },
+    // Vite does not see which tests import which source files, so watch mode reruns all chosen tests.
+    forceRerunTriggers: [`${import.meta.dirname}/src/**`],
+    // Projects and runs share the transformed test files through this cache.
+    experimental: { fsModuleCache: true },
     pool: 'forks',
-    maxWorkers: 2,
+    // Many tests wait for timers or for other processes, so the cores stay busy only with some more workers.
+    maxWorkers: availableParallelism() + 2,
     maxConcurrency: 2,
     // These limits only catch hangs, so a busy machine must not reach them. A test that takes minutes sets its own.
     testTimeout: 300_000,

@@ -6,15 +6,11 @@ const folder = join(import.meta.dirname, '../../src/wire/schema');
 
 /** Returns every message schema in the source tree, by name. */
 export async function allSchemas(): Promise<Map<string, MessageSchema>> {
-  const schemas = new Map<string, MessageSchema>();
-  for (const file of readdirSync(folder)) {
-    // Benchmarks run from compiled output, where declarations and source maps sit next to the code.
-    if (!/(?<!\.d)\.(ts|js)$/.test(file)) continue;
-    const module: Record<string, unknown> = await import(join(folder, file));
-    for (const exported of Object.values(module)) {
-      const schema = exported as MessageSchema; // schema files export nothing but schemas
-      schemas.set(schema.name, schema);
-    }
-  }
-  return schemas;
+  // Benchmarks run from compiled output, where declarations and source maps sit next to the code.
+  const files = readdirSync(folder).filter((file) => /(?<!\.d)\.(ts|js)$/.test(file));
+  // Only a relative path leads to the same modules as the tests' static imports (gate/stripped-source.ts).
+  const modules = await Promise.all(files.map((file) => import(/* @vite-ignore */ `../../src/wire/schema/${file}`)));
+  // Schema files export nothing but schemas.
+  const schemas = modules.flatMap((module) => Object.values<MessageSchema>(module));
+  return new Map(schemas.map((schema) => [schema.name, schema]));
 }

@@ -6,7 +6,7 @@ import { matches } from '../../.ci/affected.js';
 import { partsOf } from '../../.ci/parts.js';
 import { ALONE, benchMain, COMPARED, WITH_PACKAGES } from '../compat/bench/smoke-runs.ts';
 import { owns, SHARDS } from '../support/gate/shards.ts';
-import { listedFiles } from '../support/gate/suites.ts';
+import { findSuites, listedFiles, MOCKS_MODULES } from '../support/gate/suites.ts';
 import { repositoryPath, runOrThrow } from '../support/processes.ts';
 import { prepareGo, prepareJava, prepareKcat, preparePython } from '../support/toolchain.ts';
 
@@ -98,6 +98,10 @@ test('no environment variable enables tests or seeds that the gate does not run'
     }),
   );
   expect(wrong).toEqual([]);
+});
+
+test('a file that mocks modules runs only in the project that loads the source through Vite', () => {
+  expect(pathsOf(({ path }) => MOCKS_MODULES.test(read(path)))).toEqual(findSuites(repositoryPath).mocking);
 });
 
 test('property tests use the fixed seed', () => {

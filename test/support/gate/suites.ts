@@ -1,4 +1,4 @@
-// Assigns every test file to `npm test` or to `npm run test:compat`. `npm test` needs only Node.js and should take five minutes
+// Assigns every test file to `npm test` or to `npm run test:compat`. `npm test` needs only Node.js and should take four minutes
 // on two 2 GHz cores. It runs the unit and golden tests, with the exceptions below.
 
 import { readdirSync, readFileSync } from 'node:fs';
@@ -62,15 +62,25 @@ export const SLOWEST_FILES = [
   'test/compat/clients/python.test.ts',
   'test/crash/transactional-copy.test.ts',
   'test/cost/cost.test.ts',
+  'test/release/stored-data.test.ts',
 ];
 
-/** A file that patches or measures its process must not share that process with other files. */
-const USES_PROCESS_STATE =
-  /\bvi\.(spyOn|useFakeTimers|setSystemTime|mock|doMock|stub\w+)\(|\bprocess\.(memoryUsage|chdir|on|once)\b|\bprocess\.env\S+ = |\/proc\/self|node:v8/;
+/**
+ * A file that patches or measures its process must not share that process with other files. Vitest restores spies after each file,
+ * so only those on `process` count, which would also see the warnings of other files.
+ */
+const USES_PROCESS_STATE = [
+  /\bvi\.(spyOn\(process\b|useFakeTimers\(|setSystemTime\(|stub\w+\()/,
+  /\bprocess\.(memoryUsage|chdir|on|once)\b|\bprocess\.env\S+ = /,
+  /\/proc\/self|node:v8|syncBuiltinESMExports/,
+];
+export const MOCKS_MODULES = /\bvi\.(mock|doMock)\(/;
 
 export interface Suites {
   /** Unit tests that share worker processes. Importing the broker again for every file would take longer than the tests. */
   readonly shared: string[];
+  /** Unit tests that replace modules, each in a new process that loads the source through Vite. */
+  readonly mocking: string[];
   /** The other files of `npm test`, each in a new process. */
   readonly isolated: string[];
   /** The log's tests, which the core runs a second time on disks that ignore case. */
@@ -86,11 +96,13 @@ export function findSuites(root: string): Suites {
     .map((path) => `test/${path.replaceAll('\\', '/')}`)
     .filter((path) => path.endsWith('.test.ts') && !path.includes('/node_modules/'))
     .sort();
-  const suites: Suites = { shared: [], isolated: [], caseInsensitive: [], slowShared: [], compat: [] };
+  const suites: Suites = { shared: [], mocking: [], isolated: [], caseInsensitive: [], slowShared: [], compat: [] };
   for (const path of files) {
     const isQuick = /^test\/(unit|golden)\//.test(path) ? !SLOW_UNIT_FILES.includes(path) : path === QUICK_CLIENT_FILE;
-    const canShare = path.startsWith('test/unit/') && !USES_PROCESS_STATE.test(readFileSync(join(root, path), 'utf8'));
-    if (canShare) (isQuick ? suites.shared : suites.slowShared).push(path);
+    const text = readFileSync(join(root, path), 'utf8');
+    const canShare = path.startsWith('test/unit/') && !USES_PROCESS_STATE.some((pattern) => pattern.test(text));
+    if (isQuick && MOCKS_MODULES.test(text)) suites.mocking.push(path);
+    else if (canShare) (isQuick ? suites.shared : suites.slowShared).push(path);
     else (isQuick ? suites.isolated : suites.compat).push(path);
     const isRepeated = !SHARDS.some(({ caseInsensitive }) => caseInsensitive?.includes(path));
     if (/^test\/unit\/log\/[^/]+$/.test(path) && isRepeated) suites.caseInsensitive.push(path);
