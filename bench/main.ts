@@ -7,7 +7,8 @@ import { type BenchOptions, type BenchRow, BenchUsageError, printRows } from './
 import { areClientsCold, keepClientsCold, stopWarmClients } from './harness/java-clients.ts';
 import { printProfiles, profileArguments, startProfiling } from './harness/profile.ts';
 import { takeRaw } from './harness/raw.ts';
-import { leaveApacheKafkaOut } from './harness/side-by-side.ts';
+import { leaveApacheKafkaOut, standInForApacheKafka } from './harness/side-by-side.ts';
+import { beginSmokeRun } from './harness/smoke.ts';
 import { takeWatchRows } from './harness/watch.ts';
 import { printGoals } from './report/goals.ts';
 import {
@@ -276,7 +277,9 @@ function profileThisProcess(args: readonly string[]): number {
 }
 
 function printUsage(): void {
-  console.log('npm run bench -- <name> | all [--quick | --smoke] [--alone] [--cold-clients] [--json <file>]');
+  console.log(
+    'npm run bench -- <name> | all [--quick | --smoke [--stand-in]] [--alone] [--cold-clients] [--json <file>]',
+  );
   console.log('npm run bench -- --profile <name> [--quick | --smoke]');
   console.log('npm run bench -- compare <folder of earlier results> [<folder of later results>]\n');
   for (const [name, { title }] of Object.entries(benches))
@@ -302,6 +305,8 @@ async function runCommand(words: readonly string[]): Promise<number> {
   const [command, ...args] = words.filter((word) => word !== '--profile');
   const size = args.includes('--quick') ? 'quick' : args.includes('--smoke') ? 'smoke' : 'full';
   if (isProfiled || args.includes('--alone')) leaveApacheKafkaOut();
+  if (size === 'smoke') beginSmokeRun();
+  if (args.includes('--stand-in')) standInForApacheKafka();
   if (args.includes('--cold-clients')) keepClientsCold();
   if (command === 'all') return (await runAll({ size })) ? 0 : 1;
   if (command === 'compare' && args[0] !== undefined) return compare(args[0], args[1] ?? resultsPath) ? 0 : 1;

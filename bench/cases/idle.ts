@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
 import { runOrThrow } from '../../test/support/processes.ts';
-import { type BenchOptions, type BenchRow, median } from '../harness/bench.ts';
+import { type BenchOptions, type BenchRow, type BenchSize, median } from '../harness/bench.ts';
 import { profileArguments } from '../harness/profile.ts';
 import {
   alternate,
@@ -18,14 +18,15 @@ import {
 import { untilIdle } from '../harness/watch.ts';
 
 /** The wait for startup activity to end. V8 collects the startup's garbage after 8 s, and the JVM keeps compiling. */
-const SETTLE_MS = 12_000;
-const EMBEDDED_PROCESSES = 11;
+const SETTLE_MS: Readonly<Record<BenchSize, number>> = { smoke: 0, quick: 12_000, full: 12_000 };
+const IDLE_MS: Readonly<Record<BenchSize, number>> = { smoke: 1000, quick: 10_000, full: 60_000 };
+const EMBEDDED_PROCESSES: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 11, full: 11 };
 
 /** Returns the median duration of the first and of a later Broker.start() in a process, in milliseconds. */
-async function embeddedStarts(): Promise<{ first: number; later: number }> {
+async function embeddedStarts(size: BenchSize): Promise<{ first: number; later: number }> {
   const program = fileURLToPath(new URL('./embedded.js', import.meta.url));
   const samples: number[][] = [];
-  for (let round = 0; round < EMBEDDED_PROCESSES; round++) {
+  for (let round = 0; round < EMBEDDED_PROCESSES[size]; round++) {
     const printed = await runOrThrow(process.execPath, [...profileArguments(), program]);
     samples.push(printed.trim().split(' ').map(Number));
   }
@@ -53,7 +54,7 @@ function threadTimes(pid: number): Map<string, number> {
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** The servers start one after the other, and are then measured while both are idle. */
-async function idleRound(idleMs: number): Promise<Samples<'start' | 'cpu' | 'memory'>> {
+async function idleRound(size: BenchSize): Promise<Samples<'start' | 'cpu' | 'memory'>> {
   const brokers = new Map<ServerKind, RunningBroker>();
   try {
     const starts = await alternate(1, async (kind) => {
@@ -67,10 +68,10 @@ async function idleRound(idleMs: number): Promise<Samples<'start' | 'cpu' | 'mem
       await untilIdle(broker.pid);
       return { start };
     });
-    await sleep(SETTLE_MS);
+    await sleep(SETTLE_MS[size]);
     const sinceMs = performance.now();
     const before = new Map([...brokers.values()].flatMap(({ pid }) => [...threadTimes(pid)]));
-    await sleep(idleMs);
+    await sleep(IDLE_MS[size]);
     return await alternate(1, async (kind) => {
       const { pid } = brokers.get(kind)!;
       let ranMs = 0;
@@ -84,11 +85,10 @@ async function idleRound(idleMs: number): Promise<Samples<'start' | 'cpu' | 'mem
 }
 
 export async function benchIdle({ size }: BenchOptions): Promise<BenchRow[]> {
-  const idleMs = { smoke: 1000, quick: 10_000, full: 60_000 }[size];
   const rounds = [];
-  for (let round = 0; round < ROUNDS[size]; round++) rounds.push(await idleRound(idleMs));
+  for (let round = 0; round < ROUNDS[size]; round++) rounds.push(await idleRound(size));
   const samples = together(rounds);
-  const { first, later } = await embeddedStarts();
+  const { first, later } = await embeddedStarts(size);
   const memory = rowOf(samples, 'memory', { name: 'resident memory, idle', unit: 'MB' });
   return [
     rowOf(samples, 'start', { name: 'start of the process to serving', unit: 'ms', target: 0.1 }),

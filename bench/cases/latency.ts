@@ -19,11 +19,11 @@ const UNLOADED_ROUNDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 
 /** After this many records, Apache Kafka's JVM has compiled the whole produce and fetch path. */
 const LONG_WARM_UP: Readonly<Record<BenchSize, number>> = { smoke: 150, quick: 20_000, full: 50_000 };
 const OFFICIAL_RECORDS: Readonly<Record<BenchSize, number>> = { smoke: 50, quick: 1500, full: 20_000 };
-const LOAD_RECORDS_PER_SECOND = 50_000;
-const LOAD_SECONDS: Readonly<Record<BenchSize, number>> = { smoke: 9, quick: 15, full: 60 };
+const LOAD_RECORDS_PER_SECOND: Readonly<Record<BenchSize, number>> = { smoke: 1000, quick: 50_000, full: 50_000 };
+const LOAD_SECONDS: Readonly<Record<BenchSize, number>> = { smoke: 5, quick: 15, full: 60 };
 const LOAD_SECONDS_MAX = 600;
 /** The time for the producer and the server to warm up under the load. A server may still be below the offered rate afterwards. */
-const LOAD_SETTLE_MS = 4000;
+const LOAD_SETTLE_MS: Readonly<Record<BenchSize, number>> = { smoke: 500, quick: 4000, full: 4000 };
 const load = { recordBytes: 1000, acks: 'all', batchBytes: 16_384, compression: 'none' } as const;
 
 async function quantiles(
@@ -43,13 +43,13 @@ async function measureBesideLoad(broker: RunningBroker, size: BenchSize) {
   const counts = COUNTS[size].besideLoad;
   const send = (seconds: number): Promise<number> =>
     produceRecords(broker.bootstrap, 'traffic', load, {
-      records: seconds * LOAD_RECORDS_PER_SECOND,
-      recordsPerSecond: LOAD_RECORDS_PER_SECOND,
+      records: seconds * LOAD_RECORDS_PER_SECOND[size],
+      recordsPerSecond: LOAD_RECORDS_PER_SECOND[size],
       run: runWarm,
     });
   const endOffset = (): Promise<number> => waitForEnd(broker, 'traffic');
   const measure = async () => {
-    await sleep(LOAD_SETTLE_MS);
+    await sleep(LOAD_SETTLE_MS[size]);
     const [startMs, first] = [performance.now(), await endOffset()];
     const [p50, p99, p999] = await quantiles(broker, 'loaded', counts);
     const loadedAverage = await officialAverage(broker, counts.warmUp);
@@ -112,7 +112,7 @@ export async function benchLatency({ size }: BenchOptions): Promise<BenchRow[]> 
     await quantiles(broker, 'long', { ...unloaded, warmUp: LONG_WARM_UP[size] / 2 });
     await quantiles(broker, 'again', { ...unloaded, warmUp: 0 });
     await produceRecords(broker.bootstrap, 'traffic', load, {
-      records: 2 * LOAD_RECORDS_PER_SECOND,
+      records: 2 * LOAD_RECORDS_PER_SECOND[size],
       run: runWarm,
     });
   });

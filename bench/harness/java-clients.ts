@@ -6,6 +6,7 @@ import { ToolHost, toolClasses } from '../../test/compat/java/tool-host.ts';
 import { runOrThrow, startProcess } from '../../test/support/processes.ts';
 import { type JavaToolchain, prepareJava, programArguments, toolsOf } from '../../test/support/toolchain.ts';
 import { noteRaw } from './raw.ts';
+import { jvmOptionsOf } from './smoke.ts';
 
 /** Runs a main class and returns its output, or rejects if it fails. `expectedMs` is its minimum run time, which extends the timeout. */
 export type RunClient = (mainClass: string, args: readonly string[], expectedMs?: number) => Promise<string>;
@@ -34,7 +35,7 @@ export function keepClientsCold(): void {
 
 /** Runs the client in a new JVM, as Kafka's scripts do. */
 export const runCold: RunClient = async (mainClass, args, expectedMs = 0) => {
-  const options = programArguments(await toolchain(), clientJvmOptions, mainClass, args);
+  const options = programArguments(await toolchain(), jvmOptionsOf(clientJvmOptions), mainClass, args);
   const printed = await runOrThrow('java', options, { timeoutMs: expectedMs + CLIENT_TIMEOUT_MS });
   noteRaw(`$ ${[mainClass, ...args].join(' ')}`, ...printed.trimEnd().split('\n'));
   return printed;
@@ -43,7 +44,12 @@ export const runCold: RunClient = async (mainClass, args, expectedMs = 0) => {
 /** Runs the client in a JVM that all runs of this main class share, for all servers. Callers should discard the first runs, which warm it up. */
 export const runWarm: RunClient = async (mainClass, args, expectedMs = 0) => {
   if (areAllCold) return runCold(mainClass, args, expectedMs);
-  const printed = await runHosted(mainClass, args, expectedMs, [...clientJvmOptions, '-Dottla.keep.classes=true']);
+  const printed = await runHosted(
+    mainClass,
+    args,
+    expectedMs,
+    jvmOptionsOf([...clientJvmOptions, '-Dottla.keep.classes=true']),
+  );
   noteRaw(`(warm) $ ${[mainClass, ...args].join(' ')}`, ...printed.trimEnd().split('\n'));
   return printed;
 };
@@ -75,7 +81,12 @@ export async function startProgram(
   args: readonly string[],
   jvmOptions: readonly string[],
 ): Promise<{ ask(line: string): Promise<string>; stop(): Promise<void> }> {
-  const options = programArguments(await toolchain(), [...clientJvmOptions, ...jvmOptions], program, args);
+  const options = programArguments(
+    await toolchain(),
+    jvmOptionsOf([...clientJvmOptions, ...jvmOptions]),
+    program,
+    args,
+  );
   let answer: (line: string) => void = () => undefined;
   const running = startProcess('java', options, { stdin: true, onStdoutLine: (line) => answer(line) });
   setTimeout(() => void running.stop(), 2 * CLIENT_TIMEOUT_MS).unref();

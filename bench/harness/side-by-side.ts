@@ -6,10 +6,11 @@ import { type RunningBroker, startApacheKafka, startOttla } from '../../test/sup
 import { runOrThrow } from '../../test/support/processes.ts';
 import { javaArguments } from '../../test/support/toolchain.ts';
 import { type Contender, startFloor } from '../cases/floor.ts';
-import { type BenchRow, type BenchSize, median } from './bench.ts';
+import { type BenchRow, type BenchSize, BenchUsageError, median } from './bench.ts';
 import { areClientsCold, runStorageTool, toolchain } from './java-clients.ts';
 import { profileArguments } from './profile.ts';
 import { noteRaw } from './raw.ts';
+import { isSmokeRun, jvmOptionsOf } from './smoke.ts';
 import { newProbe, restProbe, untilIdle, watched } from './watch.ts';
 
 export { cpuSeconds, cpuSecondsOf, residentMegabytes } from './watch.ts';
@@ -19,6 +20,7 @@ export type ServerKind = RunningBroker['kind'];
 export const SERVER_KINDS: readonly ServerKind[] = ['apache', 'ottla'];
 const CONTENDER_KINDS: readonly ContenderKind[] = [...SERVER_KINDS, 'floor'];
 let isAlone = false;
+let hasStandIn = false;
 const shippedJvmOptions = [
   ...['-Xmx1G', '-Xms1G', '-server', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'],
   ...['-XX:InitiatingHeapOccupancyPercent=35', '-XX:+ExplicitGCInvokesConcurrent', '-XX:MaxInlineLevel=15'],
@@ -38,7 +40,8 @@ export async function startServer(
 ): Promise<RunningBroker> {
   const options = { startTimeoutMs, properties, ownSession: true };
   if (kind === 'apache') {
-    const apacheOptions = { ...options, jvmOptions: shippedJvmOptions, runStorageTool };
+    if (hasStandIn) return watched(Object.assign(await startOttla(options), { kind }), null);
+    const apacheOptions = { ...options, jvmOptions: jvmOptionsOf(shippedJvmOptions), runStorageTool };
     return watched(await startApacheKafka(await toolchain(), apacheOptions), null);
   }
   const probe = isProbed ? newProbe() : null;
@@ -80,6 +83,13 @@ export type Samples<Figure extends string> = Readonly<Record<ContenderKind, read
 /** Implements --alone. A run then takes half the time, but targets that are ratios to Apache Kafka are not checked. */
 export function leaveApacheKafkaOut(): void {
   isAlone = true;
+}
+
+/** Implements --stand-in: a second Ottla takes Apache Kafka's place, so that a smoke run reaches the compared rows without Kafka's JVM. */
+export function standInForApacheKafka(): void {
+  if (!isSmokeRun())
+    throw new BenchUsageError('--stand-in needs --smoke, because its figures are not those of Apache Kafka.');
+  hasStandIn = true;
 }
 
 export function isOttlaAlone(): boolean {
@@ -152,7 +162,7 @@ async function take<Figure extends string, Kind extends ContenderKind>(
         throw new Error(`round ${round + 1} against ${kind} failed`, { cause });
       });
       // Flush this run's writes and deletions, so that they do not keep the disk busy during the next run.
-      await runOrThrow('sync', []);
+      if (!isSmokeRun()) await runOrThrow('sync', []);
       samples[kind].push(sample);
       noteRaw(`${kind}, round ${round + 1}: ${JSON.stringify(sample)}`);
     }

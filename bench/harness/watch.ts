@@ -9,6 +9,7 @@ import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
 import { temporaryFolder } from '../../test/support/processes.ts';
 import type { BenchRow } from './bench.ts';
 import { isProfiling } from './profile.ts';
+import { isSmokeRun } from './smoke.ts';
 
 /** The unit of the CPU times in /proc/<pid>/stat (USER_HZ). */
 const CLOCK_TICKS_PER_SECOND = 100;
@@ -138,7 +139,7 @@ export async function restProbe(pid: number, isResting: boolean): Promise<void> 
 
 /** Waits a few seconds at most for the process to use no more than a tenth of a core. A JVM keeps compiling after its clients have left. */
 export async function untilIdle(pid: number): Promise<void> {
-  for (let look = 0; look < IDLE_LOOKS_MAX; look++) {
+  for (let look = 0; look < (isSmokeRun() ? 1 : IDLE_LOOKS_MAX); look++) {
     const before = cpuSeconds(pid);
     await sleep(IDLE_LOOK_MS);
     if ((cpuSeconds(pid) - before) * 1000 <= IDLE_LOOK_MS / 10) return;

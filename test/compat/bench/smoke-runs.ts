@@ -7,7 +7,7 @@ import { goals } from '../../../bench/report/goals.ts';
 import type { Result } from '../../../bench/report/results.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 
-/** The benchmarks that run against both brokers, each with the least number of rows that have Apache Kafka's figure. */
+/** The benchmarks that compare two servers, each with the least number of rows that have the second server's figure. */
 export const COMPARED: readonly [string, number][] = [
   ['headline', 14],
   ['produce', 4],
@@ -21,6 +21,9 @@ export const COMPARED: readonly [string, number][] = [
   ['compaction', 2],
   ['kafka-commands', 1],
 ];
+
+/** Of those, these start Apache Kafka, and one restarts it on data that it wrote. The others get a second Ottla in its place. */
+export const WITH_APACHE_KAFKA: readonly string[] = ['headline', 'compaction'];
 
 /** These run without Apache Kafka, whose starts would take most of the time. */
 export const ALONE: readonly string[] = [
