@@ -1,5 +1,6 @@
 /** Reads the released commits from git. */
 import { join } from 'node:path';
+import { afterAll } from 'vitest';
 import { releases } from '../../release/fixture.ts';
 import { run, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 
@@ -16,9 +17,11 @@ export const newestFirst: string[] = (await runOrThrow('git', ['rev-list', '--no
   .split('\n')
   .map((commit) => releases.find((release) => commit.startsWith(release))!);
 
-/** Returns a folder with the files of a release. It is removed when the process ends. */
+/** Returns a folder with the files of a release. It is removed after the tests of the file. */
 export async function checkOut(release: string, ...paths: string[]): Promise<string> {
-  const { path } = temporaryFolder(release);
+  const { path, remove } = temporaryFolder(release);
+  // Vitest kills a worker that takes more than half a second to exit, which is too short to remove a checkout.
+  afterAll(remove);
   await runOrThrow('git', ['archive', '-o', join(path, 'files.tar'), release, '--', ...paths]);
   await runOrThrow('tar', ['-xf', 'files.tar'], { cwd: path });
   return path;
