@@ -220,6 +220,11 @@ const benches: Record<string, Bench> = {
     run: async (options) => (await import('./cases/syncs.ts')).benchSyncs(options),
     isLong: true,
   },
+  stop: {
+    title: 'stop: a stop on a slow disk, right after the writes and after a quiet minute (run separately)',
+    run: async (options) => (await import('./cases/syncs.ts')).benchStop(options),
+    isLong: true,
+  },
   compaction: {
     title: 'compaction: 100-byte records, each key ten times',
     run: async (options) => (await import('./cases/compaction.ts')).benchCompaction(options),

@@ -64,7 +64,7 @@ const PARTS = {
   suggestions: ['base/suggestion'],
   disk: [
     'io/(file-lock|lock-holder|lock-socket|volume-size|deferred-free)',
-    'log/(truncation|cleaner/cleanable-part|segment/(batch-scanner|segment-deletion)|directory/log-folders)',
+    'log/(truncation|cleaner/cleanable-part|segment/(batch-scanner|segment-deletion)|directory/(log-folders|idle-syncs))',
     'metadata/image-records',
     'quorum/stored-levels',
     'config/sources/origins',

@@ -1,5 +1,5 @@
 // Counts the syncs of each server with a preloaded library. A count does not depend on the disk, and it predicts the time on a disk where
-// every sync is slow.
+// every sync is slow. The `stop` benchmark makes each sync slow, and measures that time.
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -27,8 +27,26 @@ const FIGURES = [
   ['laterRecovery', 'start after kill -9, with partitions that were synced before'],
 ] as const;
 
-export async function benchSyncs({ size }: BenchOptions): Promise<BenchRow[]> {
-  const partitions = size === 'smoke' ? 4 : 120;
+const STOP_FIGURES = [
+  ['busyStopMs', 'stop right after the writes', 'ms'],
+  ['busyStop', 'syncs of that stop', 'syncs'],
+  ['quietStopMs', 'stop after a quiet minute', 'ms'],
+  ['quietStop', 'syncs of the quiet stop', 'syncs'],
+  ['quietMinute', 'syncs during that minute', 'syncs'],
+  ['syncingProduceMs', 'slowest produce to another topic during syncs in that minute', 'ms'],
+  ['otherProduceMs', 'slowest produce in the rest of that minute', 'ms'],
+] as const;
+const SLOW_SYNC_MS = 10;
+const PRODUCE_PAUSE_MS = 50;
+
+/** Runs the steps in order, and returns the number of syncs that happened meanwhile. */
+type During = (...steps: (() => Promise<unknown>)[]) => Promise<number>;
+
+/** Every server that `use` starts has the counting library. */
+async function withSyncCounter<Result>(
+  variables: NodeJS.ProcessEnv,
+  use: (during: During) => Promise<Result>,
+): Promise<Result> {
   const folder = temporaryFolder('syncs');
   const environment = process.env;
   try {
@@ -38,25 +56,86 @@ export async function benchSyncs({ size }: BenchOptions): Promise<BenchRow[]> {
     writeFileSync(countFile, '');
     if (!isOttlaAlone()) await toolchain();
     // The servers inherit these variables. With io_uring, libuv would sync without calling the C library.
-    process.env = { ...environment, LD_PRELOAD: library, SYNC_COUNT_FILE: countFile, UV_USE_IO_URING: '0' };
-    const samples = await alternate(1, (kind) => countSyncs(kind, partitions, countFile));
-    const nameOf = (what: string) => `${partitions} partitions: ${what}`;
-    return [
-      ...FIGURES.map(([figure, what]) => rowOf(samples, figure, { name: nameOf(what), unit: 'syncs' })),
-      rowOf({ ...samples, apache: [] }, 'reset', { name: nameOf('reset'), unit: 'syncs' }),
-    ];
+    process.env = {
+      ...environment,
+      ...variables,
+      LD_PRELOAD: library,
+      SYNC_COUNT_FILE: countFile,
+      UV_USE_IO_URING: '0',
+    };
+    return await use(async (...steps) => {
+      const before = statSync(countFile).size;
+      for (const step of steps) await step();
+      return statSync(countFile).size - before;
+    });
   } finally {
     process.env = environment;
     folder.remove();
   }
 }
 
-async function countSyncs(kind: ServerKind, partitions: number, countFile: string) {
-  const during = async (...steps: (() => Promise<unknown>)[]): Promise<number> => {
-    const before = statSync(countFile).size;
-    for (const step of steps) await step();
-    return statSync(countFile).size - before;
+export async function benchSyncs({ size }: BenchOptions): Promise<BenchRow[]> {
+  const partitions = size === 'smoke' ? 4 : 120;
+  const samples = await withSyncCounter({}, (during) => alternate(1, (kind) => countSyncs(kind, partitions, during)));
+  const nameOf = (what: string) => `${partitions} partitions: ${what}`;
+  return [
+    ...FIGURES.map(([figure, what]) => rowOf(samples, figure, { name: nameOf(what), unit: 'syncs' })),
+    rowOf({ ...samples, apache: [] }, 'reset', { name: nameOf('reset'), unit: 'syncs' }),
+  ];
+}
+
+export async function benchStop({ size }: BenchOptions): Promise<BenchRow[]> {
+  const shape = size === 'smoke' ? { partitions: 4, quietMs: 200 } : { partitions: 120, quietMs: 60_000 };
+  const samples = await withSyncCounter({ SYNC_DELAY_MS: `${SLOW_SYNC_MS}` }, (during) =>
+    alternate(1, (kind) => timeStops(kind, shape, during)),
+  );
+  return STOP_FIGURES.map(([figure, what, unit]) =>
+    rowOf(samples, figure, { name: `${shape.partitions} partitions: ${what}`, unit }),
+  );
+}
+
+async function timeStops(
+  kind: ServerKind,
+  { partitions, quietMs }: { partitions: number; quietMs: number },
+  during: During,
+) {
+  const timed = async (step: () => Promise<unknown>) => {
+    const startMs = performance.now();
+    const syncs = await during(step);
+    return { syncs, ms: performance.now() - startMs };
   };
+  const stopAfter = async (wait: (broker: RunningBroker) => Promise<void>) => {
+    const broker = await startServer(kind, QUIET, { isProbed: false });
+    try {
+      await createTopic(broker, 'other', {});
+      await createTopic(broker, 'synced', {}, partitions);
+      await waitForEnd(broker, 'other', 0);
+      for (let partition = 0; partition < partitions; partition++) await waitForEnd(broker, 'synced', partition);
+      await writeToEach(broker, 1, { topic: 'other' });
+      await writeToEach(broker, partitions, { isIdempotent: true });
+      await wait(broker);
+      return await timed(() => broker.stop());
+    } finally {
+      await broker.remove();
+    }
+  };
+  const minute = { quietMinute: 0, syncingProduceMs: 0, otherProduceMs: 0 };
+  const produceElsewhere = async (broker: RunningBroker): Promise<void> => {
+    for (const endMs = performance.now() + quietMs; performance.now() < endMs; ) {
+      const syncsBefore = await during(() => sleep(PRODUCE_PAUSE_MS));
+      const { syncs, ms } = await timed(() => writeToEach(broker, 1, { topic: 'other' }));
+      const figure = syncsBefore + syncs > 0 ? 'syncingProduceMs' : 'otherProduceMs';
+      minute[figure] = Math.max(minute[figure], ms);
+      minute.quietMinute += syncsBefore + syncs;
+    }
+  };
+  const busy = await stopAfter(async () => {});
+  if (busy.syncs === 0) throw new Error(`the preloaded library counted no sync of ${kind}`);
+  const quiet = await stopAfter(produceElsewhere);
+  return { ...minute, busyStop: busy.syncs, busyStopMs: busy.ms, quietStop: quiet.syncs, quietStopMs: quiet.ms };
+}
+
+async function countSyncs(kind: ServerKind, partitions: number, during: During) {
   const startNew = () => startServer(kind, PROPERTIES[kind], { isProbed: false });
   let broker = await startNew();
   const stop = () => broker.stop();
@@ -94,10 +173,19 @@ async function countSyncs(kind: ServerKind, partitions: number, countFile: strin
   }
 }
 
-async function writeToEach(broker: RunningBroker, partitions: number): Promise<void> {
-  const records = buildBatch({ nowMs: Date.now(), records: [{ key: null, value: Buffer.from('record') }] });
+async function writeToEach(
+  broker: RunningBroker,
+  partitions: number,
+  { topic: name = 'synced', isIdempotent = false } = {},
+): Promise<void> {
+  const producer = isIdempotent ? { producerId: 1, producerEpoch: 0, baseSequence: 0 } : {};
+  const records = buildBatch({
+    nowMs: Date.now(),
+    ...producer,
+    records: [{ key: null, value: Buffer.from('record') }],
+  });
   const partitionData = Array.from({ length: partitions }, (_, index) => ({ index, records }));
-  const topicData = [{ name: 'synced', partitionData }];
+  const topicData = [{ name, partitionData }];
   const body = await request(broker, 'Produce', 9, { acks: -1, timeoutMs: 60_000, topicData });
   const [topic] = body['responses'] as { partitionResponses: { errorCode: number }[] }[]; // as the schema says
   const failed = topic!.partitionResponses.find(({ errorCode }) => errorCode !== 0);

@@ -40,6 +40,8 @@ export interface LogEnvironment {
   writesPaused(log: TopicPartition, error: StorageError | null): void;
   /** Makes the folders of new logs durable, with one sync for all folders created since the last call. */
   syncFolders(): void;
+  /** Reports that a segment has changed, so that the log is synced once it is idle. */
+  logChanged(log: TopicPartition): void;
   /** Reports that a recovery point has advanced. The checkpoint is updated later, which is safe because it may lag. */
   checkpointOutdated(): void;
   /** Reports that records were deleted. Until the log start offset is checkpointed, a crash would bring them back. */

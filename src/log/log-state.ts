@@ -57,6 +57,8 @@ export class LogState {
   onAbortCleaning: (() => void) | null = null;
   /** Whether `partition.metadata` is synced, or the writer will include it in its next sync. */
   isTopicIdCovered: boolean;
+  /** The offset of the producer snapshot that was taken while the log was idle, or -1. The next snapshot replaces it. */
+  idleSnapshotOffset: Offset = -1;
 
   constructor({ topicPartition, topicId, directory, config, environment, loaded }: PartitionLogOptions) {
     this.topicPartition = topicPartition;

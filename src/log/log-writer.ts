@@ -65,7 +65,7 @@ const orPostponed = (error: unknown): unknown =>
   isShortage(error) && !isFailedSync(error) ? new PostponedSync() : error;
 
 interface SyncWaiter {
-  readonly endOffset: Offset;
+  readonly isBackground: boolean;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
 }
@@ -338,7 +338,7 @@ export class LogWriter {
     this.#wakeWriteWaiters();
     const { flushMessages, flushMs } = this.#flushPolicy;
     if (group.endOffset - this.#flushedEndOffset >= flushMessages || flushMs <= 0) {
-      this.#syncTo(group.endOffset, group.resolve, group.reject);
+      this.#requestSync({ isBackground: false, resolve: group.resolve, reject: group.reject });
       return;
     }
     this.#syncWithinFlushMs();
@@ -369,6 +369,12 @@ export class LogWriter {
   addUnsyncedSegment(segment: LogSegment): void {
     if (this.#unsyncedSegments === NO_SEGMENTS) this.#unsyncedSegments = new Set();
     this.#unsyncedSegments.add(segment);
+    this.#environment.logChanged(this.#topicPartition);
+  }
+
+  /** Whether `path` was added with `addUnsyncedPath`, and its sync has not finished. */
+  awaitsSync(path: string): boolean {
+    return this.#unsyncedPaths.has(path) || (this.#syncing && this.#syncingPaths.has(path));
   }
 
   get isSynced(): boolean {
@@ -377,18 +383,21 @@ export class LogWriter {
     );
   }
 
-  /** Resolves when everything written so far is synced. */
-  sync(): Promise<void> {
+  /**
+   * Resolves when everything written so far is synced. A background sync takes longer but spares other logs' requests:
+   * it syncs the small files one by one, and the folder in the thread pool.
+   */
+  sync({ isBackground = false } = {}): Promise<void> {
     if (this.#failure !== null) return Promise.reject(this.#failure);
     if (this.isSynced) {
       this.#flushedEndOffset = this.#inFileEndOffset;
       return DONE;
     }
-    return new Promise((resolve, reject) => this.#syncTo(this.#inFileEndOffset, resolve, reject));
+    return new Promise((resolve, reject) => this.#requestSync({ isBackground, resolve, reject }));
   }
 
-  #syncTo(endOffset: Offset, resolve: () => void, reject: (error: Error) => void): void {
-    this.#syncWaiters.push({ endOffset, resolve, reject });
+  #requestSync(waiter: SyncWaiter): void {
+    this.#syncWaiters.push(waiter);
     if (this.#syncing) return;
     this.#syncing = true;
     this.#runSyncs().catch((error: unknown) => this.fail(error));
@@ -410,8 +419,9 @@ export class LogWriter {
       this.#unsyncedSegments = NO_SEGMENTS;
       this.#unsyncedPaths = NO_PATHS;
       this.#syncingPaths = paths;
+      const isBackground = waiters.every((waiter) => waiter.isBackground);
       try {
-        await this.#syncFiles(segments, paths);
+        await this.#syncFiles(segments, paths, isBackground);
       } catch (error) {
         if (!(error instanceof PostponedSync)) this.fail(error);
         else if (this.#failure === null) {
@@ -441,7 +451,11 @@ export class LogWriter {
     this.#syncing = false;
   }
 
-  async #syncFiles(segments: ReadonlySet<LogSegment>, paths: ReadonlySet<string>): Promise<void> {
+  async #syncFiles(
+    segments: ReadonlySet<LogSegment>,
+    paths: ReadonlySet<string>,
+    isBackground: boolean,
+  ): Promise<void> {
     const { fileSystem, files } = this.#environment;
     const syncs: Promise<void>[] = [];
     let hasDirectories = false;
@@ -468,7 +482,10 @@ export class LogWriter {
     } finally {
       for (const segment of acquired) files.release(segment.file);
     }
-    for (const handle of opened) syncs.push(this.#syncOpen(handle, () => handle.close()));
+    for (const handle of opened) {
+      if (isBackground) await Promise.allSettled(syncs);
+      syncs.push(this.#syncOpen(handle, () => handle.close()));
+    }
     await Promise.all(syncs);
     // Sync directories last, because that makes a new segment file durable. If that file survived a power loss while
     // the previous segment was incomplete, the log would have a hole. There must be no await between the last check for
@@ -477,7 +494,9 @@ export class LogWriter {
       if (hasDirectories) {
         while (this.#hasUnsyncedClosedSegments()) await this.#syncClosedSegments();
         for (const path of paths) {
-          if (fileSystem.exists(path) && fileSystem.stat(path).isDirectory) fileSystem.syncDirectory(path);
+          if (!fileSystem.exists(path) || !fileSystem.stat(path).isDirectory) continue;
+          if (isBackground) await this.#syncDirectoryInBackground(path);
+          else fileSystem.syncDirectory(path);
         }
       }
       if (this.#folderUnsynced) this.#environment.syncFolders();
@@ -485,6 +504,20 @@ export class LogWriter {
       throw orPostponed(error);
     }
     this.#folderUnsynced = false;
+  }
+
+  /**
+   * If the idle log is written and rolled during this sync, the new segment's name may become durable early. The kernel
+   * can do that at any time too, and recovery removes a segment that has no record after a gap.
+   */
+  async #syncDirectoryInBackground(path: string): Promise<void> {
+    const { fileSystem } = this.#environment;
+    try {
+      await fileSystem.syncDirectoryAsync(path);
+    } catch (error) {
+      // If the folder was renamed before it was opened, `moved` has added its new path to the running sync.
+      if (fileSystem.exists(path) || isFailedSync(error)) throw error;
+    }
   }
 
   /**

@@ -56,11 +56,12 @@ import {
   roll,
   rollIfAged,
   rollIfNeeded,
+  type SnapshotOptions,
   takeProducerSnapshot,
 } from './segment/segment-changes.ts';
 import { deleteOldSegments } from './segment/segment-deletion.ts';
 import type { AbortedTransaction } from './segment/transaction-index.ts';
-import type { StorageError } from './storage-error.ts';
+import { isFailedSync, type StorageError } from './storage-error.ts';
 import { truncateFullyAndStartAt, truncateTo } from './truncation.ts';
 
 export type * from './log-types.ts';
@@ -75,8 +76,13 @@ export class PartitionLog {
   /** Created on the first read, so that idle logs do not allocate it. */
   #reads: LogReads | null = null;
   #validationOptions: ValidationOptions | null = null;
-  /** The log end offset at the last clean shutdown, or null if loading had to recover or change the folder. */
-  readonly #cleanEndOffset: Offset | null;
+  /**
+   * The log end offset for which the files of a clean shutdown were last written. It is null if loading had to recover
+   * or change the folder.
+   */
+  #cleanEndOffset: Offset | null;
+  /** The value of `LogState.truncations` when those files were written. */
+  #cleanTruncations = 0;
 
   constructor(options: PartitionLogOptions) {
     const { loaded } = options;
@@ -672,6 +678,29 @@ export class PartitionLog {
   }
 
   /**
+   * Writes and syncs what `close` would, so that `close` has nothing to do unless the log changes again. The log stays
+   * in use meanwhile. Never rejects: if disk space or file descriptors have run out, the work is left to `close`.
+   */
+  async syncWhileIdle(): Promise<void> {
+    const { segments, writer } = this.#state;
+    const isWriting = this.writtenEndOffset < this.logEndOffset;
+    if (this.offline || isWriting || !segments.active.hasFile || this.#hasNothingToPersist()) return;
+    try {
+      const hasAddedEntry = segments.active.becomeInactive();
+      this.#writeCleanFiles({ needsSync: true, isIdle: true });
+      // The segment is still active, so its time index must grow as if it had never had a final entry.
+      if (hasAddedEntry) segments.active.timeIndex.withdrawLast();
+    } catch (error) {
+      if (isFailedSync(error)) writer.fail(error);
+      else this.#state.diskFailed(error);
+      return;
+    }
+    this.#cleanEndOffset = this.logEndOffset;
+    this.#cleanTruncations = this.#state.truncations;
+    await writer.sync({ isBackground: true }).catch(() => {}); // The writer has already reported the error.
+  }
+
+  /**
    * Syncs everything, including indexes and producer state, so the next start skips recovery. Rejects with
    * StorageError.
    */
@@ -697,18 +726,12 @@ export class PartitionLog {
       this.#state.closed = true;
       this.#state.writer.cancelFlushTimer();
       this.#state.segments.closeFiles();
+      this.#state.tail.clear();
       return;
     }
     try {
       this.#state.segments.active.becomeInactive();
-      for (const segment of this.#state.segments.all()) {
-        for (const path of segment.persistIndexes()) this.#state.writer.addUnsyncedPath(path);
-      }
-      this.#state.leaderEpochs.persist();
-      takeProducerSnapshot(this.#state, { needsSync: !isSnapshotDispensable(this.#state) });
-      // Sync the directory too. If a power loss removed a new transaction index, the next start would not notice,
-      // because it treats a missing transaction index as empty.
-      this.#state.writer.addUnsyncedPath(this.#state.directory);
+      this.#writeCleanFiles({ needsSync: !isSnapshotDispensable(this.#state) });
     } catch (error) {
       this.#state.writer.fail(error);
     }
@@ -719,6 +742,19 @@ export class PartitionLog {
     this.#state.tail.clear();
   }
 
+  /** Writes the files that a start trusts after a clean shutdown, and adds them to the writer's next sync. */
+  #writeCleanFiles(snapshot: SnapshotOptions): void {
+    const { segments, writer } = this.#state;
+    // Sync the directory too. If a power loss removed a new transaction index, the next start would not notice,
+    // because it treats a missing transaction index as empty.
+    writer.addUnsyncedPath(this.#state.directory);
+    for (const segment of segments.all()) {
+      for (const path of segment.persistIndexes()) writer.addUnsyncedPath(path);
+    }
+    this.#state.leaderEpochs.persist();
+    takeProducerSnapshot(this.#state, snapshot);
+  }
+
   /** Whether closing has nothing to write or sync, because everything is on disk or the log never had a record. */
   #hasNothingToPersist(): boolean {
     if (this.#state.leaderEpochs.isDirty) return false;
@@ -726,7 +762,7 @@ export class PartitionLog {
     if (!this.#state.segments.active.hasFile) return true;
     return (
       this.#cleanEndOffset === this.#state.logEndOffset &&
-      this.#state.truncations === 0 &&
+      this.#cleanTruncations === this.#state.truncations &&
       this.#state.writer.isSynced &&
       this.#state.producerState.mapEndOffset <= this.#state.producerState.snapshotOffset &&
       !this.#state.segments.all().some((segment) => segment.hasUnwrittenIndexes)

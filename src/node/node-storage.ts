@@ -33,6 +33,11 @@ const OPEN_FILES_MAX = 500;
  */
 const WORKING_BYTES = 192 * 1024 * 1024;
 const DEFAULT_LIMIT_BYTES_MIN = 16 * 1024 * 1024;
+/**
+ * A log is synced one to two of these intervals after its last change. That is longer than the pauses between offset
+ * commits, and leaves a slow disk half of a quiet minute for the work.
+ */
+const IDLE_SYNC_INTERVAL_MS = 15_000;
 
 export interface NodeStorageOptions
   extends Pick<
@@ -191,6 +196,7 @@ export class NodeStorage {
       producerIdExpirationMs: () => brokerConfig.current.number('producer.id.expiration.ms'),
       logStartOffsetCheckpointIntervalMs: config.number('log.flush.start.offset.checkpoint.interval.ms'),
       recoveryPointCheckpointIntervalMs: config.number('log.flush.offset.checkpoint.interval.ms'),
+      idleSyncIntervalMs: this.#memoryLimit === undefined ? IDLE_SYNC_INTERVAL_MS : undefined,
       tailCacheBytesMax: this.#node.memorySizes.tailCacheBytes,
       tailCacheBytesMaxPerLog: this.#node.memorySizes.tailCacheBytesPerLog,
       openFilesMax: OPEN_FILES_MAX,

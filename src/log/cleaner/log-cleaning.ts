@@ -73,6 +73,7 @@ export function replaceSegments(log: LogState, group: CleanedGroup): void {
     for (const old of replaced) log.writer.forgetSegment(old);
     log.segments.replace(replaced, segment);
     log.writer.addUnsyncedPath(log.directory);
+    log.environment.logChanged(log.topicPartition);
     // Make any read in flight restart, so that it does not combine records from before the swap with the new
     // transaction index.
     log.truncations++;

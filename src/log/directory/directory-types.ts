@@ -26,6 +26,8 @@ export interface LogDirectoryOptions extends SegmentWritesOptions {
   readonly recoveryPointCheckpointIntervalMs: number;
   /** `log.flush.start.offset.checkpoint.interval.ms`. It applies only if it is below LOG_START_CHECKPOINT_DELAY_MS. */
   readonly logStartOffsetCheckpointIntervalMs?: number;
+  /** How often changed logs are checked for idleness (idle-syncs.ts). Without it, idle logs are not synced. */
+  readonly idleSyncIntervalMs?: number | undefined;
   /** The maximum size of the tail caches of all logs in this directory together. */
   readonly tailCacheBytesMax: number;
   /** The maximum size of one log's tail cache. */

@@ -6,7 +6,7 @@
  *                    any disk failure -> offline; only close is allowed
  *
  * The parts are directory-loader.ts (opening logs), folder-changes.ts (their folders), directory-space.ts (free disk
- * space) and directory-checkpoints.ts.
+ * space), directory-checkpoints.ts and idle-syncs.ts.
  *
  * `open` reads the clean-shutdown marker, `loadLogs` removes it before touching any log, and `close` writes it last. A
  * crash in between is therefore always detected, and a start that fails before `loadLogs` changes nothing. Checkpoints
@@ -48,6 +48,7 @@ import { DirectoryLoader } from './directory-loader.ts';
 import { DirectorySpace } from './directory-space.ts';
 import type { CreateLogOptions, DirectoryHealth, FoundLog, LogDirectoryOptions } from './directory-types.ts';
 import { FolderChanges } from './folder-changes.ts';
+import { IdleSyncs } from './idle-syncs.ts';
 import { PendingRemovals } from './pending-removals.ts';
 import type { SimulatedCondition } from './simulated-condition.ts';
 
@@ -91,6 +92,7 @@ export class LogDirectory {
   #retention: RetentionChecks | null = null;
   #memoryRetention: MemoryRetention | null = null;
   #cleaner: LogCleaner | null = null;
+  #idleSyncs: IdleSyncs | null = null;
   #failure: StorageError | null = null;
   #closed = false;
 
@@ -142,9 +144,14 @@ export class LogDirectory {
       },
       writesPaused: (log, error) => this.#space.writesPaused(log, error, this.log(log.topic, log.partition)),
       syncFolders: () => this.#folders.sync(),
+      logChanged: (log) => {
+        // The metadata log is synced with every write, and its no-op records would keep the timer running.
+        if (log.topic !== CLUSTER_METADATA_TOPIC) this.#idleSyncs?.changed(log);
+      },
       checkpointOutdated: () => this.#checkpoints.later(options.recoveryPointCheckpointIntervalMs),
       logStartOffsetAdvanced: (log) => {
         this.checkMemoryRetention(log);
+        this.#environment.logChanged(log);
         const { logStartOffsetCheckpointIntervalMs = LOG_START_CHECKPOINT_DELAY_MS } = options;
         this.#checkpoints.later(Math.min(LOG_START_CHECKPOINT_DELAY_MS, logStartOffsetCheckpointIntervalMs));
       },
@@ -266,7 +273,21 @@ export class LogDirectory {
       throw error;
     }
     this.#checkpoints.begin();
+    this.#startIdleSyncs();
     return [...this.#logs.values()];
+  }
+
+  #startIdleSyncs(): void {
+    const { timer, idleSyncIntervalMs } = this.#options;
+    if (idleSyncIntervalMs === undefined || this.#closed || this.offline) return;
+    this.#idleSyncs = new IdleSyncs({
+      timer,
+      checkIntervalMs: idleSyncIntervalMs,
+      sync: ({ topic, partition }) => this.log(topic, partition)?.syncWhileIdle(),
+    });
+    if (this.#cleanShutdownBrokerEpoch !== null) return;
+    // Recovery leaves the last segment's indexes and the producer snapshot unwritten.
+    for (const log of this.#logs.values()) if (log.sizeInBytes > 0) this.#idleSyncs.changed(log.topicPartition);
   }
 
   /**
@@ -457,6 +478,7 @@ export class LogDirectory {
     this.#checkpoints.end();
     this.#retention?.stop();
     this.#memoryRetention?.stop();
+    this.#idleSyncs?.stop();
     this.#pendingRemovals.cancel();
     this.#folders.stop();
   }

@@ -1,6 +1,6 @@
 /**
  * The base class of a segment's three indexes. Their fixed-size entries are kept in memory and written out when the
- * segment becomes inactive, at a clean shutdown and after recovery.
+ * segment becomes inactive, while the log is idle, at a clean shutdown and after recovery.
  *
  * At other times, the file may be stale. That is safe because the active segment is always recovered after a crash,
  * which rebuilds its indexes. The entries of an existing index are loaded on first use.
@@ -22,6 +22,8 @@ export abstract class IndexFile {
   #count = 0;
   /** The number of entries that are also in the file, or -1 if the file must be rewritten. */
   #persistedCount = 0;
+  /** Whether the file may have one entry more than `#persistedCount`, which `withdrawLast` left there. */
+  #hasWithdrawnEntry = false;
 
   /** `onDisk` says whether an index file may exist. It is false for a new segment. */
   constructor(fileSystem: FileSystem, place: SegmentPlace, suffix: string, entrySize: number, onDisk: boolean) {
@@ -115,9 +117,17 @@ export abstract class IndexFile {
 
   protected truncateToCount(count: number): void {
     this.loaded();
-    if (count >= this.#count) return;
+    if (count >= this.#count && !this.#hasWithdrawnEntry) return;
     this.#count = count;
     this.#persistedCount = -1;
+    this.#hasWithdrawnEntry = false;
+  }
+
+  /** Drops the last entry of a persisted index from memory only. The next entry overwrites it in the file. */
+  withdrawLast(): void {
+    this.#count--;
+    this.#persistedCount = this.#count;
+    this.#hasWithdrawnEntry = true;
   }
 
   /** Discards all entries in memory. The file keeps its old entries until `persist` is called. */
@@ -138,7 +148,10 @@ export abstract class IndexFile {
     if (this.#entries === null || this.#persistedCount === this.#count) return false;
     const { path } = this;
     const isNewAndEmpty = this.#count === 0 && !this.#fileSystem.exists(path);
-    if (isNewAndEmpty && !evenWhenEmpty) return false;
+    if (isNewAndEmpty && !evenWhenEmpty) {
+      this.#persistedCount = 0;
+      return false;
+    }
     const handle = this.#fileSystem.open(path, 'write');
     try {
       const from = Math.max(0, this.#persistedCount) * this.#entrySize;

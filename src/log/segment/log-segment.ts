@@ -243,18 +243,19 @@ export class LogSegment {
     this.size += sizeInBytes;
   }
 
-  /** Adds the final time index entry once the segment stops accepting appends. */
-  becomeInactive(): void {
-    this.timeIndex.maybeAppend(this.maxTimestampMs, this.offsetOfMaxTimestamp);
+  /** Adds the final time index entry once the segment stops accepting appends. Returns false if none was needed. */
+  becomeInactive(): boolean {
+    return this.timeIndex.maybeAppend(this.maxTimestampMs, this.offsetOfMaxTimestamp);
   }
 
-  /** Writes the index files, and returns the paths of those that need a sync. The caller must sync the folder too. */
-  persistIndexes(): string[] {
-    const changed: string[] = [];
-    if (this.offsetIndex.persist(true)) changed.push(this.offsetIndex.path);
-    if (this.timeIndex.persist(true)) changed.push(this.timeIndex.path);
-    if (this.transactionIndex.persist(false)) changed.push(this.transactionIndex.path);
-    return changed;
+  /**
+   * Writes the index files, and yields the path of each that needs a sync, so that a later failure cannot hide it. The
+   * caller must sync the folder too.
+   */
+  *persistIndexes(): Generator<string, void, undefined> {
+    if (this.offsetIndex.persist(true)) yield this.offsetIndex.path;
+    if (this.timeIndex.persist(true)) yield this.timeIndex.path;
+    if (this.transactionIndex.persist(false)) yield this.transactionIndex.path;
   }
 
   /** Whether `persistIndexes` has anything to write. */

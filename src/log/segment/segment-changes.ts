@@ -62,13 +62,16 @@ function rollTo(log: LogState, baseOffset: Offset, nowMs: number): void {
   // This block is safe to retry if it fails, because the active segment has not changed yet.
   if (previous.size > 0) {
     previous.becomeInactive();
+    // Sync the transaction index before the next segment is created. If a crash lost some of its entries, nothing
+    // would detect the loss, and aborted records would be exposed. The other indexes need no sync yet, because
+    // missing data in them is detected.
+    const transactionIndexPath = previous.transactionIndex.path;
     for (const path of previous.persistIndexes()) {
-      // Sync the transaction index before the next segment is created. If a crash lost some of its entries, nothing
-      // would detect the loss, and aborted records would be exposed. The other indexes need no sync yet, because
-      // missing data in them is detected.
-      if (path === previous.transactionIndex.path) log.environment.files.sync(path);
+      if (path === transactionIndexPath) log.environment.files.sync(path);
       else log.writer.addUnsyncedPath(path);
     }
+    // The index may have been written while the log was idle, by a sync that has not finished.
+    if (log.writer.awaitsSync(transactionIndexPath)) log.environment.files.sync(transactionIndexPath);
     takeProducerSnapshot(log, { needsSync: true });
     log.producerState.forgetRecentSnapshots();
   }
@@ -114,7 +117,7 @@ export function removeSegments(log: LogState, segments: readonly LogSegment[]): 
 export function removeSnapshots(log: LogState, condition: (offset: Offset) => boolean): void {
   const { fileSystem } = log.environment;
   for (const offset of snapshotOffsets(fileSystem, log.directory)) {
-    if (condition(offset)) fileSystem.remove(`${log.directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`);
+    if (condition(offset)) fileSystem.remove(snapshotPath(log, offset));
   }
 }
 
@@ -128,10 +131,27 @@ export function isSnapshotDispensable(log: LogState): boolean {
   return log.producerState.producerCount === 0 && log.segments.count === 1 && log.sizeInBytes <= RESCANNED_BYTES_MAX;
 }
 
-/** Writes `<logEndOffset>.snapshot`. With `needsSync`, the next sync makes it durable. */
-export function takeProducerSnapshot(log: LogState, { needsSync }: { readonly needsSync: boolean }): void {
+const snapshotPath = (log: LogState, offset: Offset): string =>
+  `${log.directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`;
+
+export interface SnapshotOptions {
+  /** Whether the next sync must make the snapshot durable. */
+  readonly needsSync: boolean;
+  /**
+   * The snapshot of an idle log is replaced by the next one, unless a segment has begun at its offset. No recovery
+   * needs it, because the producer state is rebuilt from the start of a segment after a crash.
+   */
+  readonly isIdle?: boolean;
+}
+
+/** Writes `<logEndOffset>.snapshot`. */
+export function takeProducerSnapshot(log: LogState, { needsSync, isIdle = false }: SnapshotOptions): void {
   if (log.producerState.mapEndOffset <= log.producerState.snapshotOffset) return;
-  const path = `${log.directory}/${segmentFileName(log.logEndOffset, PRODUCER_SNAPSHOT_SUFFIX)}`;
+  if (log.idleSnapshotOffset > log.segments.active.baseOffset) {
+    log.environment.fileSystem.remove(snapshotPath(log, log.idleSnapshotOffset));
+  }
+  log.idleSnapshotOffset = isIdle ? log.logEndOffset : -1;
+  const path = snapshotPath(log, log.logEndOffset);
   log.environment.fileSystem.writeFile(path, encodeProducerSnapshot(log.producerState.producers()));
   if (needsSync) log.writer.addUnsyncedPath(path);
   log.producerState.snapshotOffset = log.logEndOffset;
@@ -163,7 +183,7 @@ function deleteSegments(log: LogState, segments: readonly LogSegment[]): number 
     }
     for (const offset of snapshotOffsets(fileSystem, log.directory)) {
       if (offset >= first) continue;
-      const path = `${log.directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`;
+      const path = snapshotPath(log, offset);
       fileSystem.rename(path, path + DELETED_SUFFIX);
       paths.push(path + DELETED_SUFFIX);
     }

@@ -46,13 +46,17 @@ export class TimeIndex extends IndexFile {
     return this.entryCount >= Math.floor(sizeMax / ENTRY_SIZE) - 1;
   }
 
-  /** Appends an entry only if `timestampMs` is above the last entry's timestamp, or above -1 if the index is empty. */
-  maybeAppend(timestampMs: Long, offset: Offset): void {
-    if (timestampMs <= this.lastTimestampMs()) return;
+  /**
+   * Appends an entry only if `timestampMs` is above the last entry's timestamp, or above -1 if the index is empty.
+   * Returns whether it did.
+   */
+  maybeAppend(timestampMs: Long, offset: Offset): boolean {
+    if (timestampMs <= this.lastTimestampMs()) return false;
     const at = this.extend();
     const entries = this.loaded();
     writeInt64(entries, at, timestampMs);
     entries.writeInt32BE(offset - this.place.baseOffset, at + 8);
+    return true;
   }
 
   /** Returns the last entry without loading the index, or null if that is not possible. */

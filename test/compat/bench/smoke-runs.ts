@@ -38,6 +38,7 @@ export const ALONE: readonly string[] = [
   'start',
   'fsync',
   'syncs',
+  'stop',
   'wire',
   'testkit',
   'console',
