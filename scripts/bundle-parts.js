@@ -12,7 +12,7 @@ const PARTS = {
     'apis/pipeline/(client-quotas|forwarded-requests|request-monitor)',
     `wire/schema/(${STARTUP_SCHEMAS.join('|')}|(?!.*(group|share|offset|transaction-log)).*-record|producer-snapshot)`,
     'cli/v8-flags',
-    'toolkit/control-api/(backend|kdc/refusals|seeds/(seed-journal|load-seeds|startup-schemas))',
+    'toolkit/control-api/(backend|kdc/refusals|seeds/(seed-journal|startup-work))',
     'releases/emulation/emulated-release',
     'toolkit/public/(?!chaos-handle|client-configs|copied-record|definition|operations).*',
     'npm/crc-32',
@@ -34,7 +34,7 @@ const PARTS = {
     'net/(connection|frame-decoder|http-connection)',
     'node/(broker-apis|broker-coordinators|dead-letter-parts|share-state-parts|settings/.*(group|share).*)',
     'peers/(remote-.*|routed-share-state|transaction-markers|end-offsets|new-leaders|broker-producer|coalesced-requests)',
-    'replication/(append-records|committed-batches|coordinator-partitions|fetch-records|fetch-session|offset-waits|partition-offsets|transactions)',
+    'replication/(append-records|committed-batches|coordinator-partitions|fetch-records|fetch-session|offset-waits|partition-offsets|producer-ids|transactions)',
     'wire/(schema/.*|message-framing|records/(batch-rewriter|record-summary))',
   ],
   compression: ['wire/records/((gzip|lz4|snappy|zstd).*|byte-window|record-stream|large-record|wasm-module|xx-hash32)'],
@@ -58,13 +58,14 @@ const PARTS = {
   embedded: ['local/(start-options|checked-options|(acls|schemas)-option)'],
   project: ['local/project', 'npm/yaml'],
   origins: ['config/providers/(outside-values|found-configs)', 'node/settings/found-directory', 'io/path-outside'],
+  providers: ['config/providers/provider'],
   fixtures: ['local/fixtures', 'toolkit/public/client-configs'],
   sandbox: ['local/caller-realm'],
   terminal: ['cli/terminal-format'],
   suggestions: ['base/suggestion'],
   disk: [
-    'io/(file-lock|lock-holder|lock-socket|volume-size|deferred-free)',
-    'log/(truncation|cleaner/cleanable-part|segment/(batch-scanner|segment-deletion)|directory/(log-folders|idle-syncs))',
+    'io/(file-lock|link-ownership|linked-file|lock-holder|lock-socket|volume-size|deferred-free)',
+    'log/(truncation|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion)|directory/(log-folders|idle-syncs))',
     'metadata/image-records',
     'quorum/stored-levels',
     'config/sources/origins',
@@ -87,6 +88,7 @@ const PARTS = {
     'net/(tls-.*|trial-handshake|sasl-sockets|http-get|http-post)',
     'node/security/(listener-tls|jwks-endpoints)',
     'local/certificates',
+    'node/startup-acls',
     'config/sources/security-flags',
     'config/containers/listener-spelling',
   ],
@@ -103,7 +105,11 @@ const PARTS = {
     'toolkit/control-api/registry/(?!call-registry).*',
   ],
   filters: ['toolkit/client/filter', 'npm/@marcbachmann'],
-  chaos: ['toolkit/control-api/(chaos|delivery|advice)/(?!.*operations).*', 'toolkit/client/delivery'],
+  chaos: [
+    'cli/startup-chaos',
+    'toolkit/control-api/(chaos|delivery|advice)/(?!.*operations).*',
+    'toolkit/client/delivery',
+  ],
   explain: ['toolkit/control-api/explain/(?!operations).*'],
   overview: ['toolkit/control-api/overview/(?!operations).*'],
   http: ['toolkit/http', 'toolkit/control-api/(http|remote)', 'npm/@valibot'],
@@ -116,19 +122,18 @@ const PARTS = {
     'npm/valibot',
   ],
   client: ['toolkit/client', 'toolkit/json'],
+  // The help, the other commands' arguments and the hints for a mistyped command line.
+  usage: ['cli/(help-text|usage-hints|run/run-arguments|client/command-names)'],
   commands: [
-    'cli/(client/(?!command-names).*|completion|control-commands|format-command|scram-argument)',
+    'base/binary-formats',
+    'cli/(client/.*|completion|control-commands|format-command|scram-argument)',
     'net/wait-until-serving',
     'io/folder-files',
     'local/(acl-file|schema-file|schema-folder)',
     'npm/get-east-asian-width',
   ],
   'kafka-tools': ['cli/kafka-tools/(?!tool-names).*'],
-  run: [
-    'cli/run/(?!run-arguments).*',
-    'toolkit/console/events/kinds',
-    'npm/(cross-spawn|which|isexe|path-key|shebang-.*)',
-  ],
+  run: ['cli/run', 'toolkit/console/events/kinds', 'npm/(cross-spawn|which|isexe|path-key|shebang-.*)'],
   zookeeper: ['cli/zookeeper', 'membership', 'net/text-sockets'],
   check: ['(cli|toolkit)/check', 'net/tcp-proxy'],
   supervisor: ['cli/cluster'],
@@ -148,7 +153,7 @@ const PARTS = {
 };
 
 /** Every start compiles the core, so a feature that joins it by mistake must fail the build. */
-const CORE_BYTES_MAX = 1_345_000;
+const CORE_BYTES_MAX = 1_296_000;
 /** The folders in which a file needs a pattern, because almost nothing in them belongs to the core. */
 const FEATURE_FOLDERS = /^(toolkit|releases)\//;
 

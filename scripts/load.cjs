@@ -268,8 +268,8 @@ function lazyExports(read) {
   return Object.create(new Proxy({}, { get }));
 }
 
-/** Each of these takes a millisecond or more to load. */
-const LAZY_BUILT_IN = /^node:(child_process|crypto|dns|os)$/;
+/** Each of these takes a millisecond or more to load. Only pino's own streams, which Ottla never creates, need `assert`. */
+const LAZY_BUILT_IN = /^(node:(child_process|crypto|dns|os)|assert)$/;
 
 function requireLazily(id) {
   if (id.startsWith('./')) return lazyExports((key) => loadPart(id.slice(2))(key));

@@ -21,6 +21,9 @@ export const STARTUP_SCHEMAS = [
   'voters-record',
 ];
 
+/** Only an older metadata.version uses the earlier versions of these large records, so those are generated on first use. */
+const LATEST_VERSION_ONLY = ['PartitionRecord', 'RegisterBrokerRecord'];
+
 /**
  * @param {string} root
  * @returns {import('rolldown').Plugin}
@@ -34,7 +37,7 @@ export function precompiledCodecs(root) {
     const cases = [];
     for (const schema of modules.flatMap(Object.values)) {
       const { min, max } = parseVersions(schema.versions);
-      for (let version = min; version <= max; version++) {
+      for (let version = LATEST_VERSION_ONLY.includes(schema.name) ? max : min; version <= max; version++) {
         for (const direction of ['decode', 'encode']) {
           const codec = [direction, schema, version];
           cases.push(`case '${codecLabel(...codec)}': return function (runtime, fields) {${codecSource(...codec)}};`);

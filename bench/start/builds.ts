@@ -15,7 +15,10 @@ export const WORKING_TREE: Build = { name: 'working tree', root: repositoryPath 
 /** A start may take at most a quarter longer than it did in this release. */
 export const BASELINE = '95cfd12';
 
-const RELEASES: readonly string[] = ['95cfd122f35fbd4a1d02cf32d5434faaef57e356'];
+const RELEASES: readonly string[] = [
+  '95cfd122f35fbd4a1d02cf32d5434faaef57e356',
+  '35aa0e6200975cf5a58c77d5c30353a4211f1dbf',
+];
 
 class MissingCommitError extends Error {}
 

@@ -18,14 +18,8 @@ import { addRunCommand, type RunArguments } from './run/run-arguments.ts';
 import type { Selector } from './running-brokers.ts';
 import { addStartFlags } from './start-flags.ts';
 import { collectText, parsePort } from './start-values.ts';
-import {
-  adviceForArgument,
-  adviceForStraySecret,
-  COMMAND_NAMES,
-  type Flag,
-  flagsSwallowedByNpm,
-  withAdvice,
-} from './usage-hints.ts';
+import { flagsSwallowedByNpm } from './swallowed-flags.ts';
+import { adviceForArgument, adviceForStraySecret, COMMAND_NAMES, type Flag, withAdvice } from './usage-hints.ts';
 
 export interface StartCommand extends GivenOptions {
   readonly kind: 'start';

@@ -6,6 +6,9 @@ import { brokerConfigs } from '../config/definitions/broker-configs.ts';
 import { ottlaConfigs } from '../config/definitions/ottla-configs.ts';
 import { baseName } from '../config/definitions/setting-names.ts';
 
+/** Matches the name of a setting or a flag whose value is a secret. */
+export const SECRET_NAME = /^(user|[\w.-]*(password|passphrase|secret|\.key|jaas\.config))(?![\w.-])/i;
+
 const MASK = '*';
 /** Kafka's commands have many spellings for a flag, so their secrets are recognized by the name of the setting. */
 const SECRET_SETTING = /((?:password|secret|jaas\.config|keystore\.key|key\.pem|user\.info)\s*=).*/is;

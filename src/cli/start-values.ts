@@ -13,8 +13,8 @@ import type { StartOption } from '../local/start/option-table.ts';
 import { suggestion } from '../toolkit/client/checked-input.ts';
 import { PARTITIONERS } from '../toolkit/client/records/partitioner.ts';
 import type { Partitioner } from '../toolkit/public/schemas.ts';
+import { SECRET_NAME } from './secret-arguments.ts';
 import type { StartupChaos } from './startup-chaos.ts';
-import { SECRET_NAME } from './usage-hints.ts';
 
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'];
 

@@ -9,9 +9,9 @@ const CGROUP_V1_ROOT = '/sys/fs/cgroup/memory';
 /** Returns the content of a file of the kernel, or an empty string if it cannot be read. */
 type ReadKernelFile = (path: string) => string;
 
-/** Returns the minimum of the machine's memory and `memoryLimitBytes`. */
-export function availableMemoryBytes(): number {
-  return Math.min(totalmem(), memoryLimitBytes());
+/** Returns the minimum of the machine's memory and a result of `memoryLimitBytes`. */
+export function availableMemoryBytes(limitBytes: number): number {
+  return Math.min(totalmem(), limitBytes);
 }
 
 /**
@@ -78,7 +78,8 @@ function resourceLimitLeft(read: ReadKernelFile): number {
 
 function readKernelFile(path: string): string {
   try {
-    return fs.readFileSync(path, 'latin1');
+    // Every start reads a dozen of these files. Many are missing, and an exception costs more than this check.
+    return fs.existsSync(path) ? fs.readFileSync(path, 'utf8') : '';
   } catch {
     return '';
   }

@@ -48,6 +48,8 @@ export class NodeContext {
   readonly brokerConfig: DynamicBrokerConfig;
   readonly platform: Platform;
   readonly memorySizes: MemorySizes;
+  /** The process's limit when this node started. */
+  readonly memoryLimitBytes: number;
   readonly logger: Logger;
   readonly loggerLevels = new LoggerLevelTable();
   readonly events: EventLog;
@@ -80,7 +82,8 @@ export class NodeContext {
     const { clock, timer, random, nextIteration } = platform;
     this.config = config;
     this.platform = platform;
-    this.memorySizes = memorySizes(platform.memoryLimitBytes?.() ?? Number.POSITIVE_INFINITY, config);
+    this.memoryLimitBytes = platform.memoryLimitBytes?.() ?? Number.POSITIVE_INFINITY;
+    this.memorySizes = memorySizes(this.memoryLimitBytes, config);
     this.fatal = fatal;
     this.ages = ages;
     this.lasting = lasting ?? new LastingStates();

@@ -222,8 +222,9 @@ export function newMemoryFileSystem({
  * Creates the limit on an ephemeral broker's data. By default, the available memory is divided equally among the
  * brokers of a local cluster. WORKING_BYTES is subtracted from each broker's share, and the limit is half of the rest.
  */
-function newMemoryLimit(fileSystem: MemoryFileSystem, { config, logger }: NodeContext): MemoryLimit {
-  const defaultBytes = (): number => Math.floor((availableMemoryBytes() / config.clusterSize - WORKING_BYTES) / 2);
+function newMemoryLimit(fileSystem: MemoryFileSystem, { config, logger, memoryLimitBytes }: NodeContext): MemoryLimit {
+  const defaultBytes = (): number =>
+    Math.floor((availableMemoryBytes(memoryLimitBytes) / config.clusterSize - WORKING_BYTES) / 2);
   const limitBytes = config.ephemeralMaxBytes ?? Math.max(DEFAULT_LIMIT_BYTES_MIN, defaultBytes());
   return new MemoryLimit({ limitBytes, usedBytes: () => fileSystem.usedBytes, logger: logger.child('log') });
 }

@@ -63,6 +63,6 @@ test('the command loads only what it uses before its banner', async () => {
   expect(await first).toEqual({
     // Without /proc, the record of the process needs the code for a lock's socket.
     parts: [...CORE, 'cli', ...(process.platform === 'linux' ? [] : ['disk'])],
-    builtIns: ['assert', 'module', 'os', 'tty', 'worker_threads'],
+    builtIns: ['module', 'os', 'tty', 'worker_threads'],
   });
 });

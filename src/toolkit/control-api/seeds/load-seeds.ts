@@ -34,10 +34,6 @@ export interface Seeding {
 
 const LEADERS_TIMEOUT_MS = 60_000;
 
-export function hasSeedingWork({ seeds, journal }: Omit<Seeding, 'logger'>): boolean {
-  return seeds.length > 0 || journal?.exists === true;
-}
-
 export async function loadSeeds(session: ClientSession, { seeds, journal, logger }: Seeding): Promise<void> {
   // This also runs without seeds. Otherwise clients could write to such a topic, and a later start would empty it.
   if (journal?.exists === true) {

@@ -33,10 +33,6 @@ export interface StartupContent {
   seeds?: readonly Seed[] | undefined;
 }
 
-export function needsRegistry({ schemaExport, schemas = [], seeds = [] }: StartupContent): boolean {
-  return schemaExport !== undefined || schemas.length > 0 || seeds.some(({ encoding }) => encoding !== undefined);
-}
-
 /** A restart changes nothing, because the registry returns the existing version of a schema that it already has. */
 export async function applySchemas(
   session: ClientSession,

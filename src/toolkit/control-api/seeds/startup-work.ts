@@ -1,0 +1,12 @@
+/** Decides whether a start has seeds or schemas to load. A start that has none does not load the code for them. */
+
+import type { Seeding } from './load-seeds.ts';
+import type { StartupContent } from './startup-schemas.ts';
+
+export function hasSeedingWork({ seeds, journal }: Omit<Seeding, 'logger'>): boolean {
+  return seeds.length > 0 || journal?.exists === true;
+}
+
+export function needsRegistry({ schemaExport, schemas = [], seeds = [] }: StartupContent): boolean {
+  return schemaExport !== undefined || schemas.length > 0 || seeds.some(({ encoding }) => encoding !== undefined);
+}
