@@ -107,11 +107,11 @@ test('one sync runs at a time, and the folder of a log is not synced on the even
     seen.running--;
   };
   // Windows cannot replace an open file, so there the small files are synced on the event loop.
-  Object.defineProperty(disk, 'protectsOpenFiles', { value: false });
+  const syncBlocking = (path: string) => void (disk.protectsOpenFiles || seen.blockingSyncs.push(path));
   const [open, syncDirectory] = [disk.open.bind(disk), disk.syncDirectory.bind(disk)];
   disk.open = (path, mode) => {
     const handle = open(path, mode);
-    return { ...handle, sync: () => slowly(handle.sync), syncSync: () => void seen.blockingSyncs.push(path) };
+    return { ...handle, sync: () => slowly(handle.sync), syncSync: () => syncBlocking(path) };
   };
   disk.syncDirectoryAsync = (path) => slowly(() => syncDirectory(path));
   disk.syncDirectory = (path) => void seen.blockingSyncs.push(path);
