@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { temporaryFolder } from '../test/support/processes.ts';
 import { type BenchOptions, type BenchRow, BenchUsageError, printRows } from './harness/bench.ts';
 import { areClientsCold, keepClientsCold, stopWarmClients } from './harness/java-clients.ts';
 import { printProfiles, profileArguments, startProfiling } from './harness/profile.ts';
@@ -54,6 +55,12 @@ const benches: Record<string, Bench> = {
   reads: {
     title: 'reads: franz-go reads 300 MB, in and out of the page cache, beside a bare Node program (run separately)',
     run: async (options) => (await import('./cases/reads.ts')).benchReads(options),
+    isLong: true,
+  },
+  backlog: {
+    title:
+      "backlog: a new Ottla's first five passes over 300 MB, against a warm Apache Kafka; --runs <count> (run separately)",
+    run: async (options) => (await import('./cases/backlog.ts')).benchBacklog(options),
     isLong: true,
   },
   share: {
@@ -281,9 +288,25 @@ function profileThisProcess(args: readonly string[]): number {
   return spawnSync(process.execPath, [...profileArguments(), main, ...args], { stdio: 'inherit' }).status ?? 1;
 }
 
+/** Reruns the command on the Node.js that the archives and the Java artifacts contain. */
+async function runOnPackagedNode(args: readonly string[]): Promise<number> {
+  const { buildNodeRuntime, PLATFORMS, thisPlatform } = await import('../scripts/packaging/node-runtime.ts');
+  const platform = PLATFORMS.find((candidate) => candidate === thisPlatform);
+  if (platform === undefined)
+    throw new BenchUsageError(`The packages have no Node.js for ${thisPlatform}. Omit --packaged-node.`);
+  const folder = temporaryFolder('bench-node');
+  try {
+    buildNodeRuntime(platform, folder.path);
+    const main = fileURLToPath(import.meta.url);
+    return spawnSync(join(folder.path, 'node'), [main, ...args], { stdio: 'inherit' }).status ?? 1;
+  } finally {
+    folder.remove();
+  }
+}
+
 function printUsage(): void {
   console.log(
-    'npm run bench -- <name> | all [--quick | --smoke [--stand-in]] [--alone] [--cold-clients] [--json <file>]',
+    'npm run bench -- <name> | all [--quick | --smoke [--stand-in]] [--alone] [--cold-clients] [--packaged-node] [--json <file>]',
   );
   console.log('npm run bench -- --profile <name> [--quick | --smoke]');
   console.log('npm run bench -- compare <folder of earlier results> [<folder of later results>]\n');
@@ -306,6 +329,7 @@ function reportUsageError(error: unknown): number {
 }
 
 async function runCommand(words: readonly string[]): Promise<number> {
+  if (words.includes('--packaged-node')) return runOnPackagedNode(words.filter((word) => word !== '--packaged-node'));
   const isProfiled = words.includes('--profile');
   const [command, ...args] = words.filter((word) => word !== '--profile');
   const size = args.includes('--quick') ? 'quick' : args.includes('--smoke') ? 'smoke' : 'full';

@@ -29,9 +29,9 @@ export interface Sample {
 
 /** The samples of each run. */
 type Runs = readonly (readonly Sample[])[];
-type Figure = (sample: Sample) => number;
+export type Figure = (sample: Sample) => number;
 
-const rateOf: Figure = ({ records, seconds }) => records / seconds;
+export const rateOf: Figure = ({ records, seconds }) => records / seconds;
 const cpuOf: Figure = ({ records, cpuSeconds }) => (cpuSeconds * 1e9) / records;
 
 /** Returns each run's median, or nothing if the server did not run the workload. */
@@ -105,7 +105,7 @@ export function headlineTable(runs: Runs): string {
   return markdownTable(HEAD, lines);
 }
 
-function rangeOf(values: readonly number[], format: (value: number) => string): string {
+export function rangeOf(values: readonly number[], format: (value: number) => string): string {
   if (values.length === 0) return 'n/a';
   return [...new Set([Math.min(...values), Math.max(...values)].map(format))].join('–');
 }

@@ -40,14 +40,27 @@ export async function start(kind: Kind): Promise<Server> {
 }
 
 /** Writes the topics that stay for the whole run. */
-export async function writeLastingTopics({ bootstrap }: Server, load: Load): Promise<void> {
+export async function writeLastingTopics(server: Server, load: Load): Promise<void> {
+  await writeSmallBatches(server, load);
+  for (const workload of [CACHED, EVICTED] as const) await writeOlderData(server, workload, load);
+}
+
+/** Writes the topic that `warmFetchPath` reads. */
+export async function writeSmallBatches({ bootstrap }: Server, load: Load): Promise<void> {
   const small = { bootstrap, topic: SMALL_BATCHES_TOPIC };
   await runGoClient('create', small);
   await runGoClient('singles', { ...small, records: load.smallFetches, producers: PRODUCERS });
-  for (const topic of Object.values(OLDER_TOPICS)) {
-    await runGoClient('create', { bootstrap, topic });
-    await runGoClient('batches', { bootstrap, topic, records: load.older });
-  }
+}
+
+/** Writes the topic that `workload` reads. */
+export async function writeOlderData(
+  { bootstrap }: Server,
+  workload: keyof typeof OLDER_TOPICS,
+  load: Load,
+): Promise<void> {
+  const older = { bootstrap, topic: OLDER_TOPICS[workload] };
+  await runGoClient('create', older);
+  await runGoClient('batches', { ...older, records: load.older });
   // Dirty pages cannot be evicted.
   await runOrThrow('sync', []);
 }
