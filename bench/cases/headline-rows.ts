@@ -66,7 +66,7 @@ export function headlineRows(runs: Runs, phase: 'warm' | 'cold'): BenchRow[] {
   });
 }
 
-/** Node.js has no sendfile, so the CPU time of reading is judged against a bare Node.js program, in another benchmark. */
+/** The `backlog` and `reads` benchmarks judge the CPU time of reading. */
 function cpuTargetOf(workload: Workload): Pick<BenchRow, 'target'> {
   if (workload === CONSUME || isOlder(workload)) return {};
   return { target: workload === 'uncompressed' ? 0.7 : 1 };

@@ -48,6 +48,7 @@ export const ALONE: readonly string[] = [
   'delivery',
   'headline',
   'reads',
+  'backlog',
   'clients',
   'cluster',
   'groups',
