@@ -1,4 +1,4 @@
-// Shows that the delivery check takes linear time. docs/testing/chaos.md describes the method.
+// Shows that the delivery check takes linear time. bench/README.md describes the method.
 import { Broker } from '../../src/index.ts';
 import { type BenchOptions, type BenchRow, median } from '../harness/bench.ts';
 

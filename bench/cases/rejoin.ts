@@ -1,4 +1,4 @@
-// Measures the time from the restart of a killed consumer to its next record. docs/reference/benchmarks.md describes the method.
+// Measures the time from the restart of a killed consumer to its next record. bench/README.md describes the method.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
