@@ -15,6 +15,12 @@ interface WriteFault {
   end(): Promise<void>;
 }
 
+interface TopicFault extends WriteFault {
+  isHolding(): Promise<boolean>;
+  /** Lets the writes pass that are held now. */
+  release(): Promise<void>;
+}
+
 interface Course {
   /** The start of a sentence, to which the duration is added. */
   readonly effect: string;
@@ -80,13 +86,17 @@ export async function sustain(trial: Trial, fault: WriteFault, course: Course): 
   }
 }
 
-export async function onTopics({ cluster }: Trial, topics: readonly string[], effect: FaultRule): Promise<WriteFault> {
+export async function onTopics({ cluster }: Trial, topics: readonly string[], effect: FaultRule): Promise<TopicFault> {
   const { backend } = cluster;
   const rule = { api: 'Produce', times: 'always', ...effect } as const;
   const ids = await Promise.all(topics.map(async (topic) => (await backend('addFault', { ...rule, topic })).id));
+  const faults = async () => (await backend('listFaults', {})).filter(({ id }) => ids.includes(id));
   return {
-    hits: async () =>
-      Math.max(...(await backend('listFaults', {})).map(({ id, hits }) => (ids.includes(id) ? hits : 0))),
+    hits: async () => Math.max(0, ...(await faults()).map(({ hits }) => hits)),
+    isHolding: async () => (await faults()).some(({ held }) => held > 0),
+    release: async () => {
+      for (const id of ids) await backend('releaseFault', { id });
+    },
     end: async () => {
       for (const id of ids) await backend('removeFault', { id });
     },

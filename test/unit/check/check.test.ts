@@ -10,6 +10,7 @@ const lineOf = (result, name) => result.experiments.find((each) => each.name ===
 describe('a loss', () => {
   test.for([
     ['commit-overtakes-output', { awaits: false }, {}],
+    ['slow-writes', { commitsBatch: true, workMs: 10 }, { latencyMs: 8000 }],
     ['write-outage', { onError: 'skips', deliveryMs: 5000 }, {}],
     ['write-rejected', { onError: 'skips' }, {}],
     ['dependency-hold', { writes: ['row'], awaits: false }, STORE],

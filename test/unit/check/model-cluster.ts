@@ -77,7 +77,7 @@ export class ModelCluster implements CheckedCluster {
     if (fault !== undefined) fault.hits++;
     if (fault?.error) return fault.error;
     await process.sleep(fault?.delayMs ?? 1);
-    while (fault?.hold && this.#faults.has(fault.id)) await process.sleep(RETRY_MS);
+    if (fault?.hold) await this.#hold(process, fault);
     if (fault?.disconnect) return 'NETWORK_EXCEPTION';
     return this.#handle(process, { api: 'Produce', topics: [topic] }, () => this.append(topic, partition, record));
   }
@@ -88,9 +88,13 @@ export class ModelCluster implements CheckedCluster {
     const sighting = { api: 'OffsetCommit', group: GROUP, memberId, offsets: [[`orders-${partition}`, offset]] };
     const error = await this.#handle(process, sighting, () => this.committed.set(partition, offset));
     const fault = [...this.#faults.values()].find(({ api }) => api === 'OffsetCommit');
-    if (fault !== undefined) fault.held++;
-    while (fault?.held > 0 && this.#faults.has(fault.id)) await process.sleep(RETRY_MS);
+    if (fault !== undefined) await this.#hold(process, fault);
     return error;
+  }
+
+  async #hold(process: ModelProcess, fault): Promise<void> {
+    fault.held++;
+    while (fault.held > 0 && this.#faults.has(fault.id)) await process.sleep(RETRY_MS);
   }
 
   async #handle(process: ModelProcess, request, apply: () => void): Promise<string | null> {

@@ -21,6 +21,8 @@ export const HABITS = {
   parkedMs: 45_000,
   writes: ['topic'] as ('row' | 'topic')[],
   awaits: true,
+  /** It commits the end of the fetched batch after each record. */
+  commitsBatch: false,
   onError: 'exits' as Reaction,
   /** What it does if the lookup of a rate fails. Without this, it makes none. */
   onLookupError: null as Reaction | null,
@@ -127,6 +129,8 @@ export class ModelService implements Service {
           await process.sleep(roundTripMs);
         queue = queue.then(() => this.#handle(process, record));
         if (awaits) await queue;
+        const last = batch.findLast(({ partition }) => partition === record.partition);
+        if (this.#habits.commitsBatch) await cluster.commit(process, record.partition, last.offset + 1);
         positions.set(record.partition, Math.max(positions.get(record.partition), record.offset + 1));
       }
       deadline.cancel();

@@ -1,5 +1,10 @@
-/** Delays each write. A service may commit a whole batch after the output of its first record, and a hold never lets it get that far. */
+/**
+ * Lets the writes pass one at a time. A service may commit a whole batch after the output of its first record, and a
+ * lasting hold never lets it get that far. Each write waits for a poll, so a busy machine cannot miss that commit.
+ */
 import { EARLY_COMMIT, type Experiment, ifWritesTopics, type Outcome, oneRound } from '../experiment.ts';
+import { isBelow } from '../feeder.ts';
+import { hasArrived, type Progress } from '../progress.ts';
 import type { Trial } from '../trial.ts';
 import { onTopics } from '../write-faults.ts';
 
@@ -18,20 +23,31 @@ export const slowWrites: Experiment = {
 };
 
 async function delayWrites(trial: Trial): Promise<Outcome> {
-  const fault = await onTopics(trial, trial.spec.delivery.to, { delayMs: DELAY_MS });
+  const fault = await onTopics(trial, trial.spec.delivery.to, { hold: true });
   await trial.feeder.feed(BATCH);
-  let hasEnoughHits = false;
-  const isMet = await trial
-    .until(async ({ isOvertaken }) => {
-      if (isOvertaken) await trial.crash();
-      if (isOvertaken || hasEnoughHits) return true;
-      // This takes effect one poll later, so that the commits are read once more after the last hit.
-      hasEnoughHits = (await fault.hits()) >= HITS_MIN;
-      return false;
-    })
-    .finally(fault.end);
+  const endOffsets = new Map(trial.feeder.endOffsets);
+  let [heldSinceMs, wasOvertaken] = [Infinity, false];
+  const step = async (progress: Progress): Promise<boolean> => {
+    const missing = progress.cases.filter((each) => !hasArrived(each));
+    const overtaken = missing.filter((each) => progress.isPromised(each)).length;
+    wasOvertaken ||= overtaken > 0;
+    // The held write still arrives after a kill, so one overtaken record shows nothing. A larger batch follows.
+    const isOver = overtaken > 1 || (wasOvertaken && !missing.some(({ input }) => isBelow(input, endOffsets)));
+    if (isOver && overtaken > 0) await trial.crash();
+    if (isOver) return true;
+    if (trial.nowMs - heldSinceMs >= DELAY_MS) {
+      // The commits have been read since this write was held.
+      if (!wasOvertaken && (await fault.hits()) >= HITS_MIN) return true;
+      await fault.release();
+      heldSinceMs = Infinity;
+    } else if (heldSinceMs === Infinity && (await fault.isHolding())) heldSinceMs = trial.nowMs;
+    return false;
+  };
+  const isMet = await trial.until(step).finally(fault.end);
   return {
     isMet,
-    description: isMet ? `Each write of a batch was delayed by ${DELAY_MS} ms.` : 'The service wrote too little.',
+    description: isMet
+      ? `Each write of a batch was delayed by at least ${DELAY_MS} ms.`
+      : 'The service wrote too little.',
   };
 }
