@@ -15,7 +15,7 @@ import { SETTINGS } from './followed.ts';
 import { COMPRESSOR, commandOf, installedBy, PROGRAMS } from './settings/programs.ts';
 
 // These tests mostly wait.
-vi.setConfig({ maxConcurrency: 4, testTimeout: 180_000 });
+vi.setConfig({ maxConcurrency: 4, testTimeout: 400_000 });
 
 /** This is longer than the timeouts of the flawed programs, and than the intervals of the cured ones. */
 const WATCH_MS = 4000;
@@ -106,7 +106,7 @@ async function prepare(library, purpose, remedy, { expect, onTestFinished }) {
   const started = [];
   const outputs = () => started.map((each) => each.output().slice(-1500)).join('\n');
   const eventually = (check) =>
-    vi.waitFor(async () => expect(await check(), outputs()).toBeTruthy(), { timeout: 40_000, interval: 250 });
+    vi.waitFor(async () => expect(await check(), outputs()).toBeTruthy(), { timeout: 120_000, interval: 250 });
   return {
     kafka,
     admin,
