@@ -169,8 +169,14 @@ const HEALTHY: readonly Pattern[] = [
       await stage.produce(orders(3));
       const first = stage.start('plain');
       await stage.drained();
+      // A busy machine can take so long to load a program that the group really is stalled.
+      const second = stage.start('preloaded');
+      await second.printed(/loaded/);
       await first.stop('SIGKILL');
-      await drains('plain', orders(3))(stage);
+      await stage.produce(orders(3));
+      await sleep(1000);
+      second.signal('SIGUSR2');
+      await stage.drained();
     },
   },
   { name: 'scaling up and down', programs: [...BOTH, 'sarama'], partitions: 3, play: scales('plain') },

@@ -196,6 +196,13 @@ def crash() -> None:
         consumer.commit(message, asynchronous=False)
 
 
+def preloaded() -> None:
+    signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGUSR2})
+    print("loaded", flush=True)
+    signal.sigwait({signal.SIGUSR2})
+    plain()
+
+
 FORMS = {
     "plain": plain,
     "tail": lambda: plain({"auto.offset.reset": "latest"}),
@@ -204,7 +211,9 @@ FORMS = {
     "rare-commits": lambda: plain({"auto.commit.interval.ms": 20000}),
     "static": lambda: plain({"group.instance.id": "billing-0"}),
     "incremental": lambda: plain({"group.protocol": "consumer"}),
-    "short-session": lambda: plain(SHORT_SESSION),
+    # A kill must come before the next commit, whenever the process has joined.
+    "short-session": lambda: plain({**SHORT_SESSION, "auto.commit.interval.ms": 600000}),
+    "preloaded": preloaded,
     "retry-topic": lambda: forward_failures("orders-retry", ("orders", "orders-retry")),
     "dead-letters": lambda: forward_failures("orders-dlt", ("orders",)),
     "delay": delay,

@@ -167,6 +167,11 @@ const FORMS = {
         await commit(payload, payload.message.offset);
       },
     }),
+  preloaded() {
+    const timer = setInterval(() => undefined, 1000);
+    process.once('SIGUSR2', () => consume().then(() => clearInterval(timer)));
+    console.log('loaded');
+  },
   crash: () =>
     consume(
       {
