@@ -21,8 +21,8 @@ import { readFileSync } from 'node:fs';
  * @type {Part[]}
  */
 const CORE = [
-  { name: 'core-quick', title: 'Core, Node.js only', script: 'test', seconds: 300 },
-  { name: 'core-compat', title: 'Core, compatibility', script: 'test:compat', seconds: 700 },
+  { name: 'core-quick', title: 'Core, Node.js only', script: 'test', seconds: 270 },
+  { name: 'core-compat', title: 'Core, compatibility', script: 'test:compat', seconds: 550 },
 ].map((part) => ({ ...part, shard: 'core', cpuSeconds: Number.POSITIVE_INFINITY }));
 
 /** @type {() => Shard[]} */

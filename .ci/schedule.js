@@ -6,7 +6,7 @@
 /** An optional part is stopped at this time, which leaves three of the gate's 40 minutes for the clone and the summary. */
 export const LIMIT_SECONDS = 37 * 60;
 /** The installation and the linters. Only a plan uses this figure, because a run knows how long they took. */
-export const SETUP_SECONDS = 150;
+export const SETUP_SECONDS = 90;
 /** An optional part starts only if it could take this much longer than declared, as it may with an empty cache. */
 const DOWNLOAD_MARGIN = 1.15;
 
