@@ -9,7 +9,7 @@ export interface Shard {
   readonly seconds: number;
   /** Its CPU time. The gate runs shards concurrently while their ratios of CPU time to wall time fit the machine's cores. */
   readonly cpuSeconds: number;
-  /** Whether it binds fixed ports or runs benchmarks. Two such shards never run concurrently. */
+  /** Whether it binds fixed ports, runs benchmarks or times real clients. Two such shards never run concurrently. */
   readonly exclusive?: boolean;
   /** The path prefixes that the shard tests most directly. They add to what .ci/affected.js derives, and rank above it. */
   readonly covers: readonly string[];
