@@ -13,6 +13,7 @@ import { openOutput, STDERR, STDOUT } from '../descriptor-output.ts';
 import { exitAfterSignal } from '../run/signal-exit.ts';
 import { startTemporaryBroker } from '../run/temporary-broker.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
+import { isLoopback } from './dependency/address-server.ts';
 import { newTrial } from './new-trial.ts';
 import { resultText } from './result-text.ts';
 
@@ -44,7 +45,7 @@ async function check(trial: Trial, { dependencies }: CheckCommand): Promise<Chec
   process.on('exit', () => void trial.service.kill().catch(() => undefined));
   process.on('exit', () => trial.feeder.abandon?.());
   const result = await runExperiments(trial).finally(showProgress(trial));
-  const renamed = dependencies.find(({ host }) => !/^(localhost|127\.0\.0\.1|::1)$/i.test(host));
+  const renamed = dependencies.find(({ host }) => !isLoopback(host));
   if (renamed === undefined || result.experiments.length > 0) return result;
   const note = `The service gets 127.0.0.1 as the host in ${renamed.name}. With TLS, it must not verify the host name.`;
   return { ...result, notes: [...result.notes, note] };

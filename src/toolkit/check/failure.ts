@@ -81,7 +81,8 @@ async function diagnose(trial: Trial, experiment: Experiment, lost: Input): Prom
     };
   }
   const usualRemedy = await usualRemedyOf(trial, 'lost');
-  return experiment.diagnose?.({ usualRemedy, remedyFor: (problem) => remedyFor(problem, client) }) ?? {};
+  const known = experiment.diagnose?.({ usualRemedy, remedyFor: (problem) => remedyFor(problem, client) });
+  return { remedy: usualRemedy, ...known };
 }
 
 /** Kafka's transactions do not protect a row. */
