@@ -29,7 +29,8 @@ const CORE = [
 export const readShards = () => JSON.parse(readFileSync('test/support/gate/shards.json', 'utf8'));
 
 /** @type {(shard: Shard) => Part[]} */
-function partsOfShard({ name, title, seconds, cpuSeconds, exclusive, nodes }) {
+function partsOfShard({ name, title, seconds, exclusive, nodes, ...shard }) {
+  const cpuSeconds = shard.alone ? Number.POSITIVE_INFINITY : shard.cpuSeconds;
   const part = { name, title, script: 'test:compat', shard: name, seconds, cpuSeconds, exclusive };
   return (
     nodes?.map((node) => ({ ...part, name: `${name}-${node}`, title: `${title} on Node.js ${node}`, node })) ?? [part]

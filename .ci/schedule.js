@@ -9,10 +9,12 @@ export const LIMIT_SECONDS = 37 * 60;
 export const SETUP_SECONDS = 90;
 /** An optional part starts only if it could take this much longer than declared, as it may with an empty cache. */
 const DOWNLOAD_MARGIN = 1.15;
+/** A share is an average, so parts whose shares only just fit leave the cores idle whenever they wait. */
+const OVERCOMMIT = 1.5;
 
 /**
  * Gives each part, in order, the earliest start at which the CPU shares fit the cores. A part therefore never delays an earlier one.
- * An optional part that would end too late gets no slot.
+ * An optional part that would end too late gets no slot. Other parts have no time limit, so their shares may exceed the cores.
  * @param {readonly Part[]} parts
  * @param {{ cores: number, now: number, running?: readonly Slot[] }} machine
  * @returns {Slot[]}
@@ -24,7 +26,8 @@ export function schedule(parts, { cores, now, running = [] }) {
   const fitsAt = (part, time) => {
     const together = [part, ...slots.filter(({ start, end }) => start <= time && time < end).map((slot) => slot.part)];
     const load = together.reduce((sum, { cpuSeconds, seconds }) => sum + cpuSeconds / seconds, 0);
-    return together.length === 1 || (load <= cores && together.filter(({ exclusive }) => exclusive).length <= 1);
+    const loadMax = part.isOptional ? cores : cores * OVERCOMMIT;
+    return together.length === 1 || (load <= loadMax && together.filter(({ exclusive }) => exclusive).length <= 1);
   };
   for (const part of parts) {
     /** @type {(time: number) => boolean} */

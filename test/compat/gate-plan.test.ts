@@ -115,17 +115,29 @@ const startsOf = (parts, cores = 2, now = 0) =>
     .map(({ part, start }) => `${part.name}@${start}`)
     .join(' ');
 
-test('parts run concurrently while their CPU shares fit the cores, and a part that needs more runs alone', () => {
-  const parts = [part('a', 100, 1.5), part('b', 50, 0.5), part('c', 100, 1), part('d', 100, 1)];
+const allOptional = (...parts) => parts.map((each) => ({ ...each, ...optional }));
+
+test('optional parts run concurrently while their CPU shares fit the cores, and a part that needs more runs alone', () => {
+  const parts = allOptional(part('a', 100, 1.5), part('b', 50, 0.5), part('c', 100, 1), part('d', 100, 1));
   expect(startsOf(parts)).toBe('a@0 b@0 c@100 d@100');
   expect(startsOf(parts, 4)).toBe('a@0 b@0 c@0 d@0');
   expect(startsOf(parts, 1)).toBe('a@0 b@100 c@150 d@250');
 });
 
+test('parts without a time limit may need half as much again as the cores have', () => {
+  expect(startsOf([part('a', 100, 1.5), part('b', 100, 1.5), part('c', 100, 0.1)])).toBe('a@0 b@0 c@100');
+});
+
+test('nothing overlaps the core or a shard that runs alone, on any number of cores', () => {
+  const slots = schedule(partsOf('all', SHARDS), { cores: 64, now: 0 });
+  const overlaps = (a, b) => a !== b && a.start < b.end && b.start < a.end;
+  const alone = slots.filter((slot) => !slots.some((other) => overlaps(slot, other)));
+  expect(alone.map(({ part }) => part.name)).toEqual(expect.arrayContaining(['core-quick', 'core-compat', 'check']));
+});
+
 test('a later part fills a gap only if that delays no earlier part', () => {
-  expect(startsOf([part('a', 100, 1), part('b', 100, 2), part('c', 101, 1), part('d', 100, 1)])).toBe(
-    'a@0 b@100 c@200 d@0',
-  );
+  const parts = allOptional(part('a', 100, 1), part('b', 100, 2), part('c', 101, 1), part('d', 100, 1));
+  expect(startsOf(parts)).toBe('a@0 b@100 c@200 d@0');
 });
 
 test('exclusive parts never overlap', () => {
@@ -152,7 +164,7 @@ test.each([
 });
 
 test('an overdue part keeps its share of the cores', () => {
-  const running = [{ part: part('late', 10, 2), start: 0, end: 10 }];
+  const running = [{ part: part('late', 10, 3), start: 0, end: 10 }];
   expect(schedule([part('a', 10, 1)], { cores: 2, now: 60, running })[0].start).toBeGreaterThan(60);
 });
 

@@ -11,6 +11,8 @@ export interface Shard {
   readonly cpuSeconds: number;
   /** Whether it binds fixed ports, runs benchmarks or times real clients. Two such shards never run concurrently. */
   readonly exclusive?: boolean;
+  /** Whether nothing may run beside it. Linux divides the cores among sessions, so a shard with many of them starves the others. */
+  readonly alone?: boolean;
   /** The path prefixes that the shard tests most directly. They add to what .ci/affected.js derives, and rank above it. */
   readonly covers: readonly string[];
   /** The test files, or folders with a trailing slash, that the core leaves to this shard. */
