@@ -37,13 +37,13 @@ export function addition(
 ): Remedy | null {
   // A client can ask for the name *, and an ACL with that name would give it every resource.
   if (action.name === WILDCARD || action.name === '' || principal === `User:${WILDCARD}`) return null;
-  const { operation, comment } = neededOperation(apiName, action);
+  const { operation, comment, advice } = neededOperation(apiName, action);
   const entry = [principal, '--operation', displayName(operation), ...resourceFlag(action.type, action.name)];
   const fix = intactLine('kafka-acls.sh', ['--add', '--allow-principal', ...entry], comment);
   return remedyOf(
     ['add', '--principal', ...entry],
     fix,
-    `${comment === undefined ? '' : `${comment}. `}To allow it, run`,
+    advice ?? `${comment === undefined ? '' : `${comment}. `}To allow it, run`,
   );
 }
 
@@ -88,12 +88,17 @@ function intactLine(program: string, args: readonly string[], comment?: string):
  * use it, so allowing only Describe would get their next request denied. Read or Write is suggested for them instead.
  * APIs whose names start with Describe are called by admin clients, for which Describe is enough.
  */
-function neededOperation(apiName: string, { operation, type }: Action): { operation: Operation; comment?: string } {
+function neededOperation(
+  apiName: string,
+  { operation, type }: Action,
+): { operation: Operation; comment?: string; advice?: string } {
   if (operation !== 'DESCRIBE' || apiName.startsWith('Describe')) return { operation };
   if (type === 'TRANSACTIONAL_ID') return { operation: 'WRITE', comment: 'Write implies Describe' };
   if (type === 'TOPIC' && apiName === 'Metadata') {
     const comment = 'Write implies Describe and suits a producer; a consumer needs Read instead, and Read on its group';
-    return { operation: 'WRITE', comment };
+    // The request does not show whether its client reads or writes.
+    const advice = 'A consumer needs Read on the topic and on its group. To allow a producer, run';
+    return { operation: 'WRITE', comment, advice };
   }
   if (type !== 'TOPIC' && type !== 'GROUP') return { operation };
   return { operation: 'READ', comment: 'Read implies Describe and suits a consumer' };

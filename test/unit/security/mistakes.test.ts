@@ -116,6 +116,15 @@ test.each([
   expect(report.mock.calls[0]![0].fields.fix).toMatch(fix);
 });
 
+test('a denied Metadata request, which may come from a consumer, offers Write only to a producer', () => {
+  const report = vi.fn();
+  const caller = { principal: 'User:a', clientAddress: '127.0.0.1', listenerName: 'L', apiName: 'Metadata' };
+  new Denials({ report }).byAcls(caller, { operation: 'DESCRIBE', type: 'TOPIC', name: 'x' }, undefined);
+  expect(`${report.mock.calls[0]![0].explanation}`).toMatch(
+    /A consumer needs Read on the topic and on its group\. To allow a producer, run: .* Write --topic x$/,
+  );
+});
+
 test.each([{}, { brokers: 2 }])('an authorizer function that throws causes a process warning with %j', async (more) => {
   const authorizer = (): boolean => {
     throw new Error('a bug');
