@@ -86,7 +86,7 @@ for (const release of newestFirst) {
       test(name, async () => {
         const project = newProject();
         writeFileSync(join(project, 'example.test.js'), code);
-        const runner = importsOf(code).includes('vitest')
+        const runner = importsOf(code).some((name) => name.endsWith('vitest'))
           ? ['node_modules/vitest/vitest.mjs', 'run', '--testTimeout=120000', '--hookTimeout=120000']
           : [];
         const { exitCode, stdout, stderr } = await runOnLoopback(

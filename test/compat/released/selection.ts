@@ -13,7 +13,8 @@ const INTERNAL_PARTS = /^(scripts|bench)\/|^src\/(node\.ts|node\/(?!node-clients
 /** The layout of the bundle, its classes and tables, its calls to Node.js and the repository's own commands are not public. */
 const USES_INTERNALS =
   /dist\/(src|scripts)\/|load\.cjs|syncBuiltinESMExports|supportedFeatures\[|\bvi\.(mock|doMock)\(|spyOn\(\w+\.prototype|'(npm|git)'/;
-const NEEDS_OTHER_TOOLS = /\b(prepare[A-Z]\w*|firstMissing|builtPackages)\(|'playwright-core'|\/clients\/browser\.ts'/;
+const NEEDS_OTHER_TOOLS =
+  /\b(prepare[A-Z]\w*|firstMissing|builtPackages)\(|'playwright-core'|\/(support|clients)\/browser\.ts'/;
 /** These generate load or inputs for minutes, or are the release tests themselves. */
 const OTHER_SUITES = /^test\/(cost|fuzz|release|compat\/(bench|released))\//;
 const IS_LONG_RUN = /\b[A-Z]+_ROUNDS\b/;
