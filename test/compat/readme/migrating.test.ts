@@ -105,9 +105,8 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('the way out', java), { time
       expect(resources).toContainEqual(
         expect.objectContaining({ resourceName: 'job', acls: [expect.objectContaining({ principal: 'User:carol' })] }),
       );
-      // The other offsets were accepted or rejected on Ottla. The only connection has the index of node 1.
-      const toNode2 = { send: (api, version, body) => client.send(api, version, body) } as ClusterClient;
-      const { acquired } = await shareFetch(toNode2, 'AAAAAAAAAAAAAAAAAAAAAg');
+      // The other offsets were accepted or rejected on Ottla.
+      const { acquired } = await shareFetch(client, 'AAAAAAAAAAAAAAAAAAAAAg');
       expect(acquired.map((range) => range.split(' ')[0])).toEqual(['2-2', '4-4']);
     });
   });
