@@ -1,5 +1,5 @@
 /**
- * Replacements in released Vitest files, by `release:path`. Without a comment, the reason is that a message was reworded, which the promises
+ * Replacements in released Vitest files and pages, by `release:path`. Without a comment, the reason is that a message was reworded, which the promises
  * allow. The test then expects the new text, and its other assertions still apply.
  */
 export const EDITS: Record<string, readonly (readonly [released: string, current: string])[]> = {
@@ -69,6 +69,12 @@ export const EDITS: Record<string, readonly (readonly [released: string, current
   // These tests expect no warning about their input, and produce now also warns when it creates the topic.
   '35aa0e6:test/unit/cli/client/produce-input.test.ts': [
     ['topics++}`;', 'topics++}`;\n  await broker.createTopic(topic);'],
+  ],
+  '1da28da8:docs/guides/security.md': [
+    [
+      'Write implies Describe and suits a producer; a consumer needs Read instead, and Read on its group. To allow it',
+      'A consumer needs Read on the topic and on its group. To allow a producer',
+    ],
   ],
   // A suggested command now repeats OTTLA_BOOTSTRAP, which the test sets and the pages' readers do not.
   '1da28da8:test/compat/readme/reader.ts': [
