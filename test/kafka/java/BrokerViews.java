@@ -57,7 +57,6 @@ import scala.jdk.javaapi.CollectionConverters;
 public class BrokerViews {
   private final OttlaNode node;
   private MetadataImage image = MetadataImage.EMPTY;
-  private long settled;
 
   BrokerViews(OttlaNode node) {
     this.node = node;
@@ -197,6 +196,7 @@ public class BrokerViews {
 
   /** Replays the new part of the node's metadata log. */
   private synchronized MetadataImage image() {
+    MetadataImage earlier = image;
     for (RecordBatch batch : batches(metadataDir())) {
       if (batch.lastOffset() <= image.provenance().lastContainedOffset()) continue;
       MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
@@ -206,9 +206,9 @@ public class BrokerViews {
         if (!message.getClass().getName().endsWith("TransactionRecord")) delta.replay(message);
       }
       image = delta.apply(new MetadataProvenance(batch.lastOffset(), batch.partitionLeaderEpoch(), batch.maxTimestamp(), true));
-      // A node writes a record before it applies it, so give it a moment.
-      settled = Math.max(settled, batch.maxTimestamp() + 100);
     }
+    // A node writes a record before it applies it, so give it a moment. On a busy machine, the write comes long after the record's timestamp.
+    long settled = image == earlier ? 0 : segments(metadataDir()).mapToLong(File::lastModified).max().orElse(0) + 100;
     while (System.currentTimeMillis() < settled) LockSupport.parkUntil(settled);
     return image;
   }
