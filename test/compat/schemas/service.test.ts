@@ -149,12 +149,16 @@ test('keeps every acknowledged id while each broker of a cluster is killed and r
   const ids: number[] = [];
   const add = async (): Promise<void> => {
     const name = `s${ids.length}`;
-    ids.push(await until(async () => (await register(url, name, avro(name))).json.id));
+    const attempt = () => register(url, name, avro(name));
+    ids.push((await until(attempt, ({ json }) => json.id !== undefined)).json.id);
   };
   for (const nodeId of [1, 2, 3]) {
     await Promise.all([add(), cluster.kill(nodeId)]);
     await add();
     await Promise.all([add(), cluster.restart(nodeId)]);
+    // Otherwise the next kill could hit a partition's last in-sync replica, which rightly leaves it offline.
+    for (const name of ['_schemas', '__consumer_offsets'])
+      await until(async () => (await cluster.topic(name)).partitions.every(({ isr }) => isr.length === 3));
   }
   expect(ids).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
   expect((await cluster.topic('_schemas')).partitions[0].replicas).toHaveLength(3);
