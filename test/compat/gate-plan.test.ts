@@ -164,8 +164,8 @@ test.each([
 });
 
 test('an overdue part keeps its share of the cores', () => {
-  const running = [{ part: part('late', 10, 3), start: 0, end: 10 }];
-  expect(schedule([part('a', 10, 1)], { cores: 2, now: 60, running })[0].start).toBeGreaterThan(60);
+  const running = [{ part: part('late', 10, 2), start: 0, end: 10 }];
+  expect(schedule([part('a', 10, 1, optional)], { cores: 2, now: 60, running })[0].start).toBeGreaterThan(60);
 });
 
 function repository(...creation: string[]) {
