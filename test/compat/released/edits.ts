@@ -76,6 +76,13 @@ export const EDITS: Record<string, readonly (readonly [released: string, current
       'A consumer needs Read on the topic and on its group. To allow a producer',
     ],
   ],
+  // The pattern for internal topics also matched about one random topic ID in 200.
+  ...Object.fromEntries(
+    ['95cfd12', '35aa0e6', '1da28da8'].map((release) => [
+      `${release}:test/unit/control-api/http/permissions.test.ts`,
+      [['__\\w+', '__[a-z_]{16,}']],
+    ]),
+  ),
   // A suggested command now repeats OTTLA_BOOTSTRAP, which the test sets and the pages' readers do not.
   '1da28da8:test/compat/readme/reader.ts': [
     ['isShown(printed,', "isShown(printed.replaceAll(' -b ' + env.OTTLA_BOOTSTRAP, ''),"],

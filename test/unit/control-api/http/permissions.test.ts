@@ -256,6 +256,7 @@ describe('the documented permissions', () => {
   ])('limit %s with %s to showing %s', async (route, permission, name) => {
     const { send } = await prepare(route);
     await grant([permission]);
-    expect([...new Set((await send()).text.match(/orders|billing|__\w+/g))]).toEqual([name]);
+    // The length tells an internal topic's name from a random topic ID that contains two underscores.
+    expect([...new Set((await send()).text.match(/orders|billing|__[a-z_]{16,}/g))]).toEqual([name]);
   });
 });
