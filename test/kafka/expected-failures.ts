@@ -503,14 +503,4 @@ export const expectedFailures: readonly ExpectedFailure[] = [
       LeaderElectionCommandTest: ['testPreferredReplicaElection'],
     },
   },
-  {
-    kind: 'race in the test',
-    reason:
-      'As in Kafka, a follower whose first batch begins below the log start offset lowers that offset for a moment. The harness reads it from the checkpoint, where that lasts longer.',
-    error: /PlaintextAdminIntegrationTest\.scala:1395 .*expected: <3> but was: <0>/,
-    isIntermittent: true,
-    tests: {
-      PlaintextAdminIntegrationTest: ['testReplicaCanFetchFromLogStartOffsetAfterDeleteRecords'],
-    },
-  },
 ];

@@ -55,7 +55,10 @@ import scala.jdk.javaapi.CollectionConverters;
  * fails with "JVM only".
  */
 public class BrokerViews {
+  private static final long CHECKPOINT_WAIT_MS = 5000;
+
   private final OttlaNode node;
+  private final Map<TopicPartition, Long> reportedStartOffsets = new ConcurrentHashMap<>();
   private MetadataImage image = MetadataImage.EMPTY;
 
   BrokerViews(OttlaNode node) {
@@ -186,10 +189,25 @@ public class BrokerViews {
         "size", call -> segments(dir).mapToLong(File::length).sum(),
         "numberOfSegments", call -> (int) segments(dir).count(),
         "logStartOffset", call -> startOffset(dir, partition),
-        "logEndOffset", call -> batches(dir).stream().mapToLong(RecordBatch::nextOffset).max().orElse(startOffset(dir, partition))));
+        "logEndOffset", call -> batches(dir).stream().mapToLong(RecordBatch::nextOffset).max().orElse(savedStartOffset(dir, partition))));
   }
 
-  private static long startOffset(File dir, TopicPartition partition) throws IOException {
+  /**
+   * As in Kafka, a follower lowers its log start offset while it appends a batch that begins below that offset. The checkpoint keeps the lower offset until
+   * its next sync, so a decrease is reported only if it lasts.
+   */
+  private long startOffset(File dir, TopicPartition partition) throws IOException, InterruptedException {
+    long deadlineMs = System.currentTimeMillis() + CHECKPOINT_WAIT_MS;
+    long offset = savedStartOffset(dir, partition);
+    while (offset < reportedStartOffsets.getOrDefault(partition, 0L) && System.currentTimeMillis() < deadlineMs) {
+      Thread.sleep(10);
+      offset = savedStartOffset(dir, partition);
+    }
+    reportedStartOffsets.put(partition, offset);
+    return offset;
+  }
+
+  private static long savedStartOffset(File dir, TopicPartition partition) throws IOException {
     File checkpoint = new File(dir.getParent(), "log-start-offset-checkpoint");
     return checkpoint.exists() ? new OffsetCheckpointFile(checkpoint, null).read().getOrDefault(partition, 0L) : 0;
   }
