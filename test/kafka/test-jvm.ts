@@ -113,6 +113,8 @@ export class TestJvm {
     ];
     const jvm = startProcess('unshare', [...IN_NAMESPACES, ...java], {
       cwd: scratch.path,
+      // Every node would parse these certificates at its start, and nothing here can reach a server that needs them.
+      env: { ...process.env, NODE_EXTRA_CA_CERTS: undefined },
       stdin: true,
       onStdoutLine: (line) => {
         if (line.startsWith('{"')) this.#onMessage(JSON.parse(line));
