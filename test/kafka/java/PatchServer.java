@@ -14,7 +14,7 @@ public class PatchServer {
 
   public static void main(String[] args) throws Exception {
     List<CtClass> server = List.of(broker(), controller(), sharedServer(), raftClient(), formatter(), metadataVersion());
-    List<CtClass> harness = List.of(cluster(), groupRequestTest(), endToEndTest(), uncleanElectionTest(), toolOutput(), assertions());
+    List<CtClass> harness = List.of(cluster(), keyPairs(), groupRequestTest(), endToEndTest(), uncleanElectionTest(), toolOutput(), assertions());
     for (CtClass patched : server) patched.writeFile(args[0]);
     for (CtClass patched : harness) patched.writeFile(args[0]);
   }
@@ -58,6 +58,14 @@ public class PatchServer {
     cluster.getDeclaredMethod("close").insertBefore("OttlaNode.isClusterClosing = true;");
     cluster.getDeclaredMethod("close").insertAfter("OttlaNode.isClusterClosing = false;", true);
     return cluster;
+  }
+
+  private static CtClass keyPairs() throws Exception {
+    CtClass utilities = POOL.get("org.apache.kafka.test.TestSslUtils");
+    CtMethod generate = utilities.getDeclaredMethod("generateKeyPair");
+    generate.insertAfter("KeyPairs.keep($1, $_);");
+    generate.insertBefore("{ java.security.KeyPair kept = KeyPairs.take($1); if (kept != null) return kept; }");
+    return utilities;
   }
 
   /** The harnesses ask for the unreleased metadata version that follows this release. They get the latest released one. */

@@ -120,6 +120,7 @@ public class RunClasses implements TestExecutionListener {
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
     boolean usedBroker = OttlaNode.killAll();
+    KeyPairs.releaseAll();
     List<Throwable> failures = DeferredFailures.drain();
     boolean isAborted = result.getStatus() == TestExecutionResult.Status.ABORTED;
     if (!isAborted) result.getThrowable().ifPresent(failures::add);
