@@ -1,7 +1,7 @@
 // Runs Apache Kafka's test classes in a JVM. The other side is java/RunClasses.java.
 
 import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import {
   type RunningProcess,
   repositoryPath,
@@ -38,6 +38,14 @@ const JVM_OPTIONS = [
 
 /** The tests' KDC reloads the JVM's Kerberos configuration through an internal class. */
 const KERBEROS_ACCESS = '--add-opens=java.security.jgss/sun.security.krb5=ALL-UNNAMED';
+
+/**
+ * Without this option, Mockito attaches its agent through /tmp/.java_pid<PID>. All of these JVMs have the same PID in their namespaces, so that
+ * socket may belong to another one.
+ */
+function mockitoAgent(classPath: string): string {
+  return `-javaagent:${classPath.split(':').find((jar) => basename(jar).startsWith('mockito-core-'))}`;
+}
 
 export interface JvmOptions {
   /** The path of Ottla's `main.cjs`, or null to run the tests on Apache Kafka. */
@@ -108,7 +116,8 @@ export class TestJvm {
       'log4j2.configurationFile': join(repositoryPath, 'test', 'kafka', 'log4j2.properties'),
     });
     const java = [
-      ...['java', ...JVM_OPTIONS, KERBEROS_ACCESS, ...properties.map(([name, value]) => `-D${name}=${value}`)],
+      ...['java', ...JVM_OPTIONS, KERBEROS_ACCESS, mockitoAgent(classPath)],
+      ...properties.map(([name, value]) => `-D${name}=${value}`),
       ...['-cp', ottla === null ? classPath : `${patchedClassPath}:${classPath}`, 'RunClasses'],
     ];
     const jvm = startProcess('unshare', [...IN_NAMESPACES, ...java], {
