@@ -193,6 +193,8 @@ public class OttlaNode {
       settings.putIfAbsent("share.coordinator.state.topic.replication.factor", "1");
       settings.putIfAbsent("share.coordinator.state.topic.min.isr", "1");
     }
+    // These tests expect several requests to fall within one assignment interval. A busy machine needs more than the default of one second.
+    if (currentCase.startsWith("testOnlineMigrationWith")) settings.putIfAbsent("group.consumer.assignment.interval.ms", "15000");
     String jaasFile = System.getProperty("java.security.auth.login.config");
     if (jaasFile != null) settings.put("ottla.sasl.jaas.file", jaasFile);
     KerberosSettings.apply(settings, config);
