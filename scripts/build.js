@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
+  existsSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -31,6 +32,13 @@ function newestMtimeMs(path) {
   return newest;
 }
 
+/** The scripts and the benchmarks import some files of test/, such as the runner of `npm run test:kafka`. */
+function compiledTestSources() {
+  const folder = join(root, 'dist', 'test');
+  const names = existsSync(folder) ? readdirSync(folder, { recursive: true }) : [];
+  return names.filter((name) => name.endsWith('.js')).map((name) => join('test', name.replace(/js$/, 'ts')));
+}
+
 function isStale() {
   const sources = [
     'src',
@@ -40,6 +48,7 @@ function isStale() {
     'tsconfig.build.json',
     'package.json',
     'package-lock.json',
+    ...compiledTestSources(),
   ];
   return Math.max(...sources.map((source) => newestMtimeMs(join(root, source)))) > newestMtimeMs(stamp);
 }

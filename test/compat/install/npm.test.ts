@@ -122,4 +122,8 @@ test('a fresh clone installs at npm start, starts without installing once pruned
     exitCode: 0,
     stderr: expect.stringContaining('Installing the locked dependencies'),
   });
+
+  // This command runs a compiled copy of a file in test/, which must not be stale either.
+  writeFileSync(join(cwd, 'test/kafka/main.ts'), "console.info('edited');\n", { flag: 'a' });
+  expect(await runOrThrow('npm', ['run', 'test:kafka', '--', '--help'], options)).toContain('edited');
 });
