@@ -6,6 +6,10 @@ import { owns, SHARDS } from './test/support/gate/shards.ts';
 import { STRIPPED_FILE, strippedImports } from './test/support/gate/stripped-source.ts';
 import { findSuites } from './test/support/gate/suites.ts';
 
+// Node.js 20 parses these certificates at every start, which can take longer than the start of a broker. In the tests, only npm needs
+// them, and it ignores them if it has a `cafile`.
+if (process.env['npm_config_cafile']) delete process.env['NODE_EXTRA_CA_CERTS'];
+
 const suites = findSuites(import.meta.dirname);
 /** Makes test/support/toolchain.ts refuse to look for Java, Python, Go or kcat. */
 const env = { OTTLA_TEST_NODE_ONLY: '1' };

@@ -42,11 +42,11 @@ CONF
 }
 
 build() {
-  local folder=$1 trust=()
+  local folder=$1 trust=() certificates=${npm_config_cafile:-${NODE_EXTRA_CA_CERTS:-}}
   shift
-  if [ -n "${NODE_EXTRA_CA_CERTS:-}" ]; then
+  if [ -n "$certificates" ]; then
     echo 'cafile=/run/ca.pem' >"$state/npmrc"
-    trust=(-v "$NODE_EXTRA_CA_CERTS:/run/ca.pem:ro" -v "$state/npmrc:/root/.npmrc:ro")
+    trust=(-v "$certificates:/run/ca.pem:ro" -v "$state/npmrc:/root/.npmrc:ro")
   fi
   podman build --format docker --pull-never --network host --ulimit nofile=4096:4096 --ulimit nproc=4096:4096 "${trust[@]}" "${@/#/--tag=}" "$folder"
 }
