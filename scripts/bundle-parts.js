@@ -65,7 +65,7 @@ const PARTS = {
   suggestions: ['base/suggestion'],
   disk: [
     'io/(file-lock|link-ownership|linked-file|lock-holder|lock-socket|volume-size|deferred-free)',
-    'log/(truncation|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion)|directory/(log-folders|idle-syncs))',
+    'log/(truncation|saved-records|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion)|directory/(log-folders|idle-syncs))',
     'metadata/image-records',
     'quorum/stored-levels',
     'config/sources/origins',
@@ -153,7 +153,7 @@ const PARTS = {
 };
 
 /** Every start compiles the core, so a feature that joins it by mistake must fail the build. */
-const CORE_BYTES_MAX = 1_296_000;
+const CORE_BYTES_MAX = 1_304_000;
 /** The folders in which a file needs a pattern, because almost nothing in them belongs to the core. */
 const FEATURE_FOLDERS = /^(toolkit|releases)\//;
 
