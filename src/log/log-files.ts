@@ -21,6 +21,11 @@ export const LOG_START_OFFSET_CHECKPOINT = 'log-start-offset-checkpoint';
 export const CLEANER_OFFSET_CHECKPOINT = 'cleaner-offset-checkpoint';
 export const CLEAN_SHUTDOWN_MARKER = '.kafka_cleanshutdown';
 export const LOCK_FILE = '.lock';
+/**
+ * Ottla's own folder for truncated records (saved-records.ts). Apache Kafka refuses to start unless every folder is named
+ * like a log. It recovers a stray log, and may delete its segments, but it ignores subfolders.
+ */
+export const SAVED_RECORDS_FOLDER = 'saved-records-0.00000000000000000000000000000000-stray';
 
 /** The four files that belong to one segment. */
 export const SEGMENT_SUFFIXES = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX] as const;

@@ -166,3 +166,12 @@ export interface InactiveSegment {
   /** The largest record timestamp, or the file's modification time if no record has a timestamp. */
   readonly largestTimestampMs: number;
 }
+
+/** A follower's record may have been acknowledged if it is below `highWatermark` or older than `ordinarySinceEpoch`. */
+export interface AcknowledgedBounds {
+  readonly highWatermark: Offset;
+  /** Every leader after this epoch is known to have been elected with all acknowledged records. */
+  readonly ordinarySinceEpoch: LeaderEpoch;
+  /** The current leader epoch. */
+  readonly leaderEpoch: LeaderEpoch;
+}

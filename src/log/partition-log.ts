@@ -29,6 +29,7 @@ import { LEADER_EPOCH_CHECKPOINT } from './log-files.ts';
 import { LogReads } from './log-reads.ts';
 import { LogState, type PartitionLogOptions } from './log-state.ts';
 import type {
+  AcknowledgedBounds,
   ActiveProducer,
   AppendAsLeaderOptions,
   AppendResult,
@@ -62,7 +63,7 @@ import {
 import { deleteOldSegments } from './segment/segment-deletion.ts';
 import type { AbortedTransaction } from './segment/transaction-index.ts';
 import { isFailedSync, type StorageError } from './storage-error.ts';
-import { truncateFullyAndStartAt, truncateTo } from './truncation.ts';
+import { saveRecordsFrom, truncateFullyAndStartAt, truncateTo } from './truncation.ts';
 
 export type * from './log-types.ts';
 export type { AbortedTransaction, AppendOrigin };
@@ -613,6 +614,14 @@ export class PartitionLog {
    */
   truncateTo(offset: Offset): Promise<void> {
     return truncateTo(this.#state, offset);
+  }
+
+  /**
+   * Durably copies the batches from `offset` on that may have been acknowledged, and warns if there are any. The caller
+   * must not append meanwhile. Rejects with StorageError, which satisfies `isPostponed` if the disk is full.
+   */
+  saveRecordsFrom(offset: Offset, bounds: AcknowledgedBounds): Promise<void> {
+    return saveRecordsFrom(this.#state, offset, bounds);
   }
 
   /** Empties the log, and sets its start and end offsets to `offset`. Rejects with StorageError. */

@@ -11,12 +11,54 @@ import { sleep } from '../base/sleep.ts';
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import { DELETED_SUFFIX, LOG_SUFFIX, segmentFileName } from './log-files.ts';
 import type { LogState } from './log-state.ts';
+import type { AcknowledgedBounds } from './log-types.ts';
 import { rebuildProducerState } from './recovery/log-loader.ts';
+import { type SaveSteps, writeSave } from './saved-records.ts';
 import type { LogSegment } from './segment/log-segment.ts';
 import { beginSegment, removeSegments, removeSnapshots } from './segment/segment-changes.ts';
 import { asStorageError, StorageError } from './storage-error.ts';
 
 const RETRY_MS = 500;
+
+/** Identifies each log's last save, so that the retries of a postponed truncation do not repeat it. */
+const lastSaves = new WeakMap<LogState, string>();
+
+/** Implements `PartitionLog.saveRecordsFrom`. */
+export async function saveRecordsFrom(log: LogState, offset: Offset, bounds: AcknowledgedBounds): Promise<void> {
+  await log.writer.drained();
+  while (!log.offline) {
+    const firstOrdinary = log.leaderEpochs.entries().find(({ epoch }) => epoch >= bounds.ordinarySinceEpoch);
+    const startOffset = Math.max(offset, log.logStartOffset);
+    const endOffset = Math.max(bounds.highWatermark, firstOrdinary?.startOffset ?? log.logEndOffset);
+    const identity = `${log.truncations}:${startOffset}:${endOffset}`;
+    if (startOffset >= endOffset || lastSaves.get(log) === identity) return;
+
+    try {
+      const parts = [...log.segments.closedFrom(startOffset), log.segments.active]
+        .filter((segment) => segment.size > 0 && segment.baseOffset < endOffset)
+        .map((segment) => ({
+          segment,
+          from: segment.baseOffset < startOffset ? segment.positionBefore(startOffset) : 0,
+          to: segment.size,
+        }));
+      const steps = writeSave(log, { cause: `epoch-${bounds.leaderEpoch}`, parts, startOffset, endOffset });
+      if (await runWhileUnchanged(log, steps)) lastSaves.set(log, identity);
+    } catch (error) {
+      if (!log.offline) log.diskFailed(error);
+      throw log.writer.failure ?? asStorageError(error);
+    }
+  }
+}
+
+/** Returns false if the log went offline, or if retention or compaction removed segments that the steps may read. */
+async function runWhileUnchanged(log: LogState, steps: SaveSteps): Promise<boolean> {
+  const { truncations } = log;
+  for (const step of steps) {
+    await (step?.runAsync() ?? new Promise<void>((resolve) => log.environment.endOfIteration(resolve)));
+    if (log.offline || log.truncations !== truncations) return false;
+  }
+  return true;
+}
 
 /**
  * Removes all records from `offset` on, including the whole batch that contains `offset`. If `offset` is the log end

@@ -30,6 +30,12 @@ export interface PartitionImage {
   readonly leader: number;
   readonly leaderRecoveryState: LeaderRecoveryState;
   readonly leaderEpoch: LeaderEpoch;
+  /**
+   * Every election after this leader epoch is known to have been an ordinary failover, which loses no acknowledged
+   * record. It is derived during replay and never stored, so it differs between nodes that loaded different snapshots.
+   * An absent field is equivalent to `leaderEpoch`.
+   */
+  readonly ordinarySinceEpoch?: LeaderEpoch;
   readonly partitionEpoch: PartitionEpoch;
 }
 

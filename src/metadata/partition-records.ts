@@ -4,7 +4,7 @@ import type { PartitionChangeRecord } from '../wire/schema/partition-change-reco
 import type { PartitionRecord, partitionRecord } from '../wire/schema/partition-record.ts';
 import type { InputOf } from '../wire/schema.ts';
 import { MIGRATING_DIRECTORY } from './directory-id.ts';
-import type { LeaderRecoveryState, PartitionImage } from './metadata-image.ts';
+import { type LeaderRecoveryState, NO_LEADER, type PartitionImage } from './metadata-image.ts';
 
 /** The `leader` value of a PartitionChangeRecord that changes neither the leader nor the leader epoch. */
 export const NO_LEADER_CHANGE = -2;
@@ -65,6 +65,11 @@ export function newPartitionRecord(
 export function changedPartition(partition: PartitionImage, record: PartitionChangeRecord): PartitionImage {
   const leaderNamed = record.leader !== NO_LEADER_CHANGE;
   const replicas = record.replicas ?? partition.replicas;
+  const leaderRecoveryState = leaderRecoveryStates[record.leaderRecoveryState] ?? partition.leaderRecoveryState;
+  const leaderEpoch = leaderNamed ? partition.leaderEpoch + 1 : partition.leaderEpoch;
+  // A leader from outside the ISR, or one that ends a leaderless period, was away and may have lost data unnoticed.
+  const wasAway = partition.leader === NO_LEADER || !partition.isr.includes(record.leader);
+  const mayLoseRecords = leaderNamed && (wasAway || leaderRecoveryState === 'RECOVERING');
   return {
     replicas,
     directories: record.directories ?? directoriesFor(replicas, partition),
@@ -74,8 +79,9 @@ export function changedPartition(partition: PartitionImage, record: PartitionCha
     addingReplicas: record.addingReplicas ?? partition.addingReplicas,
     removingReplicas: record.removingReplicas ?? partition.removingReplicas,
     leader: leaderNamed ? record.leader : partition.leader,
-    leaderRecoveryState: leaderRecoveryStates[record.leaderRecoveryState] ?? partition.leaderRecoveryState,
-    leaderEpoch: leaderNamed ? partition.leaderEpoch + 1 : partition.leaderEpoch,
+    leaderRecoveryState,
+    leaderEpoch,
+    ordinarySinceEpoch: mayLoseRecords ? leaderEpoch : (partition.ordinarySinceEpoch ?? partition.leaderEpoch),
     partitionEpoch: partition.partitionEpoch + 1,
   };
 }

@@ -527,6 +527,7 @@ export class BrokerParts {
         backoffMs: config.number('replica.fetch.backoff.ms'),
       }),
       throttle: this.#throttles.forReplication('follower'),
+      savesRecords: !this.#options.ephemeral,
       clock,
       timer,
       timeBudget: requestBudget,

@@ -12,6 +12,7 @@ import {
   parseDirectoryName,
   RECOVERY_POINT_CHECKPOINT,
   REPLICATION_OFFSET_CHECKPOINT,
+  SAVED_RECORDS_FOLDER,
 } from '../log/log-files.ts';
 import { BOOTSTRAP_CHECKPOINT } from './format.ts';
 
@@ -85,6 +86,7 @@ export function isBrokerEntry(fileSystem: FileSystem, directory: string, name: s
   if (BROKER_FILES.has(file) || KEYTAB_FILE.test(file) || name === LOCK_FILE || name.startsWith(`${LOCK_FILE}.`)) {
     return true;
   }
+  if (name === SAVED_RECORDS_FOLDER) return true;
   const parsed = parseDirectoryName(name);
   if (parsed.kind === 'other') return false;
   try {

@@ -36,6 +36,8 @@ export interface PartitionState {
   /** -1 if there is no leader. */
   readonly leader: number;
   readonly leaderEpoch: LeaderEpoch;
+  /** See `PartitionImage`. An absent field is equivalent to `leaderEpoch`. */
+  readonly ordinarySinceEpoch?: LeaderEpoch;
   readonly partitionEpoch: PartitionEpoch;
   readonly isr: readonly number[];
   /** The eligible leader replicas (KIP-966). An absent field is equivalent to an empty list. */
@@ -471,16 +473,21 @@ export class Partition {
   /**
    * Truncates the records that the leader does not have. If `offset` is below this log's start offset, the leader's log
    * may start earlier than this log. In that case this log is emptied and restarts at offset 0, and the next fetch
-   * discovers the leader's log start offset. Rejects with StorageError.
+   * discovers the leader's log start offset. With `savesRecords`, the records that may have been acknowledged are saved
+   * first. Rejects with StorageError.
    */
-  truncateTo(offset: Offset): Promise<void> {
-    if (offset < this.log.logStartOffset) return this.truncateFullyAndStartAt(0);
-    return this.#truncate(() => this.log.truncateTo(offset));
+  truncateTo(offset: Offset, { savesRecords = true }: { readonly savesRecords?: boolean } = {}): Promise<void> {
+    const { log, highWatermark } = this;
+    const { leaderEpoch, ordinarySinceEpoch = leaderEpoch } = this.#state;
+    return this.#truncate(async () => {
+      if (savesRecords) await log.saveRecordsFrom(offset, { highWatermark, ordinarySinceEpoch, leaderEpoch });
+      await (offset < log.logStartOffset ? log.truncateFullyAndStartAt(0) : log.truncateTo(offset));
+    });
   }
 
   /**
    * Deletes the whole log and restarts it at `offset`, for example when the leader's log starts beyond this log's end.
-   * Rejects with StorageError.
+   * Nothing is saved, because the leader has deleted these offsets. Rejects with StorageError.
    */
   truncateFullyAndStartAt(offset: Offset): Promise<void> {
     return this.#truncate(() => this.log.truncateFullyAndStartAt(offset));

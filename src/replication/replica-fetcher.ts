@@ -46,6 +46,8 @@ export interface ReplicaFetcherOptions {
   readonly client: NodeClient;
   readonly settings: FetcherSettings;
   readonly throttle: Pick<ReplicationThrottle, 'isOverLimit' | 'copied'>;
+  /** Whether records that may have been acknowledged are saved before a truncation. False for ephemeral brokers. */
+  readonly savesRecords: boolean;
   readonly clock: Clock;
   readonly timer: Timer;
   readonly timeBudget: SliceBudget;
@@ -378,7 +380,7 @@ export class ReplicaFetcher {
       return null;
     }
     if (data.divergingEpoch.epoch >= 0) {
-      return this.#awaitTruncation(followed, partition.truncateTo(truncationOffset(partition, data.divergingEpoch)));
+      return this.#truncateTo(followed, truncationOffset(partition, data.divergingEpoch));
     }
     if (endsUnchecked(partition, data.logStartOffset)) {
       return this.#awaitTruncation(followed, partition.truncateFullyAndStartAt(data.logStartOffset));
@@ -454,7 +456,7 @@ export class ReplicaFetcher {
         ...nameOf(partition),
         end,
       });
-      return this.#awaitTruncation(followed, partition.truncateTo(end));
+      return this.#truncateTo(followed, end);
     }
     const start = await this.#leaderOffset(followed, earliestTimestamp);
     if (typeof start === 'string') return this.#backOff(followed, start);
@@ -487,6 +489,11 @@ export class ReplicaFetcher {
     } catch {
       return 'NETWORK_EXCEPTION';
     }
+  }
+
+  #truncateTo(followed: Followed, offset: Offset): Promise<void> {
+    const { savesRecords } = this.#options;
+    return this.#awaitTruncation(followed, followed.partition.truncateTo(offset, { savesRecords }));
   }
 
   async #awaitTruncation(followed: Followed, truncation: Promise<void>): Promise<void> {

@@ -33,6 +33,7 @@ export type ReplicaLog = Pick<
   | 'validate'
   | 'appendAsLeader'
   | 'appendAsFollower'
+  | 'saveRecordsFrom'
   | 'truncateTo'
   | 'truncateFullyAndStartAt'
   | 'read'

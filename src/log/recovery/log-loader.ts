@@ -46,6 +46,7 @@ import {
   readProducerSnapshot,
 } from '../producers/producer-snapshot.ts';
 import { ProducerState, type ProducerStateContent } from '../producers/producer-state.ts';
+import { saveAfterCorruption } from '../saved-records.ts';
 import { CHUNK_SIZE, scanBatches } from '../segment/batch-scanner.ts';
 import { isAfterWideGap, LogSegment, RELATIVE_OFFSET_MAX } from '../segment/log-segment.ts';
 import { CorruptFileError, CorruptIndexError, UnsupportedFormatError } from '../storage-error.ts';
@@ -454,6 +455,9 @@ class LogLoader {
       }
       const later = this.#segments.slice(isMisplaced ? index : index + 1);
       if (isMisplaced || segment.size < sizeBefore) {
+        const parts = later.map((lost) => ({ segment: lost, from: 0, to: lost.size }));
+        if (!isMisplaced) parts.unshift({ segment, from: segment.size, to: sizeBefore });
+        saveAfterCorruption(this.#options, parts, Math.max(nextOffset, logStartOffsetCheckpoint));
         logger.warn('truncated the log at the first corrupt or missing batch', {
           log,
           logEndOffset: nextOffset,

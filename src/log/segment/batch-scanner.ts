@@ -1,5 +1,5 @@
 /** Scans the batches of a segment file for recovery, replay and searches. It reads large chunks and copies no batch. */
-import type { FilePosition } from '../../base/flavor.ts';
+import type { FilePosition, Offset } from '../../base/flavor.ts';
 import type { FileHandle } from '../../io/file-system.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 
@@ -50,4 +50,41 @@ export function scanBatches(
     if (!visit(buffer, position, at)) return at;
     at += needed;
   }
+}
+
+/**
+ * Adds the batches with a valid CRC that begin in the next chunk to `found`, and returns the position at which to
+ * continue. Corrupt data is skipped byte by byte, because its length field cannot be trusted. `baseOffset` is the
+ * segment's.
+ */
+export function readIntactBatches(
+  handle: FileHandle,
+  { from, to, baseOffset }: { readonly from: FilePosition; readonly to: FilePosition; readonly baseOffset: Offset },
+  found: Buffer[],
+): FilePosition {
+  const read = (position: FilePosition, size: number): Buffer => {
+    const buffer = Buffer.alloc(size);
+    handle.readSync(buffer, 0, size, position);
+    return buffer;
+  };
+  const chunk = read(from, Math.min(CHUNK_SIZE, to - from));
+  let checkedBytes = 0;
+  const batchAt = (at: number): Buffer | null => {
+    if (batch.magic(chunk, at) !== batch.CURRENT_MAGIC) return null;
+    const size = batch.sizeInBytes(chunk, at);
+    if (size < batch.RECORD_BATCH_OVERHEAD || from + at + size > to) return null;
+    const relativeOffset = Number(chunk.readBigInt64BE(at)) - baseOffset;
+    if (relativeOffset < 0 || relativeOffset >= 2 ** 31) return null;
+    const bytes = at + size <= chunk.length ? chunk.subarray(at, at + size) : read(from + at, size);
+    checkedBytes += size;
+    return batch.computeCrc(bytes, 0) === batch.crc(bytes, 0) ? bytes : null;
+  };
+
+  let at = 0;
+  while (at + batch.RECORD_BATCH_OVERHEAD <= chunk.length && checkedBytes < CHUNK_SIZE) {
+    const bytes = batchAt(at);
+    if (bytes !== null) found.push(bytes);
+    at += bytes?.length ?? 1;
+  }
+  return at === 0 ? to : from + at;
 }

@@ -224,6 +224,8 @@ export class FakeLog implements ReplicaLog {
     };
   }
 
+  readonly saveRecordsFrom: ReplicaLog['saveRecordsFrom'] = () => Promise.resolve();
+
   async truncateTo(offset: number): Promise<void> {
     while ((this.#batches.at(-1)?.lastOffset ?? -1) >= offset) this.#batches.pop();
     while ((this.#epochs.at(-1)?.startOffset ?? -1) >= offset) this.#epochs.pop();

@@ -59,6 +59,7 @@ class Pair {
         partitionBytesMax: 1_000_000,
         backoffMs: BACKOFF_MS,
       }),
+      savesRecords: true,
       throttle: { isOverLimit: () => false, copied: () => undefined },
       clock: { nowMs: () => this.follower.time.nowMs(), monotonicMs: () => this.follower.time.nowMs() },
       timer: { schedule: (delayMs, action) => this.follower.time.schedule(delayMs, action) },
