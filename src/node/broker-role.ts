@@ -1,7 +1,8 @@
 /**
  * The startup sequence of a node's broker role:
  *
- *     catch up with the metadata → register → load logs → open partitions → bind ports → get unfenced → serve
+ *     catch up with the metadata → register → load logs → report damage → open partitions → bind ports → get unfenced
+ *     → serve
  */
 
 import { randomUuid } from '../base/uuid.ts';
@@ -13,14 +14,17 @@ import { CompactionThread } from '../log/workers/compaction-thread.ts';
 import { ottlaIncarnationId } from '../metadata/broker-kinds.ts';
 import { isLastActiveBroker } from '../metadata/broker-states.ts';
 import { METADATA_VERSION, supportedFeatures } from '../metadata/features.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { DispatchGate } from '../net/dispatch-gate.ts';
 import type { SocketServer } from '../net/socket-server.ts';
 import { BrokerLifecycle } from '../peers/broker-lifecycle.ts';
 import { BrokerPresence } from '../peers/broker-presence.ts';
 import type { BrokerWatch } from '../peers/broker-watch.ts';
 import { CONTROLLER_CHANNEL, ControllerChannel } from '../peers/controller-channel.ts';
+import { reportDamage } from '../peers/damage-report.ts';
 import { DirectoryReports } from '../peers/directory-reports.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
+import { damagedReplicas } from '../replication/damaged-replicas.ts';
 import { refuseRemoteRecords } from '../replication/tiered-takeover.ts';
 import type { BrokerStartup } from '../toolkit/control-api/reset/startup-state.ts';
 import type { NodeClients } from '../wire/node-client.ts';
@@ -96,6 +100,7 @@ export class BrokerRole {
     observer?.brokerCreated(broker);
     monitoring.watchBroker({ quorum, logDirectories, broker });
 
+    const unregisteredImage = quorum.image;
     await Promise.all([quorum.registerController(), lifecycle.register()]);
     this.#startPresence(lifecycle.brokerEpoch);
     // Wait for an image that contains the new registration. An earlier image may still show this broker as a leader
@@ -114,6 +119,7 @@ export class BrokerRole {
       broker.failStorage(error);
       reports.failed(directoryId);
     });
+    await this.#reportDamage(unregisteredImage, channel, lifecycle);
 
     // Catch up with the metadata that changed while the logs were loading. Later changes arrive one by one.
     this.#prepare(broker);
@@ -147,6 +153,25 @@ export class BrokerRole {
     const lifecycle = this.#lifecycle;
     if (lifecycle === null) return;
     this.#node.started.push({ name: 'registration', stop: () => lifecycle.shutDown(), kill: () => lifecycle.close() });
+  }
+
+  async #reportDamage(
+    unregisteredImage: MetadataImage,
+    channel: ControllerChannel,
+    { brokerEpoch }: BrokerLifecycle,
+  ): Promise<void> {
+    const { image } = this.#quorum;
+    if (image.topicsById.size === 0) return;
+    const { config, platform, logger } = this.#node;
+    const damaged = damagedReplicas({ image, unregisteredImage }, config.nodeId, this.#options.logDirectories);
+    if (damaged.length === 0) return;
+    await reportDamage(damaged, {
+      broker: { brokerId: config.nodeId, brokerEpoch },
+      channel,
+      image: () => this.#quorum.image,
+      timer: platform.timer,
+      logger: logger.child('replication'),
+    });
   }
 
   #prepare(broker: BrokerParts): void {

@@ -54,7 +54,7 @@ interface PendingAssignment extends DirectoryAssignment {
 
 const RETRY_MS = 1000;
 /** The maximum number of assignments in one AssignReplicasToDirs request. Apache Kafka uses the same limit. */
-const ASSIGNMENTS_PER_REQUEST_MAX = 2250;
+export const ASSIGNMENTS_PER_REQUEST_MAX = 2250;
 
 export class DirectoryReports {
   readonly #options: DirectoryReportsOptions;
@@ -204,7 +204,7 @@ export class DirectoryReports {
 }
 
 /** Groups assignments by directory and topic for the AssignReplicasToDirs request. */
-function groupByDirectory(assignments: readonly DirectoryAssignment[]) {
+export function groupByDirectory(assignments: readonly DirectoryAssignment[]) {
   const directories = new Map<Uuid, Map<Uuid, { partitionIndex: number }[]>>();
   for (const { directoryId, topicId, partition } of assignments) {
     const topics = directories.get(directoryId) ?? new Map<Uuid, { partitionIndex: number }[]>();

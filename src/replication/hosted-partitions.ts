@@ -21,6 +21,7 @@ import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { FolderTakenError } from '../log/directory/folder-claim.ts';
 import type { LogConfig } from '../log/log-config.ts';
 import { causeOf, isShortage } from '../log/storage-error.ts';
+import { LOST_DIRECTORY } from '../metadata/directory-id.ts';
 import { TopicMetricsTable } from '../metrics/topic-metrics.ts';
 import type { ErrorName } from '../wire/errors.ts';
 import {
@@ -501,7 +502,7 @@ export class HostedPartitions implements PartitionLookup {
 
   #checkDirectory({ topic, topicId, partition }: Partition, state: PartitionState): void {
     const assigned = assignedDirectory(state, this.#options.brokerId);
-    if (assigned === null) return;
+    if (assigned === null || (assigned === LOST_DIRECTORY && !isRestored(state, this.#options.brokerId))) return;
     const directoryId = this.#options.logs.misplacedIn(topic, partition, assigned);
     if (directoryId !== null) this.#options.onMisplaced({ topicId, partition, directoryId });
   }
@@ -615,6 +616,16 @@ export class HostedPartitions implements PartitionLookup {
 /** Returns the directory that the metadata assigns to this broker's replica, or null if it has none. */
 function assignedDirectory({ directories, replicas }: PartitionState, brokerId: number): Uuid | null {
   return directories?.[replicas.indexOf(brokerId)] ?? null;
+}
+
+/**
+ * Whether a damaged replica may report its real directory again. Apache Kafka's controller elects no lost replica, so if
+ * all are lost, its last known leader reports first. Ottla's controller has no last known leader in that case.
+ */
+function isRestored(state: PartitionState, brokerId: number): boolean {
+  const { leader, isr, directories = [], lastKnownElr = [] } = state;
+  if (leader !== -1) return isr.includes(brokerId);
+  return directories.every((id) => id === LOST_DIRECTORY) && [...isr, ...lastKnownElr].includes(brokerId);
 }
 
 function checkpointKey(topic: string, partition: number): string {

@@ -42,6 +42,7 @@ export interface PartitionState {
   readonly isr: readonly number[];
   /** The eligible leader replicas (KIP-966). An absent field is equivalent to an empty list. */
   readonly elr?: readonly number[];
+  readonly lastKnownElr?: readonly number[];
   readonly replicas: readonly number[];
   /** The log directory of each replica, in the order of `replicas` (KIP-858). Absent if the metadata has none. */
   readonly directories?: readonly Uuid[];

@@ -56,6 +56,8 @@ const LOG_START_RETRY_MS = 1000;
 export class DirectoryCheckpoints {
   /** The high watermarks that were read at start-up. */
   readonly highWatermarks: ReadonlyMap<string, Offset>;
+  /** The offset that each log had at least reached before this start. */
+  readonly endOffsets: Map<string, Offset>;
   readonly #options: DirectoryCheckpointsOptions;
   /** The content of `cleaner-offset-checkpoint` at start-up. */
   readonly #cleaned: ReadonlyMap<string, Offset>;
@@ -86,7 +88,12 @@ export class DirectoryCheckpoints {
     this.#options = options;
     this.highWatermarks = this.#read(REPLICATION_OFFSET_CHECKPOINT);
     this.#highWatermarks = this.#checkpointOf(REPLICATION_OFFSET_CHECKPOINT, this.highWatermarks);
-    this.#recoveryPoints = this.#checkpointOf(RECOVERY_POINT_CHECKPOINT);
+    const recoveryPoints = this.#read(RECOVERY_POINT_CHECKPOINT);
+    this.#recoveryPoints = this.#checkpointOf(RECOVERY_POINT_CHECKPOINT, recoveryPoints);
+    this.endOffsets = new Map(recoveryPoints);
+    for (const [name, offset] of this.highWatermarks) {
+      this.endOffsets.set(name, Math.max(offset, recoveryPoints.get(name) ?? 0));
+    }
     this.#logStartOffsets = this.#checkpointOf(LOG_START_OFFSET_CHECKPOINT);
     this.#cleaned = this.#read(CLEANER_OFFSET_CHECKPOINT);
   }

@@ -61,7 +61,10 @@ export class DirectoryLoader {
     const isFuture = parsed.kind === 'future';
     const topicId = readPartitionMetadata(fileSystem, directory) ?? ZERO_UUID;
     const config = scan.configOf({ topic, partition, topicId, isFuture });
+    const key = partitionDirectoryName(topic, partition);
     if (config === null) {
+      // The checkpoints of a deleted topic say nothing about a new topic of the same name.
+      if (topicId !== ZERO_UUID && !isFuture) this.#checkpoints.endOffsets.delete(key);
       this.#folders.markStray(directory, { topic, partition, topicId, isFuture });
       return null;
     }
@@ -69,7 +72,6 @@ export class DirectoryLoader {
       logger.warn("ignoring a link to a log in another broker's data directory", { directory, topicId });
       return null;
     }
-    const key = partitionDirectoryName(topic, partition);
     // A current log can have a future log's name. If the current log is elsewhere, the link is only a leftover.
     const holdsCurrent = (path: string): boolean => this.#holdsLogOf(`${path}/${key}`, topicId);
     if (isFuture && isLink(fileSystem, directory) && scan.livePaths.some(holdsCurrent)) {

@@ -61,8 +61,10 @@ export interface PlacedLogOptions extends CreateLogOptions {
 
 /** The directory id that lets the broker choose the directory (KIP-858). */
 const UNASSIGNED: Uuid = ONE_UUID;
+/** The directory id of a replica that has lost records. */
+const LOST: Uuid = 'AAAAAAAAAAAAAAAAAAAAAg';
 /** The reserved ids MIGRATING, UNASSIGNED and LOST. */
-const RESERVED_DIRECTORY_IDS: readonly Uuid[] = [ZERO_UUID, UNASSIGNED, 'AAAAAAAAAAAAAAAAAAAAAg'];
+const RESERVED_DIRECTORY_IDS: readonly Uuid[] = [ZERO_UUID, UNASSIGNED, LOST];
 const PREFERENCES_MAX = 10_000;
 const LOGS_PER_STEP = 1000;
 const DEDUPE_BUFFER_SIZE_MIN = 1024 * 1024;
@@ -202,7 +204,9 @@ export class LogDirectories {
         const other = owners.get(name);
         owners.set(name, directory);
         if (other === undefined) continue;
-        const assigned = assignedOf(log);
+        // A disk can return while its replica is still being restored in another directory.
+        const ahead = isBehind(log, other.log(topic, partition)!) ? other : directory;
+        const assigned = assignedOf(log) === LOST ? ahead.directoryId : assignedOf(log);
         // A move always copies a log into a different directory. If one directory has both a log and a future log of
         // the same partition, that log must be a leftover from an earlier move.
         const isLeft = (each: LogDirectory) => each.futureLog(topic, partition) !== undefined;
@@ -399,6 +403,12 @@ export class LogDirectories {
   checkpointedHighWatermark(topic: string, partition: number): Offset {
     const own = this.#holder(topic, partition)?.checkpointedHighWatermark(topic, partition);
     return own ?? Math.max(0, ...this.live.map((each) => each.checkpointedHighWatermark(topic, partition) ?? 0));
+  }
+
+  /** Returns the offset that a log, which may be missing now, had at least reached before this start. */
+  checkpointedEndOffset(topic: string, partition: number): Offset {
+    const own = this.#holder(topic, partition)?.checkpointedEndOffset(topic, partition);
+    return own ?? Math.max(0, ...this.live.map((each) => each.checkpointedEndOffset(topic, partition)));
   }
 
   *checkpointHighWatermarks(highWatermarks: ReadonlyMap<string, Offset>): Steps<void> {

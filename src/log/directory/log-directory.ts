@@ -224,6 +224,11 @@ export class LogDirectory {
     return this.#checkpoints.highWatermarks.get(partitionDirectoryName(topic, partition));
   }
 
+  /** Returns the offset that the log had at least reached before this start. */
+  checkpointedEndOffset(topic: string, partition: number): Offset {
+    return this.#checkpoints.endOffsets.get(partitionDirectoryName(topic, partition)) ?? 0;
+  }
+
   /**
    * Drops stale checkpoint entries when a log of this name is created in another directory. Never throws: if the write
    * fails, the entries remain.
