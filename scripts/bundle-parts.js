@@ -67,6 +67,7 @@ const PARTS = {
     'io/(file-lock|link-ownership|linked-file|lock-holder|lock-socket|volume-size|deferred-free)',
     'log/(truncation|saved-records|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion)|directory/(log-folders|idle-syncs))',
     'metadata/image-records',
+    'replication/damaged-replicas',
     'quorum/stored-levels',
     'config/sources/origins',
     'io/links-within',
@@ -75,6 +76,11 @@ const PARTS = {
     'log/workers',
     'config/sources/properties(-encoding)?',
     'config/containers/confluent-local',
+  ],
+  recovery: [
+    'controller/recovery-election',
+    'peers/(unclean-recovery|log-extents|damage-report)',
+    'node/recovery-parts',
   ],
   compaction: [
     'log/cleaner/(batch-compaction|cleaned-transactions|compaction|key-offset-map|keyed-record|log-cleaning|segment-swap)',

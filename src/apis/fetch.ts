@@ -118,7 +118,13 @@ export function fetchHandler(services: FetchServices): Handler<typeof fetchReque
         if (request.isolationLevel === readCommitted) services.blockedReaders?.fetchedCommitted(read, context);
       }
       const results = erroneous.length === 0 ? read : [...read, ...erroneous];
-      const outcome = { session, results, reads, fromFollower: reader === 'follower' };
+      const outcome = {
+        session,
+        results,
+        reads,
+        fromFollower: reader === 'follower',
+        fromConsumer: replicaId === consumerReplicaId,
+      };
       return results.length < PARTITIONS_PER_BUDGET_CHECK
         ? respond(services, context, outcome)
         : respondTimeSliced(services, context, outcome);
@@ -322,6 +328,8 @@ interface Outcome {
   readonly results: readonly FetchResult[];
   readonly reads: readonly (Read | undefined)[] | undefined;
   readonly fromFollower: boolean;
+  /** A fetch with the debugging replica id is from neither, and its errors are no events. */
+  readonly fromConsumer: boolean;
 }
 
 /**
@@ -354,7 +362,7 @@ function respond(services: FetchServices, context: RequestContext, outcome: Outc
   for (const result of selected.results) {
     const { topic, topicId } = result.request;
     const { error } = result;
-    if (error !== 'NONE' && !fromFollower && !context.injectedErrors?.(topic, result.request.partition)) {
+    if (error !== 'NONE' && outcome.fromConsumer && !context.injectedErrors?.(topic, result.request.partition)) {
       if (error === 'OFFSET_OUT_OF_RANGE') services.onOffsetOutOfRange?.(result.request, context);
       if (error === 'UNKNOWN_LEADER_EPOCH' || (error === 'UNKNOWN_TOPIC_ID' && responses.at(-1)?.topicId !== topicId)) {
         services.staleFetches?.failed(result.request, error, context);

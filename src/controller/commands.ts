@@ -18,7 +18,7 @@ import type { ControlFailure } from './control-record.ts';
 import type { DirectoryControl } from './directory-control.ts';
 import type { FeatureUpdate } from './feature-control.ts';
 import type { IsrControl } from './isr-control.ts';
-import type { ElectionKind, ElectionResults } from './leader-control.ts';
+import type { BestReplicaOf, ElectionKind, ElectionResults, RecoveredLeader } from './leader-control.ts';
 import type { KraftVersion } from './metadata-log.ts';
 import type { ProducerIdBlock } from './producer-id-control.ts';
 import type { AlterClientQuotasResult, ClientQuotaAlteration } from './quota-control.ts';
@@ -154,12 +154,17 @@ export interface CommandTable {
       readonly election: ElectionKind;
       /** The partitions for which to hold elections. Null selects every partition. */
       readonly topicPartitions: ElectLeadersRequest['topicPartitions'];
+      readonly bestReplicaOf?: BestReplicaOf | undefined;
     };
     readonly response: readonly ElectionResults[];
   };
   /** The response is true if more elections may be needed. */
   balanceLeaders: { readonly command: object; readonly response: boolean };
   electUncleanLeaders: { readonly command: object; readonly response: boolean };
+  electRecoveredLeaders: {
+    readonly command: { readonly leaders: readonly RecoveredLeader[] };
+    readonly response: number;
+  };
   writeNoOp: { readonly command: object; readonly response: false };
   alterPartitionReassignments: {
     readonly command: Pick<AlterPartitionReassignmentsRequest, 'topics' | 'allowReplicationFactorChange'>;

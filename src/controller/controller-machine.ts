@@ -124,7 +124,7 @@ export class ControllerMachine {
     const { topics, brokers, configs, features } = this;
     const partitions = new PartitionControl({ topics, brokers, configs, features });
     this.partitions = partitions;
-    this.leaders = new LeaderControl({ topics, partitions });
+    this.leaders = new LeaderControl({ topics, brokers, partitions });
     this.reassignments = new ReassignmentControl({ topics, partitions });
     this.inSyncReplicas = new IsrControl({ topics, brokers, partitions });
     this.directories = new DirectoryControl({ topics, brokers, partitions });
@@ -226,7 +226,11 @@ export class ControllerMachine {
           (yield* this.inSyncReplicas.alterPartitions(command.brokerId, command.topics))
         );
       case 'electLeaders':
-        return this.#limited(yield* this.leaders.electLeaders(command.election, command.topicPartitions));
+        return this.#limited(
+          yield* this.leaders.electLeaders(command.election, command.topicPartitions, command.bestReplicaOf),
+        );
+      case 'electRecoveredLeaders':
+        return yield* this.leaders.electRecoveredLeaders(command.leaders);
       case 'balanceLeaders':
         return this.leaders.balanceLeaders();
       case 'electUncleanLeaders':

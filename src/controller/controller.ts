@@ -45,6 +45,7 @@ import {
   RECORDS_PER_BATCH_MAX,
 } from './control-record.ts';
 import { ControllerMachine } from './controller-machine.ts';
+import type { BestReplicaOf, RecoveredLeader } from './leader-control.ts';
 import type { MetadataLog, PreparedMetadata } from './metadata-log.ts';
 import type { MutationQuota } from './mutation-quota.ts';
 import type { Policies } from './policies.ts';
@@ -101,6 +102,8 @@ interface Waiting {
 }
 
 export class Controller {
+  /** Unclean recovery sets this, so that an administrator's election uses its evidence. */
+  bestReplicaOf: BestReplicaOf | undefined;
   readonly #options: ControllerOptions;
   readonly #sessions: BrokerSessions;
   #machine: ControllerMachine;
@@ -126,7 +129,7 @@ export class Controller {
     return this.#leaderEpoch !== null;
   }
 
-  /** Read-only access for tests and status pages. */
+  /** Read-only access for unclean recovery, tests and status pages. */
   get machine(): ControllerMachine {
     return this.#machine;
   }
@@ -411,7 +414,16 @@ export class Controller {
   async electLeaders(
     request: CommandTable['electLeaders']['command'],
   ): Promise<CommandTable['electLeaders']['response']> {
-    return this.#run({ kind: 'electLeaders', ...request });
+    return this.#run({ kind: 'electLeaders', ...request, bestReplicaOf: this.bestReplicaOf });
+  }
+
+  /** Returns the number of leaders that were elected. */
+  async electRecoveredLeaders(leaders: readonly RecoveredLeader[]): Promise<number> {
+    return this.#run({ kind: 'electRecoveredLeaders', leaders });
+  }
+
+  hasSession(brokerId: number): boolean {
+    return this.#sessions.isValid(brokerId, this.#nowMs());
   }
 
   async alterPartitionReassignments(

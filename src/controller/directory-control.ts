@@ -1,7 +1,8 @@
 /** Tracks the log directory of each replica, and handles directory failures (KIP-858). */
 import type { Steps } from '../base/steps.ts';
 import type { Uuid } from '../base/uuid.ts';
-import { isOnlineDirectory, UNASSIGNED_DIRECTORY } from '../metadata/directory-id.ts';
+import { isOnlineDirectory, LOST_DIRECTORY, UNASSIGNED_DIRECTORY } from '../metadata/directory-id.ts';
+import { NO_LEADER } from '../metadata/metadata-image.ts';
 import { errorCode } from '../wire/errors.ts';
 import type {
   AssignReplicasToDirsRequest,
@@ -59,15 +60,22 @@ export class DirectoryControl {
     const before = partition.directories[partition.replicas.indexOf(brokerId)] ?? UNASSIGNED_DIRECTORY;
     // If the replica's old directory is gone, for example because a failed disk was removed from log.dirs, the broker
     // has recreated the replica empty. An empty replica must not be elected leader.
-    const wasRecreated = before !== directoryId && !isOnlineDirectory(before, logDirs);
-    const record = this.#partitions.change(topic, partitionId, {
-      directory: { brokerId, directoryId },
-      uncleanShutdownReplicas: wasRecreated ? [brokerId] : [],
-    });
+    const wasRecreated = before !== directoryId && before !== LOST_DIRECTORY && !isOnlineDirectory(before, logDirs);
+    const hasCaughtUp = partition.isr.includes(brokerId) && partition.leader !== NO_LEADER;
+    const isLost = directoryId === LOST_DIRECTORY;
+    const record = this.#partitions.change(
+      topic,
+      partitionId,
+      {
+        directory: { brokerId, directoryId },
+        damagedReplica: isLost || (wasRecreated && !hasCaughtUp) ? brokerId : undefined,
+      },
+      (replica) => this.#brokers.isActive(replica) && !(isLost && replica === brokerId),
+    );
     if (record !== null) records.push(record);
-    const left = isOnlineDirectory(directoryId, logDirs)
-      ? null
-      : this.#partitions.replicaLeaves(topic, partitionId, brokerId);
+
+    const isOffline = !isLost && !isOnlineDirectory(directoryId, logDirs);
+    const left = isOffline ? this.#partitions.replicaLeaves(topic, partitionId, brokerId) : null;
     if (left !== null) records.push(left);
     return 'NONE';
   }

@@ -1,6 +1,9 @@
 /** Handles ElectLeaders requests, and holds the periodic preferred and unclean leader elections. */
+import type { BrokerEpoch, PartitionEpoch } from '../base/flavor.ts';
 import type { Steps } from '../base/steps.ts';
+import type { Uuid } from '../base/uuid.ts';
 import { NO_LEADER } from '../metadata/metadata-image.ts';
+import type { BrokerControl } from './broker-control.ts';
 import { type ControlFailure, type ControlRecord, type ControlResult, failure, succeeded } from './control-record.ts';
 import type { PartitionControl } from './partition-control.ts';
 import type { TopicControl } from './topic-control.ts';
@@ -27,11 +30,29 @@ export interface ElectionResults {
   readonly partitions: readonly (ControlFailure & { readonly partitionId: number })[];
 }
 
+/** The outcome of a comparison of logs. It is void if either epoch has changed since. */
+export interface RecoveredLeader {
+  readonly topicId: Uuid;
+  readonly partitionId: number;
+  readonly partitionEpoch: PartitionEpoch;
+  readonly brokerId: number;
+  readonly brokerEpoch: BrokerEpoch;
+}
+
+/** Returns the replica with the best log, if the partition's logs have been compared. */
+export type BestReplicaOf = (topicId: Uuid, partitionId: number) => number | undefined;
+
 export class LeaderControl {
+  readonly #brokers: BrokerControl;
   readonly #topics: TopicControl;
   readonly #partitions: PartitionControl;
 
-  constructor(options: { readonly topics: TopicControl; readonly partitions: PartitionControl }) {
+  constructor(options: {
+    readonly topics: TopicControl;
+    readonly brokers: BrokerControl;
+    readonly partitions: PartitionControl;
+  }) {
+    this.#brokers = options.brokers;
     this.#topics = options.topics;
     this.#partitions = options.partitions;
   }
@@ -43,6 +64,7 @@ export class LeaderControl {
   *electLeaders(
     election: ElectionKind,
     topicPartitions: readonly { readonly topic: string; readonly partitions: readonly number[] }[] | null,
+    bestReplicaOf?: BestReplicaOf,
   ): Steps<ControlResult<readonly ElectionResults[]>> {
     const records: ControlRecord[] = [];
     const requested =
@@ -53,7 +75,7 @@ export class LeaderControl {
       const elected: ElectionResults['partitions'][number][] = [];
       for (const partitionId of partitions) {
         yield;
-        const result = this.#elect(topic, partitionId, election, records);
+        const result = this.#elect(topic, partitionId, election, records, bestReplicaOf);
         if (topicPartitions !== null || result.error !== 'ELECTION_NOT_NEEDED')
           elected.push({ partitionId, ...result });
       }
@@ -62,7 +84,13 @@ export class LeaderControl {
     return { records, response, append: 'batches' };
   }
 
-  #elect(name: string, partitionId: number, election: ElectionKind, records: ControlRecord[]): ControlFailure {
+  #elect(
+    name: string,
+    partitionId: number,
+    election: ElectionKind,
+    records: ControlRecord[],
+    bestReplicaOf?: BestReplicaOf,
+  ): ControlFailure {
     const topic = this.#topics.topicNamed(name);
     if (topic === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `There is no topic '${name}'.`);
     const partition = topic.partitions.get(partitionId);
@@ -72,10 +100,25 @@ export class LeaderControl {
     const needed =
       election === 'preferred' ? partition.leader !== partition.replicas[0] : partition.leader === NO_LEADER;
     if (!needed) return electionNotNeeded;
-    const record = this.#partitions.change(topic, partitionId, { election });
+    const bestReplica = bestReplicaOf?.(topic.topicId, partitionId);
+    const record = this.#partitions.change(topic, partitionId, { election, bestReplica });
     if (record === null) return election === 'preferred' ? preferredLeaderNotAvailable : eligibleLeadersNotAvailable;
     records.push(record);
     return succeeded;
+  }
+
+  /** The response is the number of leaders that were elected. */
+  *electRecoveredLeaders(leaders: readonly RecoveredLeader[]): Steps<ControlResult<number>> {
+    const records: ControlRecord[] = [];
+    for (const { topicId, partitionId, partitionEpoch, brokerId, brokerEpoch } of leaders) {
+      yield;
+      const topic = this.#topics.topicOf(topicId);
+      if (topic?.partitions.get(partitionId)?.partitionEpoch !== partitionEpoch) continue;
+      if (this.#brokers.epochProblem(brokerId, brokerEpoch) !== null || !this.#brokers.isActive(brokerId)) continue;
+      const record = this.#partitions.change(topic, partitionId, { election: 'unclean' }, (id) => id === brokerId);
+      if (record !== null) records.push(record);
+    }
+    return { records, response: records.length, append: 'batches' };
   }
 
   /**

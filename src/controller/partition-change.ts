@@ -4,11 +4,12 @@
  *
  * 1. Complete a reassignment whose new replicas are in the ISR.
  * 2. Add replicas that leave the ISR to the ELR if fewer than min.insync.replicas remain.
- * 3. Elect a leader from the ISR, or else from the ELR. Failing that, elect the last known leader or hold an unclean
- *    election, either of which may lose data.
+ * 3. Elect a leader from the ISR, or else from the ELR. Failing that, hold an unclean election if one is allowed.
+ *    Otherwise the partition stays leaderless until its logs have been compared (recovery-election.ts).
  * 4. Record the last leader of a partition that becomes leaderless.
  */
 import type { Uuid } from '../base/uuid.ts';
+import { LOST_DIRECTORY } from '../metadata/directory-id.ts';
 import { allows, partitionRecordVersion } from '../metadata/features.ts';
 import { NO_LEADER, type PartitionImage } from '../metadata/metadata-image.ts';
 import { leaderRecoveryStateNumber, NO_LEADER_CHANGE } from '../metadata/partition-records.ts';
@@ -33,6 +34,8 @@ export interface PartitionSituation {
   /** The topic's `min.insync.replicas`, capped at the number of replicas. */
   readonly minInsyncReplicas: number;
   isAcceptableLeader(brokerId: number): boolean;
+  /** Whether the broker could lead, whatever the state of its replica's directory. */
+  isActive(brokerId: number): boolean;
   /** The log directory of a new replica on this broker. */
   defaultDirectory(brokerId: number): Uuid;
 }
@@ -47,6 +50,10 @@ export interface PartitionTarget {
   /** The new log directory of one broker's replica. */
   readonly directory?: { readonly brokerId: number; readonly directoryId: Uuid };
   readonly election?: Election;
+  /** The replica that an unclean election tries first. */
+  readonly bestReplica?: number | undefined;
+  /** A replica that has lost records. It leaves the ISR and the ELR, and stops being the last known leader. */
+  readonly damagedReplica?: number | undefined;
   /** Replicas that may have lost acknowledged records, and so must be in neither the ISR nor the ELR. */
   readonly uncleanShutdownReplicas?: readonly number[];
   readonly leaderRecoveryState?: PartitionImage['leaderRecoveryState'];
@@ -72,7 +79,7 @@ export function partitionChange(situation: PartitionSituation, target: Partition
   const draft = draftOf(partition, target);
   if (eligibleLeaderReplicasEnabled) draft.elr = eligibleReplicas(situation, draft, target);
 
-  const { leader, unclean } = elect(situation, draft, target.election ?? 'online');
+  const { leader, unclean } = elect(situation, draft, target);
   const leaderChanges = leader !== partition.leader;
   let recoveryState = target.leaderRecoveryState ?? partition.leaderRecoveryState;
   if (leaderChanges && unclean) {
@@ -88,8 +95,9 @@ export function partitionChange(situation: PartitionSituation, target: Partition
   if (!eligibleLeaderReplicasEnabled) draft.elr = [];
 
   // If ELR is disabled, the ISR never becomes empty. Its last members stay in it even when they are offline, because
-  // the ISR is then the only record of which replicas hold all committed data.
-  const mayEmpty = draft.isr.length > 0 || eligibleLeaderReplicasEnabled;
+  // the ISR is then the only record of which replicas hold all committed data. A damaged replica does not hold it.
+  const isDamagedOnly = partition.isr.every((replica) => replica === target.damagedReplica);
+  const mayEmpty = draft.isr.length > 0 || eligibleLeaderReplicasEnabled || isDamagedOnly;
   const isrChanges = mayEmpty && !sameElements(draft.isr, partition.isr);
   const shrinks = isrChanges && partition.isr.some((replica) => !draft.isr.includes(replica));
   // Bump the leader epoch if a replica is removed, so that the removed replica is not mistaken for a follower in the
@@ -108,8 +116,8 @@ export function partitionChange(situation: PartitionSituation, target: Partition
       ? {}
       : { leaderRecoveryState: leaderRecoveryStateNumber(recoveryState) }),
     ...(sameElements(draft.elr, partition.elr) ? {} : { eligibleLeaderReplicas: draft.elr }),
-    ...lastKnownLeader(situation, draft, leader),
-    ...assignmentChanges(situation, draft, target),
+    ...lastKnownLeader(situation, draft, target, leader),
+    ...assignmentChanges(situation, draft, target, leader),
   };
   if (!bumpsLeaderEpoch && Object.keys(record).length === FIELDS_OF_NO_CHANGE) return null;
   return newControlRecord(partitionChangeRecord, partitionRecordVersion(metadataVersion), record);
@@ -124,7 +132,7 @@ function draftOf(partition: PartitionImage, target: PartitionTarget): Draft {
     replicas: target.replicas ?? partition.replicas,
     addingReplicas: target.addingReplicas ?? partition.addingReplicas,
     removingReplicas: target.removingReplicas ?? partition.removingReplicas,
-    isr: target.isr ?? partition.isr,
+    isr: (target.isr ?? partition.isr).filter((replica) => replica !== target.damagedReplica),
     elr: partition.elr,
   };
   const completed = completedReassignment(draft, draft.isr);
@@ -142,21 +150,25 @@ function draftOf(partition: PartitionImage, target: PartitionTarget): Draft {
 function eligibleReplicas(
   { partition, minInsyncReplicas }: PartitionSituation,
   { replicas, isr, elr }: Draft,
-  { uncleanShutdownReplicas = [] }: PartitionTarget,
+  { uncleanShutdownReplicas = [], damagedReplica }: PartitionTarget,
 ): readonly number[] {
   if (isr.length >= minInsyncReplicas) return [];
   const candidates = new Set([...elr, ...partition.isr]);
   return [...candidates]
     .filter((replica) => replicas.includes(replica) && !isr.includes(replica))
-    .filter((replica) => !uncleanShutdownReplicas.includes(replica))
+    .filter((replica) => !uncleanShutdownReplicas.includes(replica) && replica !== damagedReplica)
     .sort((a, b) => a - b);
 }
 
-function elect(situation: PartitionSituation, draft: Draft, election: Election): ElectionResult {
-  const { partition, eligibleLeaderReplicasEnabled } = situation;
+function elect(
+  situation: PartitionSituation,
+  draft: Draft,
+  { election, bestReplica }: PartitionTarget,
+): ElectionResult {
+  const { partition, isAcceptableLeader } = situation;
   const mayLead = (replica: number): boolean =>
     (draft.isr.includes(replica) || (draft.isr.length === 0 && draft.elr.includes(replica))) &&
-    situation.isAcceptableLeader(replica);
+    isAcceptableLeader(replica);
 
   const preferred = draft.replicas[0];
   if (election === 'preferred' && preferred !== undefined && mayLead(preferred)) {
@@ -166,17 +178,19 @@ function elect(situation: PartitionSituation, draft: Draft, election: Election):
   const clean = draft.replicas.find(mayLead);
   if (clean !== undefined) return { leader: clean, unclean: false };
 
-  // If the ISR and the ELR are both empty, the last known leader is the best candidate (KIP-966, balanced recovery).
-  const lastKnown = partition.lastKnownElr[0];
+  // A sole replica has no other log to be compared with.
+  if (election !== 'unclean' && partition.replicas.length > 1) return { leader: NO_LEADER, unclean: false };
+  const isDamaged = (replica: number): boolean =>
+    partition.directories[partition.replicas.indexOf(replica)] === LOST_DIRECTORY && situation.isActive(replica);
+  const intact = draft.replicas.filter(isAcceptableLeader);
+  const available = [...intact, ...draft.replicas.filter(isDamaged)];
+  const candidates = election === 'unclean' ? available : available.filter((each) => each === partition.replicas[0]);
   const nobodyLeft = draft.isr.length === 0 && draft.elr.length === 0;
-  if (eligibleLeaderReplicasEnabled && nobodyLeft && lastKnown !== undefined && partition.lastKnownElr.length === 1) {
-    if (situation.isAcceptableLeader(lastKnown)) return { leader: lastKnown, unclean: true };
-  }
-  if (election === 'unclean') {
-    const any = draft.replicas.find((replica) => situation.isAcceptableLeader(replica));
-    if (any !== undefined) return { leader: any, unclean: true };
-  }
-  return { leader: NO_LEADER, unclean: false };
+  const leader =
+    candidates.find((replica) => replica === bestReplica) ??
+    candidates.find((replica) => nobodyLeft && replica === partition.lastKnownElr[0]) ??
+    candidates[0];
+  return { leader: leader ?? NO_LEADER, unclean: leader !== undefined };
 }
 
 /**
@@ -188,8 +202,10 @@ function elect(situation: PartitionSituation, draft: Draft, election: Election):
 function lastKnownLeader(
   { partition, eligibleLeaderReplicasEnabled }: PartitionSituation,
   { replicas }: Draft,
+  { damagedReplica }: PartitionTarget,
   leader: number,
 ): { readonly lastKnownElr?: readonly number[] } {
+  if (partition.lastKnownElr.some((replica) => replica === damagedReplica)) return { lastKnownElr: [] };
   if (!eligibleLeaderReplicasEnabled || leader === partition.leader) return {};
   const isKnown = partition.lastKnownElr.length > 0;
   if (leader !== NO_LEADER) return isKnown ? { lastKnownElr: [] } : {};
@@ -201,10 +217,13 @@ function assignmentChanges(
   { partition, metadataVersion, defaultDirectory }: PartitionSituation,
   { replicas, addingReplicas, removingReplicas }: Draft,
   { directory }: PartitionTarget,
+  leader: number,
 ) {
   const directories = replicas.map((replica) => {
     if (replica === directory?.brokerId) return directory.directoryId;
-    return partition.directories[partition.replicas.indexOf(replica)] ?? defaultDirectory(replica);
+    const known = partition.directories[partition.replicas.indexOf(replica)];
+    // Once a damaged replica leads, its log is the partition's.
+    return known === undefined || (known === LOST_DIRECTORY && replica === leader) ? defaultDirectory(replica) : known;
   });
   const directoriesChange =
     allows.directoryAssignment(metadataVersion) && !sameElements(directories, partition.directories);

@@ -60,6 +60,7 @@ export class PartitionControl {
           (topic.partitions.get(0) ?? partition).replicas.length,
         ),
         isAcceptableLeader: (brokerId) => mayLead(brokerId) && this.#isInOnlineDirectory(partition, target, brokerId),
+        isActive: mayLead,
         defaultDirectory: (brokerId) => brokers.defaultDirectory(brokerId),
       },
       target,
@@ -81,6 +82,12 @@ export class PartitionControl {
     const online = this.#options.brokers.broker(brokerId)?.logDirs ?? [];
     if (isOnlineDirectory(known, online)) return true;
     return directory?.brokerId === brokerId && isOnlineDirectory(directory.directoryId, online);
+  }
+
+  /** Whether the partition can get a leader by a comparison of its logs. Without ELR, it waits for its last ISR. */
+  needsRecovery({ leader, replicas, isr }: PartitionImage): boolean {
+    if (leader !== NO_LEADER || replicas.length === 1) return false;
+    return isr.length === 0 || this.#options.features.eligibleLeaderReplicasEnabled;
   }
 
   leadsAny(brokerId: number): boolean {

@@ -169,7 +169,7 @@ test('a partition keeps its last known leader while an ISR member cannot lead ye
   fence(2);
   expect(partition(1)).toMatchObject({ leader: -1, isr: [], elr: [2], lastKnownElr: [1] });
   controller.addBroker(2, { logDirs, incarnationId: 'cccccccccccccccccccccA' });
-  expect(partition(1)).toMatchObject({ leader: 1, isr: [1], elr: [], lastKnownElr: [] });
+  expect(partition(1)).toMatchObject({ leader: -1, isr: [], elr: [], lastKnownElr: [1] });
 });
 
 test('electing an ELR member is unclean if the ISR still has members that cannot lead', () => {
@@ -235,4 +235,17 @@ test('an offline partition gets its leader back after min.insync.replicas has ch
   controller.run('incrementalAlterConfigs', { resources, validateOnly: false });
   unfence(2);
   expect(partition(1)).toMatchObject({ leader: 2, isr: [2], leaderRecoveryState: 'RECOVERED' });
+});
+
+test('a comparison of logs is void if the partition or its winner has changed since', () => {
+  for (const brokerId of [1, 2, 3]) fence(brokerId);
+  unfence(1);
+  const { partitionEpoch } = partition();
+  const winner = { topicId, partitionId: 0, partitionEpoch, brokerId: 1, brokerEpoch: epochOf(1) };
+  const elect = (change) => controller.run('electRecoveredLeaders', { leaders: [{ ...winner, ...change }] }).response;
+
+  expect(elect({ partitionEpoch: partitionEpoch - 1 })).toBe(0);
+  expect(elect({ brokerEpoch: epochOf(1) - 1 })).toBe(0);
+  expect(elect({})).toBe(1);
+  expect(partition()).toMatchObject({ leader: 1, isr: [1], elr: [], leaderRecoveryState: 'RECOVERING' });
 });

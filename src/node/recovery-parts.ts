@@ -1,0 +1,63 @@
+/** Connects unclean recovery to a controller and to the brokers' listeners. */
+
+import { sleep } from '../base/sleep.ts';
+import { formatEndpoint } from '../config/listeners.ts';
+import { isIsrEligible } from '../metadata/broker-states.ts';
+import { type BrokerImage, NO_LEADER, type PartitionImage } from '../metadata/metadata-image.ts';
+import { UncleanRecovery } from '../peers/unclean-recovery.ts';
+import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
+import type { NodeClient } from '../wire/node-client.ts';
+import type { NodeContext } from './node-context.ts';
+
+const PLAINTEXT = 0;
+const LEADER_WAIT_MAX_MS = 1000;
+const LEADER_POLL_MS = 10;
+
+/** A caller that has started the last replica of a partition expects a leader, but the logs are compared only now. */
+export async function awaitRecoveredLeaders({ platform }: NodeContext, quorum: MetadataQuorum): Promise<void> {
+  const isDue = ({ leader, replicas }: PartitionImage): boolean =>
+    leader === NO_LEADER && replicas.every((brokerId) => isIsrEligible(quorum.image, brokerId));
+  for (let waitedMs = 0; waitedMs < LEADER_WAIT_MAX_MS; waitedMs += LEADER_POLL_MS) {
+    if (![...quorum.image.topicsById.values()].some(({ partitions }) => [...partitions.values()].some(isDue))) return;
+    await sleep(platform.timer, LEADER_POLL_MS);
+  }
+}
+
+export function newUncleanRecovery(node: NodeContext, quorum: MetadataQuorum): UncleanRecovery {
+  const { config, platform } = node;
+  const logger = node.logger.child('controller');
+  const sessionTimeoutMs = config.number('broker.session.timeout.ms');
+  // Injected faults spare a broker's client id.
+  const settings = { clientId: `broker-${config.nodeId}`, requestTimeoutMs: sessionTimeoutMs };
+
+  const connect = ({ listeners }: BrokerImage): NodeClient | null => {
+    const listener = listeners.find(({ name }) => name === config.interBrokerListenerName);
+    // A controller-only node has no credentials for the inter-broker listener.
+    if (listener === undefined || (!config.isBroker && listener.securityProtocol !== PLAINTEXT)) return null;
+    return node.clients('interBroker', settings, logger)({ host: listener.host, port: listener.port });
+  };
+
+  const toolFlags = (): string[] => {
+    const listeners = [...quorum.image.brokers.values()].find(({ fenced }) => !fenced)?.listeners ?? [];
+    const listener = listeners.find(({ name }) => name === config.clientListenerName) ?? listeners[0];
+    if (listener === undefined) return [];
+    const login = listener.securityProtocol === PLAINTEXT ? [] : ['--command-config', 'client.properties'];
+    return ['--bootstrap-server', formatEndpoint(listener), ...login];
+  };
+
+  const { controller } = quorum;
+  const { clock, timer } = platform;
+  const image = () => quorum.image;
+  const recovery = new UncleanRecovery({
+    controller,
+    image,
+    connect,
+    toolFlags,
+    sessionTimeoutMs,
+    clock,
+    timer,
+    logger,
+  });
+  controller.bestReplicaOf = (topicId, partition) => recovery.bestReplica(topicId, partition);
+  return recovery;
+}

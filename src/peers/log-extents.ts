@@ -1,0 +1,129 @@
+/**
+ * Reads where a broker's logs start and end, and the leader epochs of their last batches. With the debugging replica id,
+ * a broker responds for partitions that it does not lead.
+ *
+ * No request returns the last epoch. However, a Fetch at the log's end reports a divergence if `lastFetchedEpoch` ended
+ * earlier, so a binary search finds it. Unlike a read of the last batch, that transfers no records, and works above the
+ * high watermark.
+ */
+import type { LeaderEpoch } from '../base/flavor.ts';
+import { groupedBy } from '../base/grouped-by.ts';
+import type { Uuid } from '../base/uuid.ts';
+import type { LogExtent } from '../controller/recovery-election.ts';
+import { earliestTimestamp, latestTimestamp } from '../replication/partition-offsets.ts';
+import { type ErrorName, errorName } from '../wire/errors.ts';
+import type { NodeClient } from '../wire/node-client.ts';
+import { fetchRequest, fetchResponse } from '../wire/schema/fetch.ts';
+import { listOffsetsRequest, listOffsetsResponse } from '../wire/schema/list-offsets.ts';
+
+export interface LogQuery {
+  readonly topic: string;
+  readonly topicId: Uuid;
+  readonly partition: number;
+  /** A broker responds only in this epoch. It has then stopped replicating, so its log cannot change. */
+  readonly leaderEpoch: LeaderEpoch;
+}
+
+interface Search extends LogQuery {
+  logStartOffset: number;
+  logEndOffset: number;
+  epochMin: LeaderEpoch;
+  epochMax: LeaderEpoch;
+  error: ErrorName;
+}
+
+const DEBUGGING_REPLICA_ID = -2;
+/** These versions have topic ids, and still have the replica id at the top level. */
+const FETCH_VERSIONS = { min: 13, max: 14 };
+/** These errors mean that the log has no such epoch, or that its end is above the high watermark. */
+const NO_DIVERGENCE: readonly ErrorName[] = ['OFFSET_OUT_OF_RANGE', 'OFFSET_NOT_AVAILABLE'];
+
+/** Returns one result for each query, in order. Rejects if the broker does not respond. */
+export async function readLogExtents(
+  client: NodeClient,
+  queries: readonly LogQuery[],
+): Promise<(LogExtent | ErrorName)[]> {
+  const searches = queries.map(
+    (query): Search => ({
+      ...query,
+      logStartOffset: 0,
+      logEndOffset: 0,
+      epochMin: 0,
+      epochMax: query.leaderEpoch,
+      error: 'NONE',
+    }),
+  );
+  await listOffsets(client, searches, 'logStartOffset');
+  await listOffsets(client, searches, 'logEndOffset');
+  while (searches.some(isOpen)) await halveEpochs(client, searches.filter(isOpen));
+
+  return searches.map(({ error, logStartOffset, logEndOffset, epochMin }) =>
+    error === 'NONE' ? { logStartOffset, logEndOffset, lastEpoch: epochMin } : error,
+  );
+}
+
+function isOpen({ error, logStartOffset, logEndOffset, epochMin, epochMax }: Search): boolean {
+  return error === 'NONE' && logStartOffset < logEndOffset && epochMin < epochMax;
+}
+
+async function listOffsets(
+  client: NodeClient,
+  searches: readonly Search[],
+  field: 'logStartOffset' | 'logEndOffset',
+): Promise<void> {
+  const timestamp = field === 'logStartOffset' ? earliestTimestamp : latestTimestamp;
+  const topics = [...groupedBy(searches, ({ topic }) => topic)].map(([name, group]) => ({
+    name,
+    partitions: group.map((each) => ({
+      partitionIndex: each.partition,
+      currentLeaderEpoch: each.leaderEpoch,
+      timestamp,
+    })),
+  }));
+  const { body } = await client.send(
+    { request: listOffsetsRequest, response: listOffsetsResponse },
+    { versions: { min: 5, max: 9 }, body: { replicaId: DEBUGGING_REPLICA_ID, topics } },
+  );
+
+  const results = new Map(body.topics.flatMap(({ name, partitions }) => keyed(name, partitions)));
+  for (const search of searches) {
+    const result = results.get(`${search.topic} ${search.partition}`);
+    if (result?.errorCode === 0) search[field] = result.offset;
+    else search.error = errorName(result?.errorCode ?? -1);
+  }
+}
+
+async function halveEpochs(client: NodeClient, searches: readonly Search[]): Promise<void> {
+  const middleOf = ({ epochMin, epochMax }: Search): LeaderEpoch => Math.floor((epochMin + epochMax) / 2);
+  const topics = [...groupedBy(searches, ({ topicId }) => topicId)].map(([topicId, group]) => ({
+    topicId,
+    partitions: group.map((search) => ({
+      partition: search.partition,
+      currentLeaderEpoch: search.leaderEpoch,
+      fetchOffset: search.logEndOffset,
+      lastFetchedEpoch: middleOf(search),
+    })),
+  }));
+  const { body } = await client.send(
+    { request: fetchRequest, response: fetchResponse },
+    { versions: FETCH_VERSIONS, body: { replicaId: DEBUGGING_REPLICA_ID, maxWaitMs: 0, topics } },
+  );
+
+  const results = new Map(body.responses.flatMap(({ topicId, partitions }) => keyed(topicId, partitions)));
+  for (const search of searches) {
+    const result = results.get(`${search.topicId} ${search.partition}`);
+    const error = errorName(result?.errorCode ?? -1);
+    if (!NO_DIVERGENCE.includes(error)) search.error = error;
+    const epochEndOffset = result?.divergingEpoch.endOffset ?? -1;
+    const hasLaterBatch = epochEndOffset >= 0 && epochEndOffset < search.logEndOffset;
+    if (hasLaterBatch) search.epochMin = middleOf(search) + 1;
+    else search.epochMax = middleOf(search);
+  }
+}
+
+function keyed<Result extends { readonly partitionIndex: number }>(
+  topic: string,
+  results: readonly Result[],
+): [string, Result][] {
+  return results.map((result) => [`${topic} ${result.partitionIndex}`, result]);
+}

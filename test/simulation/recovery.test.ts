@@ -1,0 +1,185 @@
+/** Scripted restarts of a cluster in which one copy of a partition is damaged. */
+import { describe, expect, test } from 'vitest';
+import { LOST_DIRECTORY } from '../../src/metadata/directory-id.ts';
+import { buildBatch } from '../../src/wire/records/records.ts';
+import { QuietCluster } from './quiet-cluster.ts';
+import { hostOf } from './simulated-cluster.ts';
+
+const FOLDER = '/data/t-0';
+const SEGMENT = `${FOLDER}/00000000000000000000.log`;
+const SESSION_MS = 9000;
+
+async function clusterWithRecords({ replicas = [1, 2, 3], minIsr = 2, hasElr = true } = {}) {
+  const cluster = await QuietCluster.start();
+  const { nodes } = cluster;
+  const quorum = () => nodes.running.get(cluster.activeControllerId)!.quorum!;
+  const state = () =>
+    cluster.hasActiveController ? quorum().image.topicsByName.get('t')?.partitions.get(0) : undefined;
+  const leader = () => {
+    const found = nodes.running.get(state()?.leader ?? -1)?.broker?.partitions.find('t', 0);
+    return typeof found === 'object' && found.isLeader ? found : undefined;
+  };
+  const append = () => {
+    const nowMs = cluster.time.clock.nowMs();
+    leader()!.append(buildBatch({ nowMs, records: [{ key: null, value: Buffer.from('x') }] }), 'client', nowMs);
+  };
+  if (!hasElr) {
+    const updates = [{ name: 'eligible.leader.replicas.version', level: 0, upgradeType: 'safe downgrade' }];
+    void quorum().controller.updateFeatures({ updates, validateOnly: false });
+    await cluster.until(() => !quorum().controller.machine.features.eligibleLeaderReplicasEnabled);
+  }
+  const assignments = [{ partitionIndex: 0, brokerIds: replicas }];
+  const configs = [{ name: 'min.insync.replicas', value: String(minIsr) }];
+  const topics = [{ name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs }];
+  void quorum().controller.createTopics({ topics, validateOnly: false });
+  await cluster.until(() => leader() !== undefined);
+  for (let count = 0; count < 3; count++) append();
+  await cluster.until(() => leader()!.highWatermark === 3);
+
+  return {
+    cluster,
+    nodes,
+    quorum,
+    state,
+    leader,
+    append,
+    logged: (text) => cluster.lines.filter((line) => line.includes(text)),
+    killAll: () => {
+      for (const nodeId of nodes.nodeIds) nodes.crash(nodeId, 'kill');
+    },
+    stop: async (nodeIds) => {
+      for (const nodeId of nodeIds) {
+        void nodes.stop(nodeId);
+        await cluster.until(() => !nodes.running.has(nodeId));
+      }
+    },
+    start: async (nodeIds) => {
+      for (const nodeId of nodeIds) nodes.start(nodeId);
+      await cluster.run(0);
+      await cluster.until(() => nodeIds.every((nodeId) => nodes.running.get(nodeId)!.node !== null));
+    },
+    /** Resolves to the number of records once every replica is usable again. */
+    restored: async () => {
+      const isWhole = () => state()?.isr.length === replicas.length && !state()!.directories.includes(LOST_DIRECTORY);
+      await cluster.until(() => leader() !== undefined && isWhole());
+      return leader()!.log.logEndOffset;
+    },
+  };
+}
+
+const DAMAGES = {
+  'a new disk': (nodes, nodeId) => nodes.replaceDisk(nodeId, null),
+  'a deleted folder': (nodes, nodeId) => nodes.diskOf(nodeId).removeDirectory(FOLDER),
+  'a shortened segment': (nodes, nodeId) => {
+    const disk = nodes.diskOf(nodeId);
+    disk.writeFile(SEGMENT, Buffer.from(disk.readFile(SEGMENT).subarray(0, -20)));
+  },
+};
+
+describe.each(Object.entries(DAMAGES))('%s', (_name, damage) => {
+  test.each([1, 2, 3])('on broker %i loses nothing after all were killed', async (victim) => {
+    const { nodes, killAll, start, restored, logged } = await clusterWithRecords();
+    killAll();
+    damage(nodes, victim);
+    // The broker that registers last is the last known leader.
+    await start(nodes.nodeIds.filter((nodeId) => nodeId !== victim));
+    await start([victim]);
+
+    expect(await restored()).toBe(3);
+    expect(logged('out of range')).toEqual([]);
+  });
+
+  test.each([true, false])('on the broker that stopped last loses nothing, with ELR %s', async (hasElr) => {
+    const { nodes, stop, start, restored, logged } = await clusterWithRecords({ replicas: [1, 4], minIsr: 1, hasElr });
+    await stop([1, 4]);
+    damage(nodes, 4);
+    await start([4]);
+    await start([1]);
+
+    expect(await restored()).toBe(3);
+    expect(logged('logs are missing or shorter')).toEqual([expect.stringMatching(/^node 4 .*"t-0"/)]);
+  });
+
+  test('does not keep a sole replica from starting', async () => {
+    const { nodes, stop, start, restored, logged } = await clusterWithRecords({ replicas: [4] });
+    await stop([4]);
+    damage(nodes, 4);
+    await start([4]);
+
+    expect(await restored()).toBeLessThan(3);
+    expect(logged('no other replica')).toHaveLength(1);
+  });
+});
+
+test('the start of the last replica ends when the partition has a leader', async () => {
+  const { nodes, killAll, start, state } = await clusterWithRecords();
+  killAll();
+  await start(nodes.nodeIds.slice(0, 3));
+
+  expect(state()!.leader).not.toBe(-1);
+});
+
+test('two of three replicas get a leader without the third', async () => {
+  const { cluster, killAll, start, leader, logged } = await clusterWithRecords();
+  killAll();
+  await start([1, 2]);
+  await cluster.until(() => leader()?.highWatermark === 3);
+
+  expect(logged('logs are missing')).toEqual([]);
+});
+
+test('a partition names the broker that it waits for, and an unclean election takes the best log', async () => {
+  const { cluster, nodes, quorum, killAll, start, leader, logged } = await clusterWithRecords({ minIsr: 1 });
+  killAll();
+  DAMAGES['a shortened segment'](nodes, 1);
+  await start([1, 2]);
+  await cluster.run(4 * SESSION_MS);
+  expect(leader()).toBeUndefined();
+  expect(logged('partitions have no leader')).toEqual([expect.stringContaining('"waitingFor":[3]')]);
+
+  void quorum().controller.electLeaders({ election: 'unclean', topicPartitions: null });
+  await cluster.until(() => leader() !== undefined);
+  expect(leader()!.log.logEndOffset).toBe(3);
+});
+
+test('a loss is remembered across restarts, until the intact replica returns', async () => {
+  const { cluster, nodes, stop, start, leader, restored } = await clusterWithRecords({ replicas: [1, 4] });
+  await stop([1, 4]);
+  DAMAGES['a deleted folder'](nodes, 4);
+  await start([4]);
+  await stop([4, 2, 3]);
+  await start([2, 3, 4]);
+  await cluster.run(4 * SESSION_MS);
+  expect(leader()).toBeUndefined();
+
+  await start([1]);
+  expect(await restored()).toBe(3);
+});
+
+test('the longest log wins if every copy is damaged', async () => {
+  const { nodes, stop, start, restored } = await clusterWithRecords({ replicas: [1, 4] });
+  await stop([4, 1]);
+  DAMAGES['a deleted folder'](nodes, 1);
+  DAMAGES['a shortened segment'](nodes, 4);
+  await start([1, 4]);
+
+  expect(await restored()).toBe(2);
+});
+
+test("a later epoch beats a former leader's longer log", async () => {
+  const { cluster, nodes, leader, append, killAll, start, restored } = await clusterWithRecords({
+    replicas: [4, 1, 2],
+  });
+  for (const nodeId of [1, 2]) cluster.network.block(hostOf(4), hostOf(nodeId));
+  for (let count = 0; count < 5; count++) append();
+  await cluster.until(() => leader()!.log.writtenEndOffset === 8);
+  nodes.crash(4, 'kill');
+  await cluster.until(() => leader() !== undefined);
+  append();
+  await cluster.until(() => leader()!.highWatermark === 4);
+  killAll();
+  cluster.network.heal();
+  await start(nodes.nodeIds);
+
+  expect(await restored()).toBe(4);
+});

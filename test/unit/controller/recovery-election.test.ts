@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { decideRecovery } from '../../../src/controller/recovery-election.ts';
+
+const log = (lastEpoch, logEndOffset, logStartOffset = 0) => ({ log: { lastEpoch, logEndOffset, logStartOffset } });
+const last = (replica) => ({ ...replica, isLastLeader: true });
+const damaged = (replica) => ({ ...replica, isDamaged: true });
+const eligible = (replica) => ({ ...replica, isEligible: true });
+const [absent, stopped, expected, unreadable] = ['absent', 'stopped', 'expected', 'unreadable'].map((log) => ({ log }));
+const full = log(1, 9);
+const short = log(1, 5);
+
+// The outcome is the new leader, 'wait', or the brokers that block the election.
+test.each([
+  ['the highest epoch wins', [full, log(2, 5), last(full)], 0, 2],
+  ['the longest log of that epoch wins', [last(short), short, full], 0, 3],
+  ['the last leader wins a tie', [full, last(full), full], 0, 2],
+  ['a damaged replica loses a tie', [damaged(full), full, short], 0, 2],
+  ['a damaged replica competes with its log', [short, damaged(full), short], 0, 2],
+  ['a log that retention emptied beats a stale one', [short, full, log(0, 9, 9)], 0, 3],
+  ['the last leader waits one session for the others', [last(full), full, absent], 0.9, 'wait'],
+  ['the last leader is then enough', [absent, last(full), absent], 1, 2],
+  ['two of three are then enough', [short, full, eligible(last(absent))], 1, 2],
+  ['a damaged replica does not count', [damaged(full), full, last(absent)], 9, [3]],
+  ['one follower is not enough', [full, absent, last(absent)], 9, [2, 3]],
+  ['an eligible replica that stopped cleanly is awaited', [last(full), full, eligible(stopped)], 9, [3]],
+  ['another stopped replica is not', [last(full), full, stopped], 1, 1],
+  ['a starting broker gets more time', [last(short), expected, absent], 2.9, 'wait'],
+  ['that time is limited', [last(short), expected, absent], 3, 1],
+  ['without evidence, the last leader is elected at once', [unreadable, last(unreadable), absent], 0, 2],
+  ['without evidence, the ELR is awaited', [unreadable, last(unreadable), eligible(absent)], 9, [3]],
+  ['without evidence, a damaged replica comes last', [damaged(unreadable), damaged(short), unreadable], 0, 3],
+  ['no replica is available', [absent, absent, absent], 9, 'wait'],
+])('%s', (_name, given, waitedSessions, outcome) => {
+  const plain = { isDamaged: false, isLastLeader: false, isEligible: false };
+  const replicas = given.map((replica, index) => ({ ...plain, brokerId: index + 1, ...replica }));
+  const decision = decideRecovery({ replicas, minInsyncReplicas: 2, waitedSessions });
+
+  expect(decision.leader ?? decision.waitingFor ?? decision.kind).toEqual(outcome);
+});
