@@ -82,13 +82,18 @@ export function* writeSave(log: SavedLog, save: Save): SaveSteps {
   const root = `${logDirectory}/${SAVED_RECORDS_FOLDER}`;
   const folder = `${root}/${partitionDirectoryName(topic, partition)}`;
   const unfinished = `${folder}/unfinished`;
-  if (fileSystem.exists(unfinished)) yield* removeSave(fileSystem, unfinished);
+  const folders = [root, folder, unfinished];
+  if (folders.every((path) => isRealFolder(fileSystem, path))) yield* removeSave(fileSystem, unfinished);
 
   // Check the space for the whole save at once, so that a save that cannot fit does not fill the disk on each retry.
   const create = (): void => {
     const space = new DiskSpaceGuard(() => fileSystem.volumeSize(logDirectory), APPEND_RESERVE_FRACTION);
     space.take(save.parts.reduce((bytes, { from, to }) => bytes + to - from, 0));
-    fileSystem.makeDirectory(unfinished);
+    for (const path of folders) {
+      // A link, even a broken one, is replaced, because its target does not belong to this directory.
+      if (!fileSystem.exists(path) || fileSystem.stat(path).isLink) fileSystem.remove(path);
+      fileSystem.makeDirectory(path);
+    }
   };
   const copied: Copied = { records: 0, firstOffset: -1, lastOffset: -1 };
   const openFile = (baseOffset: Offset): FileHandle => {
@@ -212,11 +217,15 @@ function* removeSave(fileSystem: FileSystem, directory: string): SaveSteps {
   if (fileSystem.list(directory).length === 0) fileSystem.removeDirectory(directory);
 }
 
+function isRealFolder(fileSystem: FileSystem, path: string): boolean {
+  if (!fileSystem.exists(path)) return false;
+  const { isDirectory, isLink } = fileSystem.stat(path);
+  return isDirectory && !isLink;
+}
+
 /** A save that the user has deleted, or moved and replaced with a link, has no segments here. */
 function segmentsIn(fileSystem: FileSystem, directory: string): string[] {
-  if (!fileSystem.exists(directory)) return [];
-  const { isDirectory, isLink } = fileSystem.stat(directory);
-  if (!isDirectory || isLink) return [];
+  if (!isRealFolder(fileSystem, directory)) return [];
   return fileSystem
     .list(directory)
     .filter((name) => isSegmentFile(name, LOG_SUFFIX))

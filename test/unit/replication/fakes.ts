@@ -224,7 +224,7 @@ export class FakeLog implements ReplicaLog {
     };
   }
 
-  readonly saveRecordsFrom: ReplicaLog['saveRecordsFrom'] = () => Promise.resolve();
+  saveRecordsFrom: ReplicaLog['saveRecordsFrom'] = () => Promise.resolve();
 
   async truncateTo(offset: number): Promise<void> {
     while ((this.#batches.at(-1)?.lastOffset ?? -1) >= offset) this.#batches.pop();

@@ -38,7 +38,8 @@ class Pair {
     timeBudget = neverSpent,
     client,
     waitMaxMs = WAIT_MAX_MS,
-  }: { timeBudget?: SliceBudget; client?: NodeClient; waitMaxMs?: number } = {}) {
+    savesRecords = true,
+  }: { timeBudget?: SliceBudget; client?: NodeClient; waitMaxMs?: number; savesRecords?: boolean } = {}) {
     this.leader = new Hosted({
       isIsrEligible: () => this.eligible,
       isrShouldChange: (_partition, isr) => this.isrs.push(isr),
@@ -59,7 +60,7 @@ class Pair {
         partitionBytesMax: 1_000_000,
         backoffMs: BACKOFF_MS,
       }),
-      savesRecords: true,
+      savesRecords,
       throttle: { isOverLimit: () => false, copied: () => undefined },
       clock: { nowMs: () => this.follower.time.nowMs(), monotonicMs: () => this.follower.time.nowMs() },
       timer: { schedule: (delayMs, action) => this.follower.time.schedule(delayMs, action) },
@@ -322,6 +323,33 @@ describe('a follower', () => {
     expect(pair.followerPartition.log.logEndOffset).toBe(3);
     expect(pair.followerPartition.log.endOffsetForEpoch(1)).toEqual({ leaderEpoch: 0, endOffset: 2 });
     pair.reachable = false;
+  });
+
+  test.each([
+    { logStartOffset: 0, savesRecords: true },
+    { logStartOffset: 100, savesRecords: true },
+    { logStartOffset: 0, savesRecords: false },
+  ])('truncates only after a required save has succeeded: %o', async ({ logStartOffset, savesRecords }) => {
+    pair.reachable = false;
+    pair = new Pair({ savesRecords });
+    pair.follower.setTopic('t', [newPartitionState({ leader: 2, replicas: [1, 2], isr: [1, 2] })]);
+    const log = pair.follower.log();
+    await log.truncateFullyAndStartAt(logStartOffset);
+    await pair.follower.produce(1, { records: 4 });
+    const saves: unknown[] = [];
+    log.saveRecordsFrom = async (offset, bounds) => {
+      saves.push({ offset, ...bounds, logEndOffset: log.logEndOffset });
+      const cause = Object.assign(new Error('full'), { code: 'ENOSPC' });
+      if (saves.length === 1) throw new StorageError('full', { cause });
+    };
+    pair.state({ leaderEpoch: 2, ordinarySinceEpoch: 1, partitionEpoch: 3, isr: [LEADER] });
+    await pair.fetched(10);
+    pair.follower.time.advance(BACKOFF_MS);
+    await pair.fetched(10);
+    pair.reachable = false;
+    const save = { offset: 0, ordinarySinceEpoch: 1, logEndOffset: logStartOffset + 4 };
+    expect(saves).toMatchObject(savesRecords ? [save, save] : []);
+    expect(log.logEndOffset).toBe(0);
   });
 
   test("that is behind the leader's log start offset resets its log to that offset", async () => {
