@@ -244,7 +244,10 @@ export class BrokerParts {
   /** Returns the config and assigned directory of a log found on disk, or null if the log is stray. */
   wantedLog(found: LogIdentity): WantedLog | null {
     const directoryId = assignedDirectoryId(this.#image, this.#options.config.nodeId, found);
-    return directoryId === null ? null : { config: this.#topicSettings.of(found.topic), directoryId };
+    if (directoryId === null) return null;
+    const config = this.#topicSettings.of(found.topic);
+    const { replicas } = this.#image.topicsByName.get(found.topic)!.partitions.get(found.partition)!;
+    return { config: replicas.length > 1 ? { ...config, isReplicated: true } : config, directoryId };
   }
 
   get metricSources(): readonly MetricSource[] {

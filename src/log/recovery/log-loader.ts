@@ -51,6 +51,7 @@ import { CHUNK_SIZE, scanBatches } from '../segment/batch-scanner.ts';
 import { isAfterWideGap, LogSegment, RELATIVE_OFFSET_MAX } from '../segment/log-segment.ts';
 import { CorruptFileError, CorruptIndexError, UnsupportedFormatError } from '../storage-error.ts';
 import { isOldRecord } from './old-format.ts';
+import { findShortenedSegment, type ShortenedSegment } from './shortened-segment.ts';
 
 /** A log's folder, config and checkpointed offsets, as plain data that can be sent to another thread. */
 export interface LogFolder {
@@ -164,6 +165,7 @@ class LogLoader {
   #snapshots: Offset[] = [];
   #segments: LogSegment[] = [];
   #epochsLost = false;
+  #shortened: ShortenedSegment | null = null;
   /** The read buffer for the recovery scan. */
   #scratch: Buffer = NO_BYTES;
 
@@ -206,6 +208,11 @@ class LogLoader {
     for (const segment of this.#segments) this.#refuseOldFormat(segment, 0, segment.size);
     let recoverFrom = cleanShutdown ? this.#segments.length : this.#floorIndex(recoveryPointCheckpoint);
     if (broken !== null) recoverFrom = Math.min(recoverFrom, broken);
+    if (this.#options.config.isReplicated) {
+      const synced = this.#segments.slice(0, cleanShutdown ? undefined : this.#floorIndex(recoveryPointCheckpoint) + 1);
+      this.#shortened = findShortenedSegment(synced, logStartOffsetCheckpoint, this.#options.environment.files);
+      recoverFrom = Math.min(recoverFrom, this.#shortened?.index ?? recoverFrom);
+    }
     if (this.#epochsLost) recoverFrom = 0;
     let logEndOffset: Offset | null = null;
     if (recoverFrom >= this.#segments.length && this.#segments.length > 0) {
@@ -497,8 +504,10 @@ class LogLoader {
    * 4. Any other gap means that records were lost.
    */
   #isAfterHole(index: number, nextOffset: Offset): boolean {
-    const { recoveryPointCheckpoint, maybeCompacted } = this.#options;
-    if (this.#segments[index]!.baseOffset <= nextOffset || nextOffset < recoveryPointCheckpoint) return false;
+    const { recoveryPointCheckpoint, maybeCompacted, config } = this.#options;
+    if (this.#shortened?.index === index - 1 && nextOffset <= this.#shortened.indexedOffset) return true;
+    if (this.#segments[index]!.baseOffset <= Math.max(nextOffset, recoveryPointCheckpoint)) return false;
+    if (nextOffset < recoveryPointCheckpoint && !config.isReplicated) return false;
     while (index < this.#segments.length - 1 && this.#segments[index]!.size === 0) index++;
     const lastOffset = this.#segments[index]!.lastOffsetOfFirstBatch();
     return lastOffset === null || !(maybeCompacted || isAfterWideGap(nextOffset, lastOffset));

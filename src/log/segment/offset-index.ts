@@ -55,6 +55,13 @@ export class OffsetIndex extends IndexFile {
     return index < 0 ? 0 : this.loaded().readInt32BE(index * ENTRY_SIZE + 4);
   }
 
+  /** Returns the last entry without loading the index, or null if that is not possible. */
+  peekLast(): { offset: Offset; position: FilePosition } | null {
+    const entry = this.readLastEntry();
+    if (entry === null || entry.readInt32BE(4) <= 0) return null;
+    return { offset: this.place.baseOffset + entry.readInt32BE(0), position: entry.readInt32BE(4) };
+  }
+
   /** Position of the last entry, 0 when there is none. */
   lastPosition(): FilePosition {
     return this.entryCount === 0 ? 0 : this.loaded().readInt32BE((this.entryCount - 1) * ENTRY_SIZE + 4);

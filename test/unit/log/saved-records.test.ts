@@ -22,12 +22,12 @@ async function newScene() {
     warn: (message, fields) => void warnings.push({ message, ...fields }),
     child: () => logger,
   };
-  const { log } = await openLog(disk, {}, { logger });
+  const { log, directory } = await openLog(disk, {}, { logger });
   for (const values of ['ab', 'c', 'd']) await append(log, batchOf([...values]));
   log.roll();
   for (const value of 'ef') await append(log, batchOf([value]), 1);
   await log.flush();
-  return { disk, log, warnings };
+  return { disk, log, directory, warnings };
 }
 
 /** Returns the concatenated values of each finished save. */
@@ -161,4 +161,18 @@ describe('recovery', () => {
     disk.fault = ({ kind, path }) => (kind === 'write' && path.startsWith(FOLDER) ? 'ENOSPC' : null);
     expect((await openLog(disk)).log.logEndOffset).toBe(2);
   });
+});
+
+test.each([
+  ['a replica ends at a torn closed segment', true, -20, 3, ['ef']],
+  ['a replica ends at an emptied closed segment', true, 0, 0, ['ef']],
+  ['a sole copy keeps the records after such a segment', undefined, -20, 6, []],
+])('%s', async (_name, isReplicated, end, logEndOffset, saved) => {
+  const { disk, directory } = await newScene();
+  await directory.close({ brokerEpoch: 1 });
+  disk.writeFile(segmentPath(0), Buffer.from(disk.readFile(segmentPath(0)).subarray(0, end)));
+
+  const { log } = await openLog(disk, { isReplicated });
+  expect(log.logEndOffset).toBe(logEndOffset);
+  expect(saves(disk)).toEqual(saved);
 });
