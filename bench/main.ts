@@ -121,7 +121,7 @@ const benches: Record<string, Bench> = {
     isLong: true,
   },
   cluster: {
-    title: 'cluster: --brokers 3, start to serving, memory, failover',
+    title: 'cluster: --brokers 3, start to serving, memory, failover, restart',
     run: async (options) => (await import('./cases/cluster.ts')).benchCluster(options),
   },
   connections: {
