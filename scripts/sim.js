@@ -1,8 +1,10 @@
-// npm run sim -- [--seed <number>] [--hours <number>] [--faulty <seconds>] [--trace]
+// npm run sim -- [--seed <number>] [--hours <number> | --seeds <count>] [--outages] [--faulty <seconds>] [--workers <count>] [--trace]
 // Runs the simulation in test/simulation with consecutive seeds for --hours of virtual time. With --seed but no --hours, it runs only that
 // seed. A failure prints its seed, which reproduces it with the same --faulty: the time for which each run injects faults (45 seconds by
-// default). --trace prints the nodes' logs.
-// Each core runs one simulation. The code is bundled and runs without a test runner, which would slow down every call between modules.
+// default). --trace prints the nodes' logs. --seeds runs that many seeds, and continues after a failure. --outages injects outages that
+// damage logs instead of the other faults.
+// By default each core runs one simulation. The code is bundled and runs without a test runner, which would slow down every call between
+// modules.
 import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -16,6 +18,9 @@ const { values } = parseArgs({
   options: {
     seed: { type: 'string' },
     hours: { type: 'string' },
+    seeds: { type: 'string' },
+    outages: { type: 'boolean', default: false },
+    workers: { type: 'string' },
     faulty: { type: 'string' },
     trace: { type: 'boolean', default: false },
   },
@@ -32,24 +37,30 @@ await bundle.write({ dir: directory, format: 'esm', sourcemap: true });
 await bundle.close();
 const { simulateSeeds } = await import(pathToFileURL(join(directory, 'seeds.js')).href);
 
-const isOne = values.seed !== undefined && values.hours === undefined;
+const isOne = values.seed !== undefined && values.hours === undefined && values.seeds === undefined;
 const first = Number(values.seed ?? 1);
 const workerData = {
   ...(values.faulty === undefined ? {} : { faultyMs: Number(values.faulty) * 1000 }),
+  hasOutages: values.outages,
   isTraced: values.trace,
 };
 const workers = Array.from(
-  { length: isOne ? 1 : availableParallelism() },
+  { length: isOne ? 1 : Number(values.workers ?? availableParallelism()) },
   () => new Worker(join(directory, 'seed-worker.js'), { workerData, execArgv: ['--enable-source-maps'] }),
 );
+const failedSeeds = [];
 const { virtualMs, counts, faults } = await simulateSeeds({
   first,
-  seedsMax: isOne ? 1 : Number.POSITIVE_INFINITY,
-  virtualMsMax: isOne ? Number.POSITIVE_INFINITY : Number(values.hours ?? 1) * 3_600_000,
+  seedsMax: isOne ? 1 : Number(values.seeds ?? Number.POSITIVE_INFINITY),
+  virtualMsMax: isOne || values.seeds !== undefined ? Number.POSITIVE_INFINITY : Number(values.hours ?? 1) * 3_600_000,
   simulators: workers.map((worker) => async (seed) => {
     worker.postMessage(seed);
     const [result] = await once(worker, 'message');
-    return result;
+    if (!(result instanceof Error)) return result;
+    if (values.seeds === undefined) throw result;
+    console.error(result.message);
+    failedSeeds.push(seed);
+    return null;
   }),
 });
 await Promise.all(workers.map((worker) => worker.terminate()));
@@ -59,6 +70,7 @@ const facts = {
   faults: Object.fromEntries(faults),
 };
 console.info(`simulated from seed ${first} on: ${JSON.stringify(facts)}`);
+if (failedSeeds.length > 0) throw new Error(`${failedSeeds.length} of ${values.seeds} seeds failed: ${failedSeeds}`);
 // Runs in which an operation never succeeded prove nothing, but in a single run that may be bad luck.
 const missing = [...counts].filter(([, count]) => count === 0).map(([kind]) => kind);
 if (values.seed === undefined && missing.length > 0)

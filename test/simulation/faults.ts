@@ -6,7 +6,7 @@
  * Unless records are synced before they are acknowledged, a machine loses power only while all replicas are in sync, and no other node
  * crashes until they are in sync again. A broker that returns from an unclean shutdown is removed from the ISR and ELR whatever data it
  * still has. Two such brokers would be min.insync.replicas unclean shutdowns at once, for which KIP-966 guarantees nothing. The same limit
- * applies to a replaced disk, synced or not. Plain kills may hit all nodes at once.
+ * applies to a replaced disk, synced or not. Plain kills may hit all nodes at once. outages.ts goes beyond these limits.
  *
  * A quorum voter gets an empty disk only when voters are identified by directory id (kraft.version 1). A voter identified only by its node
  * id would vote twice in an epoch, and would lack records that it had acknowledged.

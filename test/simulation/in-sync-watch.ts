@@ -5,7 +5,8 @@
  * The ISR that a leader uses is never smaller than the committed one: it counts the additions that it has requested, and learns of removals
  * later. A node that lost power with unsynced records is exempt until it registers again, which removes it from both sets. A node that
  * registered without a replica's directory stays in the ELR, because the disk may return. It is exempt too, but must not be elected
- * meanwhile: that would put it in the ISR, which is checked.
+ * meanwhile: that would put it in the ISR, which is checked. A damaged copy is exempt until its broker is unfenced, because the broker
+ * reports the damage after it has registered.
  */
 import { isOnlineDirectory } from '../../src/metadata/directory-id.ts';
 import * as header from '../../src/wire/records/record-batch.ts';
@@ -22,6 +23,8 @@ export class InSyncWatch {
   readonly #violated: (text: string) => void;
   readonly #changed = new Set<PartitionModel>();
   readonly #forgetful = new Set<number>();
+  /** The damaged logs of each node. */
+  readonly #damaged = new Map<number, Set<string>>();
   /** The log directories that each node has registered. */
   readonly #logDirs = new Map<number, readonly string[]>();
 
@@ -52,6 +55,19 @@ export class InSyncWatch {
     this.#forgetful.delete(nodeId);
   }
 
+  isDamaged(nodeId: number, log: string): void {
+    this.#damaged.set(nodeId, (this.#damaged.get(nodeId) ?? new Set<string>()).add(log));
+  }
+
+  unfenced(nodeId: number): void {
+    this.#damaged.delete(nodeId);
+  }
+
+  hasOtherCompleteCopy(nodeId: number, partition: PartitionModel): boolean {
+    const committed = this.#committedEndOffset(logOf(partition));
+    return partition.replicas.some((other) => other !== nodeId && this.#endOffsetOf(other, partition) >= committed);
+  }
+
   get hasChanges(): boolean {
     return this.#changed.size > 0;
   }
@@ -70,7 +86,7 @@ export class InSyncWatch {
     const log = logOf(partition);
     const committed = this.#committedEndOffset(log);
     for (const nodeId of [...isr, ...elr]) {
-      if (this.#forgetful.has(nodeId)) continue;
+      if (this.#forgetful.has(nodeId) || this.#damaged.get(nodeId)?.has(log)) continue;
       const endOffset = this.#endOffsetOf(nodeId, partition);
       if (endOffset >= committed) continue;
       const role = isr.includes(nodeId) ? 'in sync' : 'eligible';

@@ -2,7 +2,8 @@
  * Checks the partition state in each committed metadata record (KIP-966):
  *
  * - The leader is in the ISR, and the ISR and ELR are subsets of the replicas.
- * - A new leader was in the ISR or ELR, or is the last known leader and no other is left, or the topic may lose records.
+ * - A new leader was in the ISR or ELR, or is the last known leader and no other is left, or an unclean recovery elected it, or the topic
+ *   may lose records. in-sync-watch.ts checks that it has all committed records.
  * - The ISR and ELR do not overlap.
  * - A partition of a deleted topic does not change.
  */
@@ -21,16 +22,21 @@ export interface PartitionModel {
   elr: readonly number[];
   lastKnownElr: readonly number[];
   leader: number;
+  leaderRecoveryState: number;
 }
 
 const NO_LEADER = -1;
 const LEADER_UNCHANGED = -2;
+const RECOVERING = 1;
+const RECOVERY_UNCHANGED = -1;
+const UNFENCE = -1;
 
 export class MetadataWatch {
   readonly #mayLose: (topic: string) => boolean;
   readonly #violated: (text: string) => void;
   readonly #changedPartition: (partition: PartitionModel) => void;
   readonly #registered: (brokerId: number, logDirs: readonly string[]) => void;
+  readonly #unfenced: (brokerId: number) => void;
   readonly #topics = new Map<string, { readonly name: string; readonly partitions: Map<number, PartitionModel> }>();
   leaderChanges = 0;
 
@@ -40,11 +46,13 @@ export class MetadataWatch {
     /** Also called for a new partition. */
     readonly changed: (partition: PartitionModel) => void;
     readonly registered: (brokerId: number, logDirs: readonly string[]) => void;
+    readonly unfenced: (brokerId: number) => void;
   }) {
     this.#mayLose = options.mayLose;
     this.#violated = options.violated;
     this.#changedPartition = options.changed;
     this.#registered = options.registered;
+    this.#unfenced = options.unfenced;
   }
 
   find(topicId: string, partition: number): PartitionModel | undefined {
@@ -62,6 +70,9 @@ export class MetadataWatch {
         break;
       case 'RegisterBrokerRecord':
         this.#registered(record.value.brokerId, record.value.logDirs);
+        break;
+      case 'BrokerRegistrationChangeRecord':
+        if (record.value.fenced === UNFENCE) this.#unfenced(record.value.brokerId);
         break;
       case 'PartitionRecord':
         this.#created(record.value);
@@ -93,6 +104,7 @@ export class MetadataWatch {
       elr,
       lastKnownElr,
       leader,
+      leaderRecoveryState: record.leaderRecoveryState,
     };
     topic.partitions.set(partitionId, partition);
     this.#check(`${topic.name}-${partitionId}`, partition);
@@ -113,6 +125,7 @@ export class MetadataWatch {
     if (record.eligibleLeaderReplicas !== null) partition.elr = record.eligibleLeaderReplicas;
     if (record.lastKnownElr !== null) partition.lastKnownElr = record.lastKnownElr;
     if (record.leader !== LEADER_UNCHANGED) partition.leader = record.leader;
+    if (record.leaderRecoveryState !== RECOVERY_UNCHANGED) partition.leaderRecoveryState = record.leaderRecoveryState;
     const name = `${topic.name}-${record.partitionId}`;
     this.#check(name, partition);
     this.#changedPartition(partition);
@@ -124,7 +137,9 @@ export class MetadataWatch {
     const isLast = before.isr.length === 0 && partition.elr.length === 0 && before.lastKnownElr.includes(leader);
     // The leader reported that the new replicas have caught up, which completes the reassignment and leaves only them.
     const isMoved = record.replicas !== null && before.leader !== NO_LEADER;
-    if (!isSound && !isLast && !isMoved && !this.#mayLose(topic.name)) {
+    const isRecovered =
+      before.leader === NO_LEADER && partition.leaderRecoveryState === RECOVERING && partition.isr.length === 1;
+    if (!isSound && !isRecovered && !isLast && !isMoved && !this.#mayLose(topic.name)) {
       const { isr, elr, lastKnownElr } = before;
       this.#violated(`${name}: ${leader} leads, ISR was ${isr}, ELR ${elr} (last known ${lastKnownElr})`);
     }

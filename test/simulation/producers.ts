@@ -11,7 +11,12 @@ const LARGE_VALUE_SIZE = 40_000;
 const PRODUCE_TIMEOUT_MS = 1000;
 
 /** Sends until `stopped`; resolves when the last batch is acknowledged. */
-export async function runProducer(options: ClientOptions, name: string, stopped: () => boolean): Promise<void> {
+export async function runProducer(
+  options: ClientOptions,
+  name: string,
+  stopped: () => boolean,
+  largeValueSize = LARGE_VALUE_SIZE,
+): Promise<void> {
   const client = new Client(options);
   const { random, history, time } = options;
   const { producerId, producerEpoch } = await newProducer(client);
@@ -20,7 +25,7 @@ export async function runProducer(options: ClientOptions, name: string, stopped:
     await client.think(random.nextInt(200));
     const partition = random.nextInt(PARTITION_COUNT);
     // Small batches are written synchronously, and large ones asynchronously.
-    const padding = random.oneIn(4) ? '.'.repeat(LARGE_VALUE_SIZE) : '';
+    const padding = random.oneIn(4) ? '.'.repeat(largeValueSize) : '';
     const length = 1 + random.nextInt(RECORDS_MAX_PER_BATCH);
     const values = Array.from({ length }, () => `${name}-${count++}${padding}`);
     const baseSequence = sequences.get(partition) ?? 0;
@@ -92,11 +97,15 @@ async function produce(
  * Sends each record once, by topic id, to any existing topic. A record acknowledged with acks=all must last as long as its topic. acks=1
  * creates records that only the leader has, even while it is the only in-sync replica.
  */
-export async function runWanderingProducer(options: ClientOptions, stopped: () => boolean): Promise<void> {
+export async function runWanderingProducer(
+  options: ClientOptions,
+  stopped: () => boolean,
+  { name: producer, thinkMsMax } = { name: 'w', thinkMsMax: 400 },
+): Promise<void> {
   const client = new Client(options);
   const { random, history, time } = options;
   for (let count = 0; !stopped(); count++) {
-    await client.think(random.nextInt(400));
+    await client.think(random.nextInt(thinkMsMax));
     const answer = await client.metadata(null);
     const topics = answer?.topics.filter(({ isInternal }) => !isInternal) ?? [];
     if (answer === null || topics.length === 0) continue;
@@ -104,7 +113,7 @@ export async function runWanderingProducer(options: ClientOptions, stopped: () =
     const { leaderId, partitionIndex: partition } = random.pick(partitions);
     const leader = answer.brokers.find(({ nodeId }) => nodeId === leaderId);
     if (name === null || leader === undefined) continue;
-    const value = `w-${count}`;
+    const value = `${producer}-${count}`;
     const acks = random.oneIn(2) ? -1 : 1;
     const records = buildBatch({ nowMs: time.clock.nowMs(), records: [{ key: null, value: Buffer.from(value) }] });
     const produced = await client.ask(

@@ -6,8 +6,8 @@ export interface SeedsOptions {
   readonly seedsMax: number;
   /** No further seed starts once the finished ones add up to this much virtual time. */
   readonly virtualMsMax: number;
-  /** The simulators run concurrently, each with one seed at a time. */
-  readonly simulators: readonly ((seed: number) => Promise<SimulationResult>)[];
+  /** The simulators run concurrently, each with one seed at a time. One that has reported a failure itself returns null. */
+  readonly simulators: readonly ((seed: number) => Promise<SimulationResult | null>)[];
 }
 
 export interface SeedsResult {
@@ -22,9 +22,10 @@ export async function simulateSeeds(options: SeedsOptions): Promise<SeedsResult>
   let seed = first;
   const counts = new Map<string, number>();
   const faults = new Map<string, number>();
-  const simulateInTurn = async (simulate: (seed: number) => Promise<SimulationResult>): Promise<void> => {
+  const simulateInTurn = async (simulate: (seed: number) => Promise<SimulationResult | null>): Promise<void> => {
     while (seed < first + seedsMax && virtualMs < virtualMsMax) {
       const result = await simulate(seed++);
+      if (result === null) continue;
       virtualMs += result.virtualMs;
       addUp(counts, Object.entries(result.counts));
       addUp(faults, result.faults);

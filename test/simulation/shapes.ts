@@ -1,4 +1,5 @@
 /** The cluster setups that seeds are spread over. */
+import type { SeededRandom } from '../fuzz/seeded-random.ts';
 import type { GroupProtocol } from './group-members.ts';
 import { SHARE_SETTINGS } from './share-members.ts';
 import { DATA_PATH } from './simulated-cluster.ts';
@@ -75,6 +76,18 @@ const SHAPES: readonly Shape[] = [
 
 /** It has no common divisor with the number of shapes, so every shape is run both with and without share groups. */
 export const SHARE_SEED_INTERVAL = 7;
+
+/** Varies the settings that decide whether damage is detected, and which replicas an election waits for. Compaction would look like loss. */
+export function withOutageSettings(shape: Shape, random: SeededRandom): Shape {
+  const minIsr = random.pick([1, 2, 2]);
+  const settings = `${shape.settings}
+    min.insync.replicas=${minIsr}
+    transaction.state.log.min.isr=${minIsr}
+    replica.high.watermark.checkpoint.interval.ms=${random.pick([500, 5000])}
+    log.cleaner.enable=false
+    ${random.oneIn(3) ? 'log.roll.ms=5000' : ''}`;
+  return { ...shape, name: `${shape.name}, min.insync.replicas=${minIsr}`, settings };
+}
 
 export function shapeOf(seed: number): Shape {
   const shape = SHAPES[seed % SHAPES.length]!;

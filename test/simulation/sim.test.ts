@@ -3,6 +3,7 @@
  * seed, and `npm run sim -- --hours N` runs as many seeds as it takes to cover N hours of virtual time.
  */
 import { expect, test } from 'vitest';
+import { DAMAGES } from './damage.ts';
 import { simulateSeeds } from './seeds.ts';
 import { SHARE_SEED_INTERVAL } from './shapes.ts';
 import { simulate } from './simulation.ts';
@@ -19,6 +20,22 @@ test('clusters under faults lose no data, stay consistent and recover', { timeou
   });
   // A run in which the clients made no progress proves nothing.
   for (const [kind, count] of counts) expect.soft(count, kind).toBeGreaterThan(0);
+});
+
+test('outages that damage logs leave acknowledged records served or saved', { timeout: 2 ** 31 - 1 }, async () => {
+  const { counts, faults } = await simulateSeeds({
+    first: FIRST_SEED,
+    seedsMax: CI_SEEDS,
+    virtualMsMax: Number.POSITIVE_INFINITY,
+    simulators: [(seed) => simulate({ seed, hasOutages: true })],
+  });
+  expect(counts.get('acknowledgedRecords')).toBeGreaterThan(0);
+  for (const kind of DAMAGES) expect.soft(faults.get(kind), kind).toBeGreaterThan(0);
+});
+
+test('a seed with outages repeats its run exactly', { timeout: 2 ** 31 - 1 }, async () => {
+  const short = () => simulate({ seed: FIRST_SEED, hasOutages: true, faultyMs: 1000 });
+  expect(await short()).toEqual(await short());
 });
 
 test('a seed repeats its run exactly', { timeout: 2 ** 31 - 1 }, async () => {

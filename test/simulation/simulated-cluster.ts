@@ -2,7 +2,7 @@
  * Three combined broker and controller nodes, plus optional broker-only nodes, running the real code on simulated machines. They can be
  * started, stopped, killed, powered off and restarted.
  */
-import { silentLogger } from '../../src/base/logger.ts';
+import type { Logger } from '../../src/base/logger.ts';
 import type { Uuid } from '../../src/base/uuid.ts';
 import { loadNodeConfig } from '../../src/config/node-config.ts';
 import { readMetaProperties } from '../../src/log/directory/directory-files.ts';
@@ -25,6 +25,7 @@ export const CONTROLLER_PORT = 9093;
 export const DATA_PATH = '/data';
 export const CONTROLLER_LISTENER = 'CTRL';
 export const CONTROLLER_IDS: readonly number[] = [1, 2, 3];
+export const SESSION_TIMEOUT_MS = 3000;
 const CLOCK_SKEW_MS_MAX = 3000;
 
 export type Crash = 'kill' | 'power-loss';
@@ -53,6 +54,7 @@ export class SimulatedCluster {
   failure: Error | null = null;
   /** Called when a node exits because its disk failed. */
   whenEnded: (nodeId: number) => void = () => undefined;
+  whenWarned: (nodeId: number, message: string, fields?: object) => void = () => undefined;
   readonly dataPaths: readonly string[];
   readonly #time: VirtualTime;
   readonly #network: SimulatedNetwork;
@@ -151,14 +153,18 @@ export class SimulatedCluster {
       openSocket: this.#network.opener(hostOf(nodeId), life),
       hostname: () => hostOf(nodeId),
     };
-    const trace = this.#trace;
+    const logger = loggerOf(name, ({ source, level, message, fields }) => {
+      if (life.isOver) return;
+      if (level === 'warn') this.whenWarned(nodeId, message, fields);
+      this.#trace?.(`${source} ${level} ${message} ${fields === undefined ? '' : JSON.stringify(fields)}`);
+    });
     Node.start({
       config: loadNodeConfig({ file: this.#properties(nodeId) }),
       ephemeral: false,
       format: true,
       clusterId: CLUSTER_ID,
       topics: [],
-      logger: trace === null ? silentLogger : tracingLogger(name, (text) => !life.isOver && trace(text)),
+      logger,
       platform,
       observer: {
         quorumOpened: (quorum) => {
@@ -245,7 +251,7 @@ export class SimulatedCluster {
       controller.listener.names=${CONTROLLER_LISTENER}
       controller.quorum.voters=${voters}
       log.dirs=${this.dataPaths.filter((path) => path !== this.#takenOut.get(nodeId)).join(',')}
-      broker.session.timeout.ms=3000
+      broker.session.timeout.ms=${SESSION_TIMEOUT_MS}
       broker.heartbeat.interval.ms=500
       controller.quorum.election.timeout.ms=500
       controller.quorum.fetch.timeout.ms=1000
@@ -278,15 +284,21 @@ function isOfDisk(error: unknown): boolean {
   return error instanceof StorageError || 'code' in error || isOfDisk(error.cause);
 }
 
-function tracingLogger(name: string, write: (text: string) => void): typeof silentLogger {
-  const line = (level: string) => (message: string, fields?: object) =>
-    write(`${name} ${level} ${message} ${fields === undefined ? '' : JSON.stringify(fields)}`);
+interface LogLine {
+  readonly source: string;
+  readonly level: string;
+  readonly message: string;
+  readonly fields: object | undefined;
+}
+
+function loggerOf(source: string, write: (line: LogLine) => void): Logger {
+  const line = (level: string) => (message: string, fields?: object) => write({ source, level, message, fields });
   return {
     trace: () => undefined,
     debug: () => undefined,
     info: line('info'),
     warn: line('warn'),
     error: line('error'),
-    child: (child) => tracingLogger(`${name} ${child}`, write),
+    child: (child) => loggerOf(`${source} ${child}`, write),
   };
 }

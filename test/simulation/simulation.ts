@@ -6,6 +6,8 @@
  *    admin client reassigns partitions and creates and deletes topics.
  * 3. All faults are repaired, and the replicas get back in sync.
  * 4. All logs are read and compared.
+ *
+ * With `hasOutages`, step 2 has tolerable outages (outages.ts) instead of faults, and a severe outage follows step 4.
  */
 import { SeededRandom } from '../fuzz/seeded-random.ts';
 import { createTopics, LOSSY_TOPIC, runAdministrator } from './administrator.ts';
@@ -16,9 +18,11 @@ import { committedOffset, runCommitter } from './group-commits.ts';
 import { GroupMembers, type MembersOptions } from './group-members.ts';
 import { History } from './history.ts';
 import { runLogKeeper } from './log-keeper.ts';
+import { LossWatch } from './loss-watch.ts';
+import { type OutageKind, Outages } from './outages.ts';
 import { runProducer, runWanderingProducer } from './producers.ts';
 import { runQuorumAdministrator } from './quorum-administrator.ts';
-import { type Shape, shapeOf } from './shapes.ts';
+import { type Shape, shapeOf, withOutageSettings } from './shapes.ts';
 import { configureShareGroups, runShareMembers } from './share-members.ts';
 import { NO_SHARE_COUNTS, SHARE_GROUPS, type ShareCounts, ShareWatch } from './share-watch.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
@@ -42,18 +46,25 @@ export interface SimulationResult {
     readonly requestsThatCameTwice: number;
     readonly groupGenerations: number;
     readonly voterChanges: number;
+    /** The acknowledged records that a severe outage left only in saved files. */
+    readonly savedRecords?: number;
   };
-  readonly faults: ReadonlyMap<FaultKind, number>;
+  readonly faults: ReadonlyMap<FaultKind | OutageKind, number>;
 }
 
 export interface SimulationOptions {
   readonly seed: number;
   readonly faultyMs?: number;
+  readonly hasOutages?: boolean;
   /** Receives the nodes' log lines and the injected faults. */
   readonly trace?: (text: string) => void;
 }
 
 const FAULTY_MS = 45_000;
+/** No further tolerable outage is prepared after this time. */
+const OUTAGES_MS = 8000;
+/** Every outage copies and scans the disks, which is slow with large records. */
+const OUTAGE_VALUE_SIZE = 200;
 const START_MS_MAX = 60_000;
 /** How long the cluster may take to get back in sync after the faults end. */
 const PEACE_MS_MAX = 120_000;
@@ -93,20 +104,22 @@ class World {
   readonly #cluster: SimulatedCluster;
   readonly #watch: Watch;
   readonly #faults: Faults;
+  readonly #outages: Outages | null;
   readonly #history = new History();
   /** The lifetime that all clients share. */
   readonly #life = new Life();
   readonly #faultyMs: number;
   readonly #trace: ((text: string) => void) | null;
   #shares: ShareWatch | null = null;
+  #losses: LossWatch | null = null;
   #shareMemberCount = 0;
   #tracedStates = '';
   #clientFailure: unknown = null;
   #votersAreBusy = false;
 
-  constructor({ seed, faultyMs = FAULTY_MS, trace }: SimulationOptions) {
+  constructor({ seed, hasOutages = false, faultyMs = hasOutages ? OUTAGES_MS : FAULTY_MS, trace }: SimulationOptions) {
     this.#random = new SeededRandom(seed);
-    this.#shape = shapeOf(seed);
+    this.#shape = hasOutages ? withOutageSettings(shapeOf(seed), this.#newRandom()) : shapeOf(seed);
     this.#faultyMs = faultyMs;
     const time = this.#time;
     this.#trace = trace === undefined ? null : (text) => trace(`${(time.nowMs / 1000).toFixed(3)} ${text}`);
@@ -131,17 +144,22 @@ class World {
     this.#network = network;
     this.#cluster = cluster;
     this.#watch = watch;
-    this.#faults = new Faults({
+    const options = {
       ...{ time, network, cluster, watch, history, clientHosts, isSynced, disksFail, disksAreReplaced, say },
       votersAreBusy: () => this.#votersAreBusy,
       random: this.#newRandom(),
-    });
+    };
+    this.#faults = new Faults(options);
+    const until = (what: string, holds: () => boolean) => this.#until(what, PEACE_MS_MAX, holds);
+    this.#outages = hasOutages ? new Outages({ ...options, until }) : null;
   }
+
   get nowMs(): number {
     return this.#time.nowMs;
   }
 
   async run(): Promise<SimulationResult> {
+    this.#trace?.(`--- ${this.#shape.name}`);
     for (const nodeId of this.#cluster.nodeIds) this.#cluster.start(nodeId);
     let isCreated = false;
     this.#background(createTopics(this.#client(1)), () => {
@@ -167,11 +185,8 @@ class World {
       working++;
       this.#background(members!.run(this.#client(host)), () => working--);
     }
-    this.#faults.begin();
-    const endMs = this.#time.nowMs + this.#faultyMs;
-    await this.#until('the faults are over', this.#faultyMs + 1, () => this.#time.nowMs >= endMs);
+    await this.#injectFaults();
 
-    this.#faults.end();
     isOver = true;
     if (members !== null) {
       await this.#until('the group is stable', PEACE_MS_MAX, () => members.isStable(this.#time.nowMs));
@@ -192,7 +207,61 @@ class World {
     await this.#readEverything();
     this.#watch.checkHistory();
     this.#shares?.checkHistory(endOffsetOf);
+    if (this.#outages !== null) await this.#runSevereOutage(this.#outages);
     return this.#result();
+  }
+
+  async #injectFaults(): Promise<void> {
+    const endMs = this.#time.nowMs + this.#faultyMs;
+    if (this.#outages !== null) {
+      while (this.#time.nowMs < endMs) await this.#outages.tolerable();
+      return;
+    }
+    this.#faults.begin();
+    await this.#until('the faults are over', this.#faultyMs + 1, () => this.#time.nowMs >= endMs);
+    this.#faults.end();
+  }
+
+  async #runSevereOutage(outages: Outages): Promise<void> {
+    // These clients may see offsets go back, so they have their own history, whose violations are ignored.
+    const history = new History();
+    for (const [log, deletion] of this.#history.deletions) history.deletions.set(log, deletion);
+    const client = (index: number) => ({ ...this.#client(index), history });
+    const watch = this.#watch;
+    watch.allowLoss();
+    this.#losses = new LossWatch(this.#cluster, watch, history);
+
+    let isOver = false;
+    const stopped = () => isOver;
+    const areDone = this.#allInBackground([
+      runCommitter(client(5), 'late committer', stopped),
+      // An idempotent producer cannot continue its sequence after a loss.
+      ...['x', 'y', 'z'].map((name) => runWanderingProducer(client(6), stopped, { name, thinkMsMax: 100 })),
+    ]);
+    await outages.severe(this.#losses);
+    const { length } = history.acknowledged;
+    await this.#until('a record is acknowledged again', PEACE_MS_MAX, () => history.acknowledged.length > length);
+    isOver = true;
+    await this.#until(
+      'the clients are served after the severe outage',
+      PEACE_MS_MAX,
+      () => areDone() && watch.isSettled,
+    );
+
+    const isRead = this.#allInBackground(
+      watch.partitions.map((one, index) =>
+        readAll(client(100 + index), { ...one, isolation: 'uncommitted' }, watch.leaderOf(one)!.highWatermark),
+      ),
+    );
+    await this.#until('all is read after the severe outage', PEACE_MS_MAX, isRead);
+    this.#losses.check(history.consumed);
+  }
+
+  /** Returns a function that reports whether all of the work is done. */
+  #allInBackground(works: readonly Promise<void>[]): () => boolean {
+    let working = works.length;
+    for (const work of works) this.#background(work, () => working--);
+    return () => working === 0;
   }
 
   async #startShareGroups(options: MembersOptions): Promise<void> {
@@ -221,9 +290,10 @@ class World {
     const transactional = (index: number, protocol: 1 | 2) => {
       return { ...this.#transactional(index, protocol), stopped: isOver };
     };
+    const largeValueSize = this.#outages === null ? undefined : OUTAGE_VALUE_SIZE;
     return [
-      runProducer(this.#client(1), 'p1', isOver),
-      runProducer(this.#client(2), 'p2', isOver),
+      runProducer(this.#client(1), 'p1', isOver, largeValueSize),
+      runProducer(this.#client(2), 'p2', isOver, largeValueSize),
       runConsumer(this.#client(3), 'uncommitted', isOver),
       runConsumer(this.#client(4), 'committed', isOver),
       runCommitter(this.#client(5), 'committer', isOver),
@@ -240,7 +310,7 @@ class World {
   #quorumAdministrator(isOver: () => boolean): Promise<void> {
     return runQuorumAdministrator(this.#client(QUORUM_ADMINISTRATOR_HOST), {
       stopped: isOver,
-      isCareful: () => this.#faults.forgetful !== null,
+      isCareful: () => this.#faults.forgetful !== null || this.#outages?.isActive === true,
       busy: (isBusy) => {
         this.#votersAreBusy = isBusy;
       },
@@ -255,7 +325,11 @@ class World {
     const client = this.#client(index);
     for (let count = 0; !isOver(); count++) {
       await runTwin(client, options(count));
-      await this.#time.wait(this.#life, client.random.nextInt(TWIN_PAUSE_MS_MAX), 'the twin rests');
+      await this.#time.wait(
+        this.#life,
+        client.random.nextInt(Math.min(TWIN_PAUSE_MS_MAX, this.#faultyMs)),
+        'the twin rests',
+      );
     }
   }
 
@@ -300,8 +374,9 @@ class World {
         groupGenerations: this.#watch.generationCount,
         voterChanges: this.#watch.voterChanges,
         ...(this.#shares?.counts ?? NO_SHARE_COUNTS),
+        ...(this.#losses === null ? {} : { savedRecords: this.#losses.savedCount }),
       },
-      faults: this.#faults.counts,
+      faults: (this.#outages ?? this.#faults).counts,
     };
   }
 

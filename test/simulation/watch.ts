@@ -57,6 +57,7 @@ export class Watch {
   #image: MetadataImage | null = null;
   #partitions: readonly ExistingPartition[] = [];
   #isInSync = false;
+  #allowsLoss = false;
 
   constructor(cluster: SimulatedCluster, history: History) {
     this.#cluster = cluster;
@@ -77,6 +78,7 @@ export class Watch {
       violated,
       changed: (partition) => inSync.changed(partition),
       registered: (brokerId, logDirs) => inSync.registered(brokerId, logDirs),
+      unfenced: (brokerId) => inSync.unfenced(brokerId),
     });
   }
 
@@ -101,6 +103,32 @@ export class Watch {
   /** The node may have lost records that it had acknowledged. */
   hasForgotten(nodeId: number): void {
     this.#inSync.hasForgotten(nodeId);
+  }
+
+  /** The stopped node's copy of the log was damaged. */
+  isDamaged(nodeId: number, log: string): void {
+    this.#inSync.isDamaged(nodeId, log);
+  }
+
+  /** Whether a replica on another node has all committed records. */
+  hasOtherCompleteCopy(nodeId: number, { topicId, partition }: ExistingPartition): boolean {
+    const committed = this.#metadata.find(topicId, partition);
+    return committed === undefined || this.#inSync.hasOtherCompleteCopy(nodeId, committed);
+  }
+
+  /** Stops checking the records of all topics. The quorum, elections and leader epochs are still checked. */
+  allowLoss(): void {
+    this.#allowsLoss = true;
+  }
+
+  #mayLose(topic: string): boolean {
+    return this.#allowsLoss || topic === LOSSY_TOPIC;
+  }
+
+  /** Returns the leader's replica, or null if no leader is running. */
+  leaderOf({ topic, partition, state }: ExistingPartition): Partition | null {
+    const found = this.#cluster.running.get(state.leader)?.broker?.partitions.find(topic, partition);
+    return typeof found === 'object' ? found : null;
   }
 
   /** The node has lost all its data, including its quorum epoch. */
@@ -138,7 +166,7 @@ export class Watch {
       if (broker === null) continue;
       for (const partition of broker.partitions.online()) this.#checkPartition(running, partition);
     }
-    if (this.#inSync.hasChanges && this.#knowsAllMetadata) this.#inSync.check();
+    if (!this.#allowsLoss && this.#inSync.hasChanges && this.#knowsAllMetadata) this.#inSync.check();
     this.#checkAcknowledged();
     this.#checkCommits();
     if (this.#history.violation !== null) throw new Violation(this.#history.violation);
@@ -150,7 +178,7 @@ export class Watch {
       if (life.hasActed) continue;
       const logs: [object, LogState][] = quorum === null ? [] : [[quorum, stateOfQuorum(quorum)]];
       for (const partition of broker?.partitions.online() ?? []) {
-        if (partition.topic !== LOSSY_TOPIC) logs.push([partition, stateOf(partition)]);
+        if (!this.#mayLose(partition.topic)) logs.push([partition, stateOf(partition)]);
       }
       if (logs.every(([owner, state]) => this.#logs.isAsChecked(owner, state))) continue;
       throw new Error(`the state of node ${nodeId} changed although it was not flagged as having run`);
@@ -190,7 +218,7 @@ export class Watch {
   #checkPartition(running: RunningNode, found: Partition): void {
     const { topic, partition } = found;
     const where = () => ({ log: logOf(found), name: `${topic}-${partition}` });
-    if (topic === LOSSY_TOPIC) {
+    if (this.#mayLose(topic)) {
       if (found.isLeader) this.#logs.checkLeadership(running, found, where, found.leaderEpoch);
       return;
     }
@@ -203,7 +231,7 @@ export class Watch {
   get isSettled(): boolean {
     if (!this.#cluster.isWhole || !this.isInSync) return false;
     return this.partitions.every(({ topic, partition, log, state }) => {
-      const committedEndOffset = topic === LOSSY_TOPIC ? 0 : this.committedEndOffset(log);
+      const committedEndOffset = this.#mayLose(topic) ? 0 : this.committedEndOffset(log);
       return (
         state.isr.length === state.replicas.length &&
         state.replicas.every((replica) => {

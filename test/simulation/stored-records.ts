@@ -1,0 +1,24 @@
+/** Reads the records in a directory of segment files, without the log code under test. */
+import * as header from '../../src/wire/records/record-batch.ts';
+import { readRecords } from '../../src/wire/records/records.ts';
+import type { SimulatedDisk } from '../support/disks/simulated-disk.ts';
+
+export function segmentsIn(disk: SimulatedDisk, directory: string): string[] {
+  const names = disk.exists(directory) ? disk.list(directory) : [];
+  return names.filter((name) => name.endsWith('.log')).map((name) => `${directory}/${name}`);
+}
+
+/** Stops at the first torn or corrupt batch, and skips transaction markers. */
+export function* storedRecords(disk: SimulatedDisk, directory: string): Generator<{ offset: number; value: string }> {
+  for (const segment of segmentsIn(disk, directory)) {
+    for (let rest = disk.readFile(segment); rest.length > 0; ) {
+      const size = rest.length < header.RECORD_BATCH_OVERHEAD ? 0 : header.sizeInBytes(rest, 0);
+      if (size < header.RECORD_BATCH_OVERHEAD || size > rest.length) return;
+      const batch = rest.subarray(0, size);
+      if (header.computeCrc(batch, 0) !== header.crc(batch, 0)) return;
+      rest = rest.subarray(size);
+      if (header.isControl(header.attributes(batch, 0))) continue;
+      for (const { offset, value } of readRecords(batch)) yield { offset, value: String(value) };
+    }
+  }
+}
