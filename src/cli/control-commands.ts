@@ -7,7 +7,7 @@ import { printable } from '../base/printable.ts';
 import { sleep } from '../base/sleep.ts';
 import { systemClock, systemTimer } from '../base/system.ts';
 import { formatEndpoint } from '../config/listeners.ts';
-import { readLockFile, refusalOf } from '../io/lock-holder.ts';
+import { readLockFile, refusalOf, refusalOfUnnamedHolder } from '../io/lock-holder.ts';
 import { isRunning } from '../io/process-identity.ts';
 import { LOCK_FILE } from '../log/log-files.ts';
 import { waitUntilServing } from '../net/wait-until-serving.ts';
@@ -131,7 +131,8 @@ async function occupantOf(selector: Selector): Promise<string | null> {
   const directory = resolve(selector.kind === 'dataDir' ? selector.path : DEFAULT_DATA_DIR);
   const lockPath = `${directory}/${LOCK_FILE}`;
   try {
-    const refusal = refusalOf(lockPath, readLockFile(lockPath));
+    const refusal =
+      refusalOfUnnamedHolder(lockPath) ?? refusalOf(lockPath, readLockFile(lockPath), systemClock.nowMs());
     return refusal === null ? null : `${directory} ${refusal.isCertain ? 'is' : 'may be'} in use by ${refusal.holder}`;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

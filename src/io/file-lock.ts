@@ -10,13 +10,21 @@
  * - A full disk has no space for a draft file, so the stale lock file is renamed and reused as the draft.
  * - The lock file is padded while there is space. If another program then fills the disk, removing or reusing the lock
  *   frees the few blocks that a restart needs for the quorum state and the metadata log.
+ * - If the lock file is deleted, the socket still keeps other processes out. Without one, the holder must check `state`.
  * - A process tracks its own locks by path, in a registry that all copies of this module share.
  */
 import * as fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type FileLock, HELD_BY_THIS_PROCESS, type LockRefusal } from './file-system.ts';
+import { type FileLock, HELD_BY_THIS_PROCESS, type LockRefusal, type LockState } from './file-system.ts';
 import { isLink } from './linked-file.ts';
-import { PADDING_BYTES, parseLockHolder, readLockFile, refusalOf, thisProcess } from './lock-holder.ts';
+import {
+  PADDING_BYTES,
+  parseLockHolder,
+  readLockFile,
+  refusalOf,
+  refusalOfUnnamedHolder,
+  thisProcess,
+} from './lock-holder.ts';
 import { listenAt, removeClosedSockets } from './lock-socket.ts';
 import { removeFile } from './remove-file.ts';
 
@@ -40,20 +48,24 @@ function heldHere(): Set<string> {
 
 let nonces = 0;
 
-export function acquireFileLock(path: string): FileLock | LockRefusal {
+/** `nowMs` is the machine's wall-clock time, which helps to recognize a reused process id on systems without /proc. */
+export function acquireFileLock(path: string, nowMs?: number): FileLock | LockRefusal {
   const directory = fs.realpathSync(dirname(resolve(path)));
   const name = join(directory, basename(path));
   const held = heldHere();
   if (held.has(name)) return HELD_BY_THIS_PROCESS;
   // A broken link has no holder, but would keep the name taken.
   if (isLink(name) && !fs.existsSync(name)) removeFile(name);
+  // This check precedes listening, so that two processes that start together cannot both refuse because of the other.
+  const unnamed = refusalOfUnnamedHolder(name);
+  if (unnamed !== null) return unnamed;
   // The process id alone is not unique: every container has a process 1.
   const draft = `${name}.${[process.pid, process.hrtime.bigint(), nonces++].map((n) => n.toString(36)).join('-')}`;
   // Start listening first, so that the lock file never names a socket that is not listening yet.
   const socket = listenAt(`${draft}.sock`);
   try {
-    const text = `${JSON.stringify(thisProcess(directory, socket === null ? null : basename(`${draft}.sock`)))}\n`;
-    const refusal = writeDraft(draft, text, name) ?? publish(draft, name);
+    const text = `${JSON.stringify(thisProcess(directory, socket === null ? null : basename(`${draft}.sock`), nowMs))}\n`;
+    const refusal = writeDraft(draft, text, name, nowMs) ?? publish(draft, name, nowMs);
     if (refusal !== null) {
       socket?.close();
       return refusal;
@@ -62,12 +74,13 @@ export function acquireFileLock(path: string): FileLock | LockRefusal {
     removeClosedSockets(name, `${draft}.sock`);
     let isReleased = false;
     return {
+      state: stateReader(name, text.trimEnd()),
       release() {
         if (isReleased) return;
         isReleased = true;
         held.delete(name);
         try {
-          if (readOrNull(name)?.startsWith(text) === true) removeFile(name);
+          if (readOrNull(name)?.startsWith(text.trimEnd()) === true) removeFile(name);
         } finally {
           socket?.close();
         }
@@ -81,14 +94,31 @@ export function acquireFileLock(path: string): FileLock | LockRefusal {
   }
 }
 
+/** Returns a function that checks whether the lock file still has `record`. It reads the file only after a change. */
+function stateReader(name: string, record: string): () => LockState {
+  let verified: fs.Stats | undefined;
+  return () => {
+    try {
+      const stat = fs.statSync(name, { throwIfNoEntry: false });
+      if (stat === undefined) return 'missing';
+      if (stat.ino === verified?.ino && stat.ctimeMs === verified.ctimeMs) return 'held';
+      if (!readLockFile(name).startsWith(record)) return 'taken';
+      verified = stat;
+    } catch {
+      // An error, such as a lack of file descriptors, is no evidence of another holder.
+    }
+    return 'held';
+  };
+}
+
 /** Links the draft file to the lock's name. Returns a refusal if another process holds the lock. */
-function publish(draft: string, name: string): LockRefusal | null {
+function publish(draft: string, name: string, nowMs?: number): LockRefusal | null {
   // The number of attempts is limited. If every attempt fails, another running process is competing for the lock.
   for (let attempt = 0; attempt < 5; attempt++) {
     if (linkExclusively(draft, name)) return null;
     const found = readOrNull(name);
     if (found === null) continue;
-    const refusal = refusalOf(name, found);
+    const refusal = refusalOf(name, found, nowMs);
     // Read the lock file again before refusing. If the holder has just released the lock, its socket is gone, and
     // `refusalOf` wrongly reports a holder that cannot be checked.
     if (refusal !== null && readOrNull(name) === found) return refusal;
@@ -97,7 +127,7 @@ function publish(draft: string, name: string): LockRefusal | null {
   return LOST_THE_RACE;
 }
 
-function writeDraft(draft: string, text: string, name: string): LockRefusal | null {
+function writeDraft(draft: string, text: string, name: string, nowMs?: number): LockRefusal | null {
   try {
     fs.writeFileSync(draft, text);
     pad(draft);
@@ -105,7 +135,7 @@ function writeDraft(draft: string, text: string, name: string): LockRefusal | nu
   } catch (error) {
     const found = (error as NodeJS.ErrnoException).code === 'ENOSPC' ? readOrNull(name) : null;
     if (found === null || found === '' || isLink(name)) throw error;
-    const refusal = refusalOf(name, found);
+    const refusal = refusalOf(name, found, nowMs);
     if (refusal !== null) return refusal;
     if (!takeStale(name, found, draft)) return LOST_THE_RACE;
   }

@@ -65,7 +65,12 @@ export interface FileStat {
   isLink?: boolean;
 }
 
+/** A lock is `missing` if its file was deleted, and `taken` if the file no longer names this holder. */
+export type LockState = 'held' | 'missing' | 'taken';
+
 export interface FileLock {
+  /** Checks the lock file. Omitted if no other process can reach it. */
+  state?(): LockState;
   release(): void;
 }
 

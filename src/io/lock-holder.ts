@@ -6,16 +6,24 @@
  * 2. If the holder's socket is listening, the holder is alive. If the socket is closed, the holder is gone, provided
  *    that the socket is on a local disk or on the mount that the holder used.
  * 3. If the lock is from an earlier boot of this machine, the holder is gone. If the lock is from this PID namespace,
- *    the holder is looked up by its process id.
+ *    the holder is looked up by its process id, and compared with the process that has this id now.
  * 4. Otherwise the holder cannot be checked, and the lock stays until the user deletes it.
  */
 import * as fs from 'node:fs';
-import { hostname } from 'node:os';
-import { dirname, join } from 'node:path';
+import { hostname, uptime } from 'node:os';
+import { basename, dirname, join } from 'node:path';
 import type { LockRefusal } from './file-system.ts';
 import { readStart } from './limited-read.ts';
-import { probe } from './lock-socket.ts';
-import { bootId, isRunning, pidNamespace, posixLockHolder, startTimeOf } from './process-identity.ts';
+import { probe, socketsOf } from './lock-socket.ts';
+import {
+  bootId,
+  type Liveness,
+  livenessOf,
+  pidNamespace,
+  posixLockHolder,
+  programOf,
+  startTimeOf,
+} from './process-identity.ts';
 
 /**
  * The content of a lock file. The first release of Ottla wrote only `pid`, `startTime` and `nonce`. That release reads
@@ -31,6 +39,10 @@ export interface LockHolder {
    * holder is assumed to run in this PID namespace.
    */
   readonly place: Place | null;
+  /** When the lock was taken, by the holder's clock. It is written only where `startTime` is null, and not by all releases. */
+  readonly lockedMs?: number | undefined;
+  /** The file name of the holder's executable. It is written together with `lockedMs`. */
+  readonly program?: string | undefined;
 }
 
 /** Where a process runs, and how it sees the locked directory. */
@@ -50,8 +62,13 @@ const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
   0xef53, 0x5846_5342, 0x9123_683e, 0x2fc1_2fc1, 0xf2f5_2010, 0xca45_1a4e, 0x0102_1994, 0x794c_7630,
 ]);
 
-export function thisProcess(directory: string, socket: string | null): LockHolder {
-  return { pid: process.pid, startTime: startTimeOf(process.pid), socket, place: thisPlace(directory) };
+/** The tolerance for a file's modification time, which may come from another machine's clock. */
+const CLOCK_DIFFERENCE_MS = 60_000;
+
+export function thisProcess(directory: string, socket: string | null, nowMs?: number): LockHolder {
+  const holder = { pid: process.pid, startTime: startTimeOf(process.pid), socket, place: thisPlace(directory) };
+  if (holder.startTime !== null) return holder;
+  return { ...holder, lockedMs: nowMs, program: basename(process.execPath) };
 }
 
 function thisPlace(directory: string): Place {
@@ -68,6 +85,8 @@ function thisPlace(directory: string): Place {
 
 function isLocal(directory: string): boolean {
   try {
+    // macOS has no fixed numbers for file systems, but /var is on the startup disk, like the home directories.
+    if (process.platform === 'darwin') return fs.statSync(directory).dev === fs.statSync('/var').dev;
     return process.platform === 'linux' && LOCAL_FILE_SYSTEMS.has(fs.statfsSync(directory).type);
   } catch {
     return false;
@@ -92,7 +111,7 @@ export function parseLockHolder(text: string): LockHolder | null {
   } catch {
     return null;
   }
-  const { pid, startTime, socket, place } = value ?? {};
+  const { pid, startTime, socket, place, lockedMs, program } = value ?? {};
   if (typeof pid !== 'number' || !Number.isInteger(pid) || pid <= 0) return null;
   return {
     pid,
@@ -100,6 +119,8 @@ export function parseLockHolder(text: string): LockHolder | null {
     // Accept only a plain file name, so that deleting a stale lock's socket cannot delete a file in another directory.
     socket: typeof socket === 'string' && /^[\w.-]+\.sock$/.test(socket) ? socket : null,
     place: isPlace(place) ? place : null,
+    lockedMs: typeof lockedMs === 'number' ? lockedMs : undefined,
+    program: typeof program === 'string' ? program : undefined,
   };
 }
 
@@ -109,7 +130,7 @@ function isPlace(value: unknown): value is Place {
 }
 
 /** Returns a description of the lock's holder, or null if the lock is stale. `text` is the lock file's content. */
-export function refusalOf(path: string, text: string): LockRefusal | null {
+export function refusalOf(path: string, text: string, nowMs?: number): LockRefusal | null {
   // Check for a POSIX lock first. Apache Kafka locks the file without rewriting it, so the content may still describe
   // an Ottla broker that was killed earlier.
   const kafkaPid = posixLockHolder(path);
@@ -123,14 +144,34 @@ export function refusalOf(path: string, text: string): LockRefusal | null {
       : { holder: 'a program other than Ottla or Apache Kafka', isCertain: false };
   }
   const here = thisPlace(dirname(path));
-  const state = stateOf(holder, path, here);
+  const state = stateOf(holder, path, here, nowMs);
+  if (state === 'unidentified') {
+    return {
+      holder: `Ottla (process ${holder.pid}; if that process is not a broker, delete ${path})`,
+      isCertain: true,
+    };
+  }
   return state === 'gone' ? null : { holder: describe(holder, here), isCertain: state === 'running' };
 }
 
-function stateOf(holder: LockHolder, path: string, here: Place): 'running' | 'gone' | 'unknown' {
+/** Finds a live holder by its socket, in case the lock file at `path` was deleted, emptied or replaced. */
+export function refusalOfUnnamedHolder(path: string): LockRefusal | null {
+  const named = fs.existsSync(path) ? parseLockHolder(readLockFile(path))?.socket : null;
+  const live = socketsOf(path).find((socket) => basename(socket) !== named && probe(socket) === 'listening');
+  if (live === undefined) return null;
+  // A socket's name starts with its owner's process id, but does not tell the PID namespace.
+  const pid = Number.parseInt(basename(live).slice(basename(path).length + 1), 36);
+  return { holder: `Ottla (process ${pid}, here or in a container)`, isCertain: true };
+}
+
+function stateOf(holder: LockHolder, path: string, here: Place, nowMs?: number): Liveness | 'unknown' {
   const there = holder.place ?? here;
   const isSameKernel = there.kernel === here.kernel;
-  const isOneMachine = there.isLocal && here.isLocal;
+  const isSameHost = there.host === here.host;
+  const isBothLinux = isLinux(there) && isLinux(here);
+  // A Mac's host name changes with its network, and its device numbers may change with a reboot.
+  const isSameMac = isSameKernel && (isSameHost || there.inode === here.inode);
+  const isOneMachine = there.isLocal && here.isLocal && (isBothLinux || isSameMac);
   if (holder.socket !== null) {
     const socket = probe(join(dirname(path), holder.socket));
     if (socket === 'listening') return 'running';
@@ -141,11 +182,23 @@ function stateOf(holder: LockHolder, path: string, here: Place): 'running' | 'go
     // copy of the locked one, and the copied lock is stale.
     if (!fs.existsSync(join(dirname(path), holder.socket)) && isOneMachine && there.inode !== here.inode) return 'gone';
   }
-  const isSameHost = there.host === here.host;
-  if (!isSameKernel) return isOneMachine || (isSameHost && isLinux(there) && isLinux(here)) ? 'gone' : 'unknown';
+  if (!isSameKernel) return isOneMachine || (isSameHost && isBothLinux) ? 'gone' : 'unknown';
   if (there.pidNamespace !== here.pidNamespace || (!isLinux(here) && !isSameHost)) return 'unknown';
-  const seenMs = fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return isRunning({ ...holder, seenMs }) ? 'running' : 'gone';
+  return stateOfProcess(holder, fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0, nowMs);
+}
+
+/** Checks a holder that ran on this machine, in this PID namespace. */
+function stateOfProcess(holder: LockHolder, modifiedMs: number, nowMs?: number): Liveness {
+  const seenMs = Math.min(holder.lockedMs ?? Infinity, modifiedMs + CLOCK_DIFFERENCE_MS);
+  const liveness = livenessOf({ ...holder, seenMs });
+  if (liveness !== 'unidentified') return liveness;
+
+  // Some process has the id, but the system does not tell when it started.
+  const isBeforeBoot = nowMs !== undefined && seenMs < nowMs - uptime() * 1000;
+  if (isBeforeBoot) return 'gone';
+  const program = programOf(holder.pid);
+  if (program === null || holder.program === undefined) return 'unidentified';
+  return program.toLowerCase() === holder.program.toLowerCase() ? 'unidentified' : 'gone';
 }
 
 function isLinux(place: Place): boolean {

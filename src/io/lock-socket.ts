@@ -39,15 +39,21 @@ export function listenAt(path: string): LockSocket | null {
   return null;
 }
 
+/** Returns the paths of the sockets beside a lock file. */
+export function socketsOf(lockPath: string): string[] {
+  return fs
+    .readdirSync(dirname(lockPath))
+    .filter((name) => name.startsWith(`${basename(lockPath)}.`) && name.endsWith('.sock'))
+    .map((name) => join(dirname(lockPath), name));
+}
+
 /**
  * Removes the closed sockets of earlier lock holders. Such a socket is left behind when a stale lock is taken over by
  * Apache Kafka, or by an Ottla release that does not use lock sockets.
  */
 export function removeClosedSockets(lockPath: string, ownPath: string): void {
   try {
-    for (const name of fs.readdirSync(dirname(lockPath))) {
-      if (!name.startsWith(`${basename(lockPath)}.`) || !name.endsWith('.sock')) continue;
-      const path = join(dirname(lockPath), name);
+    for (const path of socketsOf(lockPath)) {
       if (path !== ownPath && probe(path) === 'closed') removeFile(path);
     }
   } catch {

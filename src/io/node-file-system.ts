@@ -1,6 +1,7 @@
 /** Implements `FileSystem` with node:fs. Only entry points and the code that assembles a broker create an instance. */
 import * as fs from 'node:fs';
 import { dirname } from 'node:path';
+import type { Clock } from '../base/clock.ts';
 import { freeLater } from './deferred-free.ts';
 import { acquireFileLock } from './file-lock.ts';
 import type {
@@ -42,6 +43,11 @@ export function retryWhileHeld(action: () => void): void {
 
 export class NodeFileSystem implements FileSystem {
   readonly protectsOpenFiles = process.platform === 'win32';
+  readonly #clock: Clock | undefined;
+
+  constructor(clock?: Clock) {
+    this.#clock = clock;
+  }
 
   open(path: string, mode: OpenMode): FileHandle {
     if (mode === 'write' && detachLink(path)) this.syncDirectory(dirname(path));
@@ -124,7 +130,7 @@ export class NodeFileSystem implements FileSystem {
   }
 
   lock(path: string): FileLock | LockRefusal {
-    return acquireFileLock(path);
+    return acquireFileLock(path, this.#clock?.nowMs());
   }
 }
 

@@ -1,11 +1,9 @@
 /** Reads enough about a process from the operating system to distinguish it from a later one with the same PID. */
 import * as fs from 'node:fs';
 
-/**
- * The tolerance for comparing a process's start time with a file's modification time, which may come from another
- * machine's clock.
- */
-const CLOCK_DIFFERENCE_MS = 60_000;
+/** `ps` reports start times in whole seconds. */
+const START_PRECISION_MS = 1000;
+const COMMAND_TIMEOUT_MS = 20_000;
 
 /**
  * Returns the kernel's boot id, which changes on every boot, or null on systems other than Linux. All containers on a
@@ -38,18 +36,33 @@ export interface RecordedProcess {
   readonly seenMs: number;
 }
 
-/** Whether a process in this PID namespace is still running. A zombie process does not count as running. */
-export function isRunning({ pid, startTime, seenMs }: RecordedProcess): boolean {
-  if (!exists(pid)) return false;
+/** `unidentified` means that some process has the id, and that its start time cannot be read. */
+export type Liveness = 'running' | 'gone' | 'unidentified';
+
+/** Whether a process in this PID namespace may still be running. */
+export function isRunning(recorded: RecordedProcess): boolean {
+  return livenessOf(recorded) !== 'gone';
+}
+
+/** Checks a process in this PID namespace. A zombie process counts as gone. */
+export function livenessOf({ pid, startTime, seenMs }: RecordedProcess): Liveness {
+  if (!exists(pid)) return 'gone';
   const status = statusOf(pid);
   // The main thread becomes a zombie while other threads may still be finishing a write. The process therefore counts
   // as stopped only when no other thread is left.
-  if (status !== null && /[ZX]/.test(status.state) && status.threads <= 1) return false;
+  if (status !== null && /[ZX]/.test(status.state) && status.threads <= 1) return 'gone';
   const currentStartTime = startTimeOf(pid);
-  if (currentStartTime !== null && startTime !== null) return currentStartTime === startTime;
+  if (currentStartTime !== null && startTime !== null) return currentStartTime === startTime ? 'running' : 'gone';
   const listed = listProcess(pid);
-  if (listed === null) return pid !== process.pid;
-  return !listed.isZombie && listed.startedMs < seenMs + CLOCK_DIFFERENCE_MS;
+  if (listed === null) return pid === process.pid ? 'gone' : 'unidentified';
+  return !listed.isZombie && listed.startedMs < seenMs + START_PRECISION_MS ? 'running' : 'gone';
+}
+
+/** Returns the file name of a process's executable on Windows, where this works even if PowerShell is blocked. */
+export function programOf(pid: number): string | null {
+  if (process.platform !== 'win32') return null;
+  // Only ASCII names are accepted, because the output is in the console's code page.
+  return /^"([\w .-]+)"/.exec(outputOf('tasklist', ['/FI', `PID eq ${pid}`, '/FO', 'CSV', '/NH']))?.[1] ?? null;
 }
 
 /**
@@ -83,22 +96,39 @@ function statusOf(pid: number): { state: string; threads: number; startTicks: st
   });
 }
 
-/** Looks up a process on systems without /proc. This is slow, but is needed only if a lock file was left behind. */
-function listProcess(pid: number): { isZombie: boolean; startedMs: number } | null {
-  return attempt(() => {
-    const { execFileSync } = process.getBuiltinModule('node:child_process');
-    const [command, args] =
-      process.platform === 'win32'
-        ? ['powershell', ['-NoProfile', '-Command', `'R ' + (Get-Process -Id ${pid}).StartTime.ToString('o')`]]
-        : ['ps', ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)]];
-    const env = { ...process.env, LC_ALL: 'C' };
-    const line = execFileSync(command, args, { env, encoding: 'utf8', stdio: 'pipe' }).trim();
-    const startedMs = Date.parse(line.replace(/^\S+\s+/, ''));
-    return Number.isNaN(startedMs) ? null : { isZombie: line.startsWith('Z'), startedMs };
-  });
+interface ListedProcess {
+  readonly isZombie: boolean;
+  readonly startedMs: number;
 }
 
-function attempt<Value>(read: () => Value | null): Value | null {
+/** Looks up a process on systems without /proc. This is slow, but is needed only if a lock file was left behind. */
+function listProcess(pid: number): ListedProcess | null {
+  if (process.platform !== 'win32')
+    return parseListing(outputOf('ps', ['-o', 'state=', '-o', 'lstart=', '-p', String(pid)]));
+  const query = (time: string): ListedProcess | null =>
+    parseListing(outputOf('powershell', ['-NoProfile', '-Command', `'R ' + ${time}.ToString('o')`]));
+  // Get-Process is denied the start time of a service. The slower CIM query is not.
+  return (
+    query(`(Get-Process -Id ${pid}).StartTime`) ??
+    query(`(Get-CimInstance Win32_Process -Filter 'ProcessId=${pid}').CreationDate`)
+  );
+}
+
+function parseListing(line: string): ListedProcess | null {
+  const startedMs = Date.parse(line.replace(/^\S+\s+/, ''));
+  return Number.isNaN(startedMs) ? null : { isZombie: line.startsWith('Z'), startedMs };
+}
+
+/** Returns an empty string if the command fails. */
+function outputOf(command: string, args: readonly string[]): string {
+  const { execFileSync } = process.getBuiltinModule('node:child_process');
+  const env = { ...process.env, LC_ALL: 'C' };
+  const options = { env, encoding: 'utf8', stdio: 'pipe', timeout: COMMAND_TIMEOUT_MS } as const;
+  return attempt(() => execFileSync(command, args, options).trim()) ?? '';
+}
+
+/** Returns null if `read` throws. */
+export function attempt<Value>(read: () => Value | null): Value | null {
   try {
     return read();
   } catch {

@@ -6,13 +6,14 @@
  * - On systems with /proc, the process creates a file, deletes it at once and keeps it open. Readers find the file
  *   among the process's file descriptors. The kernel frees the file when the process exits, even after a crash.
  * - Without /proc, the record stays in the temporary directory, and is valid only while the socket beside it is
- *   listening. Readers delete the files that a killed process left behind.
+ *   listening. Readers delete the files that a killed process left behind. macOS deletes temporary files after three
+ *   days without use, so the process watches its files and creates them again.
  */
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { listenAt, probe } from './lock-socket.ts';
-import { pidNamespace, type RecordedProcess, startTimeOf } from './process-identity.ts';
+import { attempt, pidNamespace, type RecordedProcess, startTimeOf } from './process-identity.ts';
 import { removeFile } from './remove-file.ts';
 
 const RECORD_NAME = /^ottla-\d+-\w+\.process$/;
@@ -39,10 +40,11 @@ function systemPlace(): RecordPlace {
 /** Returns null if no record can be stored, as on Windows or without a writable temporary directory. */
 export function publishRecord(content: unknown, place: RecordPlace = systemPlace()): OwnRecord | null {
   const name = `ottla-${process.pid}-${process.hrtime.bigint().toString(36)}.process`;
-  const file = place.kind === 'proc' ? openDeleted(name) : openWithSocket(join(place.path, name));
-  if (file === null) return null;
   const identity = { pid: process.pid, startTime: startTimeOf(process.pid), pidNamespace: pidNamespace() };
+  let latest = content;
   const write = (next: unknown): boolean => {
+    latest = next;
+    if (file === null) return false;
     try {
       // Readers parse only the first line, so bytes left over from a longer previous record are ignored.
       const line = Buffer.from(`${JSON.stringify({ ...identity, content: next })}\n`);
@@ -53,6 +55,12 @@ export function publishRecord(content: unknown, place: RecordPlace = systemPlace
       return false;
     }
   };
+  const moveTo = (created: number): void => {
+    if (file !== null) fs.closeSync(file);
+    file = created;
+    write(latest);
+  };
+  let file = place.kind === 'proc' ? openDeleted(name) : openWithSocket(join(place.path, name), moveTo);
   return write(content) ? { update: write } : null;
 }
 
@@ -69,20 +77,38 @@ function openDeleted(name: string): number | null {
   return null;
 }
 
-function openWithSocket(path: string): number | null {
-  const socket = listenAt(`${path}.sock`);
+function openWithSocket(path: string, onRecreated: (file: number) => void): number | null {
+  let socket = listenAt(`${path}.sock`);
   if (socket === null) return null;
   try {
     const file = fs.openSync(path, 'wx', 0o600);
     process.once('exit', () => {
       removeFile(path);
-      socket.close();
+      socket?.close();
+    });
+    watchFiles(path, () => {
+      if (socket !== null && !fs.existsSync(`${path}.sock`)) {
+        socket.close();
+        socket = listenAt(`${path}.sock`);
+      }
+      if (!fs.existsSync(path)) onRecreated(fs.openSync(path, 'wx', 0o600));
     });
     return file;
   } catch {
     socket.close();
     return null;
   }
+}
+
+/** Calls `restore` when a file whose path starts with `prefix` changes. A failure only leaves the record missing. */
+function watchFiles(prefix: string, restore: () => void): void {
+  attempt(() =>
+    fs
+      .watch(dirname(prefix), { persistent: false }, (_, name) => {
+        if (name?.startsWith(basename(prefix)) !== false) attempt(restore);
+      })
+      .on('error', () => undefined),
+  );
 }
 
 /** The records of this user's running processes in this PID namespace. */
@@ -124,7 +150,7 @@ function findInDirectory(directory: string): FoundRecord[] {
 }
 
 function readRecord(path: string): FoundRecord | null {
-  for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+  for (let reads = 0; reads < READ_ATTEMPTS; reads++) {
     try {
       const stat = fs.statSync(path);
       if (!stat.isFile() || stat.size > RECORD_BYTES_MAX) return null;

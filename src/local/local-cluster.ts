@@ -130,7 +130,7 @@ export class LocalCluster implements BrokerControl {
     const ports = port === 0 ? await freePorts.take(brokers, wantedByRegistry) : wanted;
     const registryPorts = registryPort === 0 ? await freePorts.take(brokers, ports) : wantedByRegistry;
     const directory = await ClusterDirectory.open({
-      fileSystem: dataDir === null ? new MemoryFileSystem() : new NodeFileSystem(),
+      fileSystem: dataDir === null ? new MemoryFileSystem() : new NodeFileSystem(systemPlatform.clock),
       path: dataDir ?? 'cluster',
       brokers,
       firstId: options.firstId,
@@ -253,7 +253,8 @@ export class LocalCluster implements BrokerControl {
       nodeId,
       port,
       // In ephemeral mode, each broker has its own in-memory file system, which survives its restarts.
-      fileSystem: this.#options.dataDir === null ? newMemoryFileSystem(systemPlatform) : new NodeFileSystem(),
+      fileSystem:
+        this.#options.dataDir === null ? newMemoryFileSystem(systemPlatform) : new NodeFileSystem(systemPlatform.clock),
       lasting: new LastingStates(),
       broker: new LocalBroker({
         nodeId,

@@ -59,7 +59,7 @@ export const systemPlatform: Platform = {
   timer: systemTimer,
   random: systemRandom,
   nextIteration,
-  fileSystem: new NodeFileSystem(),
+  fileSystem: new NodeFileSystem(systemClock),
   hasDiskBacklog: watchDiskBacklog(systemClock),
   listen: listenTcp,
   isServed,

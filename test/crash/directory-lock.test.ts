@@ -1,7 +1,8 @@
 // Runs real processes on one data directory. A separate PID namespace stands in for a container.
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { ottlaMainPath } from '../support/clusters/brokers.ts';
 import { type RunningProcess, startProcess, temporaryFolder } from '../support/processes.ts';
@@ -87,6 +88,47 @@ describe.runIf(process.platform === 'linux')('the directory lock', () => {
     process.kill(first.pid, 'SIGSTOP');
     expect((await start([], folder.path)).output()).toContain(`is in use by Ottla (process ${first.pid})`);
   });
+
+  test.each([[[]], [['--brokers', '2']]])('keeps a second start out after its file was deleted: %j', async (flags) => {
+    const first = await start([], folder.path, ...flags);
+    rmSync(join(folder.path, '.lock'));
+    const second = await start([], folder.path, ...flags);
+    expect(second.serves).toBe(false);
+    expect(second.output()).toContain(`by Ottla (process ${first.pid},`);
+    await first.stop('SIGTERM');
+    expect(await first.exited).toBe(0);
+  });
+
+  test.each([
+    ['SIGKILL', 'continues'],
+    ['SIGTERM', 'continues'],
+    ['SIGTERM', 'is stopped'],
+  ] as const)(
+    'once taken by a broker that ends with %s, lets the first write nothing when it %s',
+    async (signal, next) => {
+      const files = () =>
+        readdirSync(folder.path, { recursive: true, encoding: 'utf8' }).map((name) => [
+          name,
+          statSync(join(folder.path, name)).mtimeMs,
+        ]);
+      const first = await start([], folder.path);
+      // A broker that is suspended between a check and its write would still make that write.
+      await vi.waitUntil(async () => {
+        const earlier = String(files());
+        await setTimeout(200);
+        return String(files()) === earlier;
+      }, patiently);
+      process.kill(first.pid, 'SIGSTOP');
+      for (const name of [holderOf(folder.path).socket, '.lock']) rmSync(join(folder.path, name));
+      await (await start([], folder.path)).stop(signal);
+      const before = files();
+      if (next === 'is stopped') process.kill(first.pid, 'SIGTERM');
+      process.kill(first.pid, 'SIGCONT');
+      await first.exited;
+      expect(first.output()).toContain('Another process has taken');
+      expect(files()).toEqual(before);
+    },
+  );
 
   test('has the process id and start time that the first release uses to detect a live holder', async () => {
     const { pid } = await start([], folder.path);

@@ -81,7 +81,7 @@ export async function startCluster(plan: StartPlan): Promise<void> {
   const wantedByRegistry = registryPort === null ? [] : brokerPorts(registryPort, brokers);
   const registryPorts = registryPort === 0 ? await freePorts.take(brokers, ports) : wantedByRegistry;
   const directory = await ClusterDirectory.open({
-    fileSystem: ephemeral ? new MemoryFileSystem() : new NodeFileSystem(),
+    fileSystem: ephemeral ? new MemoryFileSystem() : new NodeFileSystem(systemClock),
     path,
     brokers,
     topics,

@@ -6,12 +6,12 @@
  *                    any disk failure -> offline; only close is allowed
  *
  * The parts are directory-loader.ts (opening logs), folder-changes.ts (their folders), directory-space.ts (free disk
- * space), directory-checkpoints.ts and idle-syncs.ts.
+ * space), directory-checkpoints.ts, lock-fence.ts and idle-syncs.ts.
  *
  * `open` reads the clean-shutdown marker, `loadLogs` removes it before touching any log, and `close` writes it last. A
  * crash in between is therefore always detected, and a start that fails before `loadLogs` changes nothing. Checkpoints
- * may lag behind the logs but are never ahead of them. Idle logs need no timers: retention uses one timer for the whole
- * directory, and other timers run only while work is pending.
+ * may lag behind the logs but are never ahead of them. Idle logs need no timers: retention and the lock each use one
+ * timer for the whole directory, and other timers run only while work is pending.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -49,6 +49,7 @@ import { DirectorySpace } from './directory-space.ts';
 import type { CreateLogOptions, DirectoryHealth, FoundLog, LogDirectoryOptions } from './directory-types.ts';
 import { FolderChanges } from './folder-changes.ts';
 import { IdleSyncs } from './idle-syncs.ts';
+import { LockFence } from './lock-fence.ts';
 import { PendingRemovals } from './pending-removals.ts';
 import type { SimulatedCondition } from './simulated-condition.ts';
 
@@ -72,6 +73,8 @@ export class LogDirectory {
   readonly #environment: LogEnvironment;
   readonly #files: OpenFiles;
   readonly #lock: FileLock;
+  /** Null if the lock cannot be lost. */
+  readonly #fence: LockFence | null;
   readonly #cleanShutdownBrokerEpoch: number | null;
   /** The current logs, keyed by `topic-partition`. */
   readonly #logs = new Map<string, PartitionLog>();
@@ -97,7 +100,8 @@ export class LogDirectory {
   #closed = false;
 
   private constructor(given: LogDirectoryOptions, lock: FileLock) {
-    this.#files = new OpenFiles(given.fileSystem, given.openFilesMax, given.descriptors);
+    this.#fence = lock.state === undefined ? null : new LockFence(given, lock.state);
+    this.#files = new OpenFiles(this.#fence?.fileSystem ?? given.fileSystem, given.openFilesMax, given.descriptors);
     const options = { ...given, fileSystem: this.#files.fileSystem };
     const { fileSystem, path } = options;
     this.path = path;
@@ -278,6 +282,7 @@ export class LogDirectory {
       throw error;
     }
     this.#checkpoints.begin();
+    if (!this.#closed && !this.offline) this.#fence?.watch((error) => this.#goOffline(error));
     this.#startIdleSyncs();
     return [...this.#logs.values()];
   }
@@ -481,6 +486,7 @@ export class LogDirectory {
 
   #stopTimers(): void {
     this.#checkpoints.end();
+    this.#fence?.stopWatching();
     this.#retention?.stop();
     this.#memoryRetention?.stop();
     this.#idleSyncs?.stop();

@@ -101,6 +101,20 @@ test.skipIf(isWindows)(
   },
 );
 
+test.skipIf(isWindows).each([/process$/, /sock$/, /ottla/])(
+  'a record returns after the system has deleted the temporary files %s (needs Unix sockets)',
+  async (pattern) => {
+    const child = await publisher(inDirectory);
+    for (let cleaning = 0; cleaning < 2; cleaning++) {
+      for (const name of readdirSync(shared.path)) if (pattern.test(name)) rmSync(join(shared.path, name));
+      await expect.poll(() => foundPids(inDirectory), { timeout: 10_000 }).toEqual([child.pid]);
+    }
+    child.child.stdin?.end();
+    await child.exited;
+    expect(readdirSync(shared.path)).toEqual([]);
+  },
+);
+
 test.runIf(places.length > 1)('a process cannot publish a record for another one (needs /proc)', () => {
   const path = join(shared.path, `ottla-${process.ppid}-0.process`);
   writeFileSync(path, recordOf(process.ppid));
