@@ -44,8 +44,9 @@ async function writeFixture(checkout: string, target: string, kind: FixtureKind)
     : new CliProcess([...startArguments(brokers, folder.path, isSecured), ...args], options);
   try {
     const client = await ClusterClient.connect(await cli.bootstrapServers(brokers), isSecured ? ADMIN : undefined);
-    // A broker that met the others at the stand-in serves before it has joined the quorum.
-    if (metAtStandIn) await eventually(async () => strictEqual((await readVoters(client)).length, brokers));
+    // A broker that met the others at the stand-in serves before it has joined the quorum. Of two, only one votes.
+    const voterCount = brokers === 2 ? 1 : brokers;
+    if (metAtStandIn) await eventually(async () => strictEqual((await readVoters(client)).length, voterCount));
     const workload = new Workload(client, WRITTEN_AT_MS);
     const sessions = await workload.writeEverything();
     await writeShareState(client, workload);
