@@ -66,7 +66,7 @@ function doubtAboutPort({ scheme, settings, namesInstance }: Reading, environmen
   const { PGPORT, PGSERVICE, MYSQL_TCP_PORT } = environment;
   const has = (name: string): boolean => settings.some(({ key }) => key === name);
   if (namesInstance && /sqlserver|mssql/.test(scheme)) return 'a named instance has no default port';
-  if (/^(mysql|mariadb)/.test(scheme) && MYSQL_TCP_PORT && MYSQL_TCP_PORT !== '3306')
+  if (/^(mysql|mariadb)(?!\+(pymysql|aiomysql|asyncmy))/.test(scheme) && MYSQL_TCP_PORT && MYSQL_TCP_PORT !== '3306')
     return 'only some drivers read MYSQL_TCP_PORT';
   if (/postgres/.test(scheme) && has('service')) return 'its service file may name one';
   if (!READS_PG_VARIABLES.test(scheme)) return null;

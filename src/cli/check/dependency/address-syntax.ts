@@ -31,8 +31,11 @@ export interface Reading {
   readonly namesInstance?: boolean;
 }
 
+export const SECRET_KEY = /(password|passwd|pwd|secret|token|key)$/;
+
 const SCHEME = /^(?:jdbc:oracle:\w+:|[a-z][\w+.:-]*:\/\/)/i;
-const FIRST_KEY = /^(\w+:(?=[\w ]+=))?[^=:@/?,]+=/;
+/** It captures a prefix such as PDO's `pgsql:` or Perl's `dbi:Pg(RaiseError=>1):`. */
+const FIRST_KEY = /^((?:\w+(?:\([^)]*\))?:)+(?=[\w ]+=))?[^=:@/?,]+=/;
 const AUTHORITY = /^(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?(?=$|[/?#;)]|,\w+=|(?<=:\d+):[a-z]\w*$)/i;
 /** As in `tcp:host\instance,1433`, `host:5432` and Oracle's `//host:1521/service`. */
 const SERVER =
@@ -42,6 +45,7 @@ const SERVER =
 const LIBPQ_SETTING = /\s*([\w.-]+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|((?:\\.|[^\s\\])*\\?))\s*/dgsy;
 const ADO_SETTING =
   /[\s;]*([^=;]+)(?:=\s*(?:'((?:''|[^'])*)'|"((?:""|[^"])*)"|\{((?:\}\}|[^}])*)\}|([^;]*?)))?\s*(?:;|$)/dgy;
+const LOOSE_SETTING = /(?<=^|[\s;:"'])(\w+)=([^\s;"']*(?:\s+,)?)/dg;
 const QUERY_SETTING = /[?&]+([^=&]+)(?:=([^&]*))?/dgy;
 
 /** Only the driver knows whether spaces or semicolons separate a string's settings, so there can be two readings. */
@@ -61,6 +65,34 @@ export function readingsOf(text: string): Reading[] {
   return readings.length === 0 && prefix !== undefined ? asUrl(text) : readings;
 }
 
+/**
+ * These apply if no other reading finds a server. Perl's DBI and PDO mix spaces with semicolons, and Entity Framework,
+ * OLE DB and EasyNetQ put one address inside another.
+ */
+export function looseReadingsOf(text: string): Reading[] {
+  if (SCHEME.test(text)) return [];
+  const offset = FIRST_KEY.exec(text)?.[1]?.length;
+  const strict = [ADO_SETTING, LIBPQ_SETTING].flatMap((pattern) => settingsOf(text, pattern, offset));
+  // Only a semicolon ends a password in ADO.NET, whose keys are capitalized.
+  const isOpaque = ({ key, value, isQuoted }: Setting): boolean =>
+    isQuoted
+      ? !/(connectionstring|extendedproperties)$/.test(key)
+      : SECRET_KEY.test(key) && !(/^\s*[A-Z]/.test(text) ? /;/ : /[\s;]/).test(value);
+  const isVisible = ({ start }: Place | Setting): boolean =>
+    !strict.some((each) => isOpaque(each) && start > each.start && start <= each.start + each.value.length);
+
+  const loose = settingsOf(text, LOOSE_SETTING).filter(isVisible);
+  const settings = [...strict, ...loose];
+  const places = placesOf(loose);
+  const nestedUrls = /^[^;\s]*[:/][^;\s]*@/.test(text) ? asUrl(text).filter((url) => url.places.every(isVisible)) : [];
+  if (!loose.some(isHost) || places.some(({ value }) => value === '' || value.includes('@'))) return nestedUrls;
+
+  const isPostgres = /^(dbi:Pg\b|pgsql:)|(^|\s)dbname=/i.test(text) && !/^(dbi:)?(mysql|mariadb)/i.test(text);
+  if (isPostgres && !places.some(({ role }) => role === 'port'))
+    places.push({ role: 'port', start: text.length, value: '', prefix: ' port=' });
+  return [{ scheme: isPostgres ? 'postgres://' : '', places, settings }];
+}
+
 function settingsOf(text: string, pattern: RegExp, offset = 0): Setting[] {
   return [...text.slice(offset).matchAll(pattern)].flatMap((match) => {
     const group = match.findLastIndex((each) => each !== undefined);
@@ -75,14 +107,24 @@ function isHost({ key }: Setting): boolean {
   return /^(host|server|hostname|servername|datasource|addr|(network)?address)$/.test(key);
 }
 
+/** In Informix and SQL Anywhere, `Server` names an instance on the `Host`. In other drivers, the two are synonyms. */
+function hasInstanceAsServer(settings: readonly Setting[]): boolean {
+  const [host, server] = ['host', 'server'].map((name) => settings.find(({ key }) => key === name)?.value);
+  if (!host || server === undefined || /[.:,]|^localhost$/i.test(server)) return false;
+  const namesDriver = settings.some(({ value }) => /informix|ifx|soctcp|anywhere/i.test(value));
+  return namesDriver || server.toLowerCase() !== host.toLowerCase();
+}
+
 /** A value that is not one TCP host becomes a place as a whole, and is refused later. */
 function placesOf(settings: readonly Setting[]): Place[] {
   // Next to `Host` or `Server`, the other keys can have another meaning, such as the name of a database.
-  const usual = settings.filter(({ key }) => key === 'host' || key === 'server');
+  const hasInstance = hasInstanceAsServer(settings);
+  const usual = settings.filter(({ key }) => key === 'host' || (key === 'server' && !hasInstance));
   const hosts = usual.length > 0 ? usual : settings.filter(isHost);
   return settings.flatMap((setting): Place[] => {
     const { key, start, value } = setting;
-    if (key === 'port' || key === 'portnumber') return [{ role: 'port', start, value }];
+    const isInformixPort = hasInstance && key === 'service' && /^\d+$/.test(value);
+    if (key === 'port' || key === 'portnumber' || isInformixPort) return [{ role: 'port', start, value }];
     if (key === 'hostaddr' && value !== '') return [{ role: 'hostaddr', start, value }];
     if (!hosts.includes(setting)) return [];
     const [, protocol = '', host = value, instance = '', separator = '', port] = SERVER.exec(value) ?? [];
@@ -111,6 +153,11 @@ function asLibpqString(text: string, offset = 0): Reading | null {
   const places = placesOf(settings);
   if (!settings.some(({ key, value }) => /^(dbname|user|sslmode|hostaddr)$/.test(key) && !value.includes(';')))
     return { scheme: '', places, settings };
+  // PGHOST must not replace a host that follows a semicolon.
+  const hidesHost = settings.some(
+    ({ key, value, isQuoted }) => !isQuoted && !SECRET_KEY.test(key) && /;(host|server)=/i.test(value),
+  );
+  if (hidesHost && !settings.some(isHost)) return null;
   const omitted = (['host', 'port'] as const)
     .filter((role) => !places.some((each) => each.role.startsWith(role)))
     .map((role) => ({ role, start: text.length, value: '', prefix: ` ${role}=` }));
@@ -140,10 +187,13 @@ function asUrl(text: string): Reading[] {
         : settingsOf(text, QUERY_SETTING, end + text.slice(end).search(/\?|$/));
     // In other URLs, such as a web address, a parameter named `host` or `port` is the application's data.
     const hasDriverParameters = /postgres|pgsql|mysql|mariadb|sqlserver|mssql|redis|valkey/.test(scheme);
+    // Beside the URL's own host, only SQL Server reads `serverName` as a host. Other drivers use it for TLS.
+    const hasHostSynonyms = host === '' || /sqlserver|mssql/.test(scheme);
+    const parameters = settings.filter((each) => hasHostSynonyms || each.key !== 'servername');
     const places: Place[] = [
       { role: 'host', start, value: host },
       { role: 'port', start: end - port.length, value: port, prefix: port === '' ? ':' : '' },
-      ...(hasDriverParameters ? placesOf(settings) : []),
+      ...(hasDriverParameters ? placesOf(parameters) : []),
     ];
     const hasInstancePath = scheme === 'sqlserver://' && /^\/\w/.test(text.slice(end));
     return [
@@ -152,7 +202,8 @@ function asUrl(text: string): Reading[] {
         places,
         settings,
         password: /[:/](.*)@$/s.exec(rest.slice(0, at + 1))?.[1] ?? '',
-        namesInstance: hasInstancePath || settings.some(({ key }) => /^instance(name)?$/.test(key)),
+        namesInstance:
+          hasInstancePath || settings.some(({ key, value }) => /^instance(name)?$/.test(key) && value !== ''),
       },
     ];
   }

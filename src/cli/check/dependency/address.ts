@@ -1,7 +1,7 @@
 /** Turns the value of `--dependency` into a server and variables. No error quotes the address, which may hold a password. */
 import { invalid } from '../../../toolkit/client/delivery/comparison.ts';
 import { isHostName, isPort, NO_SERVER, type Server, serverOf } from './address-server.ts';
-import { type Reading, readingsOf } from './address-syntax.ts';
+import { looseReadingsOf, type Reading, readingsOf } from './address-syntax.ts';
 import { misdirectionOf } from './misdirection.ts';
 import { passwordsIn } from './passwords.ts';
 
@@ -73,7 +73,10 @@ function inTwoVariables(name: string, text: string): DependencyAddress {
 }
 
 function chosenReading(name: string, text: string, environment: NodeJS.ProcessEnv): Server & { reading: Reading } {
-  const results = readingsOf(text).map((reading) => ({ reading, ...serverOf(reading, environment) }));
+  const resolve = (reading: Reading) => ({ reading, ...serverOf(reading, environment) });
+  const strict = readingsOf(text).map(resolve);
+  const findsNoServer = strict.every((each) => 'refusal' in each && each.refusal === NO_SERVER.refusal);
+  const results = findsNoServer ? looseReadingsOf(text).map(resolve) : strict;
   const [first, second] = results.flatMap((each) => ('refusal' in each ? [] : [each]));
   if (first === undefined) {
     const refusals = results.flatMap((each) => ('refusal' in each ? [each.refusal] : []));

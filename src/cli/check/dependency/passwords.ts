@@ -1,10 +1,9 @@
 /** Keeps passwords out of the text that the check quotes from the service and from the user's commands. */
 import { unescape as percentDecoded } from 'node:querystring';
-import type { Reading } from './address-syntax.ts';
+import { type Reading, SECRET_KEY } from './address-syntax.ts';
 
 export type Mask = (text: string) => string;
 
-const SECRET_KEY = /(password|passwd|pwd|secret|token|key)$/;
 const PASSWORD_SETTING = /(?:password|pwd|secret|token|key)\s*=\s*(?:'([^']*)'|"([^"]*)"|\{([^}]*)\}|([^&;\s]+))/gi;
 /** A password such as `x` or `postgres` also occurs by chance within words. Any other is masked wherever it occurs. */
 const WORD_LIKE = /^(\w{1,4}|\p{L}\p{Ll}{0,11})$/u;

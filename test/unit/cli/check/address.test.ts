@@ -51,6 +51,39 @@ test.for([
 });
 
 test.for([
+  'dbi:Pg:dbname=shop;host=<host>;port=<port>',
+  'dbi:Pg(RaiseError=>1):host=<host>;port=<port>',
+  'dbi:Pg:dbname=shop host=<host> port=<port>',
+  'DBI:mysql:shop;host=<host>;port=<port>',
+  'dbi:ODBC:Driver={FreeTDS};Server=<host>;Port=<port>',
+  'dbi:Oracle:sid=XE;host=<host>;port=<port>',
+  'pgsql:dbname=shop;host=<host>;port=<port> sslmode=require',
+  'pgsql:dbname=shop;host=<host>;port=<port> user=a',
+  'database=a;host=<host>;port=<port>; user=b',
+  'host=<host> port=<port>;',
+  'PG:"dbname=shop host=<host> port=<port> user=a"',
+  'Host=<host>;Server=ol_shop;Port=<port>',
+  'Server=ol_shop;Host=<host>;Service=<port>',
+  'Host=<host>;Server=db;Port=<port>;Protocol=onsoctcp',
+  'Host=<host>;Server=<host>;Port=<port>;Username=a',
+  'metadata=res://*/a.csdl;provider connection string="user id=a;server=<host>;port=<port>;database=b"',
+  'Provider=MSDASQL;Extended Properties="Driver=a;Server=<host>;Port=<port>;UID=b"',
+  'host=amqp://u:p@<host>:<port>;timeout=10',
+  'rediss://<host>:<port>?servername=cache.example',
+])('finds the server of %s, whatever PGHOST is', (form) => {
+  const filled = (host: string, port: string) => form.replaceAll('<host>', host).replace('<port>', port);
+  for (const environment of [{}, { PGHOST: 'pg' }, { PGHOST: '/tmp' }]) {
+    const { host, port, through } = parseDependency(`DB=${filled('db', '5')}`, environment);
+    expect([host, port, through(7)]).toEqual(['db', 5, { DB: filled('127.0.0.1', '7') }]);
+  }
+});
+
+test.for([
+  'Host=a;Server=b.example;Port=1',
+  'Host=a ,b;Port=1',
+  'Server=db;Password=s3cret port=1',
+  "password='s3cret host=a port=1 '",
+  'dbi:Pg:dbname=a;host=/tmp;port=1',
   '0',
   '65536',
   'localhost',
