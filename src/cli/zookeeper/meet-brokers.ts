@@ -2,7 +2,8 @@
  * Starts a broker whose configuration is for ZooKeeper mode.
  *
  *     empty directories, and a stand-in responds   → founds or joins a KRaft cluster, or is refused
- *     empty directories, and none responds in time → runs alone
+ *     empty directories, and the port stays silent → is refused
+ *     empty directories, and none listens in time  → runs alone
  *     formatted as a member                        → rejoins its peers, with or without the stand-in
  *     formatted otherwise                          → runs alone
  *

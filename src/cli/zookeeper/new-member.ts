@@ -19,6 +19,7 @@ export const RAN_ALONE = 'its data directory was formatted without the stand-in'
 
 const QUIET_WAIT_MS = 3000;
 const MAJORITY_WAIT_MS = 60_000;
+const SILENCE_WAIT_MS = 60_000;
 const RETRY_MS = 250;
 
 interface NewBroker {
@@ -27,12 +28,17 @@ interface NewBroker {
   readonly logger: Logger;
 }
 
-/** Resolves with true if a stand-in responds in time. `waitMs` applies to an address beyond loopback. */
+/** Resolves with true if a stand-in responds in time. `waitMs` applies to an address beyond loopback. Rejects with ConfigError. */
 export async function findStandIn(
   client: StandInClient,
   { waitMs, aloneBecause, logger }: NewBroker & { readonly waitMs: number },
 ): Promise<boolean> {
-  if (await client.find(waitMs)) return true;
+  await client.find(waitMs);
+  const wasSilent = await waitWhileSilent(client, logger);
+  // A server that has hung and then gone may be restarting.
+  if (wasSilent) await client.find(waitMs);
+  if (client.hasFoundStandIn) return true;
+
   const lateMs = lateStandInWaitMs({
     isOnLoopback: client.hasAddress && client.isOnLoopback,
     hasFoundZooKeeper: client.hasFoundZooKeeper,
@@ -43,7 +49,21 @@ export async function findStandIn(
     `waiting up to ${lateMs / 1000} s for ZooKeeper's stand-in to listen at the address in zookeeper.connect`,
   );
   await waitUntil(() => client.hasFoundStandIn || client.hasFoundZooKeeper, lateMs);
+  await waitWhileSilent(client, logger);
   return client.hasFoundStandIn;
+}
+
+/** A paused stand-in may know a cluster, so running alone could create a second one. Resolves with true if it waited. */
+async function waitWhileSilent(client: StandInClient, logger: Logger): Promise<boolean> {
+  const { silentAddress } = client;
+  if (silentAddress === undefined) return false;
+  const limit = `${SILENCE_WAIT_MS / 1000} s`;
+  const cause = `the ZooKeeper address ${formatEndpoint(silentAddress)} accepts connections but does not respond`;
+  logger.warn(`waiting up to ${limit}, because ${cause}`);
+  if (await waitUntil(() => client.silentAddress === undefined, SILENCE_WAIT_MS)) return true;
+  throw new ConfigError(
+    `After ${limit}, this broker cannot tell whether its cluster exists, because ${cause}. Nothing was written. Resume or restart that server, or correct zookeeper.connect.`,
+  );
 }
 
 /** Resolves while this broker holds the lock, which its announcement then releases. Rejects with ConfigError. */

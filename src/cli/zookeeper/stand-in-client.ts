@@ -29,6 +29,8 @@ interface Link {
   readonly address: Endpoint;
   /** `foreign` is a server that is not the stand-in, and is not contacted again. */
   state: 'untried' | 'down' | 'foreign' | 'up';
+  /** The server has accepted a connection, and has not closed or refused one since. Our own timeout does not clear this. */
+  isAccepting?: boolean;
   socket?: Socket;
   view?: View | undefined;
 }
@@ -63,6 +65,12 @@ export class StandInClient {
 
   get hasFoundZooKeeper(): boolean {
     return [...this.#links.values()].some(({ state }) => state === 'foreign');
+  }
+
+  /** While no server has identified itself, this is an address that keeps connections open, as a paused process does. */
+  get silentAddress(): Endpoint | undefined {
+    if (this.#hasFoundStandIn || this.hasFoundZooKeeper) return undefined;
+    return [...this.#links.values()].find(({ isAccepting }) => isAccepting)?.address;
   }
 
   /** The number of stand-ins that must agree on a new broker's lock. */
@@ -141,8 +149,13 @@ export class StandInClient {
     }
   }
 
-  #open({ address }: Link): Socket {
-    const socket = openTextSocket(address, systemTimer).on('close', () => this.#sockets.delete(socket));
+  #open(link: Link): Socket {
+    const socket = openTextSocket(link.address, systemTimer).on('close', () => this.#sockets.delete(socket));
+    for (const event of ['connect', 'end', 'error']) {
+      socket.on(event, () => {
+        link.isAccepting = event === 'connect';
+      });
+    }
     this.#sockets.add(socket);
     return socket;
   }
