@@ -31,6 +31,7 @@ export const cub: Tool = {
   summary:
     'Waits for a number of brokers, for ZooKeeper or its stand-in, for a schema registry, or for a URL or a port.',
   usesArgparse: true,
+  usesPflag: true,
   words: [...COMMANDS].map(([name, { words }]) => `${name} ${words}`).join(' | '),
   options: {
     'bootstrap-server': {
@@ -47,7 +48,11 @@ export const cub: Tool = {
     'ignore-cert': { help: "do not verify the registry's certificate" },
     username: { value: 'name', help: 'the login for the registry' },
     password: { value: 'text', help: 'the password for the registry' },
-    'security-protocol': 'unimplemented',
+    'security-protocol': {
+      value: 'name',
+      aliases: ['s', 'security'],
+      help: 'only PLAINTEXT; set any other security.protocol in the file of --config',
+    },
   },
   async run(context) {
     const [name = '', ...words] = context.options.words;
@@ -69,6 +74,12 @@ async function kafkaReady(
   { options, connect }: ToolContext,
 ): Promise<void> {
   const count = parseInteger(words[0]!, 'The number of brokers');
+  const protocol = options.get('security-protocol') ?? 'PLAINTEXT';
+  if (protocol !== 'PLAINTEXT') {
+    throw new ToolError(
+      `Ottla does not implement --security-protocol ${protocol}. Remove it, and set security.protocol in the file of --config.`,
+    );
+  }
   const address = options.get('zookeeper_connect');
   const alternative = `Give the broker's address instead:\n  cub kafka-ready -b localhost:9092 ${words.join(' ')}`;
   const zooKeeper = address === undefined ? undefined : { connect: address, alternative, waitMs: timeoutMs };

@@ -16,6 +16,7 @@ import { TestkitError } from '../../toolkit/public/errors.ts';
 import { Output, OutputClosedError } from '../client/output.ts';
 import type { StandardStreams } from '../client/run-client-command.ts';
 import { MISSING_SCRIPTS, refuseScript } from './missing-scripts.ts';
+import { fromPflag } from './pflag-arguments.ts';
 import type { Tool, ToolContext } from './tool.ts';
 import { connect } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
@@ -48,7 +49,8 @@ export async function runTool(
       throw new ToolError(`Ottla does not implement ${name}. It has ${Object.keys(TOOLS).sort().join(', ')}.`);
     }
     const { others, zooKeeper } = 'bootstrap-server' in tool.options ? takeZooKeeper(script!, args) : { others: args };
-    const options = new ToolOptions({ ...STANDARD_OPTIONS, ...tool.options }, others, tool.usesArgparse);
+    const specs = { ...STANDARD_OPTIONS, ...tool.options };
+    const options = new ToolOptions(specs, tool.usesPflag ? fromPflag(specs, others) : others, tool.usesArgparse);
     if (args.length === 0 && !NEEDS_NO_ARGUMENTS.test(name)) throw new ToolError(helpLines(name, tool).join('\n'));
     if (options.has('help') || options.has('version')) {
       await output.lines(options.has('help') ? helpLines(name, tool) : [`${LAST_PATCHES['4.4']} (Ottla ${version})`]);

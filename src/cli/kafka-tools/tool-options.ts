@@ -110,12 +110,12 @@ export function namesBySpelling(specs: OptionSpecs): Map<string, string> {
 }
 
 /** A negative number is a value. */
-function looksLikeOption(argument: string): boolean {
+export function looksLikeOption(argument: string): boolean {
   return /^-\D/.test(argument);
 }
 
 /** A prefix is accepted only where Kafka's tool accepts it, so that a script that works here also works there. */
-function completed(typed: string, names: ReadonlyMap<string, string>, acceptsPrefixes: boolean): string {
+export function completed(typed: string, names: ReadonlyMap<string, string>, acceptsPrefixes: boolean): string {
   if (names.has(typed)) return typed;
   const matches = [...names.keys()].filter((spelling) => spelling.startsWith(typed));
   if (acceptsPrefixes && new Set(matches.map((spelling) => names.get(spelling))).size === 1) return matches[0]!;
@@ -124,7 +124,7 @@ function completed(typed: string, names: ReadonlyMap<string, string>, acceptsPre
 }
 
 /** A required value is the next argument, even if that looks like an option. */
-function takeValue(spelling: string, spec: OptionSpec, attached: string | undefined, rest: string[]): string[] {
+export function takeValue(spelling: string, spec: OptionSpec, attached: string | undefined, rest: string[]): string[] {
   if (spec.value === undefined) return [];
   if (attached !== undefined) return [attached];
   if (spec.isValueOptional === true) return looksLikeOption(rest[0] ?? '') ? [] : rest.splice(0, 1);

@@ -12,6 +12,8 @@ export interface Tool {
   readonly options: OptionSpecs;
   /** Unlike Kafka's other tools, those that use argparse accept a prefix of an option, and exit with 0 after `--help`. */
   readonly usesArgparse?: boolean;
+  /** The tool also reads its flags as Go's pflag does. */
+  readonly usesPflag?: boolean;
   /** Resolves with the exit code. A ToolError, TestkitError or ConfigError is printed, and the exit code is 1. */
   run(context: ToolContext): Promise<number>;
 }

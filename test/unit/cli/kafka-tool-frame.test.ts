@@ -85,6 +85,20 @@ test('cub has the flags and the waits of ub', async () => {
   expect(await exitCodeOf(`wait 127.0.0.1 ${await freePort()} 0`)).toBe(1);
 });
 
+test("cub reads flags as Go's pflag does", async () => {
+  const { bootstrapServers: at, schemaRegistryUrl } = await started({ port: 0 });
+  const succeeds = async (line: string) => expect(await start(line).result, line).toMatchObject({ exitCode: 0 });
+  for (const flags of [`-b${at}`, `-b=${at} --config= -z `, `-b : -b ${at} -sPLAINTEXT`, `-bootstrap-server ${at}`])
+    await succeeds(`cub kafka-ready 1 30 ${flags}`);
+  expect(await start(`cub kafka-ready 1 0 -b${at} -sSSL`).result).toMatchObject(failure('security.protocol'));
+
+  const line = `cub sr-ready ${new URL(schemaRegistryUrl).host.replace(':', ' ')}`;
+  for (const flags of ['--secure=false', '--secure --secure=0', '--password --secure --password='])
+    await succeeds(`${line} 30 ${flags}`);
+  expect(await start(`${line} 0 --secure=F --secure=True`).result).toMatchObject(failure('No schema registry'));
+  expect(await start(`${line} 0 --ignore-cert=no`).result).toMatchObject(failure('true or false'));
+});
+
 test('a command logs in, and does not retry a refused login', async () => {
   const { bootstrapServers } = await started({ port: 0, users: [{ username: 'anna', password: 'secret' }] });
   const list = (password: string) =>
