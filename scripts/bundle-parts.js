@@ -57,7 +57,11 @@ const PARTS = {
   ],
   embedded: ['local/(start-options|checked-options|(acls|schemas)-option)'],
   project: ['local/project', 'npm/yaml'],
-  origins: ['config/providers/(outside-values|found-configs)', 'node/settings/found-directory', 'io/path-outside'],
+  origins: [
+    'config/providers/(outside-values|found-configs)',
+    'node/settings/(found-directory|data-dir)',
+    'io/path-outside',
+  ],
   providers: ['config/providers/provider'],
   fixtures: ['local/fixtures', 'toolkit/public/client-configs'],
   sandbox: ['local/caller-realm'],

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import type { StartCommand } from '../../src/cli/command-line.ts';
 import { elementsOf } from '../../src/config/config-value.ts';
 import { CLUSTER_ID_VARIABLES } from '../../src/config/containers/image-variables.ts';
+import { directoriesOf } from '../../src/node/settings/data-dir.ts';
 import { runInitScripts } from './init-scripts.ts';
 import { log } from './output.ts';
 import { isStockFile, logDirsOf, type Settings, settingsIn, settingsInEnvironment, userFiles } from './settings.ts';
@@ -34,8 +35,10 @@ export function adaptStart(given: StartCommand): StartCommand {
     typed.propertiesFile === undefined && (ownData() !== undefined || logDirsOf(inFile) === STOCK_LOG_DIRS);
   const named = logDirsOf(fileYields ? direct : settings);
   if (named === undefined) command.dataDir = chooseDirectory();
-  const logDirs = elementsOf(named ?? command.dataDir!);
-  const directories = [...elementsOf(settings.get('metadata.log.dir') ?? ''), ...logDirs];
+  const logDirs =
+    named === undefined || named === command.dataDir ? directoriesOf(command.dataDir!) : elementsOf(named);
+  const metadataLogDir = settings.get('metadata.log.dir')?.trim();
+  const directories = metadataLogDir ? [metadataLogDir, ...logDirs] : logDirs;
   for (const path of unusedVolumes(directories)) {
     const reason = named === undefined && ownData() !== undefined ? 'already holds data' : 'is the data directory';
     log('warn', `the volume at ${path} gets no data, because ${logDirs} ${reason}; set KAFKA_LOG_DIRS to use it`);

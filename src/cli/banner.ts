@@ -1,4 +1,6 @@
 /** The summary that is printed when a broker or cluster has started. */
+
+import { jvmProperty } from '../base/jvm-option.ts';
 import { printable } from '../base/printable.ts';
 import { KAFKA_RELEASE, version } from '../base/version.ts';
 import { usesTls } from '../config/listener-protocols.ts';
@@ -105,10 +107,13 @@ function clientRows(client: ClientSettings, address: Endpoint): (readonly [strin
 
 function kerberosRows(files: KerberosFiles, address: Endpoint): (readonly [string, string])[] {
   const { realm, kdcAddress, krb5ConfFile, propertiesFile, librdkafkaFile } = files;
+  const option = jvmProperty('java.security.krb5.conf', krb5ConfFile);
+  // Kafka's scripts split KAFKA_OPTS at every space, even between quotes.
+  const variable = option.includes('"') ? 'JAVA_TOOL_OPTIONS' : 'KAFKA_OPTS';
   return [
     ['Kerberos', `realm ${realm}, KDC on ${kdcAddress}; this KDC is for tests only`],
     ['Java tools', propertiesFile],
-    ['', `with KAFKA_OPTS=${shellWord(`-Djava.security.krb5.conf=${krb5ConfFile}`)}`],
+    ['', `with ${variable}=${shellWord(option)}`],
     ...setVariableCommands('KRB5_CONFIG', krb5ConfFile).map(
       (line, index) => [index === 0 ? 'MIT clients' : '', line] as const,
     ),

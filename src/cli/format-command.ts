@@ -5,6 +5,7 @@ import type { Random } from '../base/random.ts';
 import { isUuid, type Uuid } from '../base/uuid.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { FileSystem } from '../io/file-system.ts';
+import { trustNamedDirectories } from '../io/link-ownership.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
 import { foreignEntries, NON_EMPTY_WARNING } from '../quorum/directory-contents.ts';
 import { FormatError, type FormatOptions, formatStorage } from '../quorum/format.ts';
@@ -47,6 +48,8 @@ export function formatNode(
     (path) =>
       !fileSystem.exists(`${path}/${META_PROPERTIES}`) && foreignEntries(fileSystem, path, directories).length > 0,
   );
+  // The user's file names the directories, and the process ends with this command.
+  trustNamedDirectories(directories);
   const stored = refuseNewerRelease(fileSystem, [config.metadataLogDir]);
   const formatted = formatStorage({
     fileSystem,

@@ -34,6 +34,8 @@ export class BrokerSettings {
   readonly emulated: EmulatedSettings | null;
   /** The definitions by which the settings are parsed. */
   readonly table: ConfigTable;
+  /** The value of `log.dirs`, if it must not be parsed as a list. */
+  readonly dataPath: string | null;
   readonly #parsed = new Map<string, ParsedValue>();
 
   /** Throws ConfigError. */
@@ -41,14 +43,17 @@ export class BrokerSettings {
     settings: ReadonlyMap<string, string>,
     provided = new ProvidedValues(),
     emulated: EmulatedSettings | null = null,
+    dataPath: string | null = null,
   ) {
+    this.dataPath = dataPath;
     this.emulated = emulated;
     this.table = emulated?.nodeTable ?? brokerConfigs;
     this.settings = settings;
     this.provided = provided;
     for (const [name, text] of settings) {
       const configKey = findKey(this.table, name);
-      if (configKey !== undefined) this.#parsed.set(name, parseConfig(name, configKey, text));
+      if (name === 'log.dirs' && dataPath !== null) this.#parsed.set(name, { value: [dataPath], text: dataPath });
+      else if (configKey !== undefined) this.#parsed.set(name, parseConfig(name, configKey, text));
     }
     for (const name of requiredNames) {
       if (!settings.has(name)) defaultValue(name, brokerConfigs[name]);

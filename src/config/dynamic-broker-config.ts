@@ -183,7 +183,7 @@ export class DynamicBrokerConfig {
     const settings = withOverrides(withOverrides(node.settings, clusterDefault.configs), broker.configs);
     // An error message may quote both the new and the current value, so values from providers are concealed in both.
     return concealing(new ProvidedValues([...this.#current.provided.bySetting, ...provided.bySetting]), () => {
-      const next = new BrokerSettings(settings, provided, node.emulated);
+      const next = new BrokerSettings(settings, provided, node.emulated, node.dataPath);
       check(next);
       return next;
     });

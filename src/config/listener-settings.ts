@@ -26,7 +26,7 @@ export class ListenerSettings extends BrokerSettings {
         prefixedNames.set(name.slice(prefix.length), name);
       }
     }
-    super(settings, broker.provided);
+    super(settings, broker.provided, null, broker.dataPath);
     this.listenerName = listenerName;
     this.#prefixedNames = prefixedNames;
   }

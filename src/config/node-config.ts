@@ -63,7 +63,10 @@ export function loadNodeConfig(sources: NodeConfigSources): NodeConfig {
     config = new NodeConfig(composed);
   };
   if (!hasTopology || !findings.attempt(construct)) {
-    checkSettings(new BrokerSettings(new Map([...PLACEHOLDERS, ...settings]), undefined, composed.emulated), findings);
+    checkSettings(
+      new BrokerSettings(new Map([...PLACEHOLDERS, ...settings]), undefined, composed.emulated, composed.dataPath),
+      findings,
+    );
   }
   findings.throwProblems(() => [
     ...unknownNames(given.keys()).flatMap((name) => suggestionFor(given, name) ?? []),
@@ -162,7 +165,7 @@ export class NodeConfig extends BrokerSettings {
    * if validation cannot continue.
    */
   constructor({ settings, given, profile, clusterSize, findings, ...composed }: ComposedSettings) {
-    super(withNodeIdSynonym(settings), composed.provided, composed.emulated);
+    super(withNodeIdSynonym(settings), composed.provided, composed.emulated, composed.dataPath);
     this.providers = composed.providers;
     this.origins = composed.origins;
     this.membership = composed.membership;

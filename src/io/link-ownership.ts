@@ -12,7 +12,7 @@
  * Files pass this check in node-file-system.ts. Folders pass it before they are opened and before they are emptied.
  */
 import * as fs from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { ONE_UUID, type Uuid } from '../base/uuid.ts';
 import { readLimited } from './limited-read.ts';
 
@@ -30,6 +30,16 @@ const QUORUM_FILE = /^(quorum-state|\d{20}-\d{10}\.checkpoint)$/;
 /** What a new volume, a file manager, Git or a start that failed early leaves in a folder that is otherwise unused. */
 const PLACEHOLDER = /^(lost\+found|\.DS_Store|Thumbs\.db|desktop\.ini|\.(gitkeep|keep|gitignore)|\.lock(\..+)?)$/;
 const ID_FILE_BYTES_MAX = 64 * 1024;
+
+/** The data directories that the user named, with one entry for each start that uses them. */
+const namedDirectories = new Set<readonly string[]>();
+
+/** Lets these directories take their identity from a linked meta.properties, until the returned function is called. */
+export function trustNamedDirectories(paths: readonly string[]): () => void {
+  const entry = paths.map((path) => resolve(path));
+  namedDirectories.add(entry);
+  return () => void namedDirectories.delete(entry);
+}
 
 /** `link` must be a symbolic link whose target exists. */
 export function ownsTarget(link: string, claim: LinkClaim): boolean {
@@ -59,14 +69,23 @@ function ownsSegment(link: string, target: string): boolean {
 
 /**
  * Whether the target is in the data directory of another cluster or node. A known topic ID does not rule that out,
- * because the metadata log may itself have been copied from there through links. A linked meta.properties proves nothing.
+ * because the metadata log may itself have been copied from there through links. A linked meta.properties counts
+ * only in a directory that the user named, because a clone that links to another project's files looks the same.
  */
 function isInOtherNode(link: string, target: string): boolean {
   const [here, there] = [dirname(link), dirname(target)];
   if (!isFormatted(there)) return false;
   const properties = fs.lstatSync(join(here, 'meta.properties'), { throwIfNoEntry: false });
-  if (properties?.isFile() !== true) return fs.realpathSync.native(here) !== there;
+  if (properties?.isFile() !== true && !mayHaveMoved({ here, there })) return fs.realpathSync.native(here) !== there;
   return ['cluster.id', 'node.id'].some((id) => propertyOf(there, id) !== propertyOf(here, id));
+}
+
+/** A directory with a separate metadata log is another broker's, and not the place to which this one's files moved. */
+function mayHaveMoved({ here, there }: Readonly<Record<'here' | 'there', string>>): boolean {
+  const isNamed = [...namedDirectories].some((paths) => paths.includes(resolve(here)));
+  const logs = [here, there].map((directory) => join(directory, '__cluster_metadata-0'));
+  const [own, other] = logs.map((log) => (fs.existsSync(log) ? fs.realpathSync.native(log) : null));
+  return isNamed && (other === null || own === other);
 }
 
 function isQuorumLog(folder: string): boolean {

@@ -15,6 +15,7 @@ import { isUuid, randomUuid, type Uuid } from '../base/uuid.ts';
 import { type Endpoint, formatEndpoint } from '../config/listeners.ts';
 import { atomicWriteFile } from '../io/atomic-write.ts';
 import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusalMessage } from '../io/file-system.ts';
+import { trustNamedDirectories } from '../io/link-ownership.ts';
 import { makeIgnoredDirectory } from '../io/make-directory.ts';
 import { META_PROPERTIES, readMetaProperties, readOwnFile } from '../log/directory/directory-files.ts';
 import { isForeignLink } from '../log/directory/log-folders.ts';
@@ -169,6 +170,8 @@ export function brokerPorts(first: number, brokers: number): number[] {
 export interface ClusterDirectoryOptions {
   readonly fileSystem: FileSystem;
   readonly path: string;
+  /** Whether the user named the directory, and Ottla did not only find it. */
+  readonly isNamed?: boolean;
   readonly brokers: number;
   /** The first broker's ID, which is 1 by default. It is not stored, so only an ephemeral cluster may set it. */
   readonly firstId?: number | undefined;
@@ -341,14 +344,17 @@ function notAClusterMessage(fileSystem: FileSystem, path: string): string {
 }
 
 function checkRelease(
-  { fileSystem, path, releaseVersion }: ClusterDirectoryOptions,
+  { fileSystem, path, releaseVersion, isNamed }: ClusterDirectoryOptions,
   memberPaths: readonly string[],
 ): void {
   let stored: number | null;
+  const endTrust = isNamed ? trustNamedDirectories(memberPaths) : null;
   try {
     stored = refuseNewerRelease(fileSystem, memberPaths);
   } catch (error) {
     throw error instanceof FormatError ? new ClusterError(error.message, { cause: error }) : error;
+  } finally {
+    endTrust?.();
   }
   const mismatch = releaseMismatch(path, stored, releaseVersion);
   if (mismatch !== null) throw new ClusterError(mismatch, { code: 'OTTLA_INVALID_OPTION' });

@@ -132,6 +132,7 @@ export class LocalCluster implements BrokerControl {
     const directory = await ClusterDirectory.open({
       fileSystem: dataDir === null ? new MemoryFileSystem() : new NodeFileSystem(systemPlatform.clock),
       path: dataDir ?? 'cluster',
+      isNamed: dataDir !== null && !options.found?.names.has('log.dirs'),
       brokers,
       firstId: options.firstId,
       releaseVersion: options.releaseVersion,

@@ -27,6 +27,7 @@ import {
   replaceFileWithMode,
 } from '../io/private-files.ts';
 import { StartError } from '../node/public-errors.ts';
+import { isDataDirOnePath } from '../node/settings/data-dir.ts';
 import { CA_CERTIFICATE_FILE, KDC_STATE_FILE, OIDC_SECRET_FILE } from '../quorum/directory-contents.ts';
 import type { KdcControl } from '../toolkit/control-api/kdc/kdc-control.ts';
 import type { KerberosFiles } from '../toolkit/public/kerberos.ts';
@@ -314,13 +315,16 @@ function failureOf(flagName: string): (cause: unknown) => never {
  * until it includes that certificate.
  */
 export function placeOfNode(sources: NodeConfigSources, isEphemeral: boolean) {
-  const { settings } = composeSettings(sources);
+  const { settings, dataPath } = composeSettings({
+    ...sources,
+    isDataDirOnePath: (given, findings) => isDataDirOnePath(given, sources, findings),
+  });
   const entries = [settings.get('listeners') ?? 'PLAINTEXT://:9092', settings.get('advertised.listeners') ?? ''];
   const hosts = entries.flatMap(elementsOf).flatMap((entry) => splitListener(entry)?.host ?? []);
   const [firstLogDir = '/tmp/kafka-logs'] = elementsOf(settings.get('log.dirs') ?? settings.get('log.dir') ?? '');
   return {
     settings,
     hosts,
-    directory: isEphemeral ? null : resolve(settings.get('metadata.log.dir')?.trim() || firstLogDir),
+    directory: isEphemeral ? null : resolve(settings.get('metadata.log.dir')?.trim() || dataPath || firstLogDir),
   };
 }

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { together } from '../base/together.ts';
 import { availableMemoryBytes } from '../io/available-memory.ts';
 import type { FileSystem } from '../io/file-system.ts';
+import { trustNamedDirectories } from '../io/link-ownership.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
 import { DirectoryFailures } from '../log/directory/directory-failures.ts';
 import { LogDirectories } from '../log/directory/log-directories.ts';
@@ -85,6 +86,7 @@ export class NodeStorage {
       this.#memoryLimit = newMemoryLimit(fileSystem, node);
       if (options.fileSystem === undefined) node.started.push({ name: 'memory', stop: () => fileSystem.clear() });
     }
+    if (!options.ephemeral) this.#trustNamedDirectories();
     this.failures = new DirectoryFailures({
       metadataPath: this.#metadataPath,
       directories: () => this.#logDirectories,
@@ -173,6 +175,13 @@ export class NodeStorage {
     // A local cluster compares the release once, when it starts. Its brokers must be able to restart after an upgrade.
     const mismatch = quorum === undefined ? releaseMismatch(this.#metadataPath, stored, releaseVersion) : null;
     if (mismatch !== null) throw new StartError(mismatch, { code: 'OTTLA_INVALID_OPTION' });
+  }
+
+  #trustNamedDirectories(): void {
+    const { config, started } = this.#node;
+    const found = config.origins?.directories.map(({ path }) => resolve(path)) ?? [];
+    const stop = trustNamedDirectories([...this.paths, this.#metadataPath].filter((path) => !found.includes(path)));
+    started.push({ name: 'named directories', stop, kill: stop });
   }
 
   #closeOnStop(name: string, directory: LogDirectories | LogDirectory): void {

@@ -3,7 +3,7 @@ import { printable } from '../base/printable.ts';
 import { KAFKA_RELEASE, version } from '../base/version.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
-import { isForeignLink } from '../log/directory/log-folders.ts';
+import { isForeignLink, isLink } from '../log/directory/log-folders.ts';
 import {
   METADATA_VERSION,
   metadataVersionLevel,
@@ -25,7 +25,7 @@ export function refuseNewerRelease(fileSystem: FileSystem, directories: readonly
   let highest: number | null = null;
   for (const directory of directories) {
     if (!fileSystem.exists(`${directory}/${META_PROPERTIES}`)) continue;
-    refuseForeignMetadataLog(fileSystem, `${directory}/${METADATA_DIRECTORY}`);
+    refuseForeignMetadataLog(fileSystem, directory);
     const stored = new StoredLevels(fileSystem, directory);
     const reason = newerReleaseReason(stored);
     if (reason !== null) {
@@ -40,11 +40,15 @@ export function refuseNewerRelease(fileSystem: FileSystem, directories: readonly
   return highest;
 }
 
-function refuseForeignMetadataLog(fileSystem: FileSystem, path: string): void {
+function refuseForeignMetadataLog(fileSystem: FileSystem, directory: string): void {
+  const path = `${directory}/${METADATA_DIRECTORY}`;
   if (!isForeignLink(fileSystem, path, { kind: 'metadata-log' })) return;
+  const ifMoved = isLink(fileSystem, `${directory}/${META_PROPERTIES}`)
+    ? ' If you moved the files and made the links yourself, name the data directory with --data-dir, the option dataDir, or log.dirs in a properties file.'
+    : '';
   throw new FormatError(
     `${path} is a link to something other than this node's metadata log, and its target has not been changed. ` +
-      'Point the link at the right folder, or choose another data directory.',
+      `Point the link at the right folder, or choose another data directory.${ifMoved}`,
   );
 }
 

@@ -214,6 +214,32 @@ test("the controller listener has the inter-broker listener's login, and --zooke
   expect(await project.refusal(await args(2, 'GSSAPI'), variables)).toMatch(/cannot join.*is GSSAPI/);
 });
 
+test('brokers with a login restart on ./data if their files name the host of each peer', async () => {
+  const [projects, port] = [[new Tutorial(), new Tutorial()], await freePort()];
+  await projects[0].standIn(port);
+  const args = (id: number) => {
+    const lines = [
+      `broker.id=${id}`,
+      `zookeeper.connect=localhost:${port}/kafka`,
+      'listeners=SASL_PLAINTEXT://127.0.0.1:0',
+      'security.inter.broker.protocol=SASL_PLAINTEXT',
+      'sasl.enabled.mechanisms=PLAIN',
+      'sasl.mechanism.inter.broker.protocol=PLAIN',
+      'listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b" user_a="b";',
+    ];
+    return ['kafka-server-start.sh', projects[id].write('server.properties', lines.join('\n'))];
+  };
+  for (let round = 0; round < 2; round++) {
+    const first = await projects[0].start(args(0));
+    await (await projects[1].start(args(1))).stop();
+    await first.stop();
+  }
+
+  const peers = readFileSync(join(projects[1].path, 'data/ottla-peers.json'), 'utf8');
+  projects[1].write('data/ottla-peers.json', peers.replaceAll('127.0.0.1', 'other.invalid'));
+  expect(await projects[1].refusal(args(1))).toMatch(/other\.invalid.*--override log\.dirs=\.\/data/);
+});
+
 test('a directory that ran alone still does, and a second broker is refused', async () => {
   const [project, port] = [new Tutorial(), await freePort()];
   const args = await project.broker('a', `localhost:${port}`, 'broker.id=1', 'default.replication.factor=3');

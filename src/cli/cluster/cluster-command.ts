@@ -83,6 +83,7 @@ export async function startCluster(plan: StartPlan): Promise<void> {
   const directory = await ClusterDirectory.open({
     fileSystem: ephemeral ? new MemoryFileSystem() : new NodeFileSystem(systemClock),
     path,
+    isNamed: !ephemeral && !foundByMembers(plan)?.names.has('log.dirs'),
     brokers,
     topics,
     clusterId: config.clusterId,

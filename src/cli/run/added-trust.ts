@@ -6,6 +6,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
+import { jvmProperty } from '../../base/jvm-option.ts';
 import type { Logger } from '../../base/logger.ts';
 import { readTextFile } from '../../io/limited-read.ts';
 import { privateTemporaryDirectory } from '../../io/private-files.ts';
@@ -83,5 +84,5 @@ function propertyIn(options: string | undefined, property: string): string | und
 }
 
 function withProperty(options: string | undefined, property: string, value: string): string {
-  return `${options ?? ''} -D${property}=${/[\s']/.test(value) ? `"${value}"` : value}`.trimStart();
+  return `${options ?? ''} ${jvmProperty(property, value)}`.trimStart();
 }

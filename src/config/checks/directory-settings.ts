@@ -24,7 +24,9 @@ export function checkDirectories(given: GivenSettings, isFormatted: IsFormatted,
   for (const name of DIRECTORY_SETTINGS) {
     const setting = given.get(name);
     if (setting === undefined || (name === 'log.dir' && given.has('log.dirs'))) continue;
-    for (const path of name === 'metadata.log.dir' ? [setting.text.trim()] : elementsOf(setting.text)) {
+    for (const path of name === 'metadata.log.dir' || setting.isPath
+      ? [setting.text.trim()]
+      : elementsOf(setting.text)) {
       // A path from a flag comes from a shell or a program, which has already processed quotes and variables. It is
       // therefore checked only for an unexpanded ~.
       const mistakes = setting.source === 'flag' ? MISTAKES.slice(0, 1) : MISTAKES;

@@ -31,10 +31,10 @@ export function completeRequired({ given, settings, findings }: ComposedSettings
 }
 
 /** Removes the settings whose values are invalid, and returns their names. */
-export function removeInvalid({ settings, findings, emulated }: ComposedSettings): string[] {
+export function removeInvalid({ settings, findings, emulated, given }: ComposedSettings): string[] {
   const table = emulated?.nodeTable ?? brokerConfigs;
   const invalid = [...settings].filter(
-    ([name, text]) => !findings.attempt(() => checkValue(table, name, text), [name]),
+    ([name, text]) => !given.get(name)?.isPath && !findings.attempt(() => checkValue(table, name, text), [name]),
   );
   for (const [name] of invalid) settings.delete(name);
   return invalid.map(([name]) => name);

@@ -13,10 +13,10 @@ import { type ImageContext, JAAS_FILE_SETTING, readSecret, setFromVariable } fro
 const SECRETS_DIRECTORY = '/etc/kafka/secrets';
 /** This variable overrides the images' secrets folder, which does not exist outside a container. */
 const SECRETS_DIRECTORY_VARIABLE = 'OTTLA_SECRETS_DIR';
-const JAAS_OPTION = /-Djava\.security\.auth\.login\.config==?["']?(?:file:(?:\/\/)?)?([^\s"']+)/g;
+const JAAS_OPTION = /-Djava\.security\.auth\.login\.config==?/;
 const KERBEROS_OPTIONS = [
-  ['ottla.sasl.kerberos.config.file', /-Djava\.security\.krb5\.conf=["']?([^\s"']+)/g],
-  ['ottla.sasl.kerberos.realm', /-Djava\.security\.krb5\.realm=["']?([^\s"']+)/g],
+  ['ottla.sasl.kerberos.config.file', /-Djava\.security\.krb5\.conf=/],
+  ['ottla.sasl.kerberos.realm', /-Djava\.security\.krb5\.realm=/],
 ] as const;
 const STORE_VARIABLES = /^KAFKA_SSL_(KEY|KEYSTORE|TRUSTSTORE)_(FILENAME|CREDENTIALS)$/;
 
@@ -60,9 +60,16 @@ export function applyImageSecurity(context: ImageContext): void {
   applyBitnamiSecurity(context);
 }
 
+/** A value in quotes may have spaces. Compose files also leave quotes around the whole variable, which are dropped. */
+function optionValue({ environment }: ImageContext, option: RegExp): string | undefined {
+  const rest = environment['KAFKA_OPTS']?.split(option).slice(1).at(-1) ?? '';
+  const quoted = /^(["'])(.*?)\1/.exec(rest)?.[2];
+  return (quoted ?? rest.split(/\s/)[0]!.replace(/^["']|["']+$/g, '')) || undefined;
+}
+
 function applyKerberosOptions(context: ImageContext): void {
   for (const [name, option] of KERBEROS_OPTIONS) {
-    const value = [...(context.environment['KAFKA_OPTS'] ?? '').matchAll(option)].at(-1)?.[1];
+    const value = optionValue(context, option);
     if (value !== undefined && !context.given.has(name))
       setFromVariable(context, { name, variable: 'KAFKA_OPTS' }, value);
   }
@@ -70,8 +77,8 @@ function applyKerberosOptions(context: ImageContext): void {
 
 /** Reads the JVM option that names the JAAS file. Java also accepts `==` and a file URL, and the last option wins. */
 function applyJaasOption(context: ImageContext, isUsed: boolean): void {
-  const { environment, given, findings } = context;
-  const path = [...(environment['KAFKA_OPTS'] ?? '').matchAll(JAAS_OPTION)].at(-1)?.[1];
+  const { given, findings } = context;
+  const path = optionValue(context, JAAS_OPTION)?.replace(/^file:(\/\/)?/, '');
   if (path === undefined || given.get(JAAS_FILE_SETTING)?.source === 'override') return;
   if (isUsed) setFromVariable(context, { name: JAAS_FILE_SETTING, variable: 'KAFKA_OPTS' }, path);
   // Kafka's client tools read this variable too, so it may not be meant for the broker.

@@ -134,7 +134,7 @@ export function resolveGiven(
   });
   const values = new Map<string, readonly ProvidedValue[]>();
   for (const [name, setting] of given) {
-    if (!setting.text.includes('${')) continue;
+    if (setting.isPath || !setting.text.includes('${')) continue;
     if (providers.hasUnlistedReference(setting.text)) {
       findings.warn(`${setting.typed} is taken literally, because config.providers does not list its provider`);
     }

@@ -18,8 +18,10 @@ export function foundDirectoryRefusal(reason: string, origins: Origins): string 
   return printable(`${reason} A data directory that Ottla only found may not do that. ${advice}`);
 }
 
-function waysToName({ metadataDirectory }: Origins): string {
-  const { setting } = metadataDirectory!;
+function waysToName({ metadataDirectory, hasPropertiesFile }: Origins): string {
+  const { setting, path, isDefault } = metadataDirectory!;
+  // The command may be kafka-server-start, which has no --data-dir.
+  if (hasPropertiesFile && isDefault) return `--override log.dirs=${path} or the same setting in the properties file`;
   return setting === 'metadata.log.dir' ? `--override ${setting}=…` : '--data-dir or the option dataDir';
 }
 

@@ -21,6 +21,8 @@ type Login = Pick<SourcedSetting, 'name' | 'typed'>;
 const SHOWN_LENGTH_MAX = 300;
 const URL_SETTING = /\.endpoint\.url$/;
 const PATH_SETTING = /(^dataDir|^log\.dirs?|^metadata\.log\.dir|\.location|\.file)$/;
+const LIST_OF_PATHS = /^(dataDir|log\.dirs?)$/;
+const MEMBER_SETTING = /^(zookeeper\.connect|(advertised\.)?(listeners|host\.name))$/;
 const BOUND_SETTING = /^(host|listeners|ottla\.metrics\.host)$/;
 const QUORUM_SETTING = /^controller\.quorum\.(voters|bootstrap\.servers)$/;
 /** A login module's options can name key stores and keytabs. */
@@ -75,18 +77,31 @@ export function namedControllerHosts({ settings }: SettingSources): string[] {
   return named.flatMap(({ text }) => addressesIn(text).map(hostOf));
 }
 
+/** Returns the hosts that the user named for a broker in ZooKeeper mode. `resolved` has the values of references. */
+export function namedMemberHosts(
+  { settings }: SettingSources,
+  resolved: ReadonlyMap<string, { readonly text: string }>,
+): string[] {
+  const named = settings.filter(({ name, origin }) => origin === 'named' && MEMBER_SETTING.test(name));
+  if (!named.some(({ name }) => name === 'zookeeper.connect')) return [];
+  const addresses = named.flatMap(({ name, text }) => addressesIn(resolved.get(name)?.text ?? text));
+  return addresses.map((address) => hostOf(address.replace(/\/.*/s, '')) || 'localhost');
+}
+
 /** Returns what a found setting does beyond the project's folder, as a sentence without its period. */
 export function settingNotice(setting: SourcedSetting, pathOutside: PathOutside): string | null {
   return wholeNotice(setting, pathOutside)?.slice(0, SHOWN_LENGTH_MAX) ?? null;
 }
 
-function wholeNotice({ name, text }: SourcedSetting, pathOutside: PathOutside): string | null {
+function wholeNotice({ name, text, isPath }: SourcedSetting, pathOutside: PathOutside): string | null {
+  if (isPath) return pathNotice(`${name} uses`, pathOutside, [text]);
   const isRemote = (): boolean => text === '' || !addressesIn(text).map(hostOf).every(isLoopback);
   if (BOUND_SETTING.test(name) && isRemote()) return `${name} lets other machines connect, on ${text}`;
   if (name === 'advertised.listeners' && isRemote()) return `${name} sends clients to ${text}`;
   if (hasReference(text)) return `${name} takes a value from a variable or another file`;
   if (name === 'ottla.http.allowed.hosts' && text !== '') return `${name} admits the web pages of ${text}`;
-  if (PATH_SETTING.test(name)) return pathNotice(`${name} uses`, pathOutside, [text, ...text.split(',')]);
+  const pieces = LIST_OF_PATHS.test(name) ? text.split(',') : [];
+  if (PATH_SETTING.test(name)) return pathNotice(`${name} uses`, pathOutside, [text, ...pieces]);
   if (!URL_SETTING.test(name) || !URL.canParse(text)) return null;
   const { host } = new URL(text);
   return host

@@ -76,6 +76,8 @@ export interface NodeConfigSources {
   /** What the start only found. Omit this if the user named every source. */
   readonly found?: FoundSources | undefined;
   readonly pathOutside?: PathOutside;
+  /** Is called if the flag for `log.dirs` could be parsed as a list or a reference, which it is by default. */
+  readonly isDataDirOnePath?: (given: GivenSettings, findings: ConfigFindings) => boolean;
   /** Looks up the value of `ottla.emulate.release`, and returns null if it names no release. */
   readonly settingsOfRelease?: (text: string) => EmulatedSettings | null;
 }
@@ -84,6 +86,8 @@ export interface ComposedSettings {
   readonly given: GivenSettings;
   /** The given settings on top of the profile's defaults. They have not been validated yet. */
   readonly settings: Map<string, string>;
+  /** The value of `log.dirs`, if it must not be parsed as a list. */
+  readonly dataPath: string | null;
   readonly profile: Profile;
   readonly emulated: EmulatedSettings | null;
   readonly clusterSize: number;
@@ -113,6 +117,9 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
   const findings = new ConfigFindings(given);
   warnOfOverriddenVariables(environment, variables, findings);
   if ([...variables.keys()].some((name) => name.startsWith('listener.name.'))) correctListenerSpelling(given, findings);
+  const dataDir = given.get('log.dirs');
+  if (dataDir?.source === 'flag' && /,|\$\{/.test(dataDir.text) && sources.isDataDirOnePath?.(given, findings))
+    given.set('log.dirs', { ...dataDir, isPath: true });
   const { found, pathOutside = () => null } = sources;
   const written = found === undefined ? [] : withOrigins(given, found);
   const resolved = resolveGiven(given, sources.providerAccess, findings);
@@ -178,9 +185,13 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
   const hasHostFlag = (sources.listenerFlags?.host ?? null) !== null;
   const { clusterId } = image;
   return {
-    origins: found === undefined ? null : originsOf({ found, settings: written, environment, pathOutside }, settings),
+    origins:
+      found === undefined
+        ? null
+        : originsOf({ found, settings: written, environment, pathOutside, hasPropertiesFile: file !== null }, settings),
     given,
     settings,
+    dataPath: given.get('log.dirs')?.isPath ? dataDir!.text.trim() : null,
     profile,
     emulated,
     clusterSize,

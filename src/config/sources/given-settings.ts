@@ -11,6 +11,8 @@ export interface GivenSetting {
   readonly typed: string;
   /** Where the setting was given, such as a variable name or a line of a file. Null for flags and overrides. */
   readonly place: string | null;
+  /** The text is one path, in which commas and references have no meaning. */
+  readonly isPath?: boolean;
 }
 
 export type GivenSettings = Map<string, GivenSetting>;

@@ -27,6 +27,8 @@ export interface SourcedSetting {
   readonly origin: 'named' | 'found-file' | 'found-directory';
   /** The name as the user typed it, if that differs. */
   readonly typed?: string;
+  /** The text is one path, in which commas and references have no meaning. */
+  readonly isPath?: boolean | undefined;
 }
 
 /** Returns the real path if `path` leaves the project's folder, and otherwise null. */
@@ -51,6 +53,7 @@ export interface FoundDirectory {
 
 export interface Origins extends SettingSources {
   readonly found: FoundSources;
+  readonly hasPropertiesFile: boolean;
   readonly directories: readonly FoundDirectory[];
   /** The directory of the metadata log, if it was found. The dynamic configs count as it does. */
   readonly metadataDirectory: FoundDirectory | null;
@@ -58,15 +61,15 @@ export interface Origins extends SettingSources {
 
 /** Call this before the references in `given` are resolved. */
 export function withOrigins(given: GivenSettings, { names }: FoundSources): SourcedSetting[] {
-  return [...given].map(([name, { text, typed, source }]) => {
+  return [...given].map(([name, { text, typed, source, isPath }]) => {
     const isFound = names.has(name) && (source === 'flag' || source === 'override');
-    return { name, text: text.trim(), typed, origin: isFound ? 'found-file' : 'named' };
+    return { name, text: text.trim(), typed, isPath, origin: isFound ? 'found-file' : 'named' };
   });
 }
 
 /** `effective` are the settings with their defaults. */
 export function originsOf(
-  sources: Pick<Origins, 'found' | 'settings' | 'environment' | 'pathOutside'>,
+  sources: Pick<Origins, 'found' | 'settings' | 'environment' | 'pathOutside' | 'hasPropertiesFile'>,
   effective: ReadonlyMap<string, string>,
 ): Origins {
   const { settings, found } = sources;
@@ -82,10 +85,10 @@ function foundDirectories(
 ): Pick<Origins, 'directories' | 'metadataDirectory'> {
   const pathsOf = (setting: string): FoundDirectory[] => {
     const text = effective.get(setting) ?? '';
-    const origin = given.find(({ name }) => name === setting)?.origin;
+    const { origin, isPath } = given.find(({ name }) => name === setting) ?? {};
     const isDefault = origin === undefined && text === DEFAULT_DATA_DIRECTORY;
     if (isEphemeral || !(isDefault || origin === 'found-file')) return [];
-    const paths = setting === 'metadata.log.dir' ? [text] : text.split(',');
+    const paths = setting === 'metadata.log.dir' || isPath ? [text] : text.split(',');
     return paths.filter((path) => path.trim()).map((path) => ({ path: path.trim(), setting, isDefault }));
   };
   const logs = pathsOf(effective.has('log.dirs') ? 'log.dirs' : 'log.dir');

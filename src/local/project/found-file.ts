@@ -9,6 +9,7 @@ import { DEFAULT_PORT } from '../../config/sources/developer-profile.ts';
 import { type Environment, givenInEnvironment } from '../../config/sources/environment.ts';
 import type { SourcedSetting } from '../../config/sources/origins.ts';
 import { pathOutside } from '../../io/path-outside.ts';
+import { directoriesOf, looksLikeOnePath } from '../../node/settings/data-dir.ts';
 import type { Project, ProjectInputs } from './project.ts';
 
 /** The part of the file that applies to this start, after the flags have taken precedence. */
@@ -70,8 +71,11 @@ export function checkFoundFile(project: Project, applied: Applied, others: Other
 
 function settingsIn({ options }: Project, { config, snapshotSettings, inputs, ...fields }: Applied): FileSetting[] {
   const users = options.users?.flatMap(({ username, password }) => [username, password]).join(' ');
+  const { dataDir, ...others } = fields;
+  const isPath = dataDir !== null && looksLikeOnePath(dataDir) && directoriesOf(dataDir).length === 1;
   return [
-    ...Object.entries({ ...fields, users }).map(([name, text]) => ({ key: name, name, text })),
+    ...Object.entries({ ...others, users }).map(([name, text]) => ({ key: name, name, text })),
+    { key: 'dataDir', name: 'dataDir', text: dataDir, isPath },
     ...[...config].map(([name, text]) => ({ key: `config/${name}`, name, text })),
     ...snapshotSettings.map(([name, text]) => ({ key: 'from', name, text })),
   ].flatMap(({ text = null, ...names }) =>

@@ -70,7 +70,7 @@ export class JwksEndpoints {
 
   async #download(url: URL, listener: ListenerSettings, tlsOptions: readonly [string, string][]): Promise<Buffer> {
     this.#downloads ??= new AbortController();
-    const others = [...listener.settings].filter(([name]) => !/^(ssl|listener\.name)\./.test(name));
+    const others = [...listener.settings].filter(([name]) => !/^(ssl|listener\.name)\.|^log\.dirs$/.test(name));
     const settings = new ListenerSettings(
       new BrokerSettings(new Map([...others, ...tlsOptions])),
       listener.listenerName,

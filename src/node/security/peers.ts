@@ -169,7 +169,7 @@ export class NodePeers {
    */
   async #tokenPoster(url: URL, { options }: LoginModule, settings: ListenerSettings) {
     const { config, readFile } = this.#options;
-    const withoutStores = [...config.settings].filter(([name]) => !/(^|\.)ssl\./.test(name));
+    const withoutStores = [...config.settings].filter(([name]) => !/(^|\.)ssl\.|^log\.dirs$/.test(name));
     const stores = [...options].filter(([name]) => name.startsWith('ssl.'));
     const storeSettings = new ListenerSettings(new BrokerSettings(new Map([...withoutStores, ...stores])), '');
     const timeoutOf = (name: 'sasl.login.connect.timeout.ms' | 'sasl.login.read.timeout.ms'): number =>

@@ -3,7 +3,7 @@ import { printable } from '../../base/printable.ts';
 import type { DynamicConfigs } from '../../config/dynamic-broker-config.ts';
 import { type Endpoint, formatEndpoint, isLoopback } from '../../config/listeners.ts';
 import { foundDirectoryRefusal } from '../../config/providers/found-configs.ts';
-import { namedControllerHosts, outsideLogin } from '../../config/providers/outside-values.ts';
+import { namedControllerHosts, namedMemberHosts, outsideLogin } from '../../config/providers/outside-values.ts';
 import type { Origins } from '../../config/sources/origins.ts';
 import type { MetadataQuorum } from '../../quorum/metadata-quorum.ts';
 import type { NodeContext } from '../node-context.ts';
@@ -43,7 +43,10 @@ export async function checkStoredPeers(node: NodeContext, quorum: MetadataQuorum
   ];
   // The brokers of a local cluster may get other ports at each start, so only hosts are compared.
   const ownHosts = ['localhost', platform.hostname(), ...addresses.advertised.map(({ host }) => host)];
-  const hosts = config.clusterSize > 1 ? ownHosts : namedControllerHosts(origins);
+  const memberHosts = config.zooKeeperSettings === null ? [] : namedMemberHosts(origins, config.zooKeeperSettings);
+  // A broker on this machine whose listener has no host advertises the machine's name.
+  if (memberHosts.some(isLoopback)) memberHosts.push(platform.hostname());
+  const hosts = config.clusterSize > 1 ? ownHosts : [...namedControllerHosts(origins), ...memberHosts];
   const isChosen = ({ host }: Endpoint): boolean => (isLoopback(host) ? hosts.some(isLoopback) : hosts.includes(host));
   const isOwn = (peer: Endpoint): boolean =>
     addresses.controllerListeners.some(({ host, port }) => host === peer.host && port === peer.port);

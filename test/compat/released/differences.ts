@@ -158,6 +158,12 @@ export const DIFFERENCES: readonly Difference[] = [
     reason: UNREACHABLE_CLOCK,
   },
   {
+    file: '97fd4e46:test/unit/node/linked-data.test.ts',
+    test: "lends no identity, with the metadata log's folder",
+    error: /instead of rejecting/,
+    reason: 'A named directory may link to its moved files, as in earlier releases. A found one is still refused.',
+  },
+  {
     file: '95cfd12:packages/python/tests/test_plugin.py',
     test: 'test_a_failure_is_reported_with_its_cause',
     error: /The options are topics, \*/,

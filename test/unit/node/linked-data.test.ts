@@ -20,6 +20,12 @@ const start = (options = {}) => Broker.start({ port: 0, dataDir: at('data'), ...
 const twoDirectories = () => ({ dataDir: undefined, config: { 'log.dirs': `${at('data')},${at('second')}` } });
 const copy = (from: string, to: string) => fs.cpSync(from, at(to), { recursive: true });
 
+async function startFound(options = {}) {
+  const previous = process.cwd();
+  process.chdir(folder.path);
+  return start({ ...options, dataDir: undefined }).finally(() => process.chdir(previous));
+}
+
 function link(name: string, target: string): void {
   fs.mkdirSync(dirname(at(`data/${name}`)), { recursive: true });
   fs.rmSync(at(`data/${name}`), { recursive: true, force: true });
@@ -152,13 +158,28 @@ describe.runIf(canCreateLinks('file'))('links in a data directory (needs symboli
       for (const name of ['meta.properties', 't-0', ...(kind === 'folder' ? [METADATA] : files)])
         link(name, `outside/other/${name}`);
       await expectUnchanged(async () => {
-        if (kind === 'folder') return expect(start()).rejects.toThrow("something other than this node's metadata log");
+        if (kind === 'folder')
+          return expect(startFound()).rejects.toThrow(/other than this node's metadata log.*--data-dir/);
         // The first start replaces some links with copies.
         await (await start()).stop();
         await deleteTopic();
       });
     },
   );
+
+  test.each([
+    ['.', {}],
+    ['broker-1', { brokers: 1 }],
+  ])('with every entry of %s moved and linked, a directory opens only while it is named', async (member, options) => {
+    fs.rmSync(at('data'), { recursive: true });
+    await append(options);
+    const names = fs.readdirSync(at(`data/${member}`)).filter((name) => !name.startsWith('.'));
+    for (const name of names) moveAndLink(`${member}/${name}`, `outside/disk/${name}`);
+    expect(await append(options)).toEqual(['new', 'new']);
+    await expectUnchanged(() => expect(startFound(options)).rejects.toThrow('--data-dir'));
+    await useEverything(options);
+    expect(await append(options)).toEqual(['again', 'new']);
+  });
 
   test.each([`other/${METADATA}`, 'log', 'bare'])('%s does not become the metadata log', async (target) => {
     link(METADATA, `outside/${target}`);
