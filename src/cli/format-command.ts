@@ -7,6 +7,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { trustNamedDirectories } from '../io/link-ownership.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
+import { refuseLostIdentity } from '../quorum/damaged-directory.ts';
 import { foreignEntries, NON_EMPTY_WARNING } from '../quorum/directory-contents.ts';
 import { FormatError, type FormatOptions, formatStorage } from '../quorum/format.ts';
 import { refuseNewerRelease, releaseMismatch } from '../quorum/release-check.ts';
@@ -51,13 +52,28 @@ export function formatNode(
   // The user's file names the directories, and the process ends with this command.
   trustNamedDirectories(directories);
   const stored = refuseNewerRelease(fileSystem, [config.metadataLogDir]);
+  const quorum = quorumOf(command, config);
+  // The initial controllers include this node's directory id, so they restore its identity.
+  if (quorum.kind !== 'initialControllers') {
+    const isStandalone = quorum.kind === 'standalone';
+    refuseLostIdentity({
+      fileSystem,
+      path: config.metadataLogDir,
+      dataPaths: directories,
+      nodeId: config.nodeId,
+      clusterId: command.clusterId,
+      isIrreplaceable: isStandalone,
+      isStandalone,
+      random,
+    });
+  }
   const formatted = formatStorage({
     fileSystem,
     nodeId: config.nodeId,
     directories,
     metadataDirectory: config.metadataLogDir,
     clusterId: command.clusterId,
-    quorum: quorumOf(command, config),
+    quorum,
     ...(command.releaseVersion === null ? {} : { releaseVersion: command.releaseVersion }),
     features: new Map(command.features.map(parseFeature)),
     ignoreFormatted: command.ignoreFormatted,

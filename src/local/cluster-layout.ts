@@ -18,15 +18,18 @@ import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusa
 import { trustNamedDirectories } from '../io/link-ownership.ts';
 import { makeIgnoredDirectory } from '../io/make-directory.ts';
 import { META_PROPERTIES, readMetaProperties, readOwnFile } from '../log/directory/directory-files.ts';
-import { isForeignLink } from '../log/directory/log-folders.ts';
+import { isForeignLink, isLink } from '../log/directory/log-folders.ts';
 import { CorruptFileError } from '../log/storage-error.ts';
 import { CopyMarker } from '../node/copy-marker.ts';
 import { ClusterError } from '../node/public-errors.ts';
+import { hasMetadataRecords, refuseDamagedDirectory } from '../quorum/damaged-directory.ts';
 import { CLUSTER_FILE, warnOfForeignEntries } from '../quorum/directory-contents.ts';
 import { FirstStart } from '../quorum/first-start.ts';
 import { FormatError, type FormatOptions } from '../quorum/format.ts';
 import { removeForeignLink } from '../quorum/linked-folders.ts';
+import { QuorumStorageError } from '../quorum/quorum-storage.ts';
 import { refuseNewerRelease, releaseMismatch } from '../quorum/release-check.ts';
+import { StoredLevels } from '../quorum/stored-levels.ts';
 import { SUPPORTED_KRAFT_VERSIONS, type Voter } from '../raft/voter-set.ts';
 
 const LOCK_FILE = '.lock';
@@ -237,7 +240,8 @@ export class ClusterDirectory {
     try {
       new CopyMarker(fileSystem, path).assertAbsent();
       const file = `${path}/${CLUSTER_FILE}`;
-      const known = fileSystem.exists(file) ? readCluster(fileSystem, file) : null;
+      const hasFile = fileSystem.exists(file);
+      const known = hasFile ? readCluster(fileSystem, file) : clusterOfMembers(options);
       // The cluster cannot grow until all initial controllers are formatted. Otherwise the controllers could be
       // formatted with different sets of initial voters.
       if (known !== null && (brokers < known.brokers || (brokers > known.brokers && !known.isFormed))) {
@@ -261,17 +265,21 @@ export class ClusterDirectory {
           { code: 'OTTLA_INVALID_OPTION' },
         );
       }
+      if (known !== null) refuseDamagedMembers(options, known);
       const cluster = known?.brokers === brokers ? known : await clusterOf(options, known);
       for (const memberPath of memberPaths) checkMemberLink(options, memberPath, cluster.clusterId);
       const directory = new ClusterDirectory(options, lock, cluster, known?.brokers ?? brokers);
       directory.#firstStart = firstStart;
       if (known === null) warnOfForeignEntries(options, path, memberPaths);
-      if (cluster !== known) directory.#write();
+      else if (!hasFile) options.logger.warn(`restored the missing ${CLUSTER_FILE} from the brokers' data`, { path });
+      if (cluster !== known || !hasFile) directory.#write();
       return directory;
     } catch (error) {
       lock.release();
       firstStart?.removeEmptyDirectories();
-      throw error;
+      const isDamage =
+        error instanceof FormatError || error instanceof CorruptFileError || error instanceof QuorumStorageError;
+      throw isDamage ? new ClusterError(error.message, { cause: error }) : error;
     }
   }
 
@@ -407,10 +415,63 @@ async function clusterOf(options: ClusterDirectoryOptions, known: StoredCluster 
   };
 }
 
+/** Rebuilds a lost cluster.json from a member's metadata log. Returns null if no member is formatted. */
+function clusterOfMembers({ fileSystem, path }: ClusterDirectoryOptions): StoredCluster | null {
+  const nodeIds = fileSystem
+    .list(path)
+    .flatMap((name) => /^broker-(\d+)$/.exec(name)?.[1] ?? [])
+    .map(Number)
+    .filter((nodeId) => fileSystem.exists(`${memberPathOf(path, nodeId)}/${META_PROPERTIES}`));
+  // A link may lead to another cluster.
+  const members = nodeIds.map((nodeId) => memberPathOf(path, nodeId)).filter((member) => !isLink(fileSystem, member));
+  if (members.length === 0) return null;
+
+  for (const member of members) {
+    const controllers = new StoredLevels(fileSystem, member).voters
+      .map(({ voterId, directoryId, endpoints }) => ({
+        nodeId: voterId,
+        port: endpoints.find(({ host }) => host === CONTROLLER_HOST)?.port,
+        directoryId,
+      }))
+      .sort((a, b) => a.nodeId - b.nodeId);
+    const brokers = Math.max(controllers.length, ...nodeIds);
+    const { clusterId } = readMetaProperties(fileSystem, member)!;
+    const cluster: unknown = { version: 1, clusterId, brokers, controllers, isFormed: true };
+    if (controllers.length === controllerCount(brokers) && isStoredCluster(cluster)) return cluster;
+  }
+  throw new ClusterError(
+    `${path}/${CLUSTER_FILE} is missing, but ${members[0]} holds data. Restore the file, or choose another directory.`,
+  );
+}
+
+/** Checks all members before the first one starts, so that a refusal leaves each of them unchanged. */
+function refuseDamagedMembers({ fileSystem, path, random }: ClusterDirectoryOptions, cluster: StoredCluster): void {
+  const voterIds = cluster.controllers.slice(0, controllerCount(cluster.brokers)).map(({ nodeId }) => nodeId);
+  const formatted = voterIds
+    .map((nodeId) => memberPathOf(path, nodeId))
+    .filter((member) => fileSystem.exists(`${member}/${META_PROPERTIES}`));
+  const intact = formatted.filter((member) => hasMetadataRecords(fileSystem, member));
+  for (const nodeId of nodeIdsOf(cluster)) {
+    const member = memberPathOf(path, nodeId);
+    const othersHaveMajority = intact.filter((other) => other !== member).length > voterIds.length / 2;
+    refuseDamagedDirectory({
+      fileSystem,
+      path: member,
+      dataPaths: [path],
+      nodeId,
+      clusterId: cluster.clusterId,
+      isIrreplaceable: cluster.isFormed && voterIds.includes(nodeId) && !othersHaveMajority,
+      isStandalone: false,
+      hasRun: cluster.isFormed,
+      random,
+    });
+  }
+}
+
 function readCluster(fileSystem: FileSystem, file: string): StoredCluster {
   const unreadable = new ClusterError(
-    `${file} is corrupt. It holds the ports and IDs of the cluster's controllers; restore it, or start with an empty ` +
-      'directory.',
+    `${file} is corrupt. It holds the ports and IDs of the cluster's controllers; restore it, or delete it, so that ` +
+      "the next start rebuilds it from the brokers' data.",
   );
   let parsed: unknown;
   try {

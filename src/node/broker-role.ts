@@ -111,7 +111,10 @@ export class BrokerRole {
     this.#prepare(broker);
     this.#lifecycle = lifecycle;
     monitoring.state = 'RECOVERY';
-    await logDirectories.loadLogs((found) => broker.wantedLog(found));
+    await logDirectories.loadLogs(
+      (found) => broker.wantedLog(found),
+      (topic, partition) => broker.soleReplicaTopicId({ topic, partition }),
+    );
     storage.onWritesPaused = (log) => broker.writesPaused(log);
     // This callback also runs for directories that failed earlier during startup. They must be reported too, because
     // the controller may have registered them as online.

@@ -36,7 +36,12 @@ import type { Dispatch } from '../net/connection.ts';
 import { BrokerPeers } from '../peers/broker-peers.ts';
 import type { ControllerChannel } from '../peers/controller-channel.ts';
 import type { DirectoryReports } from '../peers/directory-reports.ts';
-import { assignedDirectoryId, deleteUnassignedLogs, type LogIdentity } from '../replication/assigned-logs.ts';
+import {
+  assignedDirectoryId,
+  deleteUnassignedLogs,
+  type LogIdentity,
+  soleReplicaTopicId,
+} from '../replication/assigned-logs.ts';
 import { FetchSessionCache } from '../replication/fetch-session-cache.ts';
 import { DeletedEndOffsets, HostedPartitions } from '../replication/hosted-partitions.ts';
 import { IsrChanges } from '../replication/isr-changes.ts';
@@ -248,6 +253,10 @@ export class BrokerParts {
     const config = this.#topicSettings.of(found.topic);
     const { replicas } = this.#image.topicsByName.get(found.topic)!.partitions.get(found.partition)!;
     return { config: replicas.length > 1 ? { ...config, isReplicated: true } : config, directoryId };
+  }
+
+  soleReplicaTopicId(log: Omit<LogIdentity, 'topicId'>): LogIdentity['topicId'] | null {
+    return soleReplicaTopicId(this.#image, this.#options.config.nodeId, log);
   }
 
   get metricSources(): readonly MetricSource[] {

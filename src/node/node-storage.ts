@@ -14,6 +14,7 @@ import type { PartitionLog } from '../log/partition-log.ts';
 import { withDescriptorRemedy } from '../log/storage-error.ts';
 import { recoveryThreads } from '../log/workers/recovery-thread.ts';
 import { LATEST_METADATA_VERSION, metadataVersionName } from '../metadata/features.ts';
+import { refuseDamagedDirectory } from '../quorum/damaged-directory.ts';
 import { FirstStart } from '../quorum/first-start.ts';
 import {
   type IdentifiedDirectories,
@@ -25,7 +26,7 @@ import type { NodeContext } from './node-context.ts';
 import type { NodeOptions } from './node-options.ts';
 import { hasThreads, type Platform } from './platform.ts';
 import { StartError } from './public-errors.ts';
-import { initialQuorum } from './settings/quorum-settings.ts';
+import { initialQuorum, isOnlyController } from './settings/quorum-settings.ts';
 
 const OPEN_FILES_MAX = 500;
 /**
@@ -104,6 +105,7 @@ export class NodeStorage {
     const { fileSystem, paths } = this;
     rejectClusterDirectories(fileSystem, paths);
     this.#checkRelease();
+    this.#checkDamage();
     if (this.#options.quorum === undefined)
       this.#firstStart = FirstStart.begin(fileSystem, [...paths, this.#metadataPath]);
     const logDirectories = LogDirectories.open({
@@ -182,6 +184,21 @@ export class NodeStorage {
     const found = config.origins?.directories.map(({ path }) => resolve(path)) ?? [];
     const stop = trustNamedDirectories([...this.paths, this.#metadataPath].filter((path) => !found.includes(path)));
     started.push({ name: 'named directories', stop, kill: stop });
+  }
+
+  #checkDamage(): void {
+    const { config, addresses, platform } = this.#node;
+    const { clusterId, quorum = initialQuorum(config, addresses) } = this.#options;
+    refuseDamagedDirectory({
+      fileSystem: this.fileSystem,
+      path: this.#metadataPath,
+      dataPaths: [...new Set([this.#metadataPath, ...this.paths])],
+      nodeId: config.nodeId,
+      clusterId,
+      isIrreplaceable: isOnlyController(config, addresses),
+      isStandalone: quorum.kind === 'standalone',
+      random: platform.random,
+    });
   }
 
   #closeOnStop(name: string, directory: LogDirectories | LogDirectory): void {

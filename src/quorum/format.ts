@@ -271,12 +271,22 @@ export function readBootstrapRecords(fileSystem: FileSystem, directory: string):
   const records = firstSnapshotRecords(fileSystem, directory);
   if (records.length > 0) return records;
   const path = `${directory}/${BOOTSTRAP_CHECKPOINT}`;
-  if (fileSystem.exists(path)) return readSnapshotFile(fileSystem.readFile(path)).records;
+  if (fileSystem.exists(path)) return bootstrapFileRecords(path, fileSystem.readFile(path));
   const levels = new Map<string, number>([[METADATA_VERSION, DEFAULT_METADATA_VERSION]]);
   for (const [name, level] of bootstrapFeatureLevels(DEFAULT_METADATA_VERSION)) {
     if (name !== KRAFT_VERSION) levels.set(name, level);
   }
   return featureLevelRecords(levels);
+}
+
+function bootstrapFileRecords(path: string, data: Buffer): readonly Buffer[] {
+  try {
+    return readSnapshotFile(data).records;
+  } catch (cause) {
+    throw new FormatError(`${path} is corrupt. Restore it from a backup, or delete it if the cluster has run before.`, {
+      cause,
+    });
+  }
 }
 
 function firstSnapshotRecords(fileSystem: FileSystem, directory: string): readonly Buffer[] {

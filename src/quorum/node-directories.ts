@@ -6,12 +6,14 @@
  * - All directories must belong to the same node and cluster, and each has a unique id. An empty directory, such as a
  *   new disk, gets a new `meta.properties`. The node counts as new only if no directory is formatted.
  */
+
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import { randomUuid, type Uuid } from '../base/uuid.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { META_PROPERTIES, readMetaProperties, writeMetaProperties } from '../log/directory/directory-files.ts';
 import type { LogDirectory } from '../log/directory/log-directory.ts';
+import { RECOVERY_POINT_CHECKPOINT } from '../log/log-files.ts';
 import { isDiskError } from '../log/storage-error.ts';
 import { CLUSTER_FILE, warnOfForeignEntries } from './directory-contents.ts';
 import { FormatError, type FormatOptions, formatStorage, readFormattedDirectories } from './format.ts';
@@ -52,7 +54,11 @@ export interface IdentifiedDirectories {
  * because it would mistake the `broker-N` folders for stray logs.
  */
 export function rejectClusterDirectories(fileSystem: FileSystem, paths: readonly string[]): void {
-  const path = paths.find((each) => fileSystem.exists(`${each}/${CLUSTER_FILE}`));
+  const hasOnlyMembers = (path: string): boolean =>
+    !fileSystem.exists(`${path}/${META_PROPERTIES}`) &&
+    !paths.includes(`${path}/broker-1`) &&
+    fileSystem.exists(`${path}/broker-1/${META_PROPERTIES}`);
+  const path = paths.find((each) => fileSystem.exists(`${each}/${CLUSTER_FILE}`) || hasOnlyMembers(each));
   if (path === undefined) return;
   throw new FormatError(
     `${path} holds a cluster. Start it with --brokers (or the \`brokers\` option), or choose another directory.`,
@@ -85,7 +91,7 @@ export function identifyDirectories(options: NodeDirectoriesOptions): Identified
   if (known !== undefined && known !== null && foundMetadata === null) {
     throw new FormatError(
       `The directory of the metadata log, ${metadataPath}, is not formatted, but ${known.directory} is: the metadata log is ` +
-        `missing. Set metadata.log.dir to the directory that has it.`,
+        `missing. Set metadata.log.dir to the directory that has it, or restore ${META_PROPERTIES} if only that was lost.`,
     );
   }
   if (foundMetadata === null) return { ...formatAll({ ...options, live }), metadata, isNew: true };
@@ -155,7 +161,10 @@ function addDirectory(options: NodeDirectoriesOptions, path: string, clusterId: 
   const directoryId = randomUuid(random);
   writeMetaProperties(fileSystem, path, { version: 1, clusterId, nodeId, directoryId });
   // Warn, because if this directory replaces a used disk, partitions whose only replica was there have lost their data.
-  logger.warn('formatted an empty log directory; if its disk is not mounted, stop the broker and mount it', {
+  const warning = fileSystem.exists(`${path}/${RECOVERY_POINT_CHECKPOINT}`)
+    ? `replaced the missing ${META_PROPERTIES} of a log directory`
+    : 'formatted an empty log directory; if its disk is not mounted, stop the broker and mount it';
+  logger.warn(warning, {
     path,
     directoryId,
   });

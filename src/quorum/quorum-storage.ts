@@ -223,7 +223,8 @@ export class QuorumStateFile implements QuorumStateStore {
       typeof votedDirectoryId !== 'string'
     ) {
       throw new QuorumStorageError(
-        `${this.#path} is not a valid quorum state file: ${JSON.stringify(text.slice(0, 200))}`,
+        `${this.#path} is not a valid quorum state file: ${JSON.stringify(text.slice(0, 200))}. Restore it from a backup, or ` +
+          'delete it while the controllers are not electing a leader.',
       );
     }
     return { leaderEpoch, leaderId, votedId, votedDirectoryId };
@@ -255,7 +256,7 @@ function newestFirst(a: SnapshotId, b: SnapshotId): number {
 
 function parseObject(text: string): Record<string, unknown> | null {
   try {
-    const value: unknown = JSON.parse(text);
+    const value: unknown = JSON.parse(text.trim());
     return typeof value === 'object' && value !== null ? { ...value } : null;
   } catch {
     return null;

@@ -5,14 +5,16 @@
  *
  * Damaged or unreadable files are skipped, because startup repairs or reports them.
  */
+
 import type { FilePosition, Offset } from '../base/flavor.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { isSegmentFile, LOG_SUFFIX, offsetOfFileName, SegmentPlace } from '../log/log-files.ts';
 import { scanBatches } from '../log/segment/batch-scanner.ts';
 import { OffsetIndex } from '../log/segment/offset-index.ts';
 import { KRAFT_VERSION, METADATA_VERSION } from '../metadata/features.ts';
-import { readQuorumChange } from '../raft/control-records.ts';
+import { type QuorumChange, readQuorumChange } from '../raft/control-records.ts';
 import { readSnapshotFile } from '../raft/snapshot-file.ts';
+import type { Voter } from '../raft/voter-set.ts';
 import { decodeMetadataRecord, metadataRecordName } from '../wire/record-framing.ts';
 import * as header from '../wire/records/record-batch.ts';
 import { checkedRecordCount, openRecords, readRecords } from '../wire/records/records.ts';
@@ -30,6 +32,8 @@ export class StoredLevels {
   readonly levels = new Map<string, number>();
   /** The first record whose type or version this release does not know. */
   unknownRecord: Buffer | null = null;
+  /** The last voters of a dynamic quorum. */
+  voters: readonly Voter[] = [];
   readonly #fileSystem: FileSystem;
   readonly #logDirectory: string;
   readonly #irrelevantFrames = new Set<number>();
@@ -56,7 +60,7 @@ export class StoredLevels {
       if (id === null) continue;
       const snapshot = ifReadable(() => readSnapshotFile(this.#fileSystem.readFile(`${this.#logDirectory}/${name}`)));
       if (snapshot === null) continue;
-      this.#addKraftVersion(snapshot.quorum.kraftVersion);
+      this.#addQuorum(snapshot.quorum);
       // The records of the snapshot at offset 0 are bootstrap records.
       if (id.endOffset > 0) for (const record of snapshot.records) this.#add(record);
       return id.endOffset;
@@ -91,7 +95,7 @@ export class StoredLevels {
     if (!isControl && !this.#hasRelevantRecord(buffer, position)) return true;
     if (header.crc(buffer, position) !== header.computeCrc(buffer, position)) return false;
     const records = readRecords(buffer.subarray(position));
-    if (isControl) this.#addKraftVersion(ifReadable(() => readQuorumChange(records))?.kraftVersion);
+    if (isControl) this.#addQuorum(ifReadable(() => readQuorumChange(records)) ?? {});
     else for (const { value } of records) if (value !== null) this.#add(value);
     return true;
   }
@@ -124,8 +128,9 @@ export class StoredLevels {
     else this.unknownRecord ??= bytes;
   }
 
-  #addKraftVersion(level: number | undefined): void {
-    if (level !== undefined) this.levels.set(KRAFT_VERSION, level);
+  #addQuorum({ kraftVersion, voters }: QuorumChange): void {
+    if (kraftVersion !== undefined) this.levels.set(KRAFT_VERSION, kraftVersion);
+    if (voters !== undefined) this.voters = voters.voters;
   }
 }
 

@@ -25,6 +25,16 @@ export function assignedDirectoryId(
   return state.directories[state.replicas.indexOf(brokerId)] ?? ZERO_UUID;
 }
 
+/** Returns the topic's id if the broker has the partition's only replica, and otherwise null. */
+export function soleReplicaTopicId(
+  image: MetadataImage,
+  brokerId: number,
+  { topic, partition }: Omit<LogIdentity, 'topicId'>,
+): Uuid | null {
+  const known = image.topicsByName.get(topic);
+  return known?.partitions.get(partition)?.replicas.every((id) => id === brokerId) ? known.topicId : null;
+}
+
 /** Deletes any open log whose topic was deleted, or whose replica was reassigned, while the logs were loading. */
 export function deleteUnassignedLogs(image: MetadataImage, brokerId: number, directories: LogDirectories): void {
   for (const { topicPartition, topicId } of [...directories.logs()]) {

@@ -36,7 +36,6 @@ const OWN_DECODING = {
     'src/io/process-records.ts',
     'src/local/client-properties.ts',
     'src/local/kerberos/client-files.ts',
-    'src/log/directory/checkpoint-file.ts',
     'src/log/directory/directory-files.ts',
     'src/quorum/quorum-storage.ts',
   ],

@@ -3,7 +3,9 @@
  * entries, then one entry per line with fields separated by single spaces. An entry is `epoch startOffset` in
  * `leader-epoch-checkpoint` and `topic partition offset` in the offset checkpoints.
  */
+
 import type { Offset } from '../../base/flavor.ts';
+import { decodeText } from '../../base/text-file.ts';
 import { atomicWriteFile, ReplacedFile, replaceFileSynced, replaceFileUnsynced } from '../../io/atomic-write.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import { CorruptFileError } from '../storage-error.ts';
@@ -16,12 +18,15 @@ function render(lines: readonly string[]): string {
 /** Returns the fields of each entry. A missing or empty file has no entries. A Kafka crash can leave an empty file. */
 function readLines(fileSystem: FileSystem, path: string, fieldCount: number): string[][] {
   if (!fileSystem.exists(path)) return [];
-  const text = fileSystem.readFile(path).toString('utf8');
+  // Apache Kafka writes the platform's line separator.
+  const text = decodeText(fileSystem.readFile(path)).replace(/\r+\n?/g, '\n');
   if (text === '') return [];
   // Without the final newline, the last number may have lost digits.
   if (!text.endsWith('\n')) throw new CorruptFileError(`${path}: the last line is incomplete`);
-  const lines = text.split('\n');
-  lines.pop();
+  const lines = text
+    .trimEnd()
+    .split('\n')
+    .map((line) => line.trim());
   if (lines[0] !== '0') throw new CorruptFileError(`${path}: unknown version ${JSON.stringify(lines[0])}`);
   const entries = lines.slice(2).map((line) => line.split(' '));
   if (String(entries.length) !== lines[1]) {

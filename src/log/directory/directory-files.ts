@@ -40,13 +40,16 @@ export function readMetaProperties(fileSystem: FileSystem, directory: string): M
         'ZooKeeper. Migrate that cluster to KRaft with Apache Kafka 3.9 first, or choose an empty directory with --data-dir.',
     );
   }
-  if (version !== '1') throw new CorruptFileError(`${path}: version=${version ?? ''} is not supported, only 1`);
+  const corrupt = (problem: string): CorruptFileError =>
+    new CorruptFileError(`${path}: ${problem}. Restore it from a backup, or delete it and start again.`);
+  if (version === undefined) throw corrupt('version is missing');
+  if (version !== '1') throw new CorruptFileError(`${path}: version=${version} is not supported, only 1`);
   const clusterId = properties.get('cluster.id');
-  if (clusterId === undefined || clusterId === '') throw new CorruptFileError(`${path}: cluster.id is missing`);
+  if (clusterId === undefined || clusterId === '') throw corrupt('cluster.id is missing');
   const nodeId = properties.get('node.id');
-  if (nodeId === undefined || !/^\d+$/.test(nodeId)) throw new CorruptFileError(`${path}: node.id is missing`);
+  if (nodeId === undefined || !/^\d+$/.test(nodeId)) throw corrupt('node.id is missing');
   const directoryId = properties.get('directory.id') ?? null;
-  if (directoryId !== null && !isUuid(directoryId)) throw new CorruptFileError(`${path}: malformed directory.id`);
+  if (directoryId !== null && !isUuid(directoryId)) throw corrupt('malformed directory.id');
   return { version: 1, clusterId, nodeId: Number(nodeId), directoryId };
 }
 
@@ -64,7 +67,7 @@ export function writeMetaProperties(fileSystem: FileSystem, directory: string, p
 /** Parses the subset of Java's properties format that is needed: comments, `=` or `:`, whitespace and escapes. */
 function parseProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>();
-  for (const line of text.split(/\r?\n/)) {
+  for (const line of text.split(/[\r\n]+/)) {
     const match = /^\s*([^#!\s=:][^=:\s]*)\s*[=:]?\s*(.*)/.exec(line);
     if (match) properties.set(match[1]!, match[2]!.replace(/\\(.)/g, '$1'));
   }
@@ -84,7 +87,7 @@ export function readPartitionMetadata(fileSystem: FileSystem, directory: string)
   const path = `${directory}/${PARTITION_METADATA}`;
   if (!fileSystem.exists(path)) return null;
   const text = fileSystem.readFile(path).toString('utf8');
-  const match = /^version: 0\s*\r?\ntopic_id: (\S+)\s*$/.exec(text);
+  const match = /^\s*version: 0\s+topic_id: (\S+)\s*$/.exec(text);
   const isTorn =
     (text.includes('\0') && /^\0*$/.test(text.slice(PARTITION_METADATA_LENGTH))) ||
     PARTITION_METADATA_START.startsWith(text) ||

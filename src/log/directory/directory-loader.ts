@@ -1,17 +1,18 @@
 /** Turns the folders of a log directory into logs. */
 
 import { CLUSTER_METADATA_TOPIC } from '../../base/topic-name.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
 import { type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import type { LogConfig } from '../log-config.ts';
 import type { LogEnvironment } from '../log-environment.ts';
-import { parseDirectoryName, partitionDirectoryName } from '../log-files.ts';
+import { PARTITION_METADATA, parseDirectoryName, partitionDirectoryName } from '../log-files.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { emptyLog, type LoadedLog, type LogLoaderOptions, loadLog } from '../recovery/log-loader.ts';
 import type { FoundFolder } from '../recovery/log-opener.ts';
 import { type RemoteRecords, remoteRecordsOf } from '../recovery/remote-records.ts';
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts';
-import { readPartitionMetadata } from './directory-files.ts';
-import type { CreateLogOptions, FoundLog } from './directory-types.ts';
+import { readPartitionMetadata, writePartitionMetadata } from './directory-files.ts';
+import type { CreateLogOptions, FoundLog, SoleReplicaTopicId } from './directory-types.ts';
 import type { FolderChanges } from './folder-changes.ts';
 import { folderContent, isForeignLink, isLink } from './log-folders.ts';
 
@@ -22,6 +23,7 @@ interface DirectoryScan {
   readonly livePaths: readonly string[];
   readonly cleanShutdown: boolean;
   readonly configOf: (log: FoundLog) => LogConfig | null;
+  readonly soleReplicaTopicId: SoleReplicaTopicId | undefined;
   readonly logs: Map<string, PartitionLog>;
   readonly futureLogs: Map<string, PartitionLog>;
 }
@@ -59,7 +61,8 @@ export class DirectoryLoader {
     if (content !== 'log') return null;
     const { topic, partition } = parsed;
     const isFuture = parsed.kind === 'future';
-    const topicId = readPartitionMetadata(fileSystem, directory) ?? ZERO_UUID;
+    const topicId =
+      readPartitionMetadata(fileSystem, directory) ?? this.#restoreTopicId(name, parsed, scan) ?? ZERO_UUID;
     const config = scan.configOf({ topic, partition, topicId, isFuture });
     const key = partitionDirectoryName(topic, partition);
     if (config === null) {
@@ -90,6 +93,22 @@ export class DirectoryLoader {
         logs.set(key, this.#newLog(directory, found, loaded));
       },
     };
+  }
+
+  /**
+   * Rewrites the lost `partition.metadata` of a sole replica. A recovery point proves that the folder held a live log,
+   * and its topic cannot have been recreated on this broker alone while the broker was fenced.
+   */
+  #restoreTopicId(name: string, { topic, partition }: TopicPartition, scan: DirectoryScan): Uuid | null {
+    const { fileSystem, logger } = this.#environment;
+    const directory = `${scan.path}/${name}`;
+    if (this.#checkpoints.recoveryPoint(name) === 0 || isLink(fileSystem, directory)) return null;
+    const topicId = scan.soleReplicaTopicId?.(topic, partition) ?? null;
+    if (topicId === null || scan.livePaths.some((path) => this.#holdsLogOf(`${path}/${name}`, topicId))) return null;
+    fileSystem.remove(`${directory}/${PARTITION_METADATA}`);
+    writePartitionMetadata(fileSystem, directory, topicId);
+    logger.warn(`restored a missing or empty ${PARTITION_METADATA} from the cluster metadata`, { directory, topicId });
+    return topicId;
   }
 
   /** Inspects the folder `name` of the log directory at `path`, without changing it. */

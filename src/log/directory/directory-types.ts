@@ -72,3 +72,6 @@ export interface DirectoryHealth {
   /** Takes the directory offline, and returns the error of its first failure. */
   readonly goOffline: (cause: unknown) => StorageError;
 }
+
+/** Returns the topic's id if this broker has the partition's only replica, and otherwise null. */
+export type SoleReplicaTopicId = (topic: string, partition: number) => Uuid | null;

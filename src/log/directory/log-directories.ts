@@ -11,6 +11,7 @@
  * directories. The cluster metadata is updated before either rename, so the valid log is the one in the directory to
  * which the metadata assigns the replica.
  */
+
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Steps } from '../../base/steps.ts';
@@ -22,6 +23,7 @@ import { partitionDirectoryName } from '../log-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import type { IncomingBatch } from '../producers/append-admission.ts';
 import { isDiskError, StorageError } from '../storage-error.ts';
+import type { SoleReplicaTopicId } from './directory-types.ts';
 import {
   type CreateLogOptions,
   type FoundLog,
@@ -174,12 +176,15 @@ export class LogDirectories {
   }
 
   /** Opens the logs of all directories concurrently. `wantedOf` returns null for a log not assigned to this broker. */
-  async loadLogs(wantedOf: (log: FoundLog) => WantedLog | null): Promise<void> {
+  async loadLogs(
+    wantedOf: (log: FoundLog) => WantedLog | null,
+    soleReplicaTopicId?: SoleReplicaTopicId,
+  ): Promise<void> {
     const livePaths = this.live.map(({ path }) => path);
     await Promise.all(
       this.live.map(async (directory) => {
         try {
-          await directory.loadLogs((found) => wantedOf(found)?.config ?? null, livePaths);
+          await directory.loadLogs((found) => wantedOf(found)?.config ?? null, livePaths, soleReplicaTopicId);
         } catch (error) {
           // A directory that fails during loading is treated like one that could not be opened.
           if (!directory.offline) throw error;

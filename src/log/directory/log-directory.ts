@@ -46,7 +46,13 @@ import { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import { readCleanShutdownMarker, removeCleanShutdownMarker, writeCleanShutdownMarker } from './directory-files.ts';
 import { DirectoryLoader } from './directory-loader.ts';
 import { DirectorySpace } from './directory-space.ts';
-import type { CreateLogOptions, DirectoryHealth, FoundLog, LogDirectoryOptions } from './directory-types.ts';
+import type {
+  CreateLogOptions,
+  DirectoryHealth,
+  FoundLog,
+  LogDirectoryOptions,
+  SoleReplicaTopicId,
+} from './directory-types.ts';
 import { FolderChanges } from './folder-changes.ts';
 import { IdleSyncs } from './idle-syncs.ts';
 import { LockFence } from './lock-fence.ts';
@@ -254,6 +260,7 @@ export class LogDirectory {
   async loadLogs(
     configOf: (log: FoundLog) => LogConfig | null,
     livePaths: readonly string[] = [this.path],
+    soleReplicaTopicId?: SoleReplicaTopicId,
   ): Promise<PartitionLog[]> {
     try {
       const { fileSystem, clock, timer, logger, recovery } = this.#options;
@@ -265,6 +272,7 @@ export class LogDirectory {
         livePaths,
         cleanShutdown,
         configOf,
+        soleReplicaTopicId,
         logs: this.#logs,
         futureLogs: this.#futureLogs,
       };

@@ -12,6 +12,7 @@
  * The loader renames, truncates and removes files, but the caller must sync the recovered log before serving it. The
  * clean-shutdown marker has already been removed when the loader runs.
  */
+
 import type { FilePosition, Offset } from '../../base/flavor.ts';
 import type { Random } from '../../base/random.ts';
 import { runToCompletion } from '../../base/steps.ts';
@@ -50,6 +51,7 @@ import { saveAfterCorruption } from '../saved-records.ts';
 import { CHUNK_SIZE, scanBatches } from '../segment/batch-scanner.ts';
 import { isAfterWideGap, LogSegment, RELATIVE_OFFSET_MAX } from '../segment/log-segment.ts';
 import { CorruptFileError, CorruptIndexError, UnsupportedFormatError } from '../storage-error.ts';
+import { lostSegments } from './lost-segments.ts';
 import { isOldRecord } from './old-format.ts';
 import { findShortenedSegment, type ShortenedSegment } from './shortened-segment.ts';
 
@@ -213,7 +215,9 @@ class LogLoader {
       this.#shortened = findShortenedSegment(synced, logStartOffsetCheckpoint, this.#options.environment.files);
       recoverFrom = Math.min(recoverFrom, this.#shortened?.index ?? recoverFrom);
     }
-    if (this.#epochsLost) recoverFrom = 0;
+    const lacksEpochs =
+      cleanShutdown && this.#leaderEpochs.entries().length === 0 && this.#segments.some(({ size }) => size > 0);
+    if (this.#epochsLost || lacksEpochs) recoverFrom = 0;
     let logEndOffset: Offset | null = null;
     if (recoverFrom >= this.#segments.length && this.#segments.length > 0) {
       logEndOffset = this.#segments[this.#segments.length - 1]!.readNextOffset();
@@ -249,6 +253,7 @@ class LogLoader {
     const end = logEndOffset!;
     const logStartOffset = Math.max(logStartOffsetCheckpoint, this.#segments[0]!.baseOffset);
     this.#leaderEpochs.truncateFromEnd(end);
+    if (cleanShutdown && !recovered) this.#warnOfLostStartOffset(logStartOffset);
     this.#leaderEpochs.truncateFromStart(logStartOffset);
     if (recovered) this.#leaderEpochs.persist();
     this.#removeStraySnapshots(end);
@@ -365,6 +370,7 @@ class LogLoader {
     const { fileSystem, logger } = this.#options.environment;
     const names = this.#names;
     let broken: number | null = null;
+    const orphans: string[] = [];
     for (const name of names) {
       const offset = offsetOfFileName(name);
       if (offset === null) continue;
@@ -385,11 +391,37 @@ class LogLoader {
         SEGMENT_SUFFIXES.some((suffix) => isSegmentFile(name, suffix)) &&
         !names.has(segmentFileName(offset, LOG_SUFFIX))
       ) {
-        logger.warn('removing an index file that has no segment', { file: name });
-        fileSystem.remove(`${directory}/${name}`);
+        orphans.push(name);
       }
     }
+    if (orphans.length > 0 || this.#segments.slice(0, -1).some(({ size }) => size === 0)) this.#warnOfLostSegments();
+    for (const name of orphans) {
+      logger.warn('removing an index file that has no segment', { directory, file: name });
+      fileSystem.remove(`${directory}/${name}`);
+    }
     return broken;
+  }
+
+  #warnOfLostSegments(): void {
+    const { directory, cleanShutdown, logStartOffsetCheckpoint, environment } = this.#options;
+    if (!cleanShutdown) return;
+    const files = lostSegments(environment.fileSystem, directory, logStartOffsetCheckpoint);
+    if (files.length === 0) return;
+    environment.logger.warn('segment files were deleted or emptied; this replica has lost their records', {
+      directory,
+      files,
+    });
+  }
+
+  /** DeleteRecords also advances the first leader epoch. That is too little evidence to delete the records again. */
+  #warnOfLostStartOffset(logStartOffset: Offset): void {
+    const { directory, maybeCompacted, logStartOffsetCheckpoint, environment } = this.#options;
+    const formerStartOffset = this.#leaderEpochs.entries()[0]?.startOffset ?? 0;
+    if (maybeCompacted || logStartOffsetCheckpoint > 0 || formerStartOffset <= logStartOffset) return;
+    environment.logger.warn(
+      'log-start-offset-checkpoint has no entry for a log; deleted records may be readable again',
+      { directory, logStartOffset, formerStartOffset },
+    );
   }
 
   #isTransactionIndexValid(segment: LogSegment): boolean {

@@ -56,6 +56,15 @@ export function initialQuorum(config: NodeConfig, addresses: NodeAddresses): For
   return { kind: 'standalone', endpoints };
 }
 
+/** Whether this node is a controller, and its settings name no other. */
+export function isOnlyController(config: NodeConfig, { controllerListeners }: NodeAddresses): boolean {
+  if (!config.isController) return false;
+  if (config.quorumVoters.length > 0) return config.quorumVoters.length === 1;
+  return config.quorumBootstrapServers.every(({ host, port }) =>
+    controllerListeners.some((own) => own.port === port && [own.host, 'localhost', '127.0.0.1'].includes(host)),
+  );
+}
+
 export function quorumSettings(
   config: NodeConfig,
   brokerConfig: DynamicBrokerConfig,
