@@ -51,7 +51,7 @@ import { saveAfterCorruption } from '../saved-records.ts';
 import { CHUNK_SIZE, scanBatches } from '../segment/batch-scanner.ts';
 import { isAfterWideGap, LogSegment, RELATIVE_OFFSET_MAX } from '../segment/log-segment.ts';
 import { CorruptFileError, CorruptIndexError, UnsupportedFormatError } from '../storage-error.ts';
-import { lostSegments } from './lost-segments.ts';
+import { deletedClosedSegments, lostSegments } from './lost-segments.ts';
 import { isOldRecord } from './old-format.ts';
 import { findShortenedSegment, type ShortenedSegment } from './shortened-segment.ts';
 
@@ -202,6 +202,7 @@ class LogLoader {
 
   *load(): Generator<RecoveryProgress, LoadedLog, undefined> {
     const { logStartOffsetCheckpoint, recoveryPointCheckpoint, cleanShutdown, recoveredProducers } = this.#options;
+    if (this.#options.config.isReplicated) this.#recreateDeletedSegments();
     this.#removeLeftovers();
     this.#snapshots = snapshotOffsetsAmong(this.#names);
     const broken = this.#openSegments();
@@ -291,6 +292,18 @@ class LogLoader {
     }
     if (!hasSyncedRecords) this.#unsyncedPaths.push(`${directory}/${PARTITION_METADATA}`);
     this.#unsyncedPaths.push(directory);
+  }
+
+  /**
+   * An empty file makes the log end at the hole. Otherwise this replica could lead with a higher log start offset, and its
+   * followers would delete their copies of the segment.
+   */
+  #recreateDeletedSegments(): void {
+    const { directory, logStartOffsetCheckpoint } = this.#options;
+    const { fileSystem } = this.#options.environment;
+    const deleted = deletedClosedSegments(fileSystem, directory, logStartOffsetCheckpoint, this.#names);
+    for (const name of deleted) fileSystem.writeFile(`${directory}/${name}`, '');
+    if (deleted.length > 0) this.#names = new Set(fileSystem.list(directory));
   }
 
   /** Removes files that are marked for deletion or incomplete, and completes an interrupted compaction swap. */
@@ -426,7 +439,8 @@ class LogLoader {
 
   #isTransactionIndexValid(segment: LogSegment): boolean {
     try {
-      return segment.transactionIndex.entryCount >= 0;
+      // Only a scan can tell whether a truncation or another program emptied the file.
+      return segment.transactionIndex.entryCount > 0;
     } catch (error) {
       if (!(error instanceof CorruptIndexError)) throw error;
       this.#options.environment.logger.warn('rebuilding a corrupt transaction index', {
@@ -434,6 +448,12 @@ class LogLoader {
       });
       return false;
     }
+  }
+
+  /** An empty file would make every start scan the segment again. */
+  #removeEmptyTransactionIndex({ baseOffset, transactionIndex }: LogSegment): void {
+    const exists = this.#names.has(segmentFileName(baseOffset, TRANSACTION_INDEX_SUFFIX));
+    if (exists && transactionIndex.entryCount === 0) this.#options.environment.fileSystem.remove(transactionIndex.path);
   }
 
   #addSegment(baseOffset: Offset, existingSize: number | null, isDeferred = false): LogSegment {
@@ -490,6 +510,7 @@ class LogLoader {
         const progress = { log, segmentsDone: index - from, segments, bytes };
         nextOffset = yield* this.#recoverSegment(segment, sizeBefore, progress);
         if (segment.size < sizeBefore) this.#refuseOldFormat(segment, segment.size, sizeBefore);
+        this.#removeEmptyTransactionIndex(segment);
         this.#unsyncedSegments.push(segment);
       }
       const later = this.#segments.slice(isMisplaced ? index : index + 1);

@@ -1,7 +1,15 @@
 /** Finds the segments that another program has deleted or emptied. */
 import type { Offset } from '../../base/flavor.ts';
 import type { FileSystem } from '../../io/file-system.ts';
-import { isSegmentFile, LOG_SUFFIX, offsetOfFileName, segmentFileName, TIME_INDEX_SUFFIX } from '../log-files.ts';
+import {
+  DELETED_SUFFIX,
+  isSegmentFile,
+  LOG_SUFFIX,
+  offsetOfFileName,
+  SWAP_SUFFIX,
+  segmentFileName,
+  TIME_INDEX_SUFFIX,
+} from '../log-files.ts';
 
 /**
  * Returns the names of the segments from `startOffset` on that have no records, although their time index has an entry.
@@ -22,4 +30,21 @@ export function lostSegments(
     const segment = segmentFileName(offsetOfFileName(index)!, LOG_SUFFIX);
     return !hasContent(segment) && hasContent(index) ? [segment] : [];
   });
+}
+
+/** Returns the closed segments whose file is gone, unless retention or compaction was interrupted while removing it. */
+export function deletedClosedSegments(
+  fileSystem: FileSystem,
+  folder: string,
+  startOffset: Offset,
+  names: ReadonlySet<string>,
+): string[] {
+  const all = [...names];
+  const last = all.findLast((name) => isSegmentFile(name, LOG_SUFFIX)) ?? '';
+  if (all.some((name) => name.endsWith(SWAP_SUFFIX))) return [];
+  const isMarked = (segment: string): boolean =>
+    all.some((name) => name.startsWith(segment) && name.endsWith(DELETED_SUFFIX));
+  return lostSegments(fileSystem, folder, startOffset, all).filter(
+    (segment) => segment < last && !names.has(segment) && !isMarked(segment),
+  );
 }

@@ -238,6 +238,16 @@ describe('compaction', () => {
 });
 
 describe('compaction and transactions', () => {
+  test('a transaction index that was emptied after a clean stop is rebuilt', async () => {
+    const { log, directory, fileSystem } = await compactedLog();
+    await append(log, transactional('a=1', 7, 0));
+    await endTransaction(log, 7, 'abort');
+    await directory.close({ brokerEpoch: 1 });
+    fileSystem.writeFile('/data/t-0/00000000000000000000.txnindex', '');
+
+    expect((await openLog(fileSystem)).log.abortedTransactions(0, 2)).toMatchObject([{ producerId: 7 }]);
+  });
+
   test('a log whose transaction index is unreadable is not compacted, and its directory stays online', async () => {
     const { log, directory, time, fileSystem } = await compactedLog();
     await append(log, transactional('a=1', 7, 0));
