@@ -88,6 +88,15 @@ function mayHaveMoved({ here, there }: Readonly<Record<'here' | 'there', string>
   return isNamed && (other === null || own === other);
 }
 
+/** Returns the formatted directory into which this one's metadata log is linked. A broker could start there too. */
+export function linkedDataDirectory(directory: string): string | null {
+  const log = join(directory, '__cluster_metadata-0');
+  if (!fs.existsSync(log)) return null;
+  const there = dirname(fs.realpathSync.native(log));
+  const isElsewhere = there !== fs.realpathSync.native(directory) && isFormatted(there);
+  return isElsewhere && ownsTarget(log, { kind: 'metadata-log' }) ? there : null;
+}
+
 function isQuorumLog(folder: string): boolean {
   const topicId = topicIdOf(folder);
   return topicId === null ? namesIn(folder)?.some((name) => QUORUM_FILE.test(name)) === true : topicId === ONE_UUID;

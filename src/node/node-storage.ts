@@ -3,15 +3,16 @@
 import { resolve } from 'node:path';
 import { together } from '../base/together.ts';
 import { availableMemoryBytes } from '../io/available-memory.ts';
-import type { FileSystem } from '../io/file-system.ts';
-import { trustNamedDirectories } from '../io/link-ownership.ts';
+import { type FileSystem, isRefusal, lockRefusalMessage } from '../io/file-system.ts';
+import { linkedDataDirectory, trustNamedDirectories } from '../io/link-ownership.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
 import { DirectoryFailures } from '../log/directory/directory-failures.ts';
 import { LogDirectories } from '../log/directory/log-directories.ts';
 import { LogDirectory, type LogDirectoryOptions } from '../log/directory/log-directory.ts';
 import { MemoryLimit } from '../log/directory/memory-limit.ts';
+import { LOCK_FILE } from '../log/log-files.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import { withDescriptorRemedy } from '../log/storage-error.ts';
+import { LogDirectoryLockedError, withDescriptorRemedy } from '../log/storage-error.ts';
 import { recoveryThreads } from '../log/workers/recovery-thread.ts';
 import { LATEST_METADATA_VERSION, metadataVersionName } from '../metadata/features.ts';
 import { refuseDamagedDirectory } from '../quorum/damaged-directory.ts';
@@ -106,6 +107,7 @@ export class NodeStorage {
     rejectClusterDirectories(fileSystem, paths);
     this.#checkRelease();
     this.#checkDamage();
+    this.#lockLinkedDirectory();
     if (this.#options.quorum === undefined)
       this.#firstStart = FirstStart.begin(fileSystem, [...paths, this.#metadataPath]);
     const logDirectories = LogDirectories.open({
@@ -199,6 +201,15 @@ export class NodeStorage {
       isStandalone: quorum.kind === 'standalone',
       random: platform.random,
     });
+  }
+
+  #lockLinkedDirectory(): void {
+    const path = hasThreads(this.fileSystem) ? linkedDataDirectory(this.#metadataPath) : null;
+    if (path === null) return;
+    const lockPath = `${path}/${LOCK_FILE}`;
+    const lock = this.fileSystem.lock(lockPath);
+    if (isRefusal(lock)) throw new LogDirectoryLockedError(lockRefusalMessage(path, lockPath, lock));
+    this.#node.started.push({ name: 'linked directory', stop: () => lock.release() });
   }
 
   #closeOnStop(name: string, directory: LogDirectories | LogDirectory): void {

@@ -5,7 +5,7 @@
 
 import { printable } from '../base/printable.ts';
 import type { Random } from '../base/random.ts';
-import { randomUuid } from '../base/uuid.ts';
+import { isUuid, randomUuid } from '../base/uuid.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { META_PROPERTIES, readMetaProperties, readOwnFile } from '../log/directory/directory-files.ts';
 import { isForeignLink } from '../log/directory/log-folders.ts';
@@ -47,6 +47,7 @@ export function refuseDamagedDirectory(directory: InspectedDirectory): void {
   const { fileSystem, path } = directory;
   const folder = `${path}/${METADATA_DIRECTORY}`;
   try {
+    refuseBrokenLink(directory);
     if (isForeignLink(fileSystem, folder, { kind: 'metadata-log' })) return;
     const isFormatted = readMetaProperties(fileSystem, path) !== null;
     if (hasMetadataRecords(fileSystem, path)) {
@@ -61,6 +62,14 @@ export function refuseDamagedDirectory(directory: InspectedDirectory): void {
     // Opening the directory reports a failing disk, or the running broker that has just removed a file.
     if (!isDiskError(error)) throw error;
   }
+}
+
+function refuseBrokenLink({ fileSystem, path }: InspectedDirectory): void {
+  if (fileSystem.exists(`${path}/${METADATA_DIRECTORY}`)) return;
+  if (!namesIn(fileSystem, path).includes(METADATA_DIRECTORY)) return;
+  throw new FormatError(
+    `${path}/${METADATA_DIRECTORY} is a link to a folder that does not exist. Nothing was changed. Mount its disk, or correct the link.`,
+  );
 }
 
 export function hasMetadataRecords(fileSystem: FileSystem, path: string): boolean {
@@ -108,7 +117,8 @@ export function refuseLostIdentity(directory: InspectedDirectory): void {
   const unknownId = directory.isIrreplaceable && voters.length === 1 ? randomUuid(random) : '<ID of the cluster>';
   const clusterId = printable(sibling?.clusterId ?? peersClusterId(directory) ?? directory.clusterId ?? unknownId);
   const lines = `"version=1", "node.id=${nodeId}", "directory.id=${own.directoryId}" and "cluster.id=${clusterId}"`;
-  throw refusal(directory, problem, `create it with the four lines ${lines}`);
+  const note = clusterId === unknownId && isUuid(unknownId) ? ', which gives the cluster a new ID' : '';
+  throw refusal(directory, problem, `create it with the four lines ${lines}${note}`);
 }
 
 function peersClusterId({ fileSystem, path }: InspectedDirectory): string | undefined {

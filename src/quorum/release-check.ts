@@ -44,7 +44,7 @@ function refuseForeignMetadataLog(fileSystem: FileSystem, directory: string): vo
   const path = `${directory}/${METADATA_DIRECTORY}`;
   if (!isForeignLink(fileSystem, path, { kind: 'metadata-log' })) return;
   const ifMoved = isLink(fileSystem, `${directory}/${META_PROPERTIES}`)
-    ? ' If you moved the files and made the links yourself, name the data directory with --data-dir, the option dataDir, or log.dirs in a properties file.'
+    ? ' If you moved the files and made the links yourself, name the data directory with --data-dir, the option dataDir in your code, or log.dirs in a properties file.'
     : '';
   throw new FormatError(
     `${path} is a link to something other than this node's metadata log, and its target has not been changed. ` +

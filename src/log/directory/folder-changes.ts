@@ -1,6 +1,7 @@
 /** Creates, renames and removes the folders of one directory's logs, and makes those changes durable. */
+
 import type { TopicPartition } from '../../base/topic-partition.ts';
-import { ONE_UUID, type Uuid } from '../../base/uuid.ts';
+import { ONE_UUID, type Uuid, ZERO_UUID } from '../../base/uuid.ts';
 import { partitionDirectoryName, renamedDirectoryName } from '../log-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { asStorageError, isFailedSync, isHandleShortage, isHeld, isShortage } from '../storage-error.ts';
@@ -117,7 +118,8 @@ export class FolderChanges {
       return;
     }
     const renamedTo = this.#uniqueName({ topic, partition }, 'stray');
-    logger.warn('marked a log as stray: it is not in the cluster metadata', { directory, topicId, renamedTo });
+    const cause = topicId === ZERO_UUID ? { reason: 'its partition.metadata is missing or empty' } : { topicId };
+    logger.warn('marked a log as stray: it is not in the cluster metadata', { directory, ...cause, renamedTo });
     moveLogAway(fileSystem, directory, `${this.#path}/${renamedTo}`);
   }
 

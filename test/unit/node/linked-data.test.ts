@@ -181,6 +181,18 @@ describe.runIf(canCreateLinks('file'))('links in a data directory (needs symboli
     expect(await append(options)).toEqual(['again', 'new']);
   });
 
+  test('a moved and linked directory has one writer, and is not formatted while its disk is away', async () => {
+    const names = fs.readdirSync(at('data')).filter((name) => !name.startsWith('.'));
+    for (const name of names) moveAndLink(name, `outside/disk/${name}`);
+    fs.renameSync(at('outside/disk'), at('outside/away'));
+    await expect(start()).rejects.toThrow('Mount its disk');
+    expect(names.filter((name) => !fs.lstatSync(at(`data/${name}`)).isSymbolicLink())).toEqual([]);
+
+    fs.renameSync(at('outside/away'), at('outside/disk'));
+    await using _first = await start();
+    await expect(start({ dataDir: at('outside/disk') })).rejects.toThrow('in use');
+  });
+
   test.each([`other/${METADATA}`, 'log', 'bare'])('%s does not become the metadata log', async (target) => {
     link(METADATA, `outside/${target}`);
     await expectUnchanged(async () => {
