@@ -6,6 +6,7 @@ import { availableMemoryBytes } from '../io/available-memory.ts';
 import { type FileSystem, isRefusal, lockRefusalMessage } from '../io/file-system.ts';
 import { linkedDataDirectory, trustNamedDirectories } from '../io/link-ownership.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
+import { NodeFileSystem } from '../io/node-file-system.ts';
 import { DirectoryFailures } from '../log/directory/directory-failures.ts';
 import { LogDirectories } from '../log/directory/log-directories.ts';
 import { LogDirectory, type LogDirectoryOptions } from '../log/directory/log-directory.ts';
@@ -204,7 +205,7 @@ export class NodeStorage {
   }
 
   #lockLinkedDirectory(): void {
-    const path = hasThreads(this.fileSystem) ? linkedDataDirectory(this.#metadataPath) : null;
+    const path = this.fileSystem instanceof NodeFileSystem ? linkedDataDirectory(this.#metadataPath) : null;
     if (path === null) return;
     const lockPath = `${path}/${LOCK_FILE}`;
     const lock = this.fileSystem.lock(lockPath);
