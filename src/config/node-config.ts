@@ -130,6 +130,8 @@ export class NodeConfig extends BrokerSettings {
   /** `ottla.fetch.max.wait.ms`, which is infinite if there is no cap. */
   readonly fetchWaitCapMs: number;
   readonly isFastRejoinEnabled: boolean;
+  /** Whether the node spares clients the waits and transient errors of Kafka: `ottla.shortcuts.enable`. */
+  readonly hasShortcuts: boolean;
   readonly isExplainLogEnabled: boolean;
   /** The maximum numbers of groups and committed offsets in a metrics scrape. */
   readonly groupMetricsLimits: { readonly groups: number; readonly offsets: number };
@@ -238,6 +240,7 @@ export class NodeConfig extends BrokerSettings {
     this.isResetEnabled = resolve(ottlaConfigs, 'ottla.reset.enable', this.settings).value === true;
     this.isGcTuningEnabled = resolve(ottlaConfigs, 'ottla.gc.tuning.enable', this.settings).value === true;
     this.isExplainLogEnabled = resolve(ottlaConfigs, 'ottla.explain.log.enable', this.settings).value === true;
+    this.hasShortcuts = resolve(ottlaConfigs, 'ottla.shortcuts.enable', this.settings).value === true;
     this.isFastRejoinEnabled = resolve(ottlaConfigs, 'ottla.fast.rejoin.enable', this.settings).value === true;
     this.fetchWaitCapMs = Number(resolve(ottlaConfigs, 'ottla.fetch.max.wait.ms', this.settings).value) || Infinity;
     this.groupMetricsLimits = {

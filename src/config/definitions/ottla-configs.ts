@@ -108,6 +108,10 @@ export const ottlaConfigs = {
     acts: true,
     doc: 'The topic in which the schema registry keeps its schemas. The first write creates it.',
   }),
+  'ottla.shortcuts.enable': key('BOOLEAN', 'true', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'Spares clients the waits and transient errors of Apache Kafka. --no-shortcuts and OTTLA_SHORTCUTS=false turn it off.',
+  }),
   'ottla.ssl.allow.weak.certificates': key('BOOLEAN', 'false', 'LOW', 'read-only', {
     acts: true,
     doc: "Accepts certificates with SHA-1 or MD5 signatures or small keys, by selecting OpenSSL's security level 0. Such certificates can be forged, so use it only for tests.",
