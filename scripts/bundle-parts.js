@@ -69,10 +69,10 @@ const PARTS = {
   suggestions: ['base/suggestion'],
   disk: [
     'io/(file-lock|link-ownership|linked-file|lock-holder|lock-socket|volume-size|deferred-free)',
-    'log/(truncation|saved-records|recovery/shortened-segment|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion)|directory/(lock-fence|log-folders|idle-syncs))',
+    'log/(truncation|saved-records|recovery/(shortened-segment|lost-segments)|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion)|directory/(lock-fence|log-folders|idle-syncs))',
     'metadata/image-records',
     'replication/damaged-replicas',
-    'quorum/stored-levels',
+    'quorum/(stored-levels|damaged-directory)',
     'config/sources/origins',
     'io/links-within',
     'local/start/found-(links|sources)',

@@ -107,7 +107,7 @@ export class NodeStorage {
     const { fileSystem, paths } = this;
     rejectClusterDirectories(fileSystem, paths);
     this.#checkRelease();
-    this.#checkDamage();
+    if (!this.#options.ephemeral) this.#checkDamage();
     this.#lockLinkedDirectory();
     if (this.#options.quorum === undefined)
       this.#firstStart = FirstStart.begin(fileSystem, [...paths, this.#metadataPath]);
