@@ -285,8 +285,9 @@ export class Cluster extends EmbeddedTestkit implements AsyncDisposable {
 
   /**
    * Simulates a crash, like `kill -9`: the broker stops without a controlled shutdown and without flushing its logs.
-   * Its connections close, so the other brokers notice at once and elect new leaders. Resolves when the broker is down,
-   * which may be before the new leaders are elected. Does nothing if the broker is already down.
+   * Its connections close, so the other brokers elect new leaders at once, or without shortcuts when its session
+   * expires. Resolves when the broker is down, which may be before the new leaders are elected. Does nothing if the
+   * broker is already down.
    */
   kill(nodeId: number): Promise<void> {
     return this.#cluster.change(nodeId, 'kill').catch(rejectClusterChange);

@@ -60,7 +60,7 @@ const COMMAND_GROUPS: Groups = {
 };
 
 const FLAG_GROUPS: Groups = {
-  'Options to configure the broker:': 'brokers emulate chaos override project no-project log-level',
+  'Options to configure the broker:': 'brokers emulate no-shortcuts chaos override project no-project log-level',
   'Options to accept connections:': 'port host advertise http metrics-port',
   'Options to store data:': 'data-dir ephemeral no-format release-version',
   'Options to start with topics and records:': 'topic seed partitioner from',

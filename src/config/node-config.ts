@@ -260,6 +260,11 @@ export class NodeConfig extends BrokerSettings {
     if (this.isBroker && (clusterSize > 1 || isWholeCluster)) adviseOnReplicas(this, given, clusterSize, findings);
   }
 
+  /** Whether the shortcuts apply that only the developer profile has. */
+  get hasDeveloperShortcuts(): boolean {
+    return this.hasShortcuts && this.profile === 'developer';
+  }
+
   /** A cluster that formed at the ZooKeeper stand-in may have a single broker, so its default is at most its size. */
   internalReplicas(name: (typeof INTERNAL_REPLICATION_FACTORS)[number]): number {
     return Math.min(this.number(name), (!this.isSet(name) && this.membership?.brokerCount()) || Infinity);

@@ -71,6 +71,8 @@ export interface ControllerOptions {
   readonly logger: Logger;
   /** `broker.session.timeout.ms` */
   readonly brokerSessionTimeoutMs: number;
+  /** Whether a killed broker keeps its partitions and its id until its session expires, as in Apache Kafka. */
+  readonly awaitsSessionExpiry?: boolean | undefined;
   /** Whether the given broker incarnation has an open connection to this controller, and so may be alive. */
   readonly isBrokerConnected: (broker: BrokerOfEpoch) => boolean;
   readonly rules: ConfigRules;
@@ -317,7 +319,9 @@ export class Controller {
   ): Promise<{ readonly brokerEpoch: BrokerEpoch } | ControlFailure> {
     const { brokerId } = registration;
     const response = await this.#run<'registerBroker'>(() => {
-      const hasStopped = options.replaces || this.#hasPreviousIncarnationStopped(registration);
+      const hasStopped = this.#options.awaitsSessionExpiry
+        ? this.#machine.brokers.broker(brokerId)?.brokerEpoch === registration.previousBrokerEpoch
+        : options.replaces || this.#hasPreviousIncarnationStopped(registration);
       const hasValidSession = !hasStopped && this.#sessions.isValid(brokerId, this.#nowMs());
       // A broker's epoch is the offset of its registration.
       const newBrokerEpoch: number = this.#options.log.endOffset;
@@ -487,6 +491,7 @@ export class Controller {
    * alive, its next heartbeat unfences it.
    */
   async brokerIsDown({ brokerId, brokerEpoch }: BrokerOfEpoch): Promise<void> {
+    if (this.#options.awaitsSessionExpiry) return;
     while (this.#handling !== null) await this.#handling;
     const broker = this.#machine.brokers.broker(brokerId);
     if (!this.active || broker?.brokerEpoch !== brokerEpoch || broker.fenced) return;

@@ -109,6 +109,11 @@ export interface BrokerOptions {
    */
   readonly emulate?: string;
   /**
+   * Whether the broker spares clients the waits and transient errors of Apache Kafka. Defaults to the variable
+   * OTTLA_SHORTCUTS, or else to `true`.
+   */
+  readonly shortcuts?: boolean;
+  /**
    * Whether `schemaRegistryUrl` serves the schema registry. By default it does if the broker listens on loopback.
    * `true` serves it on any `host`, and `false` also turns off the methods that need it.
    */

@@ -104,6 +104,8 @@ export class LocalCluster implements BrokerControl {
   readonly #stopped = new AbortController();
   readonly #registryPorts: readonly number[];
   readonly #registryUrls = new Map<number, string>();
+  /** A restarted broker must agree with the others, even if a test has changed the variable since. */
+  readonly #shortcutsVariable = process.env['OTTLA_SHORTCUTS'];
   #links: ClusterLinks | null = null;
   #hasStarted = false;
   #stopping: Promise<void> | null = null;
@@ -297,6 +299,7 @@ export class LocalCluster implements BrokerControl {
     return loadConfig({
       flags,
       overrides: settings,
+      shortcutsVariable: this.#shortcutsVariable,
       found: this.#options.found,
       securityFlags: security.flags,
       clusterSize: brokers,

@@ -12,7 +12,7 @@ export function servesOldClients(config: NodeConfig): boolean {
   const text = config.settings.get(OLD_CLIENTS_ENABLE);
   const configured = text === undefined ? null : text.trim().toLowerCase() === 'true';
   const release = emulatedRelease(config);
-  if (release === null) return configured ?? config.profile === 'developer';
+  if (release === null) return configured ?? config.hasDeveloperShortcuts;
   const serves = isBefore(release, '4.0');
   if (configured === null || configured === serves) return serves;
   throw new ConfigError(

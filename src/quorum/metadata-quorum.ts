@@ -88,6 +88,8 @@ export interface MetadataQuorumOptions {
   readonly snapshots: SnapshotSettings;
   /** `broker.session.timeout.ms` */
   readonly brokerSessionTimeoutMs: number;
+  /** Whether a killed broker keeps its partitions and its id until its session expires, as in Apache Kafka. */
+  readonly awaitsSessionExpiry?: boolean | undefined;
   readonly rules: ConfigRules;
   readonly policies: Policies;
   readonly topicIds?: RepeatableTopicIds | undefined;
@@ -312,6 +314,7 @@ export class MetadataQuorum {
       random,
       logger: this.#options.logger.child('controller'),
       brokerSessionTimeoutMs: this.#options.brokerSessionTimeoutMs,
+      awaitsSessionExpiry: this.#options.awaitsSessionExpiry,
       isBrokerConnected: (broker) => this.brokerConnections.isConnected(broker),
       rules: this.#options.rules,
       policies: this.#options.policies,

@@ -7,6 +7,7 @@ type plainOptions struct {
 	MetricsPort      *int      `json:"metricsPort,omitempty"`
 	Project          *string   `json:"project,omitempty"`
 	Emulate          *string   `json:"emulate,omitempty"`
+	Shortcuts        *bool     `json:"shortcuts,omitempty"`
 	SchemaRegistry   *bool     `json:"schemaRegistry,omitempty"`
 	RegistryPort     *int      `json:"registryPort,omitempty"`
 	SchemaExport     *string   `json:"schemaExport,omitempty"`
@@ -41,6 +42,12 @@ func Project(value string) Option {
 // 4.4. A patch number, as in 3.9.1, is ignored. Unlike releaseVersion, it does not affect the format of the data.
 func Emulate(value string) Option {
 	return func(o *launchOptions) { o.broker.Emulate = &value }
+}
+
+// Shortcuts says whether the broker spares clients the waits and transient errors of Apache Kafka. Defaults to the
+// variable OTTLA_SHORTCUTS, or else to true.
+func Shortcuts(value bool) Option {
+	return func(o *launchOptions) { o.broker.Shortcuts = &value }
 }
 
 // SchemaRegistry says whether schemaRegistryUrl serves the schema registry. By default it does if the broker listens on

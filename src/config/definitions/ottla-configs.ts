@@ -108,6 +108,10 @@ export const ottlaConfigs = {
     acts: true,
     doc: 'The topic in which the schema registry keeps its schemas. The first write creates it.',
   }),
+  'ottla.short.waits.enable': key('BOOLEAN', 'false', 'LOW', 'read-only', {
+    acts: true,
+    doc: 'Makes ottla.fast.rejoin.enable=true and ottla.fetch.max.wait.ms=500 the defaults, unless shortcuts are off.',
+  }),
   'ottla.shortcuts.enable': key('BOOLEAN', 'true', 'MEDIUM', 'read-only', {
     acts: true,
     doc: 'Spares clients the waits and transient errors of Apache Kafka. --no-shortcuts and OTTLA_SHORTCUTS=false turn it off.',

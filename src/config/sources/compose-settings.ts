@@ -39,6 +39,7 @@ import {
   refuseVariablesInFile,
 } from './properties-file.ts';
 import { applySecurityFlags, type SecurityFlags, securedName } from './security-flags.ts';
+import { applyShortcuts } from './shortcut-defaults.ts';
 
 export interface Membership {
   /** These settings are applied last. Null removes a default. */
@@ -51,6 +52,8 @@ export interface NodeConfigSources {
   /** A properties file or its text, or null if none was given. */
   readonly file?: PropertiesFile | string | null;
   readonly environment?: Environment;
+  /** The value of OTTLA_SHORTCUTS, which also applies to a broker that reads no other variable. */
+  readonly shortcutsVariable?: string | undefined;
   /** The settings that correspond to dedicated command-line flags, such as `--data-dir`. */
   readonly flags?: ReadonlyMap<string, string>;
   readonly listenerFlags?: ListenerFlags;
@@ -161,6 +164,7 @@ export function composeSettings(sources: NodeConfigSources): ComposedSettings {
     defaults.set('ottla.fast.rejoin.enable', 'true');
     defaults.set('ottla.explain.log.enable', 'true');
   }
+  applyShortcuts(defaults, given, findings, sources.shortcutsVariable);
   if (image.logLevel !== null) defaults.set('ottla.log.level', image.logLevel);
   const settings = withDefaults(defaults, new Map([...given].map(([name, { text }]) => [name, text])));
   const { securityFlags, providerAccess: access } = sources;

@@ -25,7 +25,7 @@ export interface FrontEnd {
   readonly ignoredInFile?: readonly string[];
 }
 
-const SHORT_WAITS = { 'ottla.fast.rejoin.enable': true, 'ottla.fetch.max.wait.ms': 500 };
+const SHORT_WAITS = { 'ottla.short.waits.enable': true };
 
 export const FRONT_ENDS = {
   /** `ottla start` and the image. */

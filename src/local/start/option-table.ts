@@ -4,6 +4,7 @@
  */
 import { KAFKA_RELEASE } from '../../base/version.ts';
 import { REGISTRY_ENABLE, REGISTRY_PORT } from '../../config/registry-settings.ts';
+import { SHORTCUTS_ENABLE } from '../../config/sources/shortcut-defaults.ts';
 import { DEFAULT_METADATA_VERSION, metadataVersionLevel, releaseChoices, releaseOf } from '../../metadata/features.ts';
 import { EMULATE_RELEASE, expectedRelease, parseRelease } from '../../releases/emulation/emulated-release.ts';
 import type { Settings } from '../broker-options.ts';
@@ -144,6 +145,13 @@ export const START_OPTIONS: Readonly<Record<OptionName, StartOption>> = {
     expected: (text) => (parseRelease(text) === null ? expectedRelease(text) : null),
     description:
       'The Apache Kafka release whose API versions, features, defaults and validation clients see, from `2.8` to `4.4`. A patch number, as in `3.9.1`, is ignored. Unlike `releaseVersion`, it does not affect the format of the data.',
+  },
+  shortcuts: {
+    type: 'boolean',
+    flag: ['--no-shortcuts', "give clients Kafka's waits and transient errors"],
+    setting: SHORTCUTS_ENABLE,
+    description:
+      'Whether the broker spares clients the waits and transient errors of Apache Kafka. Defaults to the variable OTTLA_SHORTCUTS, or else to `true`.',
   },
   chaos: {
     type: 'chaos',

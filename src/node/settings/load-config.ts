@@ -10,6 +10,7 @@ import { isDataDirOnePath } from './data-dir.ts';
 /** Throws a ConfigError that lists every problem. */
 export function loadConfig(sources: NodeConfigSources): NodeConfig {
   const config = loadNodeConfig({
+    shortcutsVariable: process.env['OTTLA_SHORTCUTS'],
     ...sources,
     pathOutside: (path) => pathOutside('.', path),
     isDataDirOnePath: (given, findings) => isDataDirOnePath(given, sources, findings),

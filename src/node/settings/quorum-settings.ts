@@ -26,6 +26,7 @@ export type QuorumSettings = Pick<
   | 'timeouts'
   | 'snapshots'
   | 'brokerSessionTimeoutMs'
+  | 'awaitsSessionExpiry'
   | 'rules'
   | 'settings'
 >;
@@ -99,7 +100,8 @@ export function quorumSettings(
       },
     },
     brokerSessionTimeoutMs: config.number('broker.session.timeout.ms'),
-    rules: new ConfigValidator(() => brokerConfig.current, config.profile, events),
+    awaitsSessionExpiry: !config.hasShortcuts,
+    rules: new ConfigValidator(() => brokerConfig.current, config.hasShortcuts ? config.profile : 'kafka', events),
     settings: () => ({
       numPartitions: brokerConfig.current.number('num.partitions'),
       defaultReplicationFactor: brokerConfig.current.number('default.replication.factor'),

@@ -12,7 +12,7 @@ export function shareGroupConfig(
   return {
     groupSizeMax: config.number('group.share.max.size'),
     rejoinsLostGroups: config.profile === 'developer',
-    assignsEagerly: config.profile === 'developer',
+    assignsEagerly: config.hasDeveloperShortcuts,
     timesOf: groupTimes('share', brokerConfig, image),
     image,
   };

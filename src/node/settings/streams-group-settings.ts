@@ -12,7 +12,6 @@ export function streamsGroupConfig(
   { config, brokerConfig }: { readonly config: NodeConfig; readonly brokerConfig: DynamicBrokerConfig },
   image: () => MetadataImage,
 ): StreamsGroupConfig {
-  const isDeveloper = config.profile === 'developer';
   // Every heartbeat reads the settings. The overrides in an image are immutable, so their identity is a valid key.
   const known = new WeakMap<object, { readonly broker: BrokerSettings; readonly settings: StreamsGroupSettings }>();
   return {
@@ -20,13 +19,13 @@ export function streamsGroupConfig(
       config.list('group.coordinator.rebalance.protocols').includes('streams') &&
       (image().features.get('streams.version') ?? 0) >= 1,
     groupSizeMax: config.number('group.streams.max.size'),
-    rejoinsLostGroups: isDeveloper,
+    rejoinsLostGroups: config.profile === 'developer',
     settingsOf: (groupId) => {
       const broker = brokerConfig.current;
       const overrides = image().configs.group(groupId);
       const cached = known.get(overrides);
       if (cached?.broker === broker) return cached.settings;
-      const settings = settingsOf(broker, overrides, isDeveloper);
+      const settings = settingsOf(broker, overrides, config.hasDeveloperShortcuts);
       known.set(overrides, { broker, settings });
       return settings;
     },
@@ -37,7 +36,7 @@ export function streamsGroupConfig(
 function settingsOf(
   broker: BrokerSettings,
   overrides: ReadonlyMap<string, string>,
-  isDeveloper: boolean,
+  assignsEagerly: boolean,
 ): StreamsGroupSettings {
   const effective = effectiveGroupConfigs(broker, overrides);
   const number = (name: GroupConfigName) => withinBounds(broker, name, Number(effective.get(name)?.value));
@@ -52,7 +51,7 @@ function settingsOf(
     taskOffsetIntervalMs: number('streams.task.offset.interval.ms'),
     acceptableRecoveryLag: Math.min(number('streams.acceptable.recovery.lag'), Number.MAX_SAFE_INTEGER),
     hasFastHeartbeats:
-      isDeveloper &&
+      assignsEagerly &&
       !broker.isSet('group.streams.heartbeat.interval.ms') &&
       !overrides.has('streams.heartbeat.interval.ms'),
   };

@@ -65,6 +65,15 @@ const logger = { info: vi.fn() };
 const seeded = (name: string, fields = {}) => ({ name, seed: 'seed.jsonl', ...fields });
 const INT_AND_FLOAT = { int: { schema: avro('int') }, float: { schema: avro('float') } };
 
+async function verifyNoShortcuts(kafka: RemoteBroker): Promise<void> {
+  expect(await setting(kafka, 'group.initial.rebalance.delay.ms')).toBe('3000');
+  expect(await setting(kafka, 'group.streams.initial.rebalance.delay.ms')).toBe('7');
+  expect(await setting(kafka, 'ottla.fetch.max.wait.ms')).toBeFalsy();
+  expect(await setting(kafka, 'ottla.fast.rejoin.enable')).toBeFalsy();
+  const configs = { 'remote.storage.enable': true };
+  await expect(kafka.createTopic('tiered', { configs })).rejects.toMatchObject({ kafkaError: 'INVALID_CONFIG' });
+}
+
 export const SCENARIOS: Record<string, Scenario> = {
   'topics, settings and schemas': {
     options: {
@@ -91,6 +100,17 @@ export const SCENARIOS: Record<string, Scenario> = {
       const rejoinsFast = hasShortWaits || STANDALONE.includes(frontEnd);
       expect((await setting(kafka, 'ottla.fast.rejoin.enable')) === 'true').toBe(rejoinsFast);
     },
+  },
+  'no shortcuts': {
+    options: { shortcuts: false, config: { 'group.streams.initial.rebalance.delay.ms': 7 } },
+    split: ['config'],
+    env: { OTTLA_SHORTCUTS: 'true' },
+    verify: verifyNoShortcuts,
+  },
+  'no shortcuts in a whole test run': {
+    options: { config: { 'group.streams.initial.rebalance.delay.ms': 7 } },
+    env: { OTTLA_SHORTCUTS: 'false' },
+    verify: verifyNoShortcuts,
   },
   'several schema folders': {
     options: { schemaDirs: ['first', 'second'], schemaImportDirs: ['library'], schemaExcludes: ['broken.*'] },

@@ -82,6 +82,7 @@ class Broker(ControlApi):
         topics: Iterable[str | NewTopic] | None = None,
         project: FilePath | None = None,
         emulate: str | None = None,
+        shortcuts: bool | None = None,
         schema_registry: bool | None = None,
         registry_port: int | None = None,
         schemas: Mapping[str, NewSchema] | None = None,
@@ -125,6 +126,8 @@ class Broker(ControlApi):
             emulate: The Apache Kafka release whose API versions, features, defaults and validation clients see,
                 from `2.8` to `4.4`. A patch number, as in `3.9.1`, is ignored. Unlike `release_version`, it does not
                 affect the format of the data.
+            shortcuts: Whether the broker spares clients the waits and transient errors of Apache Kafka. Defaults to
+                the variable OTTLA_SHORTCUTS, or else to `true`.
             schema_registry: Whether `schema_registry_url` serves the schema registry. By default it does if the
                 broker listens on loopback. `true` serves it on any `host`, and `false` also turns off the methods that
                 need it.
@@ -176,6 +179,7 @@ class Broker(ControlApi):
                 "topics": encode_topics(topics),
                 "project": encode_path(project),
                 "emulate": emulate,
+                "shortcuts": shortcuts,
                 "schemaRegistry": schema_registry,
                 "registryPort": registry_port,
                 "schemas": encode_schemas(schemas),

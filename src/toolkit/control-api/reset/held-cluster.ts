@@ -110,7 +110,10 @@ export async function whileHeld<T>(
   options: HoldOptions,
   attempt: (cluster: HeldCluster) => Promise<T>,
 ): Promise<T> {
-  const deadlineMs = session.clock.monotonicMs() + ATTEMPTS_TIMEOUT_MS;
+  const { config } = session.cluster.home;
+  // Without shortcuts, a killed broker leads its partitions until its session expires.
+  const failoverMs = config.hasShortcuts ? 0 : config.number('broker.session.timeout.ms');
+  const deadlineMs = session.clock.monotonicMs() + ATTEMPTS_TIMEOUT_MS + failoverMs;
   for (let backoffMs = 1; ; backoffMs = Math.min(2 * backoffMs, BACKOFF_MAX_MS)) {
     const cluster = new HeldCluster(session.cluster);
     try {

@@ -939,6 +939,107 @@ class Explanation:
 
 
 @dataclasses.dataclass(frozen=True)
+class FlowTopic:
+    """A topic in the overview."""
+
+    name: str
+    internal: bool
+    exists: bool
+    """It is false for a topic that a group subscribes to and that nobody has created."""
+    records: int | None
+    """The sum of the end offsets, whose growth gives the rate of writes. It includes transaction markers and deleted
+    records. It is None if a partition has no leader.
+    """
+    written: bool
+    """Whether it has had a record since its creation or the last reset, or a producer in the overview has written to
+    it.
+    """
+    read: bool
+    """Whether a group or a reader that the caller may see is known to read it."""
+
+
+@dataclasses.dataclass(frozen=True)
+class FlowClient:
+    """The clients with one ID and library that have written records, or that read without a group."""
+
+    client_id: str
+    """It is empty if the client sends none."""
+    library: str | None
+    """The client library, such as `kafkajs` or `java`. It is None if the broker cannot tell."""
+    topics: list[str]
+    connected: bool
+    """Whether a client with this ID is connected."""
+    groups: list[str]
+    """The groups that are known to be the same service as this producer, through a transaction or a chosen client ID.
+    """
+
+
+@dataclasses.dataclass(frozen=True)
+class FlowRead:
+    """A group's progress in one topic."""
+
+    topic: str
+    lag: int | None
+    """The sum of the known lags, or None if there are none. It may count transaction markers and aborted records."""
+    committed: int | None
+    """The sum of the committed offsets, whose growth gives the rate of reads. It is None if there are none."""
+
+
+@dataclasses.dataclass(frozen=True)
+class FlowGroup:
+    """A group in the overview."""
+
+    id: str
+    state: str
+    """Kafka's name of the state, such as `Stable` or `Empty`. It is `Unknown` if its consumers have never joined."""
+    member_count: int | None
+    """It is None if the group could not be described."""
+    topics: list[FlowRead]
+    """The topics that it subscribes to or has committed an offset for, including those that do not exist."""
+    examined: bool
+    """Whether `explain` has examined it. If not, the lack of a problem says nothing about its health."""
+
+
+@dataclasses.dataclass(frozen=True)
+class FlowOmissions:
+    """What the overview lacks. Names that the caller may not describe are not counted."""
+
+    topics: int
+    """The number of topics beyond the limit."""
+    groups: int
+    """The number of groups beyond the limit."""
+    reads: int
+    """The number of entries that the listed groups' `topics` lack because of a limit."""
+    unexamined_groups: int
+    """The number of listed groups that were not examined."""
+    clients_denied: bool
+    """Whether producers and readers are missing because the caller may not describe the cluster."""
+    clients_truncated: bool
+    """Whether producers or readers may be missing because there are too many."""
+    unreachable: list[int]
+    """The brokers that are down or did not respond, whose groups and clients may be missing."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Overview:
+    """Who writes and reads which topics, and where the records stop."""
+
+    time: int
+    """When the counts were taken, in milliseconds since the epoch."""
+    poll_interval_ms: int
+    """How long a caller that polls should wait before its next call. It grows with the size of the cluster."""
+    topics: list[FlowTopic]
+    producers: list[FlowClient]
+    """Ottla's own clients, such as the CLI and the console, are not listed."""
+    groups: list[FlowGroup]
+    readers: list[FlowClient]
+    """The connected consumers without a group."""
+    problems: list[Finding]
+    """The findings of `explain` that are problems, or that say that a topic is empty or missing."""
+    omitted: FlowOmissions
+
+
+@dataclasses.dataclass(frozen=True)
 class KdcStatus:
     """The state and the settings of the test KDC."""
 
@@ -1058,107 +1159,6 @@ class EventPage:
     """Whether a broker has dropped older events of the requested kinds, which this page would otherwise contain."""
     unreachable: list[int]
     """The brokers that did not respond. A later call with the cursor returns their events."""
-
-
-@dataclasses.dataclass(frozen=True)
-class FlowTopic:
-    """A topic in the overview."""
-
-    name: str
-    internal: bool
-    exists: bool
-    """It is false for a topic that a group subscribes to and that nobody has created."""
-    records: int | None
-    """The sum of the end offsets, whose growth gives the rate of writes. It includes transaction markers and deleted
-    records. It is None if a partition has no leader.
-    """
-    written: bool
-    """Whether it has had a record since its creation or the last reset, or a producer in the overview has written to
-    it.
-    """
-    read: bool
-    """Whether a group or a reader that the caller may see is known to read it."""
-
-
-@dataclasses.dataclass(frozen=True)
-class FlowClient:
-    """The clients with one ID and library that have written records, or that read without a group."""
-
-    client_id: str
-    """It is empty if the client sends none."""
-    library: str | None
-    """The client library, such as `kafkajs` or `java`. It is None if the broker cannot tell."""
-    topics: list[str]
-    connected: bool
-    """Whether a client with this ID is connected."""
-    groups: list[str]
-    """The groups that are known to be the same service as this producer, through a transaction or a chosen client ID.
-    """
-
-
-@dataclasses.dataclass(frozen=True)
-class FlowRead:
-    """A group's progress in one topic."""
-
-    topic: str
-    lag: int | None
-    """The sum of the known lags, or None if there are none. It may count transaction markers and aborted records."""
-    committed: int | None
-    """The sum of the committed offsets, whose growth gives the rate of reads. It is None if there are none."""
-
-
-@dataclasses.dataclass(frozen=True)
-class FlowGroup:
-    """A group in the overview."""
-
-    id: str
-    state: str
-    """Kafka's name of the state, such as `Stable` or `Empty`. It is `Unknown` if its consumers have never joined."""
-    member_count: int | None
-    """It is None if the group could not be described."""
-    topics: list[FlowRead]
-    """The topics that it subscribes to or has committed an offset for, including those that do not exist."""
-    examined: bool
-    """Whether `explain` has examined it. If not, the lack of a problem says nothing about its health."""
-
-
-@dataclasses.dataclass(frozen=True)
-class FlowOmissions:
-    """What the overview lacks. Names that the caller may not describe are not counted."""
-
-    topics: int
-    """The number of topics beyond the limit."""
-    groups: int
-    """The number of groups beyond the limit."""
-    reads: int
-    """The number of entries that the listed groups' `topics` lack because of a limit."""
-    unexamined_groups: int
-    """The number of listed groups that were not examined."""
-    clients_denied: bool
-    """Whether producers and readers are missing because the caller may not describe the cluster."""
-    clients_truncated: bool
-    """Whether producers or readers may be missing because there are too many."""
-    unreachable: list[int]
-    """The brokers that are down or did not respond, whose groups and clients may be missing."""
-
-
-@dataclasses.dataclass(frozen=True)
-class Overview:
-    """Who writes and reads which topics, and where the records stop."""
-
-    time: int
-    """When the counts were taken, in milliseconds since the epoch."""
-    poll_interval_ms: int
-    """How long a caller that polls should wait before its next call. It grows with the size of the cluster."""
-    topics: list[FlowTopic]
-    producers: list[FlowClient]
-    """Ottla's own clients, such as the CLI and the console, are not listed."""
-    groups: list[FlowGroup]
-    readers: list[FlowClient]
-    """The connected consumers without a group."""
-    problems: list[Finding]
-    """The findings of `explain` that are problems, or that say that a topic is empty or missing."""
-    omitted: FlowOmissions
 
 
 __all__ = [

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS) // TestPropertyProvider needs this lifecycle.
 public abstract class OttlaTestBase implements TestPropertyProvider {
   protected static final Ottla KAFKA = Ottla.builder().topic("orders").topic("invoices")
-      .config("ottla.fast.rejoin.enable", true).config("ottla.fetch.max.wait.ms", 500).start();
+      .config("ottla.short.waits.enable", true).start();
   private Instant start;
 
   @RegisterExtension

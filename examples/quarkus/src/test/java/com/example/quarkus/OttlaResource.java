@@ -15,7 +15,7 @@ public class OttlaResource implements QuarkusTestResourceLifecycleManager {
   @Override
   public Map<String, String> start() {
     kafka = Ottla.builder().topic("orders").topic("invoices")
-        .config("ottla.fast.rejoin.enable", true).config("ottla.fetch.max.wait.ms", 500).start();
+        .config("ottla.short.waits.enable", true).start();
     return Map.of(
         "kafka.bootstrap.servers", kafka.bootstrapServers(),
         "mp.messaging.connector.smallrye-kafka.schema.registry.url", kafka.schemaRegistryUrl());

@@ -456,6 +456,15 @@ public final class Ottla extends ControlApi implements AutoCloseable {
     }
 
     /**
+     * Whether the broker spares clients the waits and transient errors of Apache Kafka. Defaults to the variable
+     * OTTLA_SHORTCUTS, or else to {@code true}.
+     */
+    public Builder shortcuts(boolean shortcuts) {
+      set("shortcuts", shortcuts);
+      return this;
+    }
+
+    /**
      * Whether {@code schemaRegistryUrl} serves the schema registry. By default it does if the broker listens on loopback.
      * {@code true} serves it on any {@code host}, and {@code false} also turns off the methods that need it.
      */

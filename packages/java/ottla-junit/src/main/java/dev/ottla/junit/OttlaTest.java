@@ -45,6 +45,9 @@ public @interface OttlaTest {
   /** The Kafka release that the broker behaves like towards clients, such as {@code "3.9"}. */
   String emulate() default "";
 
+  /** With false, clients get the waits and transient errors of Kafka. Otherwise the project file or OTTLA_SHORTCUTS decides. */
+  boolean shortcuts() default true;
+
   /** Encrypts all connections. */
   boolean tls() default false;
 

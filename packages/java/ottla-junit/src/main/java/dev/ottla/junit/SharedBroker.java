@@ -94,6 +94,9 @@ final class SharedBroker {
     if (options.acl()) {
       builder.acl(true);
     }
+    if (!options.shortcuts()) {
+      builder.shortcuts(false);
+    }
     if (!options.emulate().isEmpty()) {
       builder.emulate(options.emulate());
     }

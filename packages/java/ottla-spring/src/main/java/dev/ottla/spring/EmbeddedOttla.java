@@ -85,6 +85,9 @@ public @interface EmbeddedOttla {
   /** The Kafka release that the broker behaves like towards clients, such as {@code "3.9"}. */
   String emulate() default "";
 
+  /** With false, clients get the waits and transient errors of Kafka. Otherwise the project file or OTTLA_SHORTCUTS decides. */
+  boolean shortcuts() default true;
+
   /** The Kafka release whose feature levels new data gets. */
   String releaseVersion() default "";
 

@@ -26,6 +26,7 @@ record StartOptions(EmbeddedOttlaBroker broker, UnaryOperator<String> placeholde
     when(annotation.oidc(), builder -> builder.oidc(true));
     when(annotation.acl(), builder -> builder.acl(true));
     when(annotation.zeroBasedIds(), builder -> builder.config("node.id", 0));
+    when(!annotation.shortcuts(), builder -> builder.shortcuts(false));
     when(!annotation.schemaRegistry(), builder -> builder.schemaRegistry(false));
     when(annotation.registryPort() != -1, builder -> builder.registryPort(annotation.registryPort()));
     when(annotation.metricsPort() != -1, builder -> builder.metricsPort(annotation.metricsPort()));

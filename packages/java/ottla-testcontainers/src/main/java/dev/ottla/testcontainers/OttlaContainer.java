@@ -51,8 +51,7 @@ public final class OttlaContainer extends KafkaContainer implements TestLifecycl
     super("apache/kafka");
     setWaitStrategy(new HostPortWaitStrategy());
     getEnvMap().clear();
-    addEnv("KAFKA_OTTLA_FAST_REJOIN_ENABLE", "true");
-    addEnv("KAFKA_OTTLA_FETCH_MAX_WAIT_MS", "500");
+    addEnv("KAFKA_OTTLA_SHORT_WAITS_ENABLE", "true");
   }
 
   /**

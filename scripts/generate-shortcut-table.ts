@@ -1,0 +1,20 @@
+/** Writes the first table of docs/testing/shortcuts.md from `src/config/shortcuts.ts`. Run `npm run docs`. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import { SHORTCUTS } from '../src/config/shortcuts.ts';
+
+export const SHORTCUTS_PAGE = 'docs/testing/shortcuts.md';
+
+export function renderShortcuts(): string {
+  const rows = SHORTCUTS.map(({ name, on, off, settings = [] }) => {
+    const names = settings.map((setting) => `\`${setting}\``).join(', ');
+    return `| ${name} | ${on} | ${off} | ${names} |\n`;
+  });
+  return `| Shortcut | With it | Without it | Settings |\n| --- | --- | --- | --- |\n${rows.join('')}\n`;
+}
+
+const started = process.argv[1];
+if (started !== undefined && import.meta.url === pathToFileURL(started).href) {
+  const page = readFileSync(SHORTCUTS_PAGE, 'utf8');
+  writeFileSync(SHORTCUTS_PAGE, page.replace(/^(\|.*\n)+\n/m, renderShortcuts));
+}
