@@ -37,6 +37,7 @@ const PARTS = {
     'replication/(append-records|committed-batches|coordinator-partitions|fetch-records|fetch-session|offset-waits|partition-offsets|producer-ids|transactions)',
     'wire/(schema/.*|message-framing|records/(batch-rewriter|record-summary))',
   ],
+  races: ['apis/races'],
   compression: ['wire/records/((gzip|lz4|snappy|zstd).*|byte-window|record-stream|large-record|wasm-module|xx-hash32)'],
   'share-groups': ['share-delivery', 'coordinator/(share-state|group/share)', 'apis/.*share-.*'],
   'streams-groups': ['coordinator/group/streams', 'apis/streams-.*'],

@@ -27,6 +27,7 @@ import type { RequestMonitor } from '../apis/pipeline/request-monitor.ts';
 import { waitForNewTopics } from '../apis/produce/new-topic-wait.ts';
 import { ProduceVerification } from '../apis/produce/produce-verification.ts';
 import type { SchemaChecks } from '../apis/produce/schema-checks.ts';
+import { type ListenerApis, racingApis } from '../apis/races/racing-apis.ts';
 import { ClientHabits } from '../apis/shared/client-habits.ts';
 import { FetchCap } from '../apis/shared/fetch-cap.ts';
 import type { MetadataView } from '../apis/shared/metadata-view.ts';
@@ -38,6 +39,7 @@ import type { EventLog } from '../base/event-log.ts';
 import type { Logger } from '../base/logger.ts';
 import type { SliceBudget } from '../base/steps.ts';
 import { isInternalTopic } from '../base/topic-name.ts';
+import { authorizerSettings } from '../config/definitions/authorizer-settings.ts';
 import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Controller } from '../controller/controller.ts';
@@ -56,6 +58,7 @@ import type { BrokerPeers } from '../peers/broker-peers.ts';
 import { RemoteTransactions } from '../peers/remote-transactions.ts';
 import { emulatedDispatch } from '../releases/emulation/apis/emulated-dispatch.ts';
 import { emulatedRelease } from '../releases/emulation/emulated-release.ts';
+import { isBefore, usesZooKeeper } from '../releases/emulation/tables/releases.ts';
 import type { FetchSessionCache } from '../replication/fetch-session-cache.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import { nearestReplica } from '../replication/nearest-replica.ts';
@@ -291,7 +294,8 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     withObservers(watch.observing(shared.observers), coordinators.unassigned.missedTopics.observers()),
     groupObservers(options.lasting(GroupNotes), image, clock),
   );
-  const oldClients = oldClientDispatch(config, table, {
+  const served = listenerApis(options, parts, table);
+  const oldClients = oldClientDispatch(config, served.table, {
     ...services,
     events,
     partitions: parts.partitions,
@@ -299,7 +303,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     readBuffers: options.readBuffers,
     topicSettings: parts.topicSettings,
   });
-  const listening = { ...shared, ...oldClients, observers, unlisted: parts.unlistedApi, interception };
+  const listening = { ...shared, ...oldClients, observers, unlisted: served.unlisted, interception };
   const release = emulatedRelease(config);
   const dispatch =
     release === null
@@ -323,6 +327,23 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     },
     testkitDispatch: createDispatch({ ...shared, authorizer: { permissionsOf } }),
   };
+}
+
+function listenerApis(options: BrokerApisOptions, parts: ServingParts, table: ApiTable): ListenerApis {
+  const { config, clock, authorizer } = options;
+  const apis = { table, unlisted: parts.unlistedApi };
+  if (config.hasShortcuts) return apis;
+  const release = emulatedRelease(config);
+  return racingApis(apis, {
+    brokerId: config.nodeId,
+    image: parts.image,
+    peers: parts.peers,
+    clock,
+    authorizer,
+    allowsIfNoAcl: authorizerSettings(config.settings).allowsIfNoAcl,
+    usesZooKeeper: release !== null && usesZooKeeper(release),
+    waitsForProducerIds: release !== null && isBefore(release, '3.6'),
+  });
 }
 
 /**

@@ -9,7 +9,7 @@ import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { NodeClient, NodeClients } from '../wire/node-client.ts';
 import type { NodeAddress } from './controller-channel.ts';
 
-export type PeerPurpose = 'verification' | 'markers' | 'end-offsets' | 'share-state' | 'dead-letters';
+export type PeerPurpose = 'verification' | 'markers' | 'end-offsets' | 'share-state' | 'dead-letters' | 'races';
 
 export interface BrokerPeersOptions {
   /** The name of the inter-broker listener. */

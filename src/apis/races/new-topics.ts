@@ -1,0 +1,139 @@
+/**
+ * Kafka's controller acknowledges new topics and partitions before the brokers know them. A broker then lists them, and
+ * only afterwards opens their logs (new-leaders.ts). Each step is a race.
+ */
+import { configResourceType } from '../../config/config-resource.ts';
+import { errorCode } from '../../wire/errors.ts';
+import { createPartitionsRequest, createPartitionsResponse } from '../../wire/schema/create-partitions.ts';
+import { createTopicsRequest, createTopicsResponse } from '../../wire/schema/create-topics.ts';
+import { describeConfigsRequest, describeConfigsResponse } from '../../wire/schema/describe-configs.ts';
+import {
+  describeTopicPartitionsRequest,
+  describeTopicPartitionsResponse,
+} from '../../wire/schema/describe-topic-partitions.ts';
+import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
+import type { RequestContext } from '../handler.ts';
+import { type RaceRule, type RaceServices, respondUnobserved, ruleOf } from './race-rule.ts';
+import { RACES_MAX, type Race } from './race-table.ts';
+
+type Step = 'listed' | 'led';
+
+interface ListedTopic {
+  readonly name?: string | null | undefined;
+  readonly errorCode?: number | undefined;
+  readonly partitions?: readonly { readonly partitionIndex?: number | undefined }[] | undefined;
+}
+
+const UNKNOWN = errorCode('UNKNOWN_TOPIC_OR_PARTITION');
+
+export function topicKey(step: Step, topic: string): string {
+  return `${step} ${topic}`;
+}
+
+export function topicRace({ races, image }: RaceServices, step: Step, name: string): Race | undefined {
+  const race = races.get(topicKey(step, name));
+  const topic = image().topicsByName.get(name);
+  if (race === undefined || topic === undefined || topic.partitions.size <= race.oldPartitionCount) return undefined;
+  return race.topicId === '' || race.topicId === topic.topicId ? race : undefined;
+}
+
+export function newTopicRules(services: RaceServices): RaceRule[] {
+  const { races, image } = services;
+  const isMissing = (name: string): boolean => !image().topicsByName.has(name);
+  const beingCreated = services.usesZooKeeper ? errorCode('LEADER_NOT_AVAILABLE') : UNKNOWN;
+  return [
+    ruleOf(createTopicsRequest, createTopicsResponse, (request, context, handler) => {
+      const names = request.validateOnly ? [] : request.topics.map(({ name }) => name).filter(isMissing);
+      return withRaces(services, names, async () => handler.handle(request, context));
+    }),
+
+    ruleOf(createPartitionsRequest, createPartitionsResponse, (request, context, handler) => {
+      const names = request.validateOnly ? [] : request.topics.map(({ name }) => name);
+      return withRaces(services, names, async () => handler.handle(request, context));
+    }),
+
+    ruleOf(metadataRequest, metadataResponse, async (request, context, handler) => {
+      const names = (request.topics ?? []).map(({ name }) => name ?? '');
+      const missing = new Set(request.allowAutoTopicCreation ? names.filter(isMissing) : []);
+      const response = await handler.handle(request, context);
+      if (races.isEmpty && missing.size === 0) return response;
+
+      const actual = response?.topics ?? [];
+      // A lookup by id is served, and shows the client that the topic exists.
+      const isById = names.includes('');
+      if (isById) for (const { name } of actual) races.end(topicKey('listed', name ?? ''));
+      const topics = actual.flatMap((topic) => {
+        const name = topic.name ?? '';
+        if (missing.has(name) && !topic.errorCode)
+          return { name, errorCode: beingCreated, isInternal: topic.isInternal === true };
+        return staleTopic(services, topic, context) ?? (names.length === 0 ? [] : { name, errorCode: UNKNOWN });
+      });
+      return actual.every((topic, index) => topic === topics[index])
+        ? response
+        : respondUnobserved({ ...response, topics });
+    }),
+
+    ruleOf(describeTopicPartitionsRequest, describeTopicPartitionsResponse, async (request, context, handler) => {
+      const response = await handler.handle(request, context);
+      // A client that follows the cursor must not get a topic without its first partitions.
+      const paged = response?.nextCursor?.topicName;
+      if (paged !== undefined) races.end(topicKey('listed', paged));
+      const topics = (response?.topics ?? []).flatMap(
+        (topic) =>
+          staleTopic(services, topic, context) ??
+          (request.topics.length === 0 ? [] : { name: topic.name ?? '', errorCode: UNKNOWN }),
+      );
+      return { ...response, topics };
+    }),
+
+    ruleOf(describeConfigsRequest, describeConfigsResponse, async (request, context, handler) => {
+      const response = await handler.handle(request, context);
+      const results = (response?.results ?? []).map((result) => {
+        const name = result.resourceName ?? '';
+        const isTopic = result.resourceType === configResourceType.TOPIC && !result.errorCode;
+        const isNew = isTopic && topicRace(services, 'listed', name)?.oldPartitionCount === 0;
+        return isNew && races.loses(topicKey('listed', name), context)
+          ? { ...result, errorCode: UNKNOWN, configs: [] }
+          : result;
+      });
+      return { ...response, results };
+    }),
+  ];
+}
+
+/** Opens the races of those topics to which `create` adds partitions. */
+async function withRaces<T>(services: RaceServices, names: readonly string[], create: () => Promise<T>): Promise<T> {
+  const { races, image } = services;
+  const steps: Step[] = services.usesZooKeeper ? [] : ['listed', 'led'];
+  const opened = names.slice(0, RACES_MAX).flatMap((name) => {
+    const oldPartitionCount = image().topicsByName.get(name)?.partitions.size ?? 0;
+    return steps.map((step) => ({ name, key: topicKey(step, name), oldPartitionCount }));
+  });
+  for (const { key, oldPartitionCount } of opened) races.change({ kind: 'open', key, oldPartitionCount });
+  await services.announce();
+  try {
+    return await create();
+  } finally {
+    for (const { name, key, oldPartitionCount } of opened) {
+      const topic = image().topicsByName.get(name);
+      if (topic === undefined || topic.partitions.size <= oldPartitionCount) races.end(key);
+      else races.change({ kind: 'confirm', key, topicId: topic.topicId });
+    }
+  }
+}
+
+/** If the request loses the topic's race, returns the topic as it was before, or null if it did not exist. */
+function staleTopic<Topic extends ListedTopic>(
+  services: RaceServices,
+  topic: Topic,
+  context: RequestContext,
+): Topic | null {
+  const name = topic.name ?? '';
+  const race = topic.errorCode ? undefined : topicRace(services, 'listed', name);
+  if (race === undefined || !services.races.loses(topicKey('listed', name), context)) return topic;
+  if (race.oldPartitionCount === 0) return null;
+  return {
+    ...topic,
+    partitions: topic.partitions?.filter(({ partitionIndex = 0 }) => partitionIndex < race.oldPartitionCount),
+  };
+}
