@@ -17,6 +17,8 @@ export interface ClientSession {
   readonly permissions?: () => Permissions;
   /** Resolves when the running brokers have all committed metadata. Only a client inside a broker can wait for that. */
   readonly metadataPropagated?: () => Promise<void>;
+  /** Whether the brokers are known to run without shortcuts. */
+  readonly lacksShortcuts?: () => boolean;
   /** Returns the producer IDs that sessions share. */
   readonly idleProducers?: () => IdleProducers;
   /** Calls the schema registry with the caller's permissions. */

@@ -52,6 +52,7 @@ export async function inSession<T>(
       onResultBytes,
       warn,
       metadataPropagated: () => unlessAborted(metadataPropagated(cluster), ended.signal),
+      lacksShortcuts: () => cluster.brokerIds().length > 0 && !cluster.home.config.hasShortcuts,
       idleProducers: () => cluster.home.service(IdleProducers),
       client: new ClusterClient({
         ...waits,

@@ -6,6 +6,7 @@ const WAIT_MIN_MS = 4000;
 
 test.concurrent.for([
   ['a reset', 3, (kafka) => kafka.reset()],
+  ['a read', 3, (kafka) => kafka.records('orders')],
   ['a restart', 1, (kafka) => kafka.restart(1)],
 ])(
   "without shortcuts, %s waits for a killed broker's session to expire",

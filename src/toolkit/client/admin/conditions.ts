@@ -8,7 +8,7 @@ import type { ClusterClient } from '../cluster-client.ts';
 import { awaitRecords } from '../records/read-topic.ts';
 import { requestError } from '../request-errors.ts';
 import { assertTopicName } from '../topic-names.ts';
-import { WAIT_DEFAULT_MS } from '../wait-timeouts.ts';
+import { defaultWaitMs } from '../wait-timeouts.ts';
 import { warnOfDeletedUnread } from './deleted-unread.ts';
 import { holdersOf } from './holders.ts';
 import { type GroupLag, lagOf } from './lag.ts';
@@ -51,7 +51,7 @@ const SHARE_WORDS = {
 };
 
 export async function waitFor(session: ClientSession, input: WaitCondition): Promise<null> {
-  const { timeoutMs = WAIT_DEFAULT_MS } = input;
+  const { timeoutMs = defaultWaitMs(session) } = input;
   const { topic, filter, expandAny = false, atLeast = filter === undefined ? 0 : 1 }: Fields = input;
   const condition = conditionOf(session.client, input);
   if (topic === undefined || atLeast === 0) await pollUntil(session, { ...condition, timeoutMs });

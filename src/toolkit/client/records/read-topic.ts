@@ -15,7 +15,7 @@ import { RecordMatcher } from '../filter/record-matcher.ts';
 import { isRetriable, requestError } from '../request-errors.ts';
 import { decodedLength, RecordDecoder } from '../schemas/record-decoder.ts';
 import { checkPlainSchemas } from '../schemas/record-encoder.ts';
-import { WAIT_DEFAULT_MS } from '../wait-timeouts.ts';
+import { defaultWaitMs, WAIT_DEFAULT_MS } from '../wait-timeouts.ts';
 import { recordSize } from './fetched-batches.ts';
 import { awaitMarkers } from './pending-markers.ts';
 import { Reader } from './reader.ts';
@@ -65,11 +65,12 @@ export function assertCounts({ atLeast = 0, max }: Query): void {
 
 async function readInto<Result extends Sink>(
   session: ClientSession,
-  query: Query,
+  given: Query,
   newSink: () => Result,
 ): Promise<Result> {
   const { clock } = session;
-  const { atLeast = 0, timeoutMs = WAIT_DEFAULT_MS } = query;
+  const { atLeast = 0, timeoutMs = defaultWaitMs(session) } = given;
+  const query = { ...given, timeoutMs };
   const matcher =
     query.filter === undefined
       ? null

@@ -4,7 +4,7 @@ import { pause } from '../../../base/abortable-waits.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { NodeUnavailableError } from '../../../wire/node-client.ts';
 import { suggestion } from '../../client/checked-input.ts';
-import { WAIT_DEFAULT_MS } from '../../client/wait-timeouts.ts';
+import { defaultWaitMs } from '../../client/wait-timeouts.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { FaultRule, FaultStatus } from '../../public/faults.ts';
 import type { ClusterLinks, NodeOperation, TestkitNode } from '../link/cluster-links.ts';
@@ -67,7 +67,7 @@ export async function describeFault(session: Session, { id }: { id: string }): P
 
 export async function waitForFault(
   session: Session,
-  { id, timeoutMs = WAIT_DEFAULT_MS }: { id: string; timeoutMs?: number },
+  { id, timeoutMs = defaultWaitMs(session) }: { id: string; timeoutMs?: number },
 ): Promise<FaultStatus> {
   const deadlineMs = session.clock.monotonicMs() + timeoutMs;
   for (let pollMs = 1; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
