@@ -125,7 +125,8 @@ function resolveTopics(
     const topic = topicsByName.get(name);
     if (!may('DESCRIBE', name) || (topic !== undefined && !may('DELETE', name))) deny(name, ZERO_UUID);
     else if (topic === undefined) {
-      const message = 'The topic does not exist.';
+      // Programs match this sentence to ignore a repeated deletion, as Klaw's ConfluentCloudApiService does with its start.
+      const message = 'This server does not host this topic-partition.';
       responses.push(failure(name, ZERO_UUID, 'UNKNOWN_TOPIC_OR_PARTITION', message));
     } else if (nameById.has(topic.topicId) || ids.repeated.has(topic.topicId)) {
       nameById.delete(topic.topicId);

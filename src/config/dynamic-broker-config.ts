@@ -270,7 +270,8 @@ function assertDynamic(table: ConfigTable, configs: ReadonlyMap<string, string>,
   const names = [...configs.keys()];
   refuse(
     names.filter((name) => isReadOnly(table, name)),
-    'These settings need a restart, so change them in the static configuration',
+    // The tests of kafkactl match the first five words.
+    'Cannot update these configs dynamically, as they need a restart with a changed static configuration',
   );
   refuse(
     names.filter((name) => perListenerOnly.has(name)),

@@ -222,8 +222,9 @@ export function validateTopicConfigs(
     const kept = new Map([...existing].filter(([name, text]) => overrides.get(name) === text));
     const configs = new Map(effectiveTopicConfigs(broker, kept));
     for (const name of overrides.keys()) {
+      // Karafka's NewTopicsConfigs and the tests of Quix Streams match the first four words.
       if (!kept.has(name) && findKey(table, name) === undefined)
-        return `${name} is not a topic config.${isRemovedTopicConfig(name) ? emulationHint('3.9') : ' Check its spelling.'}`;
+        return `Unknown topic config name: ${name}.${isRemovedTopicConfig(name) ? emulationHint('3.9') : ' Check its spelling.'}`;
     }
     for (const [name, configKey] of Object.entries(table)) {
       const text = overrides.get(name);

@@ -185,7 +185,8 @@ export class TopicControl {
     mutationQuota: MutationQuota,
   ): Steps<ControlFailure | { readonly records: readonly ControlRecord[]; readonly result: CreatableTopicResult }> {
     const { name } = topic;
-    if (this.#topicIds.has(name)) return failure('TOPIC_ALREADY_EXISTS', `A topic named '${name}' already exists.`);
+    // .NET services compare this whole text, such as Kafka.Examples.Producers.SmartProducer.KafkaTopicsManager.
+    if (this.#topicIds.has(name)) return failure('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`);
     const collision = collisionName(name);
     const colliding = collision === null ? undefined : this.#collisions.get(collision)?.[0];
     if (colliding !== undefined) {
@@ -461,7 +462,11 @@ export class TopicControl {
     }
     const present = topic.partitions.size;
     if (count === present) {
-      return failure('INVALID_PARTITIONS', `The partition count is already ${present}. Request a higher total.`);
+      // A decrease has the same code, so a confluent-kafka-go tool (cmd.IncreasePartition) matches the first three words.
+      return failure(
+        'INVALID_PARTITIONS',
+        `Topic already has a partition count of ${present}. Request a higher total.`,
+      );
     }
     if (count < present) {
       const message =

@@ -95,7 +95,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
   {
     kind: 'wording',
     reason: "The tool reports the refusal, and the test searches its output for Kafka's message.",
-    error: /ConfigCommandIntegrationTest\.java:(322|406|441|478|353) |These settings need a restart/,
+    error: /ConfigCommandIntegrationTest\.java:(322|406|441|478|353) |as they need a restart/,
     tests: {
       ConfigCommandIntegrationTest: [
         'testAlterStreamsGroupHeartbeatInterval',

@@ -76,6 +76,12 @@ export const EDITS: Record<string, readonly (readonly [released: string, current
       'A consumer needs Read on the topic and on its group. To allow a producer',
     ],
   ],
+  ...Object.fromEntries(
+    ['1da28da8', '97fd4e46'].map((release) => [
+      `${release}:docs/guides/emulation.md`,
+      [['INVALID_CONFIG. Kafka 4.4', 'INVALID_CONFIG. Unknown topic config name: Kafka 4.4']],
+    ]),
+  ),
   // The pattern for internal topics also matched about one random topic ID in 200.
   ...Object.fromEntries(
     ['95cfd12', '35aa0e6', '1da28da8'].map((release) => [

@@ -110,7 +110,7 @@ test("resources that pass the broker's validation go to the controller, and the 
 test.each([
   [
     resource(BROKER, '1', ['num.partitions', SET, '2']),
-    'These settings need a restart, so change them in the static configuration: [num.partitions]',
+    'Cannot update these configs dynamically, as they need a restart with a changed static configuration: [num.partitions]',
   ],
   [resource(BROKER, 'x', ['message.max.bytes', SET, '2']), 'The resource name x is not a node id. Use an integer.'],
   [

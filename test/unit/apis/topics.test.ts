@@ -166,7 +166,7 @@ describe('DeleteTopics', () => {
       ['twice', ZERO_UUID, 'INVALID_REQUEST', 'The request lists this topic more than once. List it once.'],
       [null, topicIdB, 'INVALID_REQUEST', 'The request lists this topic more than once. List it once.'],
       [null, unknown, 'UNKNOWN_TOPIC_ID', 'No topic has this id.'],
-      ['missing', ZERO_UUID, 'UNKNOWN_TOPIC_OR_PARTITION', 'The topic does not exist.'],
+      ['missing', ZERO_UUID, 'UNKNOWN_TOPIC_OR_PARTITION', 'This server does not host this topic-partition.'],
       ['a', topicIdA, 'NONE', null],
     ]);
   });

@@ -70,7 +70,7 @@ describe("changes are validated by Kafka's rules", () => {
     [
       'broker',
       { 'num.partitions': '2' },
-      'These settings need a restart, so change them in the static configuration: [num.partitions]',
+      'Cannot update these configs dynamically, as they need a restart with a changed static configuration: [num.partitions]',
     ],
     [
       'broker',

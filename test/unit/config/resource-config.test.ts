@@ -91,9 +91,9 @@ describe("the controller's validation of configs", () => {
       'topic',
       't',
       { 'retention.days': '1' },
-      ['INVALID_CONFIG', 'retention.days is not a topic config. Check its spelling.'],
+      ['INVALID_CONFIG', 'Unknown topic config name: retention.days. Check its spelling.'],
     ],
-    ['topic', 't', { toString: '1' }, ['INVALID_CONFIG', 'toString is not a topic config. Check its spelling.']],
+    ['topic', 't', { toString: '1' }, ['INVALID_CONFIG', 'Unknown topic config name: toString. Check its spelling.']],
     ['topic', 't', { 'retention.ms': '-2' }, ['INVALID_CONFIG', 'retention.ms cannot be "-2". The minimum is -1.']],
     [
       'topic',

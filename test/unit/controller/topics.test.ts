@@ -114,7 +114,7 @@ test.each([
     'INVALID_TOPIC_EXCEPTION',
     "Cannot use this topic name: 'ä' has an illegal character. Use only ASCII letters, digits, '.', '_' and '-'.",
   ],
-  ['here', {}, 'TOPIC_ALREADY_EXISTS', "A topic named 'here' already exists."],
+  ['here', {}, 'TOPIC_ALREADY_EXISTS', "Topic 'here' already exists."],
   [
     'a_b',
     {},
@@ -213,7 +213,7 @@ test('new partitions are added after the existing ones', () => {
   ]);
   expect(grow(3).response.get('t')).toEqual({
     error: 'INVALID_PARTITIONS',
-    message: 'The partition count is already 3. Request a higher total.',
+    message: 'Topic already has a partition count of 3. Request a higher total.',
   });
   expect(grow(2).response.get('t')?.message).toBe(
     "Cannot reduce the partition count of topic 't' from 3 to 2. Partitions can only be added.",

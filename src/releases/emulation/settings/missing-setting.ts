@@ -13,8 +13,10 @@ export function missingSetting(release: Release, kind: EmulatedKind, name: strin
   const introducedIn = releases.find((other) => isBefore(release, other) && has(other));
   const removedIn = introducedIn === undefined ? releases[releases.findLastIndex(has) + 1] : undefined;
   const change = introducedIn === undefined ? `Kafka ${removedIn} removed` : `Kafka ${introducedIn} introduced`;
+  // Karafka's NewTopicsConfigs matches these words.
+  const start = kind === 'topic' ? 'Unknown topic config name: ' : '';
   return {
-    message: `${change} the ${kind} config ${name}, and this broker emulates Kafka ${release}. Leave it out, or emulate another release.`,
+    message: `${start}${change} the ${kind} config ${name}, and this broker emulates Kafka ${release}. Leave it out, or emulate another release.`,
     event(resourceName) {
       const resource =
         kind === 'broker'
