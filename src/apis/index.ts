@@ -245,7 +245,7 @@ export function createApiTable(services: ApiServices): ApiTable {
   const { openedMetadata: metadata, timeBudget, autoTopicCreation, limits } = services;
   const { coordinators, internalTopics, newLeaders } = services;
   const table: ApiTable = apiTableOf([
-    apiOf(metadataHandler({ metadata, autoTopicCreation, timeBudget })),
+    apiOf(metadataHandler({ metadata, autoTopicCreation, timeBudget, sparedClients: services.sparedClients })),
     apiOf(
       apiVersionsHandler({
         apis: (): readonly Api[] => [...table.values()],

@@ -21,6 +21,7 @@ import type { ConnectionContext } from '../wire/connection-context.ts';
 import { type ErrorName, errorCode, KafkaError } from '../wire/errors.ts';
 import { type MetadataRequest, metadataRequest, metadataResponse } from '../wire/schema/metadata.ts';
 import type { InputOf } from '../wire/schema.ts';
+import type { SparedClients } from './evidence/spared-clients.ts';
 import type { Handler, RequestContext } from './handler.ts';
 import { perItem } from './pipeline/access.ts';
 import { authorizedOperations, clusterOperations, OPERATIONS_OMITTED } from './shared/authorized-operations.ts';
@@ -53,6 +54,7 @@ export interface AutoTopicCreation {
 export interface MetadataServices {
   readonly metadata: MetadataView;
   readonly autoTopicCreation: AutoTopicCreation;
+  readonly sparedClients?: Pick<SparedClients, 'waitedFor'> | undefined;
   /** The event-loop time budget for handling requests. A response with thousands of partitions is time-sliced. */
   readonly timeBudget: SliceBudget;
 }
@@ -74,6 +76,7 @@ export function metadataHandler(services: MetadataServices): Handler<typeof meta
   const createAndRespond = async (request: MetadataRequest, context: RequestContext, requested: RequestedTopics) => {
     const { creatable, justDeleted } = requested;
     const refused = creatable.length === 0 ? new Set<string>() : await autoTopicCreation.create(creatable, context);
+    services.sparedClients?.waitedFor(creatable, context);
     const response = withRefusals(await respond(request, context, requested), refused);
     if (justDeleted.length > 0) void autoTopicCreation.create(justDeleted, context);
     return response;

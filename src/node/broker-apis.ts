@@ -17,6 +17,7 @@ import { metadataObserver, topicObservers } from '../apis/events/topic-events.ts
 import { FetchNotes } from '../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../apis/evidence/group-notes.ts';
 import { groupObservers } from '../apis/evidence/group-observers.ts';
+import { SparedClients } from '../apis/evidence/spared-clients.ts';
 import type { ReplicaSelector } from '../apis/fetch.ts';
 import { type ApiServices, configsView, createApiTable, createDispatch } from '../apis/index.ts';
 import type { ClientQuotas } from '../apis/pipeline/client-quotas.ts';
@@ -138,6 +139,10 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   const { groups, transactions, internalTopics } = coordinators;
   const habits = options.lasting(ClientHabits);
   habits.image = image;
+  const usesZooKeeper = config.emulated?.usesZooKeeper === true;
+  const sparedClients = config.hasShortcuts
+    ? new SparedClients({ habits, usesZooKeeper, logger: logger.child('apis') })
+    : undefined;
   const fetchNotes = options.lasting(FetchNotes);
   fetchNotes.image = image;
   fetchNotes.completeFromMs = clock.nowMs();
@@ -214,6 +219,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     blockedReaders: new BlockedReaderWatch({ events, clock, partitions: parts.partitions }),
     staleFetches: new StaleFetchWatch(events, clock),
     habits,
+    sparedClients,
     fetchNotes,
     waitForNewTopics: (entries) =>
       waitForNewTopics(
@@ -291,7 +297,10 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   const interception = new Interception();
   const watch = new AdvertisedAddressWatch({ events, metadata, clock });
   const observers = withObservers(
-    withObservers(watch.observing(shared.observers), coordinators.unassigned.missedTopics.observers()),
+    withObservers(
+      watch.observing(withObservers(shared.observers, sparedClients?.observers() ?? [])),
+      coordinators.unassigned.missedTopics.observers(),
+    ),
     groupObservers(options.lasting(GroupNotes), image, clock),
   );
   const served = listenerApis(options, parts, table);

@@ -31,6 +31,17 @@ test('npm test passes in a project that knows only a variable', async () => {
   expect(await ottla('-- npm test')).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('offset 0') });
 });
 
+test.each(['--', '--brokers 3 --'])('run %s warns once of a subscription that fails on Kafka', async (flags) => {
+  // Under another host name, kafkajs does not reuse its first connection, so no broker of a cluster can decide alone.
+  const script = `const { Kafka } = ${load('node_modules/kafkajs')};
+    const brokers = process.env.KAFKA_BROKERS.split(',').map((each) => each.replace(/^[^:]+/, 'LOCALHOST'));
+    const consumer = new Kafka({ brokers }).consumer({ groupId: 'g' });
+    consumer.subscribe({ topics: ['a', 'b'] }).then(() => consumer.run({})).then(() => process.exit());`;
+  const { exitCode, stderr } = await project().ottla(flags, node, '-e', script);
+  expect(exitCode).toBe(0);
+  expect(stderr.match(/WARN.*On Apache Kafka/g)).toHaveLength(1);
+});
+
 test.each([0, 3])('findings are shown only after a failure (exit code %i)', async (exitCode) => {
   const script = `${CONNECT} connect().then(async (kafka) => {
     await kafka.produce('t', [{ value: 'a' }]);

@@ -325,6 +325,13 @@ func (b *Broker) Advice(ctx context.Context) ([]Advice, error) {
 	return fetch[[]Advice](ctx, b, get("advice"))
 }
 
+// AdviceWith is like [Broker.Advice], with options.
+func (b *Broker) AdviceWith(ctx context.Context, options AdviceOptions) ([]Advice, error) {
+	return fetch[[]Advice](ctx, b, get("advice").withQuery(query{
+		"shortcuts": options.Shortcuts,
+	}))
+}
+
 // Explain: Explain why consumers get no records.
 func (b *Broker) Explain(ctx context.Context) (Explanation, error) {
 	return fetch[Explanation](ctx, b, get("explain"))

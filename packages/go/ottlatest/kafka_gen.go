@@ -249,6 +249,14 @@ func (k *Kafka) Advice() []Advice {
 	return result
 }
 
+// AdviceWith is like [Broker.Advice], with options.
+func (k *Kafka) AdviceWith(options AdviceOptions) []Advice {
+	k.t.Helper()
+	result, err := k.broker.AdviceWith(context.Background(), options)
+	k.check(err)
+	return result
+}
+
 // Explain: Explain why consumers get no records.
 func (k *Kafka) Explain() Explanation {
 	k.t.Helper()

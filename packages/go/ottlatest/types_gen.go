@@ -1141,6 +1141,12 @@ type SchemaExampleOptions struct {
 	Message string
 }
 
+// AdviceOptions holds the options of [Broker.AdviceWith].
+type AdviceOptions struct {
+	// Shortcuts says whether to also list the calls that fail on Apache Kafka, and succeeded only because of a shortcut.
+	Shortcuts *bool
+}
+
 // Finding is one reason why a consumer may get no records.
 type Finding struct {
 	// Cause is started-at-latest, caught-up, empty-topic, idle-members, mixed-subscriptions, stuck-at-record,

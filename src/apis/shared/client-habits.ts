@@ -40,6 +40,14 @@ export interface Habit {
   listedOtherOffset: boolean;
   /** Where the first batch is whose sequence numbers it used again for other records. Only chaos looks for that. */
   reusedSequenceAt: { readonly partition: number; readonly offset: Offset } | null;
+  /** Its Metadata request waited for the topic's creation, where Kafka returns `error`. */
+  autoCreation: {
+    readonly library: 'kafkajs' | 'kafka-go-writer' | 'kafka-go-reader';
+    readonly error: string;
+    isKnownToFail: boolean;
+  } | null;
+  firstWriteMs: number | null;
+  firstKafkajsJoinMs: number | null;
   /** Up to two groups in which it committed offsets, which is enough to know whether there is only one. */
   readonly groups: string[];
   /** The same for the offsets that it committed in transactions. A broker of an earlier release does not report them. */
@@ -96,6 +104,7 @@ export class ClientHabits {
     const note = this.#noteOf(client, topic);
     const { habit, samples } = note;
     habit.wrote = true;
+    habit.firstWriteMs ??= client.receivedAtMs;
     habit.produceVersion = client.apiVersion;
     habit.wroteWithAcks0 ||= acks === 0;
     habit.wroteWithAcks1 ||= acks === 1;
@@ -194,6 +203,9 @@ function newHabit({ clientId, topicId, softwareName }: Pick<Habit, 'clientId' | 
     listedLatestOffset: false,
     listedOtherOffset: false,
     reusedSequenceAt: null,
+    autoCreation: null,
+    firstWriteMs: null,
+    firstKafkajsJoinMs: null,
     groups: [],
     transactionGroups: [],
   };

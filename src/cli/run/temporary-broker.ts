@@ -1,5 +1,6 @@
 /** Starts a broker for a user's command. The broker and its client files last until this process exits. */
 
+import { FAILS_ON_KAFKA, warnOfFailure } from '../../apis/evidence/spared-clients.ts';
 import type { Logger } from '../../base/logger.ts';
 import { FRONT_ENDS } from '../../local/start/front-ends.ts';
 import { withPlan } from '../../local/start/plan.ts';
@@ -23,6 +24,8 @@ export interface TemporaryBroker {
   readonly backend: Backend;
   /** The whole environment of the command. */
   readonly environment: NodeJS.ProcessEnv;
+  /** Warns of the calls that fail on Kafka, if that shows only in the notes of several brokers together. */
+  readonly warnOfSparedClients: () => Promise<void>;
 }
 
 /** Rejects with an OttlaError, after which the process must exit. */
@@ -30,7 +33,13 @@ export function startTemporaryBroker(command: StartCommand, { env }: BrokerArgum
   return withPlan(command, { ...FRONT_ENDS.temporary, notify }, async (plan) => {
     let hasStarted = false;
     const log = createLogger({ pretty: true, descriptor: STDERR });
-    const logger = plan.logLevel || plan.settings.has('ottla.log.level') ? log : quiet(log, () => hasStarted);
+    let hasAdvised = false;
+    const showsWarning = (fields: { advice?: unknown } = {}): boolean => {
+      if (hasAdvised || fields.advice !== FAILS_ON_KAFKA) return !hasStarted;
+      hasAdvised = true;
+      return true;
+    };
+    const logger = plan.logLevel || plan.settings.has('ottla.log.level') ? log : quiet(log, showsWarning);
     const managed = await startManaged(plan, logger);
     const ready = (await readyLine(managed, logger)) as BrokerInfo;
     hasStarted = true;
@@ -43,19 +52,25 @@ export function startTemporaryBroker(command: StartCommand, { env }: BrokerArgum
     const { tls, awsIam, oidc } = security.flags ?? {};
     if (tls && (awsIam || oidc)) await trustAuthority(environment, tls.caPem, log);
     if (oidc) allowTokenUrl(environment, security.oidcTokenUrl(ready.bootstrapServers)!);
-    return { managed, backend: localBackend(managed.links, 'owner'), environment };
+    const backend = localBackend(managed.links, 'owner');
+    const warnOfSparedClients = async (): Promise<void> => {
+      if (logger === log || hasAdvised || managed.links().memberIds().length === 1) return;
+      const failure = (await backend('advice', { shortcuts: true })).find(({ kind }) => kind === FAILS_ON_KAFKA);
+      if (failure !== undefined) warnOfFailure(logger, failure);
+    };
+    return { managed, backend, environment, warnOfSparedClients };
   });
 }
 
-/** The terminal belongs to the command, so this logs only errors, and the warnings of the start. */
-function quiet(logger: Logger, hasStarted: () => boolean): Logger {
+/** The terminal belongs to the command, so this logs only errors, and the warnings that are selected. */
+function quiet(logger: Logger, showsWarning: (fields?: object) => boolean): Logger {
   const drop = (): void => undefined;
   return {
     trace: drop,
     debug: drop,
     info: drop,
-    warn: (message, fields) => (hasStarted() ? undefined : logger.warn(message, fields)),
+    warn: (message, fields) => (showsWarning(fields) ? logger.warn(message, fields) : undefined),
     error: (message, fields) => logger.error(message, fields),
-    child: (name, fields) => quiet(logger.child(name, fields), hasStarted),
+    child: (name, fields) => quiet(logger.child(name, fields), showsWarning),
   };
 }

@@ -44,6 +44,11 @@ export interface DeliveryReport {
   readonly notes: readonly string[];
 }
 
+export interface AdviceOptions {
+  /** Also lists the calls that fail on Apache Kafka, and succeeded only because of a shortcut. */
+  readonly shortcuts?: boolean;
+}
+
 /** A risk that the broker can see in how a client behaves. */
 export interface Advice {
   /** A stable name, such as `acks-below-all`. Later releases may add more. */

@@ -6,7 +6,7 @@ import { groupedBy } from '../../../base/grouped-by.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
-import type { Advice } from '../../public/delivery.ts';
+import type { Advice, AdviceOptions } from '../../public/delivery.ts';
 import { askAll } from '../broker-insight.ts';
 import { hasHistory } from '../delivery/history.ts';
 import { callReachable, type NodeOperation } from '../link/cluster-links.ts';
@@ -16,7 +16,14 @@ import { type BrokerGap, brokerGap, keysGap } from './gaps.ts';
 import { libraryOf } from './libraries.ts';
 import { findAbortedTopics, readKeys } from './log-evidence.ts';
 import { partitionerAdvice } from './partitioners.ts';
-import { clientOf, consumerAdvice, producerAdvice, sequenceAdvice, transactionEvidence } from './settings-advice.ts';
+import {
+  clientOf,
+  consumerAdvice,
+  producerAdvice,
+  sequenceAdvice,
+  shortcutAdvice,
+  transactionEvidence,
+} from './settings-advice.ts';
 
 const CALL_TIMEOUT_MS = 20_000;
 const NOTES_MAX = 5;
@@ -44,7 +51,7 @@ export const readHabits: NodeOperation<null, BrokerNotes> = {
   }),
 };
 
-export async function advice(session: Session): Promise<Advice[]> {
+export async function advice(session: Session, { shortcuts }: AdviceOptions = {}): Promise<Advice[]> {
   const { cluster, client } = session;
   const brokers = await unlessAborted(callReachable(cluster, readHabits, null, CALL_TIMEOUT_MS), session.signal);
   const gaps = cluster.memberIds().flatMap((nodeId) => {
@@ -76,6 +83,7 @@ export async function advice(session: Session): Promise<Advice[]> {
       const usage = { clientId, topic, habits: own };
       const early = earlyCommits.find((each) => each.topic === topic && each.clientId === clientId);
       return [
+        ...(shortcuts ? shortcutAdvice(usage) : []),
         ...producerAdvice(usage),
         ...consumerAdvice(usage, transactions, mayDescribeGroup),
         ...(early

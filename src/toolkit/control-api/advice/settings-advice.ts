@@ -1,4 +1,5 @@
 /** The risks that follow from a client's own requests. */
+import { FAILS_ON_KAFKA, failureOnKafka } from '../../../apis/evidence/spared-clients.ts';
 import type { Habit } from '../../../apis/shared/client-habits.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { Advice } from '../../public/delivery.ts';
@@ -60,6 +61,11 @@ export function* sequenceAdvice({ clientId, topic, habits }: Usage): Iterable<Ad
     setting: 'enable.idempotence',
     remedy: remedyFor('sequence-reused', clientOf(habits)),
   };
+}
+
+export function* shortcutAdvice({ clientId, topic, habits }: Usage): Iterable<Advice> {
+  const failure = failureOnKafka(topic, habits);
+  if (failure !== null) yield { kind: FAILS_ON_KAFKA, clientId, topic, group: null, setting: '', ...failure };
 }
 
 /** Returns a clause that says how a topic is known to have transactions, or null if it is not. */

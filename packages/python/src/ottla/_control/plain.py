@@ -707,9 +707,14 @@ class PlainApi(BaseApi):
         """Describe the current or the last run of chaos."""
         return self._port.call("chaosStatus", models.ChaosStatus)
 
-    def advice(self) -> list[models.Advice]:
-        """Lists what is risky in how the clients behave, with the setting to change."""
-        return self._port.call("advice", list[models.Advice])
+    def advice(self, *, shortcuts: bool | None = None) -> list[models.Advice]:
+        """Lists what is risky in how the clients behave, with the setting to change.
+
+        Args:
+            shortcuts: Whether to also list the calls that fail on Apache Kafka, and succeeded only because of a
+                shortcut.
+        """
+        return self._port.call("advice", list[models.Advice], shortcuts=shortcuts)
 
     def explain(self, *, group: str | None = None) -> models.Explanation:
         """Explain why consumers get no records.

@@ -1,0 +1,137 @@
+/**
+ * Notices the calls that succeed only because Metadata waits for an auto-created topic. Kafka returns an error instead,
+ * which most clients retry, but kafkajs's `subscribe()` and kafka-go's Writer and Reader do not. Neither library
+ * reports its name, so they are recognized by their API versions.
+ */
+import type { Logger } from '../../base/logger.ts';
+import { quoted } from '../../base/phrases.ts';
+import { isInternalTopic } from '../../base/topic-name.ts';
+import { subscribedTopicsOf } from '../../coordinator/group/consumer/embedded-protocol.ts';
+import { apiVersionsRequest, apiVersionsResponse } from '../../wire/schema/api-versions.ts';
+import { joinGroupRequest, joinGroupResponse } from '../../wire/schema/join-group.ts';
+import { observerOf, type ResponseObserver } from '../events/response-observer.ts';
+import type { RequestContext } from '../handler.ts';
+import type { ClientHabits, Habit } from '../shared/client-habits.ts';
+
+/** The `kind` of the advice, and the `advice` field of the warning. */
+export const FAILS_ON_KAFKA = 'fails-on-kafka';
+
+const KAFKAJS = { metadata: 6, joinGroup: 5 };
+const KAFKA_GO = { apiVersions: 0, writerMetadata: 8, readerMetadata: 6 };
+const SUBSCRIPTION_BYTES_MAX = 16 * 1024;
+
+/** What happens on Kafka, and the call that an application can retry. */
+const CALLS = {
+  kafkajs: { outcome: "kafkajs's subscribe(), which NestJS calls at startup, fails with", retry: 'subscribe()' },
+  'kafka-go-writer': { outcome: "kafka-go's first write fails with", retry: 'WriteMessages' },
+  'kafka-go-reader': { outcome: "kafka-go's Reader is assigned no partitions, because it ignores", retry: null },
+};
+
+export interface SparedClientsOptions {
+  readonly habits: ClientHabits;
+  /** Whether the emulated release does. */
+  readonly usesZooKeeper: boolean;
+  readonly logger: Logger;
+}
+
+export class SparedClients {
+  readonly #options: SparedClientsOptions;
+  readonly #openedLikeKafkaGo = new WeakSet<object>();
+  readonly #joinedConnections = new WeakSet<object>();
+  readonly #createdByConnection = new WeakMap<object, WeakSet<Habit>>();
+  readonly #warnedRisks = new Set<string>();
+
+  constructor(options: SparedClientsOptions) {
+    this.#options = options;
+  }
+
+  /** Notes that a Metadata request has waited for the creation of these topics. */
+  waitedFor(topics: readonly string[], context: RequestContext): void {
+    const { habits, usesZooKeeper } = this.#options;
+    const library = this.#libraryOf(context);
+    // The consumers do retry the error of a Kafka with ZooKeeper.
+    if (library === null || (library !== 'kafka-go-writer' && usesZooKeeper)) return;
+    const error = usesZooKeeper ? 'LEADER_NOT_AVAILABLE' : 'UNKNOWN_TOPIC_OR_PARTITION';
+    const created = this.#createdByConnection.get(context.connection) ?? new WeakSet();
+    this.#createdByConnection.set(context.connection, created);
+    for (const topic of topics) {
+      const habit = isInternalTopic(topic) ? undefined : habits.habitOf(context, topic);
+      if (habit === undefined) continue;
+      habit.autoCreation ??= { library, error, isKnownToFail: library !== 'kafkajs' };
+      created.add(habit);
+      this.#warn(topic, habit);
+    }
+  }
+
+  observers(): (readonly [number, ResponseObserver])[] {
+    return [
+      observerOf(apiVersionsRequest, apiVersionsResponse, (_request, _response, { apiVersion, connection }) => {
+        if (apiVersion === KAFKA_GO.apiVersions) this.#openedLikeKafkaGo.add(connection);
+      }),
+      observerOf(joinGroupRequest, joinGroupResponse, ({ protocols: [protocol] }, { errorCode }, context) => {
+        this.#joinedConnections.add(context.connection);
+        if (errorCode || context.apiVersion !== KAFKAJS.joinGroup || !isUnnamed(context)) return;
+        if (protocol === undefined || protocol.metadata.length > SUBSCRIPTION_BYTES_MAX) return;
+        for (const topic of subscribedTopicsOf([protocol.metadata]) ?? []) this.#joined(topic, context);
+      }),
+    ];
+  }
+
+  #libraryOf(context: RequestContext): keyof typeof CALLS | null {
+    if (!isUnnamed(context)) return null;
+    const { apiVersion, connection } = context;
+    if (!this.#openedLikeKafkaGo.has(connection)) return apiVersion === KAFKAJS.metadata ? 'kafkajs' : null;
+    if (apiVersion === KAFKA_GO.writerMetadata) return 'kafka-go-writer';
+    // DialLeader sends the same request as a group's leader, but retries it.
+    return apiVersion === KAFKA_GO.readerMetadata && this.#joinedConnections.has(connection) ? 'kafka-go-reader' : null;
+  }
+
+  #joined(topic: string, context: RequestContext): void {
+    // JoinGroup does not authorize the topics of a subscription.
+    if (!context.permissions.allowsSilently('DESCRIBE', 'TOPIC', topic)) return;
+    const habit = this.#options.habits.habitOf(context, topic);
+    if (habit === undefined) return;
+    habit.firstKafkajsJoinMs ??= context.receivedAtMs;
+    if (habit.autoCreation === null) return;
+    // A consumer of kafkajs shares no connection with a producer.
+    habit.autoCreation.isKnownToFail ||= this.#createdByConnection.get(context.connection)?.has(habit) === true;
+    this.#warn(topic, habit);
+  }
+
+  #warn(topic: string, habit: Habit): void {
+    const { habits, logger } = this.#options;
+    const seesEveryWrite = habits.image().brokers.size === 1;
+    const failure = seesEveryWrite || habit.autoCreation?.isKnownToFail ? failureOnKafka(topic, [habit]) : null;
+    if (failure === null || this.#warnedRisks.has(failure.risk)) return;
+    this.#warnedRisks.add(failure.risk);
+    warnOfFailure(logger, failure);
+  }
+}
+
+function isUnnamed({ connection }: RequestContext): boolean {
+  return connection.clientSoftwareName === 'unknown';
+}
+
+type Failure = Readonly<Record<'evidence' | 'risk' | 'remedy', string>>;
+
+export function warnOfFailure(logger: Logger, { evidence, risk, remedy }: Failure): void {
+  logger.warn(`${evidence} ${risk} ${remedy}`, { advice: FAILS_ON_KAFKA });
+}
+
+/** `habits` holds what each broker has noted about one client ID and this topic. */
+export function failureOnKafka(topic: string, habits: readonly Habit[]): Failure | null {
+  const creations = habits.flatMap(({ autoCreation }) => autoCreation ?? []);
+  // kafkajs's send() makes the same Metadata request, but retries it. The first use of the topic reveals the caller.
+  const joinMs = Math.min(...habits.map((habit) => habit.firstKafkajsJoinMs ?? Infinity));
+  const writeMs = Math.min(...habits.map((habit) => habit.firstWriteMs ?? Infinity));
+  const creation = creations.find(({ isKnownToFail }) => isKnownToFail || joinMs < writeMs);
+  if (creation === undefined) return null;
+  const { clientId } = habits[0]!;
+  const { outcome, retry } = CALLS[creation.library];
+  const orRetry = retry === null ? '' : `, or retry ${retry} after that error`;
+  return {
+    evidence: `${clientId ? `Client ${quoted(clientId)}` : 'A client'} used topic ${quoted(topic)} before it existed, and Ottla created it in time.`,
+    risk: `On Apache Kafka, ${outcome} ${creation.error} for such a topic.`,
+    remedy: `Create the topic before the application starts (here with --topic ${topic})${orRetry}. To reproduce it, use --no-shortcuts.`,
+  };
+}
