@@ -63,7 +63,7 @@ export class Recording {
 
 /** Returns a source file as an input, without its comment lines and layout. */
 export function codeOf(path: string): string {
-  return readFileSync(path, 'utf8').replace(/^\s*(\/\/|\/?\*).*|\s/gm, '');
+  return readFileSync(path, 'utf8').replace(/^\s*(\/\/|\/?\*|# ).*|\s/gm, '');
 }
 
 function digestOf(value: unknown): string {
