@@ -1,6 +1,6 @@
 /**
  * Keeps pipelined batches from overtaking one that has lost a race. They fail too, until the producer retries the first.
- * Unlike produce/rejected-batches.ts, this covers producers without idempotence, which is librdkafka's default.
+ * Unlike produce/rejected-batches.ts, this covers old Produce versions, and producers without idempotence.
  */
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';

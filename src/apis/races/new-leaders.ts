@@ -5,7 +5,7 @@ import { fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
 import { type ProduceRequest, produceRequest, produceResponse } from '../../wire/schema/produce.ts';
 import type { InjectedErrors, RequestContext } from '../handler.ts';
-import { rewindsWholeRequest } from '../produce/whole-request-rewind.ts';
+import { isIdempotentBatch, rewindsWholeRequest } from '../produce/whole-request-rewind.ts';
 import { LostWrites, type Write } from './lost-writes.ts';
 import { topicKey, topicRace } from './new-topics.ts';
 import { type RaceRule, type RaceServices, ruleOf } from './race-rule.ts';
@@ -72,33 +72,30 @@ function failedWrites(
   });
   const isUnready = ({ topic, partition }: Write): boolean => isNew(services, topic, partition);
 
-  const isWellFormed = writes.every(({ records }) => records.length > batch.RECORD_BATCH_OVERHEAD);
   // A producer with acks=0 would never learn of the error.
-  const mayFail = isWellFormed && request.acks !== 0;
-  const mayBeKafkajs = mayFail && writes.some((write) => resemblesKafkajs(write, context));
-  // kafkajs loses or duplicates records if only a part of a send() fails, and another part may go to another broker.
-  const isSpared = !mayFail || (mayBeKafkajs && services.image().brokers.size > 1);
-  const failed = isSpared
-    ? []
-    : writes.filter(
-        (write) =>
-          lostWrites.wouldOvertake(connection, write) || (isUnready(write) && loses(services, write.topic, context)),
-      );
-  if (isSpared || (mayBeKafkajs && failed.length < writes.length)) {
+  if (request.acks === 0 || !writes.every((write) => isSafeToRetry(write, context))) {
     for (const { topic } of writes.filter(isUnready)) endRaces(services, topic);
     return [];
   }
+  const failed = writes.filter(
+    (write) =>
+      lostWrites.wouldOvertake(connection, write) || (isUnready(write) && loses(services, write.topic, context)),
+  );
   for (const write of failed) lostWrites.add(connection, write);
   return failed;
 }
 
-/** kafkajs reports no software name. Unlike kafka-go and aiokafka, it leaves the leader epoch of a batch at 0. */
-function resemblesKafkajs({ records }: Write, { apiVersion, connection }: RequestContext): boolean {
-  return (
-    rewindsWholeRequest(apiVersion) &&
-    connection.clientSoftwareName === 'unknown' &&
-    batch.partitionLeaderEpoch(records, 0) === 0
-  );
+/**
+ * Some clients retry by themselves, but harm the records in ways that a broker cannot prevent:
+ *
+ * - The clients that report a software name pipeline their batches. Without idempotence, librdkafka then reorders them.
+ * - kafkajs loses or duplicates records if only a part of a send() fails, and another part may go to another broker. It
+ *   reports no name, but unlike kafka-go and aiokafka, it leaves the leader epoch of a batch at 0.
+ */
+function isSafeToRetry({ records }: Write, { apiVersion, connection }: RequestContext): boolean {
+  if (records.length <= batch.RECORD_BATCH_OVERHEAD) return false;
+  if (connection.clientSoftwareName !== 'unknown') return isIdempotentBatch(records);
+  return !rewindsWholeRequest(apiVersion) || batch.partitionLeaderEpoch(records, 0) !== 0;
 }
 
 function isNew(services: RaceServices, topic: string, partition: number): boolean {

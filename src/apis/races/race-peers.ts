@@ -10,7 +10,7 @@ import { onCluster } from '../pipeline/access.ts';
 import { type Api, apiOf } from '../pipeline/dispatch.ts';
 import type { RaceTable } from './race-table.ts';
 
-const TIMEOUT_MS = 500;
+const TIMEOUT_MS = 1000;
 /** The key follows that of the control API's link. */
 const HEADER = { apiKey: 20_309, versions: '0', flexibleVersions: '0+' } as const;
 

@@ -7,6 +7,7 @@ import { Broker } from '../../../src/index.ts';
 import { PERMISSION_TYPES } from '../../../src/metadata/acl-binding.ts';
 import { errorOf, first, PlainClient } from '../../support/clients/plain-client.ts';
 import { type Body, RawConnection } from '../../support/clients/raw-client.ts';
+import { until } from '../../support/until.ts';
 import { type WideBatchOptions, wideBatch } from '../../support/wide-batches.ts';
 
 const clock = vi.hoisted(() => ({ ms: 0, nowMs: (): number => clock.ms, monotonicMs: (): number => clock.ms }));
@@ -155,7 +156,14 @@ describe('a new topic', () => {
     const brokers = cluster.bootstrapServers.split(',');
     const [a, b, c] = await Promise.all(brokers.map((address) => connect(address)));
     await a!.create('new', 3);
-    await cluster.records('new'); // Each broker leads a partition, so all know the topic now.
+    for (const address of brokers) {
+      const command = await connect(address);
+      await command.send('ApiVersions', 3, { clientSoftwareName: 'ottla', clientSoftwareVersion: '1' });
+      await until(
+        () => command.send('Metadata', 9, { topics: null }),
+        (body) => first(body, 'topics') !== undefined,
+      );
+    }
     expect([await b!.lookUp('new'), await c!.lookUp('new'), await a!.lookUp('new')]).toEqual([UNKNOWN, 'NONE', 'NONE']);
     const values = [...'abcdefg'];
     await (await kafkajsProducer(brokers)).send({ topic: 'new', messages: values.map((value) => ({ value })) });
@@ -191,6 +199,14 @@ describe('a write to a new topic', () => {
     expect(await write('new', 'a')).toBe(NOT_LEADER);
     clock.ms += PIPELINE_PAUSE_MS;
     expect(await write('new', 'b')).toBe('NONE');
+  });
+
+  it('is stored if its producer would reorder the retry', async () => {
+    const { create, send, write } = await start();
+    await send('ApiVersions', 3, { clientSoftwareName: 'librdkafka', clientSoftwareVersion: '2' });
+    await Promise.all([create('plain'), create('idempotent')]);
+    expect(await write('plain')).toBe('NONE');
+    expect(await write('idempotent', 'a', { producerId: 1n, producerEpoch: 0, baseSequence: 0 })).toBe(NOT_LEADER);
   });
 
   it('is stored if it has acks=0', async () => {
