@@ -24,6 +24,7 @@ interface ListedTopic {
   readonly partitions?: readonly { readonly partitionIndex?: number | undefined }[] | undefined;
 }
 
+const KAFKAJS_METADATA_VERSION = 6;
 const UNKNOWN = errorCode('UNKNOWN_TOPIC_OR_PARTITION');
 
 export function topicKey(step: Step, topic: string): string {
@@ -132,6 +133,11 @@ function staleTopic<Topic extends ListedTopic>(
   const race = topic.errorCode ? undefined : topicRace(services, 'listed', name);
   if (race === undefined || !services.races.loses(topicKey('listed', name), context)) return topic;
   if (race.oldPartitionCount === 0) return null;
+  // kafkajs would cache the old partitions, and drop the records for the new ones without an error.
+  if (context.apiVersion === KAFKAJS_METADATA_VERSION && context.connection.clientSoftwareName === 'unknown') {
+    services.races.end(topicKey('listed', name));
+    return topic;
+  }
   return {
     ...topic,
     partitions: topic.partitions?.filter(({ partitionIndex = 0 }) => partitionIndex < race.oldPartitionCount),

@@ -255,3 +255,19 @@ it('limits the number of open races', () => {
   clock.ms += RACE_LIMIT_MS;
   expect(races.apply({ kind: 'open', key: 'next' })).toBe(true);
 });
+
+it('shows kafkajs new partitions at once, because it drops the records for those that it does not know', async () => {
+  const { broker, send } = await start();
+  const kafka = new Kafka({
+    brokers: [broker.bootstrapServers],
+    logLevel: logLevel.NOTHING,
+    connectionTimeout: 30_000,
+  });
+  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
+  await producer.connect();
+  await send('CreatePartitions', 2, { timeoutMs: 20_000, topics: [{ name: 'old', count: 3, assignments: null }] });
+  await producer.send({ topic: 'old', messages: [{ partition: 2, value: 'x' }] });
+  await producer.disconnect();
+
+  expect(await broker.records('old')).toHaveLength(1);
+});
