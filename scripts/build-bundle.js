@@ -26,8 +26,10 @@ const BUNDLED_DEPENDENCIES =
 /** A virtual module that exports the library, and what the loader needs. */
 const ENTRY = 'ottla-bundle';
 const LOADER_EXPORTS = [
+  'createGlobalSetup',
   'runCommandLine',
   'runRegistryService',
+  'runSetupBroker',
   'serveRealm',
   'useKafka',
   'vitestFixtures',
@@ -45,11 +47,15 @@ function entryPlugin(root) {
     import * as realms from ${path('local/caller-realm.js')};
     import * as jest from ${path('local/fixtures/jest.js')};
     import * as vitest from ${path('local/fixtures/vitest.js')};
+    import * as setup from ${path('local/global-setup/global-setup.js')};
+    import * as setupBroker from ${path('cli/run/setup-broker.js')};
     export * from ${path('index.js')};
     export { withDefaultV8Flags } from ${path('cli/v8-flags.js')};
     export const serveRealm = (library, realm) => realms.serveRealm(library, realm);
     export const useKafka = (hooks, sandbox, options) => jest.useKafka(hooks, sandbox, options);
     export const vitestFixtures = (options) => vitest.vitestFixtures(options);
+    export const createGlobalSetup = (script, options) => setup.createGlobalSetup(script, options);
+    export const runSetupBroker = () => setupBroker.runSetupBroker();
     export const runCommandLine = (...image) => main.runCommandLine(...image);
     export const runRegistryService = (settings) => main.runRegistryService(settings);`;
   return { name: ENTRY, resolveId: (id) => (id === ENTRY ? id : null), load: (id) => (id === ENTRY ? source : null) };

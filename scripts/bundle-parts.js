@@ -65,6 +65,7 @@ const PARTS = {
   ],
   providers: ['config/providers/provider'],
   fixtures: ['local/fixtures', 'toolkit/public/client-configs'],
+  'global-setup': ['local/global-setup'],
   sandbox: ['local/caller-realm'],
   shortcuts: ['config/shortcuts'],
   terminal: ['cli/terminal-format'],

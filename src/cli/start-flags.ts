@@ -5,7 +5,7 @@ import { errorMessage } from '../base/error-text.ts';
 import type { BrokerUser } from '../local/broker-options.ts';
 import { securityOf } from '../local/local-security.ts';
 import { PARTITIONER_PROBLEM } from '../local/start/content.ts';
-import { type GivenOptions, mergedBy } from '../local/start/given-options.ts';
+import { type GivenOptions, mergedBy, PROJECT_FILES } from '../local/start/given-options.ts';
 import { flagOf, OPTION_ROWS, type OptionName } from '../local/start/option-table.ts';
 import { parseRelease } from '../releases/emulation/emulated-release.ts';
 import { openOutput, STDERR } from './descriptor-output.ts';
@@ -38,7 +38,7 @@ export function addStartFlags(start: Command): (propertiesFile: string | undefin
     try {
       // A launcher's options and a properties file each describe a whole broker, so no file is looked for beside them.
       const searches = !('project' in flags) && !start.getOptionValue('managed') && propertiesFile === undefined;
-      const foundProjects = ['ottla.yaml', 'ottla.yml'].filter((path) => searches && existsSync(path));
+      const foundProjects = PROJECT_FILES.filter((path) => searches && existsSync(path));
       return optionsOf({ ...flags, propertiesFile, foundProjects });
     } catch (error) {
       return start.error(`error: ${errorMessage(error)}`);

@@ -71,7 +71,7 @@ const restrictedModules: Record<string, readonly string[]> = {
     'net/http-post.ts',
   ],
   'node:https': ['toolkit/control-api/remote/', 'net/http-get.ts', 'net/http-post.ts'],
-  'node:child_process': ['cli/', 'io/'],
+  'node:child_process': ['cli/', 'io/', 'local/global-setup/broker-process.ts'],
   'node:timers': [],
   'node:timers/promises': ['base/real-timers.ts'],
   pino: ['cli/'],

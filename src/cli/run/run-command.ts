@@ -4,7 +4,6 @@ import { errorMessage, errorStack } from '../../base/error-text.ts';
 import { suggestionOf } from '../../base/event-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
-import { sleep } from '../../base/sleep.ts';
 import { systemTimer } from '../../base/system.ts';
 import { findingLines } from '../../toolkit/client/admin/failure-findings.ts';
 import { isProblem } from '../../toolkit/console/events/kinds.ts';
@@ -19,7 +18,6 @@ import { exitAfterSignal, exitCodeOfSignal } from './signal-exit.ts';
 import { startTemporaryBroker } from './temporary-broker.ts';
 
 const PROBLEMS_MAX = 20;
-const ADVICE_TIMEOUT_MS = 3000;
 const UNUSED_WARNING = `warning: no client connected to this broker, so the command may have used another one, such as localhost:9092.
   - If a tool drops KAFKA_* and OTTLA_* variables, pass them on: passThroughEnv in Turborepo, pass_env in tox.
   - If a tool replaces them from a .env file, as env-cmd does, put "ottla run" after that tool.
@@ -61,8 +59,7 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
     if (received === undefined && !isUnused()) await reportFindings(backend, reported ?? []);
   }
   if (isUnused()) report(UNUSED_WARNING);
-  // The command may have left brokers down or paused, which must not change or delay its result.
-  else await Promise.race([warnOfSparedClients().catch(() => undefined), sleep(systemTimer, ADVICE_TIMEOUT_MS)]);
+  else await warnOfSparedClients();
   if (received !== undefined && code === exitCodeOfSignal(received)) exitAfterSignal(received);
   process.exit(code);
 }

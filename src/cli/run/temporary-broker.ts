@@ -2,13 +2,15 @@
 
 import { FAILS_ON_KAFKA, warnOfFailure } from '../../apis/evidence/spared-clients.ts';
 import type { Logger } from '../../base/logger.ts';
-import { FRONT_ENDS } from '../../local/start/front-ends.ts';
+import { sleep } from '../../base/sleep.ts';
+import { systemTimer } from '../../base/system.ts';
+import { FRONT_ENDS, type FrontEnd } from '../../local/start/front-ends.ts';
+import type { GivenOptions } from '../../local/start/given-options.ts';
 import { withPlan } from '../../local/start/plan.ts';
 import { pinnedRegion } from '../../security/sasl/login-pins.ts';
 import { localBackend } from '../../toolkit/control-api/backend.ts';
 import type { BrokerInfo } from '../../toolkit/control-api/remote/enclosing-broker.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
-import type { StartCommand } from '../command-line.ts';
 import { STDERR } from '../descriptor-output.ts';
 import { createLogger } from '../logger.ts';
 import { type Managed, startManaged } from '../managed/managed-start.ts';
@@ -17,6 +19,8 @@ import { notify } from '../start-flags.ts';
 import { allowTokenUrl, trustAuthority } from './added-trust.ts';
 import { brokerVariables } from './environment.ts';
 import type { BrokerArguments } from './run-arguments.ts';
+
+const ADVICE_TIMEOUT_MS = 3000;
 
 export interface TemporaryBroker {
   readonly managed: Managed;
@@ -29,8 +33,12 @@ export interface TemporaryBroker {
 }
 
 /** Rejects with an OttlaError, after which the process must exit. */
-export function startTemporaryBroker(command: StartCommand, { env }: BrokerArguments): Promise<TemporaryBroker> {
-  return withPlan(command, { ...FRONT_ENDS.temporary, notify }, async (plan) => {
+export function startTemporaryBroker(
+  given: GivenOptions,
+  { env }: BrokerArguments,
+  syntax: FrontEnd['syntax'] = 'flags',
+): Promise<TemporaryBroker> {
+  return withPlan(given, { ...FRONT_ENDS.temporary, syntax, notify }, async (plan) => {
     let hasStarted = false;
     const log = createLogger({ pretty: true, descriptor: STDERR });
     let hasAdvised = false;
@@ -53,11 +61,14 @@ export function startTemporaryBroker(command: StartCommand, { env }: BrokerArgum
     if (tls && (awsIam || oidc)) await trustAuthority(environment, tls.caPem, log);
     if (oidc) allowTokenUrl(environment, security.oidcTokenUrl(ready.bootstrapServers)!);
     const backend = localBackend(managed.links, 'owner');
-    const warnOfSparedClients = async (): Promise<void> => {
+    const warnFromAdvice = async (): Promise<void> => {
       if (logger === log || hasAdvised || managed.links().memberIds().length === 1) return;
       const failure = (await backend('advice', { shortcuts: true })).find(({ kind }) => kind === FAILS_ON_KAFKA);
       if (failure !== undefined) warnOfFailure(logger, failure);
     };
+    // The command may have left brokers down or paused, which must not change or delay its result.
+    const warnOfSparedClients = (): Promise<void> =>
+      Promise.race([warnFromAdvice().catch(() => undefined), sleep(systemTimer, ADVICE_TIMEOUT_MS)]);
     return { managed, backend, environment, warnOfSparedClients };
   });
 }

@@ -30,7 +30,7 @@ const SHORT_WAITS = { 'ottla.short.waits.enable': true };
 export const FRONT_ENDS = {
   /** `ottla start` and the image. */
   start: { syntax: 'flags', isStandalone: true, ownsProcess: true },
-  /** `ottla run` and `ottla check`, which must work beside the project's own broker. */
+  /** `ottla run`, `ottla check` and `ottla/global-setup`, which must work beside the project's own broker. */
   temporary: {
     syntax: 'flags',
     ownsProcess: true,

@@ -6,6 +6,8 @@ import type { Partitioner, ProduceOptions } from '../../toolkit/public/schemas.t
 import type { BrokerOptions, BrokerTopic, Settings } from '../broker-options.ts';
 import type { SeedArgument } from '../seed-files.ts';
 
+export const PROJECT_FILES = ['ottla.yaml', 'ottla.yml'];
+
 export interface GivenTopic extends Omit<BrokerTopic, 'records'> {
   readonly records?: NonNullable<BrokerTopic['records']> | RecordSource;
   /** The subjects that are named after the topic encode such a seed. A program names its schemas itself. */

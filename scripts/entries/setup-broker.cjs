@@ -1,0 +1,2 @@
+// The process that `ottla/global-setup` starts.
+require('./load.cjs').runSetupBroker();

@@ -1,0 +1,34 @@
+/** Runs the broker of `ottla/global-setup`. Its IPC channel closes when the test runner ends, even of SIGKILL. */
+import { once } from 'node:events';
+import { errorMessage } from '../../base/error-text.ts';
+import type { SetupResponse } from '../../local/global-setup/broker-process.ts';
+import type { SetupRequest } from '../../local/global-setup/setup-request.ts';
+import { prepareForLoad } from '../process-tuning.ts';
+import { exitAfterSignal } from './signal-exit.ts';
+import { startTemporaryBroker, type TemporaryBroker } from './temporary-broker.ts';
+
+export async function runSetupBroker(): Promise<void> {
+  let broker: TemporaryBroker | undefined;
+  process.once('disconnect', async () => {
+    await broker?.warnOfSparedClients();
+    process.exit(0);
+  });
+  // Ctrl-C also reaches the runner, whose tests may still have to close their clients.
+  process.on('SIGINT', () => undefined);
+  for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, exitAfterSignal);
+
+  const [request] = (await once(process, 'message')) as [SetupRequest];
+  try {
+    broker = await startTemporaryBroker(request.given, request, 'options');
+  } catch (error) {
+    return respond({ event: 'failed', message: errorMessage(error) });
+  }
+  const changed = Object.entries(broker.environment).filter(([name, value]) => value !== process.env[name]);
+  respond({ event: 'ready', variables: Object.fromEntries(changed) });
+  prepareForLoad(broker.managed.links().home.config);
+}
+
+function respond(response: SetupResponse): void {
+  // This fails only if the runner has gone.
+  process.send!(response, () => undefined);
+}

@@ -1,0 +1,58 @@
+/** The test runner's handle on the broker's process, which ends when its IPC channel closes. */
+import { fork } from 'node:child_process';
+import { StartError } from '../../node/public-errors.ts';
+import type { SetupRequest } from './setup-request.ts';
+
+export type SetupResponse =
+  | { readonly event: 'ready'; readonly variables: NodeJS.ProcessEnv }
+  | { readonly event: 'failed'; readonly message: string };
+
+export interface BrokerProcess {
+  /** An undefined value removes an inherited variable. */
+  readonly variables: NodeJS.ProcessEnv;
+  /** Resolves when the process has exited, so its ports are free. */
+  stop(): Promise<void>;
+}
+
+/** Once the broker serves, its process does not keep this one alive. */
+export async function startBrokerProcess(script: string, request: SetupRequest): Promise<BrokerProcess> {
+  const child = fork(script, {
+    execArgv: [],
+    env: withoutDebugger(process.env),
+    serialization: 'advanced',
+    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+  });
+  const ended = new Promise<string>((resolve) => {
+    child.once('exit', (code, signal) => resolve(signal ?? `exit code ${code}`));
+    child.on('error', (error) => resolve(error.message));
+  });
+  let isStopping = false;
+  const stop = async (): Promise<void> => {
+    isStopping = true;
+    child.ref();
+    if (child.connected) child.disconnect();
+    await ended;
+  };
+
+  try {
+    const response = await new Promise<SetupResponse>((resolve, reject) => {
+      void ended.then((cause) => reject(new StartError(`The broker's process ended before it served (${cause}).`)));
+      child.once('message', resolve).send(request);
+    });
+    if (response.event === 'failed') throw new StartError(response.message);
+    child.unref();
+    child.channel?.unref();
+    void ended.then((cause) => {
+      if (!isStopping) process.stderr.write(`ottla: the broker's process ended (${cause}). Restart the test runner.\n`);
+    });
+    return { variables: response.variables, stop };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+/** The tests' debugger must not pause the broker. Other options stay, because Yarn resolves packages through them. */
+function withoutDebugger({ NODE_OPTIONS, VSCODE_INSPECTOR_OPTIONS, ...others }: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  return { ...others, NODE_OPTIONS: NODE_OPTIONS?.replace(/(?<!\S)--inspect(-brk|-wait)?(=\S+)?(?!\S)/g, '') };
+}

@@ -1,0 +1,81 @@
+/**
+ * `ottla/global-setup`. Vitest calls a set-up once for each project, and calls its result at the end. Jest calls each
+ * set-up file once for each run, also in watch mode, and ignores its result. In both, all projects inherit the
+ * variables of one process, so they share one broker.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { enclosingBroker } from '../../toolkit/control-api/remote/enclosing-broker.ts';
+import { invalidOption } from '../checked-options.ts';
+import { startBrokerProcess } from './broker-process.ts';
+import type { GlobalSetup, GlobalSetupOptions } from './setup-options.ts';
+import { requestOf, type SetupRequest } from './setup-request.ts';
+
+/** Vitest passes its project. Jest passes its global config and a project's config. */
+type RunnerArguments = [{ config?: { root?: string }; watch?: boolean; watchAll?: boolean }?, { rootDir?: string }?];
+
+interface Run {
+  readonly request: SetupRequest;
+  /** It has an entry for each call that has not been torn down. */
+  readonly callers: Set<{ readonly setup: GlobalSetup }>;
+  readonly stop: () => Promise<void>;
+}
+
+let current: Run | null = null;
+
+/** `script` is the entry point of the broker's process. */
+export function createGlobalSetup(script: string, options: GlobalSetupOptions = {}): GlobalSetup {
+  return async function setup(...args) {
+    const [runner, jestProject] = args as RunnerArguments;
+    const request = requestOf(options, jestProject?.rootDir ?? runner?.config?.root ?? process.cwd());
+    const isJestWatching = runner?.watch === true || runner?.watchAll === true;
+    if (isJestWatching && [...(current?.callers ?? [])].some((caller) => caller.setup === setup)) await endRun();
+
+    current ??= { request, callers: new Set(), stop: await provideBroker(script, request) };
+    if (!isDeepStrictEqual(current.request, request)) {
+      throw invalidOption(
+        'The projects of a run share one broker, but their options or ottla.yaml files differ. Use one globalSetup in the root config, or run the projects separately.',
+      );
+    }
+
+    const run = current;
+    const caller = { setup };
+    run.callers.add(caller);
+    return async () => {
+      run.callers.delete(caller);
+      if (run === current && run.callers.size === 0) await endRun();
+    };
+  };
+}
+
+async function endRun(): Promise<void> {
+  const run = current;
+  current = null;
+  await run?.stop();
+}
+
+/** Returns a function that undoes what this one did. */
+async function provideBroker(script: string, request: SetupRequest): Promise<Run['stop']> {
+  if (enclosingBroker(process.env) !== null) {
+    if (isDeepStrictEqual(request, requestOf({}, '.'))) return async () => undefined;
+    process.stderr.write(
+      'ottla: the global set-up has its own options, so the tests use its broker and not that of "ottla run". To use one broker, move the options to ./ottla.yaml.\n',
+    );
+  }
+  const broker = await startBrokerProcess(script, request);
+  const before = Object.fromEntries(Object.keys(broker.variables).map((name) => [name, process.env[name]]));
+  setVariables(broker.variables);
+  // Jest then exits after the broker has printed its last warning and freed its port.
+  process.once('beforeExit', endRun);
+  return () => {
+    process.off('beforeExit', endRun);
+    setVariables(before);
+    return broker.stop();
+  };
+}
+
+function setVariables(variables: NodeJS.ProcessEnv): void {
+  for (const [name, value] of Object.entries(variables)) {
+    if (value === undefined) delete process.env[name];
+    else process.env[name] = value;
+  }
+}

@@ -1,0 +1,57 @@
+/** Translates the options of `ottla/global-setup` into what the broker's process is asked to start. */
+
+import { dirname, join, relative } from 'node:path';
+import { fileExists } from '../../io/folder-files.ts';
+import { invalidOption } from '../checked-options.ts';
+import { defined, type GivenOptions, PROJECT_FILES } from '../start/given-options.ts';
+import { isCallback, OPTION_ROWS } from '../start/option-table.ts';
+import { checkSource } from '../start-options.ts';
+import type { GlobalSetupOptions } from './setup-options.ts';
+
+export interface SetupRequest {
+  readonly given: GivenOptions;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** `root` is the root folder of the runner's project. Throws a StartError. */
+export function requestOf(options: GlobalSetupOptions, root: string): SetupRequest {
+  if (!isRecord(options)) throw invalidOption("createGlobalSetup takes an object, such as { topics: ['orders'] }");
+  const { env = {}, project, topics, ...others } = defined(options);
+  if (!isRecord(env) || Object.values(env).some((template) => typeof template !== 'string'))
+    throw invalidOption("'env' must map names to templates, such as { KAFKA_URL: '{bootstrapServers}' }");
+
+  const named = Array.isArray(topics)
+    ? topics.map((each) => (typeof each === 'string' ? { name: each } : each))
+    : topics;
+  const given = defined({ ...others, topics: named, project: project === false ? undefined : project }) as GivenOptions;
+  const callback = OPTION_ROWS.find(([name, row]) => name in given && isCallback(row))?.[0];
+  if (callback !== undefined)
+    throw invalidOption(
+      `'${callback}' takes functions, but this broker has its own process. Use a fixture or Broker.start.`,
+    );
+  if (given.dataDir !== undefined || given.ephemeral === false)
+    throw invalidOption(
+      "This broker is always in memory. Remove 'dataDir' and 'ephemeral', and load data with 'from'.",
+    );
+  checkSource(given);
+
+  return { given: { ...given, ephemeral: true, foundProjects: project === undefined ? projectFiles(root) : [] }, env };
+}
+
+function isRecord(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** An editor may start the runner in another folder, and Jest's root is often a subfolder of the package. */
+function projectFiles(root: string): string[] {
+  for (const folder of ['.', root, packageFolder(root) ?? root]) {
+    const found = PROJECT_FILES.map((name) => relative('.', join(folder, name))).filter((path) => fileExists(path));
+    if (found.length > 0) return found;
+  }
+  return [];
+}
+
+function packageFolder(folder: string): string | null {
+  if (fileExists(join(folder, 'package.json'))) return folder;
+  return dirname(folder) === folder ? null : packageFolder(dirname(folder));
+}
