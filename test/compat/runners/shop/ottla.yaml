@@ -1,0 +1,5 @@
+topics:
+  - name: prices
+  - name: prices.reply
+env:
+  SHOP_BROKERS: "{bootstrapServers}"
