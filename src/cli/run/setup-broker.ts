@@ -1,6 +1,7 @@
 /** Runs the broker of `ottla/global-setup`. Its IPC channel closes when the test runner ends, even of SIGKILL. */
 import { once } from 'node:events';
 import { errorMessage } from '../../base/error-text.ts';
+import { OttlaError } from '../../base/ottla-error.ts';
 import type { SetupResponse } from '../../local/global-setup/broker-process.ts';
 import type { SetupRequest } from '../../local/global-setup/setup-request.ts';
 import { prepareForLoad } from '../process-tuning.ts';
@@ -21,7 +22,8 @@ export async function runSetupBroker(): Promise<void> {
   try {
     broker = await startTemporaryBroker(request.given, request, 'options');
   } catch (error) {
-    return respond({ event: 'failed', message: errorMessage(error) });
+    const code = error instanceof OttlaError ? error.code : 'OTTLA_START_FAILED';
+    return respond({ event: 'failed', message: errorMessage(error), code });
   }
   const changed = Object.entries(broker.environment).filter(([name, value]) => value !== process.env[name]);
   respond({ event: 'ready', variables: Object.fromEntries(changed) });

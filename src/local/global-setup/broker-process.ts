@@ -1,11 +1,12 @@
 /** The test runner's handle on the broker's process, which ends when its IPC channel closes. */
 import { fork } from 'node:child_process';
+import type { OttlaErrorCode } from '../../base/ottla-error.ts';
 import { StartError } from '../../node/public-errors.ts';
 import type { SetupRequest } from './setup-request.ts';
 
 export type SetupResponse =
   | { readonly event: 'ready'; readonly variables: NodeJS.ProcessEnv }
-  | { readonly event: 'failed'; readonly message: string };
+  | { readonly event: 'failed'; readonly message: string; readonly code: OttlaErrorCode };
 
 export interface BrokerProcess {
   /** An undefined value removes an inherited variable. */
@@ -39,7 +40,7 @@ export async function startBrokerProcess(script: string, request: SetupRequest):
       void ended.then((cause) => reject(new StartError(`The broker's process ended before it served (${cause}).`)));
       child.once('message', resolve).send(request);
     });
-    if (response.event === 'failed') throw new StartError(response.message);
+    if (response.event === 'failed') throw new StartError(response.message, { code: response.code });
     child.unref();
     child.channel?.unref();
     void ended.then((cause) => {

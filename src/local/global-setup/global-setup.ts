@@ -33,7 +33,7 @@ export function createGlobalSetup(script: string, options: GlobalSetupOptions = 
     current ??= { request, callers: new Set(), stop: await provideBroker(script, request) };
     if (!isDeepStrictEqual(current.request, request)) {
       throw invalidOption(
-        'The projects of a run share one broker, but their options or ottla.yaml files differ. Use one globalSetup in the root config, or run the projects separately.',
+        'The projects of a run share one broker, but their options or ottla.yaml files differ. Use one globalSetup in the root config, or run the projects separately. For a second broker, use Broker.start.',
       );
     }
 
