@@ -14,7 +14,7 @@ const PARTS = {
     'cli/v8-flags',
     'toolkit/control-api/(backend|kdc/refusals|seeds/(seed-journal|startup-work))',
     'releases/emulation/emulated-release',
-    'toolkit/public/(?!chaos-handle|client-configs|copied-record|definition|operations).*',
+    'toolkit/public/(?!chaos-handle|client-configs|copied-record|definition|operations|paused-calls).*',
     'npm/crc-32',
     'releases/old-clients/removed-versions',
     'security/(authorization/(acl-types|permissions)|tokens/delegation-tokens)',
@@ -56,7 +56,11 @@ const PARTS = {
     'replication/delete-records',
     'controller/acl-candidates',
   ],
-  embedded: ['local/(start-options|checked-options|(acls|schemas)-option)'],
+  embedded: [
+    'base/event-loop-pauses',
+    'toolkit/public/paused-calls',
+    'local/(blocked-clients|start-options|checked-options|(acls|schemas)-option)',
+  ],
   project: ['local/project', 'npm/yaml'],
   origins: [
     'config/providers/(outside-values|found-configs)',

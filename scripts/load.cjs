@@ -271,9 +271,19 @@ function lazyExports(read) {
 /** Each of these takes a millisecond or more to load. Only pino's own streams, which Ottla never creates, need `assert`. */
 const LAZY_BUILT_IN = /^(node:(child_process|crypto|dns|os)|assert)$/;
 
+/** Reads a property on every use, because a test may have replaced it with a stub that it later restores. */
+function lazyBuiltIn(id) {
+  let builtIn;
+  const get = (_target, key) => {
+    if (builtIn === undefined) builtIn = withDefaultFlags(() => process.getBuiltinModule(id));
+    return builtIn[key];
+  };
+  return Object.create(new Proxy({}, { get }));
+}
+
 function requireLazily(id) {
   if (id.startsWith('./')) return lazyExports((key) => loadPart(id.slice(2))(key));
-  if (LAZY_BUILT_IN.test(id)) return lazyExports((key) => withDefaultFlags(() => process.getBuiltinModule(id))[key]);
+  if (LAZY_BUILT_IN.test(id)) return lazyBuiltIn(id);
   return process.getBuiltinModule(id) ?? require(id);
 }
 

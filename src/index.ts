@@ -29,19 +29,21 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 
 import { systemClock, systemTimer } from './base/system.ts';
-import type { BrokerOptions, ClusterOptions } from './local/broker-options.ts';
+import { BlockedClientWatch } from './local/blocked-clients.ts';
+import type { BrokerOptions, BrokerTopic, ClusterOptions } from './local/broker-options.ts';
 import { rejectClusterChange, rejectStart } from './local/coded-rejection.ts';
 import { startBroker, startCluster } from './local/embedded-start.ts';
 import type { LocalCluster } from './local/local-cluster.ts';
 import type { LocalSecurity } from './local/local-security.ts';
 import { FRONT_ENDS, fixtureOptions } from './local/start/front-ends.ts';
 import { withPlan } from './local/start/plan.ts';
-import { checkSource } from './local/start-options.ts';
+import { checkSource, withTopicDefinitions } from './local/start-options.ts';
 import type { Node } from './node/node.ts';
 import { localBackend } from './toolkit/control-api/backend.ts';
 import { connectTo } from './toolkit/control-api/remote/connect.ts';
 import { EmbeddedTestkit } from './toolkit/public/embedded.ts';
 import type { KerberosFiles } from './toolkit/public/kerberos.ts';
+import { namingPauses } from './toolkit/public/paused-calls.ts';
 import type { ConnectOptions, RemoteBroker } from './toolkit/public/remote.ts';
 
 export type { LogSink } from './base/logger.ts';
@@ -97,6 +99,12 @@ export type { Testkit } from './toolkit/public/testkit.ts';
 export type * from './toolkit/public/topics.ts';
 export type * from './toolkit/public/transactions.ts';
 
+/** The option types themselves have only definitions, because programs read their `topics`. */
+type WithTopicNames<Options> = Omit<Options, 'topics'> & {
+  /** Topics to create before the start completes, each as a name or a definition. */
+  readonly topics?: readonly (string | BrokerTopic)[];
+};
+
 /** Assigned in a static block of `Cluster`, because that class's constructor is private. */
 let newCluster: (cluster: LocalCluster) => Cluster;
 
@@ -107,14 +115,20 @@ let newCluster: (cluster: LocalCluster) => Cluster;
 export class Broker extends EmbeddedTestkit implements AsyncDisposable {
   readonly #node: Node;
   readonly #security: LocalSecurity;
+  readonly #blockedClients: BlockedClientWatch;
 
   private constructor(node: Node, security: LocalSecurity) {
     super(
-      localBackend(() => node.testkit.cluster, 'owner'),
+      namingPauses(
+        localBackend(() => node.testkit.cluster, 'owner'),
+        systemClock,
+        systemTimer,
+      ),
       security.flags?.sasl,
     );
     this.#node = node;
     this.#security = security;
+    this.#blockedClients = new BlockedClientWatch(node.bootstrapServers);
   }
 
   /**
@@ -124,7 +138,7 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
    * @throws {OttlaError} The promise rejects if the cluster cannot start. The error's `code` identifies the cause, such
    * as `OTTLA_PORT_IN_USE`, `OTTLA_DIRECTORY_LOCKED` or `OTTLA_INVALID_CONFIG`.
    */
-  static start(options: ClusterOptions): Promise<Cluster>;
+  static start(options: WithTopicNames<ClusterOptions>): Promise<Cluster>;
   /**
    * Starts a single broker in this process. Resolves once the broker accepts requests and `options.topics` exist.
    *
@@ -133,13 +147,14 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
    *
    * @example
    * ```ts
-   * await using broker = await Broker.start({ port: 0, ephemeral: true, topics: [{ name: 'orders' }] });
+   * await using broker = await Broker.start({ port: 0, ephemeral: true, topics: ['orders'] });
    * ```
    */
-  static start(options?: BrokerOptions): Promise<Broker>;
-  static async start(options: BrokerOptions | ClusterOptions = {}): Promise<Broker | Cluster> {
+  static start(options?: WithTopicNames<BrokerOptions>): Promise<Broker>;
+  static async start(given: WithTopicNames<BrokerOptions> = {}): Promise<Broker | Cluster> {
+    const options = withTopicDefinitions(given);
     checkSource(options);
-    return withPlan(options, fixtureOptions.has(options) ? FRONT_ENDS.fixture : FRONT_ENDS.library, async (plan) => {
+    return withPlan(options, fixtureOptions.has(given) ? FRONT_ENDS.fixture : FRONT_ENDS.library, async (plan) => {
       if (plan.cluster) return newCluster(await startCluster(plan).catch(rejectStart));
       const { node, security } = await startBroker(plan).catch(rejectStart);
       return new Broker(node, security);
@@ -193,7 +208,7 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
    * directory. It is safe to call more than once.
    */
   stop(): Promise<void> {
-    return this.#node.stop();
+    return this.#blockedClients.endBefore(() => this.#node.stop());
   }
 
   /** Calls {@link Broker.stop}, so that `await using` stops the broker at the end of the scope. */
@@ -212,14 +227,20 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
  */
 export class Cluster extends EmbeddedTestkit implements AsyncDisposable {
   readonly #cluster: LocalCluster;
+  readonly #blockedClients: BlockedClientWatch;
 
   /** Use `Broker.start({ brokers })` to create a cluster. */
   private constructor(cluster: LocalCluster) {
     super(
-      localBackend(() => cluster.links, 'owner'),
+      namingPauses(
+        localBackend(() => cluster.links, 'owner'),
+        systemClock,
+        systemTimer,
+      ),
       cluster.security.flags?.sasl,
     );
     this.#cluster = cluster;
+    this.#blockedClients = new BlockedClientWatch(cluster.bootstrapServers);
   }
 
   static {
@@ -329,7 +350,7 @@ export class Cluster extends EmbeddedTestkit implements AsyncDisposable {
    * Shuts all brokers down cleanly, and releases their ports and the data directory. It is safe to call more than once.
    */
   stop(): Promise<void> {
-    return this.#cluster.stop().catch(rejectClusterChange);
+    return this.#blockedClients.endBefore(() => this.#cluster.stop()).catch(rejectClusterChange);
   }
 
   /** Calls {@link Cluster.stop}, so that `await using` stops the cluster at the end of the scope. */

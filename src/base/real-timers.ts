@@ -30,19 +30,22 @@ function realScheduler() {
   return { wait: wait.bind(scheduler), yield: yieldOnce.bind(scheduler) };
 }
 
-export function realTimeout(): (action: () => void, delayMs: number) => TimerHandle {
+export function realTimeout(): (action: () => void, delayMs: number, ref?: boolean) => TimerHandle {
   const { setTimeout: start, clearTimeout: cancel } = globalThis;
   if (isReal(() => start(nothing, 1), cancel)) {
-    return (action, delayMs) => {
+    return (action, delayMs, ref = true) => {
       const handle = start(action, delayMs);
+      // The handle is a number where the timers follow the web standard.
+      if (!ref) handle.unref?.();
       return { cancel: () => cancel(handle) };
     };
   }
   const { wait } = realScheduler();
-  return (action, delayMs) => {
+  return (action, delayMs, ref = true) => {
     const controller = new AbortController();
     const { signal } = controller;
-    void wait(delayMs, { signal }).then(() => signal.aborted || action(), nothing);
+    const options = { signal, ref };
+    void wait(delayMs, options).then(() => signal.aborted || action(), nothing);
     return { cancel: () => controller.abort() };
   };
 }

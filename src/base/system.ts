@@ -25,6 +25,11 @@ export const systemTimer: Timer = {
   },
 };
 
+/** A timer for short delays that keeps no process alive. */
+export const backgroundTimer: Timer = {
+  schedule: (delayMs, action) => startTimeout(action, delayMs, false),
+};
+
 /** Runs `action` after pending I/O has been handled, like `setImmediate`. */
 export function nextIteration(action: () => void): void {
   startImmediate(action);

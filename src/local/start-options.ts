@@ -1,7 +1,7 @@
 /** Checks the options of `Broker.start`, of `--options` and of a project file. */
 import { ConfigError } from '../config/config-key.ts';
 import { likelySetting, unknownNames } from '../config/definitions/setting-names.ts';
-import type { BrokerTopic } from './broker-options.ts';
+import type { BrokerOptions, BrokerTopic } from './broker-options.ts';
 import { checkOptions, invalidOption, type OptionType, typeName } from './checked-options.ts';
 import type { GivenOptions } from './start/given-options.ts';
 import { flagOnlyProblem, OPTION_ROWS, PLAIN_TYPES } from './start/option-table.ts';
@@ -25,6 +25,13 @@ const TOPIC_OPTION_TYPES = {
   expandAny: 'boolean',
   partitioner: 'string',
 } satisfies Record<keyof BrokerTopic, OptionType>;
+
+/** Replaces each name in `topics` with a definition. Anything invalid is left for `checkSource`. */
+export function withTopicDefinitions(options: { readonly topics?: unknown }): BrokerOptions {
+  const topics = options?.topics;
+  if (!Array.isArray(topics) || !topics.some((each) => typeof each === 'string')) return options as BrokerOptions;
+  return { ...options, topics: topics.map((each) => (typeof each === 'string' ? { name: each } : each)) };
+}
 
 /** Throws StartError if an option is unknown, has the wrong type, or contradicts another of the same source. */
 export function checkSource(options: GivenOptions): void {
@@ -102,9 +109,6 @@ function checkTls(tls: unknown): void {
 function checkTopics({ topics = [] }: GivenOptions): void {
   if (!Array.isArray(topics)) throw invalidOption("'topics' must be an array, such as [{ name: 'orders' }]");
   for (const topic of topics) {
-    if (typeof topic === 'string') {
-      throw invalidOption(`a topic takes an object, not ${JSON.stringify(topic)}. Write { name: '${topic}' }`);
-    }
     checkOptions('a topic', topic, TOPIC_OPTION_TYPES);
     if (topic.name === undefined) throw invalidOption('a topic needs a name');
   }

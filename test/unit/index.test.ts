@@ -24,7 +24,7 @@ test.each([
   [9092, 'Broker.start takes an object, not 9092'],
   [{ topics: 'orders' }, "'topics' must be of type object"],
   [{ topics: {} }, "'topics' must be an array"],
-  [{ topics: ['orders'] }, `a topic takes an object, not "orders". Write { name: 'orders' }`],
+  [{ topics: ['orders', 1] }, 'a topic takes an object, not 1'],
   [
     { topics: [{ topic: 'orders' }] },
     "a topic has no option 'topic'. Its options are name, partitions, replicas, configs",

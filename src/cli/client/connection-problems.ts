@@ -2,8 +2,10 @@
  * Finds out why a client cannot reach a cluster. A broker closes the connection without a word if the client lacks TLS
  * or a login, so the cause is found with further requests, none of which contains a secret.
  */
+
+import { BLOCKED_BROKER_HINT } from '../../base/event-loop-pauses.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
-import { type Endpoint, formatEndpoint } from '../../config/listeners.ts';
+import { type Endpoint, formatEndpoint, isLoopback } from '../../config/listeners.ts';
 import { waitUntilServing } from '../../net/wait-until-serving.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { errorName } from '../../wire/errors.ts';
@@ -57,8 +59,12 @@ export async function bootstrapProblem(
     const advice = refusedLoginAdvice(properties, security);
     return new TestkitError('OTTLA_NOT_AUTHENTICATED', `${broker} refused the login. ${reasonOf(failure)}. ${advice}`);
   }
+  const mayBeBlocked = failure.error.isConnectTimeout && isLoopback(address.host);
+  const remedy = mayBeBlocked
+    ? `${BLOCKED_BROKER_HINT} Another program may also have this port. ${checkAddress}`
+    : checkAddress;
   const noResponse = unreachable(
-    `No Kafka broker responds at ${formatEndpoint(address)}: ${reasonOf(failure)}. ${checkAddress}`,
+    `No Kafka broker responds at ${formatEndpoint(address)}: ${reasonOf(failure)}. ${remedy}`,
   );
   if (failure.error.isConnectTimeout || NO_ROUTE_CODES.test(failure.error.reason)) return noResponse;
   if (security === null && (await succeeds(probes.configured(address).versions()))) {

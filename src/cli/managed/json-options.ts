@@ -7,7 +7,7 @@ import type { BrokerOptions, ClusterOptions } from '../../local/broker-options.t
 import { invalidOption } from '../../local/checked-options.ts';
 import { readSnapshotFile } from '../../local/snapshot-file.ts';
 import { isCallback, OPTION_ROWS } from '../../local/start/option-table.ts';
-import { checkSource } from '../../local/start-options.ts';
+import { checkSource, withTopicDefinitions } from '../../local/start-options.ts';
 import { RecordSource } from '../../toolkit/control-api/seeds/seed.ts';
 import {
   assertJson,
@@ -50,8 +50,9 @@ export function parseJsonOptions(bytes: Buffer): BrokerOptions | ClusterOptions 
   if (callback !== undefined)
     throw invalidOption(`'${callback}' takes JavaScript functions, so --options cannot set it.`);
   if (typeof fields['from'] === 'string') fields['from'] = readSnapshotFile(fields['from']);
-  checkSource(fields);
-  return fields;
+  const options = withTopicDefinitions(fields);
+  checkSource(options);
+  return options;
 }
 
 function fieldsOf(text: Buffer): Fields {

@@ -29,6 +29,16 @@ export abstract class EmbeddedTestkit extends Testkit {
     this.#login = (options) => loginOf(sasl ?? { users: [], clientMechanism: null }, this.#addedUsers, options);
   }
 
+  /** The host of the first address in `bootstrapServers`. An IPv6 address has no brackets. */
+  get host(): string {
+    return this.bootstrapServers.split(',')[0]!.replace(/^\[|\]?:\d+$/g, '');
+  }
+
+  /** The port of the first address in `bootstrapServers`. */
+  get port(): number {
+    return Number(this.bootstrapServers.split(',')[0]!.split(':').at(-1));
+  }
+
   /** Returns the addresses, the certificate and a login for kafkajs's `new Kafka(…)`. */
   kafkajsConfig(options?: ClientConfigOptions): KafkajsConfig {
     return forKafkajs(this, this.#login(options));

@@ -16,6 +16,12 @@ const UNREACHABLE_CLOCK =
 const WIDE_SCHEMAS_TOPIC = 'The registry no longer refuses a _schemas topic whose other partitions are empty.';
 
 export const DIFFERENCES: readonly Difference[] = [
+  ...['5dc382f', '97fd4e46'].map((release) => ({
+    file: `${release}:test/unit/index.test.ts`,
+    test: '{"topics":["orders"]} is refused',
+    error: /instead of rejecting/,
+    reason: 'A topic can now be given by its name.',
+  })),
   {
     file: '5dc382f:test/unit/index.test.ts',
     test: 'log lines go to whatever has the methods of console',

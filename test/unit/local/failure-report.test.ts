@@ -1,7 +1,10 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { systemTimer } from '../../../src/base/system.ts';
+import { BrokerPool } from '../../../src/local/fixtures/broker-pool.ts';
 import { failureReport } from '../../../src/local/fixtures/failure-report.ts';
 import { planOf, prepare, startKafka } from '../../../src/local/fixtures/lifecycle.ts';
+import { findingLines } from '../../../src/toolkit/client/admin/failure-findings.ts';
 
 const plan = planOf({ topics: [{ name: 'orders', records: [{ value: 'early' }] }] });
 
@@ -35,4 +38,35 @@ test.each([
   const report = await failureReport(kafka).finally(() => vi.useRealTimers());
   expect(report).toContain('evidence');
   expect(report).not.toContain('findings');
+});
+
+test.each([false, true])("the report begins with the set-up's deleted topics (lazy set-up: %s)", async (isLazy) => {
+  const pool = new BrokerPool();
+  onTestFinished(() => pool.close());
+  const first = isLazy ? await pool.acquire(plan, 'test') : null;
+  const file = await pool.acquire(plan, 'file');
+  await file.kafka.createTopic('payments');
+  await first?.release();
+  for (const name of ['of-one-test', 'of-another']) {
+    const { kafka, release } = await pool.acquire(plan, 'test');
+    await kafka.createTopic(name);
+    expect(await failureReport(kafka)).toMatch(/^Ottla's reset deleted 1 topic .*: "payments"\..*deleteTopics: false/s);
+    await release();
+  }
+  await file.release();
+  expect(await failureReport((await pool.acquire(plan, 'test')).kafka)).toMatch(/^Ottla events/);
+});
+
+test('reports leave out the many groups that got everything', async () => {
+  const kafka = await start();
+  const lines = () => findingLines({ timer: systemTimer, explain: () => kafka.explain() }, []);
+  const commit = (group, to) => kafka.seek(group, { topic: 'orders', to });
+  await commit('done', 'latest');
+  expect(await lines()).toEqual([expect.stringContaining('committed everything')]);
+  await Promise.all([commit('done-2', 'latest'), commit('done-3', 'latest'), commit('behind', 'earliest')]);
+  const timeout = await kafka.waitFor({ topic: 'orders', atLeast: 2, timeoutMs: 0 }).catch((error) => error.message);
+  for (const text of [(await lines()).join(), await failureReport(kafka), timeout]) {
+    expect(text).toContain('Group "behind"');
+    expect(text).not.toContain('committed everything');
+  }
 });

@@ -38,7 +38,7 @@ export class ExplainedTimeoutError extends TestkitError {
  * about to end, so the lines have no commands.
  */
 export async function findingLines(explainer: Explainer, omitted: readonly string[]): Promise<string[]> {
-  const findings = (await attempt(explainer, {})).filter(({ cause }) => !omitted.includes(cause));
+  const findings = relevantFindings(await attempt(explainer, {}), 1).filter(({ cause }) => !omitted.includes(cause));
   return linesOf(findings.map(withoutCommand)).map((line) => render(line));
 }
 
@@ -51,11 +51,21 @@ export async function explainedTimeout(
   const { group, filter, atLeast }: { group?: string; filter?: string; atLeast?: number } = condition;
   // Any group may be the one that should have written the records, but none explains a missing topic or leader.
   if ((group ?? filter ?? atLeast) === undefined) return timeout;
-  const findings = await attempt(explainer, group === undefined ? {} : { group });
+  const findings = relevantFindings(await attempt(explainer, group === undefined ? {} : { group }));
   if (findings.length === 0) return timeout;
   // The hint about commit intervals is a guess, which misleads once the cause is known.
   const first = findings.some(outlastsCommit) ? timeout.withoutGuess() : timeout.message;
   return new ExplainedTimeoutError([first, ...linesOf(findings)], explainer.shell);
+}
+
+/**
+ * Leaves out the groups that have committed everything, if there are more than `wholeMax` findings. Such a group may explain
+ * a failure by itself, but among many it probably belongs to a test that passed.
+ */
+export function relevantFindings(findings: readonly Finding[], wholeMax = 3): readonly Finding[] {
+  // A group that found only aborted records has the same cause, but no command to read them again.
+  const gotEverything = ({ cause, command }: Finding): boolean => cause === 'caught-up' && command !== undefined;
+  return findings.length <= wholeMax ? findings : findings.filter((each) => !gotEverything(each));
 }
 
 function outlastsCommit({ cause, problem }: Finding): boolean {

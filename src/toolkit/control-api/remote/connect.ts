@@ -5,6 +5,7 @@ import { type Endpoint, formatEndpoint, parseEndpoint } from '../../../config/li
 import { type ClientTls, newTlsContext, tlsErrorText } from '../../../net/tls-context.ts';
 import { fieldSuggestion } from '../../client/checked-input.ts';
 import { TestkitError } from '../../public/errors.ts';
+import { namingPauses } from '../../public/paused-calls.ts';
 import { type ConnectOptions, RemoteBroker } from '../../public/remote.ts';
 import { ApiClient, type ApiClientOptions } from './api-client.ts';
 import { enclosingBroker } from './enclosing-broker.ts';
@@ -33,7 +34,7 @@ export async function connectTo(
   const client = new ApiClient({ ...(control ?? { addresses, tls, login, tokens }), timer });
   const { clusterId } = await client.index();
   const bootstrapServers = addresses.map(formatEndpoint).join(',');
-  return new RemoteBroker(withFunctionFilters(remoteBackend(client), clock), {
+  return new RemoteBroker(namingPauses(withFunctionFilters(remoteBackend(client), clock), clock, timer), {
     bootstrapServers,
     clusterId,
     schemaRegistryUrl: enclosing?.schemaRegistryUrl ?? client.origin,

@@ -1,5 +1,7 @@
 /** Explains why an address gave no HTTP response. */
-import { formatEndpoint } from '../../../config/listeners.ts';
+
+import { BLOCKED_BROKER_HINT } from '../../../base/event-loop-pauses.ts';
+import { formatEndpoint, isLoopback } from '../../../config/listeners.ts';
 import { openNodeSocket } from '../../../net/node-socket.ts';
 import { tlsErrorText } from '../../../net/tls-context.ts';
 import { isCertificateAlert } from '../../../net/tls-refusals.ts';
@@ -29,6 +31,8 @@ export async function explainFailure(
   const code = error.code ?? '';
   const text = tlsErrorText(error) || code;
   if (code === 'ECONNREFUSED') return unreachable(`Nothing is listening on ${where}. Is the broker running?`);
+  if (code === 'ETIMEDOUT' && !target.isForeign && isLoopback(target.address.host))
+    return unreachable(`Cannot reach ${where}: ${text}. ${BLOCKED_BROKER_HINT}`);
   if (phase === 'connecting' || code === 'ETIMEDOUT') return unreachable(`Cannot reach ${where}: ${text}.`);
   if (isCertificateAlert(text) || /^\S+ alert handshake failure/.test(text)) {
     const message = `${where} refused the client's TLS certificate (${text}). Pass ${hints.certificate}.`;
