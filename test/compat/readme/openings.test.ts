@@ -17,6 +17,7 @@ const RESULTS: Record<string, readonly [output: RegExp, command?: string]> = {
   'guides/security.md': [/^paid\npayments\t/m],
   'guides/share-and-streams-groups.md': [/\tearliest/, 'npx ottla configs --group workers'],
   'testing/check-libraries.md': [/\| FAIL \| 1 of 1/],
+  'testing/shortcuts.md': [/^ottla.shortcuts.enable\t/m],
 };
 
 const main = join(repositoryPath, 'dist/bundle/main.cjs');
@@ -27,7 +28,8 @@ function createProject(path: string): void {
   symlinkSync(repositoryPath, join(path, 'node_modules/ottla'));
   for (const name of ['node_modules/kafkajs', 'scripts']) symlinkSync(join(repositoryPath, name), join(path, name));
   cpSync(join(repositoryPath, 'test/compat/check-libraries/node/kafkajs.cjs'), join(path, 'service.js'));
-  writeFileSync(join(path, 'package.json'), JSON.stringify({ scripts: { start: 'node service.js' } }));
+  const scripts = { start: 'node service.js', test: 'npx ottla run -- npx ottla configs --broker 1' };
+  writeFileSync(join(path, 'package.json'), JSON.stringify({ scripts }));
   // This saves npm's startup time in each command. readme.test.ts uses the real npx.
   const npx = `#!/bin/sh\n[ "$1" = ottla ] && shift && OTTLA_LAUNCHER="$0\nottla" exec node "${main}" "$@"\n`;
   writeFileSync(join(path, 'npx'), npx, { mode: 0o755 });
