@@ -395,6 +395,12 @@ export class MetadataQuorum {
       );
     }
     if (voterIds.length > 0 && isController && lacksControllerPort) {
+      if (voterIds.length === 1 && voterIds[0] === this.#options.nodeId) {
+        throw new QuorumStorageError(
+          `${directory}/meta.properties was replaced, so its directory.id differs from that in the metadata log. ` +
+            `Set directory.id=${this.#driver.voters.voters[0]!.directoryId} in that file.`,
+        );
+      }
       throw new QuorumStorageError(
         `${directory} belongs to a quorum of the voters ${voterIds.join(', ')}, but listeners has no controller ` +
           `listener. Start the node with the properties file or the variables that it was set up with. If it met the others at ZooKeeper's stand-in, it also needs its ${PEERS_FILE}.`,

@@ -158,6 +158,17 @@ describe.each([
     if (damage === 'CRLF') expect(warnings).not.toMatch(/corrupt|missing|deleted/);
   });
 
+  if (brokers === 1) {
+    test('a directory that was formatted over names its former directory id', async () => {
+      const properties = fs.readFileSync(at('meta.properties'), 'utf8');
+      const [line] = /directory\.id=.*/.exec(properties)!;
+      fs.writeFileSync(at('meta.properties'), properties.replace(line, 'directory.id=4L6g3nShT-eMCtK--X86sw'));
+      await expect(start()).rejects.toThrow(`Set ${line} in that file`);
+      fs.writeFileSync(at('meta.properties'), properties);
+      await using kafka = await start();
+      expect(await kafka.records('t')).toHaveLength(ALL.length);
+    });
+  }
   if (brokers === 3) {
     test('a voter that knows no peers names ottla-peers.json, and changes nothing', async () => {
       const before = content();
