@@ -203,12 +203,14 @@ export class UncleanRecovery {
     if (this.#isElecting) return;
     const leaders: RecoveredLeader[] = [];
     const blocked: Recovery[] = [];
+    let isAnyUnreadable = false;
     for (const recovery of this.#recoveries.values()) {
       const decision = decideRecovery(this.#situationOf(recovery));
       if (decision.kind === 'elect') {
         const { topicId, partition: partitionId, state, evidence } = recovery;
         const leader = { brokerId: decision.leader, brokerEpoch: evidence.get(decision.leader)!.brokerEpoch };
         leaders.push({ topicId, partitionId, partitionEpoch: state.partitionEpoch, ...leader });
+        isAnyUnreadable ||= [...evidence.values()].some(({ log }) => log === 'unreadable');
       } else if (decision.kind === 'blocked' && recovery.waitingFor !== decision.waitingFor.join()) {
         recovery.waitingFor = decision.waitingFor.join();
         blocked.push(recovery);
@@ -216,16 +218,18 @@ export class UncleanRecovery {
     }
 
     for (const group of groupedBy(blocked, ({ waitingFor }) => waitingFor).values()) this.#warn(group);
-    if (leaders.length > 0) void this.#elect(leaders);
+    const message = isAnyUnreadable
+      ? 'elected leaders although this controller could not query every replica on the inter-broker listener'
+      : 'elected leaders by comparing the logs of their replicas';
+    if (leaders.length > 0) void this.#elect(leaders, message);
   }
 
-  async #elect(leaders: readonly RecoveredLeader[]): Promise<void> {
+  async #elect(leaders: readonly RecoveredLeader[], message: string): Promise<void> {
     const { controller, logger } = this.#options;
     this.#isElecting = true;
     try {
       const partitionCount = await controller.electRecoveredLeaders(leaders);
-      if (partitionCount > 0)
-        logger.info('elected leaders by comparing the logs of their replicas', { partitionCount });
+      if (partitionCount > 0) logger.info(message, { partitionCount });
     } catch (error) {
       // Another controller has become active and takes over the recovery.
       logger.debug('an unclean recovery was aborted', { error: String(error) });

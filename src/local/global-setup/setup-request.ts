@@ -5,7 +5,7 @@ import { fileExists } from '../../io/folder-files.ts';
 import { invalidOption } from '../checked-options.ts';
 import { defined, type GivenOptions, PROJECT_FILES } from '../start/given-options.ts';
 import { isCallback, OPTION_ROWS } from '../start/option-table.ts';
-import { checkSource } from '../start-options.ts';
+import { checkSource, withTopicDefinitions } from '../start-options.ts';
 import type { GlobalSetupOptions } from './setup-options.ts';
 
 export interface SetupRequest {
@@ -16,14 +16,14 @@ export interface SetupRequest {
 /** `root` is the root folder of the runner's project. Throws a StartError. */
 export function requestOf(options: GlobalSetupOptions, root: string): SetupRequest {
   if (!isRecord(options)) throw invalidOption("createGlobalSetup takes an object, such as { topics: ['orders'] }");
-  const { env = {}, project, topics, ...others } = defined(options);
+  const { env = {}, project, ...others } = defined(options);
   if (!isRecord(env) || Object.values(env).some((template) => typeof template !== 'string'))
     throw invalidOption("'env' must map names to templates, such as { KAFKA_URL: '{bootstrapServers}' }");
 
-  const named = Array.isArray(topics)
-    ? topics.map((each) => (typeof each === 'string' ? { name: each } : each))
-    : topics;
-  const given = defined({ ...others, topics: named, project: project === false ? undefined : project }) as GivenOptions;
+  const given = defined({
+    ...withTopicDefinitions(others),
+    project: project === false ? undefined : project,
+  }) as GivenOptions;
   const callback = OPTION_ROWS.find(([name, row]) => name in given && isCallback(row))?.[0];
   if (callback !== undefined)
     throw invalidOption(
