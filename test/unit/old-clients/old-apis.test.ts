@@ -43,7 +43,8 @@ test.each([
   ['kafka', { 'ottla.emulate.release': '3.9' }, true],
   ['developer', { 'ottla.emulate.release': '4.0' }, false],
 ])('the %s profile with %o serves old clients: %s', (profile, settings, serves) => {
-  expect(servesOldClients({ profile, settings: new Map(Object.entries(settings)) })).toBe(serves);
+  const config = { hasDeveloperShortcuts: profile === 'developer', settings: new Map(Object.entries(settings)) };
+  expect(servesOldClients(config)).toBe(serves);
 });
 
 test('a setting that contradicts the emulation stops the start', async () => {
