@@ -45,6 +45,7 @@ export interface RunningNode {
   node: Node | null;
   /** The node's disk is failing or has failed, so the node may exit. */
   isSick: boolean;
+  log?: (line: LogLine) => void;
 }
 
 export class SimulatedCluster {
@@ -153,18 +154,18 @@ export class SimulatedCluster {
       openSocket: this.#network.opener(hostOf(nodeId), life),
       hostname: () => hostOf(nodeId),
     };
-    const logger = loggerOf(name, ({ source, level, message, fields }) => {
+    running.log = ({ source, level, message, fields }) => {
       if (life.isOver) return;
       if (level === 'warn') this.whenWarned(nodeId, message, fields);
       this.#trace?.(`${source} ${level} ${message} ${fields === undefined ? '' : JSON.stringify(fields)}`);
-    });
+    };
     Node.start({
       config: loadNodeConfig({ file: this.#properties(nodeId) }),
       ephemeral: false,
       format: true,
       clusterId: CLUSTER_ID,
       topics: [],
-      logger,
+      logger: loggerOf(name, new WeakRef(running)),
       platform,
       observer: {
         quorumOpened: (quorum) => {
@@ -291,14 +292,16 @@ interface LogLine {
   readonly fields: object | undefined;
 }
 
-function loggerOf(source: string, write: (line: LogLine) => void): Logger {
-  const line = (level: string) => (message: string, fields?: object) => write({ source, level, message, fields });
+/** A node that never stops leaves its logger registered in the process, so a strong reference would keep every seed in memory. */
+function loggerOf(source: string, node: WeakRef<RunningNode>): Logger {
+  const line = (level: string) => (message: string, fields?: object) =>
+    node.deref()?.log?.({ source, level, message, fields });
   return {
     trace: () => undefined,
     debug: () => undefined,
     info: line('info'),
     warn: line('warn'),
     error: line('error'),
-    child: (child) => loggerOf(`${source} ${child}`, write),
+    child: (child) => loggerOf(`${source} ${child}`, node),
   };
 }
