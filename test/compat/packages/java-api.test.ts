@@ -19,9 +19,10 @@ const NEW_ATTRIBUTES = [
   'dev.ottla.junit.OttlaTest#project()',
   'dev.ottla.junit.OttlaTest#awsIam()',
   'dev.ottla.junit.OttlaTest#oidc()',
+  'dev.ottla.junit.OttlaTest#shortcuts()',
   ...`project zeroBasedIds reset resetSchemas keepTopics emulate releaseVersion host dataDir from tls users
     kerberos acl schemaRegistry schemaDir schemaExport registryPort metricsPort logLevel startTimeout customizers
-    awsIam oidc`
+    awsIam oidc shortcuts`
     .split(/\s+/)
     .map((name) => `dev.ottla.spring.EmbeddedOttla#${name}()`),
 ];
