@@ -97,7 +97,12 @@ export class LossWatch {
   #deletedBefore(log: string): number {
     if (!log.startsWith(SHARE_STATE_TOPIC)) return this.#history.deletions.get(log)?.wanted ?? 0;
     const partition = this.#watch.partitions.find((one) => one.log === log)!;
-    return this.#watch.leaderOf(partition)?.log.logStartOffset ?? 0;
+    // After an unclean election, a follower may have pruned more than its new leader.
+    const startOffsets = partition.state.replicas.map((nodeId) => {
+      const replica = this.#cluster.running.get(nodeId)?.broker?.partitions.find(partition.topic, partition.partition);
+      return typeof replica === 'object' ? replica.log.logStartOffset : 0;
+    });
+    return Math.max(...startOffsets);
   }
 
   #noteAcknowledged(): void {
