@@ -223,7 +223,7 @@ class LogLoader {
     if (recoverFrom >= this.#segments.length && this.#segments.length > 0) {
       logEndOffset = this.#segments[this.#segments.length - 1]!.readNextOffset();
       // If the last segment is torn despite a clean shutdown, another program has modified it, so it is recovered.
-      if (logEndOffset === null) recoverFrom = this.#segments.length - 1;
+      if (logEndOffset === null || this.#isLiveCopy(logEndOffset)) recoverFrom = this.#segments.length - 1;
     }
     const recovered = recoverFrom < this.#segments.length;
     if (recovered) logEndOffset = yield* this.#recover(recoverFrom);
@@ -304,6 +304,13 @@ class LogLoader {
     const deleted = deletedClosedSegments(fileSystem, directory, logStartOffsetCheckpoint, this.#names);
     for (const name of deleted) fileSystem.writeFile(`${directory}/${name}`, '');
     if (deleted.length > 0) this.#names = new Set(fileSystem.list(directory));
+  }
+
+  /** A clean shutdown leaves a snapshot at the log's end. A copy of a running log has none, and its indexes are stale. */
+  #isLiveCopy(endOffset: Offset): boolean {
+    const { config, recoveredProducers } = this.#options;
+    if (!config.isReplicated || recoveredProducers !== undefined) return false;
+    return this.#segments.at(-1)!.size > 0 && !this.#snapshots.includes(endOffset);
   }
 
   /** Removes files that are marked for deletion or incomplete, and completes an interrupted compaction swap. */

@@ -238,6 +238,18 @@ describe('compaction', () => {
 });
 
 describe('compaction and transactions', () => {
+  test('a replica that was restored from a copy of the running log keeps its aborted transactions', async () => {
+    const { log, directory, fileSystem } = await compactedLog();
+    await append(log, transactional('a=1', 7, 0));
+    await endTransaction(log, 7, 'abort');
+    await directory.close({ brokerEpoch: 1 });
+    fileSystem.remove('/data/t-0/00000000000000000000.txnindex');
+    fileSystem.remove('/data/t-0/00000000000000000002.snapshot');
+
+    const restored = await openLog(fileSystem, { isReplicated: true });
+    expect(restored.log.abortedTransactions(0, 2)).toMatchObject([{ producerId: 7 }]);
+  });
+
   test('a transaction index that was emptied after a clean stop is rebuilt', async () => {
     const { log, directory, fileSystem } = await compactedLog();
     await append(log, transactional('a=1', 7, 0));
