@@ -51,6 +51,4 @@ export interface LogConfig {
   readonly minCleanableDirtyRatio: number;
   /** Present if `remote.storage.enable` is true. Nothing is uploaded, so local retention does not apply. */
   readonly remoteStorageEnable?: true;
-  /** Present while a log with other replicas is loaded. It is truncated at a hole, whereas a sole copy keeps the rest. */
-  readonly isReplicated?: true;
 }

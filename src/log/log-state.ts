@@ -13,6 +13,7 @@ import { PARTITION_METADATA } from './log-files.ts';
 import { LogTail } from './log-tail.ts';
 import { LogWriter } from './log-writer.ts';
 import type { ProducerState } from './producers/producer-state.ts';
+import type { Hole } from './recovery/holes.ts';
 import type { LoadedLog } from './recovery/log-loader.ts';
 import { LogSegments } from './segment/log-segments.ts';
 import { isShortage } from './storage-error.ts';
@@ -46,6 +47,8 @@ export class LogState {
   sizeInBytes: number;
   /** Incremented whenever data is removed from the log. A file read restarts if this changes while it is in flight. */
   truncations = 0;
+  /** The pending holes, in offset order. */
+  holes: readonly Hole[];
   closed = false;
   /** Whether a shortage of disk space or file descriptors has been logged since the last successful append. */
   isShortageLogged = false;
@@ -71,6 +74,7 @@ export class LogState {
     this.segments = new LogSegments(environment, loaded.segments);
     this.directory = directory;
     this.config = config;
+    this.holes = loaded.holes;
     this.logStartOffset = loaded.logStartOffset;
     this.savedLogStartOffset = loaded.logStartOffset;
     this.logEndOffset = loaded.logEndOffset;

@@ -53,6 +53,7 @@ import {
   validateAndAssignOffsets,
 } from './log-validator.ts';
 import { checkReadyBatches } from './ready-batches.ts';
+import { acceptHole } from './recovery/holes.ts';
 import {
   deleteSegmentsBefore,
   isSnapshotDispensable,
@@ -626,6 +627,40 @@ export class PartitionLog {
       });
     }
     return found;
+  }
+
+  // ---- holes
+
+  /** Where the first pending hole begins (recovery/holes.ts), or null. It is at least `logStartOffset`. */
+  get holeOffset(): Offset | null {
+    const { holes } = this.#state;
+    return holes.length === 0 ? null : Math.max(holes[0]!.startOffset, this.logStartOffset);
+  }
+
+  /** Makes the pending holes a permanent part of the log. A new leader calls this before it serves anything. */
+  acceptHoles(): void {
+    const state = this.#state;
+    for (const hole of state.holes) {
+      state.environment.logger.warn('the leader has lost the records of a segment; serving the records after them', {
+        log: state.name,
+        firstLostOffset: hole.startOffset,
+        nextOffset: hole.endOffset,
+      });
+      try {
+        if (!this.offline) acceptHole(state, hole);
+      } catch (error) {
+        if (isFailedSync(error)) state.writer.fail(error);
+        else state.diskFailed(error);
+      }
+    }
+    state.holes = [];
+  }
+
+  /** Removes the first pending hole and everything after it, under the conditions of `truncateTo`. */
+  async truncateAtHole(): Promise<void> {
+    const offset = this.holeOffset;
+    if (offset === null) return;
+    await (offset > this.logStartOffset ? this.truncateTo(offset) : this.truncateFullyAndStartAt(offset));
   }
 
   // ---- truncation

@@ -12,7 +12,7 @@ import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import { DELETED_SUFFIX, LOG_SUFFIX, segmentFileName } from './log-files.ts';
 import type { LogState } from './log-state.ts';
 import type { AcknowledgedBounds } from './log-types.ts';
-import { rebuildProducerState } from './recovery/log-loader.ts';
+import { rebuildProducerState } from './producers/producer-rebuild.ts';
 import { type SaveSteps, writeSave } from './saved-records.ts';
 import type { LogSegment } from './segment/log-segment.ts';
 import { beginSegment, removeSegments, removeSnapshots } from './segment/segment-changes.ts';
@@ -25,6 +25,8 @@ const lastSaves = new WeakMap<LogState, string>();
 
 /** Implements `PartitionLog.saveRecordsFrom`. */
 export async function saveRecordsFrom(log: LogState, offset: Offset, bounds: AcknowledgedBounds): Promise<void> {
+  const fileSize = (segment: LogSegment): number =>
+    log.holes.find((hole) => hole.segment === segment)?.fileSize ?? segment.size;
   await log.writer.drained();
   while (!log.offline) {
     const firstOrdinary = log.leaderEpochs.entries().find(({ epoch }) => epoch >= bounds.ordinarySinceEpoch);
@@ -35,11 +37,11 @@ export async function saveRecordsFrom(log: LogState, offset: Offset, bounds: Ack
 
     try {
       const parts = [...log.segments.closedFrom(startOffset), log.segments.active]
-        .filter((segment) => segment.size > 0 && segment.baseOffset < endOffset)
+        .filter((segment) => fileSize(segment) > 0 && segment.baseOffset < endOffset)
         .map((segment) => ({
           segment,
           from: segment.baseOffset < startOffset ? segment.positionBefore(startOffset) : 0,
-          to: segment.size,
+          to: fileSize(segment),
         }));
       const steps = writeSave(log, { cause: `epoch-${bounds.leaderEpoch}`, parts, startOffset, endOffset });
       if (await runWhileUnchanged(log, steps)) lastSaves.set(log, identity);
@@ -136,6 +138,7 @@ function resetLog(log: LogState, offset: Offset): void {
 
 function ended(log: LogState, logEndOffset: Offset): void {
   log.truncations++;
+  log.holes = log.holes.filter(({ segment }) => segment.keepsIndexFiles && log.segments.all().includes(segment));
   log.tail.clear();
   log.tail.written(logEndOffset);
   log.logEndOffset = logEndOffset;

@@ -254,7 +254,7 @@ export class BrokerParts {
     if (directoryId === null) return null;
     const config = this.#topicSettings.of(found.topic);
     const { replicas } = this.#image.topicsByName.get(found.topic)!.partitions.get(found.partition)!;
-    return { config: replicas.length > 1 ? { ...config, isReplicated: true } : config, directoryId };
+    return { config, directoryId, isReplicated: replicas.length > 1 };
   }
 
   soleReplicaTopicId(log: Omit<LogIdentity, 'topicId'>): LogIdentity['topicId'] | null {

@@ -34,7 +34,9 @@ export function damagedReplicas(
       const wasInSync = [elr, before?.isr, before?.elr, before?.lastKnownElr].some((ids) => ids?.includes(brokerId));
       const isMissing = log === undefined && wasInSync;
       const isShort = (log?.logEndOffset ?? 0) < logs.checkpointedEndOffset(topic, partition);
-      if (isMissing || isShort || !isOnlineDirectory(directoryId, liveIds)) damaged.push({ topic, topicId, partition });
+      const hasHole = log !== undefined && log.holeOffset !== null;
+      if (isMissing || isShort || hasHole || !isOnlineDirectory(directoryId, liveIds))
+        damaged.push({ topic, topicId, partition });
     }
   }
   return damaged;

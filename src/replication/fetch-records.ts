@@ -16,6 +16,7 @@
  *
  * Hot path: data in the log's tail cache is served without a promise or a copy. Results refer to the log's buffers.
  */
+
 import type { BufferPool } from '../base/buffer-pool.ts';
 import type { Timer, TimerHandle } from '../base/clock.ts';
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
@@ -23,6 +24,7 @@ import type { SliceBudget } from '../base/steps.ts';
 import { type Uuid, ZERO_UUID } from '../base/uuid.ts';
 import { StorageError } from '../log/storage-error.ts';
 import type { ErrorName } from '../wire/errors.ts';
+import { baseOffset } from '../wire/records/record-batch.ts';
 import type { FetchWaiter, Partition } from './partition.ts';
 import type { PartitionLookup } from './partition-lookup.ts';
 import type { AbortedTransaction, LogReadResult } from './replica-log.ts';
@@ -361,7 +363,9 @@ class FetchRead {
     let aborted: FetchResult['abortedTransactions'] = null;
     if (isolation === 'transactions-committed') {
       try {
-        aborted = partition.log.abortedTransactions(read.fetchOffset, read.nextOffset);
+        // A client that is told of an abort whose marker was lost in a hole would drop the producer's later records.
+        const firstOffset = read.records.length > 0 ? baseOffset(read.records, 0) : 0;
+        aborted = partition.log.abortedTransactions(Math.max(read.fetchOffset, firstOffset), read.nextOffset);
       } catch (error) {
         if (!(error instanceof StorageError)) throw error;
         partition.metrics.fetchFailed();

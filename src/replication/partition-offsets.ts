@@ -60,7 +60,8 @@ export function listOffset(
   const { log } = partition;
   // The end offset is computed on demand, because it may advance while a timestamp search waits for pending writes.
   const fetchableEndOffset = (): Offset => {
-    if (query.visibility === 'replica') return log.logEndOffset;
+    // An election compares this offset, and a copy with a hole must not beat a whole one.
+    if (query.visibility === 'replica') return log.holeOffset ?? log.logEndOffset;
     return query.visibility === 'committed' ? partition.lastStableOffset : partition.highWatermark;
   };
   // A new leader does not know yet which records of earlier epochs are committed. Returning a smaller offset than the

@@ -130,6 +130,7 @@ export class Partition {
   readonly #events: PartitionEvents;
   #state = NO_STATE;
   #highWatermark: Offset;
+  readonly #loadedHighWatermark: Offset;
   /** The log end offset when this broker became leader, or null if it is not the leader. */
   #leaderEpochStartOffset: Offset | null = null;
   /** The progress of every other replica in this leader epoch. Empty unless this broker leads. */
@@ -166,8 +167,10 @@ export class Partition {
     this.#nowMs = options.nowMs;
     this.#events = options.events;
     // After an unclean shutdown, the checkpointed high watermark may be beyond the end of the recovered log.
-    const { logStartOffset, writtenEndOffset } = options.log;
-    this.#highWatermark = Math.max(logStartOffset, Math.min(options.checkpointedHighWatermark, writtenEndOffset));
+    const { logStartOffset, writtenEndOffset, holeOffset } = options.log;
+    this.#loadedHighWatermark = Math.max(logStartOffset, Math.min(options.checkpointedHighWatermark, writtenEndOffset));
+    // A consumer of this follower must not skip records that another replica may have.
+    this.#highWatermark = Math.min(this.#loadedHighWatermark, holeOffset ?? writtenEndOffset);
   }
 
   get log(): ReplicaLog {
@@ -210,6 +213,10 @@ export class Partition {
     this.#state = state;
     if (newLeaderEpoch) this.#forgetLeaderOffsets();
     if (this.isLeader) {
+      if (this.log.holeOffset !== null) {
+        this.log.acceptHoles();
+        this.#highWatermark = this.#loadedHighWatermark;
+      }
       if (newLeaderEpoch || !wasLeader) {
         this.#leaderEpochStartOffset = this.log.logEndOffset;
         this.#followers.clear();
@@ -495,6 +502,16 @@ export class Partition {
     return this.#truncate(async () => {
       if (savesRecords) await log.saveRecordsFrom(offset, { highWatermark, ordinarySinceEpoch, leaderEpoch });
       await (offset < log.logStartOffset ? log.truncateFullyAndStartAt(0) : log.truncateTo(offset));
+    });
+  }
+
+  /** Truncates the log at its pending hole, after saving all that follows it. Rejects with StorageError. */
+  truncateAtHole(): Promise<void> {
+    const { log, leaderEpoch } = this;
+    const everything = { highWatermark: log.logEndOffset, ordinarySinceEpoch: leaderEpoch, leaderEpoch };
+    return this.#truncate(async () => {
+      await log.saveRecordsFrom(log.holeOffset ?? log.logEndOffset, everything);
+      await log.truncateAtHole();
     });
   }
 

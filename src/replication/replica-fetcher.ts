@@ -4,6 +4,7 @@
  *
  *   fetching --diverging epoch--> truncate (KIP-595) --> fetching
  *            --offset out of range--> list the leader's offsets, then truncate or reset the log --> fetching
+ *            --the leader responds, and the log has a hole--> truncate there --> fetching
  *            --any other error--> back off for `backoffMs` --> fetching
  *
  * A response is applied to a partition only if its leader epoch and log end offset are unchanged since the request.
@@ -24,6 +25,7 @@ import type { InputOf } from '../wire/schema.ts';
 import { type FollowedPosition, FollowerSession, followedKey } from './follower-session.ts';
 import type { Partition } from './partition.ts';
 import { earliestTimestamp, latestTimestamp } from './partition-offsets.ts';
+import type { ReplicaLog } from './replica-log.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
 
 export interface FetcherSettings {
@@ -418,7 +420,7 @@ export class ReplicaFetcher {
         const followed = this.#followed.get(followedKey({ topicId, partition: data.partitionIndex }));
         // A partition that was added while the fetch was in flight was not part of the request.
         if (followed === undefined || followed.requested === null) continue;
-        if (!isCurrent(followed) || followed.partition.log.logEndOffset !== followed.requested.fetchOffset) continue;
+        if (!isCurrent(followed) || fetchOffsetOf(followed.partition.log) !== followed.requested.fetchOffset) continue;
         const work = this.#applyPartition(followed, data);
         if (work !== null) pending.push(work);
       }
@@ -430,6 +432,10 @@ export class ReplicaFetcher {
   #applyPartition(followed: Followed, data: ResponsePartition): Promise<void> | null {
     const { partition } = followed;
     const error = errorName(data.errorCode);
+    // The metadata is not enough, because it may name a leader that has crashed and has the same hole.
+    if (partition.log.holeOffset !== null && (error === 'NONE' || error === 'OFFSET_OUT_OF_RANGE')) {
+      return this.#awaitTruncation(followed, partition.truncateAtHole());
+    }
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#outOfRange(followed);
     if (error === 'OFFSET_MOVED_TO_TIERED_STORAGE' && !followed.isBehindLocalLog) {
       // Skipping to the leader's local log would let this replica join the ISR without the remote records.
@@ -616,11 +622,20 @@ function isWritten({ log }: Partition): boolean {
   return log.writtenEndOffset >= log.logEndOffset;
 }
 
+/** The leader counts everything below the fetch offset as replicated, so that offset must not pass a hole. */
+function fetchOffsetOf(log: ReplicaLog): Offset {
+  return log.holeOffset ?? log.logEndOffset;
+}
+
+function lastFetchedEpochOf(log: ReplicaLog): LeaderEpoch {
+  return log.holeOffset === null ? log.latestEpoch : log.epochForOffset(log.holeOffset - 1);
+}
+
 /** Whether the log's fetch position is unchanged, assuming the same leader epoch. */
 function isAt({ log }: Partition, { fetchOffset, lastFetchedEpoch, logStartOffset }: FollowedPosition): boolean {
   return (
-    log.logEndOffset === fetchOffset &&
-    log.latestEpoch === lastFetchedEpoch &&
+    fetchOffsetOf(log) === fetchOffset &&
+    lastFetchedEpochOf(log) === lastFetchedEpoch &&
     log.savedLogStartOffset === logStartOffset
   );
 }
@@ -632,8 +647,8 @@ function positionOf(partition: Partition, currentLeaderEpoch: LeaderEpoch): Foll
     topicId,
     partition: index,
     currentLeaderEpoch,
-    fetchOffset: log.logEndOffset,
-    lastFetchedEpoch: log.latestEpoch,
+    fetchOffset: fetchOffsetOf(log),
+    lastFetchedEpoch: lastFetchedEpochOf(log),
     logStartOffset: log.savedLogStartOffset,
   };
 }

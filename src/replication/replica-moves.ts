@@ -334,8 +334,10 @@ class ReplicaMove {
     });
   }
 
-  /** Runs `#align`. Returns false if the future log cannot be truncated at the moment. */
+  /** Runs `#align`. Returns false if a hole is pending, or the future log cannot be truncated at the moment. */
   async #aligned(): Promise<boolean> {
+    // A copy would turn the hole into an ordinary gap, which nothing repairs.
+    if (this.#current.holeOffset !== null) return false;
     try {
       await this.#unlessStopped(this.#align());
       return true;
@@ -351,6 +353,7 @@ class ReplicaMove {
    */
   async #align(): Promise<void> {
     const [current, future] = [this.#current, this.#future];
+    if (future.holeOffset !== null) await future.truncateAtHole();
     const leaderEpoch = future.latestEpoch;
     const end = leaderEpoch < 0 ? null : current.endOffsetForEpoch(leaderEpoch);
     if (leaderEpoch >= 0 && end?.leaderEpoch !== leaderEpoch) {

@@ -1,7 +1,9 @@
-/** Scripted restarts of a cluster in which one copy of a partition is damaged. */
+/** Scripted restarts of a cluster in which copies of a partition are damaged. */
 import { describe, expect, test } from 'vitest';
+import { segmentFileName } from '../../src/log/log-files.ts';
 import { LOST_DIRECTORY } from '../../src/metadata/directory-id.ts';
 import { buildBatch } from '../../src/wire/records/records.ts';
+import { readAll } from '../support/disks/logs.ts';
 import { QuietCluster } from './quiet-cluster.ts';
 import { hostOf } from './simulated-cluster.ts';
 
@@ -182,4 +184,124 @@ test("a later epoch beats a former leader's longer log", async () => {
   await start(nodes.nodeIds);
 
   expect(await restored()).toBe(4);
+});
+
+test('a topic that was deleted before a kill and created again after it is not reported as damaged', async () => {
+  const { cluster, nodes, quorum, state, start, restored, logged } = await clusterWithRecords({ replicas: [1, 2, 4] });
+  await cluster.run(SESSION_MS);
+  void quorum().controller.deleteTopics({ topicIds: [quorum().image.topicsByName.get('t')!.topicId] });
+  await cluster.until(() => !nodes.diskOf(4).exists(FOLDER));
+  nodes.crash(4, 'kill');
+  await cluster.run(2 * SESSION_MS);
+  const assignments = [{ partitionIndex: 0, brokerIds: [1, 2, 4] }];
+  const topics = [{ name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
+  void quorum().controller.createTopics({ topics, validateOnly: false });
+  await cluster.until(() => state() !== undefined);
+  await start([4]);
+
+  expect(await restored()).toBe(0);
+  expect(logged('logs are missing')).toEqual([]);
+});
+
+describe('a hole', () => {
+  const REPLICAS = [1, 2, 3];
+  const HOLES = {
+    deleted: (disk, path) => disk.remove(path),
+    emptied: (disk, path) => disk.writeFile(path, ''),
+    torn: (disk, path) => disk.writeFile(path, Buffer.from(disk.readFile(path).subarray(0, 30))),
+  };
+  const offsetsWithout = (lost) => [0, 3, 6, 9].flatMap((base) => (base === lost ? [] : [base, base + 1, base + 2]));
+
+  /** Each replica has the segments 0, 3, 6 and 9. */
+  async function clusterWithSegments() {
+    const scene = await clusterWithRecords();
+    const logOf = (nodeId) => scene.nodes.running.get(nodeId)!.broker!.partitions.find('t', 0).log;
+    for (const end of [6, 9, 12]) {
+      for (const nodeId of REPLICAS) logOf(nodeId).roll();
+      for (let count = 0; count < 3; count++) scene.append();
+      await scene.cluster.until(() => scene.leader()!.highWatermark === end);
+    }
+    const settled = async (work) => {
+      let isDone = false;
+      const result = work.finally(() => {
+        isDone = true;
+      });
+      await scene.cluster.until(() => isDone);
+      return result;
+    };
+    return {
+      ...scene,
+      stopAll: () => settled(Promise.all(scene.nodes.nodeIds.map((nodeId) => scene.nodes.stop(nodeId)))),
+      offsetsOf: async (nodeId) => (await settled(readAll(logOf(nodeId)))).map(({ offset }) => offset),
+      lose: (kind, baseOffsets) => {
+        for (const [index, base] of baseOffsets.entries()) {
+          if (base !== null) HOLES[kind](scene.nodes.diskOf(index + 1), `${FOLDER}/${segmentFileName(base, '.log')}`);
+        }
+      },
+    };
+  }
+
+  describe.each([
+    ['deleted', 'stopAll'],
+    ['deleted', 'killAll'],
+    ['emptied', 'stopAll'],
+    ['torn', 'stopAll'],
+  ])('from a segment that is %s after %s', (kind, outage) => {
+    test.each([
+      ['one copy', [0, null, null], null],
+      ['two copies', [3, null, 0], null],
+      ['the start of all copies', [0, 0, 0], 0],
+      ['the middle of all copies', [3, 3, 3], 3],
+      ['different places of all copies', [0, 6, 3], 6],
+    ])('in %s costs only what the best copy lacks, and is reported once', async (_name, baseOffsets, lost) => {
+      const scene = await clusterWithSegments();
+      const { nodes, start, restored, logged, offsetsOf } = scene;
+      await scene[outage]();
+      scene.lose(kind, baseOffsets);
+      const damaged = baseOffsets.filter((base) => base !== null).length;
+      const elected = lost === null ? 0 : 1;
+
+      for (const next of [scene.killAll, scene.stopAll, () => {}]) {
+        await start(nodes.nodeIds);
+        expect(await restored()).toBe(12);
+        for (const nodeId of REPLICAS) expect(await offsetsOf(nodeId)).toEqual(offsetsWithout(lost));
+        await next();
+      }
+      expect(logged('logs are missing')).toHaveLength(damaged);
+      expect(logged('serving the records after')).toHaveLength(elected);
+      expect(logged('saved records')).toHaveLength(damaged - elected);
+      expect(logged('may be readable again')).toEqual([]);
+    });
+  });
+
+  test.each([0, null])('outlasts restarts while the election waits for a copy with the hole %s', async (lost) => {
+    const { cluster, killAll, lose, start, restored, offsetsOf, logged } = await clusterWithSegments();
+    killAll();
+    lose('deleted', [lost, 0, 0]);
+    for (let restarts = 0; restarts < 2; restarts++) {
+      await start([2, 3]);
+      await cluster.run(2 * SESSION_MS);
+      killAll();
+    }
+    expect(logged('saved records')).toEqual([]);
+
+    await start(REPLICAS);
+    await restored();
+    for (const nodeId of REPLICAS) expect(await offsetsOf(nodeId)).toEqual(offsetsWithout(lost));
+  });
+
+  test('in the leader does not make a whole copy that returns later delete anything', async () => {
+    const { cluster, quorum, leader, killAll, lose, start, restored, offsetsOf } = await clusterWithSegments();
+    killAll();
+    lose('deleted', [0, 0, null]);
+    await start([1, 2]);
+    await cluster.run(4 * SESSION_MS);
+    void quorum().controller.electLeaders({ election: 'unclean', topicPartitions: null });
+    await cluster.until(() => leader() !== undefined);
+    await start([3]);
+
+    expect(await restored()).toBe(12);
+    expect(await offsetsOf(1)).toEqual(offsetsWithout(0));
+    expect(await offsetsOf(3)).toEqual(offsetsWithout(null));
+  });
 });

@@ -45,7 +45,7 @@ export class CleanedTransactions {
     const producerId = batch.producerId(buffer, position);
     if (batch.isControl(attributes)) return this.#mayDiscardMarker(buffer, position, producerId);
     if (!batch.isTransactional(attributes)) return false;
-    const aborted = this.#aborted.get(producerId);
+    const aborted = this.#ongoingAt(batch.baseOffset(buffer, position), producerId);
     if (aborted !== undefined) {
       aborted.hasBatches = true;
       return true;
@@ -61,18 +61,24 @@ export class CleanedTransactions {
     const marker = record === undefined ? null : readEndTransactionMarker(record);
     if (marker === null) return false;
     if (marker.type === 'commit') return !this.#committed.delete(producerId);
-    const aborted = this.#aborted.get(producerId);
+    const aborted = this.#ongoingAt(batch.baseOffset(buffer, position), producerId);
     this.#aborted.delete(producerId);
     if (aborted === undefined || !aborted.hasBatches) return true;
     this.#onAbortKept(aborted.transaction);
     return false;
   }
 
+  /** An abort ends at its marker's offset even if the marker was lost in a hole. */
+  #ongoingAt(offset: Offset, producerId: number): OngoingAbort | undefined {
+    const aborted = this.#aborted.get(producerId);
+    return aborted !== undefined && offset <= aborted.transaction.lastOffset ? aborted : undefined;
+  }
+
   #begin(offset: Offset): void {
     for (; this.#next < this.#waiting.length; this.#next++) {
       const transaction = this.#waiting[this.#next]!;
       if (transaction.firstOffset > offset) return;
-      if (!this.#aborted.has(transaction.producerId)) {
+      if (this.#ongoingAt(offset, transaction.producerId) === undefined) {
         this.#aborted.set(transaction.producerId, { transaction, hasBatches: false });
       }
     }

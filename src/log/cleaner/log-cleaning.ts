@@ -14,7 +14,7 @@ export function cleanablePart(
   checkpointOffset: Offset | null,
   highWatermark: Offset,
 ): CleanablePart | null {
-  if (log.offline || log.cleaningPauses > 0) return null;
+  if (log.offline || log.cleaningPauses > 0 || log.holes.length > 0) return null;
   try {
     return findCleanablePart({
       segments: log.segments,

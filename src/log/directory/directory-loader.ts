@@ -7,7 +7,8 @@ import type { LogConfig } from '../log-config.ts';
 import type { LogEnvironment } from '../log-environment.ts';
 import { PARTITION_METADATA, parseDirectoryName, partitionDirectoryName } from '../log-files.ts';
 import { PartitionLog } from '../partition-log.ts';
-import { emptyLog, type LoadedLog, type LogLoaderOptions, loadLog } from '../recovery/log-loader.ts';
+import type { LogLoaderOptions } from '../recovery/log-folder.ts';
+import { emptyLog, type LoadedLog, loadLog } from '../recovery/log-loader.ts';
 import type { FoundFolder } from '../recovery/log-opener.ts';
 import { type RemoteRecords, remoteRecordsOf } from '../recovery/remote-records.ts';
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts';
@@ -16,14 +17,19 @@ import type { CreateLogOptions, FoundLog, SoleReplicaTopicId } from './directory
 import type { FolderChanges } from './folder-changes.ts';
 import { folderContent, isForeignLink, isLink } from './log-folders.ts';
 
-/** The inputs of the scan at start-up, and the maps that receive its logs. */
-interface DirectoryScan {
-  readonly path: string;
+/** What the scan at start-up needs to know about the other directories and replicas. */
+export interface ScanContext {
   /** The paths of all online log directories, including this one. */
   readonly livePaths: readonly string[];
+  readonly soleReplicaTopicId: SoleReplicaTopicId | undefined;
+  readonly isReplicated: (log: FoundLog) => boolean;
+}
+
+/** The inputs of the scan at start-up, and the maps that receive its logs. */
+interface DirectoryScan extends ScanContext {
+  readonly path: string;
   readonly cleanShutdown: boolean;
   readonly configOf: (log: FoundLog) => LogConfig | null;
-  readonly soleReplicaTopicId: SoleReplicaTopicId | undefined;
   readonly logs: Map<string, PartitionLog>;
   readonly futureLogs: Map<string, PartitionLog>;
 }
@@ -51,7 +57,10 @@ export class DirectoryLoader {
       logger.warn('ignoring a link that is named like a deleted log; nothing is removed through it', { directory });
       return null;
     }
+    const key = partitionDirectoryName(parsed.topic, parsed.partition);
     if (parsed.kind === 'delete') {
+      // The broker deleted this log itself, and may have been killed before it removed the log's checkpoints.
+      if (!fileSystem.exists(`${scan.path}/${key}`)) this.#checkpoints.endOffsets.delete(key);
       // The folder was marked for deletion before the restart, so it is removed without a further delay.
       pendingRemovals.removeDirectoryLater(directory, 0);
       return null;
@@ -64,7 +73,6 @@ export class DirectoryLoader {
     const topicId =
       readPartitionMetadata(fileSystem, directory) ?? this.#restoreTopicId(name, parsed, scan) ?? ZERO_UUID;
     const config = scan.configOf({ topic, partition, topicId, isFuture });
-    const key = partitionDirectoryName(topic, partition);
     if (config === null) {
       // The checkpoints of a deleted topic say nothing about a new topic of the same name.
       if (topicId !== ZERO_UUID && !isFuture) this.#checkpoints.endOffsets.delete(key);
@@ -83,7 +91,10 @@ export class DirectoryLoader {
     }
     const found = { topic, partition, topicId, config };
     return {
-      options: this.#loaderOptions(directory, found, scan.cleanShutdown),
+      options: {
+        ...this.#loaderOptions(directory, found, scan.cleanShutdown),
+        isReplicated: scan.isReplicated({ topic, partition, topicId, isFuture }),
+      },
       opened: (loaded) => {
         const logs = isFuture ? scan.futureLogs : scan.logs;
         const duplicate = logs.get(key);
@@ -146,6 +157,7 @@ export class DirectoryLoader {
       config,
       nowMs: this.#environment.clock.nowMs(),
       cleanShutdown,
+      isReplicated: false,
       logStartOffsetCheckpoint: metadata ? 0 : this.#checkpoints.logStartOffset(name),
       recoveryPointCheckpoint: metadata ? 0 : this.#checkpoints.recoveryPoint(name),
       highWatermarkCheckpoint: metadata ? 0 : (this.#checkpoints.highWatermarks.get(name) ?? 0),

@@ -51,6 +51,8 @@ export interface WantedLog {
   readonly config: LogConfig;
   /** The directory to which the metadata assigns this broker's replica. */
   readonly directoryId: Uuid;
+  /** Whether the partition has other replicas. */
+  readonly isReplicated: boolean;
 }
 
 export interface PlacedLogOptions extends CreateLogOptions {
@@ -184,7 +186,11 @@ export class LogDirectories {
     await Promise.all(
       this.live.map(async (directory) => {
         try {
-          await directory.loadLogs((found) => wantedOf(found)?.config ?? null, livePaths, soleReplicaTopicId);
+          await directory.loadLogs((found) => wantedOf(found)?.config ?? null, {
+            livePaths,
+            soleReplicaTopicId,
+            isReplicated: (found) => wantedOf(found)?.isReplicated === true,
+          });
         } catch (error) {
           // A directory that fails during loading is treated like one that could not be opened.
           if (!directory.offline) throw error;

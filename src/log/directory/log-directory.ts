@@ -44,15 +44,9 @@ import { SegmentWrites } from '../segment/segment-writes.ts';
 import { asStorageError, isDiskError, LogDirectoryLockedError, StorageError } from '../storage-error.ts';
 import { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import { readCleanShutdownMarker, removeCleanShutdownMarker, writeCleanShutdownMarker } from './directory-files.ts';
-import { DirectoryLoader } from './directory-loader.ts';
+import { DirectoryLoader, type ScanContext } from './directory-loader.ts';
 import { DirectorySpace } from './directory-space.ts';
-import type {
-  CreateLogOptions,
-  DirectoryHealth,
-  FoundLog,
-  LogDirectoryOptions,
-  SoleReplicaTopicId,
-} from './directory-types.ts';
+import type { CreateLogOptions, DirectoryHealth, FoundLog, LogDirectoryOptions } from './directory-types.ts';
 import { FolderChanges } from './folder-changes.ts';
 import { IdleSyncs } from './idle-syncs.ts';
 import { LockFence } from './lock-fence.ts';
@@ -259,8 +253,7 @@ export class LogDirectory {
    */
   async loadLogs(
     configOf: (log: FoundLog) => LogConfig | null,
-    livePaths: readonly string[] = [this.path],
-    soleReplicaTopicId?: SoleReplicaTopicId,
+    { livePaths = [this.path], soleReplicaTopicId, isReplicated = () => false }: Partial<ScanContext> = {},
   ): Promise<PartitionLog[]> {
     try {
       const { fileSystem, clock, timer, logger, recovery } = this.#options;
@@ -272,6 +265,7 @@ export class LogDirectory {
         livePaths,
         cleanShutdown,
         configOf,
+        isReplicated,
         soleReplicaTopicId,
         logs: this.#logs,
         futureLogs: this.#futureLogs,

@@ -1,14 +1,9 @@
 /**
- * Opens the folder of one log: completes operations that a crash interrupted, recovers segments that may be torn, and
- * returns the log's state.
+ * Opens the folder of one log. It completes the operations that a crash interrupted (leftovers.ts), inspects the segments
+ * (log-inspection.ts), decides (recovery-plan.ts), and only then repairs anything.
  *
- * - After a clean shutdown, the indexes and the producer snapshot are trusted, and intact segments are not scanned. A
- *   segment that another program has deleted or emptied causes a warning (lost-segments.ts).
- * - Otherwise every segment from the recovery point on, and at least the last one, is scanned to check the CRC, offsets
- *   and magic of each batch. The log is truncated at the first invalid batch. The indexes, leader epochs and producer
- *   state of these segments are rebuilt, because only the batches can be trusted.
- * - In both cases, a replicated log also checks the end of each closed segment that was synced. Recovery starts no later
- *   than the first one that has lost its end (shortened-segment.ts).
+ * A segment that is not scanned is trusted, with its indexes and producer snapshot. A scan checks the CRC, offsets and
+ * magic of each batch, and rebuilds the indexes, leader epochs and producer state, because only the batches can be trusted.
  *
  * Recovery runs in steps, so that a log of many gigabytes blocks neither the node nor other directories.
  *
@@ -19,17 +14,10 @@
 import type { FilePosition, Offset } from '../../base/flavor.ts';
 import type { Random } from '../../base/random.ts';
 import { runToCompletion } from '../../base/steps.ts';
-import type { TopicPartition } from '../../base/topic-partition.ts';
-import type { FileSystem } from '../../io/file-system.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 import { LeaderEpochCache } from '../leader-epoch-cache.ts';
 import type { LogConfig } from '../log-config.ts';
-import type { LogEnvironment } from '../log-environment.ts';
 import {
-  CLEANED_SUFFIX,
-  DELETED_SUFFIX,
-  INDEX_SUFFIX,
-  isLogFolderFile,
   isSegmentFile,
   LEADER_EPOCH_CHECKPOINT,
   LOG_SUFFIX,
@@ -38,51 +26,24 @@ import {
   PRODUCER_SNAPSHOT_SUFFIX,
   partitionDirectoryName,
   SEGMENT_SUFFIXES,
-  SWAP_SUFFIX,
   segmentFileName,
-  TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
 } from '../log-files.ts';
-import {
-  decodeProducerSnapshot,
-  encodeProducerSnapshot,
-  keepRecentSnapshot,
-  readProducerSnapshot,
-} from '../producers/producer-snapshot.ts';
-import { ProducerState, type ProducerStateContent } from '../producers/producer-state.ts';
+import { rebuildProducerState, snapshotOffsets, snapshotOffsetsAmong } from '../producers/producer-rebuild.ts';
+import { encodeProducerSnapshot, keepRecentSnapshot } from '../producers/producer-snapshot.ts';
+import { ProducerState } from '../producers/producer-state.ts';
 import { saveAfterCorruption } from '../saved-records.ts';
 import { CHUNK_SIZE, scanBatches } from '../segment/batch-scanner.ts';
-import { isAfterWideGap, LogSegment, RELATIVE_OFFSET_MAX } from '../segment/log-segment.ts';
-import { CorruptFileError, CorruptIndexError, UnsupportedFormatError } from '../storage-error.ts';
+import { LogSegment, RELATIVE_OFFSET_MAX } from '../segment/log-segment.ts';
+import type { AbortedTransaction } from '../segment/transaction-index.ts';
+import { CorruptFileError, UnsupportedFormatError } from '../storage-error.ts';
+import type { Hole } from './holes.ts';
+import { removeLeftovers } from './leftovers.ts';
+import type { LogLoaderOptions } from './log-folder.ts';
+import { inspectSegments } from './log-inspection.ts';
 import { deletedClosedSegments, lostSegments } from './lost-segments.ts';
 import { isOldRecord } from './old-format.ts';
-import { findShortenedSegment, type ShortenedSegment } from './shortened-segment.ts';
-
-/** A log's folder, config and checkpointed offsets, as plain data that can be sent to another thread. */
-export interface LogFolder {
-  readonly topicPartition: TopicPartition;
-  readonly directory: string;
-  readonly config: LogConfig;
-  readonly nowMs: number;
-  readonly cleanShutdown: boolean;
-  readonly logStartOffsetCheckpoint: Offset;
-  readonly recoveryPointCheckpoint: Offset;
-  /** The checkpointed high watermark, or 0 if the checkpoint has no entry for the log. */
-  readonly highWatermarkCheckpoint: Offset;
-  /** Whether the log is or ever was compacted, in which case offsets may be missing between its segments. */
-  readonly maybeCompacted: boolean;
-}
-
-export type LoaderEnvironment = Pick<
-  LogEnvironment,
-  'fileSystem' | 'files' | 'logger' | 'random' | 'producerIdExpirationMs'
->;
-
-export interface LogLoaderOptions extends LogFolder {
-  readonly environment: LoaderEnvironment;
-  /** The producer state from a recovery thread (log-recovery.ts), which has more detail than the snapshot files. */
-  readonly recoveredProducers?: ProducerStateContent;
-}
+import { isGapALoss, type LogFacts, planRecovery, type RecoveryPlan } from './recovery-plan.ts';
 
 export interface LoadedLog {
   /** The log's segments. There is at least one, and the last one is active. */
@@ -90,6 +51,8 @@ export interface LoadedLog {
   readonly logStartOffset: Offset;
   readonly logEndOffset: Offset;
   readonly recoveryPoint: Offset;
+  /** The pending holes, in offset order. */
+  readonly holes: readonly Hole[];
   readonly leaderEpochs: LeaderEpochCache;
   readonly producerState: ProducerState;
   /** The segments and files that need a sync, because recovery changed them or cannot tell whether they were synced. */
@@ -145,6 +108,7 @@ export function emptyLog(options: LogLoaderOptions): LoadedLog {
     logStartOffset: 0,
     logEndOffset: 0,
     recoveryPoint: 0,
+    holes: [],
     leaderEpochs: new LeaderEpochCache(fileSystem, `${directory}/${LEADER_EPOCH_CHECKPOINT}`, false),
     producerState: new ProducerState(topicPartition, producerIdExpirationMs),
     unsyncedSegments: [],
@@ -170,7 +134,9 @@ class LogLoader {
   #snapshots: Offset[] = [];
   #segments: LogSegment[] = [];
   #epochsLost = false;
-  #shortened: ShortenedSegment | null = null;
+  readonly #holes: Hole[] = [];
+  /** The segment in which the plan ends the log. */
+  #truncatedSegment: LogSegment | null = null;
   /** The read buffer for the recovery scan. */
   #scratch: Buffer = NO_BYTES;
 
@@ -204,32 +170,79 @@ class LogLoader {
   }
 
   *load(): Generator<RecoveryProgress, LoadedLog, undefined> {
-    const { logStartOffsetCheckpoint, recoveryPointCheckpoint, cleanShutdown, recoveredProducers } = this.#options;
-    if (this.#options.config.isReplicated) this.#recreateDeletedSegments();
-    this.#removeLeftovers();
-    this.#snapshots = snapshotOffsetsAmong(this.#names);
-    const broken = this.#openSegments();
+    this.#openSegments();
+    const { facts, endOffset } = this.#inspect();
+    const plan = planRecovery(this.#options, facts);
+
+    const scanned = this.#segments.slice(plan.scanFrom);
+    const { topic, partition } = this.#options.topicPartition;
+    const bytes = scanned.reduce((sum, { size }) => sum + size, 0);
+    const progress = { log: partitionDirectoryName(topic, partition), segments: scanned.length, bytes };
+    const recovered = scanned.length > 0;
+    if (recovered) yield { ...progress, segmentsDone: 0, bytesDone: 0 };
+
+    this.#applyLosses(facts, plan);
+    const logEndOffset = recovered ? yield* this.#recover(plan.scanFrom - plan.firstKept, progress) : endOffset;
+    return this.#finish(logEndOffset, recovered);
+  }
+
+  /** `endOffset` is null if only a scan can find it, or if there is no segment. */
+  #inspect(): { facts: LogFacts; endOffset: Offset | null } {
+    const { cleanShutdown } = this.#options;
     // Check every segment, because a broker may have been reconfigured to use an older message format. Such a change is
     // rare, so only the first record of each segment is checked.
     for (const segment of this.#segments) this.#refuseOldFormat(segment, 0, segment.size);
-    let recoverFrom = cleanShutdown ? this.#segments.length : this.#floorIndex(recoveryPointCheckpoint);
-    if (broken !== null) recoverFrom = Math.min(recoverFrom, broken);
-    if (this.#options.config.isReplicated) {
-      const synced = this.#segments.slice(0, cleanShutdown ? undefined : this.#floorIndex(recoveryPointCheckpoint) + 1);
-      this.#shortened = findShortenedSegment(synced, logStartOffsetCheckpoint, this.#options.environment.files);
-      recoverFrom = Math.min(recoverFrom, this.#shortened?.index ?? recoverFrom);
+    const segments = inspectSegments(this.#options, this.#segments, this.#names);
+    for (const [index, segment] of this.#segments.entries()) {
+      const { loss } = segments[index]!;
+      if (loss !== null) this.#refuseOldFormat(segment, loss.intactBytes, segment.size);
     }
+    // Reading the segments may have deleted a corrupt snapshot.
+    if (segments.some(({ loss }) => loss !== null)) this.#listSnapshots();
+
     const lacksEpochs =
-      cleanShutdown && this.#leaderEpochs.entries().length === 0 && this.#segments.some(({ size }) => size > 0);
-    if (this.#epochsLost || lacksEpochs) recoverFrom = 0;
-    let logEndOffset: Offset | null = null;
-    if (recoverFrom >= this.#segments.length && this.#segments.length > 0) {
-      logEndOffset = this.#segments[this.#segments.length - 1]!.readNextOffset();
-      // If the last segment is torn despite a clean shutdown, another program has modified it, so it is recovered.
-      if (logEndOffset === null || this.#isLiveCopy(logEndOffset)) recoverFrom = this.#segments.length - 1;
+      cleanShutdown && this.#leaderEpochs.entries().length === 0 && segments.some(({ hasRecords }) => hasRecords);
+    const trustsTail = cleanShutdown && segments.at(-1)?.hasBadIndex === false;
+    const endOffset = trustsTail ? this.#segments.at(-1)!.readNextOffset() : null;
+    const hasChangedTail = trustsTail && (endOffset === null || this.#isLiveCopy(endOffset));
+    return { facts: { segments, hasLostEpochs: this.#epochsLost || lacksEpochs, hasChangedTail }, endOffset };
+  }
+
+  #listSnapshots(): void {
+    this.#snapshots = snapshotOffsets(this.#options.environment.fileSystem, this.#options.directory);
+  }
+
+  #applyLosses(facts: LogFacts, { firstKept, holes, truncateIn }: RecoveryPlan): void {
+    const { config, directory, environment } = this.#options;
+    const segments = this.#segments;
+    this.#segments = segments.slice(firstKept);
+    this.#truncatedSegment = truncateIn === null ? null : segments[truncateIn]!;
+    this.#removeOrphans();
+
+    // An empty file keeps the segment's transaction index in use, in Apache Kafka too. It also keeps the log start
+    // offset, so that the followers of this replica do not delete their copies of the segment.
+    const deleted = segments.filter((_, index) => index >= firstKept && facts.segments[index]!.loss?.isDeleted);
+    for (const segment of deleted) segment.makeFile();
+    if (deleted.length > 0) environment.fileSystem.syncDirectory(directory);
+
+    for (const index of holes) {
+      const segment = segments[index]!;
+      const { offset, intactBytes } = facts.segments[index]!.loss!;
+      this.#holes.push({
+        segment,
+        fileSize: segment.size,
+        startOffset: offset,
+        endOffset: segments[index + 1]!.baseOffset,
+      });
+      segment.keepsIndexFiles = true;
+      segment.size = intactBytes;
+      segment.writtenSize = intactBytes;
+      segment.rebuildIndexes(config.indexIntervalBytes);
     }
-    const recovered = recoverFrom < this.#segments.length;
-    if (recovered) logEndOffset = yield* this.#recover(recoverFrom);
+  }
+
+  #finish(logEndOffset: Offset | null, recovered: boolean): LoadedLog {
+    const { logStartOffsetCheckpoint, recoveryPointCheckpoint, cleanShutdown, recoveredProducers } = this.#options;
     if (logEndOffset !== null && logEndOffset < logStartOffsetCheckpoint) {
       this.#options.environment.logger.warn('the log ends before its start offset; resetting it to the start offset', {
         logEndOffset,
@@ -273,6 +286,7 @@ class LogLoader {
       logStartOffset,
       logEndOffset: end,
       recoveryPoint: recovered ? Math.min(recoveryPointCheckpoint, end) : end,
+      holes: this.#holes.filter(({ segment }) => this.#segments.slice(0, -1).includes(segment)),
       leaderEpochs: this.#leaderEpochs,
       producerState: this.#producerState,
       unsyncedSegments: this.#unsyncedSegments,
@@ -297,132 +311,43 @@ class LogLoader {
     this.#unsyncedPaths.push(directory);
   }
 
-  /**
-   * An empty file makes the log end at the hole. Otherwise this replica could lead with a higher log start offset, and its
-   * followers would delete their copies of the segment.
-   */
-  #recreateDeletedSegments(): void {
-    const { directory, logStartOffsetCheckpoint } = this.#options;
-    const { fileSystem } = this.#options.environment;
-    const deleted = deletedClosedSegments(fileSystem, directory, logStartOffsetCheckpoint, this.#names);
-    for (const name of deleted) fileSystem.writeFile(`${directory}/${name}`, '');
-    if (deleted.length > 0) this.#names = new Set(fileSystem.list(directory));
-  }
-
   /** A clean shutdown leaves a snapshot at the log's end. A copy of a running log has none, and its indexes are stale. */
   #isLiveCopy(endOffset: Offset): boolean {
-    const { config, recoveredProducers } = this.#options;
-    if (!config.isReplicated || recoveredProducers !== undefined) return false;
+    const { isReplicated, recoveredProducers } = this.#options;
+    if (!isReplicated || recoveredProducers !== undefined) return false;
     return this.#segments.at(-1)!.size > 0 && !this.#snapshots.includes(endOffset);
   }
 
-  /** Removes files that are marked for deletion or incomplete, and completes an interrupted compaction swap. */
-  #removeLeftovers(): void {
-    const { directory } = this.#options;
+  #openSegments(): void {
+    const { directory, logStartOffsetCheckpoint } = this.#options;
     const { fileSystem } = this.#options.environment;
-    const swaps: string[] = [];
-    const cleaned: string[] = [];
-    let firstCleanedOffset = Number.POSITIVE_INFINITY;
-    let changed = false;
-    for (const name of this.#names) {
-      if (!isLogFolderFile(name)) continue;
-      // `….checkpoint.deleted` files are metadata snapshots, which the quorum manages.
-      if (name.endsWith(DELETED_SUFFIX) && !name.includes('.checkpoint')) {
-        fileSystem.remove(`${directory}/${name}`);
-        changed = true;
-      } else if (name.endsWith(CLEANED_SUFFIX)) {
-        cleaned.push(name);
-        firstCleanedOffset = Math.min(firstCleanedOffset, offsetOfFileName(name) ?? 0);
-      } else if (name.endsWith(SWAP_SUFFIX)) {
-        swaps.push(name);
-      }
+    // Only the leftovers show whether a broker was deleting a segment itself.
+    const deleted = deletedClosedSegments(fileSystem, directory, logStartOffsetCheckpoint, this.#names);
+    const cleanup = removeLeftovers(this.#options, this.#names);
+    if (cleanup !== 'unchanged') this.#names = new Set(fileSystem.list(directory));
+    if (cleanup === 'swapped') this.#unsyncedPaths.push(directory);
+
+    this.#snapshots = snapshotOffsetsAmong(this.#names);
+    for (const name of [...this.#names, ...deleted].filter((each) => isSegmentFile(each, LOG_SUFFIX)).sort()) {
+      this.#addSegment(
+        offsetOfFileName(name)!,
+        this.#names.has(name) ? fileSystem.stat(`${directory}/${name}`).size : 0,
+      );
     }
-    // An interrupted segment split leaves both `.cleaned` and `.swap` files. The `.swap` files at or above the lowest
-    // `.cleaned` offset belong to that unfinished split, so they are removed instead of being swapped in.
-    const finished = swaps.filter((name) => (offsetOfFileName(name) ?? 0) < firstCleanedOffset);
-    for (const name of swaps) if (!finished.includes(name)) fileSystem.remove(`${directory}/${name}`);
-    for (const name of cleaned) fileSystem.remove(`${directory}/${name}`);
-    if (finished.length > 0) this.#finishSwap(finished);
-    if (changed || swaps.length > 0 || cleaned.length > 0) this.#names = new Set(fileSystem.list(directory));
   }
 
-  #finishSwap(finished: readonly string[]): void {
+  #removeOrphans(): void {
     const { directory } = this.#options;
     const { fileSystem, logger } = this.#options.environment;
-    logger.info('finishing an interrupted swap of cleaned segments', { files: finished });
-    this.#removeReplacedSegments(finished);
-    for (const name of finished) {
-      fileSystem.rename(`${directory}/${name}`, `${directory}/${name.slice(0, -SWAP_SUFFIX.length)}`);
-    }
-    this.#unsyncedPaths.push(directory);
-  }
-
-  /** Removes the segments whose base offset lies in the range that the `.swap` segments cover. */
-  #removeReplacedSegments(swaps: readonly string[]): void {
-    const { directory } = this.#options;
-    const { fileSystem } = this.#options.environment;
-    let first = Number.POSITIVE_INFINITY;
-    let end = -1;
-    for (const name of swaps) {
-      if (!isSegmentFile(name.slice(0, -SWAP_SUFFIX.length), LOG_SUFFIX)) continue;
-      const path = `${directory}/${name}`;
-      first = Math.min(first, offsetOfFileName(name)!);
-      // A swap segment always replaces the segment with its own base offset, even if it is empty.
-      end = Math.max(end, offsetOfFileName(name)! + 1);
-      const handle = fileSystem.open(path, 'read');
-      try {
-        scanBatches(handle, 0, handle.size(), (buffer, position) => {
-          end = Math.max(end, batch.nextOffset(buffer, position));
-          return true;
-        });
-      } finally {
-        handle.close();
-      }
-    }
-    for (const name of fileSystem.list(directory)) {
-      // Remove only segment files. The producer snapshots must stay, or their state is lost (apache/kafka#10388).
-      if (!SEGMENT_SUFFIXES.some((suffix) => isSegmentFile(name, suffix))) continue;
-      const offset = offsetOfFileName(name)!;
-      if (offset >= first && offset < end) fileSystem.remove(`${directory}/${name}`);
-    }
-  }
-
-  /** Returns the index of the first segment that needs recovery even if it is below the recovery point, or null. */
-  #openSegments(): number | null {
-    const { directory } = this.#options;
-    const { fileSystem, logger } = this.#options.environment;
-    const names = this.#names;
-    let broken: number | null = null;
-    const orphans: string[] = [];
-    for (const name of names) {
-      const offset = offsetOfFileName(name);
-      if (offset === null) continue;
-      if (isSegmentFile(name, LOG_SUFFIX)) {
-        const segment = this.#addSegment(offset, fileSystem.stat(`${directory}/${name}`).size);
-        const complete =
-          names.has(segmentFileName(offset, INDEX_SUFFIX)) && names.has(segmentFileName(offset, TIME_INDEX_SUFFIX));
-        if (!complete) {
-          // Missing offset and time indexes are normal after a kill, because the active segment's indexes are written
-          // only when the segment is closed. The whole segment is recovered, because its transaction index may be
-          // missing too. That file is optional, so its loss cannot be detected.
-          logger.debug('rebuilding a missing index', { directory, segment: name });
-          broken ??= this.#segments.length - 1;
-        }
-        const hasTransactionIndex = names.has(segmentFileName(offset, TRANSACTION_INDEX_SUFFIX));
-        if (hasTransactionIndex && !this.#isTransactionIndexValid(segment)) broken ??= this.#segments.length - 1;
-      } else if (
-        SEGMENT_SUFFIXES.some((suffix) => isSegmentFile(name, suffix)) &&
-        !names.has(segmentFileName(offset, LOG_SUFFIX))
-      ) {
-        orphans.push(name);
-      }
-    }
+    const kept = new Set(this.#segments.map(({ baseOffset }) => baseOffset));
+    const orphans = [...this.#names].filter(
+      (name) => SEGMENT_SUFFIXES.some((suffix) => isSegmentFile(name, suffix)) && !kept.has(offsetOfFileName(name)!),
+    );
     if (orphans.length > 0 || this.#segments.slice(0, -1).some(({ size }) => size === 0)) this.#warnOfLostSegments();
     for (const name of orphans) {
       logger.warn('removing an index file that has no segment', { directory, file: name });
       fileSystem.remove(`${directory}/${name}`);
     }
-    return broken;
   }
 
   #warnOfLostSegments(): void {
@@ -441,23 +366,12 @@ class LogLoader {
     const { directory, maybeCompacted, logStartOffsetCheckpoint, environment } = this.#options;
     const formerStartOffset = this.#leaderEpochs.entries()[0]?.startOffset ?? 0;
     if (maybeCompacted || logStartOffsetCheckpoint > 0 || formerStartOffset <= logStartOffset) return;
+    // A replica that fetched across a hole has no record below its first epoch.
+    if (this.#segments.find(({ size }) => size > 0)?.firstOffset() === formerStartOffset) return;
     environment.logger.warn(
       'log-start-offset-checkpoint has no entry for a log; deleted records may be readable again',
       { directory, logStartOffset, formerStartOffset },
     );
-  }
-
-  #isTransactionIndexValid(segment: LogSegment): boolean {
-    try {
-      // Only a scan can tell whether a truncation or another program emptied the file.
-      return segment.transactionIndex.entryCount > 0;
-    } catch (error) {
-      if (!(error instanceof CorruptIndexError)) throw error;
-      this.#options.environment.logger.warn('rebuilding a corrupt transaction index', {
-        reason: error.message,
-      });
-      return false;
-    }
   }
 
   /** An empty file would make every start scan the segment again. */
@@ -483,50 +397,42 @@ class LogLoader {
     return segment;
   }
 
-  /** Returns the index of the segment that contains `offset`, or 0 if the offset is below all segments. */
-  #floorIndex(offset: Offset): number {
-    let index = 0;
-    while (index + 1 < this.#segments.length && this.#segments[index + 1]!.baseOffset <= offset) index++;
-    return index;
-  }
-
   /** Recovers the segments from index `from` on, and returns the log end offset. */
-  *#recover(from: number): Generator<RecoveryProgress, Offset, undefined> {
-    const { directory, topicPartition, logStartOffsetCheckpoint } = this.#options;
+  *#recover(
+    from: number,
+    { log, segments, bytes }: Pick<RecoveryProgress, 'log' | 'segments' | 'bytes'>,
+  ): Generator<RecoveryProgress, Offset, undefined> {
+    const { directory, logStartOffsetCheckpoint, maybeCompacted } = this.#options;
     const { fileSystem, logger } = this.#options.environment;
-    const log = partitionDirectoryName(topicPartition.topic, topicPartition.partition);
     const first = this.#segments[from]!;
-    const segments = this.#segments.length - from;
-    let bytes = 0;
-    for (let index = from; index < this.#segments.length; index++) bytes += this.#segments[index]!.size;
-    yield { log, segmentsDone: 0, segments, bytesDone: 0, bytes };
     this.#scratch = Buffer.allocUnsafe(Math.min(CHUNK_SIZE, bytes));
     // Rebuild the producer state only up to the first recovered segment, and derive the rest from the scanned batches.
     // A later snapshot cannot be trusted, because it could describe batches that were lost.
-    rebuildProducerState(
-      this.#producerState,
-      this.#segments.slice(0, from),
-      Math.max(logStartOffsetCheckpoint, this.#segments[0]!.baseOffset),
-      first.baseOffset,
-      this.#options,
-      this.#snapshots,
-    );
+    this.#rebuildProducersBefore(from);
     let nextOffset = first.baseOffset;
     for (let index = from; index < this.#segments.length; index++) {
       const segment = this.#segments[index]!;
       const sizeBefore = segment.size;
-      const isMisplaced = segment.baseOffset < nextOffset || (index > from && this.#isAfterHole(index, nextOffset));
+      const isMisplaced = segment.baseOffset < nextOffset || (index > from && this.#followsLoss(index, nextOffset));
       if (!isMisplaced) {
+        // Only the snapshot after a hole knows which transactions ended in it.
+        const followsHole =
+          index > from && segment.baseOffset > nextOffset && (!maybeCompacted || this.#hasHole(index - 1, nextOffset));
+        if (followsHole && this.#snapshots.includes(segment.baseOffset)) this.#rebuildProducersBefore(index);
+
+        const aborted = index + 1 < this.#segments.length ? segment.transactionIndex.readableEntries() : [];
         const progress = { log, segmentsDone: index - from, segments, bytes };
         nextOffset = yield* this.#recoverSegment(segment, sizeBefore, progress);
         if (segment.size < sizeBefore) this.#refuseOldFormat(segment, segment.size, sizeBefore);
+        else this.#keepLostAborts(index, aborted, nextOffset);
         this.#removeEmptyTransactionIndex(segment);
         this.#unsyncedSegments.push(segment);
       }
       const later = this.#segments.slice(isMisplaced ? index : index + 1);
       if (isMisplaced || segment.size < sizeBefore) {
-        const parts = later.map((lost) => ({ segment: lost, from: 0, to: lost.size }));
-        if (!isMisplaced) parts.unshift({ segment, from: segment.size, to: sizeBefore });
+        const fileSize = ({ file }: LogSegment): number => fileSystem.stat(file.path).size;
+        const parts = later.map((lost) => ({ segment: lost, from: 0, to: fileSize(lost) }));
+        if (!isMisplaced) parts.unshift({ segment, from: segment.size, to: fileSize(segment) });
         saveAfterCorruption(this.#options, parts, Math.max(nextOffset, logStartOffsetCheckpoint));
         logger.warn('truncated the log at the first corrupt or missing batch', {
           log,
@@ -538,8 +444,9 @@ class LogLoader {
         // resume.
         for (const lost of later.reverse()) lost.remove();
         if (later.length > 0) fileSystem.syncDirectory(directory);
-        if (!isMisplaced) this.#truncateFile(segment);
+        if (!isMisplaced) segment.truncateFile();
         this.#segments.length -= later.length;
+        this.#segments.at(-1)!.keepsIndexFiles = false;
         this.#unsyncedPaths.push(directory);
       } else if (later.length > 0) {
         segment.becomeInactive();
@@ -555,25 +462,39 @@ class LogLoader {
     return nextOffset;
   }
 
-  /**
-   * Whether the offset gap before a segment means that records were lost. Above the recovery point, a power loss may
-   * have kept a new segment and lost the end of the previous one. For a gap there, the first matching rule applies:
-   *
-   * 1. If no record follows the gap, records were lost. Compaction cannot cause such a gap, because it keeps the last
-   *    batch before the active segment.
-   * 2. If the log may have been compacted, the gap is legitimate.
-   * 3. If the gap is too wide for one segment, it is legitimate. The data before such a gap is synced before anything
-   *    after it is written (segment-changes.ts).
-   * 4. Any other gap means that records were lost.
-   */
-  #isAfterHole(index: number, nextOffset: Offset): boolean {
-    const { recoveryPointCheckpoint, maybeCompacted, config } = this.#options;
-    if (this.#shortened?.index === index - 1 && nextOffset <= this.#shortened.indexedOffset) return true;
-    if (this.#segments[index]!.baseOffset <= Math.max(nextOffset, recoveryPointCheckpoint)) return false;
-    if (nextOffset < recoveryPointCheckpoint && !config.isReplicated) return false;
-    while (index < this.#segments.length - 1 && this.#segments[index]!.size === 0) index++;
-    const lastOffset = this.#segments[index]!.lastOffsetOfFirstBatch();
-    return lastOffset === null || !(maybeCompacted || isAfterWideGap(nextOffset, lastOffset));
+  #rebuildProducersBefore(index: number): void {
+    const logStartOffset = Math.max(this.#options.logStartOffsetCheckpoint, this.#segments[0]!.baseOffset);
+    const { baseOffset } = this.#segments[index]!;
+    const earlier = this.#segments.slice(0, index);
+    // An earlier call may have deleted a corrupt snapshot.
+    if (this.#unsyncedSegments.length > 0) this.#listSnapshots();
+    rebuildProducerState(this.#producerState, earlier, logStartOffset, baseOffset, this.#options, this.#snapshots);
+  }
+
+  /** Whether a scanned segment, which ends at `nextOffset`, has a pending hole or has lost an abort marker. */
+  #hasHole(index: number, nextOffset: Offset): boolean {
+    const { keepsIndexFiles, transactionIndex } = this.#segments[index]!;
+    return keepsIndexFiles || transactionIndex.readableEntries().some(({ lastOffset }) => lastOffset >= nextOffset);
+  }
+
+  /** A scan cannot rebuild the entries whose markers were in a hole, but their records may precede it. */
+  #keepLostAborts(index: number, aborted: readonly AbortedTransaction[], nextOffset: Offset): void {
+    const lost = aborted.filter(
+      ({ lastOffset }) => lastOffset >= nextOffset && lastOffset < this.#segments[index + 1]!.baseOffset,
+    );
+    if (lost.length === 0 || this.#followsLoss(index + 1, nextOffset)) return;
+    for (const entry of lost) this.#segments[index]!.transactionIndex.append(entry);
+  }
+
+  /** Whether the log must end at `nextOffset`, before this segment. */
+  #followsLoss(index: number, nextOffset: Offset): boolean {
+    const previous = this.#segments[index - 1]!;
+    if (previous === this.#truncatedSegment) return true;
+    const endOffset = this.#segments[index]!.baseOffset;
+    if (endOffset <= nextOffset || this.#holes.some(({ segment }) => segment === previous)) return false;
+    const following = this.#segments.slice(index).find(({ size }) => size > 0);
+    const followingOffset = following?.lastOffsetOfFirstBatch() ?? null;
+    return isGapALoss(this.#options, { startOffset: nextOffset, endOffset, followingOffset });
   }
 
   *#recoverSegment(
@@ -651,17 +572,6 @@ class LogLoader {
     );
   }
 
-  #truncateFile(segment: LogSegment): void {
-    const { files } = this.#options.environment;
-    const handle = files.acquire(segment.file);
-    try {
-      handle.truncate(segment.size);
-    } finally {
-      files.release(segment.file);
-    }
-    segment.writtenSize = segment.size;
-  }
-
   #removeSnapshots(condition: (offset: Offset) => boolean): void {
     const { directory } = this.#options;
     const { fileSystem } = this.#options.environment;
@@ -677,75 +587,4 @@ class LogLoader {
     const kept = new Set(this.#segments.map((segment) => segment.baseOffset));
     this.#removeSnapshots((offset) => offset > logEndOffset || (offset !== latest && !kept.has(offset)));
   }
-}
-
-/** Offsets of the producer snapshots in a log's folder, ascending. */
-export function snapshotOffsets(fileSystem: FileSystem, directory: string): Offset[] {
-  return snapshotOffsetsAmong(fileSystem.list(directory));
-}
-
-/** `names` must be sorted. */
-function snapshotOffsetsAmong(names: Iterable<string>): Offset[] {
-  const offsets: Offset[] = [];
-  for (const name of names) {
-    if (isSegmentFile(name, PRODUCER_SNAPSHOT_SUFFIX)) offsets.push(offsetOfFileName(name)!);
-  }
-  return offsets;
-}
-
-/**
- * Rebuilds `state` for a log that ends at `endOffset`. It loads the latest valid snapshot, from memory or from a file,
- * and replays the batches after it.
- */
-export function rebuildProducerState(
-  state: ProducerState,
-  segments: readonly LogSegment[],
-  logStartOffset: Offset,
-  endOffset: Offset,
-  options: Pick<LogLoaderOptions, 'environment' | 'directory' | 'nowMs'>,
-  snapshots: readonly Offset[] = snapshotOffsets(options.environment.fileSystem, options.directory),
-): void {
-  const { directory, nowMs } = options;
-  const { fileSystem, files, logger } = options.environment;
-  const isUsable = (offset: Offset) => offset <= endOffset && (offset > logStartOffset || offset === endOffset);
-  const recentSnapshots = state.recentSnapshots.filter(({ offset }) => isUsable(offset));
-  state.clear(logStartOffset);
-  state.recentSnapshots = recentSnapshots;
-  const candidates = [...snapshots.filter(isUsable), ...recentSnapshots.map(({ offset }) => offset)];
-  for (const offset of candidates.sort((a, b) => b - a)) {
-    const path = `${directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`;
-    const kept = recentSnapshots.find((snapshot) => snapshot.offset === offset);
-    try {
-      const entries = kept
-        ? decodeProducerSnapshot(Buffer.from(kept.bytes), path)
-        : readProducerSnapshot(fileSystem, path);
-      for (const entry of entries) state.load(entry, nowMs);
-      state.mapEndOffset = offset;
-      if (kept === undefined) state.snapshotOffset = offset;
-      break;
-    } catch (error) {
-      if (!(error instanceof CorruptFileError)) throw error;
-      logger.warn('deleting a corrupt producer snapshot', { reason: error.message });
-      fileSystem.remove(path);
-    }
-  }
-  const replayFrom = state.mapEndOffset;
-  for (let index = 0; index < segments.length && state.mapEndOffset < endOffset; index++) {
-    const segment = segments[index]!;
-    const next = segments[index + 1];
-    if (segment.size === 0 || (next !== undefined && next.baseOffset <= replayFrom)) continue;
-    const handle = files.acquire(segment.file);
-    try {
-      scanBatches(handle, segment.positionBefore(replayFrom), segment.size, (buffer, position) => {
-        if (batch.baseOffset(buffer, position) >= endOffset) return false;
-        if (batch.lastOffset(buffer, position) < replayFrom) return true;
-        keepRecentSnapshot(state, batch.baseOffset(buffer, position), batch.sizeInBytes(buffer, position));
-        state.update(buffer, position);
-        return true;
-      });
-    } finally {
-      files.release(segment.file);
-    }
-  }
-  state.mapEndOffset = Math.max(state.mapEndOffset, endOffset);
 }

@@ -14,7 +14,8 @@ import { errorMessage } from '../../base/error-text.ts';
 import type { Logger } from '../../base/logger.ts';
 import { sleep } from '../../base/sleep.ts';
 import { isDiskError, isFailedSync, isShortage, StorageError, UnsupportedFormatError } from '../storage-error.ts';
-import { type LoadedLog, type LogLoaderOptions, loadLogInSteps, type RecoveryProgress } from './log-loader.ts';
+import type { LogLoaderOptions } from './log-folder.ts';
+import { type LoadedLog, loadLogInSteps, type RecoveryProgress } from './log-loader.ts';
 import type { RecoveredLog, RecoveryThread, RecoveryThreads } from './log-recovery.ts';
 
 /** A folder that is to be opened as a log. */

@@ -13,7 +13,8 @@ import type { Logger } from '../../base/logger.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import type { ProducerStateContent } from '../producers/producer-state.ts';
 import { OpenFiles } from '../segment/open-files.ts';
-import { type LoadedLog, type LogFolder, loadLogInSteps, type RecoveryProgress } from './log-loader.ts';
+import type { LogFolder } from './log-folder.ts';
+import { type LoadedLog, loadLogInSteps, type RecoveryProgress } from './log-loader.ts';
 
 export interface RecoveryJob extends LogFolder {
   /** `producer.id.expiration.ms` */

@@ -6,9 +6,11 @@ import {
   isSegmentFile,
   LOG_SUFFIX,
   offsetOfFileName,
+  SEGMENT_SUFFIXES,
   SWAP_SUFFIX,
   segmentFileName,
   TIME_INDEX_SUFFIX,
+  TRANSACTION_INDEX_SUFFIX,
 } from '../log-files.ts';
 
 /**
@@ -40,11 +42,21 @@ export function deletedClosedSegments(
   names: ReadonlySet<string>,
 ): string[] {
   const all = [...names];
-  const last = all.findLast((name) => isSegmentFile(name, LOG_SUFFIX)) ?? '';
   if (all.some((name) => name.endsWith(SWAP_SUFFIX))) return [];
+  const last = all.findLast((name) => isSegmentFile(name, LOG_SUFFIX)) ?? '';
   const isMarked = (segment: string): boolean =>
     all.some((name) => name.startsWith(segment) && name.endsWith(DELETED_SUFFIX));
-  return lostSegments(fileSystem, folder, startOffset, all).filter(
-    (segment) => segment < last && !names.has(segment) && !isMarked(segment),
+  const indexes = all.filter(
+    (name) => isSegmentFile(name, TIME_INDEX_SUFFIX) || isSegmentFile(name, TRANSACTION_INDEX_SUFFIX),
   );
+  const deleted = indexes.flatMap((index) => {
+    const baseOffset = offsetOfFileName(index)!;
+    const segment = segmentFileName(baseOffset, LOG_SUFFIX);
+    if (names.has(segment) || segment > last || isMarked(segment)) return [];
+    const next = all.find(
+      (name) => SEGMENT_SUFFIXES.some((suffix) => isSegmentFile(name, suffix)) && offsetOfFileName(name)! > baseOffset,
+    )!;
+    return offsetOfFileName(next)! > startOffset && fileSystem.stat(`${folder}/${index}`).size > 0 ? [segment] : [];
+  });
+  return [...new Set(deleted)];
 }

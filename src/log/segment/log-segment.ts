@@ -65,6 +65,8 @@ export class LogSegment {
    * is still in flight cannot store a stale position for later reads.
    */
   readRun: ReadRun | null = null;
+  /** Whether the offset and time index files must not be rewritten, because they prove a pending hole. */
+  keepsIndexFiles = false;
   readonly #place: SegmentPlace;
   readonly #fileSystem: FileSystem;
   readonly #files: OpenFiles;
@@ -205,6 +207,15 @@ export class LogSegment {
 
   #loadFirstTimestamp(): void {
     if (this.#firstTimestampMs !== null || this.writtenSize < batch.RECORD_BATCH_OVERHEAD) return;
+    this.#firstTimestampMs = batch.maxTimestamp(this.#readFirstHeader(), 0);
+  }
+
+  /** Returns the base offset of the first batch. The file must not be empty. */
+  firstOffset(): Offset {
+    return batch.baseOffset(this.#readFirstHeader(), 0);
+  }
+
+  #readFirstHeader(): Buffer {
     const header = Buffer.alloc(batch.RECORD_BATCH_OVERHEAD);
     const handle = this.#files.acquire(this.file);
     try {
@@ -212,7 +223,7 @@ export class LogSegment {
     } finally {
       this.#files.release(this.file);
     }
-    this.#firstTimestampMs = batch.maxTimestamp(header, 0);
+    return header;
   }
 
   /** Loads the indexes before an append, so that the append cannot fail on I/O after it has started changing state. */
@@ -253,8 +264,8 @@ export class LogSegment {
    * caller must sync the folder too.
    */
   *persistIndexes(): Generator<string, void, undefined> {
-    if (this.offsetIndex.persist(true)) yield this.offsetIndex.path;
-    if (this.timeIndex.persist(true)) yield this.timeIndex.path;
+    if (!this.keepsIndexFiles && this.offsetIndex.persist(true)) yield this.offsetIndex.path;
+    if (!this.keepsIndexFiles && this.timeIndex.persist(true)) yield this.timeIndex.path;
     if (this.transactionIndex.persist(false)) yield this.transactionIndex.path;
   }
 
@@ -383,7 +394,8 @@ export class LogSegment {
       });
       this.offsetIndex.truncateTo(offset);
       this.timeIndex.truncateTo(offset);
-      this.transactionIndex.truncateTo(offset);
+      // The entries of a hole lie between `nextOffset` and `offset`, and those offsets will be written again.
+      this.transactionIndex.truncateTo(nextOffset);
       handle.truncate(newSize);
       maxTimestampMs = this.timeIndex.lastTimestampMs();
       offsetOfMaxTimestamp = this.timeIndex.lastOffset();
@@ -403,6 +415,7 @@ export class LogSegment {
     this.size = newSize;
     this.writtenSize = newSize;
     this.readRun = null;
+    this.keepsIndexFiles = false;
     this.#maxTimestampMs = maxTimestampMs;
     this.#offsetOfMaxTimestamp = offsetOfMaxTimestamp;
     this.#bytesSinceLastIndexEntry = 0;
@@ -411,6 +424,17 @@ export class LogSegment {
       this.#createdMs = nowMs;
     }
     return nextOffset;
+  }
+
+  /** Removes the bytes after `size` from the file. */
+  truncateFile(): void {
+    const handle = this.#files.acquire(this.file);
+    try {
+      handle.truncate(this.size);
+    } finally {
+      this.#files.release(this.file);
+    }
+    this.writtenSize = this.size;
   }
 
   /** Updates the paths after the log's folder was renamed. */

@@ -4,8 +4,9 @@ import type { Offset } from '../../base/flavor.ts';
 import type { Long } from '../../base/long.ts';
 import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from '../log-files.ts';
 import type { LogState } from '../log-state.ts';
+import { snapshotOffsets } from '../producers/producer-rebuild.ts';
 import { encodeProducerSnapshot, keepRecentSnapshot } from '../producers/producer-snapshot.ts';
-import { rollJitterMs, snapshotOffsets } from '../recovery/log-loader.ts';
+import { rollJitterMs } from '../recovery/log-loader.ts';
 import { isAfterWideGap, LogSegment } from './log-segment.ts';
 
 /** The largest log that a start may have to scan for its producer state after a clean stop and a power loss. */

@@ -11,7 +11,7 @@ import type { Steps } from '../../base/steps.ts';
 import { deletableSegmentCount } from '../cleaner/retention.ts';
 import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from '../log-files.ts';
 import type { LogState } from '../log-state.ts';
-import { snapshotOffsets } from '../recovery/log-loader.ts';
+import { snapshotOffsets } from '../producers/producer-rebuild.ts';
 import { roll } from './segment-changes.ts';
 
 /**
@@ -30,7 +30,7 @@ export function* deleteOldSegments(log: LogState, highWatermark: () => Offset | 
   try {
     yield* readTimestamps(log);
     const committed = highWatermark();
-    if (log.offline || committed === null) return 0;
+    if (log.offline || committed === null || log.holes.length > 0) return 0;
     const endOffset = endOfDeletable(log, committed);
     if (endOffset === null) return 0;
     // Advance the log start offset first, so that no reader tries to read the files that are being deleted.

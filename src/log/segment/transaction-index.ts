@@ -64,6 +64,16 @@ export class TransactionIndex extends IndexFile {
     };
   }
 
+  /** Returns no entries if the file is corrupt. */
+  readableEntries(): AbortedTransaction[] {
+    try {
+      return Array.from({ length: this.entryCount }, (_, index) => this.entry(index));
+    } catch (error) {
+      if (error instanceof CorruptIndexError) return [];
+      throw error;
+    }
+  }
+
   /**
    * Adds the transactions that overlap [fetchOffset, endOffset) to `found`. Returns true if later segments need not be
    * searched, which is the case once an entry's last stable offset reaches `endOffset`.

@@ -119,11 +119,14 @@ export function openLogDirectory(
 export async function openLog(
   fileSystem: FileSystem,
   config: Partial<LogConfig> = {},
-  options: Partial<LogDirectoryOptions> & { time?: VirtualTime } = {},
+  {
+    isReplicated = false,
+    ...options
+  }: Partial<LogDirectoryOptions> & { time?: VirtualTime; isReplicated?: boolean } = {},
 ): Promise<{ directory: LogDirectory; log: PartitionLog }> {
   const directory = openLogDirectory(fileSystem, options);
   const merged = { ...defaultLogConfig, ...config };
-  await directory.loadLogs(() => merged);
+  await directory.loadLogs(() => merged, { isReplicated: () => isReplicated });
   const log =
     directory.log('t', 0) ?? directory.createLog({ topic: 't', partition: 0, topicId: TOPIC_ID, config: merged });
   return { directory, log };

@@ -246,7 +246,7 @@ describe('compaction and transactions', () => {
     fileSystem.remove('/data/t-0/00000000000000000000.txnindex');
     fileSystem.remove('/data/t-0/00000000000000000002.snapshot');
 
-    const restored = await openLog(fileSystem, { isReplicated: true });
+    const restored = await openLog(fileSystem, {}, { isReplicated: true });
     expect(restored.log.abortedTransactions(0, 2)).toMatchObject([{ producerId: 7 }]);
   });
 

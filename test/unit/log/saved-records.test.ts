@@ -185,19 +185,3 @@ describe('recovery', () => {
     expect((await openLog(disk)).log.logEndOffset).toBe(2);
   });
 });
-
-test.each([
-  ['a replica ends at a torn closed segment', true, -20, 3, ['ef']],
-  ['a replica ends at an emptied closed segment', true, 0, 0, ['ef']],
-  ['a replica ends at a deleted closed segment', true, null, 0, ['ef']],
-  ['a sole copy keeps the records after such a segment', undefined, -20, 6, []],
-])('%s', async (_name, isReplicated, end, logEndOffset, saved) => {
-  const { disk, directory } = await newScene();
-  await directory.close({ brokerEpoch: 1 });
-  if (end === null) disk.remove(segmentPath(0));
-  else disk.writeFile(segmentPath(0), Buffer.from(disk.readFile(segmentPath(0)).subarray(0, end)));
-
-  const { log } = await openLog(disk, { isReplicated });
-  expect(log.logEndOffset).toBe(logEndOffset);
-  expect(saves(disk)).toEqual(saved);
-});

@@ -149,6 +149,12 @@ export class FakeLog implements ReplicaLog {
     return Math.max(this.logStartOffset, last === undefined ? this.#initialEndOffset : last.lastOffset + 1);
   }
 
+  readonly holeOffset = null;
+
+  acceptHoles(): void {}
+
+  async truncateAtHole(): Promise<void> {}
+
   get latestEpoch(): number {
     return this.#epochs.at(-1)?.epoch ?? -1;
   }

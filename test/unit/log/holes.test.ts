@@ -1,0 +1,181 @@
+import { describe, expect, test } from 'vitest';
+import { CleanedTransactions } from '../../../src/log/cleaner/cleaned-transactions.ts';
+import { SAVED_RECORDS_FOLDER, segmentFileName } from '../../../src/log/log-files.ts';
+import type { PartitionLog } from '../../../src/log/partition-log.ts';
+import { planRecovery } from '../../../src/log/recovery/recovery-plan.ts';
+import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
+import { append, batchOf, NOW_MS, openLog, readBatches, readValues } from '../../support/disks/logs.ts';
+import { CRASHES_IN_ORDER, crashPoints, SimulatedDisk } from '../../support/disks/simulated-disk.ts';
+
+const PRODUCER = { producerId: 7, producerEpoch: 0 };
+const pathOf = (offset: number, suffix = '.log') => `/data/t-0/${segmentFileName(offset, suffix)}`;
+const openReplica = (disk: SimulatedDisk, config = {}) => openLog(disk, config, { isReplicated: true });
+const valuesOf = async (log: PartitionLog) => (await readValues(log)).join('');
+const hasSaves = (disk: SimulatedDisk) => disk.exists(`/data/${SAVED_RECORDS_FOLDER}`);
+
+/** Each character is a batch. A capital is transactional, `!` aborts, `.` commits, and a space rolls the log. */
+async function stoppedDisk(batches: string): Promise<SimulatedDisk> {
+  const disk = new SimulatedDisk({ seed: 1 });
+  disk.makeDirectory('/data');
+  disk.syncDirectory('/');
+  const { log, directory } = await openLog(disk);
+  let sequence = 0;
+  for (const value of batches) {
+    if (value === ' ') log.roll();
+    else if (/[a-z]/.test(value)) await append(log, batchOf([value]));
+    else if (/[A-Z]/.test(value)) {
+      await append(log, batchOf([value], { ...PRODUCER, baseSequence: sequence++, transactional: true }));
+    } else {
+      const type = value === '!' ? 'abort' : 'commit';
+      const marker = buildEndTransactionBatch({ ...PRODUCER, type, coordinatorEpoch: 0, nowMs: NOW_MS });
+      log.appendAsLeader(marker, { leaderEpoch: 0, origin: 'coordinator' });
+    }
+  }
+  await directory.close({ brokerEpoch: 1 });
+  return disk;
+}
+
+function shorten(disk: SimulatedDisk, path: string, size: number): void {
+  const file = disk.open(path, 'write');
+  file.truncate(size);
+  file.syncSync();
+  file.close();
+}
+
+// A segment is whole (w), empty (e), deleted (d), deleted in a transaction (t), shortened (s) or has a bad index (i).
+test.each([
+  ['www', {}, {}],
+  ['wiw', {}, { scanFrom: 1 }],
+  ['www', { cleanShutdown: false }, { scanFrom: 1 }],
+  ['dsw', {}, { holes: [0, 1] }],
+  ['dtw', {}, { holes: [0, 1] }],
+  ['wtw', {}, { truncateIn: 1, scanFrom: 1 }],
+  ['dde', {}, { truncateIn: 0, scanFrom: 0 }],
+  ['dwtw', {}, { holes: [0], truncateIn: 2, scanFrom: 2 }],
+  ['ssw', { cleanShutdown: false }, { holes: [0], truncateIn: 1, scanFrom: 1 }],
+  ['wdw', { cleanShutdown: false }, { holes: [1], scanFrom: 1 }],
+  ['ddw', { isReplicated: false }, { firstKept: 2 }],
+  ['wte', { isReplicated: false }, { holes: [1] }],
+])('the plan for the segments %s with %o is %o', (letters, given, expected) => {
+  const segments = [...letters].map((letter, index) => {
+    const intact = letter === 's' ? 5 : 0;
+    const loss = {
+      offset: 10 * index + intact,
+      intactBytes: intact,
+      isDeleted: letter !== 's',
+      isInTransaction: letter === 't',
+    };
+    return {
+      baseOffset: 10 * index,
+      hasRecords: 'wsi'.includes(letter),
+      hasBadIndex: letter === 'i',
+      loss: 'dts'.includes(letter) ? loss : null,
+    };
+  });
+  const context = { isReplicated: true, cleanShutdown: true, recoveryPointCheckpoint: 10, maybeCompacted: false };
+  const plan = planRecovery({ ...context, ...given }, { segments, hasLostEpochs: false, hasChangedTail: false });
+  expect(plan).toEqual({ firstKept: 0, holes: [], truncateIn: null, scanFrom: letters.length, ...expected });
+});
+
+describe.each([
+  ['a deleted first', (disk) => disk.remove(pathOf(0)), 0, 'cdefgh'],
+  ['a deleted', (disk) => disk.remove(pathOf(2)), 2, 'abefgh'],
+  ['an emptied', (disk) => shorten(disk, pathOf(2), 0), 2, 'abefgh'],
+  ['a torn', (disk) => shorten(disk, pathOf(2), 100), 3, 'abcefgh'],
+])('%s closed segment', (_name, damage, holeOffset, remaining) => {
+  async function damagedDisk() {
+    const disk = await stoppedDisk('ab cd ef gh');
+    damage(disk);
+    disk.syncDirectory('/data/t-0');
+    return disk;
+  }
+
+  test('costs a sole replica no other records', async () => {
+    expect(await valuesOf((await openLog(await damagedDisk())).log)).toBe(remaining);
+  });
+
+  test('stays a hole through a scan, a stop and a crash at any point', async () => {
+    const disk = await damagedDisk();
+    disk.remove('/data/t-0/leader-epoch-checkpoint');
+    const restart = async () => (await openReplica(disk)).directory.close({ brokerEpoch: 2 });
+    for (const point of await crashPoints(disk, restart, () => null)) {
+      const { log } = await openReplica(point.disk);
+      expect([log.logStartOffset, log.holeOffset, await valuesOf(log)], point.before).toEqual([
+        0,
+        holeOffset,
+        remaining,
+      ]);
+      expect(hasSaves(point.disk)).toBe(false);
+    }
+  });
+
+  test('is no hole once it is accepted, and a crash meanwhile loses nothing', async () => {
+    const disk = await damagedDisk();
+    const opened = await openReplica(disk);
+    for (const point of await crashPoints(
+      disk,
+      async () => opened.log.acceptHoles(),
+      () => null,
+    )) {
+      const { log } = await openReplica(point.disk);
+      expect(await valuesOf(log), point.before).toBe(remaining);
+      if (point.before === 'the end') expect(log.holeOffset).toBeNull();
+    }
+  });
+
+  test('does not pass for compaction after a crash during its truncation', async () => {
+    const disk = await damagedDisk();
+    const opened = await openReplica(disk);
+    for (const point of await crashPoints(
+      disk,
+      () => opened.log.truncateAtHole(),
+      () => null,
+      CRASHES_IN_ORDER,
+    )) {
+      const { log } = await openReplica(point.disk, { cleanupPolicy: { compact: true, delete: false } });
+      expect(log.holeOffset ?? log.logEndOffset, point.before).toBe(holeOffset);
+    }
+    expect(opened.log.holeOffset).toBeNull();
+  });
+});
+
+test('a segment that is gone with its indexes is no hole', async () => {
+  const disk = await stoppedDisk('ab cd ef');
+  for (const suffix of ['.log', '.index', '.timeindex']) disk.remove(pathOf(2, suffix));
+  const { log } = await openReplica(disk);
+  expect([log.holeOffset, await valuesOf(log)]).toEqual([null, 'abef']);
+});
+
+describe('a lost abort marker', () => {
+  async function damagedDisk(batches = 'aB !c D.') {
+    const disk = await stoppedDisk(batches);
+    disk.remove(pathOf(2));
+    return disk;
+  }
+
+  test('leaves its transaction aborted and closed on a sole replica, also after a scan', async () => {
+    const disk = await damagedDisk('aB !c de');
+    for (let starts = 0; starts < 3; starts++) {
+      const { log, directory } = await openLog(disk);
+      log.acceptHoles();
+      expect(log.abortedTransactions(0, 2)).toMatchObject([{ firstOffset: 1, lastOffset: 2 }]);
+      expect(log.lastStableOffset(6)).toBe(6);
+      await directory.close({ brokerEpoch: 2 });
+      disk.remove(pathOf(0, '.index'));
+    }
+  });
+
+  test("does not make compaction discard the producer's next transaction", async () => {
+    const { log } = await openLog(await damagedDisk());
+    const transactions = new CleanedTransactions(log.abortedTransactions(0, 6), () => {});
+    const discarded = (await readBatches(log)).map((bytes) => transactions.mayDiscard(bytes, 0));
+    expect(discarded).toEqual([false, true, false, false]);
+  });
+
+  test('ends a replicated log, whose followers could not learn of the abort', async () => {
+    const disk = await damagedDisk();
+    const { log } = await openReplica(disk);
+    expect([log.logEndOffset, log.lastStableOffset(2), log.holeOffset, hasSaves(disk)]).toEqual([2, 1, null, true]);
+    expect(log.abortedTransactions(0, 2)).toEqual([]);
+  });
+});
