@@ -497,6 +497,7 @@ export class ControllerMachine {
     switch (record.type) {
       case 'FeatureLevelRecord':
         this.features.replay(record.value);
+        if (record.value.name === ELIGIBLE_LEADER_REPLICAS_VERSION) this.topics.replayElrFeature();
         return;
       case 'ConfigRecord':
         this.configs.replay(record.value);

@@ -75,6 +75,8 @@ export interface ControllerOptions {
   readonly awaitsSessionExpiry?: boolean | undefined;
   /** Whether the given broker incarnation has an open connection to this controller, and so may be alive. */
   readonly isBrokerConnected: (broker: BrokerOfEpoch) => boolean;
+  /** An administrator's unclean election uses the evidence of unclean recovery. */
+  readonly bestReplicaOf?: BestReplicaOf | undefined;
   readonly rules: ConfigRules;
   readonly policies: Policies;
   readonly settings: () => ControllerSettings;
@@ -104,8 +106,6 @@ interface Waiting {
 }
 
 export class Controller {
-  /** Unclean recovery sets this, so that an administrator's election uses its evidence. */
-  bestReplicaOf: BestReplicaOf | undefined;
   readonly #options: ControllerOptions;
   readonly #sessions: BrokerSessions;
   #machine: ControllerMachine;
@@ -418,7 +418,7 @@ export class Controller {
   async electLeaders(
     request: CommandTable['electLeaders']['command'],
   ): Promise<CommandTable['electLeaders']['response']> {
-    return this.#run({ kind: 'electLeaders', ...request, bestReplicaOf: this.bestReplicaOf });
+    return this.#run({ kind: 'electLeaders', ...request, bestReplicaOf: this.#options.bestReplicaOf });
   }
 
   /** Returns the number of leaders that were elected. */

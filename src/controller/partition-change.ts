@@ -206,7 +206,9 @@ function lastKnownLeader(
   { damagedReplica }: PartitionTarget,
   leader: number,
 ): { readonly lastKnownElr?: readonly number[] } {
-  if (partition.lastKnownElr.some((replica) => replica === damagedReplica)) return { lastKnownElr: [] };
+  // A removed replica deletes its log, and a later reassignment may add it again.
+  const hasLostLog = (replica: number): boolean => replica === damagedReplica || !replicas.includes(replica);
+  if (partition.lastKnownElr.some(hasLostLog)) return { lastKnownElr: [] };
   if (!eligibleLeaderReplicasEnabled || leader === partition.leader) return {};
   const isKnown = partition.lastKnownElr.length > 0;
   if (leader !== NO_LEADER) return isKnown ? { lastKnownElr: [] } : {};

@@ -1,11 +1,14 @@
 /**
  * Chooses the leader of a partition that has no replica which is known to be complete (KIP-966, unclean recovery).
  *
- * An acknowledged record was on the last leader, and on at least `min.insync.replicas` replicas. The logs of the last
- * leader, or of any `replicas - min.insync.replicas + 1` replicas, therefore include it unless a copy was damaged. A power
- * loss can damage a copy without a trace, so the other replicas get one broker session to respond too.
+ * A witness had every acknowledged record when it stopped, so its response permits an election, which the best log wins.
+ * No count of replicas can replace it, because the records may have been acknowledged under another assignment or
+ * `min.insync.replicas`. A power loss can damage a copy without a trace, so the other replicas get one broker session to
+ * respond too. test/support/elections/ checks these rules on every short history.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
+import { LOST_DIRECTORY } from '../metadata/directory-id.ts';
+import type { WitnessedPartition } from './witnesses.ts';
 
 export interface LogExtent {
   readonly logStartOffset: Offset;
@@ -19,6 +22,8 @@ export interface RecoveringReplica {
   /** Whether the replica has reported a loss, and has not been in the ISR since. */
   readonly isDamaged: boolean;
   readonly isLastLeader: boolean;
+  /** Whether it has no known damage, and is the last leader or one of the partition's witnesses. */
+  readonly isWitness: boolean;
   /** Whether it is still in the ISR or the ELR, although it cannot lead now. */
   readonly isEligible: boolean;
   /**
@@ -26,16 +31,16 @@ export interface RecoveringReplica {
    * - `stopped`: The broker had a controlled shutdown.
    * - `absent`: The broker is fenced, or its directory is offline.
    * - `expected`: The broker is starting, or has yet to respond.
-   * - `unreadable`: The broker could lead, but the controller cannot query it.
+   * - `timed-out`: The broker could lead, but has not responded in time.
+   * - `unreadable`: The broker could lead, but the controller has no listener or permission to query it.
    */
-  readonly log: LogExtent | 'stopped' | 'absent' | 'expected' | 'unreadable';
+  readonly log: LogExtent | 'stopped' | 'absent' | 'expected' | 'timed-out' | 'unreadable';
 }
 
 export interface RecoverySituation {
   /** The replicas are in the order of the assignment. */
   readonly replicas: readonly RecoveringReplica[];
-  readonly minInsyncReplicas: number;
-  /** The time since the first response, in broker sessions. */
+  /** The time since the first response or timeout, in broker sessions. */
   readonly waitedSessions: number;
 }
 
@@ -45,40 +50,73 @@ export type RecoveryDecision =
   /** The partition needs one of these brokers, or an unclean election. */
   | { readonly kind: 'blocked'; readonly waitingFor: readonly number[] };
 
+/** The evidence for an election, as lists of broker ids. */
+export interface LogComparison {
+  readonly compared: readonly number[];
+  /** The damaged or unread replicas that may have had the only copies of a committed record. */
+  readonly doubtful: readonly number[];
+}
+
 type Compared = RecoveringReplica & { readonly log: LogExtent };
 
 /** The longest wait for a broker that is running but does not respond, in broker sessions. */
 export const EXPECTED_SESSIONS_MAX = 3;
 
-export function decideRecovery({ replicas, minInsyncReplicas, waitedSessions }: RecoverySituation): RecoveryDecision {
+export function recoveringReplicas(
+  { replicas, directories, isr, elr, lastKnownElr, witnesses = [] }: WitnessedPartition,
+  logOf: (brokerId: number) => RecoveringReplica['log'],
+): RecoveringReplica[] {
+  return replicas.map((brokerId, index) => {
+    const isDamaged = directories[index] === LOST_DIRECTORY;
+    const isLastLeader = lastKnownElr.length === 1 && lastKnownElr[0] === brokerId;
+    const isWitness = !isDamaged && (isLastLeader || witnesses.includes(brokerId));
+    const isEligible = isr.includes(brokerId) || elr.includes(brokerId);
+    return { brokerId, isDamaged, isLastLeader, isWitness, isEligible, log: logOf(brokerId) };
+  });
+}
+
+export function decideRecovery({ replicas, waitedSessions }: RecoverySituation): RecoveryDecision {
   const best = bestReplica(replicas);
   if (best === undefined) return { kind: 'wait' };
   const elect = { kind: 'elect', leader: best.brokerId } as const;
 
   const missing = replicas.filter((replica) => !isCompared(replica) && replica.log !== 'unreadable');
-  if (missing.length === 0) return elect;
+  if (missing.length === 0) {
+    // Without a witness, any unread log may be the only complete one. After damage, none is known to be complete.
+    const unread = replicas.filter((replica) => !isCompared(replica));
+    const isGuess = unread.length > 0 && !replicas.some(({ isWitness, isDamaged }) => isWitness || isDamaged);
+    return isGuess ? blockedBy(unread) : elect;
+  }
   // This is Apache Kafka's rule, for a controller that has nothing to compare.
-  if (best.log === 'unreadable' && best.isLastLeader && !missing.some(({ isEligible }) => isEligible)) return elect;
+  if (!isCompared(best) && best.isLastLeader && !missing.some(({ isEligible }) => isEligible)) return elect;
 
   const isAnyExpected = missing.some(({ log }) => log === 'expected');
   if (waitedSessions < (isAnyExpected ? EXPECTED_SESSIONS_MAX : 1)) return { kind: 'wait' };
 
   const complete = missing.filter(({ isEligible, log }) => isEligible && log === 'stopped');
   if (complete.length > 0) return blockedBy(complete);
-  const intact = replicas.filter((replica) => isCompared(replica) && !replica.isDamaged);
-  const hasQuorum = intact.length > replicas.length - minInsyncReplicas;
-  return hasQuorum || intact.some(({ isLastLeader }) => isLastLeader) ? elect : blockedBy(missing);
+  return hasWitness(replicas) ? elect : blockedBy(missing);
 }
 
 /** Returns the available replica that is the most likely to have every acknowledged record. */
 export function bestReplica(replicas: readonly RecoveringReplica[]): RecoveringReplica | undefined {
-  const unreadable = replicas.filter(({ log }) => log === 'unreadable');
-  const trusted = unreadable.filter(({ isDamaged }) => !isDamaged);
-  const lastLeader = trusted.find(({ isLastLeader }) => isLastLeader);
-  if (lastLeader !== undefined) return lastLeader;
-
   const best = bestLog(replicas.filter(isCompared));
-  return best?.isDamaged === false ? best : (trusted[0] ?? best ?? unreadable[0]);
+  if (hasWitness(replicas)) return best;
+
+  const unread = replicas.filter(({ log }) => log === 'unreadable' || log === 'timed-out');
+  const trusted = unread.filter(({ isDamaged }) => !isDamaged);
+  const witness = trusted.find(({ isLastLeader }) => isLastLeader) ?? trusted.find(({ isWitness }) => isWitness);
+  return witness ?? (best?.isDamaged === false ? best : (trusted[0] ?? best ?? unread[0]));
+}
+
+export function comparisonOf(replicas: readonly RecoveringReplica[]): LogComparison {
+  const sorted = replicas.toSorted((a, b) => a.brokerId - b.brokerId);
+  const doubtful = sorted.filter((replica) => replica.isDamaged || !isCompared(replica));
+  return { compared: idsOf(sorted.filter(isCompared)), doubtful: hasWitness(replicas) ? [] : idsOf(doubtful) };
+}
+
+function hasWitness(replicas: readonly RecoveringReplica[]): boolean {
+  return replicas.some((replica) => replica.isWitness && isCompared(replica));
 }
 
 function bestLog(replicas: readonly Compared[]): Compared | undefined {
@@ -100,5 +138,9 @@ function isCompared(replica: RecoveringReplica): replica is Compared {
 }
 
 function blockedBy(replicas: readonly RecoveringReplica[]): RecoveryDecision {
-  return { kind: 'blocked', waitingFor: replicas.map(({ brokerId }) => brokerId) };
+  return { kind: 'blocked', waitingFor: idsOf(replicas) };
+}
+
+function idsOf(replicas: readonly RecoveringReplica[]): number[] {
+  return replicas.map(({ brokerId }) => brokerId);
 }

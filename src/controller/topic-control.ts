@@ -37,6 +37,7 @@ import type { MutationQuota } from './mutation-quota.ts';
 import type { NewTopic, Policies } from './policies.ts';
 import { refusal } from './policy-refusal.ts';
 import { placeReplicas } from './replica-placement.ts';
+import { type WitnessedPartition, withoutStaleWitnesses, withWitnesses } from './witnesses.ts';
 
 export type CreatableTopic = CreateTopicsRequest['topics'][number];
 export type CreatableTopicResult = NonNullable<InputOf<typeof createTopicsResponse>['topics']>[number];
@@ -45,7 +46,7 @@ export type CreatePartitionsTopic = CreatePartitionsRequest['topics'][number];
 export interface TopicState {
   readonly name: string;
   readonly topicId: Uuid;
-  readonly partitions: TimelineMap<number, PartitionImage>;
+  readonly partitions: TimelineMap<number, WitnessedPartition>;
 }
 
 /** The random values that a command needs. They are passed in to keep the state machine deterministic. */
@@ -116,7 +117,7 @@ export class TopicControl {
     return this.#topics.get(topicId)?.name;
   }
 
-  partition(topicId: Uuid, partitionId: number): PartitionImage | undefined {
+  partition(topicId: Uuid, partitionId: number): WitnessedPartition | undefined {
     return this.#topics.get(topicId)?.partitions.get(partitionId);
   }
 
@@ -517,18 +518,32 @@ export class TopicControl {
   }
 
   replayPartitionChange(record: PartitionChangeRecord): void {
-    const { partitions } = this.#topic(record.topicId);
-    const partition = partitions.get(record.partitionId);
-    if (partition === undefined) throw new Error(`no partition ${record.partitionId} in topic ${record.topicId}`);
-    partitions.set(record.partitionId, changedPartition(partition, record));
+    const { features, configs } = this.#options;
+    const { name, partitions } = this.#topic(record.topicId);
+    const previous = partitions.get(record.partitionId);
+    if (previous === undefined) throw new Error(`no partition ${record.partitionId} in topic ${record.topicId}`);
+    let current = changedPartition(previous, record);
+    if (features.eligibleLeaderReplicasEnabled) {
+      current = withWitnesses({ previous, current }, configs.minInsyncReplicas(name, current.replicas.length));
+    }
+    partitions.set(record.partitionId, current);
   }
 
   /** Clears the eligible leader replicas of the topic's partitions. An empty `topicName` selects every topic. */
   replayClearElr(topicName: string): void {
+    this.#clear(topicName, (partition) => withoutStaleWitnesses(withoutElr(partition)));
+  }
+
+  /** While the ELR feature is off, min.insync.replicas can change without a ClearElrRecord. */
+  replayElrFeature(): void {
+    this.#clear('', withoutStaleWitnesses);
+  }
+
+  #clear(topicName: string, clear: (partition: WitnessedPartition) => WitnessedPartition): void {
     for (const topic of this.#topics.values()) {
       if (topicName !== '' && topic.name !== topicName) continue;
       for (const [partitionId, partition] of [...topic.partitions]) {
-        const cleared = withoutElr(partition);
+        const cleared = clear(partition);
         if (cleared !== partition) topic.partitions.set(partitionId, cleared);
       }
     }

@@ -4,16 +4,14 @@ import { ControllerTasks } from '../controller/periodic-tasks.ts';
 import type { Policies } from '../controller/policies.ts';
 import { RepeatableTopicIds } from '../controller/repeatable-topic-ids.ts';
 import { ignoresCase } from '../log/directory/folder-claim.ts';
-import type { MetadataImage, PartitionImage } from '../metadata/metadata-image.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { controllerEndpoint } from '../peers/broker-presence.ts';
 import { BrokerWatch } from '../peers/broker-watch.ts';
-import type { UncleanRecovery } from '../peers/unclean-recovery.ts';
 import { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import type { IdentifiedDirectories } from '../quorum/node-directories.ts';
 import { listenerImage } from './node-addresses.ts';
 import type { NodeContext } from './node-context.ts';
 import type { NodeStorage } from './node-storage.ts';
-import { newUncleanRecovery } from './recovery-parts.ts';
 import { checkStoredPeers } from './settings/found-directory.ts';
 import { metadataLogSettings, periodicTaskSettings, quorumSettings } from './settings/quorum-settings.ts';
 import { updateStoredSettings } from './settings/stored-settings.ts';
@@ -46,6 +44,7 @@ export async function openQuorum(
     clients: node.clients('controller', { clientId, requestTimeoutMs }, logger.child('raft')),
     policies,
     topicIds: isForgetful && isSoleDeveloperNode ? new RepeatableTopicIds() : undefined,
+    bestReplicaOf: (topicId, partition) => node.leaderless.recovery?.bestReplica(topicId, partition),
     hasTimeBasedProducerIds: config.profile === 'developer',
     clock: platform.clock,
     timer: platform.timer,
@@ -66,7 +65,6 @@ export function startControllerTasks(node: NodeContext, quorum: MetadataQuorum):
   const tasks = new ControllerTasks({ ...periodicTaskSettings(config), controller, clock, timer, logger });
   tasks.start();
   started.push({ name: 'periodic tasks', stop: () => tasks.stop() });
-  watchLeaderlessPartitions(node, quorum);
 
   const clientId = `broker-watch-${config.nodeId}`;
   const watch = new BrokerWatch({
@@ -96,35 +94,6 @@ export function startControllerTasks(node: NodeContext, quorum: MetadataQuorum):
   quorum.onActivation(() => watch.controllerActivated());
   started.push({ name: 'broker watch', stop: () => watch.close() });
   return watch;
-}
-
-/** Unclean recovery is loaded when a partition first needs it, which never happens on a single broker. */
-function watchLeaderlessPartitions(node: NodeContext, quorum: MetadataQuorum): void {
-  const { controller } = quorum;
-  let recovery: UncleanRecovery | undefined;
-  let isStopped = false;
-  const check = (): void => {
-    if (isStopped || !controller.active) return;
-    recovery ??= newUncleanRecovery(node, quorum);
-    recovery.check();
-  };
-  const needsRecovery = (partition: PartitionImage): boolean => controller.machine.partitions.needsRecovery(partition);
-  const checkAll = (): void => {
-    const topics = [...quorum.image.topicsById.values()];
-    if (topics.some(({ partitions }) => [...partitions.values()].some(needsRecovery))) check();
-  };
-
-  checkAll();
-  quorum.onActivation(checkAll);
-  quorum.onImage(({ changedBrokers, changedPartitions, featuresChanged }) => {
-    if (changedBrokers.length > 0 || featuresChanged) checkAll();
-    else if (changedPartitions.some(({ current }) => needsRecovery(current))) check();
-  });
-  const stop = (): void => {
-    isStopped = true;
-    recovery?.close();
-  };
-  node.started.push({ name: 'unclean recovery', stop });
 }
 
 /**

@@ -13,6 +13,7 @@ import { type NodeClientSettings, nodeClients } from '../net/node-clients.ts';
 import type { Authorizer } from '../security/authorization/permissions.ts';
 import type { NodeClients } from '../wire/node-client.ts';
 import { LastingStates } from './lasting-states.ts';
+import { LeaderlessWatch } from './leaderless-watch.ts';
 import { type MemorySizes, memorySizes } from './memory-sizes.ts';
 import { Monitoring } from './monitoring.ts';
 import { NodeAddresses } from './node-addresses.ts';
@@ -52,6 +53,7 @@ export class NodeContext {
   readonly memoryLimitBytes: number;
   readonly logger: Logger;
   readonly loggerLevels = new LoggerLevelTable();
+  readonly leaderless = new LeaderlessWatch();
   readonly events: EventLog;
   readonly ages: Ages;
   readonly lasting: LastingStates;

@@ -37,7 +37,7 @@ import { NodeContext } from './node-context.ts';
 import { httpServices } from './node-http.ts';
 import { type NodeOptions, StartError, startError } from './node-options.ts';
 import { NodeStorage } from './node-storage.ts';
-import { awaitRecoveredLeaders } from './recovery-parts.ts';
+import { awaitRecoveredLeaders, newUncleanRecovery } from './recovery-parts.ts';
 import { RegistryPort } from './registry-port.ts';
 import { loggedConfigs } from './security/logged-configs.ts';
 import { checkStoredConfigs } from './settings/found-directory.ts';
@@ -211,6 +211,7 @@ export class Node {
       stop: () => controllerServer.stop(STOP_GRACE_MS),
       kill: () => controllerServer.stop(0),
     });
+    context.leaderless.start(quorum, started, () => newUncleanRecovery(context, quorum));
     const brokerWatch = config.isController ? startControllerTasks(context, quorum) : null;
     await this.#options.beforeBroker?.();
 
@@ -246,7 +247,7 @@ export class Node {
     // The controlled shutdown runs before the connections close, so that this broker keeps serving while its leadership
     // moves to other brokers. If this node is the quorum's only voter, it closes its connections first instead.
     if (!quorum.isSoleVoter) role?.addControlledShutdown();
-    if (role !== null && quorum.image.brokers.size > 1) await awaitRecoveredLeaders(context, quorum);
+    if (role !== null && context.leaderless.partitions.length > 0) await awaitRecoveredLeaders(context, quorum);
     started.push({ name: 'fast rejoin', stop: () => this.removeDeadMembers(), kill: () => {} });
     this.#logServing(startMs);
   }

@@ -3,7 +3,7 @@
 import { sleep } from '../base/sleep.ts';
 import { formatEndpoint } from '../config/listeners.ts';
 import { isIsrEligible } from '../metadata/broker-states.ts';
-import { type BrokerImage, NO_LEADER, type PartitionImage } from '../metadata/metadata-image.ts';
+import type { BrokerImage } from '../metadata/metadata-image.ts';
 import { UncleanRecovery } from '../peers/unclean-recovery.ts';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts';
 import type { NodeClient } from '../wire/node-client.ts';
@@ -14,11 +14,13 @@ const LEADER_WAIT_MAX_MS = 1000;
 const LEADER_POLL_MS = 10;
 
 /** A caller that has started the last replica of a partition expects a leader, but the logs are compared only now. */
-export async function awaitRecoveredLeaders({ platform }: NodeContext, quorum: MetadataQuorum): Promise<void> {
-  const isDue = ({ leader, replicas }: PartitionImage): boolean =>
-    leader === NO_LEADER && replicas.every((brokerId) => isIsrEligible(quorum.image, brokerId));
+export async function awaitRecoveredLeaders(
+  { platform, leaderless }: NodeContext,
+  quorum: MetadataQuorum,
+): Promise<void> {
+  const isActive = (brokerId: number): boolean => isIsrEligible(quorum.image, brokerId);
   for (let waitedMs = 0; waitedMs < LEADER_WAIT_MAX_MS; waitedMs += LEADER_POLL_MS) {
-    if (![...quorum.image.topicsById.values()].some(({ partitions }) => [...partitions.values()].some(isDue))) return;
+    if (!leaderless.partitions.some(({ state }) => state.replicas.every(isActive))) return;
     await sleep(platform.timer, LEADER_POLL_MS);
   }
 }
@@ -48,9 +50,10 @@ export function newUncleanRecovery(node: NodeContext, quorum: MetadataQuorum): U
   const { controller } = quorum;
   const { clock, timer } = platform;
   const image = () => quorum.image;
-  const recovery = new UncleanRecovery({
+  return new UncleanRecovery({
     controller,
     image,
+    leaderless: () => node.leaderless.partitions,
     connect,
     toolFlags,
     sessionTimeoutMs,
@@ -58,6 +61,4 @@ export function newUncleanRecovery(node: NodeContext, quorum: MetadataQuorum): U
     timer,
     logger,
   });
-  controller.bestReplicaOf = (topicId, partition) => recovery.bestReplica(topicId, partition);
-  return recovery;
 }

@@ -3,7 +3,7 @@
  * evidence is only in memory, so a newly active controller requests it again.
  */
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
-import type { BrokerEpoch } from '../base/flavor.ts';
+import type { BrokerEpoch, LeaderEpoch } from '../base/flavor.ts';
 import { groupedBy } from '../base/grouped-by.ts';
 import type { Logger } from '../base/logger.ts';
 import { ottla, render } from '../base/suggestion.ts';
@@ -12,19 +12,30 @@ import type { Controller } from '../controller/controller.ts';
 import type { RecoveredLeader } from '../controller/leader-control.ts';
 import {
   bestReplica,
+  comparisonOf,
   decideRecovery,
   EXPECTED_SESSIONS_MAX,
+  type LogComparison,
   type RecoveringReplica,
   type RecoverySituation,
+  recoveringReplicas,
 } from '../controller/recovery-election.ts';
 import { isOnlineDirectory, LOST_DIRECTORY } from '../metadata/directory-id.ts';
 import type { BrokerImage, MetadataImage, PartitionImage } from '../metadata/metadata-image.ts';
 import type { NodeClient } from '../wire/node-client.ts';
 import { type LogQuery, readLogExtents } from './log-extents.ts';
 
+export interface LeaderlessPartition {
+  readonly topic: string;
+  readonly topicId: Uuid;
+  readonly partition: number;
+  readonly state: PartitionImage;
+}
+
 export interface UncleanRecoveryOptions {
   readonly controller: Controller;
   readonly image: () => MetadataImage;
+  readonly leaderless: () => readonly LeaderlessPartition[];
   /** Returns null if this node has no listener or credentials for the broker. */
   readonly connect: (broker: BrokerImage) => NodeClient | null;
   /** The flags with which Kafka's tools reach the cluster. */
@@ -59,7 +70,8 @@ const LISTED_PARTITIONS_MAX = 20;
 export class UncleanRecovery {
   readonly #options: UncleanRecoveryOptions;
   #recoveries = new Map<string, Recovery>();
-  #scannedImage: MetadataImage | null = null;
+  /** The evidence for the elections that are being committed, by partition and leaderless epoch. */
+  readonly #comparisons = new Map<string, LogComparison>();
   /** The connections that have a request in flight, by broker epoch. */
   readonly #requests = new Map<BrokerEpoch, NodeClient>();
   #nextCheck: TimerHandle | null = null;
@@ -74,7 +86,7 @@ export class UncleanRecovery {
   check(): void {
     this.#nextCheck?.cancel();
     if (this.#isClosed) return;
-    this.#scan();
+    this.#updateRecoveries();
     if (this.#recoveries.size === 0) return;
 
     const { image, timer, sessionTimeoutMs } = this.#options;
@@ -82,7 +94,7 @@ export class UncleanRecovery {
     for (const broker of image().brokers.values()) {
       const expected = this.#expectedOf(broker);
       if (expected.length === 0) continue;
-      isAnyExpected = true;
+      isAnyExpected ||= expected.some(({ evidence }) => evidence.get(broker.brokerId)?.log === 'expected');
       if (!this.#requests.has(broker.brokerEpoch)) void this.#request(broker, expected);
     }
 
@@ -97,30 +109,31 @@ export class UncleanRecovery {
     return recovery && bestReplica(this.#situationOf(recovery).replicas)?.brokerId;
   }
 
+  /** While the image with a new leader is being published, returns the evidence if this recovery elected it. */
+  comparison(topicId: Uuid, partition: number, leaderlessEpoch: LeaderEpoch): LogComparison | undefined {
+    return this.#comparisons.get(`${topicId} ${partition} ${leaderlessEpoch}`);
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#nextCheck?.cancel();
     for (const client of this.#requests.values()) client.close();
   }
 
-  #scan(): void {
-    const { controller } = this.#options;
-    const image = controller.active ? this.#options.image() : null;
-    if (image === this.#scannedImage) return;
-    this.#scannedImage = image;
-
+  #updateRecoveries(): void {
+    const { controller, leaderless } = this.#options;
     const earlier = this.#recoveries;
     this.#recoveries = new Map();
-    for (const { name: topic, topicId, partitions } of image?.topicsById.values() ?? []) {
-      for (const [partition, state] of partitions) {
-        if (!controller.machine.partitions.needsRecovery(state)) continue;
-        const key = `${topicId} ${partition}`;
-        const { leaderEpoch } = state;
-        let recovery = earlier.get(key);
-        if (recovery?.leaderEpoch === leaderEpoch) recovery.state = state;
-        else recovery = { topic, topicId, partition, leaderEpoch, state, evidence: new Map(), waitingFor: '' };
-        this.#recoveries.set(key, recovery);
-      }
+    if (!controller.active) return;
+    for (const { topic, topicId, partition, state } of leaderless()) {
+      if (!controller.machine.partitions.needsRecovery(state)) continue;
+      const key = `${topicId} ${partition}`;
+      const { leaderEpoch } = state;
+      let recovery = earlier.get(key);
+      // A leader in between may have changed every log.
+      if (recovery?.leaderEpoch === leaderEpoch) recovery.state = state;
+      else recovery = { topic, topicId, partition, leaderEpoch, state, evidence: new Map(), waitingFor: '' };
+      this.#recoveries.set(key, recovery);
     }
   }
 
@@ -140,9 +153,9 @@ export class UncleanRecovery {
         evidence = { brokerEpoch, requestedMs: nowMs, respondedMs: null, log: 'expected' };
         recovery.evidence.set(brokerId, evidence);
       }
-      if (evidence.log !== 'expected') continue;
-      if (nowMs - evidence.requestedMs < EXPECTED_SESSIONS_MAX * sessionTimeoutMs) expected.push(recovery);
-      else this.#record(recovery, broker, 'unreadable');
+      const isOverdue = nowMs - evidence.requestedMs >= EXPECTED_SESSIONS_MAX * sessionTimeoutMs;
+      if (evidence.log === 'expected' && isOverdue) this.#record(recovery, broker, 'timed-out');
+      if (evidence.log === 'expected' || evidence.log === 'timed-out') expected.push(recovery);
     }
     return expected;
   }
@@ -177,7 +190,7 @@ export class UncleanRecovery {
     evidence.respondedMs = this.#options.clock.monotonicMs();
   }
 
-  #situationOf({ topic, state, evidence }: Recovery): RecoverySituation {
+  #situationOf({ topicId, partition, state, evidence }: Recovery): RecoverySituation {
     const { controller, image, clock, sessionTimeoutMs } = this.#options;
     const logOf = (broker: BrokerImage | undefined): Evidence['log'] => {
       if (broker === undefined) return 'absent';
@@ -185,18 +198,13 @@ export class UncleanRecovery {
       if (broker.fenced) return controller.hasSession(broker.brokerId) ? 'expected' : 'absent';
       return evidence.get(broker.brokerId)?.log ?? 'absent';
     };
-    const replicas = state.replicas.map((brokerId, index) => ({
-      brokerId,
-      isDamaged: state.directories[index] === LOST_DIRECTORY,
-      isLastLeader: state.lastKnownElr.length === 1 && state.lastKnownElr[0] === brokerId,
-      isEligible: state.isr.includes(brokerId) || state.elr.includes(brokerId),
-      log: logOf(image().brokers.get(brokerId)),
-    }));
+    // The machine may be ahead of the image, but an election is then void because of its partition epoch.
+    const witnesses = controller.machine.topics.partition(topicId, partition)?.witnesses ?? [];
+    const replicas = recoveringReplicas({ witnesses, ...state }, (brokerId) => logOf(image().brokers.get(brokerId)));
 
     const nowMs = clock.monotonicMs();
     const firstMs = Math.min(nowMs, ...Array.from(evidence.values(), ({ respondedMs }) => respondedMs ?? nowMs));
-    const minInsyncReplicas = controller.machine.configs.minInsyncReplicas(topic, replicas.length);
-    return { replicas, minInsyncReplicas, waitedSessions: (nowMs - firstMs) / sessionTimeoutMs };
+    return { replicas, waitedSessions: (nowMs - firstMs) / sessionTimeoutMs };
   }
 
   #decide(): void {
@@ -205,12 +213,14 @@ export class UncleanRecovery {
     const blocked: Recovery[] = [];
     let isAnyUnreadable = false;
     for (const recovery of this.#recoveries.values()) {
-      const decision = decideRecovery(this.#situationOf(recovery));
+      const situation = this.#situationOf(recovery);
+      const decision = decideRecovery(situation);
       if (decision.kind === 'elect') {
         const { topicId, partition: partitionId, state, evidence } = recovery;
         const leader = { brokerId: decision.leader, brokerEpoch: evidence.get(decision.leader)!.brokerEpoch };
         leaders.push({ topicId, partitionId, partitionEpoch: state.partitionEpoch, ...leader });
-        isAnyUnreadable ||= [...evidence.values()].some(({ log }) => log === 'unreadable');
+        this.#comparisons.set(`${topicId} ${partitionId} ${state.leaderEpoch}`, comparisonOf(situation.replicas));
+        isAnyUnreadable ||= [...evidence.values()].some(({ log }) => log === 'unreadable' || log === 'timed-out');
       } else if (decision.kind === 'blocked' && recovery.waitingFor !== decision.waitingFor.join()) {
         recovery.waitingFor = decision.waitingFor.join();
         blocked.push(recovery);
@@ -234,6 +244,7 @@ export class UncleanRecovery {
       // Another controller has become active and takes over the recovery.
       logger.debug('an unclean recovery was aborted', { error: String(error) });
     }
+    this.#comparisons.clear();
     this.#isElecting = false;
   }
 
@@ -242,7 +253,8 @@ export class UncleanRecovery {
     const election = ['--election-type', 'unclean', '--all-topic-partitions'];
     logger.warn(
       'partitions have no leader, because the brokers that they wait for may have the only copy of some records. Start ' +
-        'those brokers. If they are lost, the command elects a leader for every leaderless partition, without such records',
+        'those brokers, and check that this controller can query them on the inter-broker listener. If they are lost, the ' +
+        'command elects a leader for every leaderless partition, without such records',
       {
         waitingFor: recoveries[0]!.waitingFor.split(',').map(Number),
         partitions: recoveries.slice(0, LISTED_PARTITIONS_MAX).map(({ topic, partition }) => `${topic}-${partition}`),

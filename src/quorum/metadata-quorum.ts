@@ -21,6 +21,7 @@ import type { ControllerRegistration } from '../controller/broker-control.ts';
 import type { ConfigRules, ControllerSettings } from '../controller/config-rules.ts';
 import type { ControlFailure } from '../controller/control-record.ts';
 import { Controller } from '../controller/controller.ts';
+import type { BestReplicaOf } from '../controller/leader-control.ts';
 import type { KraftVersion } from '../controller/metadata-log.ts';
 import type { Policies } from '../controller/policies.ts';
 import { notRegisteredError, type RegistrationDeadline, RegistrationError } from '../controller/registration-error.ts';
@@ -93,6 +94,7 @@ export interface MetadataQuorumOptions {
   readonly rules: ConfigRules;
   readonly policies: Policies;
   readonly topicIds?: RepeatableTopicIds | undefined;
+  readonly bestReplicaOf?: BestReplicaOf;
   readonly hasTimeBasedProducerIds?: boolean | undefined;
   readonly settings: () => ControllerSettings;
   readonly clock: Clock;
@@ -319,6 +321,7 @@ export class MetadataQuorum {
       rules: this.#options.rules,
       policies: this.#options.policies,
       topicIds: this.#options.topicIds,
+      bestReplicaOf: this.#options.bestReplicaOf,
       hasTimeBasedProducerIds: this.#options.hasTimeBasedProducerIds,
       settings: this.#options.settings,
       bootstrapRecords: readBootstrapRecords(fileSystem, directory),

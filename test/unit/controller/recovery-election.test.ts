@@ -2,10 +2,12 @@ import { expect, test } from 'vitest';
 import { decideRecovery } from '../../../src/controller/recovery-election.ts';
 
 const log = (lastEpoch, logEndOffset, logStartOffset = 0) => ({ log: { lastEpoch, logEndOffset, logStartOffset } });
-const last = (replica) => ({ ...replica, isLastLeader: true });
+const witness = (replica) => ({ ...replica, isWitness: true });
+const last = (replica) => ({ ...witness(replica), isLastLeader: true });
 const damaged = (replica) => ({ ...replica, isDamaged: true });
 const eligible = (replica) => ({ ...replica, isEligible: true });
 const [absent, stopped, expected, unreadable] = ['absent', 'stopped', 'expected', 'unreadable'].map((log) => ({ log }));
+const timedOut = { log: 'timed-out' };
 const full = log(1, 9);
 const short = log(1, 5);
 
@@ -19,7 +21,12 @@ test.each([
   ['a log that retention emptied beats a stale one', [short, full, log(0, 9, 9)], 0, 3],
   ['the last leader waits one session for the others', [last(full), full, absent], 0.9, 'wait'],
   ['the last leader is then enough', [absent, last(full), absent], 1, 2],
-  ['two of three are then enough', [short, full, eligible(last(absent))], 1, 2],
+  ['a witness is then enough, and the best log wins', [witness(short), full, eligible(last(absent))], 1, 2],
+  ['two of three are not enough without a witness', [short, full, eligible(last(absent))], 9, [3]],
+  ['a timeout is no response', [short, damaged(short), timedOut], 9, [3]],
+  ['a last leader that timed out is elected, as in Kafka', [timedOut, last(timedOut), short], 0, 2],
+  ['a witness that responded beats it', [witness(full), last(timedOut), short], 1, 1],
+  ['without evidence or a witness, no replica is guessed', [short, unreadable, unreadable], 9, [2, 3]],
   ['a damaged replica does not count', [damaged(full), full, last(absent)], 9, [3]],
   ['one follower is not enough', [full, absent, last(absent)], 9, [2, 3]],
   ['an eligible replica that stopped cleanly is awaited', [last(full), full, eligible(stopped)], 9, [3]],
@@ -31,9 +38,9 @@ test.each([
   ['without evidence, a damaged replica comes last', [damaged(unreadable), damaged(short), unreadable], 0, 3],
   ['no replica is available', [absent, absent, absent], 9, 'wait'],
 ])('%s', (_name, given, waitedSessions, outcome) => {
-  const plain = { isDamaged: false, isLastLeader: false, isEligible: false };
+  const plain = { isDamaged: false, isLastLeader: false, isWitness: false, isEligible: false };
   const replicas = given.map((replica, index) => ({ ...plain, brokerId: index + 1, ...replica }));
-  const decision = decideRecovery({ replicas, minInsyncReplicas: 2, waitedSessions });
+  const decision = decideRecovery({ replicas, waitedSessions });
 
   expect(decision.leader ?? decision.waitingFor ?? decision.kind).toEqual(outcome);
 });
