@@ -264,6 +264,11 @@ export class BrokerRole {
       channel,
       clientChannel: this.#newControllerChannel(),
       quorum: quorumReplica(this.#quorum),
+      elections: {
+        controllerId: () => this.#quorum.activeController?.nodeId,
+        comparisonOf: ({ topic, partition, current }) =>
+          node.leaderless.recovery?.comparison(topic.topicId, partition, current.leaderEpoch - 1),
+      },
       // A fetcher sends a second request to end the wait of its fetch.
       replicaClients: this.#clients('interBroker', 'replica', 2),
       peerClients: this.#clients('interBroker', 'broker'),

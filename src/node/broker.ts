@@ -47,7 +47,7 @@ import {
 import { FetchSessionCache } from '../replication/fetch-session-cache.ts';
 import { DeletedEndOffsets, HostedPartitions } from '../replication/hosted-partitions.ts';
 import { IsrChanges } from '../replication/isr-changes.ts';
-import { reportLeaderChanges } from '../replication/leader-events.ts';
+import { type Elections, reportLeaderChanges } from '../replication/leader-events.ts';
 import { ReplicaFetchers } from '../replication/replica-fetchers.ts';
 import { ReplicaMoves } from '../replication/replica-moves.ts';
 import type { DeadLetterWriter } from '../share-delivery/dead-letter/dead-letter-writer.ts';
@@ -86,6 +86,7 @@ export interface BrokerOptions extends BrokerCoordinatorsOptions, BrokerTestkitO
   /** Reports directory assignments, failures and cordons to the controller. */
   readonly directoryReports: DirectoryReports;
   readonly compactionRunner: CompactionRunner;
+  readonly elections: Elections;
 }
 
 interface GroupServices {
@@ -348,9 +349,9 @@ export class BrokerParts {
     if (this.#groupServices !== null || changes.createdTopics.some(({ name }) => isInternalTopic(name))) {
       this.#services.coordinators.topicsChanged(changes, image);
     }
-    const { events, config, brokerEpoch } = this.#options;
+    const { events, config, brokerEpoch, elections } = this.#options;
     const allowsUncleanElection = (topic: string) => this.#topicSettings.of(topic).uncleanLeaderElectionEnable;
-    const reporter = { brokerId: config.nodeId, brokerEpoch: brokerEpoch(), allowsUncleanElection };
+    const reporter = { brokerId: config.nodeId, brokerEpoch: brokerEpoch(), allowsUncleanElection, elections };
     reportLeaderChanges(events, reporter, changes, image);
   }
 

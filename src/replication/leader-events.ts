@@ -1,11 +1,14 @@
 /**
  * Reports changes of partition leaders. Every broker sees each change, but only one reports it: the new leader, or the
- * active broker with the lowest id if the partition has no leader.
+ * active broker with the lowest id if the partition has no leader. Only the active controller knows which logs were
+ * compared, so its broker reports an unclean election if it can.
  */
 
 import type { BrokerEvent, EventSink } from '../base/event-log.ts';
 import { partitionName, plain, text, topicName } from '../base/event-text.ts';
-import type { MetadataChanges } from '../metadata/metadata-delta.ts';
+import { isOttlaRegistration } from '../metadata/broker-kinds.ts';
+import { isIsrEligible } from '../metadata/broker-states.ts';
+import type { MetadataChanges, PartitionChange } from '../metadata/metadata-delta.ts';
 import { type MetadataImage, NO_LEADER, type PartitionImage } from '../metadata/metadata-image.ts';
 
 type Cause =
@@ -18,12 +21,22 @@ type Cause =
   | 'preferred-election'
   | 'unclean-election';
 
+/** See `LogComparison` in controller/recovery-election.ts. */
+type Comparison = Readonly<Record<'compared' | 'doubtful', readonly number[]>>;
+
+export interface Elections {
+  readonly controllerId: () => number | undefined;
+  /** Returns the evidence if this node elected the new leader by a comparison of logs. */
+  readonly comparisonOf: (change: PartitionChange) => Comparison | undefined;
+}
+
 /** The partitions of one topic that changed in the same way. They share one event. */
 interface Change {
   readonly topic: string;
   readonly previousLeader: number;
   readonly leader: number;
   readonly cause: Cause;
+  readonly comparison: Comparison | undefined;
   readonly partitions: number[];
 }
 
@@ -31,13 +44,14 @@ interface ReportingBroker {
   readonly brokerId: number;
   readonly brokerEpoch: number;
   readonly allowsUncleanElection: (topic: string) => boolean;
+  readonly elections?: Elections;
 }
 
 const LISTED_PARTITIONS_MAX = 20;
 
 export function reportLeaderChanges(
   events: EventSink,
-  { brokerId, brokerEpoch, allowsUncleanElection }: ReportingBroker,
+  { brokerId, brokerEpoch, allowsUncleanElection, elections }: ReportingBroker,
   { changedPartitions }: MetadataChanges,
   image: MetadataImage,
 ): void {
@@ -45,23 +59,37 @@ export function reportLeaderChanges(
   // its registration would report them a second time.
   if (image.brokers.size < 2 || image.brokers.get(brokerId)?.brokerEpoch !== brokerEpoch) return;
   const changes = new Map<string, Change>();
-  for (const { topic, partition, previous, current } of changedPartitions) {
+  for (const changed of changedPartitions) {
+    const { topic, partition, previous, current } = changed;
     const { leader } = current;
     if (previous === null || previous.leader === leader) continue;
-    if ((leader === NO_LEADER ? lowestActiveBroker(image) : leader) !== brokerId) continue;
     const cause = causeOf(previous, current, image);
-    const key = `${topic.name} ${previous.leader} ${leader} ${cause}`;
+    const elector = cause === 'unclean-election' ? elections : undefined;
+    if (reporterOf({ leader, controllerId: elector?.controllerId() }, image) !== brokerId) continue;
+    const comparison = elector?.comparisonOf(changed);
+    const key = `${topic.name} ${previous.leader} ${leader} ${cause} ${JSON.stringify(comparison)}`;
     const change = changes.get(key) ?? {
       topic: topic.name,
       previousLeader: previous.leader,
       leader,
       cause,
+      comparison,
       partitions: [],
     };
     changes.set(key, change);
     change.partitions.push(partition);
   }
   for (const change of changes.values()) events.report(eventOf(change, allowsUncleanElection));
+}
+
+function reporterOf(
+  { leader, controllerId }: { readonly leader: number; readonly controllerId: number | undefined },
+  image: MetadataImage,
+): number {
+  if (leader === NO_LEADER) return lowestActiveBroker(image);
+  const broker = controllerId === undefined ? undefined : image.brokers.get(controllerId);
+  const canReport = broker !== undefined && isOttlaRegistration(broker) && isIsrEligible(image, broker.brokerId);
+  return canReport ? broker.brokerId : leader;
 }
 
 function lowestActiveBroker({ brokers }: MetadataImage): number {
@@ -84,7 +112,7 @@ function causeOf(previous: PartitionImage, current: PartitionImage, image: Metad
 }
 
 function eventOf(change: Change, allowsUncleanElection: ReportingBroker['allowsUncleanElection']): BrokerEvent {
-  const { topic, previousLeader, leader, cause, partitions } = change;
+  const { topic, previousLeader, leader, cause, comparison, partitions } = change;
   const what =
     partitions.length === 1
       ? partitionName(topic, partitions[0]!)
@@ -105,13 +133,14 @@ function eventOf(change: Change, allowsUncleanElection: ReportingBroker['allowsU
       previousLeader,
       leader,
       cause,
+      ...(comparison && { comparedBrokers: comparison.compared, isLossPossible: comparison.doubtful.length > 0 }),
       // An administrator can also force an unclean election.
       setting: cause === 'unclean-election' && allowsUncleanElection(topic) ? 'unclean.leader.election.enable' : null,
     },
   };
 }
 
-function reasonOf({ cause, previousLeader }: Change): string {
+function reasonOf({ cause, previousLeader, comparison }: Change): string {
   switch (cause) {
     case 'broker-stopped':
       return `broker ${previousLeader} is shutting down`;
@@ -128,6 +157,19 @@ function reasonOf({ cause, previousLeader }: Change): string {
     case 'preferred-election':
       return `it is the preferred replica, and took over from broker ${previousLeader}`;
     case 'unclean-election':
-      return 'no in-sync replica was available, so acknowledged records may be lost';
+      return uncleanReasonOf(comparison);
   }
+}
+
+function uncleanReasonOf(comparison: Comparison | undefined): string {
+  const reason = 'no in-sync replica was available';
+  if (!comparison?.compared.length) return `${reason}, so acknowledged records may be lost`;
+  const compared = `${reason}, and the controller chose it after reading the logs on ${brokers(comparison.compared)}`;
+  if (comparison.doubtful.length === 0) return compared;
+  const doubtful = brokers(comparison.doubtful);
+  return `${compared}. It found no intact log on ${doubtful}, so a record is lost only if no other broker had it`;
+}
+
+function brokers(ids: readonly number[]): string {
+  return ids.length === 1 ? `broker ${ids[0]}` : `brokers ${ids.slice(0, -1).join(', ')} and ${ids.at(-1)}`;
 }

@@ -43,7 +43,8 @@ const SEVERITIES: Readonly<Record<EventKind, Severity>> = {
 
 export function severityOf({ kind, details }: KafkaEvent): Severity {
   if (kind === 'transaction-aborted' && details['cause'] === 'timeout') return 'warn';
-  if (kind === 'leader-changed' && details['cause'] === 'unclean-election') return 'bad';
+  const isUncleanElection = kind === 'leader-changed' && details['cause'] === 'unclean-election';
+  if (isUncleanElection && details['isLossPossible'] !== false) return 'bad';
   return SEVERITIES[kind] ?? 'neutral';
 }
 
