@@ -217,7 +217,7 @@ class LogLoader {
     const segments = this.#segments;
     this.#segments = segments.slice(firstKept);
     this.#truncatedSegment = truncateIn === null ? null : segments[truncateIn]!;
-    this.#removeOrphans();
+    if (firstKept > 0) this.#removeOrphans(this.#orphans());
 
     // An empty file keeps the segment's transaction index in use, in Apache Kafka too. It also keeps the log start
     // offset, so that the followers of this replica do not delete their copies of the segment.
@@ -334,17 +334,24 @@ class LogLoader {
         this.#names.has(name) ? fileSystem.stat(`${directory}/${name}`).size : 0,
       );
     }
+
+    // These go with the leftovers, without which another attempt to load the log would take them for a hole.
+    const orphans = this.#orphans();
+    if (orphans.length > 0 || this.#segments.slice(0, -1).some(({ size }) => size === 0)) this.#warnOfLostSegments();
+    this.#removeOrphans(orphans);
   }
 
-  #removeOrphans(): void {
-    const { directory } = this.#options;
-    const { fileSystem, logger } = this.#options.environment;
+  #orphans(): string[] {
     const kept = new Set(this.#segments.map(({ baseOffset }) => baseOffset));
-    const orphans = [...this.#names].filter(
+    return [...this.#names].filter(
       (name) => SEGMENT_SUFFIXES.some((suffix) => isSegmentFile(name, suffix)) && !kept.has(offsetOfFileName(name)!),
     );
-    if (orphans.length > 0 || this.#segments.slice(0, -1).some(({ size }) => size === 0)) this.#warnOfLostSegments();
-    for (const name of orphans) {
+  }
+
+  #removeOrphans(names: readonly string[]): void {
+    const { directory } = this.#options;
+    const { fileSystem, logger } = this.#options.environment;
+    for (const name of names) {
       logger.warn('removing an index file that has no segment', { directory, file: name });
       fileSystem.remove(`${directory}/${name}`);
     }

@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { runToCompletion } from '../../../src/base/steps.ts';
 import { CleanedTransactions } from '../../../src/log/cleaner/cleaned-transactions.ts';
 import { SAVED_RECORDS_FOLDER, segmentFileName } from '../../../src/log/log-files.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
+import { recoverLog } from '../../../src/log/recovery/log-recovery.ts';
 import { planRecovery } from '../../../src/log/recovery/recovery-plan.ts';
 import { buildEndTransactionBatch } from '../../../src/wire/records/control-batch.ts';
 import { append, batchOf, NOW_MS, openLog, readBatches, readValues } from '../../support/disks/logs.ts';
@@ -144,6 +146,22 @@ test('a segment that is gone with its indexes is no hole', async () => {
   for (const suffix of ['.log', '.index', '.timeindex']) disk.remove(pathOf(2, suffix));
   const { log } = await openReplica(disk);
   expect([log.holeOffset, await valuesOf(log)]).toEqual([null, 'abef']);
+});
+
+test.each([
+  ['a deleted segment', (disk) => disk.remove(pathOf(0)), 0],
+  ['an interrupted retention', (disk) => disk.rename(pathOf(0), pathOf(0, '.log.deleted')), null],
+])('a recovery thread does not change the verdict on %s', async (_name, change, holeOffset) => {
+  const disk = await stoppedDisk('ab cd ef');
+  change(disk);
+  disk.remove('/data/.kafka_cleanshutdown');
+  const newThread = (logger) => ({
+    recover: async (job) => runToCompletion(recoverLog(disk, logger, job)),
+    end: async () => {},
+  });
+  const recovery = { count: () => 1, logBytesMin: 0, bytesMin: 0, newThread };
+  const { log } = await openLog(disk, {}, { isReplicated: true, recovery });
+  expect([log.holeOffset, await valuesOf(log)]).toEqual([holeOffset, 'cdef']);
 });
 
 describe('a lost abort marker', () => {
