@@ -44,6 +44,7 @@ export const OWNERS = {
   'test/compat/released/1da28da8.test.ts': 'later-releases',
   'test/compat/released/35aa0e6.test.ts': 'later-releases',
   'test/compat/released/97fd4e46.test.ts': 'later-releases',
+  'test/compat/released/a57bb463.test.ts': 'later-releases',
   'test/compat/released/rules.test.ts': 'core',
   'test/compat/released/': 'early-releases',
   'test/compat/remedies/': 'explain',

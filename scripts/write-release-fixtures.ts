@@ -15,6 +15,7 @@ import { exportedSnapshotOf } from '../test/release/exported-snapshot.ts';
 import { type Expectation, type FixtureKind, fixtureKinds, startArguments } from '../test/release/fixture.ts';
 import { nameListers } from '../test/release/package-names.ts';
 import { writeServiceSchemas } from '../test/release/registry-service.ts';
+import { writeSavedRecords } from '../test/release/saved-records.ts';
 import { schemaExportOf, schemaSnapshotOf, writeSchemasAndKeys } from '../test/release/schemas-and-keys.ts';
 import { StandInCluster } from '../test/release/stand-in-cluster.ts';
 import { readStoredState, readVoters } from '../test/release/stored-state.ts';
@@ -100,6 +101,7 @@ async function main([checkout, release]: readonly string[]): Promise<string | nu
       writeSchemasAndKeys(resolve(checkout), join(folder, 'schemas-and-keys.br'), WRITTEN_AT_MS),
     'registry-service.json': () =>
       writeServiceSchemas(resolve(checkout), join(folder, 'registry-service.br'), WRITTEN_AT_MS),
+    'saved-records.json': () => writeSavedRecords(resolve(checkout), join(folder, 'saved-records.br'), WRITTEN_AT_MS),
     'schema-snapshot.json': () => schemaSnapshotOf(resolve(checkout)),
     'schema-export.txt': () => schemaExportOf(resolve(checkout)),
     'snapshot.json': () => exportedSnapshotOf(resolve(checkout)),

@@ -30,6 +30,9 @@ export const releasesSince35aa0e6 = releasesSince95cfd12.filter((name) => name !
 /** These releases also have the ZooKeeper stand-in and the registry service. */
 export const releasesSince1da28da8 = releasesSince35aa0e6.filter((name) => name !== '35aa0e6');
 
+/** These releases also have saved records. */
+export const releasesSinceA57bb463 = releasesSince1da28da8.filter((name) => name !== '1da28da8' && name !== '97fd4e46');
+
 export interface FixtureKind {
   readonly name: string;
   readonly brokers: number;

@@ -3,16 +3,15 @@
  * it was written, so no record, offset, producer or transaction expires however old the fixture gets.
  */
 import { readFileSync } from 'node:fs';
-import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { isFree } from '../../src/net/free-ports.ts';
 import { topicsSeenBy } from '../support/clients/secured-client.ts';
 import { temporaryFolder } from '../support/processes.ts';
 import { ADMIN, CAROL, shareFetch } from './access-and-shares.ts';
 import { unpackDirectory } from './archive.ts';
 import { CliProcess, eventually, shiftedClock } from './cli-process.ts';
 import { ClusterClient } from './cluster-client.ts';
+import { reserveControllerPorts } from './controller-ports.ts';
 import { type Expectation, type FixtureKind, fixtureKindsOf, releases, startArguments } from './fixture.ts';
 import { brokerDirectories, StandInCluster } from './stand-in-cluster.ts';
 import { readLog, readOffsets, readStoredState, readVoters } from './stored-state.ts';
@@ -24,24 +23,6 @@ function controllersOf(dataDir: string, { brokers, metAtStandIn }: FixtureKind):
   const read = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
   if (!metAtStandIn) return brokers > 1 ? read(dataDir, 'cluster.json').controllers : [];
   return brokerDirectories(dataDir, brokers).flatMap((each) => read(each, 'ottla-peers.json').controller ?? []);
-}
-
-/**
- * A cluster needs the controller ports that its quorum has stored. This waits until they are free, and holds the port after each,
- * which keeps the clusters of other tests from choosing them (see FreePorts).
- */
-async function reserveControllerPorts(controllers: readonly { port: number }[]): Promise<void> {
-  for (const { port } of controllers) {
-    const guard = await eventually(
-      () =>
-        new Promise<Server>((resolve, reject) => {
-          const server = createServer().once('error', reject);
-          server.listen(port + 1, '127.0.0.1', () => resolve(server));
-        }),
-    );
-    onTestFinished(() => void guard.close());
-    await eventually(async () => expect(await isFree(port), `the fixture needs port ${port} to be free`).toBe(true));
-  }
 }
 
 /** The release's clients resume where they stopped, and new clients start. */

@@ -93,7 +93,7 @@ export async function readLog(client: ClusterClient, topic: string, partition: n
   return lines;
 }
 
-function showBatch(batch: Buffer): string[] {
+export function showBatch(batch: Buffer): string[] {
   // The CRC is verified but not shown: it covers the delete horizon, which each replica's cleaner sets by itself.
   ensureValidBatch(batch, 0);
   const producer = [header.producerId(batch, 0), header.producerEpoch(batch, 0), header.baseSequence(batch, 0)].join(
