@@ -89,15 +89,17 @@ export class CommittedLogs {
   check(running: RunningNode, owner: object, where: () => LogName, state: LogState): boolean {
     const cursor = this.#cursorOf(owner, where);
     const before = this.endOffset(cursor.log);
-    const { leads, highWatermark, logStartOffset = 0 } = state;
-    // An empty follower restarts at the base offset of the batch that contains its leader's log start offset.
-    const wasEmpty = cursor.batchEpoch === -1;
-    if (!leads && wasEmpty && highWatermark === logStartOffset) {
-      cursor.highWatermark = Math.min(cursor.highWatermark, highWatermark);
-    }
-    cursor.logStartOffset = logStartOffset;
+    if (this.#hasRestartedAtBatch(cursor, state)) cursor.highWatermark = state.highWatermark;
+    cursor.logStartOffset = state.logStartOffset ?? 0;
     this.#checkLog(running, cursor, state);
     return this.endOffset(cursor.log) !== before;
+  }
+
+  /** An empty follower restarts at the base offset of the batch that contains its leader's log start offset. */
+  #hasRestartedAtBatch(cursor: Cursor, { leads, highWatermark, logStartOffset }: LogState): boolean {
+    if (leads || highWatermark !== logStartOffset || highWatermark >= cursor.highWatermark) return false;
+    const batch = this.#committedOf(cursor.log).batches.get(highWatermark);
+    return batch !== undefined && header.nextOffset(batch.bytes, 0) > cursor.highWatermark;
   }
 
   /** Whether the state is unchanged since the last check. */
