@@ -115,7 +115,7 @@ async function elect(client: Client): Promise<void> {
   );
 }
 
-function shuffled(list: readonly number[], random: ClientOptions['random']): number[] {
+export function shuffled(list: readonly number[], random: ClientOptions['random']): number[] {
   const left = [...list];
   const order: number[] = [];
   while (left.length > 0) order.push(...left.splice(random.nextInt(left.length), 1));

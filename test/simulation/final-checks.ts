@@ -52,6 +52,14 @@ export function checkTransactions({ transactions, readCommitted, transactionOffs
   }
 }
 
+/** `readCommitted` is what consumers have read after a severe outage, keyed by `log@offset`. Throws a Violation. */
+export function checkStillAborted({ transactions }: History, readCommitted: ReadonlyMap<string, string>): void {
+  const aborted = new Set(transactions.filter(({ outcome }) => outcome === 'aborted').flatMap(({ values }) => values));
+  for (const [place, value] of readCommitted) {
+    if (aborted.has(value)) throw new Violation(`${value} was aborted, but is visible at ${place} after the outage`);
+  }
+}
+
 /** The replicas of the topic that may lose records must be identical in the end. Throws a Violation. */
 export function checkAgreement(cluster: SimulatedCluster, partitions: readonly ExistingPartition[]): void {
   for (const { topic, partition, log, state } of partitions) {

@@ -1,8 +1,15 @@
 /**
- * The invariants after a severe outage (outages.ts). Every acknowledged record that was left on any replica's disk is either served, or
- * synced to files that a warning names. All replicas have the records that are served.
+ * The invariants after a severe outage (outages.ts). An acknowledged record must be served in each of these cases:
+ *
+ * - No copy of its partition was damaged.
+ * - It was acknowledged after the damage.
+ * - The first leader after the damage had it, even after a hole. deleted-segments.ts has the exceptions.
+ *
+ * Any other one that was left on a replica which stays assigned is either served, or synced to files that a warning names. All replicas
+ * have the records that are served.
  */
-import type { ExistingPartition } from './existing-partition.ts';
+import { recoveryPointOf } from './deleted-segments.ts';
+import { type ExistingPartition, isLossy } from './existing-partition.ts';
 import type { History, Place } from './history.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
 import { storedRecords } from './stored-records.ts';
@@ -20,20 +27,45 @@ interface SavedFields {
   readonly directory: string;
 }
 
+/** What the outage has left of one partition. */
+interface Remains {
+  readonly partition: ExistingPartition;
+  /** For each damaged copy, by node id, the offset from which it may be truncated even if it is elected. */
+  readonly damaged: Map<number, number>;
+  /** The keys of each copy's records, by node id. */
+  readonly copies: Map<number, ReadonlySet<string>>;
+  /** The nodes that have been replicas ever since the damage. A reassignment deletes the copies of the others. */
+  assigned: readonly number[];
+  firstLeader: number | null;
+}
+
 export class LossWatch {
   /** The number of acknowledged records that were found only in saved files. */
   savedCount = 0;
+  /** The number of acknowledged records that had to be served although they followed a hole in the elected copy. */
+  afterHoleCount = 0;
   readonly #cluster: SimulatedCluster;
   readonly #watch: Watch;
   readonly #history: History;
-  /** The acknowledged records that the next check must find. An offset may be acknowledged again with another value. */
+  /** The records that were acknowledged before the damage. An offset may be acknowledged again with another value. */
   readonly #expected = new Map<string, Place>();
   readonly #warnings: (SavedFields & { readonly nodeId: number })[] = [];
+  /** Keyed by log. No topic is created or deleted during a severe outage. */
+  readonly #remains = new Map<string, Remains>();
 
   constructor(cluster: SimulatedCluster, watch: Watch, history: History) {
     this.#cluster = cluster;
     this.#watch = watch;
     this.#history = history;
+    for (const partition of watch.partitions) {
+      this.#remains.set(partition.log, {
+        partition,
+        damaged: new Map(),
+        copies: new Map(),
+        assigned: [],
+        firstLeader: null,
+      });
+    }
     cluster.whenWarned = (nodeId, message, fields) => {
       if (message === SAVED_WARNING) this.#warnings.push({ ...(fields as SavedFields), nodeId });
       if (message !== STRAY_WARNING) return;
@@ -54,29 +86,89 @@ export class LossWatch {
     }
   }
 
+  /** If the copy is elected, it must serve the records that it has left before `keptEndOffset`. */
+  isDamaged(nodeId: number, log: string, keptEndOffset = Number.POSITIVE_INFINITY): void {
+    const { damaged } = this.#remains.get(log)!;
+    damaged.set(nodeId, Math.min(keptEndOffset, damaged.get(nodeId) ?? keptEndOffset));
+  }
+
+  /** The stopped node has lost its unsynced data, or a directory. */
+  hasForgotten(nodeId: number): void {
+    for (const { partition } of this.#remains.values()) {
+      if (!this.#watch.committedStateOf(partition).replicas.includes(nodeId)) continue;
+      const directory = this.#cluster.logPathOf(nodeId, `${partition.topic}-${partition.partition}`);
+      this.isDamaged(nodeId, partition.log, recoveryPointOf(this.#cluster.diskOf(nodeId), directory));
+    }
+  }
+
   /** Must be called after the damage and before the nodes start. */
-  forgetDestroyed(partitions: readonly ExistingPartition[]): void {
-    this.#noteAcknowledged();
-    const left = partitions.flatMap((one) => one.state.replicas.flatMap((nodeId) => this.#stored(nodeId, one)));
-    const keys = new Set(left.map(keyOf));
-    for (const key of this.#expected.keys()) if (!keys.has(key)) this.#expected.delete(key);
+  noteCopies(): void {
+    for (const place of this.#history.acknowledged.splice(0)) this.#expected.set(keyOf(place), place);
+    for (const remains of this.#remains.values()) {
+      const { partition, copies } = remains;
+      remains.assigned = this.#watch.committedStateOf(partition).replicas;
+      for (const nodeId of remains.assigned) copies.set(nodeId, new Set(this.#stored(nodeId, partition).map(keyOf)));
+    }
+  }
+
+  /** Must be called after every event. */
+  observe(): void {
+    for (const remains of this.#remains.values()) {
+      if (remains.copies.size === 0) return;
+      const { topic, partition, replicas, leader } = this.#watch.committedStateOf(remains.partition);
+      remains.assigned = remains.assigned.filter((nodeId) => replicas.includes(nodeId));
+      if (remains.firstLeader !== null) continue;
+      const replica = this.#cluster.running.get(leader)?.broker?.partitions.find(topic, partition);
+      if (typeof replica === 'object' && replica.isLeader) remains.firstLeader = leader;
+    }
   }
 
   /** `served` is what a consumer has read after the clients stopped, keyed by `log@offset`. Throws a Violation. */
   check(served: ReadonlyMap<string, string>): void {
-    this.#noteAcknowledged();
     const saved = new Set(this.#saved().map(keyOf));
-    for (const [key, { log, offset, value }] of this.#expected) {
-      if (served.get(`${log}@${offset}`) === value) continue;
+    const logsWithLoss = new Set<string>();
+    const places = [...this.#expected.values(), ...this.#history.acknowledged].sort((a, b) => a.offset - b.offset);
+    for (const place of places) {
+      const { log, offset, value } = place;
+      if (served.get(`${log}@${offset}`) === value) {
+        if (logsWithLoss.has(log) && this.#wasOnFirstLeader(place)) this.afterHoleCount++;
+        continue;
+      }
       if (offset < this.#deletedBefore(log)) continue;
-      if (!saved.has(key)) {
+      logsWithLoss.add(log);
+
+      const reason = this.#reasonToServe(place);
+      if (reason !== null) throw new Violation(`${log}@${offset} is not served, although ${reason}`);
+      if (saved.has(keyOf(place))) this.savedCount++;
+      else if (this.#wasOnAssignedReplica(place)) {
         throw new Violation(
           `${log}@${offset} was acknowledged and on a returning disk, but is neither served nor saved`,
         );
       }
-      this.savedCount++;
     }
     for (const partition of this.#watch.partitions) this.#checkReplicas(partition, served);
+  }
+
+  /** Returns null if the acknowledged record need not be served. */
+  #reasonToServe(place: Place): string | null {
+    if (isLossy(place.log)) return null;
+    const { damaged, firstLeader } = this.#remains.get(place.log)!;
+    if (damaged.size === 0) return 'no copy was damaged';
+    if (!this.#expected.has(keyOf(place))) return 'it was acknowledged after the damage';
+    return this.#wasOnFirstLeader(place) ? `node ${firstLeader} had it when it was elected` : null;
+  }
+
+  #wasOnFirstLeader(place: Place): boolean {
+    const { damaged, copies, firstLeader } = this.#remains.get(place.log)!;
+    const keptEndOffset = damaged.get(firstLeader!) ?? Number.POSITIVE_INFINITY;
+    return place.offset < keptEndOffset && copies.get(firstLeader!)?.has(keyOf(place)) === true;
+  }
+
+  #wasOnAssignedReplica(place: Place): boolean {
+    const { copies, assigned } = this.#remains.get(place.log)!;
+    // The replicas of a later record are unknown, so it counts only if none was removed.
+    if (!this.#expected.has(keyOf(place))) return assigned.length === copies.size;
+    return assigned.some((nodeId) => copies.get(nodeId)!.has(keyOf(place)));
   }
 
   #checkReplicas(partition: ExistingPartition, served: ReadonlyMap<string, string>): void {
@@ -103,10 +195,6 @@ export class LossWatch {
       return typeof replica === 'object' ? replica.log.logStartOffset : 0;
     });
     return Math.max(...startOffsets);
-  }
-
-  #noteAcknowledged(): void {
-    for (const place of this.#history.acknowledged.splice(0)) this.#expected.set(keyOf(place), place);
   }
 
   #stored(nodeId: number, { topic, partition, log }: ExistingPartition): Place[] {

@@ -80,8 +80,22 @@ export class MetadataWatch {
       case 'PartitionChangeRecord':
         this.#changed(record.value);
         break;
+      case 'ClearElrRecord':
+        this.#clearElr(record.value.topicName);
+        break;
       default:
         break;
+    }
+  }
+
+  /** An empty name stands for all topics. */
+  #clearElr(topicName: string): void {
+    for (const { name, partitions } of this.#topics.values()) {
+      if (topicName !== '' && topicName !== name) continue;
+      for (const partition of partitions.values()) {
+        partition.elr = [];
+        partition.lastKnownElr = [];
+      }
     }
   }
 

@@ -3,25 +3,42 @@
  *
  * - A tolerable outage begins with a full ISR, damages one copy of a partition, and starts all nodes within a broker session. Losing
  *   unsynced records counts as damage. All invariants must hold.
- * - A severe outage may begin with a smaller ISR, damage every copy, and start the nodes far apart. loss-watch.ts checks the result.
+ * - A staggered outage damages nothing. The nodes fail one by one and start far apart, so stale replicas return first. Meanwhile
+ *   reconfigurer.ts changes the assignments and `min.insync.replicas`. All invariants must hold.
+ * - A severe outage may begin with a smaller ISR, damage every copy, start the nodes far apart, and meet the same changes.
+ *   loss-watch.ts checks the result.
  *
  * A voter's metadata is lost only under the conditions in faults.ts.
  */
 import type { SeededRandom } from '../fuzz/seeded-random.ts';
+import { shuffled } from './administrator.ts';
 import { type Backup, backUp, DAMAGES, type Damage, damage } from './damage.ts';
+import { closedSegments, deleteSegment } from './deleted-segments.ts';
 import type { ExistingPartition } from './existing-partition.ts';
 import type { FaultsOptions } from './faults.ts';
 import type { LossWatch } from './loss-watch.ts';
+import type { Reconfiguration, Reconfigurer } from './reconfigurer.ts';
 import { CONTROLLER_IDS, hostOf, SESSION_TIMEOUT_MS } from './simulated-cluster.ts';
 import { Life } from './virtual-time.ts';
 
-export type OutageKind = Damage | 'lost directory' | 'lost disk' | 'tolerable outage' | 'severe outage';
+export const HOLES = ['hole in one copy', 'hole in several copies', 'hole in all copies'] as const;
+
+export type OutageKind =
+  | Damage
+  | Reconfiguration
+  | (typeof HOLES)[number]
+  | 'lost directory'
+  | 'lost disk'
+  | `${'tolerable' | 'staggered' | 'severe'} outage`;
 
 const ENDINGS = ['kill', 'power-loss', 'clean stop'] as const;
 
 export interface OutagesOptions extends FaultsOptions {
   /** Runs the simulation until the condition holds. Throws a Violation if that takes too long. */
   readonly until: (what: string, holds: () => boolean) => Promise<void>;
+  /** Returns a function that reports whether the work is done. */
+  readonly inBackground: (work: Promise<void>) => () => boolean;
+  readonly reconfigurer: Reconfigurer;
 }
 
 export class Outages {
@@ -33,6 +50,8 @@ export class Outages {
   readonly #life = new Life();
   /** Keyed by `nodeId log directory`, so that a backup is never restored into the leftover of a move. */
   readonly #backups = new Map<string, Backup>();
+  /** It is null until the severe outage. */
+  #losses: LossWatch | null = null;
 
   constructor(options: OutagesOptions) {
     this.#options = options;
@@ -54,32 +73,70 @@ export class Outages {
     const paths = [...(mayLoseDisk ? [null] : []), ...cluster.dataPaths.slice(1)];
     const mayLoseDirectory = paths.length > 0 && replicated.length === partitions.length;
     if (mayLoseDirectory && random.oneIn(2)) this.#loseDirectory(victim, random.pick(paths));
-    else this.#damageCopies(victim, replicated);
+    else this.#damageCopies(victim, this.#makeHoles([victim], replicated));
 
     await this.#bringBack(nodeIds, random.pick([1, 500, SESSION_TIMEOUT_MS]));
+  }
+
+  /** Resolves when all replicas are in sync again. It may leave sole replicas, for which no damage is tolerable. */
+  async staggered(): Promise<void> {
+    const { cluster, isSynced } = this.#options;
+    const random = this.#random;
+    await this.#begin('staggered outage');
+    const endReconfiguring = this.#reconfigure();
+    const nodeIds = shuffled(cluster.nodeIds, random).slice(random.nextInt(2));
+    for (const nodeId of nodeIds) {
+      await this.#wait(random.nextInt(SESSION_TIMEOUT_MS));
+      await this.#takeDown([nodeId], isSynced ? [nodeId] : []);
+    }
+
+    // The controller has time to elect leaders without the last node, which may have the only copy of some records.
+    const [last, ...others] = random.oneIn(2) ? nodeIds.toReversed() : shuffled(nodeIds, random);
+    this.#start(others, SESSION_TIMEOUT_MS);
+    await this.#wait(random.pick([2, 4]) * SESSION_TIMEOUT_MS);
+    await this.#bringBack([last!], 1);
+    await endReconfiguring();
   }
 
   /** Resolves when all replicas are in sync again. */
   async severe(losses: LossWatch): Promise<void> {
     const { cluster, network } = this.#options;
     const random = this.#random;
+    this.#losses = losses;
     await this.#begin('severe outage');
+    const endReconfiguring = random.oneIn(2) ? this.#reconfigure() : null;
     if (random.oneIn(2)) await this.#isolate(random.pick(cluster.nodeIds));
     losses.noteCommitted();
     const nodeIds = this.#someNodes();
     const partitions = await this.#takeDown(nodeIds, nodeIds);
     network.heal();
 
+    const withoutHoles = this.#makeHoles(nodeIds, partitions);
     for (const nodeId of nodeIds) {
       const paths = [...(CONTROLLER_IDS.includes(nodeId) ? [] : [null]), ...cluster.dataPaths.slice(1)];
       if (paths.length > 0 && random.oneIn(4)) this.#loseDirectory(nodeId, random.pick(paths));
-      else if (!random.oneIn(3)) this.#damageCopies(nodeId, partitions);
+      else if (!random.oneIn(3)) this.#damageCopies(nodeId, withoutHoles);
     }
     // The acknowledgement of a destroyed record may still be in flight.
     await this.#wait(200);
-    losses.forgetDestroyed(partitions);
+    losses.noteCopies();
 
     await this.#bringBack(nodeIds, random.pick([1, 4, 6]) * SESSION_TIMEOUT_MS);
+    await endReconfiguring?.();
+  }
+
+  /** Counts only the changes that are made while a node is down. Returns a function that ends the changes. */
+  #reconfigure(): () => Promise<void> {
+    const { cluster, reconfigurer, inBackground, say, until } = this.#options;
+    const confirmed = (kind: Reconfiguration, detail: string) =>
+      cluster.isWhole ? say(`${kind} ${detail}`) : this.#count(kind, detail);
+    let isOver = false;
+    const isDone = inBackground(reconfigurer.run(() => isOver, confirmed));
+    return async () => {
+      isOver = true;
+      await until('the last reconfiguration has ended', isDone);
+      await this.#untilInSync();
+    };
   }
 
   /** Lets the clients work, and meanwhile takes the backups that become older copies. Some are kept from before earlier outages. */
@@ -125,15 +182,56 @@ export class Outages {
       const wanted = common ?? this.#random.pick(ENDINGS);
       const ending = wanted === 'power-loss' && !mayLosePower.includes(nodeId) ? 'kill' : wanted;
       say(`${ending} of node ${nodeId}`);
-      if (ending === 'power-loss' && !isSynced) watch.hasForgotten(nodeId);
       if (ending === 'clean stop') void cluster.stop(nodeId);
       else cluster.crash(nodeId, ending);
+      if (ending === 'power-loss' && !isSynced) {
+        watch.hasForgotten(nodeId);
+        this.#losses?.hasForgotten(nodeId);
+      }
     }
     await until('the nodes have stopped', () => {
       if (cluster.running.size > 0) partitions = watch.partitions;
       return nodeIds.every((nodeId) => !cluster.running.has(nodeId));
     });
     return partitions;
+  }
+
+  /** Returns the partitions that it has left alone. */
+  #makeHoles(nodeIds: readonly number[], partitions: readonly ExistingPartition[]): ExistingPartition[] {
+    const others: ExistingPartition[] = [];
+    for (const partition of partitions) {
+      const { replicas } = partition.state;
+      const stopped = shuffled(nodeIds, this.#random).filter((nodeId) => replicas.includes(nodeId));
+      const wantedCount = this.#random.pick([0, 0, 0, 0, 1, 2, replicas.length, replicas.length]);
+      const count = this.#makeHole(stopped.slice(0, wantedCount), partition);
+      if (count === 0) others.push(partition);
+      else if (count === 1) this.#count('hole in one copy', `of ${partition.log}`);
+      else
+        this.#count(count < replicas.length ? 'hole in several copies' : 'hole in all copies', `of ${partition.log}`);
+    }
+    return others;
+  }
+
+  /** Deletes the segment with the same offset from each node's copy, if it is closed there. Returns the number of damaged copies. */
+  #makeHole(nodeIds: readonly number[], { topic, partition, log }: ExistingPartition): number {
+    const { cluster, watch, say } = this.#options;
+    let offset: number | undefined;
+    let count = 0;
+    for (const nodeId of nodeIds) {
+      const disk = cluster.diskOf(nodeId);
+      const segments = closedSegments(disk, cluster.logPathOf(nodeId, `${topic}-${partition}`));
+      if (segments.length === 0) continue;
+      offset ??= (this.#random.oneIn(3) ? segments[0]! : this.#random.pick(segments)).baseOffset;
+      const segment = segments.find(({ baseOffset, endOffset }) => baseOffset <= offset! && offset! < endOffset);
+      if (segment === undefined) continue;
+
+      const keptEndOffset = deleteSegment(disk, segment);
+      say(`${segment.path} of node ${nodeId} is deleted, which ends at ${segment.endOffset}`);
+      watch.isDamaged(nodeId, log);
+      this.#losses?.isDamaged(nodeId, log, keptEndOffset);
+      count++;
+    }
+    return count;
   }
 
   #damageCopies(nodeId: number, partitions: readonly ExistingPartition[]): void {
@@ -147,6 +245,7 @@ export class Outages {
       const backup = this.#backups.get(`${nodeId} ${log} ${directory}`) ?? new Map();
       damage(kind, { disk, directory, backup }, this.#random);
       watch.isDamaged(nodeId, log);
+      this.#losses?.isDamaged(nodeId, log);
     }
   }
 
@@ -157,9 +256,16 @@ export class Outages {
     cluster.replaceDisk(nodeId, path);
     if (path === null) watch.isNew(nodeId);
     else watch.hasForgotten(nodeId);
+    this.#losses?.hasForgotten(nodeId);
   }
 
   async #bringBack(nodeIds: readonly number[], spreadMs: number): Promise<void> {
+    this.#start(nodeIds, spreadMs);
+    await this.#untilInSync();
+    this.isActive = false;
+  }
+
+  #start(nodeIds: readonly number[], spreadMs: number): void {
     const { cluster, time, say } = this.#options;
     for (const nodeId of nodeIds) {
       time.schedule(this.#life, this.#random.nextInt(spreadMs), 'outage', () => {
@@ -167,8 +273,6 @@ export class Outages {
         cluster.start(nodeId);
       });
     }
-    await this.#untilInSync();
-    this.isActive = false;
   }
 
   #untilInSync(): Promise<void> {

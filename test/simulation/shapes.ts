@@ -85,7 +85,8 @@ export function withOutageSettings(shape: Shape, random: SeededRandom): Shape {
     transaction.state.log.min.isr=${minIsr}
     replica.high.watermark.checkpoint.interval.ms=${random.pick([500, 5000])}
     log.cleaner.enable=false
-    ${random.oneIn(3) ? 'log.roll.ms=5000' : ''}`;
+    log.flush.offset.checkpoint.interval.ms=${random.pick([500, 60_000])}
+    ${random.pick(['', 'log.roll.ms=2000', 'log.roll.ms=5000'])}`;
   return { ...shape, name: `${shape.name}, min.insync.replicas=${minIsr}`, settings };
 }
 

@@ -7,13 +7,14 @@
  * 3. All faults are repaired, and the replicas get back in sync.
  * 4. All logs are read and compared.
  *
- * With `hasOutages`, step 2 has tolerable outages (outages.ts) instead of faults, and a severe outage follows step 4.
+ * With `hasOutages`, step 2 has tolerable outages and a staggered one (outages.ts) instead of faults, and a severe outage follows step 4.
  */
 import { SeededRandom } from '../fuzz/seeded-random.ts';
 import { createTopics, LOSSY_TOPIC, runAdministrator } from './administrator.ts';
 import { Client, type ClientOptions, TOPIC } from './client.ts';
 import { type Isolation, readAll, runConsumer } from './consumers.ts';
 import { type FaultKind, Faults } from './faults.ts';
+import { checkStillAborted } from './final-checks.ts';
 import { committedOffset, runCommitter } from './group-commits.ts';
 import { GroupMembers, type MembersOptions } from './group-members.ts';
 import { History } from './history.ts';
@@ -22,6 +23,7 @@ import { LossWatch } from './loss-watch.ts';
 import { type OutageKind, Outages } from './outages.ts';
 import { runProducer, runWanderingProducer } from './producers.ts';
 import { runQuorumAdministrator } from './quorum-administrator.ts';
+import { Reconfigurer } from './reconfigurer.ts';
 import { type Shape, shapeOf, withOutageSettings } from './shapes.ts';
 import { configureShareGroups, runShareMembers } from './share-members.ts';
 import { NO_SHARE_COUNTS, SHARE_GROUPS, type ShareCounts, ShareWatch } from './share-watch.ts';
@@ -48,6 +50,8 @@ export interface SimulationResult {
     readonly voterChanges: number;
     /** The acknowledged records that a severe outage left only in saved files. */
     readonly savedRecords?: number;
+    /** The acknowledged records that were served from after a hole. */
+    readonly recordsAfterHoles?: number;
   };
   readonly faults: ReadonlyMap<FaultKind | OutageKind, number>;
 }
@@ -76,6 +80,7 @@ const TAKING_OVER_HOST = 15;
 const LOG_KEEPER_HOST = 16;
 /** Each group gets three, which is more than the topic has partitions, so that members compete for records. */
 const SHARE_MEMBER_HOSTS = [17, 18, 19, 20, 21, 22];
+const RECONFIGURER_HOST = 23;
 const hostOfClient = (index: number): string => `10.0.1.${index}`;
 /**
  * The clients whose requests must not be duplicated, or arrive long after they were retried, as on a lossy network. A late commit would
@@ -150,8 +155,14 @@ class World {
       random: this.#newRandom(),
     };
     this.#faults = new Faults(options);
-    const until = (what: string, holds: () => boolean) => this.#until(what, PEACE_MS_MAX, holds);
-    this.#outages = hasOutages ? new Outages({ ...options, until }) : null;
+    this.#outages = hasOutages
+      ? new Outages({
+          ...options,
+          until: (what, holds) => this.#until(what, PEACE_MS_MAX, holds),
+          inBackground: (work) => this.#allInBackground([work]),
+          reconfigurer: new Reconfigurer(this.#client(RECONFIGURER_HOST), cluster, watch),
+        })
+      : null;
   }
 
   get nowMs(): number {
@@ -215,6 +226,7 @@ class World {
     const endMs = this.#time.nowMs + this.#faultyMs;
     if (this.#outages !== null) {
       while (this.#time.nowMs < endMs) await this.#outages.tolerable();
+      await this.#outages.staggered();
       return;
     }
     this.#faults.begin();
@@ -249,12 +261,17 @@ class World {
     );
 
     const isRead = this.#allInBackground(
-      watch.partitions.map((one, index) =>
-        readAll(client(100 + index), { ...one, isolation: 'uncommitted' }, watch.leaderOf(one)!.highWatermark),
-      ),
+      watch.partitions.flatMap((one, index) => {
+        const { highWatermark, lastStableOffset } = watch.leaderOf(one)!;
+        return [
+          readAll(client(100 + index), { ...one, isolation: 'uncommitted' }, highWatermark),
+          readAll(client(100 + index), { ...one, isolation: 'committed' }, lastStableOffset),
+        ];
+      }),
     );
     await this.#until('all is read after the severe outage', PEACE_MS_MAX, isRead);
     this.#losses.check(history.consumed);
+    checkStillAborted(this.#history, history.readCommitted);
   }
 
   /** Returns a function that reports whether all of the work is done. */
@@ -374,7 +391,9 @@ class World {
         groupGenerations: this.#watch.generationCount,
         voterChanges: this.#watch.voterChanges,
         ...(this.#shares?.counts ?? NO_SHARE_COUNTS),
-        ...(this.#losses === null ? {} : { savedRecords: this.#losses.savedCount }),
+        ...(this.#losses === null
+          ? {}
+          : { savedRecords: this.#losses.savedCount, recordsAfterHoles: this.#losses.afterHoleCount }),
       },
       faults: (this.#outages ?? this.#faults).counts,
     };
@@ -389,6 +408,7 @@ class World {
       this.#shares?.observe();
       this.#watch.check();
       this.#faults.observe();
+      this.#losses?.observe();
       if (this.#clientFailure !== null) throw this.#clientFailure;
     }
   }

@@ -10,6 +10,14 @@ export function segmentsIn(disk: SimulatedDisk, directory: string): string[] {
 
 /** Stops at the first torn or corrupt batch, and skips transaction markers. */
 export function* storedRecords(disk: SimulatedDisk, directory: string): Generator<{ offset: number; value: string }> {
+  for (const batch of storedBatches(disk, directory)) {
+    if (header.isControl(header.attributes(batch, 0))) continue;
+    for (const { offset, value } of readRecords(batch)) yield { offset, value: String(value) };
+  }
+}
+
+/** Stops at the first torn or corrupt batch, but continues after a missing segment. */
+export function* storedBatches(disk: SimulatedDisk, directory: string): Generator<Buffer> {
   for (const segment of segmentsIn(disk, directory)) {
     for (let rest = disk.readFile(segment); rest.length > 0; ) {
       const size = rest.length < header.RECORD_BATCH_OVERHEAD ? 0 : header.sizeInBytes(rest, 0);
@@ -17,8 +25,7 @@ export function* storedRecords(disk: SimulatedDisk, directory: string): Generato
       const batch = rest.subarray(0, size);
       if (header.computeCrc(batch, 0) !== header.crc(batch, 0)) return;
       rest = rest.subarray(size);
-      if (header.isControl(header.attributes(batch, 0))) continue;
-      for (const { offset, value } of readRecords(batch)) yield { offset, value: String(value) };
+      yield batch;
     }
   }
 }

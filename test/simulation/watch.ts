@@ -32,7 +32,7 @@ import { checkAgreement, checkNothingLost, checkTransactions, checkVoters } from
 import { GroupWatch } from './group-watch.ts';
 import { type History, logOf } from './history.ts';
 import { InSyncWatch } from './in-sync-watch.ts';
-import { MetadataWatch } from './metadata-watch.ts';
+import { MetadataWatch, type PartitionModel } from './metadata-watch.ts';
 import { CONTROLLER_IDS, type RunningNode, type SimulatedCluster } from './simulated-cluster.ts';
 import { Violation } from './violation.ts';
 import { nameOf, VoterWatch } from './voter-watch.ts';
@@ -115,6 +115,11 @@ export class Watch {
   hasOtherCompleteCopy(nodeId: number, { topicId, partition }: ExistingPartition): boolean {
     const committed = this.#metadata.find(topicId, partition);
     return committed === undefined || this.#inSync.hasOtherCompleteCopy(nodeId, committed);
+  }
+
+  /** Returns the committed state, which is known even while no node runs. The topic must not have been deleted. */
+  committedStateOf({ topicId, partition }: ExistingPartition): Readonly<PartitionModel> {
+    return this.#metadata.find(topicId, partition)!;
   }
 
   /** Stops checking the records of all topics. The quorum, elections and leader epochs are still checked. */
