@@ -21,23 +21,11 @@ export function closedSegments(disk: SimulatedDisk, directory: string): ClosedSe
 }
 
 /** Returns the offset from which the copy may be truncated even if it is elected, or infinity if it must keep all. */
-export function deleteSegment(disk: SimulatedDisk, { path, baseOffset, endOffset }: ClosedSegment): number {
+export function deleteSegment(disk: SimulatedDisk, { path, baseOffset }: ClosedSegment): number {
   const directory = dirname(path);
   disk.remove(path);
   disk.syncDirectory(directory);
-
-  const isProven = endOffset <= recoveryPointOf(disk, directory);
-  return isProven && !isTransactionOpen(disk, directory, baseOffset) ? Number.POSITIVE_INFINITY : baseOffset;
-}
-
-/** Returns the checkpointed recovery point of the log in `directory`, or 0. */
-export function recoveryPointOf(disk: SimulatedDisk, directory: string): number {
-  const path = `${dirname(directory)}/recovery-point-offset-checkpoint`;
-  const lines = disk.exists(path) ? String(disk.readFile(path)).split('\n') : [];
-  for (const [topic, partition, offset] of lines.map((line) => line.split(' '))) {
-    if (`${topic}-${partition}` === basename(directory)) return Number(offset);
-  }
-  return 0;
+  return isTransactionOpen(disk, directory, baseOffset) ? baseOffset : Number.POSITIVE_INFINITY;
 }
 
 function isTransactionOpen(disk: SimulatedDisk, directory: string, offset: number): boolean {

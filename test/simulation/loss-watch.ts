@@ -3,12 +3,14 @@
  *
  * - No copy of its partition was damaged.
  * - It was acknowledged after the damage.
- * - The first leader after the damage had it, even after a hole. deleted-segments.ts has the exceptions.
+ * - The first leader after the damage had it, even after a hole, unless a transaction is open where the hole begins. After a power
+ *   loss, only the records below its recovery point count.
  *
  * Any other one that was left on a replica which stays assigned is either served, or synced to files that a warning names. All replicas
  * have the records that are served.
  */
-import { recoveryPointOf } from './deleted-segments.ts';
+import { basename, dirname } from 'node:path/posix';
+import type { SimulatedDisk } from '../support/disks/simulated-disk.ts';
 import { type ExistingPartition, isLossy } from './existing-partition.ts';
 import type { History, Place } from './history.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
@@ -210,6 +212,16 @@ export class LossWatch {
       return Array.from(storedRecords(synced, directory), (record) => ({ log, ...record }));
     });
   }
+}
+
+/** Returns the checkpointed recovery point of the log in `directory`, or 0. */
+function recoveryPointOf(disk: SimulatedDisk, directory: string): number {
+  const path = `${dirname(directory)}/recovery-point-offset-checkpoint`;
+  const lines = disk.exists(path) ? String(disk.readFile(path)).split('\n') : [];
+  for (const [topic, partition, offset] of lines.map((line) => line.split(' '))) {
+    if (`${topic}-${partition}` === basename(directory)) return Number(offset);
+  }
+  return 0;
 }
 
 function keyOf({ log, offset, value }: Place): string {

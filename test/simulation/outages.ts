@@ -21,12 +21,10 @@ import type { Reconfiguration, Reconfigurer } from './reconfigurer.ts';
 import { CONTROLLER_IDS, hostOf, SESSION_TIMEOUT_MS } from './simulated-cluster.ts';
 import { Life } from './virtual-time.ts';
 
-export const HOLES = ['hole in one copy', 'hole in several copies', 'hole in all copies'] as const;
-
 export type OutageKind =
   | Damage
   | Reconfiguration
-  | (typeof HOLES)[number]
+  | `hole in ${'one copy' | 'several copies' | 'all copies'}`
   | 'lost directory'
   | 'lost disk'
   | `${'tolerable' | 'staggered' | 'severe'} outage`;

@@ -4,6 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { DAMAGES } from './damage.ts';
+import { RECONFIGURATIONS } from './reconfigurer.ts';
 import { simulateSeeds } from './seeds.ts';
 import { SHARE_SEED_INTERVAL } from './shapes.ts';
 import { simulate } from './simulation.ts';
@@ -30,7 +31,7 @@ test('outages that damage logs leave acknowledged records served or saved', { ti
     simulators: [(seed) => simulate({ seed, hasOutages: true })],
   });
   expect(counts.get('acknowledgedRecords')).toBeGreaterThan(0);
-  for (const kind of DAMAGES) expect.soft(faults.get(kind), kind).toBeGreaterThan(0);
+  for (const kind of [...DAMAGES, ...RECONFIGURATIONS]) expect.soft(faults.get(kind), kind).toBeGreaterThan(0);
 });
 
 test('a seed with outages repeats its run exactly', { timeout: 2 ** 31 - 1 }, async () => {
