@@ -4,10 +4,15 @@ import * as header from '../../src/wire/records/record-batch.ts';
 import type { SimulatedDisk } from '../support/disks/simulated-disk.ts';
 import { segmentsIn, storedBatches } from './stored-records.ts';
 
-export interface ClosedSegment {
+interface ClosedSegment {
   readonly path: string;
   readonly baseOffset: number;
   readonly endOffset: number;
+}
+
+export interface Hole extends ClosedSegment {
+  /** Whether a transaction is open where it begins. A replicated log is then truncated there, even if it is elected. */
+  readonly isInTransaction: boolean;
 }
 
 /** Leaves out a segment without an index, because its loss would look like retention. */
@@ -20,12 +25,11 @@ export function closedSegments(disk: SimulatedDisk, directory: string): ClosedSe
     .filter(({ path }) => disk.exists(path.replace(/log$/, 'index')));
 }
 
-/** Returns the offset from which the copy may be truncated even if it is elected, or infinity if it must keep all. */
-export function deleteSegment(disk: SimulatedDisk, { path, baseOffset }: ClosedSegment): number {
-  const directory = dirname(path);
-  disk.remove(path);
+export function deleteSegment(disk: SimulatedDisk, segment: ClosedSegment): Hole {
+  const directory = dirname(segment.path);
+  disk.remove(segment.path);
   disk.syncDirectory(directory);
-  return isTransactionOpen(disk, directory, baseOffset) ? baseOffset : Number.POSITIVE_INFINITY;
+  return { ...segment, isInTransaction: isTransactionOpen(disk, directory, segment.baseOffset) };
 }
 
 function isTransactionOpen(disk: SimulatedDisk, directory: string, offset: number): boolean {

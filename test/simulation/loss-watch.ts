@@ -7,14 +7,16 @@
  *   loss, only the records below its recovery point count.
  *
  * Any other one that was left on a replica which stays assigned is either served, or synced to files that a warning names. All replicas
- * have the records that are served.
+ * have the records that are served, except those in the first leader's hole.
  */
 import { basename, dirname } from 'node:path/posix';
+import { nextOffset } from '../../src/wire/records/record-batch.ts';
 import type { SimulatedDisk } from '../support/disks/simulated-disk.ts';
+import type { Hole } from './deleted-segments.ts';
 import { type ExistingPartition, isLossy } from './existing-partition.ts';
 import type { History, Place } from './history.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
-import { storedRecords } from './stored-records.ts';
+import { storedBatches, storedRecords } from './stored-records.ts';
 import { Violation } from './violation.ts';
 import type { Watch } from './watch.ts';
 
@@ -34,6 +36,8 @@ interface Remains {
   readonly partition: ExistingPartition;
   /** For each damaged copy, by node id, the offset from which it may be truncated even if it is elected. */
   readonly damaged: Map<number, number>;
+  /** Keyed by node id. */
+  readonly holes: Map<number, Hole>;
   /** The keys of each copy's records, by node id. */
   readonly copies: Map<number, ReadonlySet<string>>;
   /** The nodes that have been replicas ever since the damage. A reassignment deletes the copies of the others. */
@@ -63,6 +67,7 @@ export class LossWatch {
       this.#remains.set(partition.log, {
         partition,
         damaged: new Map(),
+        holes: new Map(),
         copies: new Map(),
         assigned: [],
         firstLeader: null,
@@ -92,6 +97,11 @@ export class LossWatch {
   isDamaged(nodeId: number, log: string, keptEndOffset = Number.POSITIVE_INFINITY): void {
     const { damaged } = this.#remains.get(log)!;
     damaged.set(nodeId, Math.min(keptEndOffset, damaged.get(nodeId) ?? keptEndOffset));
+  }
+
+  hasHole(nodeId: number, log: string, hole: Hole): void {
+    this.#remains.get(log)!.holes.set(nodeId, hole);
+    this.isDamaged(nodeId, log, hole.isInTransaction ? hole.baseOffset : Number.POSITIVE_INFINITY);
   }
 
   /** The stopped node has lost its unsynced data, or a directory. */
@@ -125,19 +135,24 @@ export class LossWatch {
     }
   }
 
+  /** Returns the end of the leader's last batch before `limit`. A consumer cannot pass a gap that no batch follows yet. */
+  readableEndOffset({ topic, partition, state }: ExistingPartition, limit: number): number {
+    const directory = this.#cluster.logPathOf(state.leader, `${topic}-${partition}`);
+    const batches = storedBatches(this.#cluster.diskOf(state.leader), directory);
+    return Array.from(batches, (batch) => nextOffset(batch, 0)).findLast((offset) => offset <= limit) ?? 0;
+  }
+
   /** `served` is what a consumer has read after the clients stopped, keyed by `log@offset`. Throws a Violation. */
   check(served: ReadonlyMap<string, string>): void {
     const saved = new Set(this.#saved().map(keyOf));
-    const logsWithLoss = new Set<string>();
-    const places = [...this.#expected.values(), ...this.#history.acknowledged].sort((a, b) => a.offset - b.offset);
-    for (const place of places) {
+    for (const place of [...this.#expected.values(), ...this.#history.acknowledged]) {
       const { log, offset, value } = place;
       if (served.get(`${log}@${offset}`) === value) {
-        if (logsWithLoss.has(log) && this.#wasOnFirstLeader(place)) this.afterHoleCount++;
+        const hole = this.#electedHole(log);
+        if (hole !== undefined && offset >= hole.endOffset && this.#wasOnFirstLeader(place)) this.afterHoleCount++;
         continue;
       }
       if (offset < this.#deletedBefore(log)) continue;
-      logsWithLoss.add(log);
 
       const reason = this.#reasonToServe(place);
       if (reason !== null) throw new Violation(`${log}@${offset} is not served, although ${reason}`);
@@ -158,6 +173,18 @@ export class LossWatch {
     if (damaged.size === 0) return 'no copy was damaged';
     if (!this.#expected.has(keyOf(place))) return 'it was acknowledged after the damage';
     return this.#wasOnFirstLeader(place) ? `node ${firstLeader} had it when it was elected` : null;
+  }
+
+  #electedHole(log: string): Hole | undefined {
+    const { holes, firstLeader } = this.#remains.get(log)!;
+    return holes.get(firstLeader!);
+  }
+
+  /** Copies are not merged, so a replica that returns after the election may keep records that the others lack. */
+  #isInElectedHole(place: Place): boolean {
+    const hole = this.#electedHole(place.log);
+    if (hole === undefined || hole.isInTransaction) return false;
+    return hole.baseOffset <= place.offset && place.offset < hole.endOffset;
   }
 
   #wasOnFirstLeader(place: Place): boolean {
@@ -181,7 +208,7 @@ export class LossWatch {
     );
     for (const nodeId of state.replicas) {
       const keys = new Set(this.#stored(nodeId, partition).map(keyOf));
-      const missing = places.find((place) => !keys.has(keyOf(place)));
+      const missing = places.find((place) => !keys.has(keyOf(place)) && !this.#isInElectedHole(place));
       if (missing !== undefined)
         throw new Violation(`${log}: node ${nodeId} differs from the leader at ${missing.offset}`);
     }

@@ -14,7 +14,7 @@ import type { SeededRandom } from '../fuzz/seeded-random.ts';
 import { shuffled } from './administrator.ts';
 import { type Backup, backUp, DAMAGES, type Damage, damage } from './damage.ts';
 import { closedSegments, deleteSegment } from './deleted-segments.ts';
-import type { ExistingPartition } from './existing-partition.ts';
+import { type ExistingPartition, isLossy } from './existing-partition.ts';
 import type { FaultsOptions } from './faults.ts';
 import type { LossWatch } from './loss-watch.ts';
 import type { Reconfiguration, Reconfigurer } from './reconfigurer.ts';
@@ -213,6 +213,9 @@ export class Outages {
   /** Deletes the segment with the same offset from each node's copy, if it is closed there. Returns the number of damaged copies. */
   #makeHole(nodeIds: readonly number[], { topic, partition, log }: ExistingPartition): number {
     const { cluster, watch, say } = this.#options;
+    // An unclean election may prefer a copy with a hole to a whole one, and only a severe outage may leave replicas that differ.
+    if (isLossy(log) && this.#losses === null) return 0;
+
     let offset: number | undefined;
     let count = 0;
     for (const nodeId of nodeIds) {
@@ -223,10 +226,10 @@ export class Outages {
       const segment = segments.find(({ baseOffset, endOffset }) => baseOffset <= offset! && offset! < endOffset);
       if (segment === undefined) continue;
 
-      const keptEndOffset = deleteSegment(disk, segment);
+      const hole = deleteSegment(disk, segment);
       say(`${segment.path} of node ${nodeId} is deleted, which ends at ${segment.endOffset}`);
       watch.isDamaged(nodeId, log);
-      this.#losses?.isDamaged(nodeId, log, keptEndOffset);
+      this.#losses?.hasHole(nodeId, log, hole);
       count++;
     }
     return count;

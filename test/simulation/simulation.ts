@@ -241,7 +241,8 @@ class World {
     const client = (index: number) => ({ ...this.#client(index), history });
     const watch = this.#watch;
     watch.allowLoss();
-    this.#losses = new LossWatch(this.#cluster, watch, history);
+    const losses = new LossWatch(this.#cluster, watch, history);
+    this.#losses = losses;
 
     let isOver = false;
     const stopped = () => isOver;
@@ -250,7 +251,7 @@ class World {
       // An idempotent producer cannot continue its sequence after a loss.
       ...['x', 'y', 'z'].map((name) => runWanderingProducer(client(6), stopped, { name, thinkMsMax: 100 })),
     ]);
-    await outages.severe(this.#losses);
+    await outages.severe(losses);
     const { length } = history.acknowledged;
     await this.#until('a record is acknowledged again', PEACE_MS_MAX, () => history.acknowledged.length > length);
     isOver = true;
@@ -264,13 +265,21 @@ class World {
       watch.partitions.flatMap((one, index) => {
         const { highWatermark, lastStableOffset } = watch.leaderOf(one)!;
         return [
-          readAll(client(100 + index), { ...one, isolation: 'uncommitted' }, highWatermark),
-          readAll(client(100 + index), { ...one, isolation: 'committed' }, lastStableOffset),
+          readAll(
+            client(100 + index),
+            { ...one, isolation: 'uncommitted' },
+            losses.readableEndOffset(one, highWatermark),
+          ),
+          readAll(
+            client(100 + index),
+            { ...one, isolation: 'committed' },
+            losses.readableEndOffset(one, lastStableOffset),
+          ),
         ];
       }),
     );
     await this.#until('all is read after the severe outage', PEACE_MS_MAX, isRead);
-    this.#losses.check(history.consumed);
+    losses.check(history.consumed);
     checkStillAborted(this.#history, history.readCommitted);
   }
 
