@@ -15,12 +15,14 @@ const LEADER_POLL_MS = 10;
 
 /** A caller that has started the last replica of a partition expects a leader, but the logs are compared only now. */
 export async function awaitRecoveredLeaders(
-  { platform, leaderless }: NodeContext,
+  { config, platform, leaderless }: NodeContext,
   quorum: MetadataQuorum,
 ): Promise<void> {
   const isActive = (brokerId: number): boolean => isIsrEligible(quorum.image, brokerId);
   for (let waitedMs = 0; waitedMs < LEADER_WAIT_MAX_MS; waitedMs += LEADER_POLL_MS) {
-    if (!leaderless.partitions.some(({ state }) => state.replicas.every(isActive))) return;
+    // The response that unfences this broker can arrive before the image that shows it.
+    const isImageCurrent = isActive(config.nodeId);
+    if (isImageCurrent && !leaderless.partitions.some(({ state }) => state.replicas.every(isActive))) return;
     await sleep(platform.timer, LEADER_POLL_MS);
   }
 }
