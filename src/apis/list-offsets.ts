@@ -80,6 +80,8 @@ export function listOffsetsHandler(
       }
       const visibility =
         replicaId !== consumerReplicaId ? 'replica' : isolationLevel === readCommitted ? 'committed' : 'uncommitted';
+      // Apache Kafka ignores a replica's isolation level, so an election can use it to look past a hole.
+      const ignoresHoles = isolationLevel === readCommitted;
       const listed = (topic: string, partition: Partition | 'repeated'): ListedOffset | Promise<ListedOffset> => {
         if (partition === 'repeated') return unlistedOffset('INVALID_REQUEST');
         const { partitionIndex, timestamp, currentLeaderEpoch } = partition;
@@ -94,6 +96,7 @@ export function listOffsetsHandler(
           timestamp,
           currentLeaderEpoch,
           visibility,
+          ignoresHoles,
           leaderOnly: replicaId !== debuggingReplicaId,
         });
         if (timestamp === latestTimestamp && !(result instanceof Promise)) {

@@ -15,6 +15,8 @@ export interface LogExtent {
   readonly logEndOffset: Offset;
   /** The leader epoch of the last batch. It has no meaning for an empty log. */
   readonly lastEpoch: LeaderEpoch;
+  /** The other fields end at the log's first hole. This includes what follows it, and only breaks a tie. */
+  readonly stored?: LogExtent;
 }
 
 export interface RecoveringReplica {
@@ -122,11 +124,12 @@ function hasWitness(replicas: readonly RecoveringReplica[]): boolean {
 function bestLog(replicas: readonly Compared[]): Compared | undefined {
   // Records that some replica has deleted are no evidence. They would let a stale log beat one that retention emptied.
   const deletedEndOffset = Math.max(...replicas.map(({ log }) => log.logStartOffset));
-  const epochOf = ({ log }: Compared): LeaderEpoch => (log.logEndOffset > deletedEndOffset ? log.lastEpoch : -1);
+  const epochOf = (log: LogExtent): LeaderEpoch => (log.logEndOffset > deletedEndOffset ? log.lastEpoch : -1);
+  const laterFirst = (a: LogExtent, b: LogExtent): number => epochOf(b) - epochOf(a) || b.logEndOffset - a.logEndOffset;
   return replicas.toSorted(
     (a, b) =>
-      epochOf(b) - epochOf(a) ||
-      b.log.logEndOffset - a.log.logEndOffset ||
+      laterFirst(a.log, b.log) ||
+      laterFirst(a.log.stored ?? a.log, b.log.stored ?? b.log) ||
       Number(a.isDamaged) - Number(b.isDamaged) ||
       Number(b.isLastLeader) - Number(a.isLastLeader) ||
       b.log.logStartOffset - a.log.logStartOffset,

@@ -27,6 +27,8 @@ export interface LogQuery {
 interface Search extends LogQuery {
   logStartOffset: number;
   logEndOffset: number;
+  /** The end of the log, whereas `logEndOffset` is that of the records before its first hole. */
+  storedEndOffset: number;
   epochMin: LeaderEpoch;
   epochMax: LeaderEpoch;
   error: ErrorName;
@@ -48,6 +50,7 @@ export async function readLogExtents(
       ...query,
       logStartOffset: 0,
       logEndOffset: 0,
+      storedEndOffset: 0,
       epochMin: 0,
       epochMax: query.leaderEpoch,
       error: 'NONE',
@@ -55,11 +58,22 @@ export async function readLogExtents(
   );
   await listOffsets(client, searches, 'logStartOffset');
   await listOffsets(client, searches, 'logEndOffset');
-  while (searches.some(isOpen)) await halveEpochs(client, searches.filter(isOpen));
+  await listOffsets(client, searches, 'storedEndOffset');
+  const withHoles = searches.filter(({ logEndOffset, storedEndOffset }) => storedEndOffset > logEndOffset);
+  const pastHoles = new Map(withHoles.map((search) => [search, { ...search, logEndOffset: search.storedEndOffset }]));
+  for (const group of [searches, [...pastHoles.values()]]) {
+    while (group.some(isOpen)) await halveEpochs(client, group.filter(isOpen));
+  }
 
-  return searches.map(({ error, logStartOffset, logEndOffset, epochMin }) =>
-    error === 'NONE' ? { logStartOffset, logEndOffset, lastEpoch: epochMin } : error,
-  );
+  return searches.map((search) => {
+    const stored = pastHoles.get(search) ?? search;
+    const failed = [search, stored].find(({ error }) => error !== 'NONE');
+    return failed?.error ?? { stored: extentOf(stored), ...extentOf(search) };
+  });
+}
+
+function extentOf({ logStartOffset, logEndOffset, epochMin }: Search): LogExtent {
+  return { logStartOffset, logEndOffset, lastEpoch: epochMin };
 }
 
 function isOpen({ error, logStartOffset, logEndOffset, epochMin, epochMax }: Search): boolean {
@@ -69,9 +83,11 @@ function isOpen({ error, logStartOffset, logEndOffset, epochMin, epochMax }: Sea
 async function listOffsets(
   client: NodeClient,
   searches: readonly Search[],
-  field: 'logStartOffset' | 'logEndOffset',
+  field: 'logStartOffset' | 'logEndOffset' | 'storedEndOffset',
 ): Promise<void> {
   const timestamp = field === 'logStartOffset' ? earliestTimestamp : latestTimestamp;
+  // See `ignoresHoles` in apis/list-offsets.ts.
+  const isolationLevel = field === 'storedEndOffset' ? 1 : 0;
   const topics = [...groupedBy(searches, ({ topic }) => topic)].map(([name, group]) => ({
     name,
     partitions: group.map((each) => ({
@@ -82,7 +98,7 @@ async function listOffsets(
   }));
   const { body } = await client.send(
     { request: listOffsetsRequest, response: listOffsetsResponse },
-    { versions: { min: 5, max: 9 }, body: { replicaId: DEBUGGING_REPLICA_ID, topics } },
+    { versions: { min: 5, max: 9 }, body: { replicaId: DEBUGGING_REPLICA_ID, isolationLevel, topics } },
   );
 
   const results = new Map(body.topics.flatMap(({ name, partitions }) => keyed(name, partitions)));

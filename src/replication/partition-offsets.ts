@@ -29,8 +29,9 @@ export interface ListOffsetQuery {
   /** A time in milliseconds, or one of the special negative timestamps. */
   readonly timestamp: Long;
   readonly currentLeaderEpoch: LeaderEpoch;
-  /** Which records the requester may see. `replica` sees the whole log. */
+  /** Which records the requester may see. `replica` sees the whole log, up to a pending hole. */
   readonly visibility: 'uncommitted' | 'committed' | 'replica';
+  readonly ignoresHoles?: boolean;
   readonly leaderOnly: boolean;
 }
 
@@ -61,7 +62,8 @@ export function listOffset(
   // The end offset is computed on demand, because it may advance while a timestamp search waits for pending writes.
   const fetchableEndOffset = (): Offset => {
     // An election compares this offset, and a copy with a hole must not beat a whole one.
-    if (query.visibility === 'replica') return log.holeOffset ?? log.logEndOffset;
+    if (query.visibility === 'replica')
+      return query.ignoresHoles ? log.logEndOffset : (log.holeOffset ?? log.logEndOffset);
     return query.visibility === 'committed' ? partition.lastStableOffset : partition.highWatermark;
   };
   // A new leader does not know yet which records of earlier epochs are committed. Returning a smaller offset than the

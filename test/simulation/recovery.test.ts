@@ -121,13 +121,66 @@ test('the start of the last replica ends when the partition has a leader', async
   expect(state()!.leader).not.toBe(-1);
 });
 
-test('two of three replicas get a leader without the third', async () => {
+test.each([
+  [1, 2],
+  [1, 3],
+  [2, 3],
+])('replicas %i and %i get a leader without the third', async (...nodeIds) => {
   const { cluster, killAll, start, leader, logged } = await clusterWithRecords();
   killAll();
-  await start([1, 2]);
+  await start(nodeIds);
   await cluster.until(() => leader()?.highWatermark === 3);
 
   expect(logged('logs are missing')).toEqual([]);
+});
+
+test('the empty replicas of a reassignment wait for the one that has the records', async () => {
+  const { cluster, nodes, quorum, state, start, leader } = await clusterWithRecords({ replicas: [4] });
+  nodes.crash(4, 'kill');
+  await cluster.until(() => state()!.leader === -1);
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [1, 2] }] }];
+  void quorum().controller.alterPartitionReassignments({ topics, allowReplicationFactorChange: true });
+  await cluster.run(4 * SESSION_MS);
+  expect(leader()).toBeUndefined();
+
+  await start([4]);
+  await cluster.until(() => state()!.replicas.length === 2 && leader() !== undefined);
+  expect(leader()!.log.logEndOffset).toBe(3);
+});
+
+test('a higher min.insync.replicas does not make a stale replica eligible', async () => {
+  const scene = await clusterWithRecords({ replicas: [4, 1], minIsr: 1 });
+  const { cluster, nodes, quorum, append, start, leader, restored } = scene;
+  await scene.stop([1]);
+  await cluster.until(() => leader() !== undefined);
+  append();
+  await cluster.until(() => leader()?.highWatermark === 4);
+  const configs = [{ name: 'min.insync.replicas', value: '2' }];
+  void quorum().controller.alterConfigs([{ resourceType: 2, resourceName: 't', configs }], { validateOnly: false });
+  await cluster.run(1000);
+  nodes.crash(4, 'kill');
+  await start([1]);
+  await cluster.run(4 * SESSION_MS);
+  expect(leader()).toBeUndefined();
+
+  await start([4]);
+  expect(await restored()).toBe(4);
+});
+
+// With a minimum of 1, the damaged broker was the only member of the ISR, and could have acknowledged records alone.
+test.each([
+  [2, false],
+  [1, true],
+])('with min.insync.replicas=%i, an election reports what it compared', async (minIsr, isLossPossible) => {
+  const { nodes, killAll, start, restored, logged } = await clusterWithRecords({ minIsr });
+  killAll();
+  DAMAGES['a deleted folder'](nodes, 3);
+  await start([1, 2]);
+  await start([3]);
+  await restored();
+
+  const details = `"comparedBrokers":[1,2,3],"isLossPossible":${isLossPossible}`;
+  expect(logged('unclean-election')).toEqual([expect.stringContaining(details)]);
 });
 
 test('a partition names the broker that it waits for, and an unclean election takes the best log', async () => {
@@ -272,6 +325,18 @@ describe('a hole', () => {
       expect(logged('saved records')).toHaveLength(damaged - elected);
       expect(logged('may be readable again')).toEqual([]);
     });
+  });
+
+  test.each(['an empty copy', 'a shorter copy with the same hole'])('does not let %s win a tie', async (rival) => {
+    const { nodes, stopAll, lose, start, restored, offsetsOf } = await clusterWithSegments();
+    await stopAll();
+    lose('deleted', [0, 0, 0]);
+    if (rival === 'an empty copy') DAMAGES['a deleted folder'](nodes, 1);
+    else lose('emptied', [9]);
+    await start(nodes.nodeIds);
+
+    expect(await restored()).toBe(12);
+    expect(await offsetsOf(1)).toEqual(offsetsWithout(0));
   });
 
   test.each([0, null])('outlasts restarts while the election waits for a copy with the hole %s', async (lost) => {
