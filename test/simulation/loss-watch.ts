@@ -157,7 +157,8 @@ export class LossWatch {
       const reason = this.#reasonToServe(place);
       if (reason !== null) throw new Violation(`${log}@${offset} is not served, although ${reason}`);
       if (saved.has(keyOf(place))) this.savedCount++;
-      else if (this.#wasOnAssignedReplica(place)) {
+      // Copies are not merged, so a replica that missed the election keeps its records in the leader's hole.
+      else if (this.#wasOnAssignedReplica(place) && !this.#isInElectedHole(place)) {
         throw new Violation(
           `${log}@${offset} was acknowledged and on a returning disk, but is neither served nor saved`,
         );
