@@ -32,7 +32,7 @@ export async function reportDamage(damaged: readonly DamagedReplica[], options: 
   const sole = damaged.filter((replica) => stateOf(replica)?.replicas.length === 1);
   const shared = damaged.filter((replica) => (stateOf(replica)?.replicas.length ?? 0) > 1);
   warn(logger, sole, 'they have no other replica, so they are served as they are');
-  warn(logger, shared, 'they will be restored from the other replicas');
+  warn(logger, shared, 'they will be restored from the other replicas, if those have the records');
 
   // Before metadata.version 3.7-IV2, the metadata has no directories.
   if (!image().brokers.get(broker.brokerId)?.logDirs.length) return;

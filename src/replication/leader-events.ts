@@ -64,7 +64,7 @@ export function reportLeaderChanges(
     const { leader } = current;
     if (previous === null || previous.leader === leader) continue;
     const cause = causeOf(previous, current, image);
-    const elector = cause === 'unclean-election' ? elections : undefined;
+    const elector = startsRecovery(previous, current) ? elections : undefined;
     if (reporterOf({ leader, controllerId: elector?.controllerId() }, image) !== brokerId) continue;
     const comparison = elector?.comparisonOf(changed);
     const key = `${topic.name} ${previous.leader} ${leader} ${cause} ${JSON.stringify(comparison)}`;
@@ -97,13 +97,16 @@ function lowestActiveBroker({ brokers }: MetadataImage): number {
   return Math.min(...active.map(({ brokerId }) => brokerId));
 }
 
+function startsRecovery(previous: PartitionImage, current: PartitionImage): boolean {
+  return previous.leaderRecoveryState === 'RECOVERED' && current.leaderRecoveryState === 'RECOVERING';
+}
+
 function causeOf(previous: PartitionImage, current: PartitionImage, image: MetadataImage): Cause {
   const { leader } = current;
   if (previous.leader !== NO_LEADER && !current.replicas.includes(previous.leader)) return 'reassignment';
   if (current.isr.includes(previous.leader) && leader !== NO_LEADER) return 'preferred-election';
   // The last leader also recovers when it returns from a crash (KIP-966), but no setting allows or forbids that.
-  const startsRecovery = previous.leaderRecoveryState === 'RECOVERED' && current.leaderRecoveryState === 'RECOVERING';
-  if (startsRecovery && !previous.lastKnownElr.includes(leader)) return 'unclean-election';
+  if (startsRecovery(previous, current) && !previous.lastKnownElr.includes(leader)) return 'unclean-election';
   if (previous.leader === NO_LEADER) return 'replica-returned';
   const broker = image.brokers.get(previous.leader);
   if (broker?.inControlledShutdown === true) return 'broker-stopped';
@@ -151,23 +154,24 @@ function reasonOf({ cause, previousLeader, comparison }: Change): string {
     case 'replica-offline':
       return `the replica on broker ${previousLeader} went offline`;
     case 'replica-returned':
-      return 'it is available again';
+      return `it is available again${evidenceOf(comparison) ?? ''}`;
     case 'reassignment':
       return `a reassignment removed the replica on broker ${previousLeader}`;
     case 'preferred-election':
       return `it is the preferred replica, and took over from broker ${previousLeader}`;
     case 'unclean-election':
-      return uncleanReasonOf(comparison);
+      return `no in-sync replica was available${evidenceOf(comparison) ?? ', so acknowledged records may be lost'}`;
   }
 }
 
-function uncleanReasonOf(comparison: Comparison | undefined): string {
-  const reason = 'no in-sync replica was available';
-  if (!comparison?.compared.length) return `${reason}, so acknowledged records may be lost`;
-  const compared = `${reason}, and the controller chose it after reading the logs on ${brokers(comparison.compared)}`;
-  if (comparison.doubtful.length === 0) return compared;
-  const doubtful = brokers(comparison.doubtful);
-  return `${compared}. It found no intact log on ${doubtful}, so a record is lost only if no other broker had it`;
+function evidenceOf(comparison: Comparison | undefined): string | null {
+  if (!comparison?.compared.length) return null;
+  const { compared, doubtful } = comparison;
+  const choice = `, and the controller chose it after reading the logs on ${brokers(compared)}`;
+  if (doubtful.length === 0) return choice;
+  if (compared.every((id) => doubtful.includes(id)))
+    return `${choice}. None was intact, so acknowledged records may be lost`;
+  return `${choice}. It found no intact log on ${brokers(doubtful)}, so a record is lost only if no other broker had it`;
 }
 
 function brokers(ids: readonly number[]): string {
