@@ -37,6 +37,7 @@ import {
 import type { ConfigProviders } from './providers/config-providers.ts';
 import { assertNoStaticLeak } from './providers/found-configs.ts';
 import { type RegistrySettings, registrySettings } from './registry-settings.ts';
+import type { ShortcutMode } from './shortcut-mode.ts';
 import { type ComposedSettings, composeSettings, type NodeConfigSources } from './sources/compose-settings.ts';
 import type { INTERNAL_REPLICATION_FACTORS, Profile } from './sources/developer-profile.ts';
 import type { ConfigNote } from './sources/given-settings.ts';
@@ -132,6 +133,8 @@ export class NodeConfig extends BrokerSettings {
   readonly isFastRejoinEnabled: boolean;
   /** Whether the node spares clients the waits and transient errors of Kafka: `ottla.shortcuts.enable`. */
   readonly hasShortcuts: boolean;
+  /** Whether a new topic, partition or ACL can be used at once: `ottla.instant.visibility.enable`. */
+  readonly hasInstantVisibility: boolean;
   readonly isExplainLogEnabled: boolean;
   /** The maximum numbers of groups and committed offsets in a metrics scrape. */
   readonly groupMetricsLimits: { readonly groups: number; readonly offsets: number };
@@ -241,6 +244,8 @@ export class NodeConfig extends BrokerSettings {
     this.isGcTuningEnabled = resolve(ottlaConfigs, 'ottla.gc.tuning.enable', this.settings).value === true;
     this.isExplainLogEnabled = resolve(ottlaConfigs, 'ottla.explain.log.enable', this.settings).value === true;
     this.hasShortcuts = resolve(ottlaConfigs, 'ottla.shortcuts.enable', this.settings).value === true;
+    const visibility = resolve(ottlaConfigs, 'ottla.instant.visibility.enable', this.settings).value;
+    this.hasInstantVisibility = visibility === null ? this.hasShortcuts : visibility === true;
     this.isFastRejoinEnabled = resolve(ottlaConfigs, 'ottla.fast.rejoin.enable', this.settings).value === true;
     this.fetchWaitCapMs = Number(resolve(ottlaConfigs, 'ottla.fetch.max.wait.ms', this.settings).value) || Infinity;
     this.groupMetricsLimits = {
@@ -258,6 +263,11 @@ export class NodeConfig extends BrokerSettings {
     adviseOnExposure(this, findings);
     adviseOnUnusedSecurity(this.settings, given, findings);
     if (this.isBroker && (clusterSize > 1 || isWholeCluster)) adviseOnReplicas(this, given, clusterSize, findings);
+  }
+
+  get shortcutMode(): ShortcutMode {
+    if (this.hasShortcuts) return 'true';
+    return this.hasInstantVisibility ? 'minimal' : 'false';
   }
 
   /** Whether the shortcuts apply that only the developer profile has. */

@@ -21,6 +21,7 @@ export const SHORTCUTS: readonly Shortcut[] = [
     name: 'Visibility of topics and ACLs',
     on: 'A new topic or ACL can be used when its creation returns.',
     off: 'Its first use fails.',
+    settings: ['ottla.instant.visibility.enable'],
   },
   {
     name: 'Consecutive transactions',

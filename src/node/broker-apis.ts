@@ -340,7 +340,7 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
 function listenerApis(options: BrokerApisOptions, parts: ServingParts, table: ApiTable): ListenerApis {
   const { config, clock, authorizer } = options;
   const apis = { table, unlisted: parts.unlistedApi };
-  if (config.hasShortcuts) return apis;
+  if (config.hasShortcuts && config.hasInstantVisibility) return apis;
   const release = emulatedRelease(config);
   return racingApis(apis, {
     brokerId: config.nodeId,
@@ -350,6 +350,8 @@ function listenerApis(options: BrokerApisOptions, parts: ServingParts, table: Ap
     authorizer,
     allowsIfNoAcl: authorizerSettings(config.settings).allowsIfNoAcl,
     usesZooKeeper: release !== null && usesZooKeeper(release),
+    sparesFirstRequests: config.hasShortcuts,
+    hasInstantVisibility: config.hasInstantVisibility,
     waitsForProducerIds: release !== null && isBefore(release, '3.6'),
   });
 }

@@ -55,7 +55,8 @@ export function newTopicRules(services: RaceServices): RaceRule[] {
 
     ruleOf(metadataRequest, metadataResponse, async (request, context, handler) => {
       const names = (request.topics ?? []).map(({ name }) => name ?? '');
-      const missing = new Set(request.allowAutoTopicCreation ? names.filter(isMissing) : []);
+      const failsAutoCreation = request.allowAutoTopicCreation && !services.sparesFirstRequests;
+      const missing = new Set(failsAutoCreation ? names.filter(isMissing) : []);
       const response = await handler.handle(request, context);
       if (races.isEmpty && missing.size === 0) return response;
 
@@ -105,7 +106,7 @@ export function newTopicRules(services: RaceServices): RaceRule[] {
 /** Opens the races of those topics to which `create` adds partitions. */
 async function withRaces<T>(services: RaceServices, names: readonly string[], create: () => Promise<T>): Promise<T> {
   const { races, image } = services;
-  const steps: Step[] = services.usesZooKeeper ? [] : ['listed', 'led'];
+  const steps: Step[] = services.usesZooKeeper || services.hasInstantVisibility ? [] : ['listed', 'led'];
   const opened = names.slice(0, RACES_MAX).flatMap((name) => {
     const oldPartitionCount = image().topicsByName.get(name)?.partitions.size ?? 0;
     return steps.map((step) => ({ name, key: topicKey(step, name), oldPartitionCount }));

@@ -19,6 +19,10 @@ export interface RaceServices {
   readonly usesZooKeeper: boolean;
   /** Whether the emulated release holds InitProducerId until it has a block of producer ids. */
   readonly waitsForProducerIds: boolean;
+  /** If true, auto-created topics, new coordinators and the first producer id cause no error. */
+  readonly sparesFirstRequests: boolean;
+  /** If true, CreateTopics, CreatePartitions and CreateAcls open no race. */
+  readonly hasInstantVisibility: boolean;
   /** `allow.everyone.if.no.acl.found` */
   readonly allowsIfNoAcl: boolean;
 }

@@ -22,10 +22,10 @@ export function racingApis({ table, unlisted }: ListenerApis, options: RacingOpt
   const races = new RaceTable(options.clock);
   const services = { ...options, races, announce: () => announceChanges(races, options) };
   const rules = [
-    ...firstRequestRules(services),
+    ...(options.sparesFirstRequests ? [] : firstRequestRules(services)),
     ...newTopicRules(services),
     ...newLeaderRules(services),
-    ...newGrantRules(services, options.authorizer),
+    ...(options.hasInstantVisibility ? [] : newGrantRules(services, options.authorizer)),
   ];
   const apis = [...table.values()].map((api) => {
     const racing = rules.reduce((wrapped, rule) => rule(wrapped), api);

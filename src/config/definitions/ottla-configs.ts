@@ -39,6 +39,10 @@ export const ottlaConfigs = {
     acts: true,
     doc: 'Serves the HTTP API on the broker listeners. By default, only loopback listeners in the developer profile serve it. --http also sets it.',
   }),
+  'ottla.instant.visibility.enable': key('BOOLEAN', null, 'LOW', 'read-only', {
+    acts: true,
+    doc: 'Lets clients use a new topic, partition or ACL as soon as its creation returns. With false, the first use fails. It defaults to ottla.shortcuts.enable, but OTTLA_SHORTCUTS=minimal keeps it on.',
+  }),
   'ottla.log.level': key('STRING', 'info', 'MEDIUM', 'read-only', {
     valid: '[trace, debug, info, warn, error]',
     acts: true,
@@ -114,7 +118,7 @@ export const ottlaConfigs = {
   }),
   'ottla.shortcuts.enable': key('BOOLEAN', 'true', 'MEDIUM', 'read-only', {
     acts: true,
-    doc: 'Spares clients the waits and transient errors of Apache Kafka. --no-shortcuts and OTTLA_SHORTCUTS=false turn it off.',
+    doc: 'Spares clients the waits and transient errors of Apache Kafka. --no-shortcuts and OTTLA_SHORTCUTS=minimal or false turn it off.',
   }),
   'ottla.ssl.allow.weak.certificates': key('BOOLEAN', 'false', 'LOW', 'read-only', {
     acts: true,
