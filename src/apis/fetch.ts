@@ -17,6 +17,7 @@
  * Record batches are sent as they are read from the log, without being parsed.
  */
 
+import { isOwnClient } from '../base/client-traits.ts';
 import type { TimerHandle } from '../base/clock.ts';
 import {
   type FetchIsolation,
@@ -100,7 +101,8 @@ function readOrWait(services: FetchServices, call: Call, selection: Selection): 
     leaderOnly: isFollower || (isConsumer && context.apiVersion < firstVersionWithRack),
     isolation: isolationOf(replicaId, request.isolationLevel),
     // Ottla's follower may know of a topic before this broker does. It retries within milliseconds, if it is told.
-    maxWaitMs: isFollower && erroneous.length > 0 && isOttla(context) ? 0 : request.maxWaitMs,
+    maxWaitMs:
+      isFollower && erroneous.length > 0 && isOwnClient(context.connection.clientSoftwareName) ? 0 : request.maxWaitMs,
     onWait: isFollower ? (end) => endAtNextRequest(context, end) : capWait,
     minBytes: Math.min(request.minBytes, maxBytes),
     maxBytes,
@@ -108,10 +110,6 @@ function readOrWait(services: FetchServices, call: Call, selection: Selection): 
     growing: tracked,
     preferredReplica: isConsumer ? redirection(services, call) : undefined,
   });
-}
-
-function isOttla({ connection }: RequestContext): boolean {
-  return connection.clientSoftwareName === 'ottla';
 }
 
 /** A follower sends a request behind its waiting fetch when it has new partitions (replica-fetcher.ts). */

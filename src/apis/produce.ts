@@ -20,6 +20,7 @@
  * A request with acks=0 has no response, so an error is reported by closing the connection.
  */
 
+import { rewindsWholeRequest } from '../base/client-traits.ts';
 import { mayReportItem } from '../base/event-allowance.ts';
 import { type AppendEntry, type EntryResult, failedEntry, type LargeBatch } from '../replication/append-records.ts';
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
@@ -35,7 +36,7 @@ import type { ClientQuotas } from './pipeline/client-quotas.ts';
 import { type Appended, OrderedAppends } from './produce/ordered-appends.ts';
 import { ProduceOrder, type ProduceOrderServices } from './produce/produce-order.ts';
 import { RejectedBatches } from './produce/rejected-batches.ts';
-import { type Admit, rejectUnadmitted, rewindsWholeRequest } from './produce/whole-request-rewind.ts';
+import { type Admit, rejectUnadmitted } from './produce/whole-request-rewind.ts';
 import type { ClientHabits } from './shared/client-habits.ts';
 import { CurrentLeaders } from './shared/current-leader.ts';
 import type { MetadataView } from './shared/metadata-view.ts';

@@ -13,6 +13,7 @@
  * - No request is written to a connection whose SASL session is about to end. The connection is replaced as soon as
  *   nothing is in flight, and the queued requests move to the new one.
  */
+import { OWN_SOFTWARE_NAME } from '../base/client-traits.ts';
 import type { Clock, Timer, TimerHandle } from '../base/clock.ts';
 import { asError, errorMessage } from '../base/error-text.ts';
 import type { Logger } from '../base/logger.ts';
@@ -79,7 +80,6 @@ interface InFlightRequest {
 
 /** The largest response that is accepted. The batches that nodes exchange are far smaller. */
 const FRAME_SIZE_MAX = 1 << 30;
-const SOFTWARE_NAME = 'ottla';
 const NEWEST_API_VERSIONS = 4;
 
 export class NodeConnection implements NodeClient {
@@ -150,7 +150,7 @@ export class NodeConnection implements NodeClient {
   /** The request names the software again, because the other node would otherwise take it for a client's. */
   ping(): void {
     const exchange = { request: apiVersionsRequest, response: apiVersionsResponse };
-    const body = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: this.#options.softwareVersion };
+    const body = { clientSoftwareName: OWN_SOFTWARE_NAME, clientSoftwareVersion: this.#options.softwareVersion };
     this.send(exchange, { versions: { min: 3, max: NEWEST_API_VERSIONS }, body }).catch(() => undefined);
   }
 
@@ -239,7 +239,7 @@ export class NodeConnection implements NodeClient {
   }
 
   #requestVersions(apiVersion: number): void {
-    const body = { clientSoftwareName: SOFTWARE_NAME, clientSoftwareVersion: this.#options.softwareVersion };
+    const body = { clientSoftwareName: OWN_SOFTWARE_NAME, clientSoftwareVersion: this.#options.softwareVersion };
     this.#writeFrame(apiVersionsRequest, apiVersion, apiVersion >= 3 ? body : {}, null, (reader) => {
       // An older node responds with UNSUPPORTED_VERSION in version 0, listing only ApiVersions or no API at all.
       const isRefusal = reader.buffer.readInt16BE(reader.position) === errorCode('UNSUPPORTED_VERSION');

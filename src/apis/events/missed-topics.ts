@@ -2,6 +2,7 @@
  * Notes the topics that a group's consumer asked for in vain. librdkafka leaves a missing topic out of the subscription
  * in its JoinGroup request, so only its Metadata request shows that it wants the topic.
  */
+import { omitsMissingTopics } from '../../base/client-traits.ts';
 import { fieldText } from '../../base/event-log.ts';
 import type { ConnectionFate } from '../../wire/connection-context.ts';
 import { errorCode } from '../../wire/errors.ts';
@@ -35,7 +36,7 @@ export class MissedTopics {
     return [
       observerOf(findCoordinatorRequest, findCoordinatorResponse, (request, response, { connection }) => {
         const { fate, clientSoftwareName } = connection;
-        if (fate === undefined || !/rdkafka|confluent/i.test(clientSoftwareName ?? '')) return;
+        if (fate === undefined || !omitsMissingTopics(clientSoftwareName)) return;
         if (request.keyType !== GROUP_KEY_TYPE || (response.coordinators?.[0] ?? response).errorCode) return;
         this.#groupOf.set(fate, fieldText(request.coordinatorKeys[0] ?? request.key));
       }),

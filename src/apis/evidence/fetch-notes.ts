@@ -1,4 +1,5 @@
 /** Notes how each connection reads each partition, for `explain`. The notes outlive the connections. */
+import { fetchesLikeKafkaGo } from '../../base/client-traits.ts';
 import type { Offset } from '../../base/flavor.ts';
 import { emptyImage, type MetadataImage } from '../../metadata/metadata-image.ts';
 import type { FetchPartition, FetchResult } from '../../replication/fetch-records.ts';
@@ -98,7 +99,7 @@ export class FetchNotes {
       if (!read.hasRecords && fetchOffset > read.offset) {
         read.isReadCommitted = request.isolationLevel === 1;
         read.minBytes = request.minBytes;
-        read.fetchedLikeKafkaGo = context.apiVersion === 10 && partitionMaxBytes === request.maxBytes;
+        read.fetchedLikeKafkaGo = fetchesLikeKafkaGo(context, partitionMaxBytes === request.maxBytes);
         if (this.#listedEnds.get(readerKey(read.client, topicId, partition))?.includes(fetchOffset)) {
           read.latestOffset = fetchOffset;
           read.latestMs = context.receivedAtMs;

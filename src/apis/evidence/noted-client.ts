@@ -1,4 +1,5 @@
 /** What the notes for `explain` have in common. */
+import { isOwnClient } from '../../base/client-traits.ts';
 import { fieldText } from '../../base/event-log.ts';
 import type { RequestContext } from '../handler.ts';
 
@@ -13,7 +14,7 @@ const OWN_CONSUMERS: readonly (string | null)[] = ['ottla-consume', 'console-con
 /** Ottla's other clients read offsets and records to measure lag, which would look like a consumer that is stuck. */
 export function isNoted({ connection, clientId }: RequestContext): boolean {
   return (
-    connection.fate !== undefined && (connection.clientSoftwareName !== 'ottla' || OWN_CONSUMERS.includes(clientId))
+    connection.fate !== undefined && (!isOwnClient(connection.clientSoftwareName) || OWN_CONSUMERS.includes(clientId))
   );
 }
 

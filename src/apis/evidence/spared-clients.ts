@@ -1,8 +1,8 @@
 /**
  * Notices the calls that succeed only because Metadata waits for an auto-created topic. Kafka returns an error instead,
- * which most clients retry, but kafkajs's `subscribe()` and kafka-go's Writer and Reader do not. Neither library
- * reports its name, so they are recognized by their API versions.
+ * which most clients retry, but kafkajs's `subscribe()` and kafka-go's Writer and Reader do not.
  */
+import { joinsLikeKafkajs, nonRetryingLibraryOf, opensLikeKafkaGo } from '../../base/client-traits.ts';
 import type { Logger } from '../../base/logger.ts';
 import { quoted } from '../../base/phrases.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
@@ -16,8 +16,6 @@ import type { ClientHabits, Habit } from '../shared/client-habits.ts';
 /** The `kind` of the advice, and the `advice` field of the warning. */
 export const FAILS_ON_KAFKA = 'fails-on-kafka';
 
-const KAFKAJS = { metadata: 6, joinGroup: 5 };
-const KAFKA_GO = { apiVersions: 0, writerMetadata: 8, readerMetadata: 6 };
 const SUBSCRIPTION_BYTES_MAX = 16 * 1024;
 
 /** What happens on Kafka, and the call that an application can retry. */
@@ -48,7 +46,10 @@ export class SparedClients {
   /** Notes that a Metadata request has waited for the creation of these topics. */
   waitedFor(topics: readonly string[], context: RequestContext): void {
     const { habits, usesZooKeeper } = this.#options;
-    const library = this.#libraryOf(context);
+    const library = nonRetryingLibraryOf(context, {
+      openedLikeKafkaGo: this.#openedLikeKafkaGo.has(context.connection),
+      hasJoined: this.#joinedConnections.has(context.connection),
+    });
     // The consumers do retry the error of a Kafka with ZooKeeper.
     if (library === null || (library !== 'kafka-go-writer' && usesZooKeeper)) return;
     const error = usesZooKeeper ? 'LEADER_NOT_AVAILABLE' : 'UNKNOWN_TOPIC_OR_PARTITION';
@@ -65,25 +66,16 @@ export class SparedClients {
 
   observers(): (readonly [number, ResponseObserver])[] {
     return [
-      observerOf(apiVersionsRequest, apiVersionsResponse, (_request, _response, { apiVersion, connection }) => {
-        if (apiVersion === KAFKA_GO.apiVersions) this.#openedLikeKafkaGo.add(connection);
+      observerOf(apiVersionsRequest, apiVersionsResponse, (_request, _response, context) => {
+        if (opensLikeKafkaGo(context)) this.#openedLikeKafkaGo.add(context.connection);
       }),
       observerOf(joinGroupRequest, joinGroupResponse, ({ protocols: [protocol] }, { errorCode }, context) => {
         this.#joinedConnections.add(context.connection);
-        if (errorCode || context.apiVersion !== KAFKAJS.joinGroup || !isUnnamed(context)) return;
+        if (errorCode || !joinsLikeKafkajs(context)) return;
         if (protocol === undefined || protocol.metadata.length > SUBSCRIPTION_BYTES_MAX) return;
         for (const topic of subscribedTopicsOf([protocol.metadata]) ?? []) this.#joined(topic, context);
       }),
     ];
-  }
-
-  #libraryOf(context: RequestContext): keyof typeof CALLS | null {
-    if (!isUnnamed(context)) return null;
-    const { apiVersion, connection } = context;
-    if (!this.#openedLikeKafkaGo.has(connection)) return apiVersion === KAFKAJS.metadata ? 'kafkajs' : null;
-    if (apiVersion === KAFKA_GO.writerMetadata) return 'kafka-go-writer';
-    // DialLeader sends the same request as a group's leader, but retries it.
-    return apiVersion === KAFKA_GO.readerMetadata && this.#joinedConnections.has(connection) ? 'kafka-go-reader' : null;
   }
 
   #joined(topic: string, context: RequestContext): void {
@@ -106,10 +98,6 @@ export class SparedClients {
     this.#warnedRisks.add(failure.risk);
     warnOfFailure(logger, failure);
   }
-}
-
-function isUnnamed({ connection }: RequestContext): boolean {
-  return connection.clientSoftwareName === 'unknown';
 }
 
 type Failure = Readonly<Record<'evidence' | 'risk' | 'remedy', string>>;

@@ -11,6 +11,7 @@
  * because a topic may become known during them. A request that has nothing to wait for is appended synchronously, and no
  * promise is created for it.
  */
+import { rewindsWholeRequest } from '../../base/client-traits.ts';
 import type { SliceBudget } from '../../base/steps.ts';
 import type { AppendEntry } from '../../replication/append-records.ts';
 import type { ConnectionContext } from '../../wire/connection-context.ts';
@@ -19,7 +20,6 @@ import type { RequestContext } from '../handler.ts';
 import type { Appended, OrderedAppends } from './ordered-appends.ts';
 import type { ProduceVerification } from './produce-verification.ts';
 import { needsSchemaChecks, type SchemaChecks, withSchemaChecks } from './schema-checks.ts';
-import { rewindsWholeRequest } from './whole-request-rewind.ts';
 
 export interface ProduceOrderServices {
   /** Briefly delays a request for partitions that this broker does not know yet. */

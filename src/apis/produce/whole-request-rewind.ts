@@ -9,14 +9,6 @@
 import type { AppendEntry } from '../../replication/append-records.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 
-/** The highest Produce version that kafkajs sends. */
-const LAST_REWINDING_VERSION = 7;
-
-/** Whether the client may be kafkajs, which rewinds the sequence numbers of the whole request after an error. */
-export function rewindsWholeRequest(produceVersion: number): boolean {
-  return produceVersion <= LAST_REWINDING_VERSION;
-}
-
 /**
  * Returns null if the broker has capacity for all batches. Otherwise returns one element per batch: the reason for
  * rejecting the batch, or null if the batch is admitted.

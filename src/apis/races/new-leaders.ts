@@ -1,11 +1,12 @@
 /** A Kafka broker that lists a new partition returns NOT_LEADER_OR_FOLLOWER for it until it has opened the log. */
+import { retriesUnsafely } from '../../base/client-traits.ts';
 import { errorCode } from '../../wire/errors.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 import { fetchRequest, fetchResponse } from '../../wire/schema/fetch.ts';
 import { listOffsetsRequest, listOffsetsResponse } from '../../wire/schema/list-offsets.ts';
 import { type ProduceRequest, produceRequest, produceResponse } from '../../wire/schema/produce.ts';
 import type { InjectedErrors, RequestContext } from '../handler.ts';
-import { isIdempotentBatch, rewindsWholeRequest } from '../produce/whole-request-rewind.ts';
+import { isIdempotentBatch } from '../produce/whole-request-rewind.ts';
 import { LostWrites, type Write } from './lost-writes.ts';
 import { topicKey, topicRace } from './new-topics.ts';
 import { type RaceRule, type RaceServices, ruleOf } from './race-rule.ts';
@@ -85,17 +86,10 @@ function failedWrites(
   return failed;
 }
 
-/**
- * Some clients retry by themselves, but harm the records in ways that a broker cannot prevent:
- *
- * - The clients that report a software name pipeline their batches. Without idempotence, librdkafka then reorders them.
- * - kafkajs loses or duplicates records if only a part of a send() fails, and another part may go to another broker. It
- *   reports no name, but unlike kafka-go and aiokafka, it leaves the leader epoch of a batch at 0.
- */
-function isSafeToRetry({ records }: Write, { apiVersion, connection }: RequestContext): boolean {
+function isSafeToRetry({ records }: Write, context: RequestContext): boolean {
   if (records.length <= batch.RECORD_BATCH_OVERHEAD) return false;
-  if (connection.clientSoftwareName !== 'unknown') return isIdempotentBatch(records);
-  return !rewindsWholeRequest(apiVersion) || batch.partitionLeaderEpoch(records, 0) !== 0;
+  const leaderEpoch = batch.partitionLeaderEpoch(records, 0);
+  return !retriesUnsafely(context, { isIdempotent: isIdempotentBatch(records), leaderEpoch });
 }
 
 function isNew(services: RaceServices, topic: string, partition: number): boolean {

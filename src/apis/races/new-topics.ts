@@ -2,6 +2,7 @@
  * Kafka's controller acknowledges new topics and partitions before the brokers know them. A broker then lists them, and
  * only afterwards opens their logs (new-leaders.ts). Each step is a race.
  */
+import { dropsUnlistedPartitions } from '../../base/client-traits.ts';
 import { configResourceType } from '../../config/config-resource.ts';
 import { errorCode } from '../../wire/errors.ts';
 import { createPartitionsRequest, createPartitionsResponse } from '../../wire/schema/create-partitions.ts';
@@ -24,7 +25,6 @@ interface ListedTopic {
   readonly partitions?: readonly { readonly partitionIndex?: number | undefined }[] | undefined;
 }
 
-const KAFKAJS_METADATA_VERSION = 6;
 const UNKNOWN = errorCode('UNKNOWN_TOPIC_OR_PARTITION');
 
 export function topicKey(step: Step, topic: string): string {
@@ -134,8 +134,7 @@ function staleTopic<Topic extends ListedTopic>(
   const race = topic.errorCode ? undefined : topicRace(services, 'listed', name);
   if (race === undefined || !services.races.loses(topicKey('listed', name), context)) return topic;
   if (race.oldPartitionCount === 0) return null;
-  // kafkajs would cache the old partitions, and drop the records for the new ones without an error.
-  if (context.apiVersion === KAFKAJS_METADATA_VERSION && context.connection.clientSoftwareName === 'unknown') {
+  if (dropsUnlistedPartitions(context)) {
     services.races.end(topicKey('listed', name));
     return topic;
   }

@@ -1,7 +1,7 @@
 /** A rule wraps the handler of one API for the requests of applications. */
+import { isOwnClient } from '../../base/client-traits.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
-import type { ConnectionContext } from '../../wire/connection-context.ts';
 import type { MessageSchema, ValueOf } from '../../wire/schema.ts';
 import type { Handler, RequestContext } from '../handler.ts';
 import { type Api, apiOf } from '../pipeline/dispatch.ts';
@@ -44,15 +44,13 @@ export function ruleOf<Req extends MessageSchema, Res extends MessageSchema>(
     const handler = handlerOf(api, request, response);
     return apiOf({
       ...handler,
+      // Ottla's commands and brokers neither cause nor lose a race.
       handle: (body, context) =>
-        isOwnClient(context.connection) ? handler.handle(body, context) : handle(body, context, handler),
+        isOwnClient(context.connection.clientSoftwareName)
+          ? handler.handle(body, context)
+          : handle(body, context, handler),
     });
   };
-}
-
-/** Ottla's commands and brokers neither cause nor lose a race. */
-export function isOwnClient(connection: ConnectionContext): boolean {
-  return connection.clientSoftwareName === 'ottla';
 }
 
 /** Sends a response that the observers do not see, so that no event or finding blames the client for it. */

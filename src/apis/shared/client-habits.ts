@@ -2,6 +2,7 @@
  * Notes what the logs do not record about how clients use topics, for the control API's advice. The notes outlive the
  * connections. Each one takes a few lookups, and reads nothing but one batch header.
  */
+import { fetchesLikeKafkaGo, isOwnClient, type NonRetryingLibrary } from '../../base/client-traits.ts';
 import { fieldText } from '../../base/event-log.ts';
 import type { Offset } from '../../base/flavor.ts';
 import { emptyImage, type MetadataImage, type TopicImage } from '../../metadata/metadata-image.ts';
@@ -32,7 +33,6 @@ export interface Habit {
   readCommitted: boolean;
   readUncommitted: boolean;
   receivedTransaction: boolean;
-  /** kafka-go reports no name, but it sends Fetch v10 with the same size limit for the response and its partition. */
   fetchedLikeKafkaGo: boolean;
   /** These three reveal `auto.offset.reset`, which no request carries. */
   foundNoCommit: boolean;
@@ -42,7 +42,7 @@ export interface Habit {
   reusedSequenceAt: { readonly partition: number; readonly offset: Offset } | null;
   /** Its Metadata request waited for the topic's creation, where Kafka returns `error`. */
   autoCreation: {
-    readonly library: 'kafkajs' | 'kafka-go-writer' | 'kafka-go-reader';
+    readonly library: NonRetryingLibrary;
     readonly error: string;
     isKnownToFail: boolean;
   } | null;
@@ -132,7 +132,7 @@ export class ClientHabits {
       const { habit } = this.#noteOf(client, topic);
       habit.readCommitted ||= isReadCommitted;
       habit.readUncommitted ||= !isReadCommitted;
-      habit.fetchedLikeKafkaGo ||= client.apiVersion === 10 && request.partitionMaxBytes === maxBytes;
+      habit.fetchedLikeKafkaGo ||= fetchesLikeKafkaGo(client, request.partitionMaxBytes === maxBytes);
       habit.receivedTransaction ||= batch.isTransactional(batch.attributes(records, 0));
     }
   }
@@ -153,7 +153,7 @@ export class ClientHabits {
 
   /** Returns undefined for Ottla's own clients: other brokers, the CLI and the control API. */
   #topicOf({ connection }: Client, name: string): TopicImage | undefined {
-    const isOwn = connection.clientSoftwareName === 'ottla' || connection.isOwner !== undefined;
+    const isOwn = isOwnClient(connection.clientSoftwareName) || connection.isOwner !== undefined;
     return isOwn ? undefined : this.image().topicsByName.get(name);
   }
 

@@ -4,7 +4,11 @@
  *
  * A fetch names neither its group nor its member. It counts as a member's only if each of its partitions is assigned to
  * at least as many members with its client ID and host as there are such connections that read the partition.
+ *
+ * A library that lets an application send a single fetch is exempt. Counting cannot tell that from a member's fetch if
+ * the member is dead or has not fetched yet, or if it is the member that sends it.
  */
+import { exposesFetches } from '../../base/client-traits.ts';
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import type { TopicPartition } from '../../base/topic-partition.ts';
 import type { AssignedMember } from '../../coordinator/group/member-assignments.ts';
@@ -55,7 +59,8 @@ export class FetchCap {
     const read = { client: `/${clientAddress} ${context.clientId ?? ''}`, partitions };
     this.#reads.set(fate, read);
     // A consumer that asks for more than one byte relies on its wait for batching.
-    if (request.maxWaitMs <= capMs || request.minBytes > 1 || exposesFetches(request, context)) return undefined;
+    if (request.maxWaitMs <= capMs || request.minBytes > 1 || exposesFetches(context, request.sessionId))
+      return undefined;
     return (end) => {
       const startMs = clock.monotonicMs();
       return timer.schedule(capMs, async () => {
@@ -91,18 +96,6 @@ export class FetchCap {
     }
     return keys.every((key) => readerCounts.get(key)! <= holders.get(key)!.length);
   }
-}
-
-/**
- * Whether the library lets an application send a single fetch. Counting cannot tell that from a member's fetch if the
- * member is dead or has not fetched yet, or if it is the member that sends it.
- *
- * kafka-go even reports an empty response as a timeout. It sends no name, and its client ID can be changed, so its
- * `Conn` and `Reader` are recognised by their version of Fetch, and its `Client` by its session ID.
- */
-function exposesFetches({ sessionId }: FetchRequest, { apiVersion, connection }: RequestContext): boolean {
-  const name = connection.clientSoftwareName;
-  return name === 'unknown' ? apiVersion === 10 || sessionId === -1 : name === 'sarama' || name === 'kgo';
 }
 
 function holderKey(client: string, { topic, partition }: TopicPartition): string {

@@ -1,4 +1,5 @@
 /** Reads the state of the service from the broker and from its rows. */
+import { isOwnClient } from '../../base/client-traits.ts';
 import { Comparison } from '../client/delivery/comparison.ts';
 import type { ConnectedClient } from '../public/clients.ts';
 import { TestkitError } from '../public/errors.ts';
@@ -122,7 +123,7 @@ export class Observer {
   async #readClients(): Promise<void> {
     const { cluster, service } = this.#subject;
     const all = (await cluster.backend('listClients', {})).clients;
-    const clients = all.filter(({ softwareName }) => softwareName !== 'ottla');
+    const clients = all.filter(({ softwareName }) => !isOwnClient(softwareName));
     if (clients.length > 0) this.clients = clients;
     const hasOldConnection = clients.some(({ connectedTime }) => connectedTime < service.killTime);
     this.#pollsWithOldConnection = hasOldConnection ? this.#pollsWithOldConnection + 1 : 0;

@@ -1,7 +1,7 @@
 /** Recognizes a client's library. The result selects the words of advice, and never decides a verdict of `ottla check`. */
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
-import { rewindsWholeRequest } from '../../../apis/produce/whole-request-rewind.ts';
+import { rewindsWholeRequest } from '../../../base/client-traits.ts';
 import { describeGroupsRequest, describeGroupsResponse } from '../../../wire/schema/describe-groups.ts';
 import { unlessUnreachable } from '../../client/request-errors.ts';
 import type { Session } from '../session.ts';

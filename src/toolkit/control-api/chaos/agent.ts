@@ -1,6 +1,7 @@
 /** A run of chaos as each broker sees it: it shows the director the requests that a fault could hit. */
 import { setMaxListeners } from 'node:events';
 import { pause } from '../../../base/abortable-waits.ts';
+import { isOwnClient } from '../../../base/client-traits.ts';
 import type { ConnectionContext } from '../../../wire/connection-context.ts';
 import type { OffsetCommitRequest } from '../../../wire/schema/offset-commit.ts';
 import { TestkitError } from '../../public/errors.ts';
@@ -51,7 +52,7 @@ class BrokerAgent implements Agent, FaultSource {
   match(request: ClientRequest): (() => Promise<FaultPlan>) | null {
     const { handler, body, context } = request;
     // The CLI supplies a test's input, as the control API does.
-    if (context.connection.clientSoftwareName === 'ottla') return null;
+    if (isOwnClient(context.connection.clientSoftwareName)) return null;
     const { clientId, group, topic } = this.#assignment;
     if (clientId !== null && clientId !== (context.clientId ?? '')) return null;
     const { groupId, memberId } = body as { groupId?: string; memberId?: string };

@@ -1,11 +1,11 @@
 /** Lists the Kafka clients of all brokers. It reads the open connections on demand, and keeps no state of its own. */
 
 import { unlessAborted } from '../../../base/abortable-waits.ts';
+import { isOttlaBroker } from '../../../base/client-traits.ts';
 import { fieldText } from '../../../base/event-log.ts';
 import type { OpenConnection } from '../../../net/socket-server.ts';
 import { unlessUnreachable } from '../../client/request-errors.ts';
 import type { ClientList, ConnectedClient } from '../../public/clients.ts';
-import { isOttlaBroker } from '../faults/inter-broker-traffic.ts';
 import type { NodeOperation, TestkitNode } from '../link/cluster-links.ts';
 import type { Session } from '../session.ts';
 

@@ -1,5 +1,6 @@
 /** What one broker saw clients fetch, write and commit during the latest run of chaos. */
 
+import { isOwnClient } from '../../../base/client-traits.ts';
 import { RecordError } from '../../../wire/records/record-error.ts';
 import type { ProduceRequest, ProduceResponse } from '../../../wire/schema/produce.ts';
 import type { Place, RecordPath } from '../../client/delivery/record-path.ts';
@@ -38,7 +39,7 @@ class History {
 
   record(node: TestkitNode, { handler, body, context }: ClientRequest, response: object | null): void {
     // The CLI's own check fetches every record.
-    if (response === null || context.connection.clientSoftwareName === 'ottla') return;
+    if (response === null || isOwnClient(context.connection.clientSoftwareName)) return;
     const origin = { time: node.clock.nowMs(), nodeId: node.nodeId, clientId: context.clientId ?? '' };
     try {
       for (const fact of factsOf(handler.request.name, body, response, (topic, index) => keyOf(node, topic, index))) {

@@ -1,5 +1,6 @@
 /** Recognises the requests that brokers send to each other, which faults and resets must not affect. */
 import type { RequestContext } from '../../../apis/handler.ts';
+import { isOttlaBroker } from '../../../base/client-traits.ts';
 import { addPartitionsToTxnRequest } from '../../../wire/schema/add-partitions-to-txn.ts';
 import { apiVersionsRequest } from '../../../wire/schema/api-versions.ts';
 import { type FetchRequest, fetchRequest } from '../../../wire/schema/fetch.ts';
@@ -36,8 +37,4 @@ export function isInterBrokerTraffic(schema: MessageSchema, request: unknown, co
       softwareName = (request as ValueOf<typeof apiVersionsRequest>).clientSoftwareName;
   }
   return isOttlaBroker(softwareName, context.clientId);
-}
-
-export function isOttlaBroker(softwareName: string, clientId: string | null): boolean {
-  return softwareName === 'ottla' && /^(replica|broker|testkit)-\d+$/.test(clientId ?? '');
 }
