@@ -163,6 +163,7 @@ async function serve(plan: StartPlan, image: ImageHooks): Promise<void> {
     client: security.client,
     emulated: emulatedRelease(config),
     chaosSeed,
+    shortcutMode: config.shortcutMode,
     warningLines: config.notes.flatMap(({ bannerLines = [] }) => bannerLines),
   });
   openOutput(STDERR).write(`${summary}\n`);

@@ -5,6 +5,7 @@ import { printable } from '../base/printable.ts';
 import { KAFKA_RELEASE, version } from '../base/version.ts';
 import { usesTls } from '../config/listener-protocols.ts';
 import { type Endpoint, formatEndpoint, isLoopback } from '../config/listeners.ts';
+import { type ShortcutMode, shortcutModeLine } from '../config/shortcut-mode.ts';
 import type { ClientSettings } from '../local/local-security.ts';
 import type { KerberosFiles } from '../toolkit/public/kerberos.ts';
 import { invocation, killCommand, setVariableCommands, shellWord } from './invocation.ts';
@@ -23,6 +24,7 @@ export interface BannerOptions {
   /** The release that clients see, or null without an emulation. */
   readonly emulated?: string | null;
   readonly chaosSeed?: number | undefined;
+  readonly shortcutMode: ShortcutMode;
   readonly warningLines?: readonly string[];
 }
 
@@ -38,6 +40,7 @@ export function banner(
     client,
     emulated = null,
     chaosSeed,
+    shortcutMode,
     warningLines = [],
   }: BannerOptions,
 ): string {
@@ -60,6 +63,7 @@ export function banner(
     ...warningLines.map((line, index) => [index === 0 ? 'warning' : '', line] as const),
     ['bootstrap', bootstrapServers],
     ...(httpLogin === 'impossible' ? [] : httpRows),
+    ['mode', shortcutModeLine(shortcutMode)],
     ['chaos', chaosSeed === undefined ? null : `seed ${chaosSeed}, gentle; some requests will fail on purpose`],
     ['security', isPlaintext || client !== null ? null : securityProtocol],
     ...(client === null ? [] : clientRows(client, first)),

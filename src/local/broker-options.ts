@@ -110,7 +110,8 @@ export interface BrokerOptions {
   readonly emulate?: string;
   /**
    * Whether the broker spares clients the waits and transient errors of Apache Kafka. Defaults to the variable
-   * OTTLA_SHORTCUTS, or else to `true`.
+   * OTTLA_SHORTCUTS, or else to `true`. `false` is a stress test; the variable can also be `minimal`, which leaves out
+   * the rare errors.
    */
   readonly shortcuts?: boolean;
   /**

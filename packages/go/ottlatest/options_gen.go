@@ -45,7 +45,8 @@ func Emulate(value string) Option {
 }
 
 // Shortcuts says whether the broker spares clients the waits and transient errors of Apache Kafka. Defaults to the
-// variable OTTLA_SHORTCUTS, or else to true.
+// variable OTTLA_SHORTCUTS, or else to true. false is a stress test; the variable can also be minimal, which leaves out
+// the rare errors.
 func Shortcuts(value bool) Option {
 	return func(o *launchOptions) { o.broker.Shortcuts = &value }
 }

@@ -120,6 +120,6 @@ export function failureOnKafka(topic: string, habits: readonly Habit[]): Failure
   return {
     evidence: `${clientId ? `Client ${quoted(clientId)}` : 'A client'} used topic ${quoted(topic)} before it existed, and Ottla created it in time.`,
     risk: `On Apache Kafka, ${outcome} ${creation.error} for such a topic.`,
-    remedy: `Create the topic before the application starts (here with --topic ${topic})${orRetry}. To reproduce it, use --no-shortcuts.`,
+    remedy: `Create the topic before the application starts (here with --topic ${topic})${orRetry}. To reproduce it, set OTTLA_SHORTCUTS=minimal.`,
   };
 }

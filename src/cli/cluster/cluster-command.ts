@@ -203,6 +203,7 @@ export async function startCluster(plan: StartPlan): Promise<void> {
       client: security.client,
       emulated,
       chaosSeed,
+      shortcutMode: config.shortcutMode,
     }),
   );
 }

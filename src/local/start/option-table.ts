@@ -157,7 +157,7 @@ export const START_OPTIONS: Readonly<Record<OptionName, StartOption>> = {
     flag: ['--no-shortcuts', "give clients Kafka's waits and transient errors"],
     setting: SHORTCUTS_ENABLE,
     description:
-      'Whether the broker spares clients the waits and transient errors of Apache Kafka. Defaults to the variable OTTLA_SHORTCUTS, or else to `true`.',
+      'Whether the broker spares clients the waits and transient errors of Apache Kafka. Defaults to the variable OTTLA_SHORTCUTS, or else to `true`. `false` is a stress test; the variable can also be `minimal`, which leaves out the rare errors.',
   },
   chaos: {
     type: 'chaos',

@@ -127,7 +127,8 @@ class Broker(ControlApi):
                 from `2.8` to `4.4`. A patch number, as in `3.9.1`, is ignored. Unlike `release_version`, it does not
                 affect the format of the data.
             shortcuts: Whether the broker spares clients the waits and transient errors of Apache Kafka. Defaults to
-                the variable OTTLA_SHORTCUTS, or else to `true`.
+                the variable OTTLA_SHORTCUTS, or else to `true`. `false` is a stress test; the variable can also be
+                `minimal`, which leaves out the rare errors.
             schema_registry: Whether `schema_registry_url` serves the schema registry. By default it does if the
                 broker listens on loopback. `true` serves it on any `host`, and `false` also turns off the methods that
                 need it.

@@ -457,7 +457,8 @@ public final class Ottla extends ControlApi implements AutoCloseable {
 
     /**
      * Whether the broker spares clients the waits and transient errors of Apache Kafka. Defaults to the variable
-     * OTTLA_SHORTCUTS, or else to {@code true}.
+     * OTTLA_SHORTCUTS, or else to {@code true}. {@code false} is a stress test; the variable can also be {@code minimal},
+     * which leaves out the rare errors.
      */
     public Builder shortcuts(boolean shortcuts) {
       set("shortcuts", shortcuts);
