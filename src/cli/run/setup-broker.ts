@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { errorMessage } from '../../base/error-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import type { SetupResponse } from '../../local/global-setup/broker-process.ts';
+import { receivedOptions } from '../../local/global-setup/sent-records.ts';
 import type { SetupRequest } from '../../local/global-setup/setup-request.ts';
 import { prepareForLoad } from '../process-tuning.ts';
 import { exitAfterSignal } from './signal-exit.ts';
@@ -20,7 +21,7 @@ export async function runSetupBroker(): Promise<void> {
 
   const [request] = (await once(process, 'message')) as [SetupRequest];
   try {
-    broker = await startTemporaryBroker(request.given, request, 'options');
+    broker = await startTemporaryBroker(receivedOptions(request.given), request, 'options');
   } catch (error) {
     const code = error instanceof OttlaError ? error.code : 'OTTLA_START_FAILED';
     return respond({ event: 'failed', message: errorMessage(error), code });

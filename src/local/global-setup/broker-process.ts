@@ -19,7 +19,8 @@ export interface BrokerProcess {
 export async function startBrokerProcess(script: string, request: SetupRequest): Promise<BrokerProcess> {
   const child = fork(script, {
     execArgv: [],
-    env: withoutDebugger(process.env),
+    // With this variable of `node --watch`, the process would send a message for each module that it loads.
+    env: { ...withoutDebugger(process.env), WATCH_REPORT_DEPENDENCIES: undefined },
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
@@ -38,7 +39,11 @@ export async function startBrokerProcess(script: string, request: SetupRequest):
   try {
     const response = await new Promise<SetupResponse>((resolve, reject) => {
       void ended.then((cause) => reject(new StartError(`The broker's process ended before it served (${cause}).`)));
-      child.once('message', resolve).send(request);
+      // A module that NODE_OPTIONS preloads may send messages too.
+      child.on('message', (message: SetupResponse | null) => {
+        if (message?.event === 'ready' || message?.event === 'failed') resolve(message);
+      });
+      child.send(request);
     });
     if (response.event === 'failed') throw new StartError(response.message, { code: response.code });
     child.unref();

@@ -4,14 +4,13 @@
  * variables of one process, so they share one broker.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { printable } from '../../base/printable.ts';
 import { enclosingBroker } from '../../toolkit/control-api/remote/enclosing-broker.ts';
 import { invalidOption } from '../checked-options.ts';
 import { startBrokerProcess } from './broker-process.ts';
+import { ignoredFiles, type RunnerArguments, rootFolder } from './project-search.ts';
 import type { GlobalSetup, GlobalSetupOptions } from './setup-options.ts';
 import { requestOf, type SetupRequest } from './setup-request.ts';
-
-/** Vitest passes its project. Jest passes its global config and a project's config. */
-type RunnerArguments = [{ config?: { root?: string }; watch?: boolean; watchAll?: boolean }?, { rootDir?: string }?];
 
 interface Run {
   readonly request: SetupRequest;
@@ -25,11 +24,13 @@ let current: Run | null = null;
 /** `script` is the entry point of the broker's process. */
 export function createGlobalSetup(script: string, options: GlobalSetupOptions = {}): GlobalSetup {
   return async function setup(...args) {
-    const [runner, jestProject] = args as RunnerArguments;
-    const request = requestOf(options, jestProject?.rootDir ?? runner?.config?.root ?? process.cwd());
+    const runnerArguments = args as RunnerArguments;
+    const [runner] = runnerArguments;
+    const request = requestOf(options, rootFolder(runnerArguments));
     const isJestWatching = runner?.watch === true || runner?.watchAll === true;
     if (isJestWatching && [...(current?.callers ?? [])].some((caller) => caller.setup === setup)) await endRun();
 
+    if (current === null && options.project === undefined) warnOfIgnoredFiles(runnerArguments, request);
     current ??= { request, callers: new Set(), stop: await provideBroker(script, request) };
     if (!isDeepStrictEqual(current.request, request)) {
       throw invalidOption(
@@ -47,6 +48,18 @@ export function createGlobalSetup(script: string, options: GlobalSetupOptions = 
   };
 }
 
+function warnOfIgnoredFiles(args: RunnerArguments, { given }: SetupRequest): void {
+  const ignored = ignoredFiles(args, given.foundProjects ?? []).join(', ');
+  if (ignored !== '')
+    warn(
+      `ignoring ${ignored}, because Jest's projects share one broker. To choose a file, use the set-up's option 'project'.`,
+    );
+}
+
+function warn(text: string): void {
+  process.stderr.write(`ottla: ${printable(text)}\n`);
+}
+
 async function endRun(): Promise<void> {
   const run = current;
   current = null;
@@ -57,8 +70,8 @@ async function endRun(): Promise<void> {
 async function provideBroker(script: string, request: SetupRequest): Promise<Run['stop']> {
   if (enclosingBroker(process.env) !== null) {
     if (isDeepStrictEqual(request, requestOf({}, '.'))) return async () => undefined;
-    process.stderr.write(
-      'ottla: the global set-up has its own options, so the tests use its broker and not that of "ottla run". To use one broker, move the options to ./ottla.yaml.\n',
+    warn(
+      'the global set-up has its own options, so the tests use its broker and not that of "ottla run". To use one broker, move the options to ./ottla.yaml.',
     );
   }
   const broker = await startBrokerProcess(script, request);

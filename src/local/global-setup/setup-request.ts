@@ -1,15 +1,15 @@
 /** Translates the options of `ottla/global-setup` into what the broker's process is asked to start. */
 
-import { dirname, join, relative } from 'node:path';
-import { fileExists } from '../../io/folder-files.ts';
 import { invalidOption } from '../checked-options.ts';
-import { defined, type GivenOptions, PROJECT_FILES } from '../start/given-options.ts';
+import { defined, type GivenOptions } from '../start/given-options.ts';
 import { isCallback, OPTION_ROWS } from '../start/option-table.ts';
 import { checkSource, withTopicDefinitions } from '../start-options.ts';
+import { projectFiles } from './project-search.ts';
+import { type SentOptions, sentOptions } from './sent-records.ts';
 import type { GlobalSetupOptions } from './setup-options.ts';
 
 export interface SetupRequest {
-  readonly given: GivenOptions;
+  readonly given: SentOptions;
   readonly env: Readonly<Record<string, string>>;
 }
 
@@ -35,23 +35,10 @@ export function requestOf(options: GlobalSetupOptions, root: string): SetupReque
     );
   checkSource(given);
 
-  return { given: { ...given, ephemeral: true, foundProjects: project === undefined ? projectFiles(root) : [] }, env };
+  const foundProjects = project === undefined ? projectFiles(root) : [];
+  return { given: sentOptions({ ...given, ephemeral: true, foundProjects }), env };
 }
 
 function isRecord(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-/** An editor may start the runner in another folder, and Jest's root is often a subfolder of the package. */
-function projectFiles(root: string): string[] {
-  for (const folder of ['.', root, packageFolder(root) ?? root]) {
-    const found = PROJECT_FILES.map((name) => relative('.', join(folder, name))).filter((path) => fileExists(path));
-    if (found.length > 0) return found;
-  }
-  return [];
-}
-
-function packageFolder(folder: string): string | null {
-  if (fileExists(join(folder, 'package.json'))) return folder;
-  return dirname(folder) === folder ? null : packageFolder(dirname(folder));
 }
