@@ -17,6 +17,7 @@ import { metadataObserver, topicObservers } from '../apis/events/topic-events.ts
 import { FetchNotes } from '../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../apis/evidence/group-notes.ts';
 import { groupObservers } from '../apis/evidence/group-observers.ts';
+import { RaceNotes } from '../apis/evidence/race-notes.ts';
 import { SparedClients } from '../apis/evidence/spared-clients.ts';
 import type { ReplicaSelector } from '../apis/fetch/fetch-call.ts';
 import { type ApiServices, configsView, createApiTable, createDispatch } from '../apis/index.ts';
@@ -348,6 +349,7 @@ function listenerApis(options: BrokerApisOptions, parts: ServingParts, table: Ap
     peers: parts.peers,
     clock,
     authorizer,
+    notes: options.lasting(RaceNotes),
     allowsIfNoAcl: authorizerSettings(config.settings).allowsIfNoAcl,
     usesZooKeeper: release !== null && usesZooKeeper(release),
     sparesFirstRequests: config.hasShortcuts,

@@ -1159,7 +1159,7 @@ type Finding struct {
 	// slow-handler, open-transaction, no-members, not-fetching, not-committing, deleted-unread, rebalancing, no-leader,
 	// offset-out-of-range, partitions-unassigned, address-unreachable, login-denied, access-denied, request-rejected,
 	// record-rejected, internal-topic-unavailable, streams-group-blocked, fault-hit, disk-full, broker-paused,
-	// topic-recreated, producer-fenced, transaction-aborted, schema-rejected or unknown.
+	// topic-recreated, producer-fenced, transaction-aborted, schema-rejected, injected-error or unknown.
 	Cause string `json:"cause"`
 	// Problem: It is false for a fact that may be intended, such as a group that has caught up.
 	Problem bool `json:"problem"`

@@ -1,8 +1,10 @@
 /** A new Kafka cluster creates and loads its coordinators, and fetches producer ids, only when a client first asks. */
 import { GROUP_METADATA_TOPIC } from '../../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-coordinator.ts';
+import type { ErrorName } from '../../wire/errors.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../wire/schema/find-coordinator.ts';
 import { initProducerIdRequest, initProducerIdResponse } from '../../wire/schema/init-producer-id.ts';
+import type { RequestContext } from '../handler.ts';
 import { type RaceRule, type RaceServices, respondUnobserved, ruleOf } from './race-rule.ts';
 
 /** By the key type of FindCoordinator. Only brokers look for share coordinators. */
@@ -19,6 +21,8 @@ function loadingKey(topic: string): string {
 export function firstRequestRules(services: RaceServices): RaceRule[] {
   const { races, image } = services;
   let hasProducerIds = services.waitsForProducerIds;
+  const note = (context: RequestContext, api: string, error: ErrorName): void =>
+    services.recorder.lost(context, { situation: 'coordinator', api, topic: null, error });
   return [
     ruleOf(findCoordinatorRequest, findCoordinatorResponse, async (request, context, handler) => {
       const topic = COORDINATOR_TOPICS[request.keyType];
@@ -32,12 +36,16 @@ export function firstRequestRules(services: RaceServices): RaceRule[] {
         return response;
       }
       races.change({ kind: 'confirm', key });
+      note(context, 'FindCoordinator', 'COORDINATOR_NOT_AVAILABLE');
       const message = 'The coordinator is starting. Retry the request.';
       return respondUnobserved(handler.failed(request, 'COORDINATOR_NOT_AVAILABLE', message, context));
     }),
 
     ruleOf(initProducerIdRequest, initProducerIdResponse, async (request, context, handler) => {
-      const fail = (): never => respondUnobserved(handler.failed(request, LOADING, null, context));
+      const fail = (): never => {
+        note(context, 'InitProducerId', LOADING);
+        return respondUnobserved(handler.failed(request, LOADING, null, context));
+      };
       const isTransactional = request.transactionalId !== null;
       if (isTransactional && races.loses(loadingKey(TRANSACTION_STATE_TOPIC), context)) return fail();
       const isFirst = !hasProducerIds && !isTransactional;
@@ -53,8 +61,9 @@ export function firstRequestRules(services: RaceServices): RaceRule[] {
       const key = loadingKey(GROUP_METADATA_TOPIC);
       return ruleOf(api.request, api.handler.response, (request, context, handler) => {
         if (isProbe) races.end(key);
-        if (races.loses(key, context)) return respondUnobserved(handler.failed(request, LOADING, null, context));
-        return handler.handle(request, context);
+        if (!races.loses(key, context)) return handler.handle(request, context);
+        note(context, api.name, LOADING);
+        return respondUnobserved(handler.failed(request, LOADING, null, context));
       })(api);
     },
   ];

@@ -8,13 +8,17 @@ import type { Operation, ResourceType } from '../../security/authorization/acl-t
 import { javaHost } from '../../security/authorization/java-host.ts';
 import type { Authorizer, Permissions } from '../../security/authorization/permissions.ts';
 import { verdictOfAcls } from '../../security/authorization/verdict.ts';
+import { errorCode } from '../../wire/errors.ts';
 import { createAclsRequest, createAclsResponse } from '../../wire/schema/create-acls.ts';
 import { describeAclsRequest, describeAclsResponse } from '../../wire/schema/describe-acls.ts';
+import type { MetadataResponse } from '../../wire/schema/metadata.ts';
+import type { LostRace } from '../evidence/race-notes.ts';
 import type { RequestContext } from '../handler.ts';
 import { holdsOnCluster } from '../shared/item-access.ts';
 import { type RaceRule, type RaceServices, respondUnobserved, ruleOf } from './race-rule.ts';
 import { RACES_MAX } from './race-table.ts';
 
+const DENIED = 'TOPIC_AUTHORIZATION_FAILED';
 /** The requests with which a client begins to use a topic. */
 const DENIED_APIS = ['Metadata', 'Produce'];
 /** All new grants share one race, because a broker applies them in order. An entry for each only marks it as new. */
@@ -56,18 +60,31 @@ export function newGrantRules(services: RaceServices, authorizer: Authorizer): R
       return ruleOf(api.request, api.handler.response, (request, context, handler) => {
         if (races.get(GRANTS_KEY) === undefined || request['acks'] === 0) return handler.handle(request, context);
         const permissions = new StalePermissions(services, authorizer, context);
-        return Promise.resolve(handler.handle(request, { ...context, permissions })).then((response) =>
-          permissions.hasLost ? respondUnobserved(response) : response,
-        );
+        return Promise.resolve(handler.handle(request, { ...context, permissions })).then((response) => {
+          if (permissions.lostTopics.size === 0) return response;
+          for (const race of lostRaces(api.name, permissions.lostTopics, response))
+            services.recorder.lost(context, race);
+          return respondUnobserved(response);
+        });
       })(api);
     },
   ];
 }
 
+/** A denial in Metadata may only hide the topic from a list, or change its authorized operations. */
+function lostRaces(api: string, topics: ReadonlySet<string>, response: object | null): LostRace[] {
+  const listed = (response as Partial<MetadataResponse> | null)?.topics ?? [];
+  const codes = new Map(listed.map((topic) => [topic.name, topic.errorCode]));
+  return [...topics].flatMap((topic) => {
+    const isDenied = api === 'Produce' || codes.get(topic) === errorCode(DENIED);
+    return isDenied || !codes.has(topic) ? { situation: 'new-grant', api, topic, error: isDenied ? DENIED : null } : [];
+  });
+}
+
 /** Denies one request what only a new grant allows on a topic. The denial is neither logged nor counted. */
 class StalePermissions implements Permissions {
   readonly isEnforced = true;
-  hasLost = false;
+  readonly lostTopics = new Set<string>();
   readonly #services: RaceServices;
   readonly #authorizer: Authorizer;
   readonly #context: RequestContext;
@@ -105,7 +122,7 @@ class StalePermissions implements Permissions {
     }
     if (verdictOfAcls(this.#oldAcls, query, allowsIfNoAcl).allowed) return false;
     const isLost = races.loses(GRANTS_KEY, this.#context);
-    this.hasLost ||= isLost;
+    if (isLost) this.lostTopics.add(resourceName);
     return isLost;
   }
 }

@@ -38,7 +38,9 @@ export function newLeaderRules(services: RaceServices): RaceRule[] {
         partitions: partitions.map((partition) => {
           const { partitionIndex = 0 } = partition;
           const isLost =
-            !partition.errorCode && isNew(services, name, partitionIndex) && loses(services, name, context);
+            !partition.errorCode &&
+            isNew(services, name, partitionIndex) &&
+            loses(services, { api: 'ListOffsets', topic: name }, context);
           return isLost ? { partitionIndex, errorCode: errorCode(REJECTION.error) } : partition;
         }),
       }));
@@ -80,7 +82,8 @@ function failedWrites(
   }
   const failed = writes.filter(
     (write) =>
-      lostWrites.wouldOvertake(connection, write) || (isUnready(write) && loses(services, write.topic, context)),
+      lostWrites.wouldOvertake(connection, write) ||
+      (isUnready(write) && loses(services, { api: 'Produce', topic: write.topic }, context)),
   );
   for (const write of failed) lostWrites.add(connection, write);
   return failed;
@@ -97,9 +100,15 @@ function isNew(services: RaceServices, topic: string, partition: number): boolea
 }
 
 /** Either outcome shows that the broker knows the partition. */
-function loses({ races }: RaceServices, topic: string, context: RequestContext): boolean {
+function loses(
+  { races, recorder }: RaceServices,
+  { api, topic }: { api: string; topic: string },
+  context: RequestContext,
+): boolean {
   races.end(topicKey('listed', topic));
-  return races.loses(topicKey('led', topic), context);
+  const isLost = races.loses(topicKey('led', topic), context);
+  if (isLost) recorder.lost(context, { situation: 'new-leader', api, topic, error: REJECTION.error });
+  return isLost;
 }
 
 function endRaces({ races }: RaceServices, topic: string): void {

@@ -25,7 +25,8 @@ interface ListedTopic {
   readonly partitions?: readonly { readonly partitionIndex?: number | undefined }[] | undefined;
 }
 
-const UNKNOWN = errorCode('UNKNOWN_TOPIC_OR_PARTITION');
+const UNKNOWN_TOPIC = 'UNKNOWN_TOPIC_OR_PARTITION';
+const UNKNOWN = errorCode(UNKNOWN_TOPIC);
 
 export function topicKey(step: Step, topic: string): string {
   return `${step} ${topic}`;
@@ -39,11 +40,12 @@ export function topicRace({ races, image }: RaceServices, step: Step, name: stri
 }
 
 export function newTopicRules(services: RaceServices): RaceRule[] {
-  const { races, image } = services;
+  const { races, recorder, image } = services;
   const isMissing = (name: string): boolean => !image().topicsByName.has(name);
-  const beingCreated = services.usesZooKeeper ? errorCode('LEADER_NOT_AVAILABLE') : UNKNOWN;
+  const beingCreated = services.usesZooKeeper ? 'LEADER_NOT_AVAILABLE' : UNKNOWN_TOPIC;
   return [
     ruleOf(createTopicsRequest, createTopicsResponse, (request, context, handler) => {
+      recorder.receivedCreateTopics(context);
       const names = request.validateOnly ? [] : request.topics.map(({ name }) => name).filter(isMissing);
       return withRaces(services, names, async () => handler.handle(request, context));
     }),
@@ -55,6 +57,7 @@ export function newTopicRules(services: RaceServices): RaceRule[] {
 
     ruleOf(metadataRequest, metadataResponse, async (request, context, handler) => {
       const names = (request.topics ?? []).map(({ name }) => name ?? '');
+      recorder.receivedMetadata(context, names);
       const failsAutoCreation = request.allowAutoTopicCreation && !services.sparesFirstRequests;
       const missing = new Set(failsAutoCreation ? names.filter(isMissing) : []);
       const response = await handler.handle(request, context);
@@ -66,9 +69,11 @@ export function newTopicRules(services: RaceServices): RaceRule[] {
       if (isById) for (const { name } of actual) races.end(topicKey('listed', name ?? ''));
       const topics = actual.flatMap((topic) => {
         const name = topic.name ?? '';
-        if (missing.has(name) && !topic.errorCode)
-          return { name, errorCode: beingCreated, isInternal: topic.isInternal === true };
-        return staleTopic(services, topic, context) ?? (names.length === 0 ? [] : { name, errorCode: UNKNOWN });
+        if (missing.has(name) && !topic.errorCode) {
+          recorder.lost(context, { situation: 'auto-created', api: 'Metadata', topic: name, error: beingCreated });
+          return { name, errorCode: errorCode(beingCreated), isInternal: topic.isInternal === true };
+        }
+        return staleTopic(services, topic, context, { api: 'Metadata', listsAll: names.length === 0 });
       });
       return actual.every((topic, index) => topic === topics[index])
         ? response
@@ -80,10 +85,8 @@ export function newTopicRules(services: RaceServices): RaceRule[] {
       // A client that follows the cursor must not get a topic without its first partitions.
       const paged = response?.nextCursor?.topicName;
       if (paged !== undefined) races.end(topicKey('listed', paged));
-      const topics = (response?.topics ?? []).flatMap(
-        (topic) =>
-          staleTopic(services, topic, context) ??
-          (request.topics.length === 0 ? [] : { name: topic.name ?? '', errorCode: UNKNOWN }),
+      const topics = (response?.topics ?? []).flatMap((topic) =>
+        staleTopic(services, topic, context, { api: 'DescribeTopicPartitions', listsAll: request.topics.length === 0 }),
       );
       return { ...response, topics };
     }),
@@ -94,9 +97,9 @@ export function newTopicRules(services: RaceServices): RaceRule[] {
         const name = result.resourceName ?? '';
         const isTopic = result.resourceType === configResourceType.TOPIC && !result.errorCode;
         const isNew = isTopic && topicRace(services, 'listed', name)?.oldPartitionCount === 0;
-        return isNew && races.loses(topicKey('listed', name), context)
-          ? { ...result, errorCode: UNKNOWN, configs: [] }
-          : result;
+        if (!isNew || !races.loses(topicKey('listed', name), context)) return result;
+        recorder.lost(context, { situation: 'new-topic', api: 'DescribeConfigs', topic: name, error: UNKNOWN_TOPIC });
+        return { ...result, errorCode: UNKNOWN, configs: [] };
       });
       return { ...response, results };
     }),
@@ -124,20 +127,30 @@ async function withRaces<T>(services: RaceServices, names: readonly string[], cr
   }
 }
 
-/** If the request loses the topic's race, returns the topic as it was before, or null if it did not exist. */
+/** If the request loses the topic's race, returns what the response would have had for it before the change. */
 function staleTopic<Topic extends ListedTopic>(
   services: RaceServices,
   topic: Topic,
   context: RequestContext,
-): Topic | null {
+  { api, listsAll }: { api: string; listsAll: boolean },
+): Topic | { name: string; errorCode: number } | [] {
   const name = topic.name ?? '';
   const race = topic.errorCode ? undefined : topicRace(services, 'listed', name);
   if (race === undefined || !services.races.loses(topicKey('listed', name), context)) return topic;
-  if (race.oldPartitionCount === 0) return null;
+  if (race.oldPartitionCount === 0) {
+    services.recorder.lost(context, {
+      situation: 'new-topic',
+      api,
+      topic: name,
+      error: listsAll ? null : UNKNOWN_TOPIC,
+    });
+    return listsAll ? [] : { name, errorCode: UNKNOWN };
+  }
   if (dropsUnlistedPartitions(context)) {
     services.races.end(topicKey('listed', name));
     return topic;
   }
+  services.recorder.lost(context, { situation: 'new-partitions', api, topic: name, error: null });
   return {
     ...topic,
     partitions: topic.partitions?.filter(({ partitionIndex = 0 }) => partitionIndex < race.oldPartitionCount),

@@ -7,10 +7,12 @@ import type { Handler, RequestContext } from '../handler.ts';
 import { type Api, apiOf } from '../pipeline/dispatch.ts';
 import { handlerOf } from '../pipeline/handler-of.ts';
 import { ReplacedResponse } from '../pipeline/interception.ts';
+import type { RaceRecorder } from './race-recorder.ts';
 import type { RaceTable } from './race-table.ts';
 
 export interface RaceServices {
   readonly races: RaceTable;
+  readonly recorder: RaceRecorder;
   /** Sends the table's changes to the other brokers. Returns undefined if there is nothing to wait for. */
   readonly announce: () => Promise<unknown> | undefined;
   readonly image: () => MetadataImage;

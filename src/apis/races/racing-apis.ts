@@ -1,11 +1,13 @@
 /** The entry module for a broker without shortcuts, whose clients lose the races that they can lose on Apache Kafka. */
 import type { Authorizer } from '../../security/authorization/permissions.ts';
+import type { RaceNotes } from '../evidence/race-notes.ts';
 import { type Api, type ApiTable, apiTableOf } from '../pipeline/dispatch.ts';
 import { firstRequestRules } from './first-requests.ts';
 import { newGrantRules } from './new-grants.ts';
 import { newLeaderRules } from './new-leaders.ts';
 import { newTopicRules } from './new-topics.ts';
 import { announceChanges, type RacePeers, racePeerApi } from './race-peers.ts';
+import { RaceRecorder } from './race-recorder.ts';
 import { type RaceServices, ruleOf } from './race-rule.ts';
 import { RaceTable } from './race-table.ts';
 
@@ -14,13 +16,15 @@ export interface ListenerApis {
   readonly unlisted: (apiKey: number) => Api | undefined;
 }
 
-export interface RacingOptions extends RacePeers, Omit<RaceServices, 'races' | 'announce'> {
+export interface RacingOptions extends RacePeers, Omit<RaceServices, 'races' | 'recorder' | 'announce'> {
   readonly authorizer: Authorizer;
+  readonly notes: RaceNotes;
 }
 
 export function racingApis({ table, unlisted }: ListenerApis, options: RacingOptions): ListenerApis {
   const races = new RaceTable(options.clock);
-  const services = { ...options, races, announce: () => announceChanges(races, options) };
+  const recorder = new RaceRecorder(options.notes);
+  const services = { ...options, races, recorder, announce: () => announceChanges(races, options) };
   const rules = [
     ...(options.sparesFirstRequests ? [] : firstRequestRules(services)),
     ...newTopicRules(services),

@@ -5,17 +5,20 @@ import { suggestionOf } from '../../base/event-text.ts';
 import { OttlaError } from '../../base/ottla-error.ts';
 import { printable } from '../../base/printable.ts';
 import { systemTimer } from '../../base/system.ts';
+import { ALL_PERMISSIONS } from '../../security/authorization/permissions.ts';
 import { findingLines } from '../../toolkit/client/admin/failure-findings.ts';
 import { isProblem } from '../../toolkit/control-api/events/severity.ts';
+import { injectedErrors } from '../../toolkit/control-api/explain/injected-errors.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
 import type { RunCommand } from '../command-line.ts';
 import { openOutput, STDERR } from '../descriptor-output.ts';
+import type { Managed } from '../managed/managed-start.ts';
 import { prepareForLoad } from '../process-tuning.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
 import { watchForClients } from './client-watch.ts';
 import { runInForeground } from './foreground.ts';
 import { exitAfterSignal, exitCodeOfSignal } from './signal-exit.ts';
-import { startTemporaryBroker } from './temporary-broker.ts';
+import { printShortcutMode, startTemporaryBroker } from './temporary-broker.ts';
 
 const PROBLEMS_MAX = 20;
 const UNUSED_WARNING = `warning: no client connected to this broker, so the command may have used another one, such as localhost:9092.
@@ -39,6 +42,7 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
     report(error instanceof OttlaError ? error.message : errorStack(error));
     process.exit(1);
   });
+  printShortcutMode(managed);
   isRunning = true;
   const running = runInForeground(command.words, environment);
   prepareForLoad(managed.links().home.config);
@@ -56,7 +60,10 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
       report(`cannot read the broker's events: ${errorMessage(error)}`),
     );
     // A person who stops the command knows why its consumers have gone.
-    if (received === undefined && !isUnused()) await reportFindings(backend, reported ?? []);
+    if (received === undefined && !isUnused()) {
+      await reportInjectedErrors(managed).catch(() => undefined);
+      await reportFindings(backend, [...(reported ?? []), 'injected-error']);
+    }
   }
   if (isUnused()) report(UNUSED_WARNING);
   else await warnOfSparedClients();
@@ -76,6 +83,16 @@ async function reportProblems(backend: Backend): Promise<string[]> {
   const part = problems.length > lines.length ? ` (the last ${lines.length} of ${problems.length})` : '';
   report([`the command failed, and the broker saw these problems${part}:`, ...lines].join('\n'));
   return problems.slice(-PROBLEMS_MAX).map(({ kind }) => kind);
+}
+
+/** This does not use `explain`, which may run out of time after a large test suite. */
+async function reportInjectedErrors({ links }: Managed): Promise<void> {
+  const findings = await injectedErrors(links(), ALL_PERMISSIONS);
+  const lines = findings.map(({ message, remedy }) => printable(`${message} ${remedy}`));
+  if (lines.length > 0)
+    report(
+      ['the command failed, and the broker injected these errors because shortcuts are off:', ...lines].join('\n  '),
+    );
 }
 
 async function reportFindings(backend: Backend, reported: readonly string[]): Promise<void> {

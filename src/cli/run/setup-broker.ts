@@ -7,11 +7,14 @@ import { receivedOptions } from '../../local/global-setup/sent-records.ts';
 import type { SetupRequest } from '../../local/global-setup/setup-request.ts';
 import { prepareForLoad } from '../process-tuning.ts';
 import { exitAfterSignal } from './signal-exit.ts';
-import { startTemporaryBroker, type TemporaryBroker } from './temporary-broker.ts';
+import { printShortcutMode, startTemporaryBroker, type TemporaryBroker } from './temporary-broker.ts';
+import { printUnretriedCalls } from './unretried-calls.ts';
 
 export async function runSetupBroker(): Promise<void> {
   let broker: TemporaryBroker | undefined;
+  let printLastCalls: (() => Promise<void>) | undefined;
   process.once('disconnect', async () => {
+    await printLastCalls?.();
     await broker?.warnOfSparedClients();
     process.exit(0);
   });
@@ -26,9 +29,12 @@ export async function runSetupBroker(): Promise<void> {
     const code = error instanceof OttlaError ? error.code : 'OTTLA_START_FAILED';
     return respond({ event: 'failed', message: errorMessage(error), code });
   }
+  const { config } = broker.managed.links().home;
+  printShortcutMode(broker.managed);
+  if (!config.hasShortcuts || !config.hasInstantVisibility) printLastCalls = printUnretriedCalls(broker.managed.links);
   const changed = Object.entries(broker.environment).filter(([name, value]) => value !== process.env[name]);
   respond({ event: 'ready', variables: Object.fromEntries(changed) });
-  prepareForLoad(broker.managed.links().home.config);
+  prepareForLoad(config);
 }
 
 function respond(response: SetupResponse): void {

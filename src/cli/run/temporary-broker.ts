@@ -4,6 +4,7 @@ import { FAILS_ON_KAFKA, warnOfFailure } from '../../apis/evidence/spared-client
 import type { Logger } from '../../base/logger.ts';
 import { sleep } from '../../base/sleep.ts';
 import { systemTimer } from '../../base/system.ts';
+import { shortcutModeLine } from '../../config/shortcut-mode.ts';
 import { FRONT_ENDS, type FrontEnd } from '../../local/start/front-ends.ts';
 import type { GivenOptions } from '../../local/start/given-options.ts';
 import { withPlan } from '../../local/start/plan.ts';
@@ -53,9 +54,13 @@ export function startTemporaryBroker(
     hasStarted = true;
     const { security } = managed;
     const region = security.flags?.awsIam ? pinnedRegion(managed.links().home.config) : null;
+    const shortcuts = {
+      mode: managed.links().home.config.shortcutMode,
+      variable: process.env['OTTLA_SHORTCUTS'] ?? null,
+    };
     const environment = {
       ...process.env,
-      ...brokerVariables(ready, security, { ...plan.file?.env, ...env }, region),
+      ...brokerVariables({ ...ready, shortcuts }, security, { ...plan.file?.env, ...env }, region),
     };
     const { tls, awsIam, oidc } = security.flags ?? {};
     if (tls && (awsIam || oidc)) await trustAuthority(environment, tls.caPem, log);
@@ -71,6 +76,11 @@ export function startTemporaryBroker(
       Promise.race([warnFromAdvice().catch(() => undefined), sleep(systemTimer, ADVICE_TIMEOUT_MS)]);
     return { managed, backend, environment, warnOfSparedClients };
   });
+}
+
+export function printShortcutMode(managed: Managed): void {
+  const line = shortcutModeLine(managed.links().home.config.shortcutMode);
+  if (line !== null) notify(line);
 }
 
 /** The terminal belongs to the command, so this logs only errors, and the warnings that are selected. */

@@ -5,7 +5,8 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { printable } from '../../base/printable.ts';
-import { enclosingBroker } from '../../toolkit/control-api/remote/enclosing-broker.ts';
+import { parseShortcutMode } from '../../config/shortcut-mode.ts';
+import { type BrokerInfo, enclosingBroker } from '../../toolkit/control-api/remote/enclosing-broker.ts';
 import { invalidOption } from '../checked-options.ts';
 import { startBrokerProcess } from './broker-process.ts';
 import { ignoredFiles, type RunnerArguments, rootFolder } from './project-search.ts';
@@ -56,6 +57,15 @@ function warnOfIgnoredFiles(args: RunnerArguments, { given }: SetupRequest): voi
     );
 }
 
+function warnOfLateVariable({ shortcuts }: BrokerInfo): void {
+  const variable = process.env['OTTLA_SHORTCUTS'];
+  if (!variable || !shortcuts || variable === shortcuts.variable || parseShortcutMode(variable) === shortcuts.mode)
+    return;
+  warn(
+    `warning: OTTLA_SHORTCUTS=${variable} has no effect, because the tests use the broker of "ottla run", which has already started. Set the variable before "ottla run".`,
+  );
+}
+
 function warn(text: string): void {
   process.stderr.write(`ottla: ${printable(text)}\n`);
 }
@@ -68,8 +78,12 @@ async function endRun(): Promise<void> {
 
 /** Returns a function that undoes what this one did. */
 async function provideBroker(script: string, request: SetupRequest): Promise<Run['stop']> {
-  if (enclosingBroker(process.env) !== null) {
-    if (isDeepStrictEqual(request, requestOf({}, '.'))) return async () => undefined;
+  const enclosing = enclosingBroker(process.env);
+  if (enclosing !== null) {
+    if (isDeepStrictEqual(request, requestOf({}, '.'))) {
+      warnOfLateVariable(enclosing);
+      return async () => undefined;
+    }
     warn(
       'the global set-up has its own options, so the tests use its broker and not that of "ottla run". To use one broker, move the options to ./ottla.yaml.',
     );

@@ -29,6 +29,7 @@ export type FindingCause =
   | 'producer-fenced'
   | 'transaction-aborted'
   | 'schema-rejected'
+  | 'injected-error'
   | 'unknown';
 
 export interface ExplainOptions {

@@ -65,7 +65,12 @@ export async function explainedTimeout(
 export function relevantFindings(findings: readonly Finding[], wholeMax = 3): readonly Finding[] {
   // A group that found only aborted records has the same cause, but no command to read them again.
   const gotEverything = ({ cause, command }: Finding): boolean => cause === 'caught-up' && command !== undefined;
-  return findings.length <= wholeMax ? findings : findings.filter((each) => !gotEverything(each));
+  const count = findings.filter((each) => !isInjected(each)).length;
+  return count <= wholeMax ? findings : findings.filter((each) => !gotEverything(each));
+}
+
+function isInjected({ cause }: Finding): boolean {
+  return cause === 'injected-error';
 }
 
 function outlastsCommit({ cause, problem }: Finding): boolean {

@@ -2,6 +2,7 @@
 
 import { FetchNotes } from '../../../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../../../apis/evidence/group-notes.ts';
+import { RaceNotes } from '../../../apis/evidence/race-notes.ts';
 import { fieldText, type RecordedEvent } from '../../../base/event-log.ts';
 import { SUBJECT_FIELDS } from '../../../base/event-subjects.ts';
 import type { EventFilter, KafkaEvent } from '../../public/events.ts';
@@ -82,6 +83,7 @@ export const clearEvidence: NodeOperation<null, null> = {
     node.habits.clear();
     node.lasting(FetchNotes).clear(node.clock.nowMs());
     node.lasting(GroupNotes).clear();
+    node.lasting(RaceNotes).clear();
     return null;
   },
 };

@@ -20,6 +20,7 @@ import { caseOf } from './gather-case.ts';
 import type { GroupCase, Inquiry } from './group-case.ts';
 import { groupFindings } from './group-findings.ts';
 import { grouplessFindings } from './groupless-readers.ts';
+import { injectedErrors } from './injected-errors.ts';
 import { producerFailures, withFailures } from './producer-failures.ts';
 
 const GROUPS_MAX = 100;
@@ -42,9 +43,12 @@ export async function explain(caller: Session, { group }: ExplainOptions): Promi
 /** The caller must be allowed to describe the named groups. */
 export function explainGroups(caller: Session, named: readonly string[] | null): Promise<Explanation> {
   return inSession({ cluster: caller.cluster, caller: 'owner', signal: caller.signal }, async (owner) => {
-    const inquiry = await inquiryOf(caller, owner);
+    const [inquiry, injected] = await Promise.all([
+      inquiryOf(caller, owner),
+      named === null ? injectedErrors(caller.cluster, caller.permissions()) : [],
+    ]);
     const { positions, ...examined } = await examine(inquiry, named);
-    const findings = await withKnownFacts(inquiry, examined);
+    const findings = [...injected, ...(await withKnownFacts(inquiry, examined))];
     const rank = ({ problem, cause }: Finding): number => (problem ? 0 : cause === 'caught-up' ? 2 : 1);
     const sorted = findings
       .map((each) => ({ ...each, message: printable(each.message), remedy: printable(each.remedy) }))

@@ -4,6 +4,7 @@ import type { NodeOperations } from '../link/cluster-links.ts';
 import type { Implementations } from '../operation.ts';
 import { readCondition, readNotes } from './evidence.ts';
 import { explain } from './explain.ts';
+import { readRaceNotes } from './injected-errors.ts';
 import { readWithheld } from './withheld-records.ts';
 
 export const explainOperations = {
@@ -16,4 +17,4 @@ export const explainOperations = {
   },
 } satisfies Implementations;
 
-export const explainNodeOperations = (): NodeOperations => [readNotes, readCondition, readWithheld];
+export const explainNodeOperations = (): NodeOperations => [readNotes, readCondition, readWithheld, readRaceNotes];

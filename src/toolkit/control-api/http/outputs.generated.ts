@@ -1480,6 +1480,7 @@ export const TYPES = {
           'producer-fenced',
           'transaction-aborted',
           'schema-rejected',
+          'injected-error',
           'unknown',
         ],
       },

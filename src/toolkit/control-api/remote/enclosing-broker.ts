@@ -1,5 +1,6 @@
 /** Reads the variables in which `ottla run` describes its broker. */
 import { parseEndpoint } from '../../../config/listeners.ts';
+import type { ShortcutMode } from '../../../config/shortcut-mode.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { ApiClientOptions } from './api-client.ts';
 
@@ -10,6 +11,8 @@ export interface BrokerInfo {
   readonly schemaRegistryUrl: string | null;
   readonly controlUrl: string;
   readonly controlToken: string;
+  /** `ottla run` adds the broker's mode, and the value of OTTLA_SHORTCUTS at its start. */
+  readonly shortcuts?: { readonly mode: ShortcutMode; readonly variable: string | null };
   readonly client: Readonly<Record<'username' | 'password' | 'caCertificate', string | null>>;
 }
 

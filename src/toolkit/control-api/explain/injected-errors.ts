@@ -1,0 +1,108 @@
+/** Explains the errors that a broker without shortcuts has returned on purpose. */
+import { type RaceNote, RaceNotes } from '../../../apis/evidence/race-notes.ts';
+import { groupedBy } from '../../../base/grouped-by.ts';
+import { abbreviatedList, quoted } from '../../../base/phrases.ts';
+import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
+import type { Permissions } from '../../../security/authorization/permissions.ts';
+import type { Finding } from '../../public/explain.ts';
+import { askAll } from '../broker-insight.ts';
+import type { ClusterLinks, NodeOperation } from '../link/cluster-links.ts';
+
+const RARE_REMEDY = 'To test without such races, use OTTLA_SHORTCUTS=minimal.';
+const SITUATIONS: Record<RaceNote['situation'], { readonly onKafka: string; readonly remedy: string }> = {
+  'auto-created': {
+    onKafka: 'always does when it auto-creates a topic',
+    remedy: 'Create the topic before the application starts, or retry the call.',
+  },
+  'new-topic': { onKafka: 'only sometimes does right after CreateTopics', remedy: `Retry the call. ${RARE_REMEDY}` },
+  'new-partitions': {
+    onKafka: 'only sometimes does right after CreatePartitions',
+    remedy: `Repeat the call until it lists them. ${RARE_REMEDY}`,
+  },
+  'new-leader': { onKafka: 'only sometimes does for a new partition', remedy: `Retry the call. ${RARE_REMEDY}` },
+  'new-grant': {
+    onKafka: 'only sometimes does right after CreateAcls',
+    remedy: `Retry the call, or first wait until DescribeAcls lists the ACL. ${RARE_REMEDY}`,
+  },
+  coordinator: {
+    onKafka: 'nearly always does while the coordinators of a new cluster start',
+    remedy: 'Most libraries retry these errors, so keep their retries on.',
+  },
+};
+
+export const readRaceNotes: NodeOperation<null, readonly RaceNote[]> = {
+  name: 'explain.races',
+  worksWhileDown: true,
+  run: (node) => node.lasting(RaceNotes).all,
+};
+
+/** Like events, these findings name other clients, so they need Describe on the cluster. */
+export async function injectedErrors(cluster: ClusterLinks, permissions: Permissions): Promise<Finding[]> {
+  if (!permissions.allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return [];
+  const notes = (await notesOf(cluster)).filter(
+    ({ topic, isCleared }) => !isCleared && (topic === null || permissions.allowsSilently('DESCRIBE', 'TOPIC', topic)),
+  );
+  const rank = (note: RaceNote): number => (note.situation === 'coordinator' ? 2 : isUnretried(note) ? 0 : 1);
+  notes.sort((a, b) => rank(a) - rank(b) || b.timeMs - a.timeMs);
+  return [...groupedBy(notes, (note) => `${rank(note)} ${kindOf(note)}`).values()].map(findingOf);
+}
+
+/** Returns a finding for each kind of call that got an error until `untilMs`, and that its library does not retry. */
+export async function unretriedCalls(cluster: ClusterLinks, untilMs: number): Promise<Map<string, Finding>> {
+  const notes = (await notesOf(cluster)).filter((note) => note.timeMs <= untilMs && isUnretried(note));
+  return new Map([...groupedBy(notes, kindOf)].map(([kind, ofKind]) => [kind, findingOf(ofKind)]));
+}
+
+async function notesOf(cluster: ClusterLinks): Promise<RaceNote[]> {
+  return (await askAll(cluster, readRaceNotes, null)).flatMap((notes) => notes ?? []);
+}
+
+function kindOf(note: RaceNote): string {
+  const { situation, api, error } = note;
+  return situation === 'coordinator' ? situation : [situation, api, error, kafkajsHint(note)].join(' ');
+}
+
+/** Libraries pass a denial, and the result of an admin client's description, on to the application. */
+function isUnretried(note: RaceNote): boolean {
+  const { situation, api, error } = note;
+  if (situation === 'coordinator') return false;
+  if (error === 'TOPIC_AUTHORIZATION_FAILED' || api === 'DescribeConfigs' || api === 'DescribeTopicPartitions')
+    return true;
+  return kafkajsHint(note) !== null;
+}
+
+function kafkajsHint({ situation, api, error, isKafkajs, isCreator, wasRetried }: RaceNote): string | null {
+  if (!isKafkajs || situation === 'new-grant') return null;
+  if (api === 'ListOffsets') return 'kafkajs does not retry this in fetchTopicOffsets().';
+  if (api !== 'Metadata') return null;
+  // Producers and consumers also request the list of all topics, but only to find the brokers.
+  if (error === null) return isCreator ? "kafkajs's listTopics() returns such a list." : null;
+  if (isCreator && situation === 'new-topic')
+    return 'kafkajs does not retry this in fetchTopicMetadata(), or in createTopics(), where waitForLeaders: false avoids it.';
+  // send() makes the same request, but repeats it.
+  return wasRetried ? null : 'kafkajs does not retry this in subscribe() or fetchTopicMetadata().';
+}
+
+/** The notes must be of one kind. */
+function findingOf(notes: readonly RaceNote[]): Finding {
+  const first = notes[0]!;
+  const { situation, topic } = first;
+  const list = (textOf: (note: RaceNote) => string): string => abbreviatedList([...new Set(notes.map(textOf))]);
+  const omission = situation === 'new-partitions' ? 'only the old partitions' : 'a list without the topic';
+  const results = list(({ error }) => error ?? omission);
+  const calls = list(({ api }) => api);
+  const { onKafka, remedy } = SITUATIONS[situation];
+  const hint = kafkajsHint(first);
+  return {
+    cause: 'injected-error',
+    problem: false,
+    message: `Ottla returned ${results} on purpose to ${calls} (${list(subjectOf)}), as Kafka ${onKafka}; this may be the cause of a failure.`,
+    remedy: hint === null ? remedy : `${hint} ${remedy}`,
+    ...(topic !== null && { topic }),
+  };
+}
+
+function subjectOf({ clientId, topic }: RaceNote): string {
+  const client = clientId === '' ? 'a client' : `client ${quoted(clientId)}`;
+  return topic === null ? client : `${client} for topic ${quoted(topic)}`;
+}

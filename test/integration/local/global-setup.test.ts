@@ -1,0 +1,89 @@
+// Calls the built set-up as the runners do. test/compat/runners has the real runners.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { repositoryPath, run, temporaryFolder } from '../../support/processes.ts';
+
+const OTTLA_RUN = [join(repositoryPath, 'dist/bundle/main.cjs'), 'run', '--', process.execPath];
+const PRELUDE = `const load = require('module').createRequire(${JSON.stringify(join(repositoryPath, 'package.json'))});
+  const { createGlobalSetup } = load('ottla/global-setup');
+  const client = () => new (load('kafkajs').Kafka)({ brokers: process.env.KAFKA_BROKERS.split(','), logLevel: 0, connectionTimeout: 30000 });
+  const subscribe = (topic, consumer = client().consumer({ groupId: 'g' })) =>
+    consumer.subscribe({ topic }).finally(() => consumer.disconnect());`;
+
+function runScript(body: string, { files = {}, env = {}, before = [] as string[] } = {}) {
+  const folder = temporaryFolder('global-setup');
+  onTestFinished(() => folder.remove());
+  for (const [name, text] of Object.entries({ ...files, 'main.cjs': `${PRELUDE} (async () => { ${body} })();` })) {
+    mkdirSync(dirname(join(folder.path, name)), { recursive: true });
+    writeFileSync(join(folder.path, name), text);
+  }
+  return run(process.execPath, [...before, 'main.cjs'], { cwd: folder.path, env: { ...process.env, ...env } });
+}
+
+describe('the global set-up', { timeout: 120_000 }, () => {
+  test('prints the mode, and each kind of call that is not retried once, even after a reset', async () => {
+    const { stderr } = await runScript(
+      `await createGlobalSetup()();
+      const producer = client().producer();
+      await producer.connect();
+      await producer.send({ topic: 'written', messages: [{ value: 'a' }] }).finally(() => producer.disconnect());
+      for (const topic of ['first', 'second']) await subscribe(topic).catch(() => {});
+      await (await load('ottla').connect()).reset();`,
+      { env: { OTTLA_SHORTCUTS: 'minimal' } },
+    );
+    expect(stderr.match(/^ottla: .*/gm)).toEqual([
+      expect.stringContaining('Shortcuts are off (minimal)'),
+      expect.stringMatching(/on purpose.*"first".*subscribe\(\)/),
+    ]);
+    expect(stderr).not.toContain('written');
+  });
+
+  test('leaves the mode and the report to an enclosing ottla run', async () => {
+    const { stderr } = await runScript("await createGlobalSetup()(); await subscribe('auto');", {
+      env: { OTTLA_SHORTCUTS: 'false' },
+      before: OTTLA_RUN,
+    });
+    expect(stderr.match(/^ottla: .*/gm)).toEqual([
+      expect.stringContaining('Shortcuts are off'),
+      expect.stringContaining('injected these errors'),
+    ]);
+    expect(stderr.match(/on purpose.*"auto"/g)).toHaveLength(1);
+  });
+
+  test('warns if OTTLA_SHORTCUTS is set after ottla run', async () => {
+    const body = "process.env.OTTLA_SHORTCUTS = 'false'; await createGlobalSetup()();";
+    expect((await runScript(body, { before: OTTLA_RUN })).stderr).toContain('Set the variable before "ottla run"');
+  });
+
+  test.each(['a', 'b'])("uses the root's ottla.yaml if Jest sorts project %s first", async (first) => {
+    const { stdout, stderr } = await runScript(
+      `process.chdir('a');
+      const root = { rootDir: __dirname, globalSetup: 'setup', projects: [__dirname + '/a', { rootDir: '<rootDir>/b' }] };
+      await createGlobalSetup()(root, { rootDir: __dirname + '/${first}' });
+      console.log(process.env.FOUND);`,
+      { files: { 'ottla.yaml': 'env: { FOUND: root }', 'a/package.json': '{}', 'b/ottla.yaml': 'env: { FOUND: b }' } },
+    );
+    expect(stdout).toBe('root\n');
+    expect(stderr).toMatch(/ignoring \.\..b.ottla\.yaml, because/);
+  });
+
+  test.each([{}, { 'ottla.yaml': 'topics: [{ name: t }]' }])('honours toJSON in a seed (%o)', async (files) => {
+    const { stdout, stderr } = await runScript(
+      `class Id { #id = 'x'; toJSON() { return this.#id; } }
+      const records = [{ key: new Id(), value: { id: new Id(), own: { toJSON: () => 1 } }, headers: { h: new Id() } }];
+      await createGlobalSetup({ topics: [{ name: 't', records }] })();
+      const [{ key, value, headers }] = await (await load('ottla').connect()).records('t');
+      console.log([key, value, headers.h].join(' '));`,
+      { files },
+    );
+    expect(stdout, stderr).toBe('"x" {"id":"x","own":1} "x"\n');
+  });
+
+  test('starts with the variable that node --watch sets', async () => {
+    const { stdout, stderr } = await runScript("await createGlobalSetup()(); console.log('ready');", {
+      env: { WATCH_REPORT_DEPENDENCIES: '1' },
+    });
+    expect(stdout, stderr).toBe('ready\n');
+  });
+});
