@@ -41,7 +41,7 @@ import { checkSource, withTopicDefinitions } from './local/start-options.ts';
 import type { Node } from './node/node.ts';
 import { localBackend } from './toolkit/control-api/backend.ts';
 import { connectTo } from './toolkit/control-api/remote/connect.ts';
-import { EmbeddedTestkit } from './toolkit/public/embedded.ts';
+import { allowOwnProperties, EmbeddedTestkit } from './toolkit/public/embedded.ts';
 import type { KerberosFiles } from './toolkit/public/kerberos.ts';
 import { namingPauses } from './toolkit/public/paused-calls.ts';
 import type { ConnectOptions, RemoteBroker } from './toolkit/public/remote.ts';
@@ -129,6 +129,10 @@ export class Broker extends EmbeddedTestkit implements AsyncDisposable {
     this.#node = node;
     this.#security = security;
     this.#blockedClients = new BlockedClientWatch(node.bootstrapServers);
+  }
+
+  static {
+    allowOwnProperties(Broker.prototype);
   }
 
   /**
@@ -245,6 +249,7 @@ export class Cluster extends EmbeddedTestkit implements AsyncDisposable {
 
   static {
     newCluster = (cluster) => new Cluster(cluster);
+    allowOwnProperties(Cluster.prototype);
   }
 
   /**
