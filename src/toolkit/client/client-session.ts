@@ -5,6 +5,14 @@ import type { ClusterClient } from './cluster-client.ts';
 import type { IdleProducers } from './records/idle-producers.ts';
 import type { RegistryTransport } from './schemas/registry-transport.ts';
 
+/** The partitions that a call is about to create. */
+export interface Placement {
+  /** If this is set, the call creates only those of these topics that do not exist. */
+  readonly newTopics?: readonly string[];
+  /** Defaults to `default.replication.factor`. */
+  readonly replicas?: number | undefined;
+}
+
 /** The context of an operation that uses only the Kafka protocol, and therefore also works against Apache Kafka. */
 export interface ClientSession {
   readonly client: ClusterClient;
@@ -17,6 +25,8 @@ export interface ClientSession {
   readonly permissions?: () => Permissions;
   /** Resolves when the running brokers have all committed metadata. Only a client inside a broker can wait for that. */
   readonly metadataPropagated?: () => Promise<void>;
+  /** Waits, for a limited time, while all replicas of a new partition could go to brokers that are known to have failed. */
+  readonly waitForSafePlacement?: (placement: Placement) => Promise<void>;
   /** Whether the brokers are known to run without shortcuts. */
   readonly lacksShortcuts?: () => boolean;
   /** Returns the producer IDs that sessions share. */

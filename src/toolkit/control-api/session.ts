@@ -8,6 +8,7 @@ import { IdleProducers } from '../client/records/idle-producers.ts';
 import type { RegistryTransport } from '../client/schemas/registry-transport.ts';
 import { TestkitError } from '../public/errors.ts';
 import { brokerInsight } from './broker-insight.ts';
+import { waitForSafePlacement } from './brokers/safe-placement.ts';
 import type { Caller, ClusterLinks } from './link/cluster-links.ts';
 import { metadataPropagated } from './metadata-propagation.ts';
 import { registryTransport } from './registry/call-registry.ts';
@@ -52,6 +53,7 @@ export async function inSession<T>(
       onResultBytes,
       warn,
       metadataPropagated: () => unlessAborted(metadataPropagated(cluster), ended.signal),
+      waitForSafePlacement: (placement) => waitForSafePlacement(cluster, waits, placement),
       lacksShortcuts: () => cluster.brokerIds().length > 0 && !cluster.home.config.hasShortcuts,
       idleProducers: () => cluster.home.service(IdleProducers),
       client: new ClusterClient({

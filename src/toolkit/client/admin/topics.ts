@@ -75,6 +75,7 @@ export async function createTopic(session: ClientSession, input: Input<'createTo
     replicationFactor: replicas,
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value: String(value) })),
   };
+  await session.waitForSafePlacement?.({ newTopics: [name], replicas: replicas > 0 ? replicas : undefined });
   const { topics: known } = await client.retrying(() =>
     client.metadata(client.isDenied('DESCRIBE', 'TOPIC', name) ? [] : [name]),
   );
@@ -133,6 +134,7 @@ export async function addPartitions(session: ClientSession, input: Input<'addPar
     const message = `Topic ${quoted(name)} already has ${counted(current, 'partition')}, and partitions cannot be removed. Choose a total above ${current}.`;
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', message, { kafkaError: 'INVALID_PARTITIONS' });
   }
+  await session.waitForSafePlacement?.({ replicas: summaryOf(topic).replicas });
   await changeTopic(client, {
     action: `add partitions to topic ${quoted(name)}`,
     exchange: { request: createPartitionsRequest, response: createPartitionsResponse },

@@ -38,6 +38,7 @@ export async function targetTopics(session: ClientSession, names: readonly strin
     if (!isInternalTopic(name)) continue;
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Topic ${quoted(name)} is internal. Only brokers write to it.`);
   }
+  await session.waitForSafePlacement?.({ newTopics: names });
   const topics = await existingTopics(session, names);
   const settings = await settingsOf(session, 'topic', names, ['max.message.bytes', 'cleanup.policy']);
   return names.map((name) => {
