@@ -9,6 +9,13 @@ const PAUSE_MIN_MS = 1500;
 const ACCEPT_ITERATIONS = 2;
 const READ_ITERATIONS = 3;
 
+/** A socket forgets its ports when it closes. */
+interface Accepted {
+  readonly socket: Socket;
+  readonly localPort: number | undefined;
+  readonly remotePort: number | undefined;
+}
+
 export class BlockedClientWatch {
   readonly #endWatch: () => void;
   /** The local ports of the connections that this process has opened during the inspection, and so after the pause. */
@@ -63,8 +70,8 @@ export class BlockedClientWatch {
  * The kernel has queued the connections that arrived during the pause, but also those that the program opened right after
  * it, perhaps in a native library. Only a client that has already closed its side, like one of `spawnSync`, has waited.
  */
-async function abandonedConnections(): Promise<Pick<Socket, 'localPort' | 'remotePort'>[]> {
-  const accepted: (Pick<Socket, 'localPort' | 'remotePort'> & { socket: Socket })[] = [];
+async function abandonedConnections(): Promise<Accepted[]> {
+  const accepted: Accepted[] = [];
   const endWatch = watchSockets('net.server.socket', (socket) => {
     accepted.push({ socket, localPort: socket.localPort, remotePort: socket.remotePort });
   });
