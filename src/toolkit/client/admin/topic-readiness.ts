@@ -20,7 +20,11 @@ export async function leadersProblem(
   const partitions = partitionsOf(topic).slice(firstPartition);
   if (partitions.length === 0) return 'The metadata does not list the partitions yet.';
   const leaderless = partitions.filter(({ leader }) => leader === null);
-  if (leaderless.length > 0) return `There is no leader for ${listed(leaderless, partitionName)}.`;
+  if (leaderless.length > 0) {
+    const nodeIds = new Set(leaderless.flatMap(({ partition }) => topic.partitions[partition]?.replicaNodes ?? []));
+    const brokers = listed([...nodeIds], (nodeId) => `broker ${nodeId}`);
+    return `There is no leader for ${listed(leaderless, partitionName)}. The replicas are on ${brokers}.`;
+  }
   const expectedId = topicId === ZERO_UUID ? topic.topicId : topicId;
   for (const [nodeId, view] of await viewsOf(client, name)) {
     if (view === null || view.topicId !== expectedId) return `Broker ${nodeId} does not know the topic yet.`;
