@@ -90,8 +90,22 @@ export function withOutageSettings(shape: Shape, random: SeededRandom): Shape {
   return { ...shape, name: `${shape.name}, min.insync.replicas=${minIsr}`, settings };
 }
 
+/** It has no common divisor with the other intervals. The remainders below are those of seeds that CI runs. */
+const SHORTCUT_SEED_INTERVAL = 11;
+const NO_SHORTCUTS = 'ottla.shortcuts.enable=false';
+const SHORTCUT_MODES = new Map([
+  [5, { name: 'without shortcuts', settings: NO_SHORTCUTS }],
+  [8, { name: 'with minimal shortcuts', settings: `${NO_SHORTCUTS}\nottla.instant.visibility.enable=true` }],
+]);
+
+function withShortcutMode(shape: Shape, seed: number): Shape {
+  const mode = SHORTCUT_MODES.get(seed % SHORTCUT_SEED_INTERVAL);
+  if (mode === undefined) return shape;
+  return { ...shape, name: `${shape.name}, ${mode.name}`, settings: `${shape.settings}\n${mode.settings}` };
+}
+
 export function shapeOf(seed: number): Shape {
-  const shape = SHAPES[seed % SHAPES.length]!;
+  const shape = withShortcutMode(SHAPES[seed % SHAPES.length]!, seed);
   if (seed % SHARE_SEED_INTERVAL !== 0) return shape;
   const name = `${shape.name}, with share groups`;
   return { ...shape, name, settings: `${shape.settings}${SHARE_SETTINGS}`, hasShareGroups: true };

@@ -1,7 +1,8 @@
 // Without shortcuts, a program that can fail on a new Apache Kafka fails on Ottla, and one that allows for Kafka's races passes.
+// With `minimal`, only a program that always fails there fails here.
 
 import { Broker } from 'ottla';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { RACE_LIMIT_MS } from '../../../src/apis/races/race-table.ts';
 import { suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { type Host, LIBRARIES, type Library, prepareCommands, startHost } from './libraries.ts';
@@ -27,14 +28,16 @@ async function outcomeOnNewOttla(host: Host, { hasTopic }: Scenario, form: Form)
     port: 0,
     ephemeral: true,
     topics: hasTopic ? [{ name: topic }] : [],
-    config: { 'ottla.shortcuts.enable': 'false' },
   });
   return host.run(form, { address: broker.bootstrapServers, topic }).finally(() => broker.stop());
 }
 
+function countsOnKafka(library: Library, name: string): Counts {
+  return kafka!.get(library)!.find(({ step }) => step === name)!.answer as Counts;
+}
+
 function failuresOnKafka(library: Library, name: string): string[] {
-  const counts = kafka!.get(library)!.find(({ step }) => step === name)!.answer as Counts;
-  return Object.keys(counts).filter((outcome) => outcome !== 'ok');
+  return Object.keys(countsOnKafka(library, name)).filter((outcome) => outcome !== 'ok');
 }
 
 /** On a busy machine, a program can be so slow that the race is over before its next request. */
@@ -45,14 +48,30 @@ async function repeatIfRaceExpired(run: () => Promise<string>, repeats = 2): Pro
   return mayHaveExpired && repeats > 0 ? repeatIfRaceExpired(run, repeats - 1) : outcome;
 }
 
-describe.skipIf(kafka === null)(suiteTitle('a first deployment without shortcuts', commands), () => {
-  it.each(LIBRARIES)('fails with %s where it can fail on Apache Kafka', async (library) => {
+const MODES = [
+  {
+    mode: 'false',
+    predictsFailure: (library: Library, { name }: Scenario) =>
+      failuresOnKafka(library, `${name}, naive`).length > 0 && !OUTLASTED_RETRIES[library]?.includes(name),
+  },
+  {
+    mode: 'minimal',
+    predictsFailure: (library: Library, { name }: Scenario) => !('ok' in countsOnKafka(library, `${name}, naive`)),
+  },
+];
+
+afterEach(() => void vi.unstubAllEnvs());
+
+const title = suiteTitle('a first deployment with OTTLA_SHORTCUTS=$mode', commands);
+describe.skipIf(kafka === null).each(MODES)(title, ({ mode, predictsFailure }) => {
+  it.each(LIBRARIES)('predicts the failures of %s on Apache Kafka', async (library) => {
+    vi.stubEnv('OTTLA_SHORTCUTS', mode);
     const host = startHost(toolsOf(commands)[library]);
     onTestFinished(host.stop);
 
     for (const scenario of SCENARIOS.filter(({ without }) => without !== library)) {
       const failures = failuresOnKafka(library, `${scenario.name}, naive`);
-      const mustFail = failures.length > 0 && !OUTLASTED_RETRIES[library]?.includes(scenario.name);
+      const mustFail = predictsFailure(library, scenario);
       const runNaive = (): Promise<string> => outcomeOnNewOttla(host, scenario, scenario.naive);
       const [naive, careful] = await Promise.all([
         mustFail ? repeatIfRaceExpired(runNaive) : runNaive(),

@@ -112,6 +112,15 @@ export const SCENARIOS: Record<string, Scenario> = {
     env: { OTTLA_SHORTCUTS: 'false' },
     verify: verifyNoShortcuts,
   },
+  'minimal shortcuts in a whole test run': {
+    options: { config: { 'group.streams.initial.rebalance.delay.ms': 7 } },
+    env: { OTTLA_SHORTCUTS: 'minimal' },
+    async verify(kafka, { frontEnd, started }) {
+      await verifyNoShortcuts(kafka);
+      if (STANDALONE.includes(frontEnd)) expect(started.output!()).toContain('Shortcuts are off (minimal)');
+      expect(await setting(kafka, 'ottla.instant.visibility.enable')).toBe('true');
+    },
+  },
   'several schema folders': {
     options: { schemaDirs: ['first', 'second'], schemaImportDirs: ['library'], schemaExcludes: ['broken.*'] },
     split: ['schemaExcludes'],
