@@ -76,7 +76,7 @@ const PARTS = {
   suggestions: ['base/suggestion'],
   disk: [
     'io/(file-lock|link-ownership|linked-file|lock-holder|lock-socket|volume-size|deferred-free)',
-    'log/(truncation|saved-records|recovery/(shortened-segment|lost-segments)|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion)|directory/(lock-fence|log-folders|idle-syncs))',
+    'log/(truncation|saved-records|recovery/(leftovers|lost-segments|holes)|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion)|directory/(lock-fence|log-folders|idle-syncs))',
     'metadata/image-records',
     'replication/damaged-replicas',
     'quorum/(stored-levels|damaged-directory)',

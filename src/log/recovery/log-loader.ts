@@ -321,6 +321,8 @@ class LogLoader {
   #openSegments(): void {
     const { directory, logStartOffsetCheckpoint } = this.#options;
     const { fileSystem } = this.#options.environment;
+    // A new folder needs none of this code, so a first start does not load it.
+    if (![...this.#names].some((name) => offsetOfFileName(name) !== null)) return;
     // Only the leftovers show whether a broker was deleting a segment itself.
     const deleted = deletedClosedSegments(fileSystem, directory, logStartOffsetCheckpoint, this.#names);
     const cleanup = removeLeftovers(this.#options, this.#names);
