@@ -16,7 +16,7 @@ import type { Hole } from './deleted-segments.ts';
 import { type ExistingPartition, isLossy } from './existing-partition.ts';
 import type { History, Place } from './history.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
-import { storedBatches, storedRecords } from './stored-records.ts';
+import { storedBatches, storedRecords, undecidedOffsets } from './stored-records.ts';
 import { Violation } from './violation.ts';
 import type { Watch } from './watch.ts';
 
@@ -40,6 +40,8 @@ interface Remains {
   readonly holes: Map<number, Hole>;
   /** The keys of each copy's records, by node id. */
   readonly copies: Map<number, ReadonlySet<string>>;
+  /** For each damaged copy, by node id, the offsets whose transaction is open at its end. */
+  readonly undecided: Map<number, readonly number[]>;
   /** The nodes that have been replicas ever since the damage. A reassignment deletes the copies of the others. */
   assigned: readonly number[];
   firstLeader: number | null;
@@ -69,6 +71,7 @@ export class LossWatch {
         damaged: new Map(),
         holes: new Map(),
         copies: new Map(),
+        undecided: new Map(),
         assigned: [],
         firstLeader: null,
       });
@@ -120,7 +123,19 @@ export class LossWatch {
       const { partition, copies } = remains;
       remains.assigned = this.#watch.committedStateOf(partition).replicas;
       for (const nodeId of remains.assigned) copies.set(nodeId, new Set(this.#stored(nodeId, partition).map(keyOf)));
+      for (const [nodeId, keptEndOffset] of remains.damaged) {
+        const directory = this.#cluster.logPathOf(nodeId, `${partition.topic}-${partition.partition}`);
+        const before = (endOffset: number) => undecidedOffsets(this.#cluster.diskOf(nodeId), directory, endOffset);
+        remains.undecided.set(nodeId, [keptEndOffset, Number.POSITIVE_INFINITY].flatMap(before));
+      }
     }
+  }
+
+  /** The records, as `log@offset`, whose marker the elected copy lost with its end. The producer's next marker decides them. */
+  get undecided(): string[] {
+    return [...this.#remains].flatMap(([log, { undecided, firstLeader }]) =>
+      (undecided.get(firstLeader!) ?? []).map((offset) => `${log}@${offset}`),
+    );
   }
 
   /** Must be called after every event. */

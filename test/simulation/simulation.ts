@@ -280,6 +280,7 @@ class World {
     );
     await this.#until('all is read after the severe outage', PEACE_MS_MAX, isRead);
     losses.check(history.consumed);
+    for (const place of losses.undecided) history.readCommitted.delete(place);
     checkStillAborted(this.#history, history.readCommitted);
   }
 

@@ -29,3 +29,16 @@ export function* storedBatches(disk: SimulatedDisk, directory: string): Generato
     }
   }
 }
+
+/** Returns the offsets of the transactional records that no marker follows before `endOffset`. */
+export function undecidedOffsets(disk: SimulatedDisk, directory: string, endOffset: number): number[] {
+  const open = new Map<number, number[]>();
+  for (const batch of storedBatches(disk, directory)) {
+    const attributes = header.attributes(batch, 0);
+    const producerId = header.producerId(batch, 0);
+    if (header.baseOffset(batch, 0) >= endOffset || !header.isTransactional(attributes)) continue;
+    const offsets = Array.from(readRecords(batch), ({ offset }) => offset);
+    open.set(producerId, header.isControl(attributes) ? [] : [...(open.get(producerId) ?? []), ...offsets]);
+  }
+  return [...open.values()].flat();
+}
