@@ -1,5 +1,5 @@
 /**
- * DescribeProducers, key 61, version 0 (KIP-664): returns the producer state on a partition's leader.
+ * DescribeProducers, key 61, version 0 (KIP-664): returns the producer state on any replica of a partition.
  *
  * Errors: A partition can fail with INVALID_TOPIC_EXCEPTION, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER or
  * KAFKA_STORAGE_ERROR.

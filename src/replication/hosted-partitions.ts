@@ -336,11 +336,17 @@ export class HostedPartitions implements PartitionLookup {
     return endOfLeaderEpoch(this, query);
   }
 
-  /** Returns the producer state of the leader's log, for DescribeProducers. */
-  activeProducers(topic: string, partition: number): readonly ActiveProducer[] | ErrorName {
+  /** Returns the producer state of this broker's replica, for DescribeProducers. */
+  activeProducers(
+    topic: string,
+    partition: number,
+    { leaderOnly = false }: { readonly leaderOnly?: boolean } = {},
+  ): readonly ActiveProducer[] | ErrorName {
     const found = this.find(topic, partition);
     if (typeof found === 'string') return found;
-    const leadership = found.checkLeadership(-1, true);
+    // A truncation rebuilds the producer state, which could show a completed transaction as open until it has finished.
+    if (found.busy !== null) return 'NOT_LEADER_OR_FOLLOWER';
+    const leadership = found.checkLeadership(-1, leaderOnly);
     return leadership === 'NONE' ? found.log.activeProducers() : leadership;
   }
 

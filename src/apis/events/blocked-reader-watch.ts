@@ -65,7 +65,7 @@ export class BlockedReaderWatch {
     const atMs = clock.monotonicMs();
     const last = this.#checksByPartition.get(key);
     if (last !== undefined && atMs - last.atMs < CHECK_INTERVAL_MS) return;
-    const producers = partitions.activeProducers(topic, partition);
+    const producers = partitions.activeProducers(topic, partition, { leaderOnly: true });
     if (typeof producers === 'string') return;
     const producer = producers.find((each) => each.currentTransactionStartOffset === offset);
     const writer = producer && this.#writersById.get(producer.producerId);

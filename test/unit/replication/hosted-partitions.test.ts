@@ -396,3 +396,27 @@ describe('deleting records', () => {
     expect(await deleteBefore(hosted, 0, 'nowhere')).toMatchObject({ error: 'UNKNOWN_TOPIC_OR_PARTITION' });
   });
 });
+
+describe('producer state', () => {
+  function replicaOf(leader: number): Hosted {
+    const hosted = new Hosted();
+    hosted.setTopic('t', [
+      newPartitionState({ leader, leaderEpoch: 1, partitionEpoch: 1, isr: [2], replicas: [2, 1] }),
+    ]);
+    return hosted;
+  }
+
+  test.each([2, -1])('a replica whose leader is %i returns it, unless the caller needs the leader', (leader) => {
+    const { partitions } = replicaOf(leader);
+    expect(partitions.activeProducers('t', 0)).toEqual([]);
+    expect(partitions.activeProducers('t', 0, { leaderOnly: true })).toBe('NOT_LEADER_OR_FOLLOWER');
+  });
+
+  test('a follower does not return it during a truncation', async () => {
+    const hosted = replicaOf(2);
+    const truncation = hosted.partition().truncateFullyAndStartAt(5);
+    expect(hosted.partitions.activeProducers('t', 0)).toBe('NOT_LEADER_OR_FOLLOWER');
+    await truncation;
+    expect(hosted.partitions.activeProducers('t', 0)).toEqual([]);
+  });
+});
