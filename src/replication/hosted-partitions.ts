@@ -344,8 +344,6 @@ export class HostedPartitions implements PartitionLookup {
   ): readonly ActiveProducer[] | ErrorName {
     const found = this.find(topic, partition);
     if (typeof found === 'string') return found;
-    // A truncation rebuilds the producer state, which could show a completed transaction as open until it has finished.
-    if (found.busy !== null) return 'NOT_LEADER_OR_FOLLOWER';
     const leadership = found.checkLeadership(-1, leaderOnly);
     return leadership === 'NONE' ? found.log.activeProducers() : leadership;
   }

@@ -412,11 +412,10 @@ describe('producer state', () => {
     expect(partitions.activeProducers('t', 0, { leaderOnly: true })).toBe('NOT_LEADER_OR_FOLLOWER');
   });
 
-  test('a follower does not return it during a truncation', async () => {
+  test('a follower also returns it during a truncation', async () => {
     const hosted = replicaOf(2);
     const truncation = hosted.partition().truncateFullyAndStartAt(5);
-    expect(hosted.partitions.activeProducers('t', 0)).toBe('NOT_LEADER_OR_FOLLOWER');
-    await truncation;
     expect(hosted.partitions.activeProducers('t', 0)).toEqual([]);
+    await truncation;
   });
 });
