@@ -6,8 +6,8 @@
  * entity type is unknown.
  */
 
+import { inJavaHashSetOrder } from '../base/java-hash-set.ts';
 import type { ClientQuotaImage } from '../metadata/metadata-image.ts';
-import { inJavaHashSetOrder } from '../metrics/telemetry/java-hash-set.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import {
   type DescribeClientQuotasRequest,

@@ -1,7 +1,8 @@
 /** Matches clients against the subscriptions in `client-metrics` configs, which say what metrics to push (KIP-714). */
+
+import { inJavaHashSetOrder } from '../../base/java-hash-set.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { crc32c } from '../../wire/crc32c.ts';
-import { inJavaHashSetOrder } from './java-hash-set.ts';
 
 /** The client attributes that a subscription can match. An attribute is null if the client did not send it. */
 export interface ClientAttributes {

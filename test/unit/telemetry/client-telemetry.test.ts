@@ -2,6 +2,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { inJavaHashSetOrder } from '../../../src/base/java-hash-set.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../../../src/base/uuid.ts';
 import { clientMetricsSubscription } from '../../../src/config/client-metrics-config.ts';
@@ -11,7 +12,6 @@ import {
   type TelemetryClient,
   type TelemetryPush,
 } from '../../../src/metrics/telemetry/client-telemetry.ts';
-import { inJavaHashSetOrder } from '../../../src/metrics/telemetry/java-hash-set.ts';
 import { subscriptionIdOf } from '../../../src/metrics/telemetry/subscription.ts';
 import { compress } from '../../../src/wire/records/compression.ts';
 import { FakeTime } from '../replication/fakes.ts';

@@ -12,6 +12,7 @@
  * member that has it. A pending request gets at most one response, because responding clears it.
  */
 import { assert } from '../../../base/assert.ts';
+import { inJavaHashSetOrder } from '../../../base/java-hash-set.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
 import type { GroupMetadataValue } from '../../../wire/schema/group-metadata-record.ts';
 import type { DecisionBuilder } from '../commands.ts';
@@ -233,7 +234,8 @@ export class ClassicGroup {
 
   /**
    * Returns the protocol with the most votes. Each member votes for the protocol that it prefers among those that all
-   * members support.
+   * members support. As in Kafka, a tie goes to the name that a Java HashMap lists first. Names in the same hash bucket
+   * are sorted, so that the order of the members never matters.
    */
   selectProtocol(): string {
     const candidates = this.#candidateProtocols();
@@ -244,7 +246,9 @@ export class ClassicGroup {
       votes.set(vote.name, (votes.get(vote.name) ?? 0) + 1);
     }
     let selected: string | null = null;
-    for (const [name, count] of votes) if (selected === null || count > votes.get(selected)!) selected = name;
+    for (const name of inJavaHashSetOrder([...votes.keys()].sort())) {
+      if (selected === null || votes.get(name)! > votes.get(selected)!) selected = name;
+    }
     assert(selected !== null, 'a protocol is selected only for a group with members');
     return selected;
   }

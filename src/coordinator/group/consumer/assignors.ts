@@ -55,11 +55,16 @@ function assignHomogeneous(
     total += count;
     taken.set(topicId, new Uint8Array(count));
   }
-  for (const { assignment } of members) {
+  const heldCounts = members.map(() => 0);
+  for (const [index, { assignment }] of members.entries()) {
     for (const [topicId, partitions] of assignment) {
       const ofTopic = taken.get(topicId);
-      // A typed array ignores a write beyond its end, so partitions that do not exist are skipped.
-      if (ofTopic !== undefined) for (const partition of partitions) ofTopic[partition] = 1;
+      if (ofTopic === undefined) continue;
+      for (const partition of partitions) {
+        if (partition >= ofTopic.length) continue;
+        ofTopic[partition] = 1;
+        heldCounts[index]!++;
+      }
     }
   }
   const unassigned: [Uuid, number][] = [];
@@ -68,12 +73,11 @@ function assignHomogeneous(
       if (isTaken === 0) unassigned.push([topicId, partition]);
     });
   }
-  const quota = Math.floor(total / members.length);
-  const extras = total % members.length;
+  const quotas = quotasOf(heldCounts, total);
   const result = new Map<string, Assignment>();
   const belowQuota: { readonly draft: Draft; readonly count: number }[] = [];
   members.forEach(({ memberId, assignment }, index) => {
-    let left = quota + (index < extras ? 1 : 0);
+    let left = quotas[index]!;
     if (fits(assignment, left, taken)) {
       result.set(memberId, assignment);
       return;
@@ -100,6 +104,19 @@ function assignHomogeneous(
   }
   assert(next === unassigned.length, 'quotas cover all partitions');
   return result;
+}
+
+/**
+ * Divides `total` partitions evenly among members that hold `heldCounts` of them. The remainder goes first to members
+ * that already hold an extra partition, so that it does not move, and then to the others in join order.
+ */
+function quotasOf(heldCounts: readonly number[], total: number): number[] {
+  const minimum = Math.floor(total / heldCounts.length);
+  const indexes = [...heldCounts.keys()];
+  const holders = indexes.filter((index) => heldCounts[index]! > minimum);
+  const others = indexes.filter((index) => heldCounts[index]! <= minimum);
+  const getsExtra = new Set([...holders, ...others].slice(0, total % heldCounts.length));
+  return indexes.map((index) => (getsExtra.has(index) ? minimum + 1 : minimum));
 }
 
 /** Whether the member can keep its assignment unchanged. In a large group, most members can. */

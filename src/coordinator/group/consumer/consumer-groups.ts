@@ -490,7 +490,7 @@ function reportStep(
   decision.events.push(rebalanceStarted(groupId, trigger));
 }
 
-/** Returns the assignor that most members request, or the broker's default if none does. */
+/** Returns the assignor that most members request, or the broker's default if none does. `uniform` wins a tie. */
 export function preferredAssignor(members: Iterable<ConsumerMember>, config: ConsumerGroupConfig) {
   const votes = new Map<string, number>();
   for (const { serverAssignor } of members) {
@@ -499,7 +499,8 @@ export function preferredAssignor(members: Iterable<ConsumerMember>, config: Con
   let preferred = config.assignors[0]!;
   let count = 0;
   for (const name of config.assignors) {
-    if ((votes.get(name) ?? 0) > count) {
+    const winsTie = name === 'uniform' && votes.get(name) === count;
+    if ((votes.get(name) ?? 0) > count || winsTie) {
       preferred = name;
       count = votes.get(name)!;
     }

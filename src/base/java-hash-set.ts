@@ -1,7 +1,7 @@
 /**
  * Reproduces the iteration order of Java's HashSet for strings. Kafka's subscription id is a checksum of such a set
  * printed as text. All brokers of a cluster must compute the same id, or a client that switches brokers gets
- * UNKNOWN_SUBSCRIPTION_ID.
+ * UNKNOWN_SUBSCRIPTION_ID. The order also decides a classic group's tied vote for an assignor.
  */
 const CAPACITY_DEFAULT = 16;
 const LOAD_FACTOR = 0.75;
