@@ -9,7 +9,7 @@ import { parseShortcutMode } from '../../config/shortcut-mode.ts';
 import { type BrokerInfo, enclosingBroker } from '../../toolkit/control-api/remote/enclosing-broker.ts';
 import { invalidOption } from '../checked-options.ts';
 import { startBrokerProcess } from './broker-process.ts';
-import { ignoredFiles, type RunnerArguments, rootFolder } from './project-search.ts';
+import { ignoredFiles, mayDependOnTestOrder, type RunnerArguments, rootFolder } from './project-search.ts';
 import type { GlobalSetup, GlobalSetupOptions } from './setup-options.ts';
 import { requestOf, type SetupRequest } from './setup-request.ts';
 
@@ -51,9 +51,13 @@ export function createGlobalSetup(script: string, options: GlobalSetupOptions = 
 
 function warnOfIgnoredFiles(args: RunnerArguments, { given }: SetupRequest): void {
   const ignored = ignoredFiles(args, given.foundProjects ?? []).join(', ');
-  if (ignored !== '')
+  if (ignored === '') return;
+  warn(
+    `ignoring ${ignored}, because Jest's projects share one broker. To choose a file, use the set-up's option 'project'.`,
+  );
+  if (mayDependOnTestOrder(args))
     warn(
-      `ignoring ${ignored}, because Jest's projects share one broker. To choose a file, use the set-up's option 'project'.`,
+      'if several projects name this set-up, the order of their tests decides which ottla.yaml applies. In that case, move globalSetup to the root config, and put one ottla.yaml beside it.',
     );
 }
 

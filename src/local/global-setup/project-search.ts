@@ -24,6 +24,11 @@ export function rootFolder([runner, jestProject]: RunnerArguments): string {
   return (isInRootConfig ? runner : jestProject)?.rootDir ?? runner?.config?.root ?? process.cwd();
 }
 
+/** Jest calls a set-up that several projects name only for the first test's project, and does not list the others. */
+export function mayDependOnTestOrder([runner]: RunnerArguments): boolean {
+  return !runner?.globalSetup && filesIn('.').length === 0;
+}
+
 /** An editor may start the runner in another folder, and Jest's root is often a subfolder of the package. */
 export function projectFiles(root: string): string[] {
   return ['.', ...withPackageFolder(root)].map(filesIn).find((found) => found.length > 0) ?? [];

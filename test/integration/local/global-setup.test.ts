@@ -66,6 +66,21 @@ describe('the global set-up', { timeout: 120_000 }, () => {
     );
     expect(stdout).toBe('root\n');
     expect(stderr).toMatch(/ignoring \.\..b.ottla\.yaml, because/);
+    expect(stderr).not.toContain('order of their tests');
+  });
+
+  test.each([
+    ['a/ottla.yaml', true],
+    ['ottla.yaml', false],
+  ])("a project's own set-up that uses %s warns of the order of tests: %s", async (file, warns) => {
+    const { stdout, stderr } = await runScript(
+      `const root = { rootDir: __dirname, projects: [__dirname + '/a', __dirname + '/b'] };
+      await createGlobalSetup()(root, { rootDir: __dirname + '/a', globalSetup: 'setup' });
+      console.log(process.env.FOUND);`,
+      { files: { [file]: 'env: { FOUND: found }', 'b/ottla.yaml': 'env: { FOUND: b }' } },
+    );
+    expect(stdout).toBe('found\n');
+    expect(stderr.includes('order of their tests')).toBe(warns);
   });
 
   test.each([{}, { 'ottla.yaml': 'topics: [{ name: t }]' }])('honours toJSON in a seed (%o)', async (files) => {
