@@ -1,4 +1,4 @@
-/** Writes the first table of docs/testing/shortcuts.md from `src/config/shortcuts.ts`. Run `npm run docs`. */
+/** Writes the table of shortcuts in docs/testing/shortcuts.md from `src/config/shortcuts.ts`. Run `npm run docs`. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { SHORTCUTS } from '../src/config/shortcuts.ts';
@@ -16,5 +16,5 @@ export function renderShortcuts(): string {
 const started = process.argv[1];
 if (started !== undefined && import.meta.url === pathToFileURL(started).href) {
   const page = readFileSync(SHORTCUTS_PAGE, 'utf8');
-  writeFileSync(SHORTCUTS_PAGE, page.replace(/^(\|.*\n)+\n/m, renderShortcuts));
+  writeFileSync(SHORTCUTS_PAGE, page.replace(/^\| Shortcut \|.*\n(\|.*\n)+\n/m, renderShortcuts));
 }

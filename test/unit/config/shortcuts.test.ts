@@ -10,6 +10,10 @@ test("the manual's list is up to date", () => {
   expect(readFileSync(SHORTCUTS_PAGE, 'utf8')).toContain(renderShortcuts());
 });
 
+test('the manual has the list once', () => {
+  expect(readFileSync(SHORTCUTS_PAGE, 'utf8').match(/^\| Shortcut \|/gm)).toHaveLength(1);
+});
+
 test("without shortcuts, a cluster has Kafka's timing", () => {
   const names = [...load(' False', 'ottla.short.waits.enable=true').settings.keys()];
   expect(names.filter((name) => /\.ms$|rejoin/.test(name))).toEqual(['metadata.max.idle.interval.ms']);
