@@ -1,4 +1,5 @@
 /** A new Kafka cluster creates and loads its coordinators, and fetches producer ids, only when a client first asks. */
+import { joinsLikeKafkajs } from '../../base/client-traits.ts';
 import { GROUP_METADATA_TOPIC } from '../../coordinator/group/group-coordinator.ts';
 import { TRANSACTION_STATE_TOPIC } from '../../coordinator/transaction/transaction-coordinator.ts';
 import type { ErrorName } from '../../wire/errors.ts';
@@ -60,7 +61,10 @@ export function firstRequestRules(services: RaceServices): RaceRule[] {
       if (!isProbe && !FIRST_GROUP_APIS.includes(api.name)) return api;
       const key = loadingKey(GROUP_METADATA_TOPIC);
       return ruleOf(api.request, api.handler.response, (request, context, handler) => {
-        if (isProbe) races.end(key);
+        // Kafka has usually loaded the coordinator by the end of kafkajs's backoff, so only the stress test fails this
+        // join. After the error, run() would resolve before the consumer has joined.
+        const isSpared = services.hasInstantVisibility && api.name === 'JoinGroup' && joinsLikeKafkajs(context);
+        if (isProbe || isSpared) races.end(key);
         if (!races.loses(key, context)) return handler.handle(request, context);
         note(context, api.name, LOADING);
         return respondUnobserved(handler.failed(request, LOADING, null, context));

@@ -23,7 +23,7 @@ export interface RaceServices {
   readonly waitsForProducerIds: boolean;
   /** If true, auto-created topics, new coordinators and the first producer id cause no error. */
   readonly sparesFirstRequests: boolean;
-  /** If true, CreateTopics, CreatePartitions and CreateAcls open no race. */
+  /** If true, CreateTopics, CreatePartitions and CreateAcls open no race, and kafkajs's first JoinGroup loses none. */
   readonly hasInstantVisibility: boolean;
   /** `allow.everyone.if.no.acl.found` */
   readonly allowsIfNoAcl: boolean;

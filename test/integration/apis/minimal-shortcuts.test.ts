@@ -36,6 +36,16 @@ it.each([1, 3])('serves a created topic at once on %d brokers, but not an auto-c
   await expect(consumer.subscribe({ topic: 'missing' })).rejects.toMatchObject(UNKNOWN);
 });
 
+it("lets kafkajs's first run() join its group", async () => {
+  const { consumer } = await start({ topics: [topic], config: { 'group.initial.rebalance.delay.ms': 0 } });
+  const events: string[] = [];
+  consumer.on(consumer.events.CRASH, ({ payload }) => events.push(payload.error.message));
+  consumer.on(consumer.events.GROUP_JOIN, () => events.push('joined'));
+  await consumer.subscribe({ topic });
+  await consumer.run({});
+  expect(events).toEqual(['joined']);
+});
+
 it('applies a grant at once', async () => {
   const config = {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',

@@ -25,7 +25,7 @@ const SITUATIONS: Record<RaceNote['situation'], { readonly onKafka: string; read
     remedy: `Retry the call, or first wait until DescribeAcls lists the ACL. ${RARE_REMEDY}`,
   },
   coordinator: {
-    onKafka: 'nearly always does while the coordinators of a new cluster start',
+    onKafka: 'nearly always does for the first such request to a new cluster, and sometimes for the next ones',
     remedy: 'Most libraries retry these errors, so keep their retries on.',
   },
 };
