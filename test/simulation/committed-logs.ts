@@ -153,8 +153,10 @@ export class CommittedLogs {
     const moves = highWatermark > cursor.highWatermark;
     cursor.highWatermark = highWatermark;
     this.#readCommitted(running, cursor);
+    // After a crash, the high watermark may be the log start offset, which can lie inside a batch.
+    const lacksCommitted = Math.max(cursor.offset, cursor.logStartOffset) < highWatermark;
     // The quorum commits a record once a majority has synced it, and that majority need not include the leader.
-    if (leads && cursor.offset < highWatermark && log !== METADATA_LOG) {
+    if (leads && lacksCommitted && log !== METADATA_LOG) {
       throw new Violation(
         `${log}: node ${nodeId} leads, its disk ends at ${cursor.offset}, ${highWatermark} is committed`,
       );
