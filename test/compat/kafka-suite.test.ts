@@ -14,24 +14,23 @@ const toolchain = await prepareKafkaTests();
 const SAMPLE = {
   ApiVersionsRequestTest: ['testApiVersionsRequest', 'testApiVersionsRequestThroughControllerListener'],
   EdgeCaseRequestTest: ['testMalformedHeaderRequest', 'testProduceRequestWithNullClientId', 'testHeaderOnlyRequest'],
-  ProduceRequestTest: ['testZSTDProduceRequest', 'testProduceToNonReplica'],
+  ProduceRequestTest: ['testProduceToNonReplica'],
   ConsumerGroupDescribeRequestTest: ['testConsumerGroupDescribeWhenFeatureFlagNotEnabled'],
   OffsetDeleteRequestTest: ['testOffsetDeleteWithNewConsumerGroupProtocol'],
   ConsumerProtocolMigrationTest: ['testUpgradeFromEmptyClassicToConsumerGroupWithUpgradePolicy'],
-  TransactionsTest: [
-    'testBasicTransactions',
-    'testFencingOnCommit',
-    'testReadCommittedConsumerShouldNotSeeUndecidedData',
-  ],
+  TransactionsTest: ['testReadCommittedConsumerShouldNotSeeUndecidedData'],
   AddPartitionsToTxnRequestServerTest: ['testVerifyOnly'],
   LeaderEpochIntegrationTest: ['shouldIncreaseLeaderEpochBetweenLeaderRestarts'],
   ReconfigurableQuorumIntegrationTest: ['testRemoveAndAddSameController'],
   CordonedLogDirsIntegrationTest: ['testAlterReplicaWithCordonedLogDirs'],
   ClientQuotasRequestTest: ['testDescribeClientQuotasMatchExact'],
-  DescribeUserScramCredentialsRequestTest: ['testDescribeNothing', 'testUnknownUser'],
+  DescribeUserScramCredentialsRequestTest: ['testUnknownUser'],
   ClientOAuthIntegrationTest: ['testBasicClientCredentials'],
   GssapiAuthenticationTest: ['testReLogin'],
   PlaintextAdminIntegrationTest: ['testCreateDeleteTopics'],
+  ProducerFailureHandlingTest: ['testTooLargeRecordWithAckOne'],
+  PlaintextConsumerCommitTest: ['testAsyncConsumerAutoCommitOnClose'],
+  StandbyTaskCreationIntegrationTest: ['shouldCreateStandByTasksForMaterializedAndOptimizedSourceTables'],
 };
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle("Apache Kafka's own tests", toolchain), () => {

@@ -1,7 +1,7 @@
 // Every class in Apache Kafka's published test jars that starts a broker is in one of these two lists.
 
-const inPackage = (name: string, simpleNames: readonly string[]): string[] =>
-  simpleNames.map((simple) => `${name}.${simple}`);
+import { applicationClasses, leftOutApplicationClasses } from './application-classes.ts';
+import { inPackage, type LeftOut } from './class-names.ts';
 
 /** The classes that run on Ottla. */
 export const classes: readonly string[] = [
@@ -146,10 +146,11 @@ export const classes: readonly string[] = [
     'ResetStreamsGroupOffsetTest',
   ]),
   ...inPackage('unit.kafka.server', ['AllocateProducerIdsRequestTest']),
+  ...applicationClasses,
 ];
 
-/** The classes that cannot run on Ottla, or do not test the broker. */
-export const leftOut: readonly { readonly reason: string; readonly classes: readonly string[] }[] = [
+/** The classes that cannot run on Ottla, do not test the broker, or have not been run. */
+export const leftOut: readonly LeftOut[] = [
   {
     reason:
       'These load a Java class of their own into the broker, such as an authorizer, a principal builder or a metrics reporter.',
@@ -247,6 +248,7 @@ export const leftOut: readonly { readonly reason: string; readonly classes: read
     reason: 'Apache Kafka has disabled this class.',
     classes: [...inPackage('kafka.api', ['ConsumerBounceTest'])],
   },
+  ...leftOutApplicationClasses,
 ];
 
 /** Returns a line for each candidate that is not in exactly one list, and for each listed class that is not a candidate. */

@@ -179,6 +179,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
       ],
       ClientQuotasRequestTest: ['testAlterIpQuotasRequest'],
       DescribeLogDirsRequestTest: ['testDescribeLogDirsRequest'],
+      ProducerIdExpirationTest: ['testDynamicProducerIdExpirationMs'],
       DynamicConfigChangeTest: [
         'testClientIdQuotaConfigChange',
         'testConfigChange',
@@ -501,6 +502,16 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     isIntermittent: true,
     tests: {
       LeaderElectionCommandTest: ['testPreferredReplicaElection'],
+    },
+  },
+  {
+    kind: 'race in the test',
+    reason:
+      'The test begins to create a topic and then waits for its absence, so it passes only if the creation is slower than the check.',
+    error: /ProducerFailureHandlingTest\.java:227 /,
+    isIntermittent: true,
+    tests: {
+      ProducerFailureHandlingTest: ['testCannotSendToInternalTopic'],
     },
   },
 ];

@@ -5,6 +5,8 @@ import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { cachePath } from '../support/processes.ts';
 import { prepareKafkaTests, toolsOf } from '../support/toolchain.ts';
+import { leftOutApplicationClasses } from './application-classes.ts';
+import { moduleOf } from './class-names.ts';
 import { classes, listProblems } from './classes.ts';
 import { expectedFailures } from './expected-failures.ts';
 import { ResultsFile, WHOLE_CLASS } from './results.ts';
@@ -13,7 +15,7 @@ import { type ExpectedFailure, judge, problemsOf, simpleName, staleEntriesOf } f
 
 const USAGE = `Usage: npm run test:kafka -- [options] [Class | Class#methods ...]
 
-Runs Apache Kafka's integration tests on Ottla. The default is every class in test/kafka/classes.ts.
+Runs Apache Kafka's integration tests on Ottla. The default is every class that test/kafka/classes.ts does not leave out.
 A class needs no package, and "methods" is a regular expression.
 
   --jobs <n>        Run this many classes at a time. The default is 2.
@@ -37,7 +39,8 @@ interface Suite extends JvmOptions {
 
 function select(argument: string): Selection {
   const [name = '', methods] = argument.split('#');
-  const className = name.includes('.') ? name : classes.find((listed) => simpleName(listed) === name);
+  const known = [...classes, ...leftOutApplicationClasses.flatMap((group) => group.classes)];
+  const className = name.includes('.') ? name : known.find((listed) => simpleName(listed) === name);
   if (className === undefined) throw new Error(`test/kafka/classes.ts has no class ${name}. Give its package too.`);
   return { className, methods };
 }
@@ -89,8 +92,8 @@ function problemsOfSelection({ results, expected }: Suite, { className, methods 
   return problems;
 }
 
-function printTotals({ results, expected }: Suite, selections: readonly Selection[]): void {
-  const classNames = new Set(selections.map(({ className }) => className));
+function printTotals({ results, expected }: Suite, selections: readonly Selection[], module: string): void {
+  const classNames = new Set(selections.map(({ className }) => className).filter((name) => moduleOf(name) === module));
   const totals = new Map<string, number>();
   for (const className of classNames) {
     for (const result of results.methodsOf(className).flatMap(({ cases }) => cases)) {
@@ -99,7 +102,7 @@ function printTotals({ results, expected }: Suite, selections: readonly Selectio
       totals.set(label, (totals.get(label) ?? 0) + 1);
     }
   }
-  console.info(`\nCases of ${classNames.size} classes:`);
+  console.info(`\nCases of ${classNames.size} classes of ${module}:`);
   for (const [label, count] of [...totals].sort()) console.info(`${String(count).padStart(6)} ${label}`);
 }
 
@@ -141,7 +144,8 @@ export async function main(args: string[]): Promise<number> {
   const problems = values.report ? [] : await runAll(suite, selections, jobs);
   problems.push(...selections.flatMap((selection) => problemsOfSelection(suite, selection)));
   for (const problem of problems) console.error(`\n${problem}`);
-  printTotals(suite, selections);
+  const modules = new Set(selections.map(({ className }) => moduleOf(className)));
+  for (const module of modules) printTotals(suite, selections, module);
   console.info(`The results are in ${path}, and the logs in ${suite.logs}.`);
   return problems.length === 0 ? 0 : 1;
 }

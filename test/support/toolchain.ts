@@ -227,6 +227,7 @@ export async function prepareKafkaTests(): Promise<Toolchain<KafkaTestsToolchain
   const built = await cached('kafka-test-runner', inputs, async (path) => {
     const classes = join(path, 'classes');
     await runOrThrow('javac', [...JAVA_LINT, '-d', classes, '-cp', jars, ...sources], { timeoutMs: 300_000 });
+    await runOrThrow('java', ['-cp', `${classes}:${jars}`, 'RelinkTests', classes]);
     await runOrThrow('java', ['-cp', `${classes}:${jars}`, 'PatchServer', join(path, 'patched')]);
   });
   const tools = { classPath: `${join(built, 'classes')}:${jars}`, patchedClassPath: join(built, 'patched') };

@@ -171,6 +171,7 @@ public class BrokerViews {
     return Fake.of(Partition.class, Map.of(
         "isLeader", call -> leads, "leaderReplicaIdOpt", call -> Option.apply(state.leader()), "getLeaderEpoch", call -> state.leaderEpoch(),
         "inSyncReplicaIds", call -> CollectionConverters.asScala(state.isr()).toSet(),
+        "leaderIdIfLocal", call -> Option.apply(leads ? state.leader() : null),
         "leaderLogIfLocal", call -> Option.apply(leads ? log : null)));
   }
 
@@ -189,6 +190,7 @@ public class BrokerViews {
         "size", call -> segments(dir).mapToLong(File::length).sum(),
         "numberOfSegments", call -> (int) segments(dir).count(),
         "logStartOffset", call -> startOffset(dir, partition),
+        "highWatermark", call -> savedOffset(dir, "replication-offset-checkpoint", partition),
         "logEndOffset", call -> batches(dir).stream().mapToLong(RecordBatch::nextOffset).max().orElse(savedStartOffset(dir, partition))));
   }
 
@@ -208,7 +210,11 @@ public class BrokerViews {
   }
 
   private static long savedStartOffset(File dir, TopicPartition partition) throws IOException {
-    File checkpoint = new File(dir.getParent(), "log-start-offset-checkpoint");
+    return savedOffset(dir, "log-start-offset-checkpoint", partition);
+  }
+
+  private static long savedOffset(File dir, String checkpointName, TopicPartition partition) throws IOException {
+    File checkpoint = new File(dir.getParent(), checkpointName);
     return checkpoint.exists() ? new OffsetCheckpointFile(checkpoint, null).read().getOrDefault(partition, 0L) : 0;
   }
 

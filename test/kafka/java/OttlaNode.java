@@ -56,11 +56,15 @@ public class OttlaNode {
     return NODES.values().stream().filter(OttlaNode::isBrokerRunning).toList();
   }
 
-  /** Kills the nodes that a failed test left running, and returns whether the test started any. */
-  static synchronized boolean killAll() {
+  static synchronized List<OttlaNode> running() {
+    return NODES.values().stream().filter(OttlaNode::isRunning).toList();
+  }
+
+  /** Kills the nodes that a failed test left running, and returns whether the test had any node, shared or not. */
+  static synchronized boolean killAllExcept(List<OttlaNode> shared) {
     List<OttlaNode> started = NODES.values().stream().filter(node -> node.process != null).toList();
-    for (OttlaNode node : started) node.process.destroyForcibly();
-    NODES.clear();
+    for (OttlaNode node : started) if (!shared.contains(node)) node.process.destroyForcibly();
+    NODES.values().retainAll(shared);
     return !started.isEmpty();
   }
 

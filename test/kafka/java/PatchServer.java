@@ -14,7 +14,8 @@ public class PatchServer {
 
   public static void main(String[] args) throws Exception {
     List<CtClass> server = List.of(broker(), controller(), sharedServer(), raftClient(), formatter(), metadataVersion());
-    List<CtClass> harness = List.of(cluster(), keyPairs(), groupRequestTest(), endToEndTest(), uncleanElectionTest(), toolOutput(), assertions());
+    List<CtClass> harness = List.of(cluster(), keyPairs(), groupRequestTest(), endToEndTest(), uncleanElectionTest(), shareConsumerTest(),
+        toolOutput(), assertions());
     for (CtClass patched : server) patched.writeFile(args[0]);
     for (CtClass patched : harness) patched.writeFile(args[0]);
   }
@@ -99,6 +100,12 @@ public class PatchServer {
   private static CtClass uncleanElectionTest() throws Exception {
     CtClass test = POOL.get("org.apache.kafka.server.UncleanLeaderElectionTest");
     replace(test, "getLeaderElectionCount", "return DeferredFailures.MISSING_METRIC;");
+    return test;
+  }
+
+  private static CtClass shareConsumerTest() throws Exception {
+    CtClass test = POOL.get("org.apache.kafka.clients.consumer.ShareConsumerTest");
+    replace(test, "verifyYammerMetricCount", "org.junit.jupiter.api.Assertions.assertEquals((long) $2, DeferredFailures.MISSING_METRIC);");
     return test;
   }
 

@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
@@ -48,6 +50,8 @@ public class RunClasses implements TestExecutionListener {
   private static final PrintStream RESULTS = System.out;
 
   private final List<CaseResult> cases = new ArrayList<>();
+  /** The nodes that were running when each test began. They belong to its class, whose cases share them. */
+  private final Map<TestIdentifier, List<OttlaNode>> sharedNodes = new HashMap<>();
   private long startedMs;
 
   public static void main(String[] args) throws Exception {
@@ -108,6 +112,7 @@ public class RunClasses implements TestExecutionListener {
   @Override
   public void executionStarted(TestIdentifier test) {
     startedMs = System.currentTimeMillis();
+    sharedNodes.put(test, OttlaNode.running());
     OttlaNode.currentCase = nameOf(test);
   }
 
@@ -119,7 +124,7 @@ public class RunClasses implements TestExecutionListener {
 
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-    boolean usedBroker = OttlaNode.killAll();
+    boolean usedBroker = OttlaNode.killAllExcept(sharedNodes.remove(test));
     KeyPairs.releaseAll();
     List<Throwable> failures = DeferredFailures.drain();
     boolean isAborted = result.getStatus() == TestExecutionResult.Status.ABORTED;
