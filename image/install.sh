@@ -24,13 +24,13 @@ ln -s /opt/ottla/dist/bundle/main.cjs /usr/local/bin/ottla
 commands=(
   kafka-{acls,broker-api-versions,cluster,configs,consumer-groups,get-offsets,reassign-partitions,run-class,storage,topics}
   kafka-{,avro-,json-schema-,protobuf-}console-{producer,consumer} kafka-{leader,preferred-replica}-election
-  {kafka,zookeeper}-server-{start,stop}
+  {kafka,zookeeper}-server-{start,stop} kafka-metadata-quorum
   # These only say what to use instead.
   connect-{distributed,internal-topics,mirror-maker,plugin-path,standalone} schema-registry-{run-class,start,stop} trogdor
   kafka-{client-metrics,console-share-consumer,consumer-offset-checker,delegation-tokens,delete-records,dump-log,e2e-latency}
-  kafka-{features,groups,jmx,log-dirs,metadata-{quorum,shell},mirror-maker,replica-verification,transactions}
+  kafka-{features,groups,jmx,log-dirs,metadata-shell,mirror-maker,replica-verification,transactions}
   kafka-{producer,consumer,share-consumer}-perf-test kafka-{share,streams}-groups kafka-streams-application-reset
-  kafka-verifiable-{producer,consumer} zookeeper-{security-migration,shell}
+  kafka-verifiable-{producer,consumer} zookeeper-{security-migration,shell} zk{Cleanup,Cli}
 )
 for folder in /usr/bin /opt/kafka/bin /opt/bitnami/kafka/bin; do
   for name in "${commands[@]}"; do
@@ -38,7 +38,7 @@ for folder in /usr/bin /opt/kafka/bin /opt/bitnami/kafka/bin; do
     ln -s $image/bin/kafka-command "$folder/$name.sh"
   done
 done
-for file in /usr/bin/{cub,ub,zkServer} {/usr,/opt/kafka,/opt/zookeeper,/opt/bitnami/zookeeper}/bin/zkServer.sh; do
+for file in /usr/bin/{cub,ub,zkServer} {/usr,/opt/kafka}/bin/zkServer.sh /opt/{,bitnami/}zookeeper/bin/zk{Cleanup,Cli,Server}.sh; do
   ln -s $image/bin/kafka-command "$file"
 done
 

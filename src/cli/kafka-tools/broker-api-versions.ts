@@ -2,6 +2,7 @@
 
 import { version } from '../../base/version.ts';
 import { releaseTable } from '../../releases/emulation/tables/release-table.ts';
+import type { ClusterClient } from '../../toolkit/client/cluster-client.ts';
 import { assertSuccess } from '../../toolkit/client/request-errors.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { type ApiVersionsResponse, apiVersionsRequest, apiVersionsResponse } from '../../wire/schema/api-versions.ts';
@@ -23,26 +24,36 @@ export const kafkaBrokerApiVersions: Tool = {
   async run({ options, output, connect }) {
     options.required('bootstrap-server');
     const { client } = await connect({ waitMs: WAIT_MS });
-    for (const { nodeId, host, port, rack } of (await client.metadata([])).brokers) {
-      const broker = `${host}:${port} (id: ${nodeId} rack: ${rack} isFenced: false) ->`;
-      try {
-        const { body } = await client.send(
-          nodeId,
-          { request: apiVersionsRequest, response: apiVersionsResponse },
-          { body: { clientSoftwareName: 'ottla', clientSoftwareVersion: version } },
-        );
-        assertSuccess('read the API versions', body);
-        const apis = apiTexts(body).map((text, index, all) => `\t${text}${index < all.length - 1 ? ',' : ''}`);
-        await output.lines([`${broker} (`, ...apis, ')']);
-      } catch (error) {
-        if (!(error instanceof TestkitError)) throw error;
-        // As in Kafka, the exit code stays 0. A container often cannot reach the address that it advertises.
-        await output.lines([`${broker} ERROR: ${error.message}`]);
-      }
-    }
+    for (const { lines } of await brokerApiVersions(client, 0)) await output.lines(lines);
+    // As in Kafka, a broker's failure leaves the exit code 0. A container often cannot reach the address that it advertises.
     return 0;
   },
 };
+
+interface BrokerReport {
+  readonly nodeId: number;
+  readonly hasResponded: boolean;
+  readonly lines: readonly string[];
+}
+
+export async function brokerApiVersions(client: ClusterClient, retryMs: number): Promise<BrokerReport[]> {
+  const { brokers } = await client.retrying(() => client.metadata([]), retryMs);
+  const exchange = { request: apiVersionsRequest, response: apiVersionsResponse };
+  const request = { body: { clientSoftwareName: 'ottla', clientSoftwareVersion: version } };
+  const reports = brokers.map(async ({ nodeId, host, port, rack }) => {
+    const broker = `${host}:${port} (id: ${nodeId} rack: ${rack} isFenced: false) ->`;
+    try {
+      const { body } = await client.retrying(() => client.send(nodeId, exchange, request), retryMs);
+      assertSuccess('read the API versions', body);
+      const apis = apiTexts(body).map((text, index, all) => `\t${text}${index < all.length - 1 ? ',' : ''}`);
+      return { nodeId, hasResponded: true, lines: [`${broker} (`, ...apis, ')'] };
+    } catch (error) {
+      if (!(error instanceof TestkitError)) throw error;
+      return { nodeId, hasResponded: false, lines: [`${broker} ERROR: ${error.message}`] };
+    }
+  });
+  return Promise.all(reports);
+}
 
 /** The usable version is the one that a Java client of Kafka 4.4 would choose. */
 function apiTexts({ apiKeys }: ApiVersionsResponse): string[] {

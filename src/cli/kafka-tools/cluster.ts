@@ -1,12 +1,14 @@
-/** `kafka-cluster cluster-id`, which many health checks run. */
-import type { Tool } from './tool.ts';
+/** `kafka-cluster cluster-id` and `api-versions` (KIP-1220), which many health checks run. */
+import { TestkitError } from '../../toolkit/public/errors.ts';
+import { brokerApiVersions } from './broker-api-versions.ts';
+import type { Tool, ToolContext } from './tool.ts';
 import { CONNECTION_OPTIONS } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
 
 export const kafkaCluster: Tool = {
-  summary: "Prints the cluster's ID.",
+  summary: "Prints the cluster's ID, or the API versions of every broker.",
   usesArgparse: true,
-  words: 'cluster-id',
+  words: 'cluster-id|api-versions',
   options: {
     'bootstrap-server': { ...CONNECTION_OPTIONS['bootstrap-server'], aliases: ['b'] },
     'command-config': { ...CONNECTION_OPTIONS['command-config'], aliases: ['c', 'config'] },
@@ -15,13 +17,30 @@ export const kafkaCluster: Tool = {
     id: 'unimplemented',
     'include-fenced-brokers': 'unimplemented',
   },
-  async run({ options, output, connect }) {
-    const command = options.words.join(' ');
-    if (command !== 'cluster-id')
-      throw new ToolError(`Ottla implements only the command cluster-id, not "${command}".`);
-    const { client } = await connect();
-    const { clusterId } = await client.retrying(() => client.metadata([]));
-    await output.lines([`Cluster ID: ${clusterId}`]);
+  async run(context) {
+    const command = context.options.words.join(' ');
+    if (command === 'cluster-id') await printClusterId(context);
+    else if (command === 'api-versions') await printApiVersions(context);
+    else throw new ToolError(`Ottla implements only the commands cluster-id and api-versions, not "${command}".`);
     return 0;
   },
 };
+
+async function printClusterId({ output, connect }: ToolContext): Promise<void> {
+  const { client } = await connect();
+  const { clusterId } = await client.retrying(() => client.metadata([]));
+  await output.lines([`Cluster ID: ${clusterId}`]);
+}
+
+async function printApiVersions({ options, output, connect }: ToolContext): Promise<void> {
+  options.required('bootstrap-server');
+  options.assertBeforeCommand([]);
+  const { client, timeoutMs } = await connect();
+  const reports = (await brokerApiVersions(client, timeoutMs)).sort((a, b) => a.nodeId - b.nodeId);
+  // Kafka's tool lists the brokers through an advertised address, so it fails if it can reach none.
+  if (!reports.some(({ hasResponded }) => hasResponded)) {
+    const causes = reports.flatMap(({ lines }) => lines);
+    throw new TestkitError('OTTLA_TIMEOUT', ['No broker responds at its advertised address.', ...causes].join('\n'));
+  }
+  for (const { lines } of reports) await output.lines(lines);
+}

@@ -1,10 +1,11 @@
-/** The scripts of Apache Kafka and of Confluent's images that Ottla does not have, and what to use instead. */
+/** The scripts of Apache Kafka, ZooKeeper and Confluent's images that Ottla does not have, and what to use instead. */
 import { ToolError } from './tool-error.ts';
 
 const KAFKAS =
   "Apache Kafka's own script works with Ottla. Run it from Kafka's download, or from the apache/kafka image.";
 const CONNECT = 'Kafka Connect works with Ottla. Run it from an image that has Java, such as apache/kafka.';
 const NO_ZOOKEEPER = 'Ottla keeps no data in ZooKeeper.';
+const ZOOKEEPER_SHELL = `${NO_ZOOKEEPER} Use "ottla cluster" for the brokers and the controller, and kafka-topics or kafka-configs for the rest.`;
 
 export const MISSING_SCRIPTS: Readonly<Record<string, string>> = {
   'connect-distributed': CONNECT,
@@ -24,7 +25,6 @@ export const MISSING_SCRIPTS: Readonly<Record<string, string>> = {
   'kafka-groups': 'Use "ottla groups".',
   'kafka-jmx': "Ottla has no JMX. Start the broker with --metrics-port, and read that port's /metrics.",
   'kafka-log-dirs': KAFKAS,
-  'kafka-metadata-quorum': `"ottla cluster" shows the brokers and the controller. ${KAFKAS}`,
   'kafka-metadata-shell': KAFKAS,
   'kafka-mirror-maker': '"ottla copy" copies the records of a topic.',
   'kafka-producer-perf-test': `"ottla produce" writes records, but measures nothing. ${KAFKAS}`,
@@ -41,8 +41,10 @@ export const MISSING_SCRIPTS: Readonly<Record<string, string>> = {
     'Use "ottla schemas serve --bootstrap ADDRESS --registry-port 8081", or the registry that is part of the broker.',
   'schema-registry-stop': 'The schema registry stops with the process that serves it.',
   trogdor: `"ottla fault" and "ottla chaos" inject faults. ${KAFKAS}`,
+  zkCleanup: `${NO_ZOOKEEPER} Remove this step.`,
+  zkCli: ZOOKEEPER_SHELL,
   'zookeeper-security-migration': `${NO_ZOOKEEPER} Remove this step.`,
-  'zookeeper-shell': `${NO_ZOOKEEPER} Use "ottla cluster" for the brokers and the controller, and kafka-topics or kafka-configs for the rest.`,
+  'zookeeper-shell': ZOOKEEPER_SHELL,
 };
 
 export function refuseScript(name: string): never {

@@ -28,6 +28,7 @@ const SCRIPTS = new Map(
     GetOffsetShell: 'kafka-get-offsets',
     JmxTool: 'kafka-jmx',
     LeaderElectionCommand: 'kafka-leader-election',
+    MetadataQuorumCommand: 'kafka-metadata-quorum',
     MirrorMaker: 'kafka-mirror-maker',
     PreferredReplicaLeaderElectionCommand: 'kafka-preferred-replica-election',
     ProducerPerformance: 'kafka-producer-perf-test',

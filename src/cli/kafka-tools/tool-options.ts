@@ -24,6 +24,7 @@ export class ToolOptions {
   readonly order: string[] = [];
   readonly #values = new Map<string, string[]>();
   readonly #spellings = new Set<string>();
+  #countBeforeWords = 0;
 
   constructor(specs: OptionSpecs, args: readonly string[], acceptsPrefixes = false) {
     const names = namesBySpelling(specs);
@@ -40,6 +41,7 @@ export class ToolOptions {
           throw new ToolError(`Ottla does not implement --${spelling}. Use Apache Kafka's own script for this option.`);
         }
         this.order.push(name);
+        if (this.words.length === 0) this.#countBeforeWords++;
         this.#spellings.add(spelling);
         this.#values.set(name, [...this.all(name), ...takeValue(spelling, spec, attached, rest)]);
       }
@@ -87,6 +89,15 @@ export class ToolOptions {
     const given = names.filter((name) => this.has(name));
     if (given.length !== 1) throw new ToolError(`Give exactly one of --${names.join(', --')}.`);
     return given[0]!;
+  }
+
+  /** Throws unless these options precede the subcommand and all others follow it, as argparse requires. */
+  assertBeforeCommand(names: readonly string[]): void {
+    for (const [index, name] of this.order.entries()) {
+      const isBefore = index < this.#countBeforeWords;
+      if (isBefore === names.includes(name)) continue;
+      throw new ToolError(`As in Kafka, --${name} must come ${isBefore ? 'after' : 'before'} "${this.words[0]}".`);
+    }
   }
 
   /** Throws if `name` was given together with one of `others`. */

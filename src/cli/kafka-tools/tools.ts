@@ -1,4 +1,5 @@
 /** Kafka's commands, by the names of their scripts. */
+
 import { zkServer, zooKeeperServerStart, zooKeeperServerStop } from '../zookeeper/stand-in-commands.ts';
 import { kafkaAcls } from './acls.ts';
 import { kafkaBrokerApiVersions } from './broker-api-versions.ts';
@@ -9,6 +10,7 @@ import { kafkaConsoleProducer } from './console/producer.ts';
 import { kafkaConsumerGroups } from './consumer-groups/command.ts';
 import { cub } from './cub.ts';
 import { kafkaGetOffsets } from './get-offsets.ts';
+import { kafkaMetadataQuorum } from './metadata-quorum.ts';
 import { kafkaLeaderElection, kafkaPreferredReplicaElection } from './partitions/leader-election.ts';
 import { kafkaReassignPartitions } from './partitions/reassign.ts';
 import { kafkaRunClass } from './run-class.ts';
@@ -34,6 +36,7 @@ export const TOOLS: Readonly<Record<string, () => Tool>> = {
   'kafka-json-schema-console-consumer': () => kafkaConsoleConsumer('JSON'),
   'kafka-json-schema-console-producer': () => kafkaConsoleProducer('JSON'),
   'kafka-leader-election': () => kafkaLeaderElection,
+  'kafka-metadata-quorum': () => kafkaMetadataQuorum,
   'kafka-preferred-replica-election': () => kafkaPreferredReplicaElection,
   'kafka-protobuf-console-consumer': () => kafkaConsoleConsumer('PROTOBUF'),
   'kafka-protobuf-console-producer': () => kafkaConsoleProducer('PROTOBUF'),

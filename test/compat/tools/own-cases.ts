@@ -4,6 +4,7 @@
 import { TOOLS } from '../../../src/cli/kafka-tools/tools.ts';
 import { scripts } from './cases/index.ts';
 import { ownAdminScripts } from './cases/own-admin.ts';
+import { ownClusterScripts } from './cases/own-cluster.ts';
 import { ownConsoleScripts } from './cases/own-consoles.ts';
 import { ownTopicScripts } from './cases/own-topics.ts';
 import type { ToolScript } from './tool-script.ts';
@@ -14,11 +15,13 @@ export const ownScripts: readonly ToolScript[] = [
   ...ownTopicScripts,
   ...ownConsoleScripts,
   ...ownAdminScripts,
+  ...ownClusterScripts,
 ].filter(({ tool, stopped }) => Object.hasOwn(TOOLS, tool) && !stopped);
 
 /** Ottla must refuse these calls. The official tool then runs in its place, because later steps may need its effect. */
 export const NOT_IMPLEMENTED: readonly RegExp[] = [
   /^kafka-cluster (list-endpoints|unregister)/,
+  /^kafka-metadata-quorum .*(add|remove)-controller/,
   /^kafka-storage (version-mapping|feature-dependencies)/,
   /^kafka-console-consumer .*(group\.protocol=consumer|group\.instance\.id=|OffsetsMessageFormatter)/,
 ];

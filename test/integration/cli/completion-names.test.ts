@@ -54,7 +54,7 @@ test.each([
   ['kafka-storage r', ['andom-uuid']],
   ['kafka-storage format -c ', 'files'],
   ['kafka-server-start -daemon ', 'files'],
-  ['kafka-cluster ', ['cluster-id']],
+  ['kafka-cluster ', ['cluster-id', 'api-versions']],
   ['kafka.prop', 'files'],
   ['schemas -b @ get ', ['orders-value']],
   ['schemas check -b @ o', ['rders-value']],
