@@ -133,6 +133,8 @@ export class NodeConfig extends BrokerSettings {
   readonly isFastRejoinEnabled: boolean;
   /** Whether the node spares clients the waits and transient errors of Kafka: `ottla.shortcuts.enable`. */
   readonly hasShortcuts: boolean;
+  /** Whether the election timeout is the developer profile's short default, rather than the user's or Kafka's. */
+  readonly hasShortElectionTimeout: boolean;
   /** Whether a new topic, partition or ACL can be used at once: `ottla.instant.visibility.enable`. */
   readonly hasInstantVisibility: boolean;
   readonly isExplainLogEnabled: boolean;
@@ -244,6 +246,8 @@ export class NodeConfig extends BrokerSettings {
     this.isGcTuningEnabled = resolve(ottlaConfigs, 'ottla.gc.tuning.enable', this.settings).value === true;
     this.isExplainLogEnabled = resolve(ottlaConfigs, 'ottla.explain.log.enable', this.settings).value === true;
     this.hasShortcuts = resolve(ottlaConfigs, 'ottla.shortcuts.enable', this.settings).value === true;
+    const electionTimeout = 'controller.quorum.election.timeout.ms';
+    this.hasShortElectionTimeout = settings.has(electionTimeout) && !given.has(electionTimeout);
     const visibility = resolve(ottlaConfigs, 'ottla.instant.visibility.enable', this.settings).value;
     this.hasInstantVisibility = visibility === null ? this.hasShortcuts : visibility === true;
     this.isFastRejoinEnabled = resolve(ottlaConfigs, 'ottla.fast.rejoin.enable', this.settings).value === true;

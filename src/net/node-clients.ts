@@ -16,7 +16,7 @@ export interface NodeClientEnvironment extends Pick<NodeConnectionOptions, 'onDe
   readonly logger: Logger;
 }
 
-export interface NodeClientSettings {
+export interface NodeClientSettings extends Pick<NodeConnectionOptions, 'setupTimeout'> {
   /** Identifies this node and the connection's purpose in the remote node's log. */
   readonly clientId: string;
   readonly requestTimeoutMs: number;

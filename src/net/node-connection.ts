@@ -45,8 +45,13 @@ export interface NodeConnectionOptions {
   readonly clientId: string;
   readonly softwareVersion: string;
   readonly openSocket: NodeSocketFactory;
-  /** The default request timeout, which also limits connection setup. */
+  /** The default request timeout. */
   readonly requestTimeoutMs: number;
+  /**
+   * The limit for connection setup, which doubles each time that it expires (KIP-601). Without it, the setup counts
+   * towards the request timeout.
+   */
+  readonly setupTimeout?: { readonly initialMs: number; readonly maxMs: number };
   readonly reconnectBackoffMs: number;
   readonly reconnectBackoffMaxMs: number;
   readonly requestsInFlightMax: number;
@@ -102,6 +107,7 @@ export class NodeConnection implements NodeClient {
     [];
   #nextCorrelationId = 0;
   #failedAttempts = 0;
+  #timedOutSetups = 0;
   #notBeforeMs = 0;
   #retry: TimerHandle | null = null;
   /** The timeout that runs while the connection is being set up. */
@@ -117,7 +123,7 @@ export class NodeConnection implements NodeClient {
     exchange: Exchange<Req, Res>,
     options: SendOptions<Req>,
   ): Promise<Answer<Res>> {
-    const { requestsWaitingMax, requestTimeoutMs, timer } = this.#options;
+    const { requestsWaitingMax } = this.#options;
     if (this.#closed) return Promise.reject(this.#unavailable('this client is closed'));
     if (this.#waiting.length >= requestsWaitingMax) {
       return Promise.reject(this.#unavailable(`${requestsWaitingMax} requests are already queued`));
@@ -132,7 +138,7 @@ export class NodeConnection implements NodeClient {
         reject,
         deadline: null,
       };
-      request.deadline = timer.schedule(options.timeoutMs ?? requestTimeoutMs, () => this.#timedOut(request));
+      this.#startDeadline(request);
       this.#waiting.push(request);
       this.#pump();
     });
@@ -159,6 +165,12 @@ export class NodeConnection implements NodeClient {
     this.#closed = true;
     this.#retry?.cancel();
     this.#disconnect('this client is closed');
+  }
+
+  #startDeadline(request: Request): void {
+    const { requestTimeoutMs, timer } = this.#options;
+    request.deadline?.cancel();
+    request.deadline = timer.schedule(request.options.timeoutMs ?? requestTimeoutMs, () => this.#timedOut(request));
   }
 
   #pump(): void {
@@ -206,12 +218,21 @@ export class NodeConnection implements NodeClient {
     });
   }
 
+  #setupTimeoutMs(): number {
+    const { setupTimeout, requestTimeoutMs } = this.#options;
+    if (setupTimeout === undefined) return requestTimeoutMs;
+    const initialMs = Math.max(1, setupTimeout.initialMs);
+    return Math.max(initialMs, Math.min(initialMs * 2 ** this.#timedOutSetups, setupTimeout.maxMs));
+  }
+
   #connect(): void {
-    const { host, port, openSocket, requestTimeoutMs, timer } = this.#options;
+    const { host, port, openSocket, timer } = this.#options;
     this.#decoder = new FrameDecoder(FRAME_SIZE_MAX);
-    this.#setup = timer.schedule(requestTimeoutMs, () =>
-      this.#failed(`no connection within ${requestTimeoutMs} ms`, { isConnectTimeout: true }),
-    );
+    const timeoutMs = this.#setupTimeoutMs();
+    this.#setup = timer.schedule(timeoutMs, () => {
+      this.#timedOutSetups++;
+      this.#failed(`no connection within ${timeoutMs} ms`, { isConnectTimeout: true });
+    });
     let current = true;
     const socket = openSocket(
       { host, port },
@@ -264,6 +285,9 @@ export class NodeConnection implements NodeClient {
     this.#setup?.cancel();
     this.#setup = null;
     this.#failedAttempts = 0;
+    this.#timedOutSetups = 0;
+    // A request that a slow setup has left little time would expire in flight, and so close every new connection.
+    if (this.#options.setupTimeout !== undefined) for (const request of this.#waiting) this.#startDeadline(request);
     this.#versions = versions;
     this.#isNew = true;
     for (const { resolve } of this.#versionWaiters.splice(0)) resolve(versions);

@@ -161,7 +161,7 @@ export class NodeContext {
   /** Returns a factory for connections to other nodes on the given listener. */
   clients(
     listener: PeerListener,
-    settings: Pick<NodeClientSettings, 'clientId' | 'requestTimeoutMs'> & {
+    settings: Pick<NodeClientSettings, 'clientId' | 'requestTimeoutMs' | 'setupTimeout'> & {
       readonly requestsInFlightMax?: number | undefined;
     },
     logger: Logger,
@@ -171,6 +171,10 @@ export class NodeContext {
     return nodeClients(
       { openSocket, clock, timer, random, logger, onDenied: this.peers.onDenied },
       {
+        setupTimeout: {
+          initialMs: this.config.number('socket.connection.setup.timeout.ms'),
+          maxMs: this.config.number('socket.connection.setup.timeout.max.ms'),
+        },
         ...settings,
         reconnectBackoffMs: RECONNECT_BACKOFF_MS,
         reconnectBackoffMaxMs: RECONNECT_BACKOFF_MAX_MS,

@@ -31,8 +31,12 @@ export function newUncleanRecovery(node: NodeContext, quorum: MetadataQuorum): U
   const { config, platform } = node;
   const logger = node.logger.child('controller');
   const sessionTimeoutMs = config.number('broker.session.timeout.ms');
+  // A short session must not end every query, and `UncleanRecovery` has its own limit on the wait for a response.
+  const requestTimeoutMs = Math.max(sessionTimeoutMs, config.number('request.timeout.ms'));
+  // Each query has a new client, whose setup timeout would never grow.
+  const setupTimeout = { initialMs: requestTimeoutMs, maxMs: requestTimeoutMs };
   // Injected faults spare a broker's client id.
-  const settings = { clientId: `broker-${config.nodeId}`, requestTimeoutMs: sessionTimeoutMs };
+  const settings = { clientId: `broker-${config.nodeId}`, requestTimeoutMs, setupTimeout };
 
   const connect = ({ listeners }: BrokerImage): NodeClient | null => {
     const listener = listeners.find(({ name }) => name === config.interBrokerListenerName);

@@ -50,6 +50,8 @@ import type { VoterSet } from './voter-set.ts';
  * the longest wait, as a fraction of the maximum election backoff. It can be small, because a vote takes milliseconds.
  */
 const SUCCESSION_SHARE = 0.25;
+/** This takes a local cluster's election timeout past the request timeout, which then limits a vote. */
+const ELECTION_DOUBLINGS_MAX = 3;
 
 export class RaftCore {
   readonly #core: CoreState;
@@ -624,8 +626,15 @@ export class RaftCore {
     }
   }
 
+  /**
+   * A vote takes four fsyncs, so on a slow disk a short timeout would end every election. It therefore doubles with each
+   * past epoch that left no record in the log. Pre-votes start no epoch, so waiting for absent voters does not count.
+   */
   #electionDeadline({ nowMs, jitter }: Moment): number {
-    return nowMs + this.#core.timeouts.electionTimeoutMs * (1 + jitter);
+    const { timeouts, epoch, log } = this.#core;
+    const failedElections = Math.max(0, epoch - log.lastEpoch - 1);
+    const doublings = timeouts.growsElectionTimeout ? Math.min(failedElections, ELECTION_DOUBLINGS_MAX) : 0;
+    return nowMs + timeouts.electionTimeoutMs * 2 ** doublings * (1 + jitter);
   }
 
   #nextCheckMs(nowMs: number): number {

@@ -27,6 +27,8 @@ export type RequestFailure = 'no-response' | 'refused' | 'down';
 export interface RaftTimeouts {
   /** `controller.quorum.election.timeout.ms` */
   readonly electionTimeoutMs: number;
+  /** Whether the election timeout grows while elections fail. */
+  readonly growsElectionTimeout?: boolean;
   /** `controller.quorum.fetch.timeout.ms` */
   readonly fetchTimeoutMs: number;
   /** `controller.quorum.election.backoff.max.ms` */

@@ -37,8 +37,9 @@ export class QuietCluster {
   }
 
   /** Nodes 1 to 3 are brokers and controllers; node 4 is only a broker. */
-  static async start(seed = 1, settings = ''): Promise<QuietCluster> {
+  static async start(seed = 1, settings = '', prepare?: (cluster: QuietCluster) => void): Promise<QuietCluster> {
     const cluster = new QuietCluster(seed, settings);
+    prepare?.(cluster);
     for (const nodeId of cluster.nodes.nodeIds) cluster.nodes.start(nodeId);
     // A node schedules its first event only after some promises have settled.
     await cluster.run(0);

@@ -4,7 +4,7 @@
  */
 import type { Logger } from '../../src/base/logger.ts';
 import type { Uuid } from '../../src/base/uuid.ts';
-import { loadNodeConfig } from '../../src/config/node-config.ts';
+import { loadNodeConfig, type NodeConfig } from '../../src/config/node-config.ts';
 import { readMetaProperties } from '../../src/log/directory/directory-files.ts';
 import type { PartitionLog } from '../../src/log/partition-log.ts';
 import { StorageError } from '../../src/log/storage-error.ts';
@@ -56,6 +56,9 @@ export class SimulatedCluster {
   /** Called when a node exits because its disk failed. */
   whenEnded: (nodeId: number) => void = () => undefined;
   whenWarned: (nodeId: number, message: string, fields?: object) => void = () => undefined;
+  /** See `TimedFileSystem.syncMs`. It applies to the nodes that start later. */
+  syncMs = 0;
+  loadConfig = (file: string): NodeConfig => loadNodeConfig({ file });
   readonly dataPaths: readonly string[];
   readonly #time: VirtualTime;
   readonly #network: SimulatedNetwork;
@@ -140,6 +143,7 @@ export class SimulatedCluster {
     const random = new SeededRandom(this.#random.nextInt(2 ** 30));
     const name = `node ${nodeId}`;
     const files = new TimedFileSystem({ disk: this.#disks.get(nodeId)!, time, life, name, random });
+    files.syncMs = this.syncMs;
     const running: RunningNode = { nodeId, life, files, quorum: null, broker: null, node: null, isSick: false };
     this.running.set(nodeId, running);
     this.#network.hostIsBack(hostOf(nodeId));
@@ -160,7 +164,7 @@ export class SimulatedCluster {
       this.#trace?.(`${source} ${level} ${message} ${fields === undefined ? '' : JSON.stringify(fields)}`);
     };
     Node.start({
-      config: loadNodeConfig({ file: this.#properties(nodeId) }),
+      config: this.loadConfig(this.#properties(nodeId)),
       ephemeral: false,
       format: true,
       clusterId: CLUSTER_ID,

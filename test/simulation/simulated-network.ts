@@ -55,11 +55,12 @@ class Pipe {
     return this.#bytesOnTheWay < WINDOW_BYTES;
   }
 
-  send(segment: Segment): void {
+  send(segment: Segment, notBeforeMs = 0): void {
     if (this.isCut) return;
     const { time } = this.#network;
     if (segment.kind === 'data') this.#bytesOnTheWay += segment.bytes.length;
-    this.#lastArrivalMs = Math.max(this.#lastArrivalMs, time.nowMs + this.#network.delayMs(this.from, this.to));
+    const sentMs = Math.max(time.nowMs, notBeforeMs);
+    this.#lastArrivalMs = Math.max(this.#lastArrivalMs, sentMs + this.#network.delayMs(this.from, this.to));
     time.schedule(
       this.#network.life,
       this.#lastArrivalMs - time.nowMs,
@@ -204,7 +205,7 @@ class Connection {
   clientWrites(chunks: readonly Buffer[]): void {
     if (this.#clientIsOver || this.#clientLife.isOver) return;
     const bytes = Buffer.concat(chunks);
-    this.#toServer.send({ kind: 'data', bytes });
+    this.#toServer.send({ kind: 'data', bytes }, this.#clientLife.blockedUntilMs);
     if (!this.#isDuplicate) this.#network.maybeDuplicate(this, this.#clientLife, bytes);
   }
 
@@ -218,7 +219,7 @@ class Connection {
   serverWrites(bytes: Buffer, callback: () => void): void {
     const life = this.#serverLife;
     if (life?.isOver !== false) return;
-    this.#toClient.send({ kind: 'data', bytes });
+    this.#toClient.send({ kind: 'data', bytes }, life.blockedUntilMs);
     if (this.#toClient.hasRoom) {
       callback();
       return;
@@ -301,7 +302,7 @@ class Connection {
     }
     this.#serverLife = port.life;
     this.#socket = new ServerSocket(this);
-    this.#toClient.send({ kind: 'accepted' });
+    this.#toClient.send({ kind: 'accepted' }, this.#network.time.nowMs + this.#network.handshakeMs);
     port.events.connected(this.#socket);
   }
 
@@ -362,6 +363,8 @@ export class SimulatedNetwork {
   lossPercent = 0;
   /** The percentage of requests that are duplicated. */
   duplicatePercent = 0;
+  /** How long an accepted connection takes to become usable, as with TLS on a starved machine. */
+  handshakeMs = 0;
   duplicateCount = 0;
   readonly #random: Random;
   readonly #isPunctual: (host: string) => boolean;

@@ -1,6 +1,6 @@
 /**
- * A simulated disk (test/support/disks/simulated-disk.ts) whose asynchronous calls take virtual time. Synchronous calls take none. Any call
- * may fail, and a crash leaves writes in flight partly done.
+ * A simulated disk (test/support/disks/simulated-disk.ts) whose asynchronous calls take virtual time. Synchronous calls take none, except
+ * as `syncMs` says. Any call may fail, and a crash leaves writes in flight partly done.
  */
 import type { FileHandle, FileStat, FileSystem, OpenMode, VolumeSize } from '../../src/io/file-system.ts';
 import type { SeededRandom } from '../fuzz/seeded-random.ts';
@@ -22,6 +22,8 @@ export class TimedFileSystem implements FileSystem {
   readonly disk: SimulatedDisk;
   /** Multiplies every delay, to simulate a slow disk. */
   slowness = 1;
+  /** The least time that a sync takes. A synchronous one blocks the process. */
+  syncMs = 0;
   /** Applies only to the node's operations. Checks that read `disk` directly are not affected. */
   fault: ((operation: DiskOperation) => DiskFault | null) | null = null;
   readonly #time: VirtualTime;
@@ -95,10 +97,10 @@ export class TimedFileSystem implements FileSystem {
         // A disk may sync at the start or at the end of the call, and the caller must not rely on either.
         const early = this.#random.nextInt(2) === 0;
         if (early) this.#do(() => file.syncSync());
-        await this.#delay('sync', 1);
+        await this.#delay('sync', 1, this.syncMs);
         if (!early) this.#do(() => file.syncSync());
       },
-      syncSync: () => this.#do(() => file.syncSync()),
+      syncSync: () => this.#blockingSync(() => file.syncSync()),
       close: () => file.close(),
     };
   }
@@ -145,11 +147,11 @@ export class TimedFileSystem implements FileSystem {
   }
 
   syncDirectory(path: string): void {
-    this.#do(() => this.disk.syncDirectory(path));
+    this.#blockingSync(() => this.disk.syncDirectory(path));
   }
 
   async syncDirectoryAsync(path: string): Promise<void> {
-    await this.#delay('sync directory', 1);
+    await this.#delay('sync directory', 1, this.syncMs);
     this.#do(() => this.disk.syncDirectory(path));
   }
 
@@ -170,10 +172,15 @@ export class TimedFileSystem implements FileSystem {
     }
   }
 
-  #delay(call: string, meanMs: number): Promise<void> {
+  #blockingSync(call: () => void): void {
+    if (this.syncMs > 0) this.#life.block(this.#time.nowMs, this.syncMs);
+    this.#do(call);
+  }
+
+  #delay(call: string, meanMs: number, minMs = 0): Promise<void> {
     // Occasionally the kernel has other data to write first.
     const luck = this.#random.oneIn(STALLS_ONE_IN) ? STALL_FACTOR : 0.25 + (this.#random.nextInt(1000) / 1000) ** 3 * 4;
     const delayMs = Math.min(meanMs * luck * this.slowness, DELAY_MAX_MS);
-    return this.#time.wait(this.#life, delayMs, `${this.#name} ${call}`);
+    return this.#time.wait(this.#life, minMs + delayMs, `${this.#name} ${call}`);
   }
 }

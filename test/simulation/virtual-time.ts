@@ -12,6 +12,13 @@ export class Life {
   stoppedUntilMs = 0;
   /** Whether the process has run since the last check in watch.ts, which resets the flag. */
   hasActed = true;
+  /** The end of the process's last blocking call. What it has sent since that call began leaves only then. */
+  blockedUntilMs = 0;
+
+  block(nowMs: number, durationMs: number): void {
+    this.blockedUntilMs = Math.max(this.blockedUntilMs, nowMs) + durationMs;
+    this.stoppedUntilMs = Math.max(this.stoppedUntilMs, this.blockedUntilMs);
+  }
 }
 
 interface TimedEvent {

@@ -87,6 +87,7 @@ export function quorumSettings(
     requestTimeoutMs: config.number('controller.quorum.request.timeout.ms'),
     timeouts: {
       electionTimeoutMs: config.number('controller.quorum.election.timeout.ms'),
+      growsElectionTimeout: config.hasShortElectionTimeout,
       electionBackoffMaxMs: config.number('controller.quorum.election.backoff.max.ms'),
       fetchTimeoutMs: config.number('controller.quorum.fetch.timeout.ms'),
       retryBackoffMs: config.number('controller.quorum.retry.backoff.ms'),

@@ -211,6 +211,8 @@ const requestRows: Rows = {
     racing('CompleteCommit', 'COORDINATOR_NOT_AVAILABLE', 'NOT_ENOUGH_REPLICAS'),
     'CompleteCommit',
   ],
+  'socket.connection.setup.timeout.max.ms': replicates,
+  'socket.connection.setup.timeout.ms': replicates,
   'socket.request.max.bytes': [probes.fetch, 'disconnected', 'fetched'],
   'telemetry.max.bytes': [probes.telemetry, '1 bytes', `${INT_MAX} bytes`],
 };

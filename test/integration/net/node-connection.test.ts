@@ -156,7 +156,7 @@ test('a refused connection fails the request at once', async () => {
 
 describe('on a scripted socket', () => {
   /** The test controls the other end of the socket. */
-  function scripted() {
+  function scripted(options: Partial<NodeConnectionOptions> = {}) {
     const sockets: { events: SocketEvents; written: Buffer[]; destroyed: boolean }[] = [];
     const openSocket: NodeSocketFactory = (_address, events) => {
       const socket = { events, written: [] as Buffer[], destroyed: false };
@@ -169,7 +169,7 @@ describe('on a scripted socket', () => {
       };
     };
     const time = new ManualTime();
-    const client = newClient({ port: 1, openSocket, clock: time, timer: time, requestTimeoutMs: 1000 });
+    const client = newClient({ port: 1, openSocket, clock: time, timer: time, requestTimeoutMs: 1000, ...options });
     return { sockets, time, client };
   }
 
@@ -261,6 +261,29 @@ describe('on a scripted socket', () => {
       expect(await sent).toContain('invalid response');
       expect(socket!.destroyed).toBe(true);
     }
+  });
+
+  test('the setup timeout doubles up to its maximum', async () => {
+    const { time, client } = scripted({ setupTimeout: { initialMs: 3000, maxMs: 7000 } });
+    for (const timeoutMs of [3000, 6000, 7000]) {
+      const versions = outcome(client.versions());
+      time.advance(timeoutMs);
+      expect(await versions).toContain(`no connection within ${timeoutMs} ms`);
+      time.advance(1000);
+    }
+  });
+
+  test('a request has its whole timeout after a slow setup', async () => {
+    const { sockets, time, client } = scripted({ setupTimeout: { initialMs: 3000, maxMs: 3000 } });
+    const sent = outcome(client.send(heartbeats, { body: {} }));
+    const socket = sockets[0]!;
+    time.advance(900);
+    socket.events.connected();
+    socket.events.data(answer(socket.written[0]!, 0, offers(4)));
+    time.advance(999);
+    expect(socket.destroyed).toBe(false);
+    time.advance(1);
+    expect(await sent).toContain('timed out');
   });
 
   test('a connection attempt times out', async () => {

@@ -162,8 +162,14 @@ export const nodeConfigs = {
     valid: '[0,...]',
     internal: true,
   }),
-  'socket.connection.setup.timeout.max.ms': key('LONG', '30000', 'MEDIUM', 'read-only'),
-  'socket.connection.setup.timeout.ms': key('LONG', '10000', 'MEDIUM', 'read-only'),
+  'socket.connection.setup.timeout.max.ms': key('LONG', '30000', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'The limit up to which the connection setup timeout doubles.',
+  }),
+  'socket.connection.setup.timeout.ms': key('LONG', '10000', 'MEDIUM', 'read-only', {
+    acts: true,
+    doc: 'How long connecting to another node may take, including TLS and SASL. It doubles each time that it expires.',
+  }),
   'socket.listen.backlog.size': key('INT', '50', 'MEDIUM', 'read-only', {
     valid: '[1,...]',
     doc: 'Length of the accept queue; Ottla always uses 512.',
