@@ -62,6 +62,7 @@ export const OWNERS = {
   'test/crash/check/': 'check',
   'test/crash/cluster-refusals.test.ts': 'processes',
   'test/crash/compaction-thread.test.ts': 'processes',
+  'test/crash/detach.test.ts': 'processes',
   'test/crash/ephemeral-memory.test.ts': 'simulation',
   'test/crash/file-limit.test.ts': 'processes',
   'test/crash/garbage-collection.test.ts': 'processes',

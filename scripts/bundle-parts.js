@@ -153,6 +153,7 @@ const PARTS = {
   run: ['cli/run', 'npm/(cross-spawn|which|isexe|path-key|shebang-.*)'],
   zookeeper: ['cli/zookeeper', 'membership', 'net/text-sockets'],
   check: ['(cli|toolkit)/check', 'net/tcp-proxy'],
+  detach: ['cli/detach'],
   supervisor: ['cli/cluster'],
   managed: ['cli/managed/(?!managed-arguments).*'],
   cli: ['main', 'cli', 'local/seed-files', 'npm'],

@@ -7,7 +7,7 @@ import { ownCli } from './base/own-cli.ts';
 import { wordingOf } from './base/suggestion.ts';
 import { systemClock, systemRandom, systemTimer } from './base/system.ts';
 import { version } from './base/version.ts';
-import { banner } from './cli/banner.ts';
+import { type Announce, printBanner } from './cli/banner.ts';
 import { runCheck } from './cli/check/check-command.ts';
 import { runClientCommand } from './cli/client/run-client-command.ts';
 import type { WaitCommand } from './cli/client/wait.ts';
@@ -15,7 +15,8 @@ import { startCluster } from './cli/cluster/cluster-command.ts';
 import { runClusterMember } from './cli/cluster/cluster-member.ts';
 import { type FormatCommand, parseCommandLine, type StartCommand } from './cli/command-line.ts';
 import { runControlCommand } from './cli/control-commands.ts';
-import { openOutput, STDERR, STDOUT } from './cli/descriptor-output.ts';
+import { STDOUT } from './cli/descriptor-output.ts';
+import { startDetached } from './cli/detach/detached-start.ts';
 import { formatNode } from './cli/format-command.ts';
 import { forUser, invocation } from './cli/invocation.ts';
 import { runTool } from './cli/kafka-tools/run-tool.ts';
@@ -62,12 +63,16 @@ const STARTING_GRACE_MS = 2000;
 const DEFERRED_INIT_DELAY_MS = 50;
 
 async function start(command: StartCommand, image: ImageHooks): Promise<void> {
-  const hooks: PlanHooks = { notify, adapt: (merged) => image.adaptStart({ ...command, ...merged }) };
-  if (command.managed !== null) return runManaged(command, hooks);
-  try {
-    await withPlan(command, { ...FRONT_ENDS.start, ...hooks }, (plan) =>
-      plan.cluster ? startCluster(plan) : serve(plan, image),
+  const hooks: PlanHooks = { adapt: (merged) => image.adaptStart({ ...command, ...merged }) };
+  if (command.managed !== null) return runManaged(command, { ...hooks, notify });
+  const frontEnd = { ...FRONT_ENDS.start, ...hooks };
+  const serveHere = (announce: Announce): Promise<void> =>
+    withPlan(command, { ...frontEnd, notify }, (plan) =>
+      plan.cluster ? startCluster(plan, announce) : serve(plan, image, announce),
     );
+  try {
+    if (command.detach) await startDetached({ serveHere, withQuietPlan: (use) => withPlan(command, frontEnd, use) });
+    else await serveHere(printBanner);
   } catch (error) {
     if (!isForUser(error)) throw error;
     console.error(`ottla: ${forUser(wordingOf(error))}`);
@@ -85,7 +90,7 @@ function isForUser(error: unknown): error is Error {
   );
 }
 
-async function serve(plan: StartPlan, image: ImageHooks): Promise<void> {
+async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Promise<void> {
   // Logs go directly to the file descriptor, so this avoids creating the `process.stdout` stream.
   const logger = createLogger({ pretty: isatty(STDOUT) });
   /**
@@ -155,7 +160,7 @@ async function serve(plan: StartPlan, image: ImageHooks): Promise<void> {
     brokers: [{ nodeId, pid: process.pid, bootstrapServers }],
   });
   const registryUrl = bootstrapServesRegistry(config) ? node.schemaRegistryUrl : null;
-  const summary = banner(record, {
+  announce(record, {
     isBroker: config.isBroker,
     servesHttp: bootstrapServesHttp(config),
     registryUrl,
@@ -166,7 +171,6 @@ async function serve(plan: StartPlan, image: ImageHooks): Promise<void> {
     shortcutMode: config.shortcutMode,
     warningLines: config.notes.flatMap(({ bannerLines = [] }) => bannerLines),
   });
-  openOutput(STDERR).write(`${summary}\n`);
   systemTimer.schedule(DEFERRED_INIT_DELAY_MS, () => {
     prepareForLoad(config);
     void warnOfUnknownHosts(advertised, logger);

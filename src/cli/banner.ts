@@ -8,6 +8,7 @@ import { type Endpoint, formatEndpoint, isLoopback } from '../config/listeners.t
 import { type ShortcutMode, shortcutModeLine } from '../config/shortcut-mode.ts';
 import type { ClientSettings } from '../local/local-security.ts';
 import type { KerberosFiles } from '../toolkit/public/kerberos.ts';
+import { openOutput, STDERR } from './descriptor-output.ts';
 import { invocation, killCommand, setVariableCommands, shellWord } from './invocation.ts';
 import { firstAddress, type InstanceRecord } from './running-brokers.ts';
 
@@ -26,12 +27,23 @@ export interface BannerOptions {
   readonly chaosSeed?: number | undefined;
   readonly shortcutMode: ShortcutMode;
   readonly warningLines?: readonly string[];
+  /** Present if the broker runs in the background, and not in this process. */
+  readonly detached?: { readonly pid: number; readonly logPath: string };
 }
+
+type BannerRecord = Pick<InstanceRecord, 'facts' | 'isPublished'>;
+
+/** Reports that a broker or cluster serves. */
+export type Announce = (record: BannerRecord, options: BannerOptions) => void;
 
 const TOKEN_ADVICE = 'a bearer token; in a browser, enter it as the password of the user bearer-token';
 
+export function printBanner(record: BannerRecord, options: BannerOptions): void {
+  openOutput(STDERR).write(`${banner(record, options)}\n`);
+}
+
 export function banner(
-  { facts, isPublished }: InstanceRecord,
+  { facts, isPublished }: BannerRecord,
   {
     isBroker,
     servesHttp,
@@ -42,15 +54,17 @@ export function banner(
     chaosSeed,
     shortcutMode,
     warningLines = [],
+    detached,
   }: BannerOptions,
 ): string {
   const { brokers, listening, advertised, securityProtocol = 'PLAINTEXT' } = facts;
   const isPlaintext = securityProtocol === 'PLAINTEXT';
-  const [command, pid] = [invocation(), process.pid];
+  const [command, pid] = [invocation(), detached?.pid ?? process.pid];
   const bootstrapServers = brokers.map((broker) => broker.bootstrapServers).join(',');
   const first = firstAddress(bootstrapServers);
   const isCluster = brokers.length > 1;
   const status = isPublished ? `${command} status --port ${first.port}` : null;
+  const stop = isPublished ? `${command} stop --port ${first.port}` : killCommand(pid);
   const canLogIn = client !== null && (client.username === null || client.saslMechanism !== null);
   const firstSteps = isBroker && (isPlaintext || canLogIn) ? clientCommands(command, first, client) : [];
   const url = `${usesTls(securityProtocol) ? 'https' : 'http'}://${formatEndpoint(first)}`;
@@ -79,11 +93,12 @@ export function banner(
       : ['node id', String(brokers[0]?.nodeId)],
     ['cluster id', facts.clusterId],
     ['data', dataText(facts.dataDirectories)],
+    ['log', detached?.logPath ?? null],
     ['process id', isCluster ? `${pid} (supervisor)` : String(pid)],
     ...[...(status === null ? [] : [status]), ...firstSteps].map(
       (line, index) => [index === 0 ? 'try' : '', line] as const,
     ),
-    ['stop', `Ctrl-C   or   ${isPublished ? `${command} stop --port ${first.port}` : killCommand(pid)}`],
+    ['stop', detached ? stop : `Ctrl-C   or   ${stop}`],
   ]);
   const protocol = emulated === null ? `speaking Apache Kafka ${KAFKA_RELEASE}` : `emulating Apache Kafka ${emulated}`;
   return ['', `  Ottla ${version}, ${protocol}`, '', ...lines, ''].join('\n');

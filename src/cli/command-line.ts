@@ -25,6 +25,7 @@ export interface StartCommand extends GivenOptions {
   readonly kind: 'start';
   /** Null without `--managed`. */
   readonly managed: ManagedArguments | null;
+  readonly detach?: true;
 }
 
 export interface CheckCommand extends CheckArguments {
@@ -114,12 +115,15 @@ export function parseCommandLine(
     .description('start a broker (the default)')
     .argument('[server.properties]', 'a Kafka broker configuration file');
   const readFlags = addStartFlags(startCommand);
-  startCommand.action((propertiesFile: string | undefined) => {
+  startCommand.action((propertiesFile: string | undefined, { detach }: Pick<StartCommand, 'detach'>) => {
     const given = readFlags(propertiesFile);
     if (/(^|[\\/])ottla\.ya?ml$/.test(propertiesFile ?? '')) program.error('error: name a project file with --project');
     if (propertiesFile !== undefined) refuseMistypedArgument(propertiesFile);
-    command = { kind: 'start', ...given, managed: managedArguments(startCommand) };
+    command = { kind: 'start', ...given, ...(detach && { detach }), managed: managedArguments(startCommand) };
   });
+  startCommand.addOption(
+    new Option('--detach', 'run in the background, and return when the broker serves').conflicts('managed'),
+  );
   addManagedOptions(startCommand);
   const refuseMistypedArgument = (word: string): void => {
     const advice =

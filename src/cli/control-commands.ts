@@ -97,7 +97,7 @@ async function noneFound({ kind, selector }: StatusCommand | StopCommand): Promi
   // On Windows no broker publishes a record. Only a port or a directory that was named can be checked.
   if (process.platform === 'win32' && (occupant !== null || selector.kind === 'default')) {
     const found = occupant ?? 'To check whether a broker runs, give its --port or --data-dir';
-    const message = `On Windows, this command cannot find or stop a broker's process. ${found}. Stop a broker with Ctrl-C.`;
+    const message = `On Windows, this command cannot find or stop a broker's process. ${found}. Stop a broker with Ctrl-C. A detached one needs the taskkill command in its banner.`;
     return { exitCode: exitCodes.unmanaged, state: 'unmanaged', message, instances: [] };
   }
   if (occupant !== null) {

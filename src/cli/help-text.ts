@@ -11,6 +11,7 @@ const EXAMPLES: Readonly<Record<string, Examples>> = {
     ['ottla --ephemeral --topic orders:3', 'in memory, with a topic of 3 partitions'],
     ['ottla --seed orders=orders.jsonl', 'with the records of a file'],
     ['ottla --schema orders-value=order.avsc', 'with a schema in its registry'],
+    ['ottla start --detach', 'in the background'],
     ['ottla --brokers 3', 'a cluster on the ports 9092 to 9094'],
     ['ottla --tls --user alice:secret --acl', 'with TLS, SASL and ACLs'],
     ['ottla --kerberos --user alice:secret', 'with Kerberos and a test KDC'],
@@ -67,7 +68,7 @@ const FLAG_GROUPS: Groups = {
   'Options to serve schemas:':
     'schema schema-dir schema-import-dir schema-exclude schema-export registry no-registry registry-port',
   'Options to secure the broker:': 'tls user acl acl-file kerberos aws-iam oidc',
-  'Options to start from another program:': 'managed options',
+  'Options to start from another program:': 'detach managed options',
 };
 
 /**

@@ -35,7 +35,11 @@ export function bootstrapUrl(config: NodeConfig, address: string): string {
   return `${usesTls(bootstrapProtocol(config)) ? 'https' : 'http'}://${address}`;
 }
 
-function bootstrapListener({ brokerListeners, controllerListeners, clientListenerName }: NodeConfig): BoundListener {
+export function bootstrapListener({
+  brokerListeners,
+  controllerListeners,
+  clientListenerName,
+}: NodeConfig): BoundListener {
   const client = brokerListeners.find(({ name }) => name === clientListenerName);
   return client ?? brokerListeners[0] ?? controllerListeners[0]!;
 }

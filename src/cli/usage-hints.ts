@@ -112,9 +112,6 @@ function intentionOf(word: string, flags: readonly Flag[]): Wording | null {
 
 /** Returns what to type in place of another tool's flag. */
 function foreignFlagAdvice(typed = ''): Wording | undefined {
-  const inBackground = IS_WINDOWS
-    ? wording`"${ottla('start')}" in another terminal`
-    : wording`${ottla()} > ottla.log 2>&1 &`;
   const rows = [
     ['-p', '--port'],
     ['-V', '--version'],
@@ -125,7 +122,7 @@ function foreignFlagAdvice(typed = ''): Wording | undefined {
     ['--data --dir --log-dir --log-dirs', '--data-dir'],
     ['--memory --in-memory', '--ephemeral'],
     ['--verbose --debug', '--log-level debug'],
-    ['-d --detach -daemon --daemon', inBackground],
+    ['-d --detach -daemon --daemon', ottla('start', '--detach')],
     ...[...BROKER_COMMANDS, 'wait', 'help'].map((name) => [`--${name}`, ottla(name)] as const),
   ] as const;
   return rows.find(([flags]) => flags.split(' ').includes(typed))?.[1];

@@ -24,12 +24,14 @@ const OWN_DECODING = {
   kernel: [
     'image/launcher/volumes.ts',
     'image/launcher/zookeeper-role.ts',
+    'src/cli/detach/background-process.ts',
     'src/cli/run/process-tree.ts',
     'src/io/available-memory.ts',
     'src/io/open-file-limit.ts',
     'src/io/process-identity.ts',
   ],
   broker: [
+    'src/cli/detach/log-folder.ts',
     'src/io/file-lock.ts',
     'src/io/link-ownership.ts',
     'src/io/lock-holder.ts',

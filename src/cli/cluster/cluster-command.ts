@@ -27,7 +27,7 @@ import { loadSeeds } from '../../toolkit/control-api/seeds/load-seeds.ts';
 import { SeedJournal } from '../../toolkit/control-api/seeds/seed-journal.ts';
 import type { StartupContent } from '../../toolkit/control-api/seeds/startup-schemas.ts';
 import { hasSeedingWork, needsRegistry } from '../../toolkit/control-api/seeds/startup-work.ts';
-import { banner } from '../banner.ts';
+import type { Announce } from '../banner.ts';
 import { createLogger } from '../logger.ts';
 import { DEFAULT_DATA_DIR, firstAddress, InstanceRecord } from '../running-brokers.ts';
 import {
@@ -55,7 +55,7 @@ const ORPHAN_POLL_MS = 50;
  * Resolves when all brokers accept requests. A stop signal stops them and then exits the process. Rejects with
  * ClusterError or WantedTopicError.
  */
-export async function startCluster(plan: StartPlan): Promise<void> {
+export async function startCluster(plan: StartPlan, announce: Announce): Promise<void> {
   const { port, host, metricsPort = null, settings: overrides, ephemeral, advertise = null, releaseVersion } = plan;
   const brokers = plan.cluster!.count;
   const variables = givenInEnvironment(process.env);
@@ -194,18 +194,16 @@ export async function startCluster(plan: StartPlan): Promise<void> {
   });
   const registryUrl = bootstrapServesRegistry(config) ? url : null;
   const servesHttp = bootstrapServesHttp(config);
-  console.error(
-    banner(record, {
-      isBroker: true,
-      servesHttp,
-      registryUrl,
-      httpLogin: bootstrapHttpLogin(config),
-      client: security.client,
-      emulated,
-      chaosSeed,
-      shortcutMode: config.shortcutMode,
-    }),
-  );
+  announce(record, {
+    isBroker: true,
+    servesHttp,
+    registryUrl,
+    httpLogin: bootstrapHttpLogin(config),
+    client: security.client,
+    emulated,
+    chaosSeed,
+    shortcutMode: config.shortcutMode,
+  });
 }
 
 /**

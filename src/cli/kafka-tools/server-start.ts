@@ -1,12 +1,8 @@
 /** `kafka-server-start`. Without `-daemon`, the broker runs in this process, so that signals reach it. */
-import { once } from 'node:events';
-import { accessSync, closeSync, constants, mkdtempSync, openSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { accessSync, constants } from 'node:fs';
 import { errorMessage } from '../../base/error-text.ts';
 import { printable } from '../../base/printable.ts';
-import { makeIgnoredDirectory } from '../../io/make-directory.ts';
-import { NodeFileSystem } from '../../io/node-file-system.ts';
+import { startDaemon } from '../detach/background-process.ts';
 import type { Tool } from './tool.ts';
 import { ToolError } from './tool-error.ts';
 
@@ -26,7 +22,7 @@ export const kafkaServerStart: Tool = {
     if (!options.has('daemon')) return runOttla(args);
     try {
       accessSync(file, constants.R_OK);
-      const { pid, logPath } = await startDetached(args, 'kafkaServer.out');
+      const { pid, logPath } = await startDaemon(args, 'kafkaServer.out');
       streams.stderr.write(`The broker is starting as process ${pid}. Its log is ${printable(logPath)}.\n`);
       return 0;
     } catch (error) {
@@ -34,21 +30,3 @@ export const kafkaServerStart: Tool = {
     }
   },
 };
-
-export async function startDetached(
-  args: readonly string[],
-  logName: string,
-): Promise<{ pid: number; logPath: string }> {
-  // Kafka's default is a folder of its installation, which a package manager owns in Ottla's case.
-  const directory = process.env['LOG_DIR'] || mkdtempSync(join(tmpdir(), 'ottla-logs-'));
-  makeIgnoredDirectory(new NodeFileSystem(), directory);
-  const logPath = join(directory, logName);
-  const log = openSync(logPath, 'w');
-  const { fork } = process.getBuiltinModule('node:child_process');
-  const child = fork(process.argv[1]!, args, { detached: true, stdio: ['ignore', log, log, 'ipc'] });
-  closeSync(log);
-  await once(child, 'spawn');
-  child.disconnect();
-  child.unref();
-  return { pid: child.pid!, logPath };
-}

@@ -14,7 +14,7 @@ export interface RunArguments extends BrokerArguments {
   readonly words: readonly string[];
 }
 
-const ONLY_FOR_START = ['--data-dir', '--no-format', '--managed', '--options'];
+const ONLY_FOR_START = ['--data-dir', '--no-format', '--detach', '--managed', '--options'];
 
 /** `select` is called after the action of `start`, which validates the flags that both commands have. */
 export function addRunCommand(program: Command, start: Command, select: (command: RunArguments) => void): void {

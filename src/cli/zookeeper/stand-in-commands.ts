@@ -10,7 +10,7 @@ import { systemClock, systemTimer } from '../../base/system.ts';
 import { type Endpoint, formatEndpoint, isWildcardAddress } from '../../config/listeners.ts';
 import { acceptsConnections } from '../../net/text-sockets.ts';
 import { STDOUT } from '../descriptor-output.ts';
-import { startDetached } from '../kafka-tools/server-start.ts';
+import { startDaemon } from '../detach/background-process.ts';
 import type { Tool } from '../kafka-tools/tool.ts';
 import { readSettings } from '../kafka-tools/tool-connection.ts';
 import { ToolError } from '../kafka-tools/tool-error.ts';
@@ -44,7 +44,7 @@ export const zooKeeperServerStart: Tool = {
     if (await acceptsConnections(address, systemTimer)) throw new ToolError(portInUse(address));
     const overrides = options.all('override').flatMap((setting) => ['--override', setting]);
     const args = ['zookeeper-server-start', ...options.words, ...overrides];
-    const { pid, logPath } = await startDetached(args, 'zookeeper.out');
+    const { pid, logPath } = await startDaemon(args, 'zookeeper.out');
     // A broker does not wait for a stand-in on loopback, and the script's next line usually starts one.
     const deadlineMs = systemClock.monotonicMs() + DAEMON_WAIT_MS;
     while (!(await acceptsConnections(address, systemTimer))) {

@@ -31,7 +31,7 @@ export async function loadPlanConfig(plan: StartPlan): Promise<PlanConfig> {
   return { config, security, sources };
 }
 
-function sourcesOf(plan: StartPlan): NodeConfigSources {
+export function sourcesOf(plan: StartPlan): NodeConfigSources {
   const { host = null, port = null, advertise = null, cluster } = plan;
   const { syntax, isStandalone = false } = plan.frontEnd;
   const flags = new Map<string, string>();

@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expectMakefileToWork } from '../../support/detached-makefile.ts';
 import {
   freePort,
   repositoryPath,
@@ -95,6 +96,8 @@ test.concurrent.each([
     await waitUntilServing(broker, address, 60_000);
     await broker.stop();
     expect(await broker.exited, broker.output()).toBe(0);
+
+    if (source === 'tarball') await expectMakefileToWork(command, env);
   },
 );
 

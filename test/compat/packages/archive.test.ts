@@ -15,6 +15,7 @@ import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { manifest } from '../../../scripts/packaging/checkout.ts';
 import { nodeVersionOf, type Platform, thisPlatform } from '../../../scripts/packaging/node-runtime.ts';
+import { expectMakefileToWork } from '../../support/detached-makefile.ts';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
 import { freePort, run, runOrThrow, startProcess, temporaryFolder, waitUntilServing } from '../../support/processes.ts';
 import { prepareNamespaces } from '../../support/toolchain.ts';
@@ -64,6 +65,8 @@ test('its first start accepts the code caches that it ships, so it writes none',
   await runOrThrow(ottla, ['--version'], { env: { ...env, OTTLA_CACHE_DIR } });
   expect(existsSync(OTTLA_CACHE_DIR)).toBe(false);
 });
+
+test('a Makefile starts a detached broker twice, uses it and stops it', () => expectMakefileToWork(ottla, env));
 
 test('a broker serves a client with every codec, and a signal reaches it', async () => {
   expect((await run('node', ['--version'], options)).stderr).toContain('ENOENT');

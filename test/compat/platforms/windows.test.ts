@@ -7,8 +7,9 @@ import { buildArchives } from '../../../scripts/packaging/archives.ts';
 import { manifest } from '../../../scripts/packaging/checkout.ts';
 import { writeTree } from '../../../scripts/packaging/file-tree.ts';
 import { buildNodeRuntime } from '../../../scripts/packaging/node-runtime.ts';
+import { isFree } from '../../../src/net/free-ports.ts';
 import { builtPackages } from '../../support/packages.ts';
-import { temporaryFolder } from '../../support/processes.ts';
+import { freePortRow, temporaryFolder } from '../../support/processes.ts';
 import { prepareKcat, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
 import { LINE, outputOf, type Platform, serve, smokeTests } from './smoke.ts';
@@ -76,6 +77,30 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the Windows archive un
     const node = wine.start([`${installation}\\lib\\node\\node.exe`, '--eval', launcher], { WINEPATH });
     expect(await outputOf(node)).toBe('ready\n0\n');
     expect(readdirSync(join(wine.drive, 'managed'))).toContain('.kafka_cleanshutdown');
+  });
+
+  test.each([1, 3])('a detached start of %i brokers can be repeated, and its stop command works', async (count) => {
+    const port = await freePortRow(count);
+    const address = `127.0.0.1:${port}`;
+    const start = `ottla start --detach --host 127.0.0.1 --port ${port} --brokers ${count} --data-dir detached-${count}`;
+    // This launcher returns only when no process holds its pipes.
+    const launcher = `require('child_process').execSync('${start}')`;
+    const detach = () =>
+      outputOf(wine.start([`${installation}\\lib\\node\\node.exe`, '--eval', launcher], { WINEPATH }));
+    async function stop(banner: string): Promise<void> {
+      await cmd(/taskkill .*\d/.exec(banner)![0].split(' ')).exited;
+      for (let index = 0; index < count; index++) await until(() => isFree(port + index));
+    }
+
+    const banner = await detach();
+    expect(await detach()).toContain(`already serves port ${port}`);
+    await outputOf(windows.ottla(['produce', 'orders', 'hello', '--bootstrap', address]));
+    expect(readFileSync(join(wine.drive, `.ottla/ottla-${port}.log`), 'utf8')).toContain('topic created');
+    await stop(banner);
+
+    const restarted = await detach();
+    expect(await outputOf(windows.ottla(['consume', 'orders', '--until-end', '--bootstrap', address]))).toBe('hello\n');
+    await stop(restarted);
   });
 
   test('without VCRUNTIME140.dll, every codec works, and the warnings say what to install', async () => {

@@ -13,7 +13,7 @@ const RESULTS: Record<string, readonly [output: RegExp, command?: string]> = {
   'guides/cloud-logins.md': [/"running"/, 'npx ottla logins status --json --user alice:secret'],
   'guides/console.md': [/<title>.*Ottla/, "curl -fL --noproxy '*' --compressed -H 'Accept: text/html' localhost:9092"],
   'guides/durability.md': [/^log.flush.interval.messages\tstartup\t1\b/m, 'npx ottla configs --broker 1'],
-  'guides/operations.md': [/"msg":"stopped"/, 'cat ottla.log'],
+  'guides/operations.md': [/"msg":"stopped"/, 'cat .ottla/ottla-9092.log'],
   'guides/security.md': [/^paid\npayments\t/m],
   'guides/share-and-streams-groups.md': [/\tearliest/, 'npx ottla configs --group workers'],
   'testing/check-libraries.md': [/\| FAIL \| 1 of 1/],
@@ -45,7 +45,8 @@ test.each([...pages])('the examples of %s', { timeout: 600_000 }, async (page, t
   const { path } = folder;
   onTestFinished(async () => {
     // The reader cannot end a broker that has left its terminal.
-    if (text.includes('setsid')) await run(process.execPath, [main, 'stop', '--data-dir', join(path, 'data')]);
+    if (text.includes('npx ottla start --detach'))
+      await run(process.execPath, [main, 'stop', '--data-dir', join(path, 'data')]);
     folder.remove();
   });
   createProject(path);

@@ -1,0 +1,140 @@
+/**
+ * Implements `ottla start --detach`. The CLI process forks itself with the same arguments, and the child reports over
+ * IPC when it serves. Until then, the child does not outlive its parent.
+ */
+import type { ChildProcess } from 'node:child_process';
+import { printable } from '../../base/printable.ts';
+import { sleep } from '../../base/sleep.ts';
+import { systemClock, systemTimer } from '../../base/system.ts';
+import { ConfigError } from '../../config/config-key.ts';
+import { attempt } from '../../io/process-identity.ts';
+import type { StartPlan } from '../../local/start/plan.ts';
+import { type Announce, printBanner } from '../banner.ts';
+import { openOutput, STDERR } from '../descriptor-output.ts';
+import { exitAfterSignal, exitCodeOfSignal } from '../run/signal-exit.ts';
+import { firstAddress } from '../running-brokers.ts';
+import { notify } from '../start-flags.ts';
+import { onStopSignals } from '../stop-signals.ts';
+import { closeInheritedDescriptors, forkInBackground, leaveRunning } from './background-process.ts';
+import { type ExistingBroker, existingBroker, wantedAddress } from './existing-broker.ts';
+import { LogFolder } from './log-folder.ts';
+
+const CHILD_VARIABLE = 'OTTLA_DETACHED_CHILD';
+const CALLER_DESCRIPTOR = /(?<=^|=)\/(dev\/stdin|(dev|proc\/self)\/fd\/\d+)$/;
+const POLL_MS = 100;
+/** A start has no timeout, because recovery can take long. After this time, it says what it waits for. */
+const SILENT_WAIT_MS = 10_000;
+
+type ReadyMessage = Parameters<Announce>;
+
+export interface DetachedStart {
+  /** Calls `use` with the plan, and prints nothing about the project file. */
+  withQuietPlan(use: (plan: StartPlan) => Promise<void>): Promise<void>;
+  /** Starts the broker or cluster in this process. */
+  serveHere(announce: Announce): Promise<void>;
+}
+
+export async function startDetached({ withQuietPlan, serveHere }: DetachedStart): Promise<void> {
+  if (process.env[CHILD_VARIABLE] !== undefined) return serveAsChild(serveHere);
+  if (process.pid === 1) throw new ConfigError('--detach would end this container. Use "docker run --detach" instead.');
+  const [pipe] = process.argv.flatMap((argument) => CALLER_DESCRIPTOR.exec(argument)?.[0] ?? []);
+  if (pipe !== undefined) throw new ConfigError(`a detached broker cannot read ${pipe}. Save that input in a file.`);
+  closeInheritedDescriptors();
+  return withQuietPlan(startUnlessServing);
+}
+
+async function serveAsChild(serveHere: DetachedStart['serveHere']): Promise<void> {
+  delete process.env[CHILD_VARIABLE];
+  const stop = (): void => void process.kill(process.pid, 'SIGTERM');
+  if (!process.connected) return;
+  process.once('disconnect', stop);
+  try {
+    await serveHere(({ facts, isPublished }, options) => {
+      const ready: ReadyMessage = [{ facts, isPublished }, options];
+      process.send!(ready, (error: Error | null) => error && stop());
+    });
+  } finally {
+    process.off('disconnect', stop);
+  }
+}
+
+async function startUnlessServing(plan: StartPlan): Promise<void> {
+  const wanted = wantedAddress(plan);
+  const folder = new LogFolder(wanted.port);
+  let awaited = folder.tryLock();
+  const notice = systemTimer.schedule(SILENT_WAIT_MS, () => {
+    if (awaited !== null) notify(printable(`waiting for ${awaited}`));
+  });
+  try {
+    while (awaited !== null) {
+      await sleep(systemTimer, POLL_MS);
+      awaited = folder.tryLock();
+    }
+
+    for (;;) {
+      const existing = await existingBroker(plan, wanted, folder);
+      if (existing === null) break;
+      if (existing.state === 'serving') return reportExisting(existing, wanted.port);
+      awaited = `process ${existing.pid}, which is ${existing.state}`;
+      await sleep(systemTimer, POLL_MS);
+    }
+
+    awaited = `the broker, whose log is ${folder.startLog}`;
+    await startChild(folder, wanted.port);
+  } finally {
+    notice.cancel();
+  }
+}
+
+function reportExisting({ pid, stopCommand }: ExistingBroker, port: number): void {
+  notify(`this directory's broker already serves port ${port} (process ${pid}).`);
+  notify(printable(`to apply new options, stop it first${stopCommand === null ? '.' : `: ${stopCommand}`}`));
+}
+
+async function startChild(folder: LogFolder, port: number): Promise<void> {
+  const env = { ...process.env, [CHILD_VARIABLE]: '1' };
+  const child = await forkInBackground(process.argv.slice(2), folder.openStartLog(), env);
+  const ready = await untilReady(child);
+  openOutput(STDERR).write(folder.startMessages());
+  if (ready === null) return reportFailure(child, folder);
+
+  const [record, options] = ready;
+  try {
+    const logPath = folder.keepLog(port || firstAddress(record.facts.brokers[0]!.bootstrapServers!).port);
+    if (!record.isPublished) folder.saveProcess(child.pid!);
+    printBanner(record, { ...options, detached: { pid: child.pid!, logPath } });
+  } catch (error) {
+    // Node.js waits for the child before it exits.
+    child.kill();
+    throw error;
+  }
+  leaveRunning(child);
+}
+
+/** Resolves with null if the child exits first. A stop signal ends the child, and then this process. */
+function untilReady(child: ChildProcess): Promise<ReadyMessage | null> {
+  let interruption: NodeJS.Signals | null = null;
+  onStopSignals(systemClock, {
+    stop(signal) {
+      interruption = signal as NodeJS.Signals;
+      child.kill();
+    },
+    // The child's process group includes the brokers of a cluster.
+    forceExit: () => attempt(() => process.kill(-child.pid!, 'SIGKILL')),
+  });
+  return new Promise((resolve) => {
+    child.once('message', (ready) => {
+      if (interruption === null) resolve(ready as ReadyMessage);
+    });
+    child.once('exit', () => (interruption === null ? resolve(null) : exitAfterSignal(interruption)));
+  });
+}
+
+function reportFailure({ exitCode, signalCode }: ChildProcess, folder: LogFolder): void {
+  // A broker that exits with an error code has printed its cause.
+  if (!exitCode) {
+    const ending = signalCode === null ? 'was stopped' : `received ${signalCode}`;
+    notify(`the broker ${ending} before it served. Its log is ${printable(folder.startLog)}.`);
+  }
+  process.exitCode = signalCode === null ? exitCode || 1 : exitCodeOfSignal(signalCode);
+}

@@ -1,0 +1,95 @@
+/** The files of detached brokers. Their names have the port, because one directory can run several brokers. */
+import { openSync, readFileSync, renameSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { errorMessage } from '../../base/error-text.ts';
+import { printable } from '../../base/printable.ts';
+import { systemClock } from '../../base/system.ts';
+import { ConfigError } from '../../config/config-key.ts';
+import { acquireFileLock } from '../../io/file-lock.ts';
+import { isLink } from '../../io/linked-file.ts';
+import { makeIgnoredDirectory } from '../../io/make-directory.ts';
+import { NodeFileSystem } from '../../io/node-file-system.ts';
+import { OWNER_ONLY, readTextIfPresent, replaceFileWithMode } from '../../io/private-files.ts';
+import { attempt, type RecordedProcess, startTimeOf } from '../../io/process-identity.ts';
+import { removeFile } from '../../io/remove-file.ts';
+import { formatForTerminal, type LogEntry } from '../terminal-format.ts';
+
+const DEFAULT_FOLDER = '.ottla';
+
+export class LogFolder {
+  readonly #path = resolve(process.env['LOG_DIR'] || DEFAULT_FOLDER);
+  readonly #port: number;
+  /** The log has this name until the broker serves, so a failed start replaces no other broker's log. */
+  readonly startLog: string;
+
+  /** `port` is the configured port, which may be 0. */
+  constructor(port: number) {
+    this.#port = port;
+    this.startLog = this.#file('start.log');
+    this.#writing(() => {
+      // A cloned repository can contain a link to any folder.
+      if (!process.env['LOG_DIR'] && isLink(this.#path)) throw new Error('it is a symbolic link');
+      makeIgnoredDirectory(new NodeFileSystem(), this.#path);
+    });
+  }
+
+  /** Excludes other starts on this port until this process exits. Returns null, or else what to wait for. */
+  tryLock(): string | null {
+    const path = this.#file('lock');
+    const lock = this.#writing(() => acquireFileLock(path, systemClock.nowMs()));
+    if ('holder' in lock) return `${lock.holder}, which holds ${path}`;
+    process.once('exit', () => attempt(() => lock.release()));
+    return null;
+  }
+
+  /** The file is always new, so it is not a link, and no other user has it open. */
+  openStartLog(): number {
+    return this.#writing(() => {
+      removeFile(this.startLog);
+      return openSync(this.startLog, 'ax', OWNER_ONLY);
+    });
+  }
+
+  /** Returns the warnings and errors of the log, and the text that the broker wrote to standard error. */
+  startMessages(): string {
+    const lines = attempt(() => readFileSync(this.startLog, 'utf8'))?.split('\n') ?? [];
+    const shown = lines.slice(0, -1).map((line) => {
+      const entry = attempt(() => JSON.parse(line) as LogEntry | null);
+      if (entry?.level === undefined) return `${printable(line)}\n`;
+      return ['warn', 'error'].includes(entry.level) ? formatForTerminal(entry, { colour: false }) : '';
+    });
+    return shown.join('');
+  }
+
+  /** Gives the log its final name, and returns its path. */
+  keepLog(boundPort: number): string {
+    const path = this.#file('log', boundPort);
+    this.#writing(() => renameSync(this.startLog, path));
+    return path;
+  }
+
+  /** Lets the next start recognize a broker that cannot publish an instance record, as on Windows. */
+  saveProcess(pid: number): void {
+    const saved = { pid, startTime: startTimeOf(pid), seenMs: systemClock.nowMs(), directory: resolve('.') };
+    this.#writing(() => replaceFileWithMode(this.#file('json'), JSON.stringify(saved), OWNER_ONLY));
+  }
+
+  savedProcess(): RecordedProcess | null {
+    const text = attempt(() => readTextIfPresent(this.#file('json'))) ?? '';
+    const saved = attempt(() => JSON.parse(text) as RecordedProcess & { readonly directory: string });
+    return saved?.directory === resolve('.') && Number.isInteger(saved.pid) && saved.pid > 0 ? saved : null;
+  }
+
+  #file(extension: string, port = this.#port): string {
+    return join(this.#path, `ottla-${port}.${extension}`);
+  }
+
+  #writing<Result>(write: () => Result): Result {
+    try {
+      return write();
+    } catch (error) {
+      const problem = `cannot write the log in ${this.#path}: ${errorMessage(error)}`;
+      throw new ConfigError(`${printable(problem)}. Set LOG_DIR to another folder.`);
+    }
+  }
+}
