@@ -1,4 +1,4 @@
-/** Notes what the clients of each group have told its coordinator, for `explain`. The notes outlive the members. */
+/** Notes what the clients of each group have told its coordinator, and who has logged in, for `explain`. The notes outlive the clients. */
 import { TEXT_LENGTH_MAX } from '../../base/event-log.ts';
 import type { ConnectionFate } from '../../wire/connection-context.ts';
 import type { ErrorName } from '../../wire/errors.ts';
@@ -68,23 +68,46 @@ export interface ShareStart {
   readonly offset: number;
 }
 
+/** The latest new connection of a client that got metadata, which shows that its protocol and credentials were accepted. */
+export interface Login extends NotedClient {
+  readonly timeMs: number;
+}
+
 export class GroupNotes {
   readonly claims = new Map<string, Claim>();
   readonly members = new Map<string, MemberNote>();
   readonly shareStarts = new Map<string, ShareStart>();
+  readonly logins = new Map<string, Login>();
+  /** When a producer first initialized each transactional ID. */
+  readonly transactionalIds = new Map<string, number>();
   /** The findings that the log has shown. */
   readonly logged = new Map<string, true>();
   readonly #softwareNames = new Map<string, string>();
+  readonly #loggedIn = new WeakSet<ConnectionFate>();
   onActivity: (() => void) | null = null;
 
   clear(): void {
-    for (const notes of [this.claims, this.members, this.shareStarts, this.logged]) notes.clear();
+    for (const notes of [this.claims, this.members, this.shareStarts, this.logins, this.transactionalIds, this.logged])
+      notes.clear();
   }
 
   /** @platformatic/kafka reports its name only on its first connection. */
   introduced(context: RequestContext): void {
     const { clientId, host, softwareName } = notedClient(context);
     addBounded(this.#softwareNames, `${host} ${clientId}`, softwareName, MEMBERS_MAX);
+  }
+
+  gotMetadata(context: RequestContext): void {
+    const { fate } = context.connection;
+    if (fate === undefined || this.#loggedIn.has(fate)) return;
+    this.#loggedIn.add(fate);
+    const login = { ...notedClient(context), timeMs: context.receivedAtMs };
+    addBounded(this.logins, `${login.host} ${login.clientId}`, login, MEMBERS_MAX);
+  }
+
+  initialized({ receivedAtMs }: RequestContext, transactionalId: string): void {
+    if (transactionalId.length > TEXT_LENGTH_MAX || this.transactionalIds.has(transactionalId)) return;
+    addBounded(this.transactionalIds, transactionalId, receivedAtMs, MEMBERS_MAX);
   }
 
   claimOf(context: RequestContext, group: string, topicId: string, partition: number): Claim | undefined {

@@ -1,4 +1,5 @@
-/** Fills the notes for `explain` from the requests about groups. A request that was denied leaves no note. */
+/** Fills the notes for `explain` from the requests about groups, metadata and producer IDs. A request that was denied leaves no note. */
+
 import type { Clock } from '../../base/clock.ts';
 import { fieldText } from '../../base/event-log.ts';
 import { clampLong, type Long } from '../../base/long.ts';
@@ -12,6 +13,7 @@ import {
 } from '../../wire/schema/consumer-group-heartbeat.ts';
 import { findCoordinatorRequest, findCoordinatorResponse } from '../../wire/schema/find-coordinator.ts';
 import { heartbeatRequest, heartbeatResponse } from '../../wire/schema/heartbeat.ts';
+import { initProducerIdRequest, initProducerIdResponse } from '../../wire/schema/init-producer-id.ts';
 import { joinGroupRequest, joinGroupResponse } from '../../wire/schema/join-group.ts';
 import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
 import { offsetCommitRequest, offsetCommitResponse } from '../../wire/schema/offset-commit.ts';
@@ -144,11 +146,15 @@ export function groupObservers(
   return [
     observerOf(apiVersionsRequest, apiVersionsResponse, (_request, _response, context) => notes.introduced(context)),
     observerOf(metadataRequest, metadataResponse, (_request, { topics = [] }, context) => {
+      notes.gotMetadata(context);
       if (topics.length > TOPICS_MAX) return;
       const missing = topics.filter(
         ({ errorCode }) => errorCode && errorName(errorCode) === 'UNKNOWN_TOPIC_OR_PARTITION',
       );
       if (missing.length > 0) lookedUp(context, { missing: bounded(missing.map(({ name }) => name ?? '')) });
+    }),
+    observerOf(initProducerIdRequest, initProducerIdResponse, ({ transactionalId }, { errorCode }, context) => {
+      if (transactionalId && !errorCode) notes.initialized(context, transactionalId);
     }),
     observerOf(findCoordinatorRequest, findCoordinatorResponse, (request, response, context) => {
       if (request.keyType !== GROUP_KEY_TYPE || (response.coordinators?.[0] ?? response).errorCode) return;

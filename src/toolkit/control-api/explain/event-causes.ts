@@ -1,4 +1,5 @@
 /** Turns the events that already name a cause into findings, unless the client has succeeded since. */
+
 import { suggestionOf } from '../../../base/event-text.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { CLUSTER_RESOURCE_NAME } from '../../../security/authorization/acl-types.ts';
@@ -7,8 +8,10 @@ import type { EventKind, KafkaEvent } from '../../public/events.ts';
 import type { Finding } from '../../public/explain.ts';
 import { topicsOf } from '../events/public-event.ts';
 import { causeOf, kindsFor } from './event-roles.ts';
-import { eventsOf, highest } from './evidence.ts';
+import { eventsOf } from './evidence.ts';
 import type { GroupCase, Inquiry } from './group-case.ts';
+import { withoutLaterSuccess } from './later-successes.ts';
+import { eachTopicFirst } from './topic-scope.ts';
 
 export const RECENT_MS = 300_000;
 const EVENTS_PER_KIND_MAX = 100;
@@ -41,28 +44,20 @@ export function topicsIn({ topic, details }: KafkaEvent): string[] {
 export async function unresolvedEvents(inquiry: Inquiry): Promise<KafkaEvent[]> {
   const { evidence } = inquiry;
   const events = (await visibleEvents(inquiry, kindsFor('consumer'))).filter(concernsConsumers);
-  const reads = [...evidence.reads.values()].flat();
-  const readsByClient = groupedBy(reads, ({ client }) => client.clientId);
-  const newestMs = highest(reads, ({ firstMs }) => firstMs);
-  const isResolved = (event: KafkaEvent): boolean => {
-    const { kind, group, topic, clientId, time } = event;
-    if (kind === 'streams-group-blocked') return false;
-    if (evidence.nowMs - time > RECENT_MS) return true;
-    if (kind === 'fault-hit') return false;
-    if (group !== undefined) {
-      const notes = (evidence.members.get(group) ?? []).filter(
-        ({ memberId, client }) => memberId !== '' && (clientId ?? client.clientId) === client.clientId,
-      );
-      return notes.some((note) => (kind === 'access-denied' ? note.lastMs : note.firstMs) > time);
-    }
-    if (clientId === undefined) return newestMs > time;
-    return (readsByClient.get(clientId) ?? []).some((read) =>
-      topic === undefined ? read.firstMs > time : read.topic === topic && read.lastMs > time,
-    );
-  };
-  return [...groupedBy(events, ({ kind }) => kind).values()].flatMap((all) =>
-    all.slice(-EVENTS_PER_KIND_MAX).filter((event) => !isResolved(event)),
-  );
+  const latest = [...groupedBy(events, ({ kind }) => kind).values()]
+    .flatMap((all) => all.slice(-EVENTS_PER_KIND_MAX))
+    .filter(({ kind, time }) => kind === 'streams-group-blocked' || evidence.nowMs - time <= RECENT_MS);
+  const failing = new Set(await withoutLaterSuccess(inquiry, latest.filter(precedesJoin)));
+  return latest.filter((event) => !precedesJoin(event) || failing.has(event));
+}
+
+/** A streams group is blocked without further events, so only its state or its later work shows that this has ended. */
+function isUnblocked({ group, notes, partitions, progressMs }: GroupCase, { time, details }: KafkaEvent): boolean {
+  if (group?.state === 'Stable') return true;
+  if (group?.state === 'NotReady') return false;
+  // Members also commit while they shut down.
+  if (details['cause'] === 'shutdown-requested' && notes.every(({ firstMs }) => firstMs <= time)) return false;
+  return progressMs > time || partitions.some(({ reads }) => reads.some(({ firstMs }) => firstMs > time));
 }
 
 export function isOfProducer({ kind, details }: KafkaEvent): boolean {
@@ -84,8 +79,9 @@ function concernsConsumers(event: KafkaEvent): boolean {
 }
 
 /** A client ID alone does not prove that an event is the group's, so the event must also fit the group's state. */
-export function isAbout({ id, group, clientIds, topics, members, partitions }: GroupCase, event: KafkaEvent): boolean {
-  if (event.kind === 'streams-group-blocked' && group?.state === 'Stable') return false;
+export function isAbout(subject: GroupCase, event: KafkaEvent): boolean {
+  const { id, clientIds, topics, members, partitions } = subject;
+  if (event.kind === 'streams-group-blocked') return event.group === id && !isUnblocked(subject, event);
   if (event.group !== undefined) return event.group === id;
   if (isOfProducer(event)) return topics.includes(event.topic ?? '');
   if (!clientIds.includes(event.clientId ?? '') || (event.kind === 'login-denied' && members.length > 0)) return false;
@@ -103,7 +99,7 @@ export function eventFindings(events: readonly KafkaEvent[]): Finding[] {
     events.map((event) => [JSON.stringify([event.kind, event.group, event.topic, event.clientId]), event]),
   );
   return [...groupedBy(distinct.values(), ({ kind }) => kind).values()].flatMap((all) =>
-    all.slice(-FINDINGS_PER_KIND_MAX).map(findingOf),
+    eachTopicFirst(all.toReversed()).slice(0, FINDINGS_PER_KIND_MAX).reverse().map(findingOf),
   );
 }
 

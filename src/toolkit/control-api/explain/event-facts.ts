@@ -1,6 +1,8 @@
 /** Lists the latest events where no cause fits. The events must be those that the caller may see. */
+
 import { suggestionOf } from '../../../base/event-text.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
+import { isInternalTopic } from '../../../base/topic-name.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { Finding } from '../../public/explain.ts';
 import { RECENT_MS, topicsIn } from './event-causes.ts';
@@ -20,14 +22,20 @@ export function withFacts(finding: Finding, subject: GroupCase, events: readonly
   return { ...finding, message: paragraph(finding.message, own.length > 0 && factsOf(own, subject.nowMs)) };
 }
 
-/** This is for a cluster about which there is nothing else to say. */
-export function unusualEvents(events: readonly KafkaEvent[], nowMs: number): Finding[] {
+/** `covered` has the topics that other findings are about. It is null if there are no other findings. */
+export function unusualEvents(
+  events: readonly KafkaEvent[],
+  nowMs: number,
+  covered: ReadonlySet<unknown> | null,
+): Finding[] {
   // An event that supports a cause and gave no finding is resolved. Only some rejected requests support one.
   const unusual = events
+    .filter((event) => covered === null || topicsIn(event).some((each) => !covered.has(each) && !isInternalTopic(each)))
     .filter(({ kind }) => kind === 'request-rejected' || 'explainsNothing' in EVENT_ROLES[kind])
     .filter((event) => (!EVENT_ROLES[event.kind].isRoutine || isFailover(event)) && nowMs - event.time < RECENT_MS);
   if (unusual.length === 0) return [];
-  const message = `No client shows a known cause now. ${factsOf(unusual, nowMs)}`;
+  const who = covered === null ? 'No client' : 'No client of another topic';
+  const message = `${who} shows a known cause now. ${factsOf(unusual, nowMs)}`;
   return [{ cause: 'unknown', problem: false, message, remedy: "If a client still fails, read that client's log." }];
 }
 

@@ -34,9 +34,7 @@ export const EVENT_ROLES: Readonly<Record<EventKind, Role>> = {
   'transaction-aborted': { supports: 'transaction-aborted', uses: ['producer'], isRoutine: true },
   'producer-fenced': { supports: 'producer-fenced', uses: ['producer'] },
   'transactional-id-expired': { explainsNothing: 'A producer that still uses the ID causes request-rejected.' },
-  'offsets-expired': {
-    explainsNothing: 'It is harmless until the group returns, and its fetches then show the effect.',
-  },
+  'offsets-expired': { supports: 'offset-out-of-range', uses: ['history'] },
   'partitions-unassigned': { supports: 'partitions-unassigned', uses: ['history'] },
   'consumer-blocked': { supports: 'open-transaction', uses: ['history'] },
   'leader-changed': { explainsNothing: 'The metadata shows whether a partition has a leader.', isRoutine: true },

@@ -1,6 +1,12 @@
 /** Merges the notes and events of all brokers. Nothing here is filtered by the caller's permissions yet. */
 import { FetchNotes, type Read } from '../../../apis/evidence/fetch-notes.ts';
-import { type Claim, GroupNotes, type MemberNote, type ShareStart } from '../../../apis/evidence/group-notes.ts';
+import {
+  type Claim,
+  GroupNotes,
+  type Login,
+  type MemberNote,
+  type ShareStart,
+} from '../../../apis/evidence/group-notes.ts';
 import { unlessAborted } from '../../../base/abortable-waits.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { type Pause, pauseBehind } from '../../../base/pause-watch.ts';
@@ -26,6 +32,9 @@ interface BrokerNotes {
   readonly claims: readonly Claim[];
   readonly members: readonly MemberNote[];
   readonly shareStarts: readonly ShareStart[];
+  /** A broker of an earlier release reports neither of these. */
+  readonly logins?: readonly Login[];
+  readonly newTransactionalIdMs?: number;
 }
 
 /** The members and `claimsByGroup` are by group, and the other maps by partition name. */
@@ -41,6 +50,9 @@ export interface Evidence {
   readonly members: ReadonlyMap<string, readonly MemberNote[]>;
   /** A finding may use the numbers of these events, but never their text. */
   readonly history: readonly KafkaEvent[];
+  readonly logins?: readonly Login[];
+  /** When a producer last initialized a transactional ID that was not in use before. */
+  readonly newTransactionalIdMs?: number;
   readonly fullDisks?: readonly FullDisk[];
   readonly pauses?: readonly Pause[];
 }
@@ -71,13 +83,15 @@ export const readNotes: NodeOperation<null, BrokerNotes> = {
   worksWhileDown: true,
   run(node) {
     const { reads, completeFromMs } = node.lasting(FetchNotes);
-    const { claims, members, shareStarts } = node.lasting(GroupNotes);
+    const { claims, members, shareStarts, logins, transactionalIds } = node.lasting(GroupNotes);
     return {
       completeFromMs,
       reads,
       claims: [...claims.values()],
       members: [...members.values()],
       shareStarts: [...shareStarts.values()],
+      logins: [...logins.values()],
+      newTransactionalIdMs: Math.max(0, ...transactionalIds.values()),
     };
   },
 };
@@ -123,6 +137,8 @@ export async function gatherEvidence(owner: Session): Promise<Evidence> {
     holders: groupedBy(held, partitionName),
     members: groupedBy(notes, ({ group }) => group),
     history: withoutPauseEffects(history, notes, pauses),
+    logins: brokers.flatMap(({ logins = [] }) => logins),
+    newTransactionalIdMs: highest(brokers, ({ newTransactionalIdMs = 0 }) => newTransactionalIdMs),
     fullDisks: conditions.flatMap((each) => each?.fullDisks ?? []),
     pauses,
   };

@@ -21,6 +21,8 @@ import type { GroupCase, Inquiry } from './group-case.ts';
 import { groupFindings } from './group-findings.ts';
 import { grouplessFindings } from './groupless-readers.ts';
 import { injectedErrors } from './injected-errors.ts';
+import { leaderlessTopics } from './leaderless-topics.ts';
+import { expiredOffsets } from './log-causes.ts';
 import { producerFailures, withFailures } from './producer-failures.ts';
 
 const GROUPS_MAX = 100;
@@ -47,8 +49,9 @@ export function explainGroups(caller: Session, named: readonly string[] | null):
       inquiryOf(caller, owner),
       named === null ? injectedErrors(caller.cluster, caller.permissions()) : [],
     ]);
-    const { positions, ...examined } = await examine(inquiry, named);
-    const findings = [...injected, ...(await withKnownFacts(inquiry, examined))];
+    const { positions, subjects, findings: ofClients } = await examine(inquiry, named);
+    const found = [...ofClients, ...(named === null ? leaderlessTopics(inquiry, subjects) : [])];
+    const findings = [...injected, ...(await withKnownFacts(inquiry, { findings: found, subjects }, named !== null))];
     const rank = ({ problem, cause }: Finding): number => (problem ? 0 : cause === 'caught-up' ? 2 : 1);
     const sorted = findings
       .map((each) => ({ ...each, message: printable(each.message), remedy: printable(each.remedy) }))
@@ -67,14 +70,18 @@ export function explainGroups(caller: Session, named: readonly string[] | null):
 async function withKnownFacts(
   inquiry: Inquiry,
   { findings, subjects }: Pick<Examination, 'findings' | 'subjects'>,
+  isNamed: boolean,
 ): Promise<readonly Finding[]> {
-  if (findings.length > 0 && findings.every(({ cause }) => cause !== 'unknown')) return findings;
+  if (isNamed && findings.length > 0 && findings.every(({ cause }) => cause !== 'unknown')) return findings;
   const events = await visibleEvents(inquiry, ALL_KINDS);
-  if (findings.length === 0) return unusualEvents(events, inquiry.evidence.nowMs);
-  return findings.map((each) => {
+  if (findings.length === 0) return unusualEvents(events, inquiry.evidence.nowMs, null);
+  const detailed = findings.map((each) => {
     const subject = each.cause === 'unknown' && subjects.find(({ id }) => id === each.group);
     return subject ? withFacts(each, subject, events) : each;
   });
+  if (isNamed) return detailed;
+  const covered = new Set([...findings.map(({ topic }) => topic), ...subjects.flatMap(({ topics }) => topics)]);
+  return [...detailed, ...unusualEvents(events, inquiry.evidence.nowMs, covered)];
 }
 
 /** Returns the evidence from which `groupFindings` explains the group. Tests record it. */
@@ -138,7 +145,7 @@ export async function examine(
       completed.add(id);
       const isAbsent = found.some(({ cause }) => cause === 'no-members' || cause === 'disk-full');
       // A tool may have asked about a group that never existed, or have deleted it.
-      if (named === null && subject.group === null && isAbsent) return;
+      if (named === null && subject.group === null && isAbsent && expiredOffsets(subject).length === 0) return;
       subjects.push(subject);
       mayLackClient ||= isAbsent;
       for (const event of subject.events) unclaimed.delete(event);
@@ -166,8 +173,13 @@ export async function examine(
   };
 }
 
-export function mostRecentFirst({ evidence: { members }, mayDescribe }: Inquiry, listed: readonly string[]): string[] {
+export function mostRecentFirst(
+  { evidence: { members, history }, mayDescribe }: Inquiry,
+  listed: readonly string[],
+): string[] {
   const activeMs = (id: string): number => members.get(id)?.at(-1)?.lastMs ?? 0;
-  const ids = [...new Set([...listed, ...members.keys()])].filter((id) => mayDescribe('GROUP', id)).sort();
+  // A group is deleted with its last offset.
+  const expired = history.flatMap(({ kind, group }) => (kind === 'offsets-expired' ? (group ?? []) : []));
+  const ids = [...new Set([...listed, ...expired, ...members.keys()])].filter((id) => mayDescribe('GROUP', id)).sort();
   return ids.length > GROUPS_MAX ? ids.sort((a, b) => activeMs(b) - activeMs(a)) : ids;
 }

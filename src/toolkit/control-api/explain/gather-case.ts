@@ -1,4 +1,5 @@
 /** Does all the I/O for one group's evidence, and leaves out the topics that the caller may not describe. */
+
 import { closestName } from '../../../base/closest-name.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
@@ -16,6 +17,8 @@ import { findEmptyTopics } from './empty-topics.ts';
 import { isAbout } from './event-causes.ts';
 import { highest } from './evidence.ts';
 import type { BlockingTransaction, GroupCase, Inquiry, PartitionCase } from './group-case.ts';
+import { hasMoved } from './later-successes.ts';
+import { electableBrokers } from './leaderless-topics.ts';
 import { standingRecords } from './standing-records.ts';
 import { withheldRecords } from './withheld-records.ts';
 
@@ -35,9 +38,12 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     history.flatMap(({ kind, details, time }) => (kind === 'member-left' ? [[details['member'], time]] : [])),
   );
   const newestMs = highest(notes, ({ firstMs }) => firstMs);
-  const lastRun = notes.filter(
+  const latest = notes.filter(
     ({ memberId, lastMs }) => members.has(memberId) || (leftMs.get(memberId) ?? lastMs + SAME_RUN_MS) >= newestMs,
   );
+  const staying = latest.filter((note) => members.has(note.memberId) || !hasMoved(inquiry, note));
+  const isSuperseded = members.size === 0 && latest.length > 0 && staying.length === 0;
+  const lastRun = isSuperseded ? latest : staying;
   const claims = evidence.claimsByGroup.get(id) ?? [];
   const isManual = !group?.protocolType;
   const subscribed = new Set(
@@ -62,6 +68,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
   for (const topic of new Set(read.flatMap((each) => (startOf(each) > 0 ? each.topic : [])))) {
     resets.set(topic, await client.insight?.home?.resetOffsets(topic));
   }
+  const { topicsByName } = owner.cluster.home.image();
   const steps = mapInSteps(
     read.filter(({ topic }) => topics.has(topic)),
     (each): PartitionCase => {
@@ -83,6 +90,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
         startOffset: startOf(each),
         resetOffset: resets.get(each.topic)?.get(each.partition) ?? 0,
         nextOffset: lag?.next.get(name)?.offset ?? each.endOffset ?? 0,
+        electable: electableBrokers(topicsByName.get(each.topic)?.partitions.get(each.partition)),
         lastRead: attribution.reads.at(-1),
         progressMs: highest(attribution.claims, ({ progressMs }) => progressMs),
       };
@@ -92,11 +100,14 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
   const clientIds = new Set(
     [...members.values(), ...[...callers, ...claims].map((note) => note.client)].map(({ clientId }) => clientId),
   );
-  const { topicsByName } = owner.cluster.home.image();
   const isVisible = (topic: string): boolean => topicsByName.has(topic) && mayDescribe('TOPIC', topic);
   const otherGroups = (): string[] =>
     [...evidence.members.keys()].filter((other) => other !== id && mayDescribe('GROUP', other));
   const stored = topicsByName.get(GROUP_METADATA_TOPIC)?.partitions.get(owner.cluster.home.groups.partitionFor(id));
+  const own = new Set(read);
+  const unread = (lag?.partitions ?? [])
+    .filter((each) => !own.has(each) && topics.has(each.topic) && (each.endOffset ?? 0) > startOf(each))
+    .map(({ topic, partition }) => ({ topic, partition }));
   const subject: GroupCase = {
     id,
     title: `Group ${quoted(id)}`,
@@ -107,6 +118,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     members: [...members.values()],
     notes,
     lastRun,
+    isSuperseded,
     lookups: callers.filter(({ memberId }) => memberId === ''),
     clientIds: [...clientIds],
     library: consumerLibrary(notes.at(-1), partitions.find(({ lastRead }) => lastRead)?.lastRead),
@@ -123,6 +135,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     progressMs: highest(claims, ({ progressMs }) => progressMs),
     events: [],
     emptyTopics: [],
+    unread,
     withheld: [],
     transactions: [],
     records: [],

@@ -1,13 +1,16 @@
 /** The causes that apply when no specific one says how far the group has got. general-wording.ts words them. */
+
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { Finding, FindingCause } from '../../public/explain.ts';
 import type { OptionalCodec } from '../advice/remedies.ts';
 import { keepsMembersOut } from './broker-causes.ts';
-import type { GroupCase, PartitionCase } from './group-case.ts';
-import { backlogOf } from './log-causes.ts';
+import { openUntilMs } from './evidence.ts';
+import { type GroupCase, noteOf, type PartitionCase } from './group-case.ts';
+import { backlogOf, expiredOffsets } from './log-causes.ts';
 import { type Repeat, recordAt, STALLED_MS, suspectedCodec, uncommittedRepeat } from './reading-causes.ts';
+import { untouchedBy } from './topic-scope.ts';
 
 const ACTIVE_MS = 60_000;
 /** These say nothing about how far the group has got. */
@@ -18,27 +21,35 @@ const SIDE_NOTES: readonly FindingCause[] = [
   'record-rejected',
   'slow-handler',
   'access-denied',
+  'offset-out-of-range',
 ];
+/** These are about one topic's records. Any other cause may be why the consumer has stopped reading all its topics. */
+const LOG_CAUSES: readonly FindingCause[] = ['empty-topic', 'started-at-latest', 'deleted-unread', 'topic-recreated'];
 
-function isExplainedBy(earlier: readonly Finding[]): boolean {
-  return earlier.some(({ cause, problem }) => problem || !SIDE_NOTES.includes(cause));
+function explainsProgress({ cause, problem }: Finding): boolean {
+  return problem || !SIDE_NOTES.includes(cause);
 }
 
 export interface MissingGroup {
   readonly problem: boolean;
   /** The latest client that looked for the group's coordinator. */
   readonly lookup: MemberNote | undefined;
+  readonly hasExpired: boolean;
 }
 
 /** A wrong group ID or address produces this evidence, as does a consumer that has not started. One that is starting is a note. */
 export function* missingGroup(subject: GroupCase, earlier: readonly Finding[]): Iterable<MissingGroup> {
-  if (subject.group !== null || isExplainedBy(earlier) || isReadWithoutMembers(subject)) return;
-  yield { problem: !isStarting(subject), lookup: subject.lookups.at(-1) };
+  if (subject.group !== null || earlier.some(explainsProgress) || isReadWithoutMembers(subject)) return;
+  const hasExpired = expiredOffsets(subject).some(({ timeMs }) =>
+    subject.notes.every(({ firstMs }) => firstMs <= timeMs),
+  );
+  yield { problem: !hasExpired && !isStarting(subject), lookup: subject.lookups.at(-1), hasExpired };
 }
 
 export interface Absence {
   readonly problem: boolean;
   readonly backlog: number;
+  readonly mayBeJob: boolean;
   readonly departure: KafkaEvent | undefined;
   /** The partition in which the last consumer stopped before a record that it had received. */
   readonly stop: PartitionCase | undefined;
@@ -50,21 +61,47 @@ export interface Absence {
 export function* noMembers(subject: GroupCase, earlier: readonly Finding[]): Iterable<Absence> {
   const { group, members, partitions, history } = subject;
   if (group === null || members.length > 0 || isReadWithoutMembers(subject) || keepsMembersOut(subject)) return;
-  const isExplained = isExplainedBy(earlier);
+  const explaining = earlier.filter(explainsProgress);
   const backlog = partitions.reduce((sum, each) => sum + backlogOf(each), 0);
-  if (backlog === 0 && (partitions.length > 0 || isExplained)) return;
-  // A consumer that crashes at a record leaves no other trace, until it has been restarted several times.
-  const isUnfinished = ({ lag, nextOffset, lastRead: read }: PartitionCase): boolean =>
-    Boolean(lag && read?.hasRecords && read.deliveredOffset <= nextOffset && nextOffset < read.deliveredEndOffset);
-  const stop = isExplained ? undefined : partitions.find(isUnfinished);
-  yield {
-    problem: backlog > 0 && !isExplained && !isStarting(subject) && !partitions.some(({ isAmbiguous }) => isAmbiguous),
-    backlog,
-    departure: history.findLast(({ kind }) => kind === 'member-left' || kind === 'member-timed-out'),
-    stop,
-    missesSchema: stop !== undefined && recordAt(subject, stop, stop.nextOffset)?.missesSchema === true,
-    codec: stop === undefined ? null : suspectedCodec(subject, stop, stop.nextOffset),
-  };
+  if (backlog === 0 && (partitions.length > 0 || explaining.length > 0)) return;
+
+  const hasReason = explaining.some(({ cause }) => !LOG_CAUSES.includes(cause));
+  const waiting = hasReason ? [] : untouchedBy(explaining, partitions).filter((each) => backlogOf(each) > 0);
+  const departure = history.findLast(({ kind }) => kind === 'member-left' || kind === 'member-timed-out');
+  const stop = waiting.find((each) => isUnfinished(each, departure));
+  const missesSchema = stop !== undefined && recordAt(subject, stop, stop.nextOffset)?.missesSchema === true;
+  const codec = stop === undefined ? null : suspectedCodec(subject, stop, stop.nextOffset);
+  const mayBeJob = !missesSchema && codec === null && endedLikeJob(subject, departure, stop);
+  const mayBeIntended = mayBeJob || subject.isSuperseded || isStarting(subject);
+  const problem = waiting.length > 0 && !mayBeIntended && !partitions.some(({ isAmbiguous }) => isAmbiguous);
+  yield { problem, backlog, mayBeJob, departure, stop, missesSchema, codec };
+}
+
+/** A consumer that crashes at a record leaves no other trace, until it has been restarted several times. */
+function isUnfinished({ nextOffset, lastRead: read }: PartitionCase, departure: KafkaEvent | undefined): boolean {
+  if (!read?.hasRecords) return false;
+  // A waiting fetch can complete after its consumer has gone.
+  const hadLeft =
+    departure?.kind === 'member-left' && read.firstMs <= departure.time && departure.time < read.deliveredMs;
+  if (hadLeft || read.deliveredMs > openUntilMs(read.fate)) return false;
+  return read.deliveredOffset <= nextOffset && nextOffset < read.deliveredEndOffset;
+}
+
+/**
+ * A job commits a part of what it fetched and leaves, or continues where an earlier run left. A first run that read everything
+ * looks like a service that was stopped, and a run that received records and committed none looks like a crash.
+ */
+function endedLikeJob(subject: GroupCase, departure: KafkaEvent | undefined, stop: PartitionCase | undefined): boolean {
+  const { history, partitions, progressMs } = subject;
+  const member = departure?.kind === 'member-left' && noteOf(subject, departure.details['member']);
+  if (!member || progressMs === 0) return false;
+  if (stop !== undefined && progressMs < member.firstMs) return false;
+  if (stop?.lastRead && stop.lastRead.deliveredMs <= progressMs) return true;
+  const hasResumed = ({ claims, lastRead }: PartitionCase): boolean =>
+    claims.some(({ foundOffset }) => foundOffset >= 0) && (lastRead?.lastMs ?? 0) >= member.firstMs;
+  return (
+    history.some(({ kind, time }) => kind === 'member-left' && time <= member.firstMs) && partitions.some(hasResumed)
+  );
 }
 
 function isStarting({ lookups, nowMs }: GroupCase): boolean {
@@ -83,7 +120,14 @@ function isReadWithoutMembers({ group, partitions, nowMs }: GroupCase): boolean 
   );
 }
 
-export type Progress = 'caught-up' | 'caught-up-after-repeat' | 'only-markers' | 'no-topics' | 'unknown';
+export type Progress =
+  | 'caught-up'
+  | 'caught-up-after-repeat'
+  | 'only-markers'
+  | 'no-topics'
+  | 'unknown'
+  /** Other findings explain some topics, but not the lag of these partitions. */
+  | readonly PartitionCase[];
 
 /** Healthy consumers produce this evidence, so it is a note. */
 export function* progress(
@@ -92,7 +136,12 @@ export function* progress(
 ): Iterable<Progress> {
   const hasLag = partitions.some(({ lag }) => lag);
   // Without lag, a note about commits describes the past.
-  if (isExplainedBy(earlier.filter(({ cause }) => hasLag || cause !== 'not-committing'))) return;
+  const explaining = earlier.filter((each) => explainsProgress(each) && (hasLag || each.cause !== 'not-committing'));
+  if (explaining.length > 0) {
+    const behind = untouchedBy(explaining, partitions).filter(({ lag }) => lag);
+    if (behind.length > 0 && !earlier.some(({ cause }) => cause === 'no-members')) yield behind;
+    return;
+  }
   if (partitions.length === 0) yield !hasHiddenTopics && group?.protocolType === 'consumer' ? 'no-topics' : 'unknown';
   else if (hasLag) yield 'unknown';
   else if (partitions.every(({ committedOffset }) => committedOffset === null)) yield 'only-markers';
@@ -104,8 +153,10 @@ export function* repeatedRecords(
   subject: GroupCase,
   earlier: readonly Finding[],
 ): Iterable<Repeat & { partition: PartitionCase }> {
-  if (earlier.some(({ cause }) => ['stuck-at-record', 'slow-handler', 'broker-paused'].includes(cause))) return;
-  for (const partition of subject.partitions) {
+  const explaining = earlier.filter(({ cause }) =>
+    ['stuck-at-record', 'slow-handler', 'broker-paused'].includes(cause),
+  );
+  for (const partition of untouchedBy(explaining, subject.partitions)) {
     const repeat = uncommittedRepeat(subject, partition);
     if (repeat === null) continue;
     yield { ...repeat, partition };

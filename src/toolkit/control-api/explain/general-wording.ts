@@ -8,13 +8,20 @@ import type { GroupCase, PartitionCase } from './group-case.ts';
 import type { Repeat } from './reading-causes.ts';
 import { codecClause, codecRemedy, schemaClause } from './reading-wording.ts';
 import type { RebalanceRepeat } from './rebalance-repeats.ts';
-import { paragraph, place, seconds, sentence, withSeek } from './wording.ts';
+import { paragraph, place, seconds, sentence, unreadClause, withSeek } from './wording.ts';
 
 const PARTITIONS_MAX = 3;
 const START =
   'Start a consumer with this group ID and the address of this broker, and check that it subscribes and keeps polling.';
 
-export function missingGroup({ title, similarGroup }: GroupCase, { problem, lookup }: MissingGroup): Finding {
+export function missingGroup(
+  { title, similarGroup }: GroupCase,
+  { problem, lookup, hasExpired }: MissingGroup,
+): Finding {
+  if (hasExpired) {
+    const message = `${title} had no members, so it was deleted when its offsets expired.`;
+    return { cause: 'no-members', problem, message, remedy: START };
+  }
   const reason = lookup
     ? `client ${quoted(lookup.client.clientId)} found its coordinator, but has not joined`
     : 'no consumer has joined it';
@@ -31,7 +38,7 @@ export function missingGroup({ title, similarGroup }: GroupCase, { problem, look
 
 export function noMembers(
   subject: GroupCase,
-  { problem, backlog, departure, stop, missesSchema, codec }: Absence,
+  { problem, backlog, mayBeJob, departure, stop, missesSchema, codec }: Absence,
 ): Finding {
   const { title, nowMs } = subject;
   const ending = departure?.kind === 'member-left' ? 'left' : 'was removed';
@@ -41,12 +48,14 @@ export function noMembers(
     message: sentence(
       backlog > 0 ? `${title} has ${counted(backlog, 'record')} to read, but no members` : `${title} has no members`,
       departure && `the last one ${ending} ${seconds(nowMs - departure.time)} ago`,
+      subject.isSuperseded && 'its consumers seem to use another group ID now',
       stop && `it stopped at offset ${stop.nextOffset} of ${stop.name}, although that record was there`,
       stop && missesSchema && schemaClause(stop.nextOffset),
       codec && codecClause(codec),
     ),
     remedy: paragraph(
-      stop && 'It may have failed at that record or a later one, so read its log.',
+      mayBeJob && 'This is normal between the runs of a scheduled job. If it should still be running, read its log.',
+      stop && !mayBeJob && 'It may have failed at that record or a later one, so read its log.',
       codec && codecRemedy(subject, codec),
       START,
     ),
@@ -81,7 +90,8 @@ export function rebalanceRepeat({ title, nowMs }: GroupCase, { partition, offset
 
 export function progress(subject: GroupCase, state: Progress): Finding {
   if (state === 'unknown') return unknown(subject);
-  const { title, members, partitions, topics } = subject;
+  if (typeof state !== 'string') return unknown({ ...subject, title: `${subject.title} otherwise`, partitions: state });
+  const { title, members, partitions, topics, unread = [] } = subject;
   if (state === 'no-topics') {
     return {
       cause: 'empty-topic',
@@ -98,6 +108,7 @@ export function progress(subject: GroupCase, state: Progress): Finding {
     isShared(subject)
       ? `its ${membersPhrase(members)} share the records`
       : members.length !== 1 && readersClause(subject),
+    unread.length > 0 && `it reads only some partitions, and ${unreadClause(unread)}`,
     mayHaveSkipped && 'either it or another reader with the same client ID may have started at the end',
   ];
   const names = listed(topics, quoted);

@@ -2,9 +2,11 @@
  * The evidence about one group. It is plain data that survives JSON, so a test can record it and run it through the causes.
  * gather-case.ts fills it in, and group-findings.ts turns it into findings.
  */
+
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
 import type { Pause } from '../../../base/pause-watch.ts';
+import type { TopicPartition } from '../../../base/topic-partition.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { GroupMember, GroupPartition, GroupSummary } from '../../public/groups.ts';
 import type { OpenTransaction } from '../../public/transactions.ts';
@@ -38,6 +40,8 @@ export interface PartitionCase extends GroupPartition, Attribution {
   /** It equals the last of `reads`. After JSON, it is no longer the same object. */
   readonly lastRead: Read | undefined;
   readonly progressMs: number;
+  /** The brokers that could lead it, if it has no leader. */
+  readonly electable?: readonly number[];
 }
 
 export interface EmptyTopic {
@@ -93,6 +97,8 @@ export interface GroupCase {
   readonly notes: readonly MemberNote[];
   readonly lastRun: readonly MemberNote[];
   readonly lookups: readonly MemberNote[];
+  /** Whether all members of the latest run now read under other group IDs. If only some do, `lastRun` omits them. */
+  readonly isSuperseded?: boolean;
   readonly clientIds: readonly string[];
   readonly library: Library;
   readonly topics: readonly string[];
@@ -108,6 +114,8 @@ export interface GroupCase {
   /** The unresolved events that name a cause, as the caller may see them. */
   readonly events: readonly KafkaEvent[];
   readonly emptyTopics: readonly EmptyTopic[];
+  /** The partitions of its topics that have records, and that its consumers have not assigned to themselves. */
+  readonly unread?: readonly TopicPartition[];
   readonly withheld: readonly WithheldRecords[];
   readonly transactions: readonly BlockingTransaction[];
   readonly records: readonly StandingRecord[];

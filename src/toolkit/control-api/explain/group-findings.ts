@@ -1,4 +1,5 @@
 /** Turns one group's evidence into findings, without any I/O. The table below is the only place that orders the causes. */
+
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { counted } from '../../../base/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
@@ -15,6 +16,7 @@ import * as memberText from './member-wording.ts';
 import * as reading from './reading-causes.ts';
 import * as readingText from './reading-wording.ts';
 import { rebalanceRepeats } from './rebalance-repeats.ts';
+import { eachTopicFirst } from './topic-scope.ts';
 import { paragraph } from './wording.ts';
 
 const NAMED_PARTITIONS_MAX = 5;
@@ -22,8 +24,10 @@ const NAMED_PARTITIONS_MAX = 5;
 /** A row of the table. It sees the findings of the rows above it, so that a symptom is not reported beside its cause. */
 type Row = (subject: GroupCase, earlier: readonly Finding[]) => Finding[];
 type PartitionRow = (subject: GroupCase, partition: PartitionCase) => Finding | null;
+/** The rows below it see a finding for each partition, while the caller gets one for each cause. */
+type MergedRow = { readonly inner: Row };
 
-const CAUSES: readonly Row[] = [
+const CAUSES: readonly (Row | MergedRow)[] = [
   // The broker's own part comes first.
   row(broker.fullDisks, (_, disk) => brokerText.fullDisk(disk)),
   row(broker.brokerPause, brokerText.brokerPause),
@@ -51,6 +55,7 @@ const CAUSES: readonly Row[] = [
       partitionRow(reading.notCommitting, readingText.notCommitting),
     ]),
   ),
+  row(log.expiredOffsets, logText.expiredOffsets),
   row(log.lateStarts, logText.lateStart),
   row(log.emptyTopics, logText.emptyTopic),
   row(member.idleMembers, memberText.idleMembers),
@@ -67,7 +72,13 @@ const CAUSES: readonly Row[] = [
 
 export function groupFindings(subject: GroupCase): Finding[] {
   const findings: Finding[] = [];
-  for (const each of CAUSES) findings.push(...each(subject, findings));
+  const earlier: Finding[] = [];
+  for (const each of CAUSES) {
+    const isMerged = 'inner' in each;
+    const found = (isMerged ? each.inner : each)(subject, earlier);
+    earlier.push(...found);
+    findings.push(...(isMerged ? merged(found) : found));
+  }
   return findings.map((each) => ({ ...each, group: subject.id }));
 }
 
@@ -109,15 +120,17 @@ function unlessDisturbed(inner: Row): Row {
     inner(subject, earlier).map((each) => ({ ...each, problem: each.problem && !reading.isDisturbed(subject) }));
 }
 
+function perPartition(inner: Row): MergedRow {
+  return { inner };
+}
+
 /** Reports each cause once. The finding describes one partition, with a problem if there is one, and names the others. */
-function perPartition(inner: Row): Row {
-  return (subject, earlier) => {
-    const sorted = inner(subject, earlier).sort((a, b) => Number(b.problem) - Number(a.problem));
-    return [...groupedBy(sorted, ({ cause }) => cause).values()].map(([first, ...others]) => ({
-      ...first!,
-      message: paragraph(first!.message, others.length > 0 && otherPartitions(others)),
-    }));
-  };
+function merged(findings: readonly Finding[]): Finding[] {
+  const sorted = findings.toSorted((a, b) => Number(b.problem) - Number(a.problem));
+  return [...groupedBy(sorted, ({ cause }) => cause).values()].map(eachTopicFirst).map(([first, ...others]) => ({
+    ...first!,
+    message: paragraph(first!.message, others.length > 0 && otherPartitions(others)),
+  }));
 }
 
 function otherPartitions(others: readonly Finding[]): string {

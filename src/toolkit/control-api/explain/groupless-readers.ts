@@ -13,7 +13,7 @@ import { similarTopic } from './empty-topics.ts';
 import type { Evidence } from './evidence.ts';
 import type { Inquiry } from './group-case.ts';
 import { isMisspelling } from './log-causes.ts';
-import { clientAt, renameRemedy, settingFor } from './wording.ts';
+import { ASSIGN_REMEDY, clientAt, renameRemedy, settingFor, unreadClause } from './wording.ts';
 
 const READERS_MAX = 10;
 /** Frameworks read these topics without a group, and they are often empty. */
@@ -35,7 +35,14 @@ export async function grouplessFindings(inquiry: Inquiry): Promise<Finding[]> {
   for (const reads of [...readers.values()].slice(0, READERS_MAX)) {
     const { topic, client } = reads[0]!;
     const title = `A consumer without a group (${clientAt(client)})`;
-    const ranges = await logRanges(owner.client, (await locate(owner.client, [topic])).located);
+    const { located } = await locate(owner.client, [topic]);
+    const ranges = await logRanges(owner.client, located);
+    const filled = located.filter((each) => {
+      const range = ranges.get(partitionName(each));
+      return range !== undefined && range.endOffset > range.startOffset;
+    });
+    const isFetched = (each: TopicPartition): boolean =>
+      (evidence.reads.get(partitionName(each)) ?? []).some((read) => identity(read.client) === identity(client));
     const skipped = reads.reduce((sum, read) => {
       const hasGoneBack = read.lowestOffset >= 0 && read.lowestOffset < read.latestOffset;
       const startOffset = ranges.get(partitionName(read))?.startOffset ?? read.latestOffset;
@@ -49,6 +56,10 @@ export async function grouplessFindings(inquiry: Inquiry): Promise<Finding[]> {
         remedy: settingFor({ library: consumerLibrary(undefined, reads[0]) }, 'earliestWithoutGroup'),
         topic,
       });
+    } else if (filled.length > 0) {
+      if (filled.some(isFetched) || FRAMEWORK_TOPIC.test(topic)) continue;
+      const message = `${title} reads only empty partitions of ${quoted(topic)}, while ${unreadClause(filled)}.`;
+      findings.push({ cause: 'empty-topic', problem: false, message, remedy: ASSIGN_REMEDY, topic });
     } else if (ranges.size > 0 && [...ranges.values()].every(({ endOffset }) => endOffset === 0)) {
       const similar = await similarTopic({ ...inquiry, topics: [topic] }, topic);
       if (similar === null || !isMisspelling(topic, similar)) {

@@ -1,7 +1,10 @@
 /** The causes that lie in what the logs hold, and in where the group began to read them. log-wording.ts words them. */
+
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
+import type { TopicPartition } from '../../../base/topic-partition.ts';
 import type { Finding } from '../../public/explain.ts';
+import { topicsOf } from '../events/public-event.ts';
 import { highest, openUntilMs } from './evidence.ts';
 import type { EmptyTopic, GroupCase, PartitionCase, WithheldRecords } from './group-case.ts';
 
@@ -27,6 +30,7 @@ export interface Emptiness extends EmptyTopic {
   readonly problem: boolean;
   readonly wasReset: boolean;
   readonly readsOnlySome: boolean;
+  readonly unread: readonly TopicPartition[];
 }
 
 /**
@@ -35,16 +39,19 @@ export interface Emptiness extends EmptyTopic {
  * missing topic.
  */
 export function* emptyTopics(subject: GroupCase): Iterable<Emptiness> {
-  if (subject.withheld.length > 0) return;
-  const hasNothing = usedTopics(subject).size === 0 && !subject.hasHiddenTopics;
+  const withholding = new Set(withheld(subject).map(({ topic }) => topic));
+  const hasNothing = usedTopics(subject).size === 0 && withholding.size === 0 && !subject.hasHiddenTopics;
   for (const each of subject.emptyTopics) {
     const { topic, partitionCount, similar } = each;
-    const isWrong = similar !== null && isMisspelling(topic, similar);
-    if (!hasNothing && !isWrong && partitionCount !== null) continue;
+    if (withholding.has(topic)) continue;
+    const unread = subject.unread?.filter((partition) => partition.topic === topic) ?? [];
+    const isWrong = unread.length === 0 && similar !== null && isMisspelling(topic, similar);
+    if (!hasNothing && !isWrong && partitionCount !== null && unread.length === 0) continue;
     const own = subject.partitions.filter((partition) => partition.topic === topic);
     yield {
       ...each,
       problem: hasNothing && isWrong,
+      unread,
       wasReset: own.some(({ resetOffset }) => resetOffset > 0),
       readsOnlySome: own.length < (partitionCount ?? 0),
     };
@@ -113,7 +120,8 @@ function skipOf({ reads, claims, startOffset, committedOffset }: PartitionCase):
     const wasBehind = hadOffset && reads.some(({ outOfRangeOffset: from }) => from >= 0 && from < startOffset);
     const readOffset = highest(below, (read) => (wasBehind ? read.offset : reachOf(read)));
     const count = Math.max(0, offset - Math.max(startOffset, readOffset));
-    const neverCommits = committedOffset === null && below.some(({ fate }) => fate.closedBy === 'client');
+    const hasCommitted = committedOffset !== null || claims.some((claim) => claim.committedOffset >= 0);
+    const neverCommits = !hasCommitted && below.some(({ fate }) => fate.closedBy === 'client');
     if (count > 0 || neverCommits) return { offset, count, hadOffset, neverCommits };
   }
   return null;
@@ -146,6 +154,29 @@ export function committedBeyondEnd({ partitions }: GroupCase): PartitionCase[] {
   return partitions.filter(
     ({ committedOffset, endOffset }) => endOffset !== null && (committedOffset ?? 0) > endOffset,
   );
+}
+
+export interface Expiry {
+  readonly timeMs: number;
+  readonly retentionMinutes: number;
+  /** It is empty if the group's topics are unknown. */
+  readonly topics: readonly string[];
+}
+
+/** A group that nobody needs any more also produces this evidence, so it is a note. It ends when a consumer finds offsets again. */
+export function expiredOffsets({ history, topics, partitions }: GroupCase): Expiry[] {
+  const expiries = history.flatMap(({ kind, time, details }) => {
+    if (kind !== 'offsets-expired') return [];
+    const resumed = partitions.filter(({ claims }) =>
+      claims.some((each) => each.foundOffset >= 0 && each.foundMs > time),
+    );
+    const lost = topics.filter(
+      (topic) => topicsOf(details).includes(topic) && !resumed.some((each) => each.topic === topic),
+    );
+    if (lost.length === 0 && topics.length > 0) return [];
+    return { timeMs: time, retentionMinutes: Number(details['limit']), topics: lost };
+  });
+  return expiries.slice(-1).map((last) => ({ ...last, topics: [...new Set(expiries.flatMap((each) => each.topics))] }));
 }
 
 export interface Loss extends Pick<Finding, 'problem'> {
@@ -181,8 +212,10 @@ function lossIn(partition: PartitionCase, nowMs: number): Loss | null {
     read.lowestOffset >= 0 && read.lowestOffset < startOffset ? read.offset : 0,
   );
   if (committedOffset !== null || startOffset === endOffset) {
+    // An offset that has expired still shows how far the group had read.
+    const consumedOffset = committedOffset ?? highest(claims, (claim) => claim.committedOffset);
     gaps.push({
-      from: Math.max(committedOffset ?? 0, fetchedOffset),
+      from: Math.max(consumedOffset, fetchedOffset),
       to: startOffset,
       atMs: committedOffset === null ? 0 : nowMs,
     });

@@ -1,18 +1,54 @@
 /** Words the facts of log-causes.ts. */
+
 import { counted, quoted } from '../../../base/phrases.ts';
 import { flagWith } from '../../../base/suggestion.ts';
-import { remedyWith } from '../../client/admin/finding-text.ts';
+import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
+import { listed, partitionName } from '../../client/admin/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import type { GroupCase, PartitionCase, WithheldRecords } from './group-case.ts';
-import type { Emptiness, LateStart, Loss } from './log-causes.ts';
-import { paragraph, partitionFlags, place, renameRemedy, sentence, settingFor, withSeek } from './wording.ts';
+import type { Emptiness, Expiry, LateStart, Loss } from './log-causes.ts';
+import {
+  ASSIGN_REMEDY,
+  paragraph,
+  partitionFlags,
+  place,
+  renameRemedy,
+  seconds,
+  sentence,
+  settingFor,
+  unreadClause,
+  withSeek,
+} from './wording.ts';
 
-export function leaderless({ title }: GroupCase, { name, topic, partition }: PartitionCase): Finding {
+type Offline = Pick<PartitionCase, 'topic' | 'partition' | 'electable'>;
+
+function electionRemedy({ electable = [], ...partition }: Offline): Remedy {
+  const advice =
+    electable.length === 0
+      ? 'Start a broker that has an in-sync replica.'
+      : `Start broker ${electable.join(' or ')}, which had an in-sync replica of ${partitionName(partition)}.`;
+  return remedyWith(advice, 'To see the brokers, run', ['cluster']);
+}
+
+/** The partitions must be of one topic. */
+export function leaderlessTopic(offline: readonly Offline[]): Finding {
+  const first = offline[0]!;
+  return {
+    cause: 'no-leader',
+    problem: true,
+    message: `No client can write to or read ${listed(offline, partitionName)}, which ${offline.length === 1 ? 'has' : 'have'} no leader.`,
+    ...electionRemedy(first),
+    topic: first.topic,
+    partition: first.partition,
+  };
+}
+
+export function leaderless({ title }: GroupCase, { name, topic, partition, electable = [] }: PartitionCase): Finding {
   return {
     cause: 'no-leader',
     problem: true,
     message: `${title} cannot read ${name}, which has no leader.`,
-    ...remedyWith('Start a broker that has an in-sync replica.', 'To see the brokers, run', ['cluster']),
+    ...electionRemedy({ topic, partition, electable }),
     topic,
     partition,
   };
@@ -35,9 +71,11 @@ export function withheld(
 }
 
 export function emptyTopic({ title }: GroupCase, facts: Emptiness): Finding {
-  const { topic, similar, problem } = facts;
+  const { topic, similar, problem, unread } = facts;
   const message = `${title} reads ${quoted(topic)}, which ${emptyState(facts)}`;
   const finding = { cause: 'empty-topic', problem, topic } as const;
+  if (unread.length > 0)
+    return { ...finding, message: `${message}, while ${unreadClause(unread)}.`, remedy: ASSIGN_REMEDY };
   if (similar !== null)
     return { ...finding, message: `${message}, while ${quoted(similar)} has records.`, remedy: renameRemedy(similar) };
   const remedy =
@@ -103,6 +141,17 @@ export function committedBeyondEnd(subject: GroupCase, partition: PartitionCase)
     message: `${subject.title} has committed offset ${committedOffset} of ${name}, but the log ends at offset ${endOffset}.`,
     ...withSeek(subject, 'Commit the offset after the last processed record.', 'To read from the start,', flags),
     ...place(partition, committedOffset!),
+  };
+}
+
+export function expiredOffsets({ title, nowMs }: GroupCase, { timeMs, retentionMinutes, topics }: Expiry): Finding {
+  const what = paragraph('committed offsets', topics.length > 0 && `of ${listed(topics, quoted)}`);
+  return {
+    cause: 'offset-out-of-range',
+    problem: false,
+    message: `${title} had ${what} that expired ${seconds(Math.max(0, nowMs - timeMs))} ago, so the first run after that reads everything again or skips to the end, as its auto.offset.reset decides.`,
+    remedy: `If the group is still needed, run it more often, or raise the broker's offsets.retention.minutes, which is ${retentionMinutes}.`,
+    ...(topics.length === 1 && { topic: topics[0]! }),
   };
 }
 

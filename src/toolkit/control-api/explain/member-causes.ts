@@ -50,6 +50,7 @@ export interface Unassigned {
 export function* unassigned(subject: GroupCase): Iterable<Unassigned> {
   const { group, members, lastRun, partitions, history, events, existingTopics } = subject;
   if (group?.type !== 'classic' || (members.length > 0 && group.state !== 'Stable')) return;
+  if (subject.isSuperseded) return;
   const known = lastRun.filter(({ topics, assignedMs }) => topics !== null && assignedMs > 0);
   const byTopic = groupedBy(partitions, ({ topic }) => topic);
   for (const topic of existingTopics) {
@@ -70,7 +71,12 @@ export function* unassigned(subject: GroupCase): Iterable<Unassigned> {
     );
     // Only the assignor of kafkajs is known to ignore the subscriptions of other members.
     if (subscriber && other && (!isLate || subscriber.assignor === 'RoundRobinAssigner')) {
-      yield { problem: true, topic, count, mixed: { subscriber, other } };
+      yield {
+        problem: isLive || subject.nowMs - subscriber.lastMs < RECENT_MS,
+        topic,
+        count,
+        mixed: { subscriber, other },
+      };
     } else if ((isLive || isLate) && !isDenied) {
       // A correct consumer finds new partitions at its next metadata refresh, which harms nobody while they are empty.
       yield {
@@ -186,7 +192,17 @@ function recentReturns(subject: GroupCase): Return[] {
 export function* missedRejoin(subject: GroupCase): Iterable<MemberNote> {
   const event = subject.history.findLast((each) => stoppedAtRebalance(subject, each));
   const note = event && noteOf(subject, event.details['member']);
-  if (note?.fate.closedBy === null) yield note;
+  if (event && note?.fate.closedBy === null && !isReplaced(subject, note, event)) yield note;
+}
+
+/** Whether another consumer has joined since the member was lost, is still there, and has committed. */
+function isReplaced(subject: GroupCase, lost: MemberNote, { time }: KafkaEvent): boolean {
+  return subject.partitions.some(({ memberId, progressMs }) => {
+    const note = noteOf(subject, memberId);
+    if (note === undefined || note.connectionId === lost.connectionId) return false;
+    const mayBeSameService = lost.fate.closedBy !== null || note.client.clientId === lost.client.clientId;
+    return mayBeSameService && note.firstMs > time && progressMs >= note.firstMs;
+  });
 }
 
 function stoppedAtRebalance(subject: GroupCase, { kind, time, details }: KafkaEvent): boolean {
@@ -240,7 +256,7 @@ export function* slowHandler(subject: GroupCase): Iterable<Overruns> {
   const { event, note } = last;
   const limitMs = Number(event.details['limit'] ?? note.pollIntervalMs);
   const isCertain = overruns.some(({ certainty }) => certainty === 'certain');
-  const isRecurring = overruns.length > 1 && nowMs - event.time < 3 * limitMs;
+  const isRecurring = overruns.length > 1 && nowMs - event.time < 3 * limitMs && !isReplaced(subject, note, event);
   yield {
     problem: isCertain && partitions.some(({ lag }) => lag) && (progressMs <= event.time || isRecurring),
     isCertain,
@@ -329,29 +345,31 @@ export interface ShareFailure {
 
 /** A share consumer that holds a record for longer than its lock produces this evidence. The broker measures that itself. */
 export function* expiredLocks(subject: GroupCase): Iterable<ShareFailure> {
-  for (const each of lastShareEvent(subject, 'lock-expired')) {
+  for (const each of lastShareEvents(subject, 'lock-expired')) {
     yield { ...each, problem: Boolean(each.partition.lag) && each.partition.nextOffset <= each.offset };
   }
 }
 
 /** Any share consumer that keeps releasing a record produces this evidence. Without a dead-letter topic, the record is lost. */
 export function* archivedRecords(subject: GroupCase): Iterable<ShareFailure> {
-  for (const each of lastShareEvent(subject, 'record-archived')) yield { ...each, problem: !each.isDeadLettered };
+  for (const each of lastShareEvents(subject, 'record-archived')) yield { ...each, problem: !each.isDeadLettered };
 }
 
-function* lastShareEvent(
+/** Yields the latest event of each topic. */
+function* lastShareEvents(
   { history, partitions, nowMs }: GroupCase,
   kind: EventKind,
 ): Iterable<Omit<ShareFailure, 'problem'> & { isDeadLettered: boolean }> {
-  const event = history.findLast((each) => each.kind === kind && nowMs - each.time < RECENT_MS);
-  if (event === undefined) return;
-  const { partition: index, firstOffset, timeoutMs, isDeadLettered } = event.details;
-  const partition = partitions.find((each) => each.topic === event.topic && each.partition === index);
-  if (partition === undefined) return;
-  yield {
-    partition,
-    offset: Number(firstOffset),
-    timeoutMs: Number(timeoutMs),
-    isDeadLettered: isDeadLettered === true,
-  };
+  const recent = history.filter((each) => each.kind === kind && nowMs - each.time < RECENT_MS);
+  for (const event of new Map(recent.map((each) => [each.topic, each])).values()) {
+    const { partition: index, firstOffset, timeoutMs, isDeadLettered } = event.details;
+    const partition = partitions.find((each) => each.topic === event.topic && each.partition === index);
+    if (partition === undefined) continue;
+    yield {
+      partition,
+      offset: Number(firstOffset),
+      timeoutMs: Number(timeoutMs),
+      isDeadLettered: isDeadLettered === true,
+    };
+  }
 }

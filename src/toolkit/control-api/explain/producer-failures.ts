@@ -1,14 +1,16 @@
 /** Explains why writes fail. These findings stay out of a group's table of causes, so they never hide one of the group's own. */
+
+import { closestName } from '../../../base/closest-name.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { operand } from '../../../base/suggestion.ts';
 import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import type { Finding } from '../../public/explain.ts';
-import { readHabits } from '../advice/cluster-advice.ts';
-import { askAll } from '../broker-insight.ts';
 import { findingOf, isOfProducer, RECENT_MS, topicsIn, visibleEvents } from './event-causes.ts';
 import { kindsFor } from './event-roles.ts';
 import type { GroupCase, Inquiry } from './group-case.ts';
+import { type Write, writesOf } from './later-successes.ts';
+import { eachTopicFirst } from './topic-scope.ts';
 import { paragraph, seconds } from './wording.ts';
 
 /** A failure that has not recurred for this long is over. */
@@ -50,8 +52,8 @@ export interface ProducerFailure {
 /** Returns the newest failure first. */
 export async function producerFailures(inquiry: Inquiry): Promise<ProducerFailure[]> {
   const { cluster } = inquiry.owner;
-  const { nowMs } = inquiry.evidence;
-  const { topicsById, topicsByName } = cluster.home.image();
+  const { nowMs, newTransactionalIdMs = 0 } = inquiry.evidence;
+  const { topicsByName } = cluster.home.image();
   const recent = (await visibleEvents(inquiry, kindsFor('producer'))).filter(({ time }) => nowMs - time < RECENT_MS);
   const events = withoutEchoes(recent.filter(isFailure)).flatMap((event) => {
     if (!isFailedLookup(event)) return event;
@@ -60,21 +62,20 @@ export async function producerFailures(inquiry: Inquiry): Promise<ProducerFailur
   });
   if (events.length === 0) return [];
 
-  const habits = (await askAll(cluster, readHabits, null)).flatMap((broker) => broker?.habits ?? []);
-  const habitsByClient = groupedBy(habits, ({ clientId }) => clientId);
+  const writesByClient = groupedBy(await writesOf(inquiry), ({ clientId }) => clientId);
   const alike = groupedBy(events.toReversed(), ({ kind, topic, transactionalId, clientId, setting, error }) =>
     JSON.stringify([kind, topic, transactionalId ?? clientId, setting ?? error]),
   );
   return [...alike.values()].slice(0, EXAMINED_MAX).map((all) => {
     const event = all[0]!;
-    const writes = (habitsByClient.get(event.clientId ?? '') ?? [])
-      .map((habit) => ({ ...habit, topic: topicsById.get(habit.topicId)?.name ?? '' }))
-      .filter(({ topic, wroteInTransaction }) =>
-        event.topic === undefined ? wroteInTransaction : topic === event.topic,
-      );
-    // The producer that took over a transactional ID often has the same client ID, so its writes prove nothing.
-    const hasRecovered =
-      event.setting !== 'transactional.id' && writes.some(({ lastWriteMs = 0 }) => lastWriteMs > event.time);
+    const ofClient = writesByClient.get(event.clientId ?? '') ?? [];
+    const writes = ofClient.filter(({ topic, wroteInTransaction }) =>
+      event.topic === undefined ? wroteInTransaction : topic === event.topic,
+    );
+    // The producer that took over a transactional ID often has the same client ID, so its writes alone prove nothing.
+    const mayShareId = event.setting === 'transactional.id' && newTransactionalIdMs <= event.time;
+    const hasWritten = !mayShareId && writes.some(({ lastWriteMs = 0 }) => lastWriteMs > event.time);
+    const hasRecovered = hasWritten || ofClient.some((write) => correctsName(write, event));
     const ageMs = Math.max(0, nowMs - event.time);
     const general = findingOf(event);
     const finding = {
@@ -89,6 +90,11 @@ export async function producerFailures(inquiry: Inquiry): Promise<ProducerFailur
     };
     return { event, finding, topics: [...topicsIn(event), ...writes.map(({ topic }) => topic)] };
   });
+}
+
+/** Whether the client began to write to a topic with a similar name after it did not find one. */
+function correctsName({ topic, firstWriteMs }: Write, event: KafkaEvent): boolean {
+  return isFailedLookup(event) && (firstWriteMs ?? 0) > event.time && closestName(event.topic ?? '', [topic]) !== null;
 }
 
 /** A Metadata request does not show whether its client reads or writes. */
@@ -167,15 +173,16 @@ export function withFailures(
     subjects.some(
       ({ clientIds, emptyTopics }) => clientIds.includes(clientId) && emptyTopics.some((each) => each.topic === topic),
     );
-  const shown = failures
+  const problemsFirst = (a: Finding, b: Finding): number => Number(b.problem) - Number(a.problem);
+  const relevant = failures
     .filter(({ event }) => !(isFailedLookup(event) && isOfConsumer(event)))
     .flatMap(({ finding, topics }) => {
       if (!isNamed) return finding;
       const reader = subjects.find((subject) => topics.some((topic) => subject.topics.includes(topic)));
       return reader === undefined ? [] : { ...finding, group: reader.id };
     })
-    .sort((a, b) => Number(b.problem) - Number(a.problem))
-    .slice(0, SHOWN_MAX);
+    .sort(problemsFirst);
+  const shown = eachTopicFirst(relevant).sort(problemsFirst).slice(0, SHOWN_MAX);
 
   // A producer that was refused has the right topic and the right broker.
   const isExplained = ({ cause, topic, command }: Finding): boolean =>

@@ -1,10 +1,12 @@
 /** Finds the uncommitted records that a group fetched on both sides of a rebalance. */
+
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { Finding } from '../../public/explain.ts';
 import { RECENT_MS } from './event-causes.ts';
 import type { GroupCase, PartitionCase } from './group-case.ts';
 import { uncommittedRepeat } from './reading-causes.ts';
 import { PROCESSING_MS } from './repetition.ts';
+import { untouchedBy } from './topic-scope.ts';
 
 export interface RebalanceRepeat {
   readonly partition: PartitionCase;
@@ -15,8 +17,8 @@ export interface RebalanceRepeat {
 /** A correct consumer that fetches ahead and discards its buffer also produces this evidence, so it is a note. */
 export function* rebalanceRepeats(subject: GroupCase, earlier: readonly Finding[]): Iterable<RebalanceRepeat> {
   const causes = ['stuck-at-record', 'slow-handler', 'broker-paused'];
-  if (earlier.some(({ cause, problem }) => problem || causes.includes(cause))) return;
-  for (const partition of subject.partitions) {
+  const explaining = earlier.filter(({ cause, problem }) => problem || causes.includes(cause));
+  for (const partition of untouchedBy(explaining, subject.partitions)) {
     const read = partition.lastRead;
     if (read === undefined || subject.nowMs - read.lastReturnMs > RECENT_MS) continue;
     if (!resumedAtCommit(partition, read)) continue;

@@ -4,6 +4,7 @@ import { quoted } from '../../../base/phrases.ts';
 import { flagWith, operand } from '../../../base/suggestion.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
+import { listed, partitionName } from '../../client/admin/phrases.ts';
 import type { GroupCase } from './group-case.ts';
 
 export { mayLackCodec, settingFor } from '../advice/remedies.ts';
@@ -19,6 +20,13 @@ export function partitionFlags({ topic, partition }: TopicPartition): string[] {
 
 export function renameRemedy(similar: string): string {
   return `If you meant ${quoted(similar)}, use that name in both the consumer and the producer.`;
+}
+
+export const ASSIGN_REMEDY =
+  'Unless another consumer reads those partitions, assign them too, or subscribe to the topic with a group ID.';
+
+export function unreadClause(unread: readonly TopicPartition[]): string {
+  return `other partitions have records: ${listed(unread, partitionName)}`;
 }
 
 export function seconds(durationMs: number): string {

@@ -1,0 +1,17 @@
+/** Keeps a finding about one topic from hiding a fact about another. */
+
+import type { Finding } from '../../public/explain.ts';
+import type { PartitionCase } from './group-case.ts';
+
+/** Returns the partitions whose topics none of the findings is about. A finding without a topic is about them all. */
+export function untouchedBy(findings: readonly Finding[], partitions: readonly PartitionCase[]): PartitionCase[] {
+  const topics = new Set(findings.map(({ topic }) => topic));
+  return topics.has(undefined) ? [] : partitions.filter(({ topic }) => !topics.has(topic));
+}
+
+/** Moves each topic's first item to the front, so that a limit drops repeats before it drops a topic. */
+export function eachTopicFirst<Item extends { readonly topic?: string | undefined }>(items: readonly Item[]): Item[] {
+  const firsts = new Map<string | undefined, Item>();
+  for (const item of items) if (!firsts.has(item.topic)) firsts.set(item.topic, item);
+  return [...new Set([...firsts.values(), ...items])];
+}
