@@ -7,7 +7,7 @@ import type { GroupCase, Inquiry } from './group-case.ts';
 import { leaderless } from './log-causes.ts';
 import { leaderlessTopic } from './log-wording.ts';
 
-/** Returns the brokers that can lead the partition without losing records (KIP-966). */
+/** Returns the brokers that the controller may elect: the eligible replicas (KIP-966), or else the last known ones. */
 export function electableBrokers(state: PartitionImage | undefined): readonly number[] {
   if (state === undefined || state.leader >= 0) return [];
   const eligible = [...state.isr, ...state.elr];
