@@ -1,4 +1,5 @@
 /** `kafka-acls`, which lists, adds and removes ACLs. */
+
 import { createInterface } from 'node:readline';
 import { groupedBy } from '../../base/grouped-by.ts';
 import { printable } from '../../base/printable.ts';
@@ -16,6 +17,7 @@ import {
   patternsOf,
   principalsOf,
 } from './acl-options.ts';
+import { withException } from './exceptions.ts';
 import type { Tool, ToolContext } from './tool.ts';
 import { CONNECTION_OPTIONS } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
@@ -70,7 +72,7 @@ export const kafkaAcls: Tool = {
       return 0;
     } catch (error) {
       if (!(error instanceof TestkitError)) throw error;
-      await output.lines([`Error while executing ACL command: ${error.message}`]);
+      await output.lines([`Error while executing ACL command: ${withException(error)}`]);
       return 1;
     }
   },

@@ -4,6 +4,7 @@
  * Existing scripts and health checks call these commands, so standard output and exit codes follow Kafka's even where they
  * look wrong, such as code 1 after `--help`. test/compat/tools/own-tools.test.ts compares them with the official tools.
  */
+
 import { setMaxListeners } from 'node:events';
 import { printable } from '../../base/printable.ts';
 import { version } from '../../base/version.ts';
@@ -15,6 +16,7 @@ import { isRetriable } from '../../toolkit/client/request-errors.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { Output, OutputClosedError } from '../client/output.ts';
 import type { StandardStreams } from '../client/run-client-command.ts';
+import { withException } from './exceptions.ts';
 import { MISSING_SCRIPTS, refuseScript } from './missing-scripts.ts';
 import { fromPflag } from './pflag-arguments.ts';
 import type { Tool, ToolContext } from './tool.ts';
@@ -73,7 +75,7 @@ export async function runTool(
   } catch (error) {
     if (error instanceof OutputClosedError) return 0;
     if (!(error instanceof ToolError || error instanceof TestkitError || error instanceof ConfigError)) throw error;
-    streams.stderr.write(`${error.message.split('\n').map(printable).join('\n')}\n`);
+    streams.stderr.write(`${withException(error).split('\n').map(printable).join('\n')}\n`);
     if (client && isRetriable(error) && (await lacksActiveController(client))) output.warn(MISSING_MAJORITY);
     return 1;
   } finally {

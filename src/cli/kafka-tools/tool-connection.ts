@@ -1,4 +1,5 @@
 /** Connects one of Kafka's commands to a cluster. Like Kafka's clients, it waits for a broker that is not up yet. */
+
 import { unlessAborted } from '../../base/abortable-waits.ts';
 import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
 import { ConfigError } from '../../config/config-key.ts';
@@ -16,6 +17,7 @@ import { addresses } from '../client/flag-values.ts';
 import type { Output } from '../client/output.ts';
 import { SocketBrokers } from '../client/socket-brokers.ts';
 import { findBrokers } from '../zookeeper/find-brokers.ts';
+import { AuthenticationError } from './exceptions.ts';
 import { type OptionSpecs, parseInteger, type ToolOptions } from './tool-options.ts';
 import type { ZooKeeperOption } from './zookeeper-option.ts';
 
@@ -78,7 +80,12 @@ export async function connect(
     onFatal(error) {
       // Other TLS failures may pass, because a port mapping resets connections until the broker listens.
       const isUntrusted = /certificate/i.test(String(error.cause));
-      if (error.code !== 'OTTLA_UNREACHABLE' || isUntrusted) return ended.abort(error);
+      const isRefused = error.code === 'OTTLA_NOT_AUTHENTICATED';
+      // Only a failure of TLS has a cause.
+      if (isUntrusted || (isRefused && error.cause !== undefined))
+        return ended.abort(new AuthenticationError('SSL', error));
+      if (isRefused && properties.sasl !== null) return ended.abort(new AuthenticationError('SASL', error));
+      if (error.code !== 'OTTLA_UNREACHABLE') return ended.abort(error);
       if (!reported.has(error.message) && !ended.signal.aborted) output.warn(`${error.message} Retrying.`);
       reported.add(error.message);
     },

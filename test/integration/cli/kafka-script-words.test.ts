@@ -15,7 +15,13 @@ let broker: Broker;
 
 beforeAll(async () => {
   writeFileSync(impatient, 'default.api.timeout.ms=500');
-  broker = await Broker.start({ port: 0, dataDir: join(folder.path, 'data') });
+  broker = await Broker.start({
+    port: 0,
+    dataDir: join(folder.path, 'data'),
+    authorizer: ({ resourceName }) => resourceName !== 'secret',
+  });
+  await run('kafka-topics @ --create --topic orders');
+  await run('kafka-topics @ --create --topic keyed --config cleanup.policy=compact');
 });
 
 afterAll(async () => {
@@ -69,4 +75,37 @@ test.each([
 ])('%s fails with advice', async (line, advice) => {
   expect(namesKafkaTool(line.split(' ')[0]!)).toBe(true);
   expect(await run(line)).toEqual({ exitCode: 1, stdout: '', stderr: expect.stringContaining(advice) });
+});
+
+test.each([
+  ['kafka-console-producer @ --topic secret', 1, 'stderr', 'errors.TopicAuthorization'],
+  ['kafka-console-producer @ --topic keyed', 1, 'stderr', 'InvalidRecord'],
+  [
+    'kafka-console-producer @ --topic orders --command-property max.request.size=9',
+    1,
+    'stderr',
+    'errors.RecordTooLarge',
+  ],
+  ['kafka-console-consumer @ --topic secret', 1, 'stderr', 'errors.TopicAuthorization'],
+  ['kafka-console-consumer @ --topic orders --group secret', 1, 'stderr', 'errors.GroupAuthorization'],
+  ['kafka-console-consumer @ --topic orders --timeout-ms 1', 0, 'stderr', 'errors.Timeout'],
+  ['kafka-topics @ --create --topic secret --replication-factor 3', 1, 'stderr', 'errors.InvalidReplicationFactor'],
+  ['kafka-configs @ --alter --topic secret --add-config retention.ms=1', 1, 'stderr', 'errors.TopicAuthorization'],
+  ['kafka-consumer-groups @ --describe --group secret', 0, 'stdout', 'errors.GroupAuthorization'],
+] as const)('%s exits with %i, and %s names %sException', async (line, exitCode, stream, name) => {
+  const exception = expect.stringContaining(`org.apache.kafka.common.${name}Exception: `);
+  expect(await run(line)).toMatchObject({ exitCode, [stream]: exception });
+});
+
+test('the console producer names the exception of a write that it gave up retrying', { timeout: 120_000 }, async () => {
+  await broker.fault({ api: 'Produce', topic: 'orders', error: 'NOT_ENOUGH_REPLICAS', times: 'always' });
+  const stderr = expect.stringContaining('errors.NotEnoughReplicasException: ');
+  expect(await run('kafka-console-producer @ --topic orders')).toMatchObject({ exitCode: 1, stderr });
+});
+
+test('kafka-reassign-partitions names the exception on standard output', async () => {
+  const file = join(folder.path, 'moves.json');
+  writeFileSync(file, '{"version":1,"partitions":[{"topic":"missing","partition":0,"replicas":[1]}]}');
+  const result = await run(`kafka-reassign-partitions @ --execute --reassignment-json-file ${file}`);
+  expect(result).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('UnknownTopicOrPartitionException: ') });
 });

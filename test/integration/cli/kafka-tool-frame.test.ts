@@ -54,7 +54,9 @@ test.each([
 test('a command waits for a broker that starts later, up to its time limit', async () => {
   const port = await freePort();
   const line = `kafka-topics --bootstrap-server PLAINTEXT://127.0.0.1:${port} --create --topic a`;
-  expect(await start(line, 'default.api.timeout.ms=50').result).toMatchObject(failure('Timed out after 50 ms'));
+  expect(await start(line, 'default.api.timeout.ms=50').result).toMatchObject(
+    failure('TimeoutException: Timed out after 50 ms'),
+  );
   const { printed, result } = start(line);
   await expect.poll(() => printed.stderr, { timeout: 30_000 }).toContain('Retrying');
   await started({ port });
@@ -108,12 +110,14 @@ test('a command logs in, and does not retry a refused login', async () => {
     ).result;
   expect(await list('secret')).toEqual({ exitCode: 0, stdout: '\n', stderr: '' });
   expect(await list('wrong')).toMatchObject(failure('refused the login'));
+  expect(await list('wrong')).toMatchObject(failure('errors.SaslAuthenticationException: '));
 });
 
 test('a command does not retry an untrusted certificate', async () => {
   const { bootstrapServers } = await started({ port: 0, tls: true });
   const result = await start(`kafka-cluster cluster-id -b ${bootstrapServers}`, 'security.protocol=SSL').result;
   expect(result).toMatchObject(failure('certificate'));
+  expect(result).toMatchObject(failure('errors.SslAuthenticationException: '));
   expect(result.stderr).not.toContain('Retrying');
 });
 

@@ -48,7 +48,7 @@ export async function alterClients(
   const [current] = changes.some(([, value]) => value === null) ? await quotasOf(session, entities) : [];
   const quotas = changes.map(([key, value]) => {
     if (value === null && current?.quotas[key] === undefined)
-      throw new ToolError(`${key} is not set, so it cannot be deleted.`);
+      throw new ToolError(`${key} is not set, so it cannot be deleted.`, { kafkaError: 'INVALID_CONFIG' });
     if (Number.isNaN(Number(value))) throw new ToolError(`The quota ${key} must be a number.`);
     return [key, value === null ? null : Number(value)];
   });
@@ -93,6 +93,6 @@ async function alterCredentials(session: ClientSession, user: string, changes: C
   for (const { mechanism, credential } of parsed) {
     if (credential !== null) await setUser(session, user, { mechanism, ...credential });
     else if (!(await deleteCredentials(session, user, mechanism)))
-      throw new ToolError(`User "${user}" has no ${mechanism} credential.`);
+      throw new ToolError(`User "${user}" has no ${mechanism} credential.`, { kafkaError: 'RESOURCE_NOT_FOUND' });
   }
 }

@@ -1,4 +1,5 @@
 /** `kafka-console-consumer`, and Confluent's variants of it, which differ only in their default formatter. */
+
 import { unlessAborted } from '../../../base/abortable-waits.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
@@ -9,6 +10,7 @@ import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
 import { interruptibly } from '../../client/interruption.ts';
 import { ignoreClosedOutput } from '../../client/output.ts';
+import { exceptionOf } from '../exceptions.ts';
 import { FORMATS, registrySession, typeOfClass } from '../schemas/registry.ts';
 import { SCHEMA_FORMATTER_PROPERTIES, schemaFormatter } from '../schemas/schema-formatter.ts';
 import type { Tool, ToolContext } from '../tool.ts';
@@ -89,7 +91,10 @@ class Printer {
   async printAll(subscription: Subscription, interrupted: AbortSignal): Promise<void> {
     while (this.count < this.#countMax) {
       const delivery = await this.#receive(subscription, interrupted);
-      if (delivery === null) return this.#context.output.warn(`No record arrived for ${this.timeoutMs} ms.`);
+      if (delivery === null) {
+        const timeout = exceptionOf('REQUEST_TIMED_OUT');
+        return this.#context.output.warn(`${timeout}: No record arrived for ${this.timeoutMs} ms.`);
+      }
       await this.#print(delivery, interrupted);
     }
   }

@@ -72,8 +72,10 @@ export class LineWriter {
       const bytes = buildBatch({ nowMs: 0, records: [recordInput(record, 0)] }).length;
       if (bytes > this.#recordBytesMax) {
         onRefused(
-          invalid(
+          new TestkitError(
+            'OTTLA_INVALID_ARGUMENT',
             `Cannot write line ${number}. It takes ${bytes} bytes, but max.request.size or buffer.memory is ${this.#recordBytesMax}. Raise that with --command-property.`,
+            { kafkaError: 'MESSAGE_TOO_LARGE' },
           ),
         );
         continue;

@@ -1,9 +1,12 @@
 /** `kafka-console-producer`, and Confluent's variants of it, which differ only in their default line reader. */
+
 import { unlessAborted } from '../../../base/abortable-waits.ts';
 import type { EncodedRecord } from '../../../toolkit/client/records/encoded-record.ts';
+import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
 import { asUtf8 } from '../../client/input-encoding.ts';
 import { interruptibly } from '../../client/interruption.ts';
+import { withException } from '../exceptions.ts';
 import { FORMATS, registrySession, typeOfClass } from '../schemas/registry.ts';
 import { SCHEMA_READER_PROPERTIES, schemaEncoder } from '../schemas/schema-reader.ts';
 import type { Tool, ToolContext } from '../tool.ts';
@@ -80,7 +83,7 @@ export const kafkaConsoleProducer = (defaultType?: SchemaType): Tool => ({
       isSync: options.has('sync'),
       onRefused(error) {
         if (options.has('sync')) throw error;
-        output.error(error);
+        output.error(new TestkitError(error.code, withException(error)));
         exitCode = 1;
       },
     });

@@ -1,8 +1,10 @@
 /** `kafka-consumer-groups`, which lists, describes and deletes consumer groups and changes their offsets. */
+
 import { compilePattern, ExpressionError } from '../../../base/re2.ts';
 import { lacksActiveController, MISSING_MAJORITY } from '../../../toolkit/client/admin/missing-majority.ts';
 import { isRetriable } from '../../../toolkit/client/request-errors.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
+import { withException } from '../exceptions.ts';
 import type { Tool } from '../tool.ts';
 import { CONNECTION_OPTIONS } from '../tool-connection.ts';
 import { ToolError } from '../tool-error.ts';
@@ -68,10 +70,11 @@ export const kafkaConsumerGroups: Tool = {
     } catch (error) {
       if (!(error instanceof TestkitError) || error.kafkaError === null) throw error;
       const known = error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION' ? REFUSALS[error.kafkaError] : undefined;
-      if (known !== undefined) output.warn(error.message);
+      // Kafka's tool also names the exception on standard error.
+      if (known !== undefined || !output.isTerminal) output.warn(withException(error));
       if (isRetriable(error) && (await lacksActiveController(client))) output.warn(MISSING_MAJORITY);
       // Kafka's tool exits with 0 when the broker refuses, and scripts that run under `set -e` rely on that.
-      await output.lines(errorLines(`Executing consumer group command failed due to ${known?.[1] ?? error.message}`));
+      await output.lines(errorLines(`Executing consumer group command failed due to ${known ?? withException(error)}`));
     }
     return 0;
   },

@@ -1,4 +1,5 @@
 /** `kafka-consumer-groups --delete` and `--delete-offsets`. */
+
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import { byTopic } from '../../../toolkit/client/consumer/consumer-protocol.ts';
 import { assertSuccess } from '../../../toolkit/client/request-errors.ts';
@@ -6,6 +7,7 @@ import { TestkitError } from '../../../toolkit/public/errors.ts';
 import { errorName } from '../../../wire/errors.ts';
 import { deleteGroupsRequest, deleteGroupsResponse } from '../../../wire/schema/delete-groups.ts';
 import { offsetDeleteRequest, offsetDeleteResponse } from '../../../wire/schema/offset-delete.ts';
+import { exceptionOf } from '../exceptions.ts';
 import { chosenGroups, type GroupsContext, inOrder, namedPartitions } from './context.ts';
 import { errorLines, FITTED, REFUSALS, tableLines } from './report.ts';
 
@@ -51,7 +53,7 @@ export async function deleteOffsets(context: GroupsContext): Promise<void> {
   const partitions = inOrder((await Promise.all(lookups)).flat());
   const result = await retrying(() => sendOffsetDelete(context, id, partitions)).catch(refusalOf);
   const outcomes = typeof result === 'string' ? partitions.map((each) => ({ ...each, error: result })) : result;
-  if (typeof result === 'string') await output.lines(errorLines(REFUSALS[result]?.[1] ?? result));
+  if (typeof result === 'string') await output.lines(errorLines(REFUSALS[result] ?? result));
   else if (result.some(({ error }) => error !== 'NONE')) {
     await output.lines(errorLines('Encountered some partition-level error, see the follow-up details.'));
   } else await output.lines([`Request succeeded for deleting offsets from group ${id}.`]);
@@ -89,6 +91,5 @@ function refusalOf(error: unknown): string {
 }
 
 function exceptionText(error: string): string {
-  const known = REFUSALS[error];
-  return known === undefined ? error : `org.apache.kafka.common.errors.${known[0]}Exception: ${known[1]}`;
+  return `${exceptionOf(error)}: ${REFUSALS[error] ?? error}`;
 }

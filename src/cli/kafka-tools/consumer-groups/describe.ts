@@ -40,8 +40,7 @@ export async function describe(context: GroupsContext): Promise<void> {
       const group = await descriptionOf(client, id);
       if (group.groupState !== 'Dead') return { ...group, lines: await tableOf(context, group) };
       if (!group.errorMessage) return { ...group, lines: errorLines(`Consumer group '${id}' does not exist.`) };
-      const message = `org.apache.kafka.common.errors.GroupIdNotFoundException: ${group.errorMessage}`;
-      throw new TestkitError('OTTLA_NOT_FOUND', message, { kafkaError: 'GROUP_ID_NOT_FOUND' });
+      throw new TestkitError('OTTLA_NOT_FOUND', group.errorMessage, { kafkaError: 'GROUP_ID_NOT_FOUND' });
     };
     described.push(batched.get(id) ?? (await retrying(attempt)));
   }

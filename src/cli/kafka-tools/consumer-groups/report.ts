@@ -9,14 +9,14 @@ type Column<Row> = readonly [
 
 export const FITTED = { min: 15 };
 
-/** The Java client's exceptions and messages. Scripts search for them, because the exit code is 0. */
-export const REFUSALS: Readonly<Record<string, readonly [string, string]>> = {
-  GROUP_ID_NOT_FOUND: ['GroupIdNotFound', 'The group id does not exist.'],
-  NON_EMPTY_GROUP: ['GroupNotEmpty', 'The group is not empty.'],
-  GROUP_AUTHORIZATION_FAILED: ['GroupAuthorization', 'Group authorization failed.'],
-  TOPIC_AUTHORIZATION_FAILED: ['TopicAuthorization', 'Topic authorization failed.'],
-  UNKNOWN_TOPIC_OR_PARTITION: ['UnknownTopicOrPartition', 'This server does not host this topic-partition.'],
-  GROUP_SUBSCRIBED_TO_TOPIC: ['GroupSubscribedToTopic', 'The group is still subscribed to the topic.'],
+/** The Java client's messages. Scripts search for them, because the exit code is 0. */
+export const REFUSALS: Readonly<Record<string, string>> = {
+  GROUP_ID_NOT_FOUND: 'The group id does not exist.',
+  NON_EMPTY_GROUP: 'The group is not empty.',
+  GROUP_AUTHORIZATION_FAILED: 'Group authorization failed.',
+  TOPIC_AUTHORIZATION_FAILED: 'Topic authorization failed.',
+  UNKNOWN_TOPIC_OR_PARTITION: 'This server does not host this topic-partition.',
+  GROUP_SUBSCRIBED_TO_TOPIC: 'The group is still subscribed to the topic.',
 };
 
 /** Leaves out the columns that are `false`. */

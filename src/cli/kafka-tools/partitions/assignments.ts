@@ -69,6 +69,7 @@ export async function proposeAssignments(
     if (Array.isArray(placed)) return placed.map((replicas, partition) => ({ topic, partition, replicas }));
     throw new ToolError(
       `Topic ${topic} has a replication factor of ${replicationFactor}, but only ${brokers.length} of the brokers in --broker-list are running.`,
+      { kafkaError: 'INVALID_REPLICATION_FACTOR' },
     );
   });
 }

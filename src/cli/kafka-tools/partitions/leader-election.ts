@@ -4,6 +4,7 @@ import { counted } from '../../../base/phrases.ts';
 import { javaHashCode } from '../../../coordinator/partition-for-key.ts';
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import { type ErrorName, errorName } from '../../../wire/errors.ts';
+import { exceptionOf } from '../exceptions.ts';
 import { inHashOrder } from '../hash-order.ts';
 import type { Tool, ToolContext } from '../tool.ts';
 import { CONNECTION_OPTIONS } from '../tool-connection.ts';
@@ -86,21 +87,15 @@ async function elect({ output, connect }: ToolContext, { type, partitions, elect
   await output.lines(
     failed.map(
       (each) =>
-        `Error completing ${election} for partition: ${partitionName(each)}: ${exceptionOf(each.errorCode)}: ${reasonOf(each)}`,
+        `Error completing ${election} for partition: ${partitionName(each)}: ${exceptionOf(errorName(each.errorCode))}: ${reasonOf(each)}`,
     ),
   );
-  if (failed.length > 0) throw new ToolError(`The election failed for ${counted(failed.length, 'partition')}.`);
-  return 0;
+  if (failed.length === 0) return 0;
+  const kafkaError = errorName(failed[0]!.errorCode);
+  throw new ToolError(`The election failed for ${counted(failed.length, 'partition')}.`, { kafkaError });
 }
 
 /** The hash code of Java's TopicPartition. */
 function hashCodeOf({ topic, partition }: Partition): number {
   return (31 * (31 + partition) + javaHashCode(topic)) | 0;
-}
-
-/** Scripts search for the Java exception, whose name follows from that of the error. */
-function exceptionOf(errorCode: number): string {
-  const words = errorName(errorCode).replace(/(?<=AUTHORIZATION)_FAILED$/, '');
-  const name = words.toLowerCase().replace(/(?:^|_)(.)/g, (_, initial: string) => initial.toUpperCase());
-  return `org.apache.kafka.common.errors.${name}Exception`;
 }

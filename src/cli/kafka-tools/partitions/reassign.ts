@@ -1,5 +1,7 @@
 /** `kafka-reassign-partitions`. */
+
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
+import { exceptionFor, withException } from '../exceptions.ts';
 import type { Tool } from '../tool.ts';
 import { CONNECTION_OPTIONS, type Connection } from '../tool-connection.ts';
 import { ToolError } from '../tool-error.ts';
@@ -76,6 +78,9 @@ export const kafkaReassignPartitions: Tool = {
       }
       return 0;
     } catch (error) {
+      // Kafka's tool prints its exceptions to standard output. A terminal already shows standard error.
+      const isException = error instanceof Error && exceptionFor(error) !== null;
+      if (isException && !output.isTerminal) await output.lines([withException(error)]);
       if (!(error instanceof Refusal)) throw error;
       await output.lines(error.message.split('\n'));
       return 1;
@@ -119,7 +124,8 @@ async function* execute(...[options, connect]: Parameters<Action>): ReturnType<A
     targets.map(({ topic }) => topic),
   );
   const missing = targets.map(partitionName).filter((name) => !current.has(name));
-  if (missing.length > 0) throw new ToolError(`There is no partition ${missing.join(', ')}.`);
+  if (missing.length > 0)
+    throw new ToolError(`There is no partition ${missing.join(', ')}.`, { kafkaError: 'UNKNOWN_TOPIC_OR_PARTITION' });
   const before = await withLogDirs(
     client,
     targets.map((each) => current.get(partitionName(each))!),

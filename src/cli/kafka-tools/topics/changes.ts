@@ -39,7 +39,10 @@ export async function createTopic({ options, output, connect }: ToolContext): Pr
     throw new ToolError('The replication factor must be between 1 and 32767 inclusive');
   }
   if (partitions !== undefined && partitions < 1) throw new ToolError('The partitions must be greater than 0');
-  if (name === '') throw new ToolError("The given topic name '' cannot be represented in a request.");
+  if (name === '')
+    throw new ToolError("The given topic name '' cannot be represented in a request.", {
+      kafkaError: 'INVALID_TOPIC_EXCEPTION',
+    });
   const { client } = await connect();
   const action = `create topic ${name}`;
   const response = await changeTopic(client, {
@@ -99,7 +102,7 @@ function checked(action: string, results: readonly Result[]): Result {
   if (failure === undefined) return SUCCESS;
   const error = errorName(failure.errorCode);
   if (error === 'NOT_CONTROLLER') return failure;
-  throw new ToolError(failure.errorMessage ?? requestError(action, error).message, { cause: error });
+  throw new ToolError(failure.errorMessage ?? requestError(action, error).message, { kafkaError: error });
 }
 
 function assignmentOf(options: ToolOptions): number[][] | undefined {

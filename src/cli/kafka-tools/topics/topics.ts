@@ -1,5 +1,7 @@
 /** `kafka-topics`: its options, and the choice of the action. */
+
 import { TestkitError } from '../../../toolkit/public/errors.ts';
+import { exceptionFor } from '../exceptions.ts';
 import type { Tool, ToolContext } from '../tool.ts';
 import { CONNECTION_OPTIONS } from '../tool-connection.ts';
 import { ToolError } from '../tool-error.ts';
@@ -77,11 +79,7 @@ export const kafkaTopics: Tool = {
       // Kafka's tool reports a failure on both streams, unless the client's settings are at fault.
       if (error instanceof TestkitError && error.code === 'OTTLA_INVALID_CONFIG') throw error;
       await output.lines([`Error while executing topic command : ${error.message}`]);
-      // Set-up scripts search the output for the name of this exception.
-      if (error.cause === 'TOPIC_ALREADY_EXISTS') {
-        throw new ToolError(`org.apache.kafka.common.errors.TopicExistsException: ${error.message}`);
-      }
-      if (output.isTerminal) return 1;
+      if (output.isTerminal && exceptionFor(error) === null) return 1;
       throw error;
     }
   },
