@@ -178,6 +178,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testIncrementalAlterConfigsBySingleControllerWithDynamicQuorum',
       ],
       ClientQuotasRequestTest: ['testAlterIpQuotasRequest'],
+      DeleteTopicTest: ['testDeleteTopicWithCleaner'],
       DescribeLogDirsRequestTest: ['testDescribeLogDirsRequest'],
       ProducerIdExpirationTest: ['testDynamicProducerIdExpirationMs'],
       DynamicConfigChangeTest: [
@@ -300,6 +301,12 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     reason: 'The test compares a JMX metric, and passes its other checks.',
     error: /^\[metric\] /,
     tests: {
+      ShareConsumerTest: [
+        'testRenewAcknowledgementInvalidStateRecord',
+        'testRenewAcknowledgementNoResultInPoll',
+        'testRenewAcknowledgementOnCommitSync',
+        'testRenewAcknowledgementOnPoll',
+      ],
       UncleanLeaderElectionTest: [
         'testTopicUncleanLeaderElectionEnableWithAlterTopicConfigsClassic',
         'testTopicUncleanLeaderElectionEnableWithAlterTopicConfigsConsumer',
@@ -365,6 +372,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     reason: 'Not implemented: custom Java classes.',
     error: /Ottla did not start: .* Java class/,
     tests: {
+      ConsumerIntegrationTest: ['testRackAwareAssignment'],
       KRaftClusterTest: [
         'testAuthorizerFailureFoundInControllerStartup',
         'testReconfigureControllerAuthorizer',
@@ -512,6 +520,55 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     isIntermittent: true,
     tests: {
       ProducerFailureHandlingTest: ['testCannotSendToInternalTopic'],
+    },
+  },
+  {
+    kind: 'race in the test',
+    reason:
+      'The test allows 100 ms for the creation of __consumer_offsets. On a busy machine, Apache Kafka misses that too.',
+    error: /PlaintextConsumerTest\.java:866 .*expected: <4> but was: <3>/,
+    isIntermittent: true,
+    tests: {
+      PlaintextConsumerTest: ['testAsyncConsumerListTopics', 'testClassicConsumerListTopics'],
+    },
+  },
+  {
+    kind: 'race in the test',
+    reason:
+      'The test allows 30 s for 2,000 replicated writes, one at a time. On a busy machine, Apache Kafka misses that too.',
+    error: /ShareConsumerTest\.java:2552 .*did not close!/,
+    isIntermittent: true,
+    tests: {
+      ShareConsumerTest: ['testComplexShareConsumer'],
+    },
+  },
+  {
+    kind: 'fails on Kafka too',
+    reason:
+      'After a broker restarts, the client of 4.4.0 reports a NetworkException, which the test of 4.3.1 does not expect.',
+    error: /ShareConsumerTest\.java:(1315|1359|1408) .*but was: <[\w.]+NetworkException>/,
+    tests: {
+      ShareConsumerTest: [
+        'testLeaderRestartWithoutLeadershipChangeExplicitAcknowledgementAsync',
+        'testLeaderRestartWithoutLeadershipChangeExplicitAcknowledgementSync',
+        'testLeaderRestartWithoutLeadershipChangeImplicitAcknowledgement',
+      ],
+    },
+  },
+  {
+    kind: 'fails on Kafka too',
+    reason: 'With the streams protocol, Streams 4.4.0 closes one store fewer than the test of 4.3.1 expects.',
+    error: /RestoreIntegrationTest\.java:597 .*Expected: <3> but: was <2>/,
+    tests: {
+      RestoreIntegrationTest: ['shouldRecycleStateFromStandbyTaskPromotedToActiveTaskAndNotRestore-1'],
+    },
+  },
+  {
+    kind: 'inspects the JVM',
+    reason: "The test reads a metric of the group coordinator in the broker's JVM.",
+    error: /ConsumerIntegrationTest\.java:391 .*NullPointerException/,
+    tests: {
+      ConsumerIntegrationTest: ['testSingleCoordinatorOwnershipAfterPartitionReassignment'],
     },
   },
 ];

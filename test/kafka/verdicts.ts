@@ -2,7 +2,13 @@
 
 import type { CaseResult, MethodResult } from './results.ts';
 
-export type FailureKind = 'wording' | 'hash order' | 'inspects the JVM' | 'deviation' | 'race in the test';
+export type FailureKind =
+  | 'wording'
+  | 'hash order'
+  | 'inspects the JVM'
+  | 'deviation'
+  | 'race in the test'
+  | 'fails on Kafka too';
 
 export interface ExpectedFailure {
   readonly kind: FailureKind;
