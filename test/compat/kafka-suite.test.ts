@@ -30,7 +30,7 @@ const SAMPLE = {
   PlaintextAdminIntegrationTest: ['testCreateDeleteTopics'],
   ProducerFailureHandlingTest: ['testTooLargeRecordWithAckOne'],
   PlaintextConsumerCommitTest: ['testAsyncConsumerAutoCommitOnClose'],
-  StandbyTaskCreationIntegrationTest: ['shouldCreateStandByTasksForMaterializedAndOptimizedSourceTables'],
+  GlobalKTableEOSIntegrationTest: ['shouldNotRestoreAbortedMessages', 'shouldRestoreTransactionalMessages'],
 };
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle("Apache Kafka's own tests", toolchain), () => {

@@ -3,13 +3,32 @@
 import { inPackage, type LeftOut } from './class-names.ts';
 
 export const applicationClasses: readonly string[] = [
-  ...inPackage('org.apache.kafka.clients.admin', ['AdminFenceProducersTest']),
+  ...inPackage('org.apache.kafka.clients', ['MetadataVersionIntegrationTest']),
+  ...inPackage('org.apache.kafka.clients.admin', [
+    'AdminFenceProducersTest',
+    'AutoTopicCreationTest',
+    'ConcurrentListOffsetsRequestTest',
+    'DeleteTopicTest',
+    'DescribeAuthorizedOperationsTest',
+    'DescribeFeaturesTest',
+    'DescribeProducersWithBrokerIdTest',
+    'DynamicGroupConfigIntegrationTest',
+    'ListOffsetsIntegrationTest',
+    'RackAwareAutoTopicCreationTest',
+    'StaticBrokerConfigTest',
+  ]),
   ...inPackage('org.apache.kafka.clients.consumer', [
+    'ConsumerBounceTest',
     'ConsumerIntegrationTest',
+    'ConsumerTopicCreationTest',
+    'PlaintextConsumerAssignTest',
+    'PlaintextConsumerCallbackTest',
+    'PlaintextConsumerCloseTest',
     'PlaintextConsumerCommitTest',
     'PlaintextConsumerFetchTest',
     'PlaintextConsumerSubscriptionTest',
     'PlaintextConsumerTest',
+    'SaslPlainPlaintextConsumerTest',
     'ShareConsumerTest',
   ]),
   ...inPackage('org.apache.kafka.clients.producer', [
@@ -20,6 +39,7 @@ export const applicationClasses: readonly string[] = [
     'ProducerSendWhileDeletionTest',
   ]),
   ...inPackage('org.apache.kafka.streams.integration', [
+    'AtLeastOnceDeliveryMessageLossIntegrationTest',
     'EOSUncleanShutdownIntegrationTest',
     'EosIntegrationTest',
     'GlobalKTableEOSIntegrationTest',
@@ -32,16 +52,22 @@ export const applicationClasses: readonly string[] = [
     'PurgeRepartitionTopicIntegrationTest',
     'RebalanceIntegrationTest',
     'RebalanceProtocolMigrationIntegrationTest',
+    'RebalanceProtocolMigrationIntegrationTest$WithAssignmentBatchingDisabledTest',
+    'RebalanceTaskClosureIntegrationTest',
+    'RegexSourceIntegrationTest',
     'RestoreIntegrationTest',
+    'SmokeTestDriverIntegrationTest',
     'StandbyTaskCreationIntegrationTest',
     'StandbyTaskEOSIntegrationTest',
+    'StandbyTaskEOSMultiRebalanceIntegrationTest',
+    'SwallowUnknownTopicErrorIntegrationTest',
   ]),
 ];
 
 export const leftOutApplicationClasses: readonly LeftOut[] = [
   {
     reason:
-      'These load a Java class of their own into the broker: a policy, an assignor, a quota callback or a metrics reporter.',
+      'These load a Java class of their own into the broker: a policy, an assignor, a principal builder, a quota callback or a metrics reporter.',
     classes: [
       ...inPackage('org.apache.kafka.clients', ['CreateTopicsRequestWithPolicyTest']),
       ...inPackage('org.apache.kafka.clients.admin', ['AdminClientWithPoliciesIntegrationTest']),
@@ -49,6 +75,7 @@ export const leftOutApplicationClasses: readonly LeftOut[] = [
         'ShareConsumerRackAwareTest',
         'ShareConsumerRackAwareTest$WithAssignmentBatchingDisabledTest',
       ]),
+      ...inPackage('org.apache.kafka.clients.security', ['GroupAuthorizerIntegrationTest']),
       ...inPackage('org.apache.kafka.server.quota', ['CustomQuotaCallbackTest']),
       ...inPackage('org.apache.kafka.streams.integration', ['KafkaStreamsTelemetryIntegrationTest']),
     ],
@@ -68,6 +95,11 @@ export const leftOutApplicationClasses: readonly LeftOut[] = [
     ],
   },
   {
+    reason:
+      'One test loads a metrics reporter into the broker, and another uses a class that is no longer public in 4.4.0.',
+    classes: [...inPackage('org.apache.kafka.clients.admin', ['ClientTelemetryTest'])],
+  },
+  {
     reason: "These do not link without Streams' Scala API or its unit tests.",
     classes: [
       ...inPackage('org.apache.kafka.streams.integration', [
@@ -80,33 +112,10 @@ export const leftOutApplicationClasses: readonly LeftOut[] = [
   {
     reason: 'These have not been run to their end, so their results are unknown. Each can be run by its name.',
     classes: [
-      ...inPackage('org.apache.kafka.clients', ['ClientRebootstrapTest', 'MetadataVersionIntegrationTest']),
-      ...inPackage('org.apache.kafka.clients.admin', [
-        'AutoTopicCreationTest',
-        'ClientTelemetryTest',
-        'ConcurrentListOffsetsRequestTest',
-        'DeleteTopicTest',
-        'DescribeAuthorizedOperationsTest',
-        'DescribeFeaturesTest',
-        'DescribeProducersWithBrokerIdTest',
-        'DynamicGroupConfigIntegrationTest',
-        'ListOffsetsIntegrationTest',
-        'RackAwareAutoTopicCreationTest',
-        'StaticBrokerConfigTest',
-      ]),
-      ...inPackage('org.apache.kafka.clients.consumer', [
-        'ConsumerBounceTest',
-        'ConsumerTopicCreationTest',
-        'PlaintextConsumerAssignTest',
-        'PlaintextConsumerCallbackTest',
-        'PlaintextConsumerCloseTest',
-        'PlaintextConsumerPollTest',
-        'SaslPlainPlaintextConsumerTest',
-      ]),
-      ...inPackage('org.apache.kafka.clients.security', ['GroupAuthorizerIntegrationTest']),
+      ...inPackage('org.apache.kafka.clients', ['ClientRebootstrapTest']),
+      ...inPackage('org.apache.kafka.clients.consumer', ['PlaintextConsumerPollTest']),
       ...inPackage('org.apache.kafka.streams.integration', [
         'AdjustStreamThreadCountTest',
-        'AtLeastOnceDeliveryMessageLossIntegrationTest',
         'ConsistencyVectorIntegrationTest',
         'DeadLetterQueueIntegrationTest',
         'EmitOnChangeIntegrationTest',
@@ -139,17 +148,12 @@ export const leftOutApplicationClasses: readonly LeftOut[] = [
         'PositionRestartIntegrationTest',
         'RangeQueryIntegrationTest',
         'RebalanceIntegrationTest$WithAssignmentBatchingDisabledTest',
-        'RebalanceProtocolMigrationIntegrationTest$WithAssignmentBatchingDisabledTest',
-        'RebalanceTaskClosureIntegrationTest',
-        'RegexSourceIntegrationTest',
         'ResetPartitionTimeIntegrationTest',
         'RocksDBMetricsIntegrationTest',
         'SelfJoinUpgradeIntegrationTest',
         'SessionsStoreWithHeadersTest',
         'SlidingWindowedKStreamIntegrationTest',
-        'SmokeTestDriverIntegrationTest',
         'SmokeTestDriverIntegrationTest$WithAssignmentBatchingDisabledTest',
-        'StandbyTaskEOSMultiRebalanceIntegrationTest',
         'StateDirectoryIntegrationTest',
         'StateUpdaterFailureIntegrationTest',
         'StoreQueryIntegrationTest',
@@ -158,7 +162,6 @@ export const leftOutApplicationClasses: readonly LeftOut[] = [
         'StreamsUpgradeTestIntegrationTest',
         'SuppressionDurabilityIntegrationTest',
         'SuppressionIntegrationTest',
-        'SwallowUnknownTopicErrorIntegrationTest',
         'TaskAssignorIntegrationTest',
         'TaskMetadataIntegrationTest',
         'TimeWindowedKStreamIntegrationTest',

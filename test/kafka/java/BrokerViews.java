@@ -71,8 +71,10 @@ public class BrokerViews {
     return cache;
   }
 
+  /** A broker of Apache Kafka stays in SHUTTING_DOWN after it has stopped. */
   public BrokerState brokerState() {
-    return node.isBrokerRunning() ? BrokerState.RUNNING : BrokerState.NOT_RUNNING;
+    if (!node.wasStarted()) return BrokerState.NOT_RUNNING;
+    return node.isBrokerRunning() ? BrokerState.RUNNING : BrokerState.SHUTTING_DOWN;
   }
 
   public SocketServer socketServer() {

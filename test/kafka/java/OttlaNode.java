@@ -62,7 +62,7 @@ public class OttlaNode {
 
   /** Kills the nodes that a failed test left running, and returns whether the test had any node, shared or not. */
   static synchronized boolean killAllExcept(List<OttlaNode> shared) {
-    List<OttlaNode> started = NODES.values().stream().filter(node -> node.process != null).toList();
+    List<OttlaNode> started = NODES.values().stream().filter(OttlaNode::wasStarted).toList();
     for (OttlaNode node : started) if (!shared.contains(node)) node.process.destroyForcibly();
     NODES.values().retainAll(shared);
     return !started.isEmpty();
@@ -125,6 +125,10 @@ public class OttlaNode {
 
   public void awaitBrokerExit() throws InterruptedException {
     if (isBrokerRunning()) awaitExit();
+  }
+
+  boolean wasStarted() {
+    return process != null;
   }
 
   public boolean isRunning() {

@@ -13,7 +13,6 @@ import javassist.expr.MethodCall;
  */
 public class RelinkTests {
   private static final List<String> CLASSES = List.of(
-      "clients.admin.ClientTelemetryTest",
       "clients.admin.DeleteTopicTest",
       "clients.consumer.ConsumerBounceTest",
       "clients.consumer.ShareConsumerTest",
@@ -23,8 +22,6 @@ public class RelinkTests {
       "streams.integration.SmokeTestDriverIntegrationTest");
 
   private static final Map<String, String> MOVED_CLASSES = Map.of(
-      "kafka.admin.ConfigCommand", "org.apache.kafka.tools.ConfigCommand",
-      "kafka.admin.ConfigCommand$ConfigCommandOptions", "org.apache.kafka.tools.ConfigCommand$ConfigCommandOptions",
       "kafka.log.LogManager", "org.apache.kafka.storage.internals.log.LogManager",
       "org.apache.kafka.common.utils.Exit", "org.apache.kafka.common.utils.internals.Exit",
       "org.apache.kafka.common.utils.Exit$Procedure", "org.apache.kafka.common.utils.internals.Exit$Procedure",
