@@ -29,10 +29,15 @@ export function unusualEvents(
   covered: ReadonlySet<unknown> | null,
 ): Finding[] {
   // An event that supports a cause and gave no finding is resolved. Only some rejected requests support one.
-  const unusual = events
+  const recent = events
     .filter((event) => covered === null || topicsIn(event).some((each) => !covered.has(each) && !isInternalTopic(each)))
     .filter(({ kind }) => kind === 'request-rejected' || 'explainsNothing' in EVENT_ROLES[kind])
-    .filter((event) => (!EVENT_ROLES[event.kind].isRoutine || isFailover(event)) && nowMs - event.time < RECENT_MS);
+    .filter(({ time }) => nowMs - time < RECENT_MS);
+  const failoverMsByTopic = new Map(recent.filter(isFailover).map(({ topic, time }) => [topic, time]));
+  // Without the leader's return, the latest event would say that no broker leads a partition that has recovered.
+  const endsOutage = ({ topic, time, details }: KafkaEvent): boolean =>
+    details['cause'] === 'replica-returned' && time >= (failoverMsByTopic.get(topic) ?? Infinity);
+  const unusual = recent.filter((each) => !EVENT_ROLES[each.kind].isRoutine || isFailover(each) || endsOutage(each));
   if (unusual.length === 0) return [];
   const who = covered === null ? 'No client' : 'No client of another topic';
   const message = `${who} shows a known cause now. ${factsOf(unusual, nowMs)}`;

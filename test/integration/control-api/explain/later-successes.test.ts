@@ -165,6 +165,9 @@ test('a healthy group hides neither a partition without a leader nor a failover'
   ]);
   await kafka.recover();
   await eventually(() => problemsOf(kafka)).toEqual([]);
+  await eventually(async () => (await kafka.explain()).text).toContain(
+    `broker 3 became the leader of mail-${partition}`,
+  );
 });
 
 test("a producer's wrong protocol, wrong password and missing ACL each end with their remedy", async () => {
