@@ -1,9 +1,10 @@
-// Installs the Debian packages that the compatibility tests need: `node scripts/ci-install.js [name ...]`. Without
+// Installs the tools that the compatibility tests need on Debian: `node scripts/ci-install.js [name ...]`. Without
 // names it installs all of them. Tools that are already present are left alone. Only CI runs this; on a developer's
 // machine, tests that lack a tool are skipped. It is plain JavaScript because it runs before anything is installed or
 // compiled.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 
 const unpackedPath = join(import.meta.dirname, '..', '.cache', 'debian');
@@ -16,6 +17,9 @@ const tools = {
   go: { check: ['go', 'version'], packages: ['golang-go', 'ca-certificates'] },
   'g++': { check: ['g++', '--version'], packages: ['g++'] },
   git: { check: ['git', '--version'], packages: ['git'] },
+  make: { check: ['make', '--version'], packages: ['make'] },
+  // Debian's Rust has neither `cargo info` nor the copyright list that the licence notices need.
+  rust: { check: ['cargo', '--version'], packages: [] },
   gnupg: { check: ['gpg-agent', '--version'], packages: ['gnupg'] },
   kcat: { check: ['kcat', '-V'], packages: ['kcat'] },
   openssl: { check: ['openssl', 'version'], packages: ['openssl'] },
@@ -51,12 +55,24 @@ const tools = {
 
 const runs = ([command, ...args]) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;
 
-function aptGet(...args) {
-  const command = ['apt-get', '-o', 'DPkg::Lock::Timeout=120', ...args];
+/** @type {(...command: string[]) => boolean} */
+function asRoot(...command) {
   if (process.getuid?.() !== 0) command.unshift('sudo', '-n');
   const [program, ...rest] = command;
   const environment = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
   return spawnSync(program, rest, { stdio: ['ignore', 'inherit', 'inherit'], env: environment }).status === 0;
+}
+
+/** @type {(...args: string[]) => boolean} */
+const aptGet = (...args) => asRoot('apt-get', '-o', 'DPkg::Lock::Timeout=120', ...args);
+
+/** Nothing is compiled with this toolchain, so its dependencies are left out. @type {() => void} */
+function installRust() {
+  const prefix = join(homedir(), '.cache', 'ottla-rust');
+  const args = ['create', '-qy', '-p', prefix, '-c', 'conda-forge', '--no-deps', 'rust'];
+  if (spawnSync('micromamba', args, { stdio: 'inherit' }).status === 0) {
+    asRoot('ln', '-sf', join(prefix, 'bin', 'cargo'), join(prefix, 'bin', 'rustc'), '/usr/local/bin');
+  } else console.error('Rust comes from conda-forge. Install micromamba, or install Rust with rustup.');
 }
 
 function unpack(packages) {
@@ -82,6 +98,7 @@ if (missing.length > 0) {
   aptGet('install', '-y', '--no-install-recommends', ...missing.flatMap((name) => tools[name].packages));
   const unpacked = missing.flatMap((name) => tools[name].unpacked ?? []);
   if (unpacked.length > 0) unpack(unpacked);
+  if (missing.includes('rust')) installRust();
 }
 const still = asked.filter((name) => !runs(tools[name].check));
 if (still.length > 0) console.error(`could not be installed: ${still.join(', ')}`);
