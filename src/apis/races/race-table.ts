@@ -61,7 +61,7 @@ export class RaceTable {
     const lost = this.#lostBy.get(request) ?? new Set();
     if (lost.has(key)) return true;
 
-    // A retry may arrive on another connection, or on another broker.
+    // A retry may arrive on another connection or broker, so the principal and the client ID identify a client.
     const client = `${request.connection.principal} ${request.clientId}`.slice(0, TEXT_LENGTH_MAX);
     if (race.losers.has(client) || race.losers.size >= LOSERS_MAX) {
       this.end(key);
