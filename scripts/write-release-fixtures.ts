@@ -2,6 +2,12 @@
  * Writes the fixtures of a release into test/release/<name>, using the CLI of a built checkout of that release:
  *
  *     npm run build && node dist/scripts/write-release-fixtures.js <checkout> <name>
+ *
+ * It saves the data directories of one broker and of three, after a clean stop and, with logins and ACLs, after a kill.
+ * It does the same, without logins, for two and three brokers that met at the ZooKeeper stand-in. It also saves a
+ * directory with schemas and Kerberos keys, one whose `_schemas` the registry service wrote, one with saved records, a
+ * schema export, and snapshots with and without schemas. surface.txt lists the release's flags, routes, fields and
+ * metrics, and python.txt, java.txt and go.txt list the names in its packages.
  */
 import { deepStrictEqual, strictEqual } from 'node:assert';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';

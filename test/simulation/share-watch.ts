@@ -7,6 +7,11 @@
  *
  * Acquisitions are not stored, so a deposed leader that has not heard of its successor still delivers from its cache,
  * as in Kafka. The first two checks therefore compare the terms of the brokers that responded.
+ *
+ * A lock counts until it is acknowledged, could have expired on the fastest clock, or its session was last seen open.
+ *
+ * Each of these bugs must fail a check: locks expire after a twentieth of their duration, an acceptance releases the
+ * record, a release archives the record before the delivery limit, or a fetch ignores aborted transactions.
  */
 import type { RecentEvents } from '../../src/base/recent-events.ts';
 import { SHARE_STATE_TOPIC } from '../../src/coordinator/share-state/share-state.ts';
