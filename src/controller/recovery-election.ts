@@ -4,7 +4,9 @@
  * A witness had every acknowledged record when it stopped, so its response permits an election, which the best log wins.
  * No count of replicas can replace it, because the records may have been acknowledged under another assignment or
  * `min.insync.replicas`. A power loss can damage a copy without a trace, so the other replicas get one broker session to
- * respond too. test/support/elections/ checks these rules on every short history.
+ * respond too. test/support/elections/ checks these rules on every short history, with one exception: a leader
+ * can acknowledge a producer's retry without writing in its own epoch, and a log with a later epoch than that batch can
+ * then win without it. docs/reference/recovery.md#limits lists this case.
  */
 import type { LeaderEpoch, Offset } from '../base/flavor.ts';
 import { LOST_DIRECTORY } from '../metadata/directory-id.ts';

@@ -775,7 +775,8 @@ export class PartitionLog {
 
   /**
    * Syncs everything, including indexes and producer state, so the next start skips recovery. Rejects with
-   * StorageError.
+   * StorageError. Apache Kafka trusts these files too. A segment or an index is synced only if it has changed, but the
+   * folder of a changed log always is, because the producer snapshot is a new file.
    */
   async close(): Promise<void> {
     if (this.#state.closed) return;
