@@ -13,7 +13,7 @@ function textFilesIn(folder: string): string[] {
     const path = `${folder}/${entry.name}`;
     if (/^(\..*|node_modules|target|build|results|_runtime)$/.test(entry.name)) return [];
     if (entry.isDirectory()) return textFilesIn(path);
-    return /\.(md|xml|kts|gradle|txt|json)$/.test(path) ? [path] : [];
+    return /\.(md|xml|kts|gradle|txt|json|mod)$/.test(path) ? [path] : [];
   });
 }
 
@@ -32,13 +32,20 @@ test('the lock file and the changelog have the version of package.json', () => {
 
 test('the Maven projects, the examples and the docs name that version', () => {
   const mentions = mentionsOf(
-    /\bottla(?:-|==| v)(\d+\.\d+\.\d+)/g,
-    /dev\.ottla:ottla(?!-node)[\w-]*:(\d[\d.]*)/g,
-    /<groupId>dev\.ottla<\/groupId>\s*<artifactId>ottla(?:-parent|-junit|-spring)?<\/artifactId>\s*<version>(\d[^<]*)/g,
-    /\/packages\/go[\w/]*@v(\d[\d.]*)/g,
+    /\bottla(?:-|==| v|": "\^)(?!0\.0\.0)(\d+\.\d+\.\d+)/g,
+    /\w:ottla(?!-node)[\w-]*:(\d[\d.]*)/g,
+    /<artifactId>ottla(?:-parent|-junit|-spring)?<\/artifactId>\s*<version>(\d[^<]*)/g,
+    /\/packages\/go[\w/]*[@ ]v(\d[\d.]*)/g,
     /<ottla\.version>(\d[^<]*)/g,
   );
-  expect(mentions.map(({ path }) => path)).toEqual(expect.arrayContaining(['README.md', 'packages/java/pom.xml']));
+  expect(mentions.map(({ path }) => path)).toEqual(
+    expect.arrayContaining([
+      'docs/start/java.md',
+      'examples/chaos/package.json',
+      'examples/quarkus/pom.xml',
+      'packages/java/pom.xml',
+    ]),
+  );
   expect(mentions.filter(({ found }) => found !== version)).toEqual([]);
 });
 

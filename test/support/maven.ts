@@ -4,9 +4,9 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { builtPackages, environmentWithoutNode } from './packages.ts';
-import { runOrThrow, temporaryFolder } from './processes.ts';
+import { repositoryPath, runOrThrow, temporaryFolder } from './processes.ts';
 
-/** Runs `mvn` in a project's folder, and returns its output. */
+/** Runs `mvn` in a copy of a project, and returns its output. */
 export type Maven = (project: string, args: readonly string[]) => Promise<string>;
 
 /**
@@ -43,5 +43,9 @@ export function mavenWith(packages: { repository: string; group: string; env?: N
     ...packages.env,
   };
   const options = ['-B', '--no-transfer-progress', `-Dmaven.repo.local=${local}`, `-Dottla.repository=${built}`];
-  return (project, args) => runOrThrow('mvn', [...options, ...args], { cwd: project, env, timeoutMs: 900_000 });
+  return async (project, args) => {
+    // The benchmarks compile this file into dist/, from where it could not import the script.
+    await runOrThrow(process.execPath, ['.ci/own-build.js', project, packages.group], { cwd: repositoryPath });
+    return runOrThrow('mvn', [...options, ...args], { cwd: project, env, timeoutMs: 900_000 });
+  };
 }

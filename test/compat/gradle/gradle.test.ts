@@ -2,6 +2,7 @@
 import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { useOwnBuild } from '../../../.ci/own-build.js';
 import { nodeVersionOf, type Platform, thisPlatform } from '../../../scripts/packaging/node-runtime.ts';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
 import { repositoryPath, run, runOrThrow, temporaryFolder } from '../../support/processes.ts';
@@ -29,6 +30,7 @@ function copyOf(example: string): string {
   onTestFinished(remove);
   const filter = (file: string): boolean => !['build', '.gradle'].includes(basename(file));
   cpSync(join(repositoryPath, 'examples', example), path, { recursive: true, filter });
+  useOwnBuild(path);
   return path;
 }
 

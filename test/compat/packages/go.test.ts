@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { useOwnBuild } from '../../../.ci/own-build.js';
 import { manifest } from '../../../scripts/packaging/checkout.ts';
 import { releaseGo } from '../../../scripts/release/go.ts';
 import { builtPackages, environmentWithoutNode } from '../../support/packages.ts';
@@ -44,6 +45,7 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
     for (const project of ['packages/go', 'examples/go-franz']) {
       cpSync(join(repositoryPath, project), join(root, project), { recursive: true });
     }
+    useOwnBuild(join(root, 'examples/go-franz'));
     env = { ...environmentWithoutNode(), OTTLA_CACHE_DIR: join(root, 'cache') };
   }, TIMEOUT_MS);
 
@@ -68,7 +70,7 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
     writeFileSync(join(cwd, 'go.mod'), 'module shop\n\ngo 1.22\n');
     writeFileSync(
       join(cwd, 'shop_test.go'),
-      /```go\n(package .*?)```/s.exec(page)![1]!.replace('"ottla/', `"${module}/`),
+      /```go\n(package .*?)```/s.exec(page)![1]!.replace(/[^"]+(?=\/ottlatest")/, module),
     );
     const own = { ...env, OTTLA_CACHE_DIR: `${cwd} cache`, ...variables };
     return (command: string) => runOrThrow('sh', ['-c', command], { cwd, env: own, timeoutMs: TIMEOUT_MS });
@@ -95,7 +97,9 @@ describe.skipIf(what !== null)(title, { timeout: TIMEOUT_MS }, () => {
       GOMODCACHE: join(root, 'modules'),
       GOFLAGS: '-modcacherw',
     });
-    const [get, install] = page.replaceAll('REPOSITORY', 'example.com/Owner/ottla').match(/^go \w+ example.*$/gm)!;
+    const [get, install] = page
+      .replace(/(?<=^go (get|run) )\S+\/packages\/go/gm, module)
+      .match(/^go \w+ example.*$/gm)!;
     await shell(`${get} && go mod vendor`);
     expect(await shell('! go test')).toContain(`Run "${install}"`);
     const downloads = `"https://example.com/Owner/ottla/releases/download/v${manifest.version}"`;

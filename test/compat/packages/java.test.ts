@@ -55,6 +55,6 @@ describe.skipIf(missing !== null)(title, { timeout: TIMEOUT_MS }, () => {
 test.for([`${EXAMPLE}/build.gradle.kts`, 'examples/gradle-kotlin/build.gradle.kts', 'docs/start/java.md'])(
   '%s has the current versions',
   (path) => {
-    expect(read(path)).toContain(`"dev.ottla:ottla-junit:${JSON.parse(read('package.json')).version}"`);
+    expect(read(path)).toContain(`:ottla-junit:${JSON.parse(read('package.json')).version}"`);
   },
 );

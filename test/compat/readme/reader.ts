@@ -19,7 +19,7 @@ import { until } from '../../support/until.ts';
 
 const DEFAULT_PORT = 9092;
 const PORTS = /\b909[2-5]\b/g;
-const STARTS_OTTLA = /^(npm start\b|npx ottla --)/;
+const STARTS_OTTLA = /^(npm start\b|npx ottla (--|start( \S+\.properties)?$))/;
 const STARTS_REGISTRY = /^npx ottla schemas serve /;
 /** A client command that ends its line, so that a flag can be appended. */
 const CLIENT_COMMAND = /^(echo [\w-]+ \| )?npx ottla [a-z]+( ([^;&|#']|'[^']*')*)?$/;
@@ -44,7 +44,8 @@ export class Reader {
   constructor(options: { directory: string; scratchPath: string; env: NodeJS.ProcessEnv }) {
     this.directory = options.directory;
     this.#scratchPath = options.scratchPath;
-    this.#env = options.env;
+    // In CI, npx would otherwise download a command that is not installed.
+    this.#env = { ...options.env, npm_config_yes: 'false' };
   }
 
   /** `atEnd` runs while the page's servers are still up. It gets their output, and the port that stands for 9092. */

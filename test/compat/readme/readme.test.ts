@@ -4,6 +4,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { manifest } from '../../../scripts/packaging/checkout.ts';
 import { stepsOf } from '../../support/page-steps.ts';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 import { prepareJava, suiteTitle } from '../../support/toolchain.ts';
@@ -12,6 +13,13 @@ import { Reader } from './reader.ts';
 const KEPT_TESTS = ['test/unit/docs.test.ts', 'test/unit/log/transaction-index.test.ts'];
 /** What npm and Vitest set for this run, and what would configure the brokers. */
 const NOT_INHERITED = /^(npm_(package|lifecycle)_|npm_config_local_prefix$|INIT_CWD$|VITEST|NODE_ENV$|OTTLA_|KAFKA_)/;
+
+/** After `npm run use-published`, a reader begins without a clone, and the README's broker runs in the project. */
+const isPublished = !readFileSync(join(repositoryPath, 'README.md'), 'utf8').includes('published yet');
+const [FIRST_FOLDER, BROKER_FOLDER] = isPublished ? ['.', 'my-app'] : ['ottla', 'ottla'];
+
+const withOwnTarball = (page: string) =>
+  page.replace(/(?<=^npm install (.* )?)ottla(@\S+)?(?= |$)/gm, `../ottla/ottla-${manifest.version}.tgz`);
 
 const java = await prepareJava();
 
@@ -22,7 +30,7 @@ describe('the documented commands', { timeout: 900_000 }, () => {
   /** Follows the page up to the heading `end`, if one is given. */
   async function follow(page: string, directory: string, end?: string): Promise<void> {
     reader.directory = join(folder.path, directory);
-    const text = readFileSync(join(repositoryPath, page), 'utf8');
+    const text = withOwnTarball(readFileSync(join(repositoryPath, page), 'utf8'));
     await reader.follow(stepsOf(end === undefined ? text : text.split(end)[0]!));
   }
 
@@ -55,19 +63,20 @@ describe('the documented commands', { timeout: 900_000 }, () => {
       npm_config_prefer_offline: 'true',
       npm_config_audit: 'false',
     };
-    reader = new Reader({ directory: folder.path, scratchPath: folder.path, env });
+    reader = new Reader({ directory: join(folder.path, 'ottla'), scratchPath: folder.path, env });
   });
 
   afterAll(() => folder.remove());
 
   test('README.md', async () => {
-    await follow('README.md', 'ottla');
+    if (isPublished) await reader.follow(['npm test', 'npm pack'].map((text) => ({ kind: 'command', text })));
+    await follow('README.md', FIRST_FOLDER);
     expect(outputOf(/^npx ottla consume /)).toBe('hello\n');
     expect(outputOf(/^npm test$/)).toMatch(/^[1-9]\d* passed, 0 failed$/m);
   });
 
   test('the installation of docs/start/tutorial.md', () =>
-    follow('docs/start/tutorial.md', 'ottla', '## Start a cluster'));
+    follow('docs/start/tutorial.md', FIRST_FOLDER, '## Start a cluster'));
 
   test('docs/testing/embedding.md', () => follow('docs/testing/embedding.md', 'my-app'));
 
@@ -87,13 +96,13 @@ describe('the documented commands', { timeout: 900_000 }, () => {
 
   // This secures the README's directory, so Apache Kafka takes over one with certificates and ACLs in the next test.
   test('docs/guides/security.md', async () => {
-    await follow('docs/guides/security.md', 'ottla', '## The flags');
+    await follow('docs/guides/security.md', BROKER_FOLDER, '## The flags');
     expect(outputOf(/^npx ottla consume payments/)).toBe('paid\n');
     expect(outputOf(/^npx ottla topics .*bob\.conf/)).toBe('payments\t1\t1\n');
   });
 
   test.skipIf(java.kind === 'missing')(suiteTitle('docs/migrate/migrating.md', java), async () => {
-    await follow('docs/migrate/migrating.md', 'ottla');
+    await follow('docs/migrate/migrating.md', BROKER_FOLDER);
     // The record that the README produced has moved to Apache Kafka.
     expect(outputOf(/^kafka-get-offsets/)).toContain('greetings:0:1\n');
   });

@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { useOwnBuild } from '../../../.ci/own-build.js';
 import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
 
 const TIMEOUT_MS = 300_000;
@@ -24,6 +25,7 @@ beforeAll(async () => {
   for (const runner of ['vitest', 'jest']) {
     const filter = (source: string) => !['node_modules', 'package-lock.json'].includes(basename(source));
     cpSync(join(repositoryPath, 'examples', `${runner}-kafkajs`), pathOf(runner), { recursive: true, filter });
+    useOwnBuild(pathOf(runner));
     // Only the copies are named like tests, because some of them must fail.
     for (const name of readdirSync(join(import.meta.dirname, 'cases'))) {
       cpSync(join(import.meta.dirname, 'cases', name), join(pathOf(runner), 'cases', name.replace('.case.', '.spec.')));

@@ -1,0 +1,42 @@
+// Points a copy of an example at the packages that were built here. After `npm run use-published`, it would otherwise
+// take an earlier release from a registry. As a command, it takes the copy's folder and, optionally, the Maven group.
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
+const GO_MODULE = /(?<=[\t"])github\.com\/\S+\/packages\/go\b/g;
+
+/** @type {(pom: string, group: string) => string} */
+function mavenProject(pom, group) {
+  const text = pom.replace(/(?<=<dependency>\s*<groupId>)[^<]+(?=<\/groupId>\s*<artifactId>ottla\b)/g, group);
+  if (text.includes('ottla.repository')) return text;
+  const repository = `<repository><id>ottla</id><url>\${ottla.repository}</url></repository>`;
+  return text.replace('</project>', `<repositories>${repository}</repositories></project>`);
+}
+
+/** @type {(script: string, group: string) => string} */
+function gradleProject(script, group) {
+  const text = script.replace(/(?<=")[\w.-]+(?=:ottla\b)/g, group);
+  if (text.includes('ottla.repository')) return text;
+  return text.replace('mavenCentral()', 'maven(uri(findProperty("ottla.repository")!!)); $&');
+}
+
+/** @type {(name: string, text: string, group: string) => string} */
+function withOwnBuild(name, text, group) {
+  if (name === 'pom.xml') return mavenProject(text, group);
+  if (name === 'build.gradle.kts') return gradleProject(text, group);
+  if (name === 'package.json') return text.replace(/(?<="ottla": ")\^[\d.]+/, `file:../../ottla-${version}.tgz`);
+  const needsDirective = name === 'go.mod' && !text.includes('replace ottla ');
+  return text.replace(GO_MODULE, 'ottla') + (needsDirective ? '\nreplace ottla => ../../packages/go\n' : '');
+}
+
+/** Maven and Gradle then read the repository from the property `ottla.repository`. @type {(folder: string, group?: string) => void} */
+export function useOwnBuild(folder, group = 'dev.ottla') {
+  const isBuildFile = /^(pom\.xml|build\.gradle\.kts|package\.json|go\.mod|\w+\.go)$/;
+  for (const name of readdirSync(folder).filter((each) => isBuildFile.test(each))) {
+    const path = join(folder, name);
+    writeFileSync(path, withOwnBuild(name, readFileSync(path, 'utf8'), group));
+  }
+}
+
+if (process.argv[1]?.endsWith('own-build.js')) useOwnBuild(process.argv[2], process.argv[3]);
