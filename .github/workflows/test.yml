@@ -14,7 +14,7 @@ on:
         required: true
     secrets:
       MAVEN_GPG_KEY:
-        required: true
+        required: false
       MAVEN_GPG_PASSPHRASE:
         required: false
 
@@ -147,7 +147,7 @@ jobs:
           merge-multiple: true
           path: .cache/test-results
       - name: Import the signing key
-        if: inputs.release
+        if: inputs.release && vars.WITHOUT_MAVEN != 'true'
         env:
           MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
         run: |
@@ -155,11 +155,16 @@ jobs:
           gpg --list-secret-keys --with-colons | awk -F: '$1 == "sec" { print "SIGNING_KEY=" $5 }' >>"$GITHUB_ENV"
       - name: Build the packages
         env:
+          WITHOUT_MAVEN: ${{ vars.WITHOUT_MAVEN == 'true' }}
           MAVEN_GROUP: ${{ vars.MAVEN_GROUP }}
           MAVEN_GPG_PASSPHRASE: ${{ inputs.release && secrets.MAVEN_GPG_PASSPHRASE || '' }}
         run: |
           flags=(--repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY")
-          [ -z "$MAVEN_GROUP" ] || flags+=(--group "$MAVEN_GROUP")
+          if [ "$WITHOUT_MAVEN" = true ]; then
+            flags+=(--without-maven)
+          elif [ -n "$MAVEN_GROUP" ]; then
+            flags+=(--group "$MAVEN_GROUP")
+          fi
           if [ -n "$SIGNING_KEY" ]; then
             mvn -B -q help:evaluate '-Dexpression=project.repositories[0].url' "-Doutput=$RUNNER_TEMP/central"
             flags+=(--signing-key "$SIGNING_KEY" --maven-published "$(cat "$RUNNER_TEMP/central")")

@@ -41,11 +41,11 @@ function checkReplaceable(out: string): void {
   throw new Error(`${out} holds something other than a release. Pass a new or empty folder to --out.`);
 }
 
-function checkTools(): void {
+function checkTools({ hasMaven }: ReleaseOptions): void {
   const tools = {
     npm: ['npm', '--version'],
     'Python 3.10 or later with venv': [PYTHON, '-c', 'import ensurepip, sys; assert sys.version_info >= (3, 10)'],
-    'Maven and a JDK': ['mvn', '--version'],
+    ...(hasMaven && { 'Maven and a JDK': ['mvn', '--version'] }),
     Go: ['go', 'version'],
     'Rust from rustup': ['cargo', '--version'],
   };
@@ -75,19 +75,20 @@ function hasCompletePass(): boolean {
   return spawnSync(process.execPath, ['.ci/status.js'], { cwd: root }).status === 0;
 }
 
-function verdictOf({ node, platforms, signingKey }: ReleaseOptions): string {
+function verdictOf({ node, platforms, hasMaven, signingKey }: ReleaseOptions): string {
   const gaps = [
     node === 'unverified' && 'Node.js is not verified (--unverified-node)',
     platforms.length < PLATFORMS.length && 'platforms are missing (--platform)',
-    signingKey === undefined && 'the Maven bundle is not signed (no --signing-key)',
+    hasMaven && signingKey === undefined && 'the Maven bundle is not signed (no --signing-key)',
     !hasCompletePass() && 'the tests have no complete pass on this tree (npm run test:full)',
   ].filter(Boolean);
   return gaps.length === 0 ? 'The release is complete.' : `REHEARSAL, do not publish: ${gaps.join('; ')}.`;
 }
 
 async function release(options: ReleaseOptions, scratch: string): Promise<void> {
-  const { repository, group, out } = options;
-  const title = `Ottla ${manifest.version} from ${repository}, with the Maven group ${group}`;
+  const { repository, hasMaven, group, out } = options;
+  const maven = hasMaven ? `with the Maven group ${group}` : 'without Maven';
+  const title = `Ottla ${manifest.version} from ${repository}, ${maven}`;
   const sections: string[] = [];
   const writeReport = (verdict: string): void =>
     writeFileSync(join(out, REPORT), `${[title, verdict, ...sections].join('\n')}\n`);
@@ -121,11 +122,12 @@ async function release(options: ReleaseOptions, scratch: string): Promise<void> 
       return names.map((name) => checkSize(join(folders.out, name), { of: 'GitHub', mebibytes: 2048 }));
     },
   };
-  for (const name of FOLDERS) await step(`${name}/`, () => builders[name]({ ...inputs, out: join(out, name) }));
+  const built = FOLDERS.filter((name) => hasMaven || name !== 'maven');
+  for (const name of built) await step(`${name}/`, () => builders[name]({ ...inputs, out: join(out, name) }));
   await step('All packages', () => [
-    `Not checked: that you may publish "ottla" and the group ${group}, and that version ${manifest.version} is still free.`,
+    `Not checked: that you may publish under these names, and that version ${manifest.version} is still free.`,
     `Not checked: that ${repository} serves the READMEs' links, which have GitHub's form and the tag v${manifest.version}.`,
-    `Not checked: that the manual's installation steps name these packages. CONTRIBUTING.md lists what to change.`,
+    `Not checked: that the manual's installation steps name these packages. "npm run use-published" rewrites them.`,
     'Not checked: that the packages run. "bash .ci/smoke FOLDER" tests them on this platform.',
   ]);
   const verdict = verdictOf(options);
@@ -138,7 +140,7 @@ async function main(args: string[]): Promise<void> {
   const options = parseOptions(args, process.env);
   checkReplaceable(options.out);
   checkMavenInputs(options);
-  checkTools();
+  checkTools(options);
   const scratch = mkdtempSync(join(tmpdir(), 'ottla-release-'));
   try {
     await release(options, scratch);

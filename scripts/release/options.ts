@@ -15,6 +15,7 @@ It needs Python with venv, a JDK, Maven, Go, and Rust from rustup.
   --group GROUP          The Maven group (default: io.github.OWNER on GitHub, otherwise dev.ottla)
   --signing-key ID       The GnuPG key that signs for Maven Central; its passphrase is MAVEN_GPG_PASSPHRASE
   --maven-published URL  The Maven repository with earlier releases, whose Node.js is not uploaded again
+  --without-maven        Leaves out maven/, and needs no JDK, Maven or key
   --node-mirror URL      A mirror of ${NODE_DOWNLOADS}, or its file: URL (default: NODEJS_ORG_MIRROR)
   --node-sums FILE       Your copies of SHASUMS256.txt for each Node.js version, joined in one file
   --out DIR              The output folder (default: dist/release)
@@ -25,6 +26,7 @@ For a rehearsal, which must not be published:
 
 export interface ReleaseOptions {
   readonly repository: string;
+  readonly hasMaven: boolean;
   readonly group: string;
   readonly signingKey: string | undefined;
   readonly published: string | undefined;
@@ -33,9 +35,15 @@ export interface ReleaseOptions {
   readonly out: string;
 }
 
-const FLAGS = {
+/** The flags that `npm run use-published` takes too. */
+export const PUBLICATION_FLAGS = {
   repository: { type: 'string' },
   group: { type: 'string' },
+  'without-maven': { type: 'boolean' },
+} as const;
+
+const FLAGS = {
+  ...PUBLICATION_FLAGS,
   'signing-key': { type: 'string' },
   'maven-published': { type: 'string' },
   'node-mirror': { type: 'string' },
@@ -68,6 +76,10 @@ export function parseOptions(args: string[], env: NodeJS.ProcessEnv): ReleaseOpt
   if (flags.repository === undefined) throw new Error(`--repository is required.\n\n${USAGE}`);
   const repository = parseRepository(flags.repository);
 
+  const hasMaven = flags['without-maven'] !== true;
+  const mavenFlag = ['group', 'signing-key', 'maven-published'].find((name) => name in flags);
+  if (!hasMaven && mavenFlag !== undefined)
+    throw new Error(`--without-maven uses no --${mavenFlag}. Remove one of them.`);
   const published = flags['maven-published'];
   if (published !== undefined && !(URL.canParse(published) && /^https?:/.test(published))) {
     throw new Error('--maven-published must be the https: or http: URL of a Maven repository.');
@@ -92,6 +104,7 @@ export function parseOptions(args: string[], env: NodeJS.ProcessEnv): ReleaseOpt
   });
   return {
     repository,
+    hasMaven,
     group: flags.group ?? defaultGroup(repository),
     signingKey: flags['signing-key'],
     published,

@@ -30,8 +30,7 @@ async function expectExampleToPass(packages: { repository: string; group: string
   const example = join(repositoryPath, 'examples/junit-kafka-clients');
   const project = join(folder.path, packages.group);
   cpSync(join(example, 'src'), join(project, 'src'), { recursive: true });
-  const pom = readFileSync(join(example, 'pom.xml'), 'utf8');
-  writeFileSync(join(project, 'pom.xml'), pom.replace('dev.ottla', packages.group));
+  cpSync(join(example, 'pom.xml'), join(project, 'pom.xml'));
   // Maven resolves the mirror's Node.js, but that is not a program.
   const maven = mavenWith({ ...packages, env: { OTTLA_NODE: process.execPath } });
   const printed = await maven(project, ['test', '-DargLine=-XX:TieredStopAtLevel=1']);
@@ -75,6 +74,15 @@ test('it builds every package with the address, reports what it did not check, a
   const hasCompletePass = (await run(process.execPath, ['.ci/status.js'])).exitCode === 0;
   expect(report.includes('no complete pass')).toBe(!hasCompletePass);
   expect(report).toContain('Not checked: that these checksums');
+}, 900_000);
+
+test('without Maven, it builds the other packages and asks for no signature', async () => {
+  const out = join(folder.path, 'my release');
+  const result = await release(out, '--without-maven');
+  expect(result.exitCode, result.stderr).toBe(0);
+  expect(readdirSync(out).sort()).toEqual(['REPORT.txt', 'archives', 'go', 'npm', 'python']);
+  expect(result.stdout).toContain(`${repository}, without Maven\n`);
+  expect(result.stdout).not.toContain('not signed');
 }, 900_000);
 
 test.each([

@@ -59,6 +59,7 @@ describe('the options', () => {
     [['--signing-key='], '--signing-key is empty'],
     [['--node-mirror=folder'], '--node-mirror must be'],
     [['--unverified-node', '--node-sums=file'], 'uses neither'],
+    [['--without-maven', '--signing-key=A'], 'uses no --signing-key'],
     [['--upload'], 'Usage:'],
   ])('%j is refused', (args, message) => {
     expect(() => parse(args)).toThrow(message);
