@@ -1,0 +1,37 @@
+// Rewrites the README, the manual and the examples for the published packages.
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { EDIT_SETS, type Publication } from './published-steps.ts';
+
+/** The text of each file, by its path in the repository. */
+export type Texts = ReadonlyMap<string, string>;
+
+/** Reads the files that tell users how to install Ottla. */
+export function readManual(root: string): Texts {
+  const args = ['ls-files', '-z', 'README.md', 'docs/*.md', 'examples', ':!docs/internals'];
+  const paths = execFileSync('git', args, { cwd: root, encoding: 'utf8' }).split('\0').filter(Boolean);
+  return new Map(paths.map((path) => [path, readFileSync(join(root, path), 'utf8')]));
+}
+
+/** Returns the files that change. Throws if a passage is missing, because its reworded form would otherwise stay. */
+export function publishedManual(texts: Texts, publication: Publication & { readonly hasMaven: boolean }): Texts {
+  if (new URL(publication.repository).hostname !== 'github.com') {
+    throw new Error('--repository must be on github.com, where the release workflow puts the archives and the image.');
+  }
+  const edits = EDIT_SETS.filter(({ isMaven }) => publication.hasMaven || !isMaven)
+    .filter(({ page }) => texts.get(page)?.includes('published yet'))
+    .flatMap(({ sources }) => sources.flatMap((editsOf) => editsOf(publication)));
+
+  const result = new Map(texts);
+  for (const [paths, passage, replacement] of edits) {
+    const found = [...result].filter(([path, text]) => path.startsWith(paths) && text.replace(passage, '') !== text);
+    if (found.length === 0) {
+      throw new Error(
+        `Nothing was changed, because ${paths || 'the manual'} no longer has this passage:\n${passage}\nUpdate scripts/release/published-steps.ts.`,
+      );
+    }
+    for (const [path, text] of found) result.set(path, text.replaceAll(passage, replacement));
+  }
+  return new Map([...result].filter(([path, text]) => text !== texts.get(path)));
+}
