@@ -1,5 +1,5 @@
-# Publishes the packages that passed test.yml. Each registry has its own job, which checks what is already published, so
-# that it can be run again. docs/internals/workflows.md lists the secrets.
+# Publishes the packages that passed test.yml. What can be undone comes first. Each registry has its own job, which checks
+# what is already published, so that it can be run again. docs/internals/workflows.md lists the settings.
 name: Release
 
 on:
@@ -11,6 +11,9 @@ permissions: {}
 defaults:
   run:
     shell: bash
+
+env:
+  CENTRAL_API: https://central.sonatype.com/api/v1/publisher
 
 jobs:
   version:
@@ -24,6 +27,21 @@ jobs:
       - run: |
           tag=v$(jq -r .version package.json)
           [ "$tag" = "$GITHUB_REF_NAME" ] || { echo "The version in package.json needs the tag $tag."; exit 1; }
+      - name: Check that the manual names these packages
+        env:
+          WITHOUT_MAVEN: ${{ vars.WITHOUT_MAVEN == 'true' }}
+          MAVEN_GROUP: ${{ vars.MAVEN_GROUP }}
+        run: |
+          refuse() { echo "$1 Run \"npm run use-published\" with flags that match the repository's variables."; exit 1; }
+          grep -qF "github.com/$GITHUB_REPOSITORY/packages/go" docs/start/go.md || refuse "The manual does not name $GITHUB_REPOSITORY."
+          group=${MAVEN_GROUP:-io.github.${GITHUB_REPOSITORY_OWNER,,}}
+          if grep -q 'published yet' docs/start/java.md; then
+            [ "$WITHOUT_MAVEN" = true ] || refuse 'The manual says that the Java packages are not published.'
+          elif [ "$WITHOUT_MAVEN" = true ]; then
+            echo '::warning::The manual names Java packages that this release does not publish.'
+          else
+            grep -qF "<groupId>$group<" docs/start/java.md || refuse "The manual does not name the Maven group $group."
+          fi
 
   test:
     needs: version
@@ -36,8 +54,64 @@ jobs:
       MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
       MAVEN_GPG_PASSPHRASE: ${{ secrets.MAVEN_GPG_PASSPHRASE }}
 
-  npm:
+  # Without Maven, only the steps are skipped, because a skipped job would also skip the jobs that need it.
+  validate-maven:
     needs: test
+    runs-on: ubuntu-latest
+    environment: release
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    outputs:
+      deployment: ${{ steps.validate.outputs.deployment }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v7
+        if: vars.WITHOUT_MAVEN != 'true'
+        with:
+          name: release
+          path: dist/release
+      - id: validate
+        if: vars.WITHOUT_MAVEN != 'true'
+        run: |
+          deployment=$(bash .ci/central validate dist/release)
+          echo "deployment=$deployment" >>"$GITHUB_OUTPUT"
+        env:
+          MAVEN_CENTRAL_TOKEN: ${{ secrets.MAVEN_CENTRAL_TOKEN }}
+
+  build-images:
+    needs: test
+    runs-on: ubuntu-latest
+    environment: release
+    timeout-minutes: 90
+    permissions:
+      contents: read
+      packages: write
+    outputs:
+      digest: ${{ steps.build.outputs.digest }}
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: docker/setup-qemu-action@v4
+      - uses: docker/setup-buildx-action@v4
+      - id: build
+        name: Build both images, and push them without a tag
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          docker buildx build --platform linux/amd64,linux/arm64 --metadata-file "$RUNNER_TEMP/image.json" \
+            --output "type=image,name=ghcr.io/${GITHUB_REPOSITORY,,},push-by-digest=true,name-canonical=true,push=true" \
+            --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
+          digest=$(jq -er '."containerimage.digest"' "$RUNNER_TEMP/image.json")
+          echo "digest=$digest" >>"$GITHUB_OUTPUT"
+        env:
+          GH_TOKEN: ${{ github.token }}
+
+  # The other registries wait for npm, whose trusted publisher may have expired.
+  npm:
+    needs: [validate-maven, build-images]
     runs-on: ubuntu-latest
     environment: release
     permissions:
@@ -66,7 +140,7 @@ jobs:
           fi
 
   pypi:
-    needs: test
+    needs: npm
     runs-on: ubuntu-latest
     environment: release
     permissions:
@@ -90,38 +164,24 @@ jobs:
           packages-dir: python
 
   maven:
-    needs: test
+    needs: [npm, validate-maven]
+    if: needs.validate-maven.outputs.deployment != ''
     runs-on: ubuntu-latest
     environment: release
     timeout-minutes: 90
+    permissions:
+      contents: read
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/checkout@v6
         with:
-          name: release
-      - name: Upload the bundle unless it is published, and wait until it is
+          persist-credentials: false
+      - run: bash .ci/central publish "$DEPLOYMENT"
         env:
-          API: https://central.sonatype.com/api/v1/publisher
           MAVEN_CENTRAL_TOKEN: ${{ secrets.MAVEN_CENTRAL_TOKEN }}
-        run: |
-          token=$(printf %s "${MAVEN_CENTRAL_TOKEN:?Add this secret to the environment.}" | base64 -w0)
-          call() { curl -sS --fail-with-body -H "Authorization: Bearer $token" -o response "$@" || { cat response; exit 1; }; }
-          group=$(sed -n '1s/.* with the Maven group //p' REPORT.txt)
-          # If the lookup fails for a version that exists, Central does not replace it.
-          if (call --retry 5 "$API/published?namespace=$group&name=ottla&version=${GITHUB_REF_NAME#v}") && jq -e .published response; then
-            exit
-          fi
-          call --form bundle=@maven/bundle.zip "$API/upload?publishingType=AUTOMATIC"
-          id=$(cat response)
-          while call -X POST --retry 5 "$API/status?id=$id"; do
-            case $(jq -r .deploymentState response) in
-              PUBLISHED) exit ;;
-              PENDING | VALIDATING | VALIDATED | PUBLISHING) sleep 20 ;;
-              *) cat response; exit 1 ;;
-            esac
-          done
+          DEPLOYMENT: ${{ needs.validate-maven.outputs.deployment }}
 
   archives:
-    needs: test
+    needs: npm
     runs-on: ubuntu-latest
     environment: release
     permissions:
@@ -179,10 +239,9 @@ jobs:
           fi
 
   image:
-    needs: test
+    needs: [npm, build-images]
     runs-on: ubuntu-latest
     environment: release
-    timeout-minutes: 90
     permissions:
       contents: read
       packages: write
@@ -190,18 +249,15 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: docker/setup-qemu-action@v4
-      - uses: docker/setup-buildx-action@v4
-      - name: Push the image, unless it is published
+      - name: Tag the images, unless the tag exists
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
           image=ghcr.io/${GITHUB_REPOSITORY,,}
           version=${GITHUB_REF_NAME#v}
-          docker buildx imagetools inspect "$image:$version" ||
-            docker buildx build --push --platform linux/amd64,linux/arm64 --tag "$image:$version" \
-              --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
+          docker buildx imagetools inspect "$image:$version" || docker buildx imagetools create --tag "$image:$version" "$image@$DIGEST"
           # Running an older release again must not move `latest` back.
           newest=$(git ls-remote --tags origin | sed -nE 's|.*\srefs/tags/v([0-9]+\.[0-9]+\.[0-9]+)$|\1|p' | sort -V | tail -n 1)
           [ "$newest" != "$version" ] || docker buildx imagetools create --tag "$image:latest" "$image:$version"
         env:
           GH_TOKEN: ${{ github.token }}
+          DIGEST: ${{ needs.build-images.outputs.digest }}
