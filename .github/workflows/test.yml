@@ -55,6 +55,8 @@ jobs:
       options: --init --privileged
     timeout-minutes: 60
     env:
+      # The image has no locale, so Java 17 would read sources and arguments as ASCII.
+      LANG: C.UTF-8
       OTTLA_SHARD: ${{ matrix.shard }}
     steps:
       - uses: actions/checkout@v6
