@@ -25,7 +25,9 @@ function main(args: string[]): void {
     throw new Error('The files already name published packages. To change the names, undo that change with git first.');
   }
   for (const [path, text] of changed) writeFileSync(join(root, path), text);
-  console.log(`Rewrote ${changed.size} files. Review them with "git diff", and commit them just before the release.`);
+  const maven = options.hasMaven ? `with the Maven group ${options.group}` : 'without Maven';
+  console.log(`Rewrote ${changed.size} files for ${options.repository}, ${maven}.`);
+  console.log('Review them with "git diff", and commit them just before the release.');
 }
 
 try {

@@ -32,13 +32,13 @@ jobs:
           WITHOUT_MAVEN: ${{ vars.WITHOUT_MAVEN == 'true' }}
           MAVEN_GROUP: ${{ vars.MAVEN_GROUP }}
         run: |
-          refuse() { echo "$1 Run \"npm run use-published\" with flags that match the repository's variables."; exit 1; }
+          refuse() { echo "$1 Revert a wrong rewrite, and run \"npm run use-published\" to match this repository and its variables."; exit 1; }
           grep -qF "github.com/$GITHUB_REPOSITORY/packages/go" docs/start/go.md || refuse "The manual does not name $GITHUB_REPOSITORY."
           group=${MAVEN_GROUP:-io.github.${GITHUB_REPOSITORY_OWNER,,}}
           if grep -q 'published yet' docs/start/java.md; then
             [ "$WITHOUT_MAVEN" = true ] || refuse 'The manual says that the Java packages are not published.'
           elif [ "$WITHOUT_MAVEN" = true ]; then
-            echo '::warning::The manual names Java packages that this release does not publish.'
+            refuse 'The manual names Java packages that this release would not publish.'
           else
             grep -qF "<groupId>$group<" docs/start/java.md || refuse "The manual does not name the Maven group $group."
           fi

@@ -52,7 +52,8 @@ jobs:
     # The tests install Debian's packages as root, and some create namespaces or start a container engine.
     container:
       image: node:20-bookworm
-      options: --init --privileged
+      # With cgroup v2, a nested engine cannot use a private namespace, whose root group already has processes.
+      options: --init --privileged --cgroupns=host
     timeout-minutes: 60
     env:
       # The image has no locale, so Java 17 would read sources and arguments as ASCII.
@@ -215,7 +216,11 @@ jobs:
       - run: bash .ci/smoke dist/release
 
   image:
-    runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v6

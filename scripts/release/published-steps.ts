@@ -28,7 +28,7 @@ The broker serves on \`localhost:9092\`, with its data in \`./data\`. `,
   [
     'README.md',
     throughBlock('Nothing is published yet'),
-    `Add a Kafka client and a test runner to the project:\n\n${shell('npm install --save-dev kafkajs vitest@4')}`,
+    `Your project needs Ottla, a Kafka client and a test runner:\n\n${shell('npm install --save-dev ottla kafkajs vitest@4')}`,
   ],
   ['README.md', 'To work on Ottla, read', 'To work on Ottla, run `npm test` in a clone, and read'],
   ['docs/start/tutorial.md', /Nothing is published yet.*install it/g, 'Install Ottla'],

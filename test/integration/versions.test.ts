@@ -34,7 +34,7 @@ test('the Maven projects, the examples and the docs name that version', () => {
   const mentions = mentionsOf(
     /\bottla(?:-|==| v|": "\^)(?!0\.0\.0)(\d+\.\d+\.\d+)/g,
     /\w:ottla(?!-node)[\w-]*:(\d[\d.]*)/g,
-    /<artifactId>ottla(?:-parent|-junit|-spring)?<\/artifactId>\s*<version>(\d[^<]*)/g,
+    /<artifactId>ottla(?:-parent|-junit|-spring|-testcontainers)?<\/artifactId>\s*<version>(\d[^<]*)/g,
     /\/packages\/go[\w/]*[@ ]v(\d[\d.]*)/g,
     /<ottla\.version>(\d[^<]*)/g,
   );

@@ -30,10 +30,10 @@ async function sessionsOf(root: string) {
   const path = join(root, 'test/compat/readme/readme.test.ts');
   if (!existsSync(path)) return [];
   const { stepsOf } = await import(join(root, 'test/support/page-steps.ts'));
-  const calls = readFileSync(path, 'utf8').matchAll(/follow\('(.*?)', 'ottla'(?:, '(.*?)')?\)/g);
+  const calls = readFileSync(path, 'utf8').matchAll(/follow\('(.*?)', (?:'ottla'|[A-Z]+_FOLDER)(?:, '(.*?)')?\)/g);
   return [...calls].flatMap(([, page, endHeading]) => {
     const steps = stepsOf(readFileSync(join(root, page), 'utf8').split(endHeading)[0]!).filter(
-      ({ text }) => !/^npm (ci|test)$/.test(text),
+      ({ text }) => !/^(npm (ci|test|install --save-dev ottla)|mkdir my-app .*)$/.test(text),
     );
     const end = steps.findIndex(({ kind, text }) => kind === 'command' && /^(npm (?!start)|kafka-|kcat )/.test(text));
     if (end >= 0) steps.length = end;
