@@ -31,8 +31,6 @@ export interface Operation {
   /** An imperative sentence without a full stop. */
   readonly summary: string;
   readonly description: string;
-  /** A phrase such as `the Describe permission on the cluster`. */
-  readonly permission: string | undefined;
   readonly command: string | undefined;
   /** The fields of the path come first. A body that is not an object is the one input `body`. */
   readonly inputs: readonly (Field & { readonly in: 'path' | 'query' | 'body' })[];
@@ -122,7 +120,6 @@ export function readApi(document: object): Api {
       path: path.replace('/api/v1', ''),
       summary,
       description,
-      permission: /It needs (.*?)\./.exec(description)?.[1],
       command: endpoint['x-command'],
       inputs: [
         ...parameters.map(({ schema, ...parameter }) => ({

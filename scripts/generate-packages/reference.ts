@@ -38,12 +38,11 @@ const HANDLES: Record<string, readonly string[]> = {
 const INTRODUCTION = `<!-- ${MARK} -->
 # Operations reference
 
-This page lists each operation of the control API with its route, its permission, its command, and its methods in
+This page lists each operation of the control API with its route, its command, and its methods in
 [JavaScript](../testing/testing-with-ottla.md), [Python](../start/python.md), [Java](../start/java.md) and [Go](../start/go.md). A method belongs to the broker, unless it starts with
 \`fault.\` or \`chaos.\`, which are the handles that \`fault()\` and \`chaos()\` return. A dash means that there is no dedicated method or command.
 In JavaScript, \`kill\`, \`restart\`, \`pause\`, \`isolate\` and \`heal\` belong to \`Cluster\` and \`connect()\`, but not to \`Broker\`.
-Inputs have the names and units of the [HTTP API](http-api.md). The permission is the one that is checked first; some operations
-[need more, or filter their results](permissions.md#control-api).`;
+Inputs have the names and units of the [HTTP API](http-api.md). [Permissions](permissions.md#control-api) lists the ACLs that each route needs.`;
 
 const normalized = (name: string): string => name.replaceAll('_', '').toLowerCase();
 const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
@@ -63,7 +62,7 @@ export function referenceFiles(api: Api, generated: Files): Files {
 }
 
 function section(operation: Operation, declared: readonly ReadonlyMap<string, string>[]): string {
-  const { name, summary, method, path, permission, command } = operation;
+  const { name, summary, method, path, command } = operation;
   const names = [...new Set([name, methodName(operation), ...(OTHER_NAMES[name] ?? [])].map(normalized))];
   const methods = declared.map((known, index) =>
     code([...names.map((each) => known.get(each)), HANDLES[name]?.[index]]),
@@ -77,7 +76,7 @@ function section(operation: Operation, declared: readonly ReadonlyMap<string, st
   });
   return [
     `## ${name}`,
-    `${summary}: \`${method} /api/v1${path}\`.${permission ? `\nIt needs ${permission}.` : ''}`,
+    `${summary}: \`${method} /api/v1${path}\`.`,
     [head, head.map(() => '---'), [...methods, code([command])]].map(row).join('\n'),
     inputs.join('\n'),
   ]
