@@ -3,6 +3,8 @@ import { errorMessage } from '../base/error-text.ts';
 /** The disk under a log failed; its directory is offline. Clients see KAFKA_STORAGE_ERROR. */
 export class StorageError extends Error {
   override name = 'StorageError';
+  /** Many callers log this error, and a stack trace would make it look like a bug. */
+  override stack = this.message;
 }
 
 /** Returns a StorageError unchanged, and wraps any other error in one that has the same message. */

@@ -17,6 +17,8 @@ import { formatListener, type Listener } from '../config/listeners.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { PolicyExemption } from '../controller/policy-exemption.ts';
 import type { LogDirectories } from '../log/directory/log-directories.ts';
+import type { LogDirectory } from '../log/directory/log-directory.ts';
+import { isDiskError, StorageError } from '../log/storage-error.ts';
 import { DispatchGate } from '../net/dispatch-gate.ts';
 import type { HttpService } from '../net/http-connection.ts';
 import type { SocketServer } from '../net/socket-server.ts';
@@ -58,6 +60,7 @@ export class Node {
   readonly #options: NodeOptions;
   readonly #context: NodeContext;
   readonly #storage: NodeStorage;
+  #metadataDirectory: LogDirectory | null = null;
   #quorum: MetadataQuorum | null = null;
   #brokerRole: BrokerRole | null = null;
   #broker: BrokerParts | null = null;
@@ -140,6 +143,7 @@ export class Node {
    * stopping any of them.
    */
   async leaveCluster(): Promise<void> {
+    this.#metadataDirectory?.failIfLost();
     if (this.#stopping === null) await this.#brokerRole?.lifecycle?.shutDown();
   }
 
@@ -298,6 +302,7 @@ export class Node {
     const policies = this.#context.lasting.get(PolicyExemption).appliedTo(this.#options.policies ?? {});
     const identified = this.#storage.identify(logDirectories);
     this.#context.clusterId = identified.clusterId;
+    this.#metadataDirectory = identified.metadata;
     const isForgetful = this.ephemeral && this.#options.fileSystem === undefined;
     const quorum = await openQuorum(this.#context, this.#storage, identified, { policies, isForgetful });
     this.#quorum = quorum;
@@ -334,6 +339,9 @@ export class Node {
 
   /** Stops the node. The data on disk is safe, but the state in memory cannot be trusted after such an error. */
   #fatal(error: Error): void {
+    const isStorageFailure = error instanceof StorageError || isDiskError(error);
+    // The quorum may have lost its storage too, so a controlled shutdown would only time out. Apache Kafka halts here.
+    if (isStorageFailure) this.#brokerRole?.lifecycle?.close();
     if (this.#stopping !== null) return;
     this.#failure = error;
     this.#context.logger.error('fatal error; stopping the node', { error: error.stack ?? error.message });

@@ -28,6 +28,16 @@ export function readOwnFile(fileSystem: FileSystem, path: string): string {
   }
 }
 
+/** Only ENOENT counts. Another error, such as a network share's timeout, is no evidence of a deletion. */
+export function lacksMetaProperties(fileSystem: FileSystem, directory: string): boolean {
+  try {
+    fileSystem.stat(`${directory}/${META_PROPERTIES}`);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT';
+  }
+}
+
 /** Null when the folder is not formatted. */
 export function readMetaProperties(fileSystem: FileSystem, directory: string): MetaProperties | null {
   const path = `${directory}/${META_PROPERTIES}`;

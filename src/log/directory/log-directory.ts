@@ -211,11 +211,18 @@ export class LogDirectory {
   /** Sets the directory's id, once its `meta.properties` has been read or written. */
   identify(directoryId: Uuid): void {
     this.#directoryId = directoryId;
+    this.#fence?.formatted();
   }
 
   /** Takes the directory offline because code outside the logs ran into a disk failure. */
   fail(cause: unknown): void {
     this.#goOffline(cause);
+  }
+
+  /** Takes the directory offline if it was deleted or its lock was taken, without waiting for the periodic check. */
+  failIfLost(): void {
+    const loss = this.#closed ? null : this.#fence?.checkNow();
+    if (loss) this.#goOffline(loss);
   }
 
   /** Returns the records that a tiered log has only in remote storage. Call this before `loadLogs`. */
@@ -284,9 +291,14 @@ export class LogDirectory {
       throw error;
     }
     this.#checkpoints.begin();
-    if (!this.#closed && !this.offline) this.#fence?.watch((error) => this.#goOffline(error));
+    if (!this.#closed) this.#fence?.markerRemoved();
+    this.#watchFence();
     this.#startIdleSyncs();
     return [...this.#logs.values()];
+  }
+
+  #watchFence(): void {
+    if (!this.#closed && !this.offline) this.#fence?.watch((error) => this.#goOffline(error));
   }
 
   #startIdleSyncs(): void {
@@ -314,6 +326,7 @@ export class LogDirectory {
     if (isNew) log.created();
     this.#metadataLog = log;
     await log.flush();
+    this.#watchFence();
     return log;
   }
 
@@ -543,7 +556,8 @@ export class LogDirectory {
 
   #goOffline(cause: unknown): StorageError {
     if (this.#failure !== null) return this.#failure;
-    const error = asStorageError(cause);
+    // A read can run into a deleted directory before the fence does, and its error would not name the cause.
+    const error = asStorageError(this.#fence?.checkNow() ?? cause);
     this.#failure = error;
     this.#options.logger.error('the log directory failed and is offline', {
       directory: this.path,

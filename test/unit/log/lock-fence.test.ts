@@ -208,23 +208,66 @@ describe('the watch', () => {
 });
 
 describe('a clean-shutdown marker without a lock', () => {
-  test.each([false, true])("is another broker's if it appears during the watch (stopped since: %s)", (isStopped) => {
-    const { disk, fence, onLoss, setLock, write } = setUp();
-    fence.watch(onLoss);
+  test.each([false, true])("is another broker's if it appears after its removal (stopped since: %s)", (isStopped) => {
+    const { disk, fence, setLock, write } = setUp();
+    fence.markerRemoved();
     disk.writeFile(MARKER, '');
     setLock('missing');
     if (isStopped) fence.stopWatching();
     expect(write).toThrow(LOSS);
   });
 
-  test("is the broker's own before and after the watch", () => {
+  test("is the broker's own before its removal and after the watch", () => {
     const { disk, fence, fenced, onLoss, setLock, write } = setUp();
     disk.writeFile(MARKER, '');
     setLock('missing');
-    expect(() => fenced.remove(MARKER)).not.toThrow();
     fence.watch(onLoss);
+    expect(() => fenced.remove(MARKER)).not.toThrow();
+    fence.markerRemoved();
     fence.stopWatching();
     fenced.writeFile(MARKER, '');
     expect(write).not.toThrow();
+  });
+});
+
+describe('a formatted directory', () => {
+  const META = '/data/meta.properties';
+  const DELETED = '/data was deleted';
+
+  function formatted() {
+    const context = setUp();
+    context.disk.writeFile(META, '');
+    context.fence.formatted();
+    context.write();
+    return context;
+  }
+
+  test.each(['held', 'missing'] as const)(
+    'is lost for good with its meta.properties, while the lock is %s',
+    (state) => {
+      const { disk, setLock, write } = formatted();
+      setLock(state);
+      write();
+      disk.remove(META);
+      setLock(state);
+      expect(write).toThrow(DELETED);
+      disk.writeFile(META, '');
+      expect(write).toThrow(DELETED);
+    },
+  );
+
+  test('is not created again, even while the last check is trusted', () => {
+    const { disk, fenced } = formatted();
+    disk.removeDirectory('/data');
+    expect(() => fenced.makeDirectory('/data/orders-0')).toThrow(DELETED);
+    expect(disk.exists('/data')).toBe(false);
+  });
+
+  test.each(['EIO', 'EACCES', 'ESTALE'])('is not lost if the check fails with %s', (code) => {
+    const { disk, fence } = formatted();
+    vi.spyOn(disk, 'stat').mockImplementation(() => {
+      throw Object.assign(new Error(code), { code });
+    });
+    expect(fence.checkNow()).toBeNull();
   });
 });
