@@ -17,7 +17,14 @@ import { atomicWriteFile } from '../io/atomic-write.ts';
 import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusalMessage } from '../io/file-system.ts';
 import { trustNamedDirectories } from '../io/link-ownership.ts';
 import { makeIgnoredDirectory } from '../io/make-directory.ts';
-import { META_PROPERTIES, readMetaProperties, readOwnFile } from '../log/directory/directory-files.ts';
+import { MemoryFileSystem } from '../io/memory-file-system.ts';
+import { attempt } from '../io/process-identity.ts';
+import {
+  lacksMetaProperties,
+  META_PROPERTIES,
+  readMetaProperties,
+  readOwnFile,
+} from '../log/directory/directory-files.ts';
 import { isForeignLink, isLink } from '../log/directory/log-folders.ts';
 import { CorruptFileError } from '../log/storage-error.ts';
 import { CopyMarker } from '../node/copy-marker.ts';
@@ -305,6 +312,28 @@ export class ClusterDirectory {
       lock.release();
       return false;
     });
+  }
+
+  /**
+   * Returns why no broker of a running cluster may be restarted, or null. Without the directories of a majority of the
+   * controllers, a broker would format a new one, and then wait in vain for a quorum.
+   */
+  restartRefusal(): ClusterError | null {
+    const fileSystem = this.#fileSystem;
+    if (fileSystem instanceof MemoryFileSystem) return null;
+    const { controllers, clusterId } = this.layout;
+    const isLost = (path: string): boolean => {
+      const found = attempt(() => readMetaProperties(fileSystem, path));
+      return found ? found.clusterId !== clusterId : lacksMetaProperties(fileSystem, path);
+    };
+    const lost = controllers.map(({ nodeId }) => this.memberPath(nodeId)).filter(isLost);
+    if (lost.length < controllers.length / 2) return null;
+    return new ClusterError(
+      "The cluster cannot recover, because a majority of its controllers' directories were deleted or moved, or have " +
+        `lost their ${META_PROPERTIES}: ${lost.join(', ')}. If you need the cluster's records, restore what is missing. ` +
+        'Then start the cluster again.',
+      { code: 'OTTLA_CLUSTER_FAILED' },
+    );
   }
 
   /**

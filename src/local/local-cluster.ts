@@ -311,6 +311,8 @@ export class LocalCluster implements BrokerControl {
     const { dataDir, policies, authorizer, logger } = this.#options;
     const { nodeId, fileSystem } = member;
     const { layout } = this.#directory;
+    const refusal = this.#hasStarted ? this.#directory.restartRefusal() : null;
+    if (refusal !== null) throw refusal;
     return Node.start({
       config: this.#configOf(member),
       ephemeral: dataDir === null,

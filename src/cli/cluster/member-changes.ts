@@ -18,6 +18,7 @@ export interface MemberChangesOptions {
   readonly nodeIds: readonly number[];
   readonly placementOf: (nodeId: number) => MemberPlacement;
   readonly isStopping: () => boolean;
+  readonly restartRefusal: () => ClusterError | null;
   /** Called after a change has ended. */
   readonly onChanged: () => void;
   readonly logger: Logger;
@@ -105,6 +106,9 @@ export class MemberChanges {
     }
     if (action === 'recover' && member.state === 'running' && member.pending.size === 0) return;
     if (!isRepair(action)) this.#assertNotLast(nodeId, action);
+    const startsBroker = action === 'restart' || (action === 'recover' && member.state === 'down');
+    const refusal = startsBroker ? this.#options.restartRefusal() : null;
+    if (refusal !== null) throw refusal;
     const id = this.#nextId++;
     const { state, failure } = await new Promise<Outcome>((settle) => {
       member.pending.set(id, { action, settle });

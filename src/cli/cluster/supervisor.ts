@@ -2,7 +2,7 @@
  * The supervisor of `ottla --brokers N`, which runs each broker of the cluster in a child process.
  *
  * - Startup locks the directory, spawns all processes, waits until they accept requests, and creates the topics.
- * - A process that exits is restarted with exponential backoff, unless an ephemeral cluster has lost its quorum.
+ * - A process that exits is restarted with exponential backoff, unless the quorum's data is gone.
  * - A broker can be killed, paused or isolated on request. Its process then keeps running (member-changes.ts).
  * - Shutdown makes all brokers hand over their partitions, and then stops them. A second signal kills them.
  */
@@ -112,6 +112,7 @@ export class Supervisor {
       nodeIds: this.#members.map(({ nodeId }) => nodeId),
       placementOf: (nodeId) => this.#placementOf(this.#members[nodeId - 1]!),
       isStopping: () => this.#isStopping,
+      restartRefusal: () => options.directory.restartRefusal(),
       onChanged: () => this.#reportChange(),
       logger: options.logger,
     });
@@ -324,7 +325,7 @@ export class Supervisor {
   }
 
   #onExit(member: Member, reason: string, keys: readonly string[]): void {
-    const { timer, logger } = this.#options;
+    const { directory, timer, logger } = this.#options;
     if (this.#isStopping) return;
     if (!this.#isRunning) {
       this.#startFailure ??= blame(new ClusterError(`Broker ${member.nodeId} did not start: ${reason}`), ...keys);
@@ -336,17 +337,23 @@ export class Supervisor {
     logger.warn('a broker exited; restarting it', { node: member.nodeId, reason, delayMs });
     member.restart = timer.schedule(delayMs, () => {
       member.restart = null;
-      this.#spawn(member);
+      const refusal = directory.restartRefusal();
+      if (refusal === null) this.#spawn(member);
+      else void this.#fail(refusal.message);
     });
   }
 
-  async #watchQuorum(): Promise<void> {
-    const { directory, timer, onFailure } = this.#options;
-    const { controllers } = directory.layout;
-    await untilQuorumIsLost(() => controllers.flatMap(({ nodeId }) => this.processOf(nodeId) ?? []), timer);
+  async #fail(message: string): Promise<void> {
     if (this.#isStopping) return;
     await this.kill();
-    onFailure(
+    this.#options.onFailure(message);
+  }
+
+  async #watchQuorum(): Promise<void> {
+    const { directory, timer } = this.#options;
+    const { controllers } = directory.layout;
+    await untilQuorumIsLost(() => controllers.flatMap(({ nodeId }) => this.processOf(nodeId) ?? []), timer);
+    await this.#fail(
       "The cluster cannot recover, because the quorum's data is gone. With --ephemeral, a controller's data ends with " +
         'its process, and no majority of the controllers is left. Start the cluster again. To test such a failure, ' +
         'use --data-dir, or "ottla broker kill", which keeps the data.',
