@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"os"
 	"os/exec"
 	"syscall"
 	"time"
@@ -32,7 +33,8 @@ type process struct {
 	log     *logTail
 	started chan startLine
 	// exited is closed when the process has ended and its output has been read.
-	exited chan struct{}
+	exited  chan struct{}
+	dataDir *string
 }
 
 func startProcess(path string, options launchOptions) (*process, error) {
@@ -59,6 +61,7 @@ func spawn(path string, options launchOptions) (*process, error) {
 		log:     &logTail{copy: options.logWriter},
 		started: make(chan startLine, 1),
 		exited:  make(chan struct{}),
+		dataDir: options.broker.DataDir,
 	}
 	stdout := &lineWriter{onLine: p.handleLine}
 	p.command.Env = childEnvironment()
@@ -140,10 +143,20 @@ func (p *process) stop() error {
 		p.kill()
 		return newError(CodeTimeout, nil, "Ottla did not stop within %v, and was killed.", stopTimeout).withLog(p.log)
 	}
-	if state := p.command.ProcessState; state == nil || !state.Success() {
+	if state := p.command.ProcessState; state == nil || !(state.Success() || p.endedWithoutData()) {
 		return p.exitError()
 	}
 	return nil
+}
+
+// endedWithoutData reports whether the broker has ended because its directory was deleted. That must not fail a test,
+// whose deferred os.RemoveAll runs before its cleanup functions.
+func (p *process) endedWithoutData() bool {
+	if p.dataDir == nil || p.command.ProcessState.ExitCode() != 1 {
+		return false
+	}
+	_, err := os.Stat(*p.dataDir)
+	return errors.Is(err, os.ErrNotExist)
 }
 
 func (p *process) kill() {

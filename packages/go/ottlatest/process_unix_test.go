@@ -98,6 +98,15 @@ func TestACrashIsReported(t *testing.T) {
 	failsWith(t, broker.Stop(), CodeNotRunning, "Ottla has ended")
 }
 
+func TestADeletedDirectoryDoesNotFailTheStop(t *testing.T) {
+	t.Parallel()
+	data := filepath.Join(t.TempDir(), "data")
+	broker := must(Launch(ctx, DataDir(data)))
+	equal(t, os.Rename(data, data+".old"), nil)
+	<-broker.process.exited
+	equal(t, broker.Stop(), nil)
+}
+
 func TestACommandThatIsNotThisOttla(t *testing.T) {
 	t.Parallel()
 	for name, example := range map[string]struct {
