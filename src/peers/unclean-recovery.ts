@@ -15,6 +15,7 @@ import {
   comparisonOf,
   decideRecovery,
   EXPECTED_SESSIONS_MAX,
+  hasFailedQuery,
   type LogComparison,
   type RecoveringReplica,
   type RecoverySituation,
@@ -220,7 +221,7 @@ export class UncleanRecovery {
         const leader = { brokerId: decision.leader, brokerEpoch: evidence.get(decision.leader)!.brokerEpoch };
         leaders.push({ topicId, partitionId, partitionEpoch: state.partitionEpoch, ...leader });
         this.#comparisons.set(`${topicId} ${partitionId} ${state.leaderEpoch}`, comparisonOf(situation.replicas));
-        isAnyUnreadable ||= [...evidence.values()].some(({ log }) => log === 'unreadable' || log === 'timed-out');
+        isAnyUnreadable ||= [...evidence.values()].some(hasFailedQuery);
       } else if (decision.kind === 'blocked' && recovery.waitingFor !== decision.waitingFor.join()) {
         recovery.waitingFor = decision.waitingFor.join();
         blocked.push(recovery);

@@ -1,73 +1,13 @@
 /** Scripted restarts of a cluster in which copies of a partition are damaged. */
 import { describe, expect, test } from 'vitest';
 import { segmentFileName } from '../../src/log/log-files.ts';
-import { LOST_DIRECTORY } from '../../src/metadata/directory-id.ts';
-import { buildBatch } from '../../src/wire/records/records.ts';
 import { readAll } from '../support/disks/logs.ts';
-import { QuietCluster } from './quiet-cluster.ts';
+import { clusterWithRecords } from './cluster-with-records.ts';
 import { hostOf } from './simulated-cluster.ts';
 
 const FOLDER = '/data/t-0';
 const SEGMENT = `${FOLDER}/00000000000000000000.log`;
 const SESSION_MS = 9000;
-
-async function clusterWithRecords({ replicas = [1, 2, 3], minIsr = 2, hasElr = true } = {}) {
-  const cluster = await QuietCluster.start();
-  const { nodes } = cluster;
-  const quorum = () => nodes.running.get(cluster.activeControllerId)!.quorum!;
-  const state = () =>
-    cluster.hasActiveController ? quorum().image.topicsByName.get('t')?.partitions.get(0) : undefined;
-  const leader = () => {
-    const found = nodes.running.get(state()?.leader ?? -1)?.broker?.partitions.find('t', 0);
-    return typeof found === 'object' && found.isLeader ? found : undefined;
-  };
-  const append = () => {
-    const nowMs = cluster.time.clock.nowMs();
-    leader()!.append(buildBatch({ nowMs, records: [{ key: null, value: Buffer.from('x') }] }), 'client', nowMs);
-  };
-  if (!hasElr) {
-    const updates = [{ name: 'eligible.leader.replicas.version', level: 0, upgradeType: 'safe downgrade' }];
-    void quorum().controller.updateFeatures({ updates, validateOnly: false });
-    await cluster.until(() => !quorum().controller.machine.features.eligibleLeaderReplicasEnabled);
-  }
-  const assignments = [{ partitionIndex: 0, brokerIds: replicas }];
-  const configs = [{ name: 'min.insync.replicas', value: String(minIsr) }];
-  const topics = [{ name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs }];
-  void quorum().controller.createTopics({ topics, validateOnly: false });
-  await cluster.until(() => leader() !== undefined);
-  for (let count = 0; count < 3; count++) append();
-  await cluster.until(() => leader()!.highWatermark === 3);
-
-  return {
-    cluster,
-    nodes,
-    quorum,
-    state,
-    leader,
-    append,
-    logged: (text) => cluster.lines.filter((line) => line.includes(text)),
-    killAll: () => {
-      for (const nodeId of nodes.nodeIds) nodes.crash(nodeId, 'kill');
-    },
-    stop: async (nodeIds) => {
-      for (const nodeId of nodeIds) {
-        void nodes.stop(nodeId);
-        await cluster.until(() => !nodes.running.has(nodeId));
-      }
-    },
-    start: async (nodeIds) => {
-      for (const nodeId of nodeIds) nodes.start(nodeId);
-      await cluster.run(0);
-      await cluster.until(() => nodeIds.every((nodeId) => nodes.running.get(nodeId)!.node !== null));
-    },
-    /** Resolves to the number of records once every replica is usable again. */
-    restored: async () => {
-      const isWhole = () => state()?.isr.length === replicas.length && !state()!.directories.includes(LOST_DIRECTORY);
-      await cluster.until(() => leader() !== undefined && isWhole());
-      return leader()!.log.logEndOffset;
-    },
-  };
-}
 
 const DAMAGES = {
   'a new disk': (nodes, nodeId) => nodes.replaceDisk(nodeId, null),

@@ -10,6 +10,8 @@ const [absent, stopped, expected, unreadable] = ['absent', 'stopped', 'expected'
 const timedOut = { log: 'timed-out' };
 const full = log(1, 9);
 const short = log(1, 5);
+/** It has uncommitted records of epoch 2 in place of the last records of `full`. */
+const rival = { log: { ...log(2, 7).log, epochEnds: [{ epoch: 1, endOffset: 5 }] } };
 
 // The outcome is the new leader, 'wait', or the brokers that block the election.
 test.each([
@@ -36,6 +38,13 @@ test.each([
   ['without evidence, the last leader is elected at once', [unreadable, last(unreadable), absent], 0, 2],
   ['without evidence, the ELR is awaited', [unreadable, last(unreadable), eligible(absent)], 9, [3]],
   ['without evidence, a damaged replica comes last', [damaged(unreadable), damaged(short), unreadable], 0, 3],
+  ['a log that contradicts the best witness does not compete', [rival, witness(short), last(full)], 0, 3],
+  ['a contradicted last leader needs no other replica', [rival, last(full), absent], 1, 2],
+  ['a contradicted witness waits for the last leader alone', [rival, witness(full), last(absent), absent], 9, [3]],
+  ['it does not wait for a damaged last leader', [rival, witness(full), damaged(last(absent))], 1, 2],
+  ['it does not wait if the excluded log would have lost', [rival, witness(full), last(absent), log(3, 10)], 1, 4],
+  ['it yields to an unreadable last leader', [rival, witness(full), last(unreadable)], 0, 3],
+  ['it yields to a last leader that timed out', [rival, witness(full), last(timedOut), eligible(absent)], 1, 3],
   ['no replica is available', [absent, absent, absent], 9, 'wait'],
 ])('%s', (_name, given, waitedSessions, outcome) => {
   const plain = { isDamaged: false, isLastLeader: false, isWitness: false, isEligible: false };
