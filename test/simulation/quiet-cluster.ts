@@ -74,6 +74,16 @@ export class QuietCluster {
     return this.time.nowMs - startMs;
   }
 
+  /** Lets virtual time pass until `work` has settled. */
+  async settled<Result>(work: Promise<Result>): Promise<Result> {
+    let isDone = false;
+    const result = work.finally(() => {
+      isDone = true;
+    });
+    await this.until(() => isDone);
+    return result;
+  }
+
   async run(durationMs: number): Promise<void> {
     let isOver = false;
     this.time.schedule(new Life(), durationMs, 'the test continues', () => {

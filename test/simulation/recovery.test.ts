@@ -214,18 +214,10 @@ describe('a hole', () => {
       for (let count = 0; count < 3; count++) scene.append();
       await scene.cluster.until(() => scene.leader()!.highWatermark === end);
     }
-    const settled = async (work) => {
-      let isDone = false;
-      const result = work.finally(() => {
-        isDone = true;
-      });
-      await scene.cluster.until(() => isDone);
-      return result;
-    };
     return {
       ...scene,
-      stopAll: () => settled(Promise.all(scene.nodes.nodeIds.map((nodeId) => scene.nodes.stop(nodeId)))),
-      offsetsOf: async (nodeId) => (await settled(readAll(logOf(nodeId)))).map(({ offset }) => offset),
+      stopAll: () => scene.cluster.settled(Promise.all(scene.nodes.nodeIds.map((nodeId) => scene.nodes.stop(nodeId)))),
+      offsetsOf: async (nodeId) => (await scene.cluster.settled(readAll(logOf(nodeId)))).map(({ offset }) => offset),
       lose: (kind, baseOffsets) => {
         for (const [index, base] of baseOffsets.entries()) {
           if (base !== null) HOLES[kind](scene.nodes.diskOf(index + 1), `${FOLDER}/${segmentFileName(base, '.log')}`);

@@ -5,6 +5,7 @@ import { InlineCompaction } from '../../../src/log/cleaner/inline-compaction.ts'
 import type { CleanerOptions, CleanerSettings } from '../../../src/log/cleaner/log-cleaner.ts';
 import type { LogDirectory } from '../../../src/log/directory/log-directory.ts';
 import type { PartitionLog } from '../../../src/log/partition-log.ts';
+import type { AbortedTransaction } from '../../../src/log/segment/transaction-index.ts';
 import { readEndTransactionMarker } from '../../../src/wire/records/control-batch.ts';
 import * as batch from '../../../src/wire/records/record-batch.ts';
 import { type Record, readRecords } from '../../../src/wire/records/records.ts';
@@ -46,13 +47,20 @@ export async function letClean(time: VirtualTime): Promise<void> {
   }
 }
 
-/** Returns what a read_committed consumer sees. Like the official client, it filters by the list of aborted transactions. */
+/** Returns what a read_committed consumer sees. */
 export async function readCommitted(log: PartitionLog, highWatermark: number): Promise<Record[]> {
   const end = log.lastStableOffset(highWatermark);
   const aborted = log.abortedTransactions(log.logStartOffset, end);
+  const records = committedRecords(await readBatches(log, log.logStartOffset, end), aborted);
+  return records.filter(({ offset }) => offset >= log.logStartOffset);
+}
+
+/** Filters batches by a list of aborted transactions, as the official client does. */
+export function committedRecords(batches: readonly Buffer[], transactions: readonly AbortedTransaction[]): Record[] {
+  const aborted = [...transactions];
   const abortedProducers = new Set<number>();
   const found: Record[] = [];
-  for (const bytes of await readBatches(log, log.logStartOffset, end)) {
+  for (const bytes of batches) {
     while (aborted.length > 0 && aborted[0]!.firstOffset <= batch.lastOffset(bytes, 0)) {
       abortedProducers.add(aborted.shift()!.producerId);
     }
@@ -65,7 +73,7 @@ export async function readCommitted(log: PartitionLog, highWatermark: number): P
       continue;
     }
     if (batch.isTransactional(attributes) && abortedProducers.has(producerId)) continue;
-    found.push(...readRecords(bytes).filter(({ offset }) => offset >= log.logStartOffset));
+    found.push(...readRecords(bytes));
   }
   return found;
 }

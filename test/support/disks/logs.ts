@@ -149,6 +149,12 @@ export async function append(log: PartitionLog, records: Buffer, leaderEpoch = 0
   return result.firstOffset;
 }
 
+export function splitBatches(records: Buffer): Buffer[] {
+  return Array.from(batches(records), ({ position, sizeInBytes }) =>
+    records.subarray(position, position + sizeInBytes),
+  );
+}
+
 /** Every batch from `from` on, read in steps of `maxBytes`. */
 export async function readBatches(
   log: PartitionLog,
@@ -161,9 +167,7 @@ export async function readBatches(
     const read = await log.read(offset, maxBytes, { minOneBatch: true, endOffset });
     if (read.kind === 'failed') throw new Error(`${read.error}: ${read.message}`);
     if (read.records.length === 0) break;
-    for (const { position, sizeInBytes } of batches(read.records)) {
-      found.push(read.records.subarray(position, position + sizeInBytes));
-    }
+    for (const bytes of splitBatches(read.records)) found.push(bytes);
     offset = read.nextOffset;
   }
   return found;
