@@ -1,3 +1,4 @@
+import type { Offset } from '../../base/flavor.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 import {
   CLEANED_SUFFIX,
@@ -7,6 +8,7 @@ import {
   LOG_SUFFIX,
   offsetOfFileName,
   SEGMENT_SUFFIXES,
+  SegmentPlace,
   SWAP_SUFFIX,
 } from '../log-files.ts';
 import { scanBatches } from '../segment/batch-scanner.ts';
@@ -24,6 +26,7 @@ export function removeLeftovers(log: LogLoaderOptions, names: Iterable<string>):
     if (!isLogFolderFile(name)) continue;
     // `….checkpoint.deleted` files are metadata snapshots, which the quorum manages.
     if (name.endsWith(DELETED_SUFFIX) && !name.includes('.checkpoint')) {
+      if (name.includes(LOG_SUFFIX)) removeIndexesOfDeletedSegment(log, offsetOfFileName(name)!);
       fileSystem.remove(`${directory}/${name}`);
       changed = true;
     } else if (name.endsWith(CLEANED_SUFFIX)) {
@@ -41,6 +44,15 @@ export function removeLeftovers(log: LogLoaderOptions, names: Iterable<string>):
   if (finished.length === 0) return changed || swaps.length > 0 || cleaned.length > 0 ? 'removed' : 'unchanged';
   finishSwap(log, finished);
   return 'swapped';
+}
+
+/** The indexes must be removed before the `.log.deleted` file, because without it they would look like a hole. */
+function removeIndexesOfDeletedSegment(log: LogLoaderOptions, baseOffset: Offset): void {
+  const { fileSystem } = log.environment;
+  const place = new SegmentPlace(log.directory, baseOffset);
+  // A compacted segment has the same name as the first one that it replaced.
+  if (fileSystem.exists(place.path(LOG_SUFFIX))) return;
+  for (const suffix of SEGMENT_SUFFIXES) fileSystem.remove(place.path(suffix));
 }
 
 function finishSwap(log: LogLoaderOptions, finished: readonly string[]): void {

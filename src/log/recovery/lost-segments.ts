@@ -2,12 +2,10 @@
 import type { Offset } from '../../base/flavor.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import {
-  DELETED_SUFFIX,
   isSegmentFile,
   LOG_SUFFIX,
   offsetOfFileName,
   SEGMENT_SUFFIXES,
-  SWAP_SUFFIX,
   segmentFileName,
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
@@ -34,7 +32,7 @@ export function lostSegments(
   });
 }
 
-/** Returns the closed segments whose file is gone, unless retention or compaction was interrupted while removing it. */
+/** Returns the closed segments whose file is gone. Call `removeLeftovers` first, to finish the broker's own deletions. */
 export function deletedClosedSegments(
   fileSystem: FileSystem,
   folder: string,
@@ -42,17 +40,14 @@ export function deletedClosedSegments(
   names: ReadonlySet<string>,
 ): string[] {
   const all = [...names];
-  if (all.some((name) => name.endsWith(SWAP_SUFFIX))) return [];
   const last = all.findLast((name) => isSegmentFile(name, LOG_SUFFIX)) ?? '';
-  const isMarked = (segment: string): boolean =>
-    all.some((name) => name.startsWith(segment) && name.endsWith(DELETED_SUFFIX));
   const indexes = all.filter(
     (name) => isSegmentFile(name, TIME_INDEX_SUFFIX) || isSegmentFile(name, TRANSACTION_INDEX_SUFFIX),
   );
   const deleted = indexes.flatMap((index) => {
     const baseOffset = offsetOfFileName(index)!;
     const segment = segmentFileName(baseOffset, LOG_SUFFIX);
-    if (names.has(segment) || segment > last || isMarked(segment)) return [];
+    if (names.has(segment) || segment > last) return [];
     const next = all.find(
       (name) => SEGMENT_SUFFIXES.some((suffix) => isSegmentFile(name, suffix)) && offsetOfFileName(name)! > baseOffset,
     )!;
