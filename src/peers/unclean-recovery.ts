@@ -16,12 +16,12 @@ import {
   decideRecovery,
   EXPECTED_SESSIONS_MAX,
   hasFailedQuery,
-  type LogComparison,
   type RecoveringReplica,
   type RecoverySituation,
   recoveringReplicas,
 } from '../controller/recovery-election.ts';
 import { isOnlineDirectory, LOST_DIRECTORY } from '../metadata/directory-id.ts';
+import type { LogComparison } from '../metadata/log-comparison.ts';
 import type { BrokerImage, MetadataImage, PartitionImage } from '../metadata/metadata-image.ts';
 import type { NodeClient } from '../wire/node-client.ts';
 import { type LogQuery, readLogExtents } from './log-extents.ts';
@@ -56,7 +56,7 @@ interface Evidence {
 }
 
 /** A leaderless partition in one leader epoch. */
-interface Recovery extends LogQuery {
+interface Recovery extends Omit<LogQuery, 'isDamaged'> {
   state: PartitionImage;
   readonly evidence: Map<number, Evidence>;
   /** The brokers that the last warning named. */
@@ -71,6 +71,8 @@ const LISTED_PARTITIONS_MAX = 20;
 export class UncleanRecovery {
   readonly #options: UncleanRecoveryOptions;
   #recoveries = new Map<string, Recovery>();
+  /** The partitions from which `#recoveries` was built. */
+  #partitions: readonly LeaderlessPartition[] = [];
   /** The evidence for the elections that are being committed, by partition and leaderless epoch. */
   readonly #comparisons = new Map<string, LogComparison>();
   /** The connections that have a request in flight, by broker epoch. */
@@ -123,11 +125,17 @@ export class UncleanRecovery {
 
   #updateRecoveries(): void {
     const { controller, leaderless } = this.#options;
+    const candidates = controller.active ? leaderless() : [];
+    const partitions = candidates.filter(({ state }) => controller.machine.partitions.needsRecovery(state));
+    const isUnchanged =
+      partitions.length === this.#partitions.length &&
+      partitions.every((each, index) => each === this.#partitions[index]);
+    if (isUnchanged) return;
+    this.#partitions = partitions;
+
     const earlier = this.#recoveries;
     this.#recoveries = new Map();
-    if (!controller.active) return;
-    for (const { topic, topicId, partition, state } of leaderless()) {
-      if (!controller.machine.partitions.needsRecovery(state)) continue;
+    for (const { topic, topicId, partition, state } of partitions) {
       const key = `${topicId} ${partition}`;
       const { leaderEpoch } = state;
       let recovery = earlier.get(key);
@@ -170,7 +178,11 @@ export class UncleanRecovery {
     }
 
     this.#requests.set(broker.brokerEpoch, client);
-    const results = await readLogExtents(client, recoveries).catch((error: unknown) => {
+    const queries = recoveries.map((recovery) => ({
+      isDamaged: directoryOf(broker, recovery.state) === LOST_DIRECTORY,
+      ...recovery,
+    }));
+    const results = await readLogExtents(client, queries).catch((error: unknown) => {
       logger.debug("failed to query a broker's logs; retrying", { brokerId: broker.brokerId, error: String(error) });
       return [];
     });
@@ -266,8 +278,12 @@ export class UncleanRecovery {
   }
 }
 
-function couldLead(broker: BrokerImage, { replicas, directories }: PartitionImage): boolean {
-  const directory = directories[replicas.indexOf(broker.brokerId)];
+function directoryOf({ brokerId }: BrokerImage, { replicas, directories }: PartitionImage): Uuid | undefined {
+  return directories[replicas.indexOf(brokerId)];
+}
+
+function couldLead(broker: BrokerImage, state: PartitionImage): boolean {
+  const directory = directoryOf(broker, state);
   if (directory === undefined || broker.fenced || broker.inControlledShutdown) return false;
   return directory === LOST_DIRECTORY || isOnlineDirectory(directory, broker.logDirs);
 }

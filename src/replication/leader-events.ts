@@ -8,6 +8,7 @@ import type { BrokerEvent, EventSink } from '../base/event-log.ts';
 import { partitionName, plain, text, topicName } from '../base/event-text.ts';
 import { isOttlaRegistration } from '../metadata/broker-kinds.ts';
 import { isIsrEligible } from '../metadata/broker-states.ts';
+import type { LogComparison } from '../metadata/log-comparison.ts';
 import type { MetadataChanges, PartitionChange } from '../metadata/metadata-delta.ts';
 import { type MetadataImage, NO_LEADER, type PartitionImage } from '../metadata/metadata-image.ts';
 
@@ -21,13 +22,10 @@ type Cause =
   | 'preferred-election'
   | 'unclean-election';
 
-/** See `LogComparison` in controller/recovery-election.ts. */
-type Comparison = Readonly<Record<'compared' | 'doubtful', readonly number[]>>;
-
 export interface Elections {
   readonly controllerId: () => number | undefined;
   /** Returns the evidence if this node elected the new leader by a comparison of logs. */
-  readonly comparisonOf: (change: PartitionChange) => Comparison | undefined;
+  readonly comparisonOf: (change: PartitionChange) => LogComparison | undefined;
 }
 
 /** The partitions of one topic that changed in the same way. They share one event. */
@@ -36,7 +34,7 @@ interface Change {
   readonly previousLeader: number;
   readonly leader: number;
   readonly cause: Cause;
-  readonly comparison: Comparison | undefined;
+  readonly comparison: LogComparison | undefined;
   readonly partitions: number[];
 }
 
@@ -164,7 +162,7 @@ function reasonOf({ cause, previousLeader, comparison }: Change): string {
   }
 }
 
-function evidenceOf(comparison: Comparison | undefined): string | null {
+function evidenceOf(comparison: LogComparison | undefined): string | null {
   if (!comparison?.compared.length) return null;
   const { compared, doubtful } = comparison;
   const choice = `, and the controller chose it after reading the logs on ${brokers(compared)}`;
