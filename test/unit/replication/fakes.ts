@@ -149,11 +149,14 @@ export class FakeLog implements ReplicaLog {
     return Math.max(this.logStartOffset, last === undefined ? this.#initialEndOffset : last.lastOffset + 1);
   }
 
-  readonly holeOffset = null;
+  holeOffset: number | null = null;
 
   acceptHoles(): void {}
 
-  async truncateAtHole(): Promise<void> {}
+  async truncateAtHole(): Promise<void> {
+    await this.truncateTo(this.holeOffset!);
+    this.holeOffset = null;
+  }
 
   get latestEpoch(): number {
     return this.#epochs.at(-1)?.epoch ?? -1;

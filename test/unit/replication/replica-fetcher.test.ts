@@ -544,6 +544,32 @@ test('many partitions are added to a fetch session in batches, but sent all at o
   follower.fetchers.close();
 });
 
+test.each([
+  ['NONE', 0],
+  ['OFFSET_OUT_OF_RANGE', 0],
+  ['NOT_LEADER_OR_FOLLOWER', 3],
+  ['UNKNOWN_LEADER_EPOCH', 3],
+])('a follower truncates at its hole only if a leader responds: after %s, it ends at %i', async (error, endOffset) => {
+  let respond: (response: unknown) => void;
+  const send = () =>
+    new Promise((resolve) => {
+      respond = resolve;
+    });
+  const { follower } = new Pair({ client: { send, close: () => undefined } });
+  const follow = (leaderEpoch: number, leader: number) =>
+    follower.setTopic('t', [newPartitionState({ leader, leaderEpoch, partitionEpoch: leaderEpoch, replicas: [1, 2] })]);
+  follow(1, -1);
+  follower.partition().appendAsFollower(newBatch(3));
+  follower.log().holeOffset = 0;
+  follow(2, LEADER);
+  await allSettled();
+
+  const partitions = [answered({ error, highWatermark: 0, logStartOffset: 0, records: null })];
+  respond({ apiVersion: 17, body: { errorCode: 0, sessionId: 7, responses: [{ topicId, partitions }] } });
+  await allSettled();
+  expect(follower.log().logEndOffset).toBe(endOffset);
+});
+
 describe('the log start offset that a follower reports', () => {
   /** A follower at offsets 0 to 3, whose leader responds to each fetch when the test says so. */
   async function following() {

@@ -37,7 +37,7 @@ async function newFollower(disk: SimulatedDisk, time: FakeTime) {
       if (!disk.fault) throw error;
     },
   });
-  await directories.loadLogs(() => null);
+  await directories.loadLogs(() => ({ config: logConfig, isReplicated: true }));
   for (const directory of directories.live) directory.identify(directory.path);
   const partitions = new HostedPartitions({
     brokerId,
@@ -68,6 +68,27 @@ async function newFollower(disk: SimulatedDisk, time: FakeTime) {
   return { directories, partitions, partition, follow };
 }
 
+/** Starts a move to /b and lets it run. Returns a function that lets it run again. */
+async function startMove({ directories, partitions, time }) {
+  const moves = new ReplicaMoves({
+    directories,
+    partitions,
+    timer: time,
+    logger: silentLogger,
+    throttle: { isOverLimit: () => false, copied: () => {} },
+    assign: () => Promise.resolve(true),
+  });
+  const timeBudget = async () => {
+    for (let turn = 0; turn < 20; turn++) {
+      time.advance(100);
+      await allSettled();
+    }
+  };
+  expect(moves.alter('t', 0, '/b')).toBe('NONE');
+  await timeBudget();
+  return timeBudget;
+}
+
 /** Runs `prepare` and starts a move to /b. The future log catches up, but its fsync blocks until `release` is called. */
 async function moveUnderWay(prepare: (partition: Partition) => Promise<void> | void) {
   const disk = new SimulatedDisk();
@@ -85,22 +106,7 @@ async function moveUnderWay(prepare: (partition: Partition) => Promise<void> | v
     if (path.includes('-future/')) handle.sync = () => busy.then(sync);
     return handle;
   };
-  const moves = new ReplicaMoves({
-    directories,
-    partitions,
-    timer: time,
-    logger: silentLogger,
-    throttle: { isOverLimit: () => false, copied: () => {} },
-    assign: () => Promise.resolve(true),
-  });
-  const timeBudget = async () => {
-    for (let turn = 0; turn < 20; turn++) {
-      time.advance(100);
-      await allSettled();
-    }
-  };
-  expect(moves.alter('t', 0, '/b')).toBe('NONE');
-  await timeBudget();
+  const timeBudget = await startMove({ directories, partitions, time });
   expect(directories.future('t', 0)?.log.logEndOffset).toBe(partition.log.logEndOffset);
   const ended = async () => {
     release();
@@ -181,4 +187,25 @@ test('the old log is kept if the target disk fails to sync the last records of a
   await timeBudget();
   expect([...directories.offlinePaths.keys()]).toEqual(['/b']);
   expect(disk.readFile('/a/t-0/00000000000000000000.log')).toEqual(Buffer.concat([replicated(0, 1), replicated(1, 1)]));
+});
+
+test('a move waits while a hole is pending, so that the copy does not hide it', async () => {
+  const disk = new SimulatedDisk();
+  const before = await newFollower(disk, new FakeTime());
+  for (let offset = 0; offset < 3; offset++) {
+    before.partition.log.roll();
+    before.partition.appendAsFollower(replicated(offset, 1));
+    await before.partition.log.flush();
+  }
+  const damaged = disk.crashClone('kill');
+  damaged.remove('/a/t-0/00000000000000000001.log');
+
+  const time = new FakeTime();
+  const { directories, partitions, partition } = await newFollower(damaged, time);
+  const runMove = await startMove({ directories, partitions, time });
+  expect([directories.directoryOf('t', 0)?.path, partition.log.holeOffset]).toEqual(['/a', 1]);
+
+  await partition.truncateAtHole();
+  await runMove();
+  expect([directories.directoryOf('t', 0)?.path, await readValues(partition.log)]).toEqual(['/b', ['0 of 1']]);
 });
