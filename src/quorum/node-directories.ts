@@ -91,7 +91,8 @@ export function identifyDirectories(options: NodeDirectoriesOptions): Identified
   if (known !== undefined && known !== null && foundMetadata === null) {
     throw new FormatError(
       `The directory of the metadata log, ${metadataPath}, is not formatted, but ${known.directory} is: the metadata log is ` +
-        `missing. Set metadata.log.dir to the directory that has it, or restore ${META_PROPERTIES} if only that was lost.`,
+        `missing. Set metadata.log.dir to the directory that has it, or restore ${META_PROPERTIES} if only that was lost. ` +
+        `To start without any data, move ${paths.join(' and ')} away.`,
     );
   }
   if (foundMetadata === null) return { ...formatAll({ ...options, live }), metadata, isNew: true };

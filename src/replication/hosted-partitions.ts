@@ -355,21 +355,20 @@ export class HostedPartitions implements PartitionLookup {
 
   /** Takes the partitions of a failed log directory offline. Calling it again is harmless. */
   failStorage(error: unknown): void {
+    let failedCount = 0;
     for (const topic of this.#topics.values()) {
       for (const [index, partition] of topic.partitions) {
         if (!(partition instanceof Partition) || !partition.log.offline) continue;
         const led = partition.isLeader;
-        this.#logger.error('partition is offline: its log directory failed', {
-          topic: partition.topic,
-          partition: index,
-          error,
-        });
+        failedCount++;
         topic.partitions.set(index, 'offline');
         this.#options.followers.unfollow(partition);
         partition.close('KAFKA_STORAGE_ERROR');
         if (led) this.#options.onLeadershipChange(partition, false);
       }
     }
+    if (failedCount === 0) return;
+    this.#logger.error('partitions are offline: their log directory failed', { partitions: failedCount, error });
   }
 
   /** Fails the appends that are waiting for this partition's log, because its disk is full. */

@@ -49,7 +49,7 @@ describe.skipIf(process.platform === 'win32')('a single broker', () => {
 
   test.each(['orders', 'new'])('acknowledges no write to the topic %s after `rm -r data/*`', async (topic) => {
     const { data } = project();
-    const flags = ['--port=0', `--data-dir=${data}`, '--topic=orders'];
+    const flags = ['--port=0', `--data-dir=${data}`, '--topic=orders:9'];
     const broker = await start(flags);
     const kafka = await broker.connect();
     await kafka.produce('orders', [{ value: 'a' }]);
@@ -58,6 +58,7 @@ describe.skipIf(process.platform === 'win32')('a single broker', () => {
     await new Promise((resolve) => setTimeout(resolve, 20));
     await expect(kafka.produce(topic, [{ value: 'b' }])).rejects.toThrow();
     await broker.expectToEnd(`${data} was deleted`);
+    expect(broker.output().split('was deleted').length).toBeLessThan(9);
     expect(visibleIn(data)).toEqual([]);
     expect((await start(flags)).last('serving')).toBeDefined();
   });
@@ -78,13 +79,15 @@ describe.skipIf(process.platform === 'win32')('a single broker', () => {
     const { path, data } = project();
     const [second, metadata] = [join(path, 'second'), join(path, 'metadata')];
     const settings = [`log.dirs=${data},${second}`, `metadata.log.dir=${metadata}`];
-    const broker = await start(['--port=0', ...settings.map((each) => `--override=${each}`)]);
+    const flags = ['--port=0', ...settings.map((each) => `--override=${each}`)];
+    const broker = await start(flags);
     remove(second);
     await expect.poll(broker.output).toContain(`${second} was deleted`);
     await (await broker.connect()).produce('orders', [{ value: 'a' }]);
     remove(metadata);
     await broker.expectToEnd(`${metadata} was deleted`);
     expect(visibleIn(path)).toEqual(['data']);
+    await (await start(flags)).expectToEnd(`To start without any data, move ${data}`);
   });
 });
 
