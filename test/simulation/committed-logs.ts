@@ -73,6 +73,12 @@ export class CommittedLogs {
     return this.#committed.get(log)?.endOffset ?? 0;
   }
 
+  /** Whether another batch was committed at this one's offset. */
+  contradicts(log: string, batch: Buffer): boolean {
+    const baseOffset = header.baseOffset(batch, 0);
+    return this.#committedOf(log).batches.get(baseOffset)?.bytes.equals(batch) === false;
+  }
+
   /** Returns the value of the record committed at `offset`, or null if there is none. */
   valueAt(log: string, offset: number): string | null {
     const { batches } = this.#committedOf(log);
@@ -183,7 +189,9 @@ export class CommittedLogs {
       if (cursor.segment !== null && segment < cursor.segment) continue;
       if (cursor.segment === null || segment > cursor.segment) {
         const baseOffset = Number.parseInt(segment, 10);
-        if (cursor.segment !== null && baseOffset !== cursor.offset) return;
+        const followsGap = cursor.segment !== null && baseOffset !== cursor.offset;
+        // A segment below the log start offset may be missing, because its records are deleted.
+        if (followsGap && baseOffset > cursor.logStartOffset) return;
         cursor.segment = segment;
         cursor.position = 0;
         cursor.offset = baseOffset;

@@ -63,9 +63,10 @@ export class InSyncWatch {
     this.#damaged.delete(nodeId);
   }
 
-  hasOtherCompleteCopy(nodeId: number, partition: PartitionModel): boolean {
+  /** Returns the replicas whose logs reach the committed offset. */
+  longEnough(partition: PartitionModel): number[] {
     const committed = this.#committedEndOffset(logOf(partition));
-    return partition.replicas.some((other) => other !== nodeId && this.#endOffsetOf(other, partition) >= committed);
+    return partition.replicas.filter((nodeId) => this.#endOffsetOf(nodeId, partition) >= committed);
   }
 
   get hasChanges(): boolean {

@@ -19,15 +19,22 @@ export function* storedRecords(disk: SimulatedDisk, directory: string): Generato
 /** Stops at the first torn or corrupt batch, but continues after a missing segment. */
 export function* storedBatches(disk: SimulatedDisk, directory: string): Generator<Buffer> {
   for (const segment of segmentsIn(disk, directory)) {
-    for (let rest = disk.readFile(segment); rest.length > 0; ) {
-      const size = rest.length < header.RECORD_BATCH_OVERHEAD ? 0 : header.sizeInBytes(rest, 0);
-      if (size < header.RECORD_BATCH_OVERHEAD || size > rest.length) return;
-      const batch = rest.subarray(0, size);
-      if (header.computeCrc(batch, 0) !== header.crc(batch, 0)) return;
-      rest = rest.subarray(size);
-      yield batch;
-    }
+    const isWhole = yield* intactBatches(disk, segment);
+    if (!isWhole) return;
   }
+}
+
+/** Returns whether the batches fill the segment. */
+export function* intactBatches(disk: SimulatedDisk, segment: string): Generator<Buffer, boolean> {
+  for (let rest = disk.readFile(segment); rest.length > 0; ) {
+    const size = rest.length < header.RECORD_BATCH_OVERHEAD ? 0 : header.sizeInBytes(rest, 0);
+    if (size < header.RECORD_BATCH_OVERHEAD || size > rest.length) return false;
+    const batch = rest.subarray(0, size);
+    if (header.computeCrc(batch, 0) !== header.crc(batch, 0)) return false;
+    rest = rest.subarray(size);
+    yield batch;
+  }
+  return true;
 }
 
 /** Returns the offsets of the transactional records that no marker follows before `endOffset`. */

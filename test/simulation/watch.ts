@@ -34,6 +34,7 @@ import { type History, logOf } from './history.ts';
 import { InSyncWatch } from './in-sync-watch.ts';
 import { MetadataWatch, type PartitionModel } from './metadata-watch.ts';
 import { CONTROLLER_IDS, type RunningNode, type SimulatedCluster } from './simulated-cluster.ts';
+import { storedBatches } from './stored-records.ts';
 import { Violation } from './violation.ts';
 import { nameOf, VoterWatch } from './voter-watch.ts';
 
@@ -112,9 +113,20 @@ export class Watch {
   }
 
   /** Whether a replica on another node has all committed records. */
-  hasOtherCompleteCopy(nodeId: number, { topicId, partition }: ExistingPartition): boolean {
+  hasOtherCompleteCopy(nodeId: number, { topic, topicId, partition, log }: ExistingPartition): boolean {
     const committed = this.#metadata.find(topicId, partition);
-    return committed === undefined || this.#inSync.hasOtherCompleteCopy(nodeId, committed);
+    // A deposed leader's log can be long enough, but have its own records in place of the committed ones.
+    const hasDiverged = (other: number): boolean => {
+      const batches = storedBatches(
+        this.#cluster.diskOf(other),
+        this.#cluster.logPathOf(other, `${topic}-${partition}`),
+      );
+      return [...batches].some((batch) => this.#logs.contradicts(log, batch));
+    };
+    return (
+      committed === undefined ||
+      this.#inSync.longEnough(committed).some((other) => other !== nodeId && !hasDiverged(other))
+    );
   }
 
   /** Returns the committed state, which is known even while no node runs. The topic must not have been deleted. */
