@@ -27,20 +27,21 @@ jobs:
       - run: |
           tag=v$(jq -r .version package.json)
           [ "$tag" = "$GITHUB_REF_NAME" ] || { echo "The version in package.json needs the tag $tag."; exit 1; }
-      - name: Check that the manual names these packages
+      - name: Check that the examples name these packages
         env:
           WITHOUT_MAVEN: ${{ vars.WITHOUT_MAVEN == 'true' }}
           MAVEN_GROUP: ${{ vars.MAVEN_GROUP }}
         run: |
-          refuse() { echo "$1 Revert a wrong rewrite, and run \"npm run use-published\" to match this repository and its variables."; exit 1; }
-          grep -qF "github.com/$GITHUB_REPOSITORY/packages/go" docs/start/go.md || refuse "The manual does not name $GITHUB_REPOSITORY."
+          refuse() { echo "$1 See \"The installation steps\" in docs/internals/workflows.md."; exit 1; }
+          grep -qF "github.com/$GITHUB_REPOSITORY/packages/go" examples/go-franz/go.mod || refuse "The examples do not name $GITHUB_REPOSITORY."
           group=${MAVEN_GROUP:-io.github.${GITHUB_REPOSITORY_OWNER,,}}
-          if grep -q 'published yet' docs/start/java.md; then
-            [ "$WITHOUT_MAVEN" = true ] || refuse 'The manual says that the Java packages are not published.'
+          pom=$(cat examples/junit-kafka-clients/pom.xml)
+          if [[ $pom == *'<ottla.repository>'* ]]; then
+            [ "$WITHOUT_MAVEN" = true ] || refuse 'The examples take the Java packages from a clone.'
           elif [ "$WITHOUT_MAVEN" = true ]; then
-            refuse 'The manual names Java packages that this release would not publish.'
+            refuse 'The examples name Java packages that this release would not publish.'
           else
-            grep -qF "<groupId>$group<" docs/start/java.md || refuse "The manual does not name the Maven group $group."
+            [[ $pom == *"<groupId>$group<"* ]] || refuse "The examples do not name the Maven group $group."
           fi
 
   test:

@@ -175,7 +175,7 @@ jobs:
           npm run release -- "${flags[@]}"
       - name: Refuse to publish a rehearsal
         if: inputs.release
-        run: grep -Fx 'The release is complete.' dist/release/REPORT.txt
+        run: jq -e .isComplete dist/release/ottla-release.json
       - uses: actions/upload-artifact@v6
         with:
           name: release

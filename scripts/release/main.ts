@@ -1,15 +1,6 @@
 // Runs the steps of a release, and records what each of them checked.
 import { spawnSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildArchives } from '../packaging/archives.ts';
@@ -27,6 +18,8 @@ import { parseOptions, type ReleaseOptions, USAGE } from './options.ts';
 import { PYTHON, releasePython } from './pypi.ts';
 
 const REPORT = 'REPORT.txt';
+/** The report is for people. .ci/smoke, .ci/central and the test workflow read this file. */
+const FACTS = 'ottla-release.json';
 /** In the order of the build. The Go module pins the checksums of the archives. */
 const FOLDERS = ['npm', 'python', 'archives', 'go', 'maven'] as const;
 
@@ -35,8 +28,7 @@ function checkReplaceable(out: string): void {
   if (!existsSync(out)) return;
   if (statSync(out).isDirectory()) {
     const names = readdirSync(out);
-    const hasReport = names.includes(REPORT) && readFileSync(join(out, REPORT), 'utf8').startsWith('Ottla ');
-    if (names.every((name) => hasReport && [REPORT, ...FOLDERS].includes(name))) return;
+    if (names.every((name) => names.includes(FACTS) && [FACTS, REPORT, ...FOLDERS].includes(name))) return;
   }
   throw new Error(`${out} holds something other than a release. Pass a new or empty folder to --out.`);
 }
@@ -75,14 +67,14 @@ function hasCompletePass(): boolean {
   return spawnSync(process.execPath, ['.ci/status.js'], { cwd: root }).status === 0;
 }
 
-function verdictOf({ node, platforms, hasMaven, signingKey }: ReleaseOptions): string {
-  const gaps = [
+/** Returns the reasons why the result must not be published. */
+function gapsOf({ node, platforms, hasMaven, signingKey }: ReleaseOptions): string[] {
+  return [
     node === 'unverified' && 'Node.js is not verified (--unverified-node)',
     platforms.length < PLATFORMS.length && 'platforms are missing (--platform)',
     hasMaven && signingKey === undefined && 'the Maven bundle is not signed (no --signing-key)',
     !hasCompletePass() && 'the tests have no complete pass on this tree (npm run test:full)',
-  ].filter(Boolean);
-  return gaps.length === 0 ? 'The release is complete.' : `REHEARSAL, do not publish: ${gaps.join('; ')}.`;
+  ].filter((gap) => gap !== false);
 }
 
 async function release(options: ReleaseOptions, scratch: string): Promise<void> {
@@ -90,8 +82,11 @@ async function release(options: ReleaseOptions, scratch: string): Promise<void> 
   const maven = hasMaven ? `with the Maven group ${group}` : 'without Maven';
   const title = `Ottla ${manifest.version} from ${repository}, ${maven}`;
   const sections: string[] = [];
-  const writeReport = (verdict: string): void =>
+  function writeReport(verdict: string, { isComplete }: { isComplete: boolean }): void {
+    const facts = { version: manifest.version, mavenGroup: hasMaven ? group : null, isComplete };
+    writeFileSync(join(out, FACTS), `${JSON.stringify(facts)}\n`);
     writeFileSync(join(out, REPORT), `${[title, verdict, ...sections].join('\n')}\n`);
+  }
   async function step(name: string, run: () => string[] | Promise<string[]>): Promise<void> {
     console.log(`\n${name}`);
     const lines = (await run()).map((line) => `  ${line}`).join('\n');
@@ -104,7 +99,7 @@ async function release(options: ReleaseOptions, scratch: string): Promise<void> 
   const nodeVersions = [...new Set(options.platforms.map(nodeVersionOf))];
   await step(`Node.js ${nodeVersions.join(' and ')}`, () => fetchNode(options, nodeRuntimes));
   mkdirSync(out, { recursive: true });
-  writeReport('INCOMPLETE, do not publish: the build has not finished.');
+  writeReport('INCOMPLETE, do not publish: the build has not finished.', { isComplete: false });
   for (const name of FOLDERS) rmSync(join(out, name), { recursive: true, force: true });
 
   const runtime = join(scratch, 'runtime');
@@ -127,11 +122,13 @@ async function release(options: ReleaseOptions, scratch: string): Promise<void> 
   await step('All packages', () => [
     `Not checked: that you may publish under these names, and that version ${manifest.version} is still free.`,
     `Not checked: that ${repository} serves the READMEs' links, which have GitHub's form and the tag v${manifest.version}.`,
-    `Not checked: that the manual's installation steps name these packages. "npm run use-published" rewrites them.`,
+    "Not checked: that the manual's installation steps name these packages.",
     'Not checked: that the packages run. "bash .ci/smoke FOLDER" tests them on this platform.',
   ]);
-  const verdict = verdictOf(options);
-  writeReport(verdict);
+  const gaps = gapsOf(options);
+  const isComplete = gaps.length === 0;
+  const verdict = isComplete ? 'The release is complete.' : `REHEARSAL, do not publish: ${gaps.join('; ')}.`;
+  writeReport(verdict, { isComplete });
   console.log(`\nThe files and ${REPORT} are in ${out}. Nothing was uploaded.\n${verdict}`);
 }
 

@@ -26,6 +26,8 @@ function release(out: string, ...args: string[]) {
   return run(process.execPath, ['scripts/release.js', ...shared, ...args], { timeoutMs: 900_000 });
 }
 
+const factsOf = (out: string) => JSON.parse(readFileSync(join(out, 'ottla-release.json'), 'utf8'));
+
 async function expectExampleToPass(packages: { repository: string; group: string }) {
   const example = join(repositoryPath, 'examples/junit-kafka-clients');
   const project = join(folder.path, packages.group);
@@ -68,6 +70,7 @@ test('it builds every package with the address, reports what it did not check, a
   expect(Object.keys(javadoc)).toContain('dev/ottla/Ottla.html');
   await expectExampleToPass({ repository: join(out, 'maven/repository'), group: 'com.example' });
 
+  expect(factsOf(out)).toEqual({ version, mavenGroup: 'com.example', isComplete: false });
   const report = read('REPORT.txt').toString();
   expect(report).toMatch(/^REHEARSAL.*platforms are missing.*not signed/m);
   // The shard that runs this test has not passed yet, unless an earlier run on the same files did.
@@ -80,7 +83,8 @@ test('without Maven, it builds the other packages and asks for no signature', as
   const out = join(folder.path, 'my release');
   const result = await release(out, '--without-maven');
   expect(result.exitCode, result.stderr).toBe(0);
-  expect(readdirSync(out).sort()).toEqual(['REPORT.txt', 'archives', 'go', 'npm', 'python']);
+  expect(readdirSync(out).sort()).toEqual(['REPORT.txt', 'archives', 'go', 'npm', 'ottla-release.json', 'python']);
+  expect(factsOf(out).mavenGroup).toBeNull();
   expect(result.stdout).toContain(`${repository}, without Maven\n`);
   expect(result.stdout).not.toContain('not signed');
 }, 900_000);

@@ -40,7 +40,7 @@ async function central(args: string[], states: string[], { token = 'name:secret'
     remove();
   });
   writeTree(cwd, [
-    { path: 'REPORT.txt', content: Buffer.from('Ottla 1.2.3 from URL, with the Maven group com.example\n') },
+    { path: 'ottla-release.json', content: Buffer.from('{"version":"1.2.3","mavenGroup":"com.example"}') },
     { path: 'maven/bundle.zip', content: Buffer.from('the jars') },
     { path: 'sleep', content: Buffer.from('#!/bin/sh\n'), isExecutable: true },
   ]);
@@ -59,6 +59,11 @@ test('the validation uploads the bundle without publishing it', async () => {
     changes: ['POST /upload?publishingType=USER_MANAGED'],
     states: [],
   });
+});
+
+test('a folder without ottla-release.json is refused', async () => {
+  const result = await central(['validate', 'maven'], []);
+  expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('ottla-release.json'), changes: [] });
 });
 
 test('a published version is not uploaded again', async () => {
