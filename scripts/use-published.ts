@@ -1,10 +1,8 @@
 // The command line of `npm run use-published`.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { manifest, root } from './packaging/checkout.ts';
-import { checkGroup } from './release/maven.ts';
-import { PUBLICATION_FLAGS, parseOptions } from './release/options.ts';
+import { describePublication, PUBLICATION_FLAGS, parseOptions } from './release/options.ts';
 import { publishedManual, readManual } from './release/published-manual.ts';
 
 const USAGE = `Usage: npm run use-published -- --repository https://github.com/OWNER/NAME [options]
@@ -15,18 +13,13 @@ Rewrites the README, the manual and the examples, so that they install the publi
   --without-maven  Keeps Java's steps, which build from a clone. A later run without this flag rewrites them.`;
 
 function main(args: string[]): void {
-  const { values } = parseArgs({ args, options: PUBLICATION_FLAGS });
-  if (values.repository === undefined) throw new Error(`--repository is required.\n\n${USAGE}`);
-  const options = parseOptions(args, {});
-  checkGroup(options.group);
-
+  const options = parseOptions(args, {}, { flags: PUBLICATION_FLAGS, usage: USAGE });
   const changed = publishedManual(readManual(root), { ...options, version: manifest.version });
   if (changed.size === 0) {
     throw new Error('The files already name published packages. To change the names, undo that change with git first.');
   }
   for (const [path, text] of changed) writeFileSync(join(root, path), text);
-  const maven = options.hasMaven ? `with the Maven group ${options.group}` : 'without Maven';
-  console.log(`Rewrote ${changed.size} files for ${options.repository}, ${maven}.`);
+  console.log(`Rewrote ${changed.size} files for ${describePublication(options)}.`);
   console.log('Review them with "git diff", and commit them just before the release.');
 }
 

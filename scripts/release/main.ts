@@ -14,7 +14,7 @@ import { releaseGo } from './go.ts';
 import { checkMavenInputs, releaseMaven } from './maven.ts';
 import { releaseNpm } from './npm.ts';
 import { NODE_DOWNLOADS, officialNode, originOfSums } from './official-node.ts';
-import { parseOptions, type ReleaseOptions, USAGE } from './options.ts';
+import { describePublication, parseOptions, type ReleaseOptions, USAGE } from './options.ts';
 import { PYTHON, releasePython } from './pypi.ts';
 
 const REPORT = 'REPORT.txt';
@@ -79,8 +79,7 @@ function gapsOf({ node, platforms, hasMaven, signingKey }: ReleaseOptions): stri
 
 async function release(options: ReleaseOptions, scratch: string): Promise<void> {
   const { repository, hasMaven, group, out } = options;
-  const maven = hasMaven ? `with the Maven group ${group}` : 'without Maven';
-  const title = `Ottla ${manifest.version} from ${repository}, ${maven}`;
+  const title = `Ottla ${manifest.version} from ${describePublication(options)}`;
   const sections: string[] = [];
   function writeReport(verdict: string, { isComplete }: { isComplete: boolean }): void {
     const facts = { version: manifest.version, mavenGroup: hasMaven ? group : null, isComplete };

@@ -131,17 +131,8 @@ export async function writeBundle(artifacts: readonly Artifact[], release: Maven
   ];
 }
 
-export function checkGroup(group: string): void {
-  if (!/^[a-z][\w-]*(\.[\w-]+)+$/.test(group)) {
-    throw new Error(
-      `"${group}" is not a Maven group. Set --group to a reversed domain that you own, such as com.example.`,
-    );
-  }
-}
-
 /** Throws if an input is unusable, so that nobody waits for a build that must fail. */
-export function checkMavenInputs({ group, signingKey, published }: MavenRelease): void {
-  checkGroup(group);
+export function checkMavenInputs({ signingKey, published }: MavenRelease): void {
   if (published?.startsWith('file:')) throw new Error('--maven-published must be an https: or http: URL.');
   if (signingKey !== undefined) sign(Buffer.alloc(0), signingKey);
 }

@@ -53,11 +53,19 @@ const FLAGS = {
   out: { type: 'string' },
 } as const;
 
-function readFlags(args: string[]): ReturnType<typeof parseArgs<{ options: typeof FLAGS }>>['values'] {
+interface Command {
+  readonly flags: typeof PUBLICATION_FLAGS;
+  readonly usage: string;
+}
+
+function readFlags(
+  args: string[],
+  { flags, usage }: Command,
+): ReturnType<typeof parseArgs<{ options: typeof FLAGS }>>['values'] {
   try {
-    return parseArgs({ args, options: FLAGS }).values;
+    return parseArgs({ args, options: flags }).values;
   } catch (error) {
-    throw new Error(`${(error as Error).message}\n\n${USAGE}`);
+    throw new Error(`${(error as Error).message}\n\n${usage}`);
   }
 }
 
@@ -68,18 +76,36 @@ function parseMirror(name: string, text: string): string {
   return text.replace(/\/+$/, '');
 }
 
-export function parseOptions(args: string[], env: NodeJS.ProcessEnv): ReleaseOptions {
-  const flags = readFlags(args);
+function checkGroup(group: string): void {
+  if (!/^[a-z][\w-]*(\.[\w-]+)+$/.test(group)) {
+    throw new Error(
+      `"${group}" is not a Maven group. Set --group to a reversed domain that you own, such as com.example.`,
+    );
+  }
+}
+
+export function describePublication({ repository, hasMaven, group }: ReleaseOptions): string {
+  return hasMaven ? `${repository}, with the Maven group ${group}` : `${repository}, without Maven`;
+}
+
+export function parseOptions(
+  args: string[],
+  env: NodeJS.ProcessEnv,
+  command: Command = { flags: FLAGS, usage: USAGE },
+): ReleaseOptions {
+  const flags = readFlags(args, command);
   // A workflow passes a variable that is not set as an empty value.
   const empty = Object.entries(flags).find(([, value]) => value === '');
   if (empty !== undefined) throw new Error(`--${empty[0]} is empty. Give it a value.`);
-  if (flags.repository === undefined) throw new Error(`--repository is required.\n\n${USAGE}`);
+  if (flags.repository === undefined) throw new Error(`--repository is required.\n\n${command.usage}`);
   const repository = parseRepository(flags.repository);
 
   const hasMaven = flags['without-maven'] !== true;
   const mavenFlag = ['group', 'signing-key', 'maven-published'].find((name) => name in flags);
   if (!hasMaven && mavenFlag !== undefined)
     throw new Error(`--without-maven uses no --${mavenFlag}. Remove one of them.`);
+  const group = flags.group ?? defaultGroup(repository);
+  checkGroup(group);
   const published = flags['maven-published'];
   if (published !== undefined && !(URL.canParse(published) && /^https?:/.test(published))) {
     throw new Error('--maven-published must be the https: or http: URL of a Maven repository.');
@@ -105,7 +131,7 @@ export function parseOptions(args: string[], env: NodeJS.ProcessEnv): ReleaseOpt
   return {
     repository,
     hasMaven,
-    group: flags.group ?? defaultGroup(repository),
+    group,
     signingKey: flags['signing-key'],
     published,
     node: isUnverified ? 'unverified' : nodeSource(),

@@ -151,10 +151,7 @@ describe.skipIf(missing !== null)(title, { timeout: 120_000 }, () => {
     await expect(writeBundle(artifacts('1.1'), { ...release, published })).rejects.toThrow(`HTTP status ${status}`);
   });
 
-  test('a wrong group, key or passphrase is reported before the build', async () => {
-    for (const wrong of ['', 'example', 'com..example', 'com/example', 'com.example:ottla']) {
-      expect(() => checkMavenInputs({ ...release, group: wrong })).toThrow('not a Maven group');
-    }
+  test('a wrong key or passphrase is reported before the build', async () => {
     expect(() => checkMavenInputs({ ...release, signingKey: 'other@example.com' })).toThrow('Cannot sign');
     // The agent caches the right passphrase.
     await stopAgent();

@@ -54,7 +54,12 @@ describe('the options', () => {
     expect(() => parseOptions(['--repository', address], {})).toThrow('https://HOST/OWNER/NAME');
   });
 
+  test.each(['example', 'com..example', 'com/example', 'com.example:ottla'])('%s is refused as the group', (group) => {
+    expect(() => parse(['--group', group])).toThrow('not a Maven group');
+  });
+
   test.each([
+    [['--group='], '--group is empty'],
     [['--platform=amiga'], 'linux-x64'],
     [['--signing-key='], '--signing-key is empty'],
     [['--node-mirror=folder'], '--node-mirror must be'],
