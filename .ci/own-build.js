@@ -1,10 +1,10 @@
-// Points a copy of an example at the packages that were built here. After `npm run use-published`, it would otherwise
+// Points a copy of an example at the packages that were built here. Once it names the published ones, it would otherwise
 // take an earlier release from a registry. As a command, it takes the copy's folder and, optionally, the Maven group.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
-const GO_MODULE = /(?<=[\t"])github\.com\/\S+\/packages\/go\b/g;
+const GO_MODULE = /(?<=[\t"])github\.com\/\S+\/packages\/go(\/v\d+)?\b/g;
 
 /** @type {(pom: string, group: string) => string} */
 function mavenProject(pom, group) {
@@ -27,7 +27,9 @@ function withOwnBuild(name, text, group) {
   if (name === 'build.gradle.kts') return gradleProject(text, group);
   if (name === 'package.json') return text.replace(/(?<="ottla": ")\^[\d.]+/, `file:../../ottla-${version}.tgz`);
   const needsDirective = name === 'go.mod' && !text.includes('replace ottla ');
-  return text.replace(GO_MODULE, 'ottla') + (needsDirective ? '\nreplace ottla => ../../packages/go\n' : '');
+  // Go refuses version 2 or later for a path without that suffix.
+  const renamed = text.replace(GO_MODULE, 'ottla').replace(/\tottla v[\d.]+/, '\tottla v0.0.0');
+  return renamed + (needsDirective ? '\nreplace ottla => ../../packages/go\n' : '');
 }
 
 /** Maven and Gradle then read the repository from the property `ottla.repository`. @type {(folder: string, group?: string) => void} */

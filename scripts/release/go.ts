@@ -22,6 +22,12 @@ function locationOf(repository: string): string {
   );
 }
 
+/** From version 2, Go requires the major version in the path. */
+export function goModulePath(release: { repository: string; version: string }): string {
+  const major = Number.parseInt(release.version, 10);
+  return `${locationOf(release.repository)}/packages/go${major >= 2 ? `/v${major}` : ''}`;
+}
+
 const downloadsOf = (location: string): string => `https://${location}/releases/download/${version}`;
 
 function moduleFiles(module: string, location: string, archiveSums: string): TreeFile[] {
@@ -85,8 +91,7 @@ function checkWithGo(module: string, proxy: string): void {
 export async function releaseGo(options: { repository: string; out: string; archives?: string }): Promise<string[]> {
   const { repository, out, archives = join(out, '..', 'archives') } = options;
   const location = locationOf(repository);
-  const major = Number.parseInt(manifest.version, 10);
-  const module = `${location}/packages/go${major >= 2 ? `/v${major}` : ''}`;
+  const module = goModulePath({ repository, version: manifest.version });
   const files = moduleFiles(module, location, readFileSync(join(archives, 'SHA256SUMS'), 'utf8'));
   rmSync(out, { recursive: true, force: true });
   writeTree(out, [...moveInto('module', files), ...moveInto('proxy', proxyFiles(module, files))]);

@@ -1,4 +1,5 @@
 // The installation steps of the published packages, which replace those that build from a clone.
+import { goModulePath } from './go.ts';
 
 export interface Publication {
   /** An address on GitHub, which also serves the archives and the image. */
@@ -59,15 +60,14 @@ To try an unreleased commit, use one of these commands instead:`,
 ];
 
 function goEdits({ repository, version }: Publication): Edit[] {
-  const location = repository.replace('https://', '');
-  const module = `${location}/packages/go`;
+  const module = goModulePath({ repository, version });
   return [
     [
       'docs/start/go.md',
       /Nothing is published yet\. (.*?), point (.*?), and install the broker(.*?)A release needs .*?```text(.*?)(?=Tests never)/gs,
       '$1, add the package, and install the broker:\n\n```sh$4To try an unreleased commit, point $2, and import `ottla/ottlatest`$3',
     ],
-    ['docs/start/go.md', 'REPOSITORY', location],
+    ['docs/start/go.md', 'REPOSITORY/packages/go', module],
     ['', '"ottla/ottlatest"', `"${module}/ottlatest"`],
     ['examples/go-franz/go.mod', 'ottla v0.0.0', `${module} v${version}`],
     ['examples/go-franz/go.mod', /\nreplace ottla .*\n/g, ''],
