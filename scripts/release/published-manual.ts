@@ -1,16 +1,24 @@
 // Rewrites the README, the manual and the examples for the published packages.
-import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EDIT_SETS, type Publication } from './published-steps.ts';
 
 /** The text of each file, by its path in the repository. */
 export type Texts = ReadonlyMap<string, string>;
 
+/** Skips the contributors' pages, and what an example installs or builds. */
+function sourcesIn(root: string, folder: string): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (/^(\..*|internals|node_modules|package-lock\.json|target|build)$/.test(entry.name)) return [];
+    if (entry.isDirectory()) return sourcesIn(root, path);
+    return /\.(md|json|txt|xml|kts|mod|go)$/.test(path) ? [path] : [];
+  });
+}
+
 /** Reads the files that tell users how to install Ottla. */
 export function readManual(root: string): Texts {
-  const args = ['ls-files', '-z', 'README.md', 'docs/*.md', 'examples', ':!docs/internals'];
-  const paths = execFileSync('git', args, { cwd: root, encoding: 'utf8' }).split('\0').filter(Boolean);
+  const paths = ['README.md', ...sourcesIn(root, 'docs'), ...sourcesIn(root, 'examples')];
   return new Map(paths.map((path) => [path, readFileSync(join(root, path), 'utf8')]));
 }
 
