@@ -32,7 +32,7 @@ test('the lock file and the changelog have the version of package.json', () => {
 
 test('the Maven projects, the examples and the docs name that version', () => {
   const mentions = mentionsOf(
-    /\bottla(?:-|==| v|": "\^)(?!0\.0\.0)(\d+\.\d+\.\d+)/g,
+    /\bottla(?:-|==| v|": "\^)(\d+\.\d+\.\d+)/g,
     /\w:ottla(?!-node)[\w-]*:(\d[\d.]*)/g,
     /<artifactId>ottla(?:-parent|-junit|-spring|-testcontainers)?<\/artifactId>\s*<version>(\d[^<]*)/g,
     /\/packages\/go[\w/]*[@ ]v(\d[\d.]*)/g,
@@ -46,7 +46,10 @@ test('the Maven projects, the examples and the docs name that version', () => {
       'packages/java/pom.xml',
     ]),
   );
-  expect(mentions.filter(({ found }) => found !== version)).toEqual([]);
+  // A module that is replaced by a folder has no version.
+  const isPlaceholder = ({ path, found }: { path: string; found: string }): boolean =>
+    found === '0.0.0' && path.endsWith('/go.mod') && read(path).includes('replace ottla ');
+  expect(mentions.filter((mention) => mention.found !== version && !isPlaceholder(mention))).toEqual([]);
 });
 
 test('the examples and the docs name the Node.js artifacts that are built', () => {

@@ -53,8 +53,9 @@ describe.skipIf(missing !== null)(title, { timeout: TIMEOUT_MS }, () => {
 });
 
 test.for([`${EXAMPLE}/build.gradle.kts`, 'examples/gradle-kotlin/build.gradle.kts', 'docs/start/java.md'])(
-  '%s has the current versions',
+  '%s has the current group and version',
   (path) => {
-    expect(read(path)).toContain(`:ottla-junit:${JSON.parse(read('package.json')).version}"`);
+    const group = /<groupId>([^<]+)<\/groupId>\s*<artifactId>ottla-junit</.exec(read(`${EXAMPLE}/pom.xml`))![1];
+    expect(read(path)).toContain(`"${group}:ottla-junit:${JSON.parse(read('package.json')).version}"`);
   },
 );
