@@ -6,7 +6,7 @@
  * entity type is unknown.
  */
 
-import { inJavaHashSetOrder } from '../base/java-hash-set.ts';
+import { inJavaHashSetOrder } from '../base/java-hash.ts';
 import type { ClientQuotaImage } from '../metadata/metadata-image.ts';
 import { errorCode, KafkaError } from '../wire/errors.ts';
 import {

@@ -1,3 +1,5 @@
+import { javaHashCode } from '../base/java-hash.ts';
+
 /**
  * Returns the partition of an internal topic that owns a key (a group id or transactional id). Like Kafka, it uses
  * Java's String.hashCode.
@@ -7,10 +9,4 @@ export function partitionForKey(key: string, partitionCount: number): number {
   // Integer.MIN_VALUE has no 32-bit absolute value. Kafka maps it to 0.
   const absolute = hash === -(2 ** 31) ? 0 : Math.abs(hash);
   return absolute % partitionCount;
-}
-
-export function javaHashCode(text: string): number {
-  let hash = 0;
-  for (let i = 0; i < text.length; i++) hash = (Math.imul(hash, 31) + text.charCodeAt(i)) | 0;
-  return hash;
 }

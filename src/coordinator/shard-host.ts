@@ -154,10 +154,6 @@ export class ShardHost<Command extends { readonly kind: string }, Response, LogR
     return Math.max(this.#committed, this.#loadedEndOffset);
   }
 
-  get lastWrittenOffset(): Offset {
-    return this.#lastWritten;
-  }
-
   /**
    * Starts serving. `writtenEnds` are the batch end offsets at which the loader took snapshots, in ascending order. The
    * first of these offsets is known to be committed, and the last is the log end offset.

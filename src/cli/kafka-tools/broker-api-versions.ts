@@ -1,5 +1,6 @@
 /** `kafka-broker-api-versions`, the most common health check. */
 
+import { OWN_SOFTWARE_NAME } from '../../base/client-traits.ts';
 import { version } from '../../base/version.ts';
 import { releaseTable } from '../../releases/emulation/tables/release-table.ts';
 import type { ClusterClient } from '../../toolkit/client/cluster-client.ts';
@@ -39,7 +40,7 @@ interface BrokerReport {
 export async function brokerApiVersions(client: ClusterClient, retryMs: number): Promise<BrokerReport[]> {
   const { brokers } = await client.retrying(() => client.metadata([]), retryMs);
   const exchange = { request: apiVersionsRequest, response: apiVersionsResponse };
-  const request = { body: { clientSoftwareName: 'ottla', clientSoftwareVersion: version } };
+  const request = { body: { clientSoftwareName: OWN_SOFTWARE_NAME, clientSoftwareVersion: version } };
   const reports = brokers.map(async ({ nodeId, host, port, rack }) => {
     const broker = `${host}:${port} (id: ${nodeId} rack: ${rack} isFenced: false) ->`;
     try {

@@ -23,7 +23,6 @@ export class ToolOptions {
   /** The names of the options as they were given, with repetitions. */
   readonly order: string[] = [];
   readonly #values = new Map<string, string[]>();
-  readonly #spellings = new Set<string>();
   #countBeforeWords = 0;
 
   constructor(specs: OptionSpecs, args: readonly string[], acceptsPrefixes = false) {
@@ -42,7 +41,6 @@ export class ToolOptions {
         }
         this.order.push(name);
         if (this.words.length === 0) this.#countBeforeWords++;
-        this.#spellings.add(spelling);
         this.#values.set(name, [...this.all(name), ...takeValue(spelling, spec, attached, rest)]);
       }
     }
@@ -50,11 +48,6 @@ export class ToolOptions {
 
   has(name: string): boolean {
     return this.#values.has(name);
-  }
-
-  /** Whether this very name or alias was used. Kafka prints a warning for some deprecated spellings. */
-  hasSpelling(spelling: string): boolean {
-    return this.#spellings.has(spelling);
   }
 
   all(name: string): readonly string[] {

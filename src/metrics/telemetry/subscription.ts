@@ -1,6 +1,6 @@
 /** Matches clients against the subscriptions in `client-metrics` configs, which say what metrics to push (KIP-714). */
 
-import { inJavaHashSetOrder } from '../../base/java-hash-set.ts';
+import { inJavaHashSetOrder } from '../../base/java-hash.ts';
 import type { Uuid } from '../../base/uuid.ts';
 import { crc32c } from '../../wire/crc32c.ts';
 

@@ -2,7 +2,7 @@
 // official tool. Also checks that an unmodified Java producer's metrics appear at /metrics.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { inJavaHashSetOrder } from '../../../src/base/java-hash-set.ts';
+import { inJavaHashSetOrder } from '../../../src/base/java-hash.ts';
 import { subscriptionIdOf } from '../../../src/metrics/telemetry/subscription.ts';
 import { compress } from '../../../src/wire/records/compression.ts';
 import { type RunningBroker, startApacheKafka, startOttla } from '../../support/clusters/brokers.ts';

@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { inJavaHashSetOrder } from '../../../src/base/java-hash-set.ts';
+import { inJavaHashSetOrder } from '../../../src/base/java-hash.ts';
 import { silentLogger } from '../../../src/base/logger.ts';
 import { ONE_UUID, type Uuid, ZERO_UUID } from '../../../src/base/uuid.ts';
 import { clientMetricsSubscription } from '../../../src/config/client-metrics-config.ts';

@@ -1,12 +1,12 @@
 /** The part of `kafka-configs` for users, clients and IP addresses, which have quotas and SCRAM credentials. */
 
+import { inHashOrder } from '../../../base/java-hash.ts';
 import { doubleText } from '../../../config/config-value.ts';
 import { scramMechanisms } from '../../../metadata/scram-credential.ts';
 import type { ClientSession } from '../../../toolkit/client/client-session.ts';
 import { DEFAULT_ENTITY, listQuotas, setQuotas } from '../../../toolkit/control-api/security/quotas.ts';
 import { deleteCredentials, listUsers, setUser } from '../../../toolkit/control-api/security/users.ts';
 import type { ClientQuota } from '../../../toolkit/public/security.ts';
-import { inHashOrder } from '../hash-order.ts';
 import { ToolError } from '../tool-error.ts';
 import type { Changes, Entity } from './entities.ts';
 

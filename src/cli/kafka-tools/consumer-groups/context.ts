@@ -1,9 +1,10 @@
 /** What the actions of `kafka-consumer-groups` work with, and the groups and partitions that the options choose. */
+
+import { inHashOrder } from '../../../base/java-hash.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
 import { listGroups } from '../../../toolkit/client/admin/list-groups.ts';
 import type { ClusterClient } from '../../../toolkit/client/cluster-client.ts';
 import type { GroupSummary } from '../../../toolkit/public/groups.ts';
-import { inHashOrder } from '../hash-order.ts';
 import type { ToolContext } from '../tool.ts';
 import { parseInteger } from '../tool-options.ts';
 

@@ -1,11 +1,10 @@
 /** `kafka-leader-election`, and `kafka-preferred-replica-election`, which it replaced in Kafka 3.0. */
 
+import { inHashOrder, javaHashCode } from '../../../base/java-hash.ts';
 import { counted } from '../../../base/phrases.ts';
-import { javaHashCode } from '../../../coordinator/partition-for-key.ts';
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import { type ErrorName, errorName } from '../../../wire/errors.ts';
 import { exceptionOf } from '../exceptions.ts';
-import { inHashOrder } from '../hash-order.ts';
 import type { Tool, ToolContext } from '../tool.ts';
 import { CONNECTION_OPTIONS } from '../tool-connection.ts';
 import { ToolError } from '../tool-error.ts';

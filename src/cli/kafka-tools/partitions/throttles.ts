@@ -1,8 +1,8 @@
 /** Sets and clears the replication throttles of `kafka-reassign-partitions`. */
 import { groupedBy } from '../../../base/grouped-by.ts';
+import { inHashOrder } from '../../../base/java-hash.ts';
 import type { ClientSession } from '../../../toolkit/client/client-session.ts';
 import { alterResource } from '../configs/resources.ts';
-import { inHashOrder } from '../hash-order.ts';
 import type { Assignment } from './json-files.ts';
 import { type Partition, plural } from './partition-lists.ts';
 

@@ -1,4 +1,6 @@
 /** `kafka-topics --describe`. */
+
+import { inHashOrder } from '../../../base/java-hash.ts';
 import { ZERO_UUID } from '../../../base/uuid.ts';
 import {
   CONTROLLER_WAIT_MS,
@@ -21,7 +23,6 @@ import {
   describeTopicPartitionsResponse,
 } from '../../../wire/schema/describe-topic-partitions.ts';
 import type { ListPartitionReassignmentsResponse } from '../../../wire/schema/list-partition-reassignments.ts';
-import { inHashOrder } from '../hash-order.ts';
 import type { ToolContext } from '../tool.ts';
 import { selectedId, selectedTopics } from './selection.ts';
 

@@ -12,7 +12,7 @@
  * member that has it. A pending request gets at most one response, because responding clears it.
  */
 import { assert } from '../../../base/assert.ts';
-import { inJavaHashSetOrder } from '../../../base/java-hash-set.ts';
+import { inJavaHashSetOrder } from '../../../base/java-hash.ts';
 import type { ErrorName } from '../../../wire/errors.ts';
 import type { GroupMetadataValue } from '../../../wire/schema/group-metadata-record.ts';
 import type { DecisionBuilder } from '../commands.ts';

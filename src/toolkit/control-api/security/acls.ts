@@ -1,5 +1,6 @@
 /** Lists, adds and removes ACLs over the Kafka protocol. */
 
+import { OWN_SOFTWARE_NAME } from '../../../base/client-traits.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { mapInSteps, runTimeSliced } from '../../../base/steps.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
@@ -91,7 +92,7 @@ async function assertRangesSupported(source: Source, acls: readonly Acl[]): Prom
   if (host === undefined) return;
   const { body } = await source.sendToAny(
     { request: apiVersionsRequest, response: apiVersionsResponse },
-    { body: { clientSoftwareName: 'ottla', clientSoftwareVersion: 'unknown' } },
+    { body: { clientSoftwareName: OWN_SOFTWARE_NAME, clientSoftwareVersion: 'unknown' } },
   );
   assertSuccess('read the feature levels', body);
   if (allows.cidrAcls(body.finalizedFeatures.find(({ name }) => name === METADATA_VERSION)?.maxVersionLevel ?? 0))

@@ -8,9 +8,9 @@
  * The counts must equal Kafka's exactly. Otherwise a group that moves between Ottla and Apache Kafka would find its
  * existing topics incorrectly partitioned.
  */
+import { inHashOrder } from '../../../../base/java-hash.ts';
 import { MinHeap } from '../../../../base/min-heap.ts';
 import { abbreviatedList, counted } from '../../../../base/phrases.ts';
-import { javaHashCode } from '../../../partition-for-key.ts';
 import type { Rejection } from '../../modern/heartbeat-errors.ts';
 import { invalidTopology, type Subtopology, type Topology } from './topology.ts';
 import { type StreamsStatus, streamsStatus } from './topology-status.ts';
@@ -23,7 +23,8 @@ export function repartitionCounts(
   topology: Topology,
   existing: ExistingCount,
 ): Map<string, number> | StreamsStatus | Rejection {
-  const subtopologies = inKafkasOrder(topology.subtopologies);
+  // The result can depend on the order of the visits, which in Kafka is that of a HashMap.
+  const subtopologies = inHashOrder(topology.subtopologies, ({ subtopologyId }) => subtopologyId);
   const topics = subtopologies.flatMap((each) => each.repartitionSourceTopics);
   const specified = new Map(topics.filter((each) => each.partitions !== 0).map((each) => [each.name, each.partitions]));
   const counts = propagateCounts(subtopologies, specified, existing);
@@ -42,22 +43,6 @@ export function repartitionCounts(
   }
   const repartitionTopics = new Set(topics.map(({ name }) => name));
   return copartition(subtopologies, { counts, specified, repartitionTopics, existing }) ?? counts;
-}
-
-/**
- * The result can depend on the order in which subtopologies are visited. Kafka visits them in the order of a Java
- * HashMap that is keyed by their ids.
- */
-function inKafkasOrder(subtopologies: readonly Subtopology[]): Subtopology[] {
-  let buckets = 16;
-  while (subtopologies.length > buckets * 0.75) buckets *= 2;
-  return subtopologies
-    .map((subtopology) => {
-      const hash = javaHashCode(subtopology.subtopologyId);
-      return { subtopology, bucket: (hash ^ (hash >>> 16)) & (buckets - 1) };
-    })
-    .sort((a, b) => a.bucket - b.bucket)
-    .map(({ subtopology }) => subtopology);
 }
 
 /**
