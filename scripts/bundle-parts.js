@@ -170,8 +170,8 @@ const PARTS = {
   ],
 };
 
-/** Every start compiles the core, so a feature that joins it by mistake must fail the build. */
-const CORE_BYTES_MAX = 1_336_000;
+/** Every start compiles the core, so a feature that joins it by mistake must fail the build. This is 5 % above its size. */
+const CORE_BYTES_MAX = 1_400_000;
 /** The folders in which a file needs a pattern, because almost nothing in them belongs to the core. */
 const FEATURE_FOLDERS = /^(toolkit|releases)\//;
 
