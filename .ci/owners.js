@@ -44,6 +44,7 @@ export const OWNERS = {
   'test/compat/released/1da28da8.test.ts': 'later-releases',
   'test/compat/released/35aa0e6.test.ts': 'later-releases',
   'test/compat/released/97fd4e46.test.ts': 'later-releases',
+  'test/compat/released/a24ffa45.test.ts': 'later-releases',
   'test/compat/released/a57bb463.test.ts': 'later-releases',
   'test/compat/released/rules.test.ts': 'core',
   'test/compat/released/': 'early-releases',
@@ -83,17 +84,3 @@ export const OWNERS = {
 
 /** @type {(testFile: string) => string} */
 export const ownerOf = (testFile) => Object.entries(OWNERS).find(([path]) => testFile.startsWith(path))?.[1] ?? 'core';
-
-/** Returns the owners of the tests in whose folder a helper lies. @type {(helper: string) => string[]} */
-export const ownersBeside = (helper) =>
-  Object.entries(OWNERS).flatMap(([path, name]) => {
-    const folder = path.slice(0, path.lastIndexOf('/') + 1);
-    return folder !== 'test/compat/' && helper.startsWith(folder) ? [name] : [];
-  });
-
-/** An entry is a prefix, or a pattern whose `*` stands for a part of a file name. @type {(entry: string, file: string) => boolean} */
-export function matches(entry, file) {
-  const [prefix, suffix] = entry.split('*');
-  if (!file.startsWith(prefix)) return false;
-  return suffix === undefined || (file.endsWith(suffix) && !file.includes('/', prefix.length));
-}

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 
 /** @typedef {import('../test/support/gate/shards.ts').Shard} Shard */
 /**
- * `shard` is the value of OTTLA_SHARD for the `command`. An optional part is left out if time is short.
- * @typedef {Partial<Shard> & { name: string, command: string, shard: string, node?: number, isOptional?: boolean }} Part
+ * `shard` is the value of OTTLA_SHARD for the `command`.
+ * @typedef {Partial<Shard> & { name: string, command: string, shard: string, node?: number }} Part
  */
 
 /** The core can use any number of cores and binds fixed ports, so nothing runs beside it. */
@@ -38,7 +38,3 @@ export function namedShards(choice, shards) {
 /** @type {(choice: string, shards: readonly Shard[]) => Part[]} */
 export const partsOf = (choice, shards) =>
   CORE.concat((choice === 'all' ? shards : namedShards(choice, shards)).flatMap(partsOfShard));
-
-/** @type {(affected: readonly Shard[]) => Part[]} */
-export const partsOfChange = (affected) =>
-  CORE.concat(affected.flatMap(partsOfShard).map((part) => ({ ...part, isOptional: true })));

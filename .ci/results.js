@@ -6,9 +6,9 @@ import { dirname, join } from 'node:path';
 
 /** @typedef {import('./parts.js').Part} Part */
 /**
- * A part is `incomplete` if it skipped tests, and `stopped` if the gate's time ran out before any test failed.
+ * A part is `incomplete` if it skipped tests.
  * @typedef {object} Result
- * @property {'passed' | 'failed' | 'incomplete' | 'stopped'} state
+ * @property {'passed' | 'failed' | 'incomplete'} state
  * @property {number} passed
  * @property {number} failed
  * @property {number} seconds
@@ -63,7 +63,7 @@ export function tableOf(parts, resultOf) {
   const rows = parts.map((part) => {
     const result = resultOf(part);
     if (result === undefined) return row(part.name, 'not run');
-    const times = result.state === 'stopped' ? [result.seconds] : [result.seconds, result.cpuSeconds];
+    const times = [result.seconds, result.cpuSeconds];
     return row(part.name, result.state, ...times.map((seconds) => `${Math.round(seconds)} s`));
   });
   return [row('Part', 'State', 'Wall', 'CPU'), ...rows].join('\n');

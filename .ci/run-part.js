@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** @typedef {import('./parts.js').Part} Part */
 /** @typedef {{ write(text: string): void, signal: AbortSignal }} Context */
 
-/** More failed files than this point to a real fault, and rerunning them would exceed the gate's time limit. */
+/** More failed files than this point to a real fault. */
 const RERUNS_MAX = 3;
 let rerunsLeft = RERUNS_MAX;
 const STOP_GRACE_MS = 5000;
@@ -48,7 +48,6 @@ async function runBash(args, env, { write, signal }) {
   signal.removeEventListener('abort', stop);
   // A process that a test left behind would keep the pipes open forever.
   await Promise.race([closed, sleep(STOP_GRACE_MS, undefined, { ref: false })]);
-  if (signal.aborted) signalGroup(child.pid, 'SIGKILL');
   for (const stream of streams) stream.destroy();
   return status;
 }
@@ -64,32 +63,24 @@ async function runVitest({ name, command, shard, node }, files, context) {
   const [summaryPath, timesPath] = [join(folder, 'summary.json'), join(folder, 'times')];
   const read = (path) => (existsSync(path) ? readFileSync(path, 'utf8') : '');
   const env = { ...process.env, OTTLA_SHARD: shard, OTTLA_TEST_SUMMARY: summaryPath };
-  // Stopping a part makes its running tests fail, so only what was reported before counts.
-  let reported;
-  context.signal.addEventListener('abort', () => {
-    reported = read(summaryPath);
-  });
   try {
     const bashArgs = ['-c', TIMED_COMMAND, 'bash', timesPath, `${node ?? ''}`, ...args];
-    const status = context.signal.aborted ? null : await runBash(bashArgs, env, context);
-    reported ??= read(summaryPath);
-    const summary = { passed: 0, failed: 0, files: [], isComplete: false, ...JSON.parse(reported || '{}') };
+    const status = await runBash(bashArgs, env, context);
+    const summary = { passed: 0, failed: 0, files: [], isComplete: false, ...JSON.parse(read(summaryPath) || '{}') };
     const times = [...read(timesPath).matchAll(/(\d+)m([\d.]+)s/g)];
     const cpuSeconds = times.reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
-    const isStopped = context.signal.aborted;
     // An exit code that the counted failures do not explain is one more failure, which no rerun can excuse.
-    const isExplained = isStopped || (summary.isComplete && (status === 0 || (status === 1 && summary.failed > 0)));
+    const isExplained = summary.isComplete && (status === 0 || (status === 1 && summary.failed > 0));
     if (!isExplained) context.write(`${command} ended with exit code ${status}, which no failed test explains.\n`);
-    return { ...summary, failed: summary.failed + (isExplained ? 0 : 1), cpuSeconds, isStopped };
+    return { ...summary, failed: summary.failed + (isExplained ? 0 : 1), cpuSeconds };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
 /** @returns {import('./results.js').Result['state']} */
-function stateOf({ failed, isStopped, files }) {
+function stateOf({ failed, files }) {
   if (failed > 0) return 'failed';
-  if (isStopped) return 'stopped';
   return files.some((file) => file.failed === 0 && file.skippedTests.length > 0) ? 'incomplete' : 'passed';
 }
 

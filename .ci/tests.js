@@ -1,15 +1,13 @@
 // The test phase of .ci/run. It runs the core and the chosen shards, and prints a table of them, the failures and `N passed, N failed`.
-// --passed, --failed and --elapsed (in seconds) describe the earlier steps of the gate. --without-core leaves the core to another job,
+// --passed and --failed count the earlier steps of the gate. --without-core leaves the core to another job,
 // and --resume leaves out what has passed on the same files.
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { affectedShards } from './affected.js';
-import { changedFiles } from './changed-files.js';
-import { partsOf, partsOfChange, readShards } from './parts.js';
+import { partsOf, readShards } from './parts.js';
 import { currentTree, savedResult, saveResult, tableOf } from './results.js';
 import { runPart } from './run-part.js';
-import { LIMIT_SECONDS, runScheduled } from './schedule.js';
+import { runScheduled } from './schedule.js';
 
 const count = { type: 'string', default: '0' };
 const { values } = parseArgs({
@@ -17,28 +15,19 @@ const { values } = parseArgs({
     shard: { type: 'string', default: 'all' },
     passed: count,
     failed: count,
-    elapsed: count,
     'without-core': { type: 'boolean' },
     resume: { type: 'boolean' },
   },
 });
-const clock = () => Number(values.elapsed) + process.uptime();
 
 function list(title, lines) {
   if (lines.length > 0) console.log(`\n${title}\n${lines.map((line) => `  ${line}`).join('\n')}`);
 }
 
-/** @returns {import('./parts.js').Part[]} */
-function chooseParts() {
-  const shards = readShards();
-  if (values.shard !== 'changed') return partsOf(values.shard, shards);
-  return partsOfChange(affectedShards(changedFiles('.', process.env.OTTLA_BASE), shards));
-}
-
 const tree = currentTree();
 let parts;
 try {
-  parts = chooseParts().filter(({ shard }) => shard !== 'core' || !values['without-core']);
+  parts = partsOf(values.shard, readShards()).filter(({ shard }) => shard !== 'core' || !values['without-core']);
   // Concurrent parts would otherwise each rebuild dist/ while the others read it.
   const build = spawnSync('npm', ['run', '--silent', '--if-present', 'build', '--', '--if-stale'], {
     stdio: 'inherit',
@@ -50,10 +39,10 @@ try {
 }
 
 // The parts have their own process groups, which a terminal's Ctrl-C does not reach.
-const stoppers = new Set();
+const stopper = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
   process.once(signal, () => {
-    for (const stopper of stoppers) stopper.abort();
+    stopper.abort();
     process.kill(process.pid, signal);
   });
 }
@@ -66,12 +55,9 @@ async function run(part) {
   // A part that may run beside others prints its output in one piece when it ends.
   const output = [];
   const write = (text) => (part.alone || parts.length === 1 ? process.stdout.write(text) : output.push(text));
-  const stopper = new AbortController();
-  stoppers.add(stopper);
-  if (part.isOptional) setTimeout(() => stopper.abort(), (LIMIT_SECONDS - clock()) * 1000).unref();
   const result = await runPart(part, { write, signal: stopper.signal });
   if (tree !== currentTree()) write('\nThis result is not saved, because files have changed since the run began.\n');
-  else if (tree !== undefined && result.state !== 'stopped') saveResult(tree, part, result);
+  else if (tree !== undefined) saveResult(tree, part, result);
   process.stdout.write(output.join(''));
   results.set(part, result);
 }
@@ -79,8 +65,8 @@ async function run(part) {
 const missing = parts.filter((part) => !resumed.includes(part));
 const namesOf = (some) => some.map(({ name }) => name);
 list('Already passed on these files:', namesOf(resumed));
-list('Parts of this run, in the order of their priority:', namesOf(missing));
-await runScheduled(missing, { cores: availableParallelism(), clock, run });
+list('Parts of this run:', namesOf(missing));
+await runScheduled(missing, { cores: availableParallelism(), run });
 
 console.log(`\n${tableOf(parts, (part) => results.get(part))}`);
 const failedFiles = [...results.values()].flatMap((result) => result.failedFiles ?? []);
@@ -94,12 +80,6 @@ list(
 list('Failed:', failedFiles.filter(({ isFlaky }) => !isFlaky).flatMap(failuresOf));
 list('Flaky (failed once, then passed):', failedFiles.filter(({ isFlaky }) => isFlaky).flatMap(failuresOf));
 
-const leftOut = parts.filter((part) => [undefined, 'stopped'].includes(results.get(part)?.state));
-if (leftOut.length > 0) {
-  const names = [...new Set(leftOut.map(({ shard }) => shard))];
-  console.log(`\nAffected shards were left out for lack of time: ${names.join(',')}`);
-  console.log('"npm run test:full" runs everything that has not passed on these files.');
-}
 const sumOf = (key) => [...results.values()].reduce((sum, result) => sum + result[key], Number(values[key]));
 console.log(`\n${sumOf('passed')} passed, ${sumOf('failed')} failed`);
 process.exitCode = sumOf('failed') === 0 ? 0 : 1;

@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { LIMIT_SECONDS } from '../../.ci/schedule.js';
 import { mayRerun } from '../support/gate/reruns.ts';
 import { repositoryPath, run, temporaryFolder } from '../support/processes.ts';
 
@@ -50,7 +49,7 @@ function project(files: Record<string, string>, shards: object[] = []) {
     );
   }
   const node = async (...args: string[]) => {
-    const env = { ...process.env, CI: 'true', OTTLA_BASE: '' };
+    const env = { ...process.env, CI: 'true' };
     const { exitCode, stdout } = await run(process.execPath, args, { cwd: folder.path, env });
     return { exitCode, stdout, lines: stdout.split('\n').filter(Boolean) };
   };
@@ -125,34 +124,6 @@ test('a result is not saved if a file changes during the run', async () => {
   write('.cache/edit-a', '');
   expect((await gate('--shard', 'a', '--without-core')).stdout).toContain('This result is not saved');
   expect(existsSync(join(path, '.cache/test-results'))).toBe(false);
-});
-
-test('a late gate runs the core, and names the affected shards that it left out before its count', async () => {
-  const { gate } = fakeRepository();
-  const { ran, lines, exitCode } = await gate('--shard', 'changed', '--elapsed', `${LIMIT_SECONDS}`);
-  expect([ran, lines.at(-1), exitCode]).toEqual([['core', 'core', 'core'], '3 passed, 0 failed', 0]);
-  expect(lines.at(-3)).toBe('Affected shards were left out for lack of time: a,b');
-});
-
-test.each([
-  [PASSING, 'stopped 0'],
-  [failsOnce('fails'), 'failed 1'],
-])('stopping a part keeps only its earlier failures: %s', async (first, expected) => {
-  // Vitest starts the larger file first.
-  const { node } = project({
-    'test/crash/first.test.ts': `${first} // ${'x'.repeat(500)}`,
-    'test/crash/hangs.test.ts': "test('hangs', () => new Promise(() => {}), 280_000);",
-  });
-  const program = `
-    import { existsSync } from 'node:fs';
-    import { runPart } from '${script('run-part.js')}';
-    const stopper = new AbortController();
-    let output = '';
-    setInterval(() => output.includes('1 of 2') && existsSync('test/crash/hangs.test.ts.runs') && stopper.abort(), 20).unref();
-    const context = { signal: stopper.signal, write: (text) => (output += text) };
-    const { state, failed } = await runPart({ command: 'npm run test:compat' }, context);
-    console.log(state + ' ' + failed);`;
-  expect((await node('--input-type=module', '--eval', program)).lines).toEqual([expected]);
 });
 
 test('a tool test that fails once is rerun, and listed as flaky before the last line', async () => {

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { matches, OWNERS, ownerOf } from '../../.ci/owners.js';
+import { OWNERS, ownerOf } from '../../.ci/owners.js';
 import { partsOf } from '../../.ci/parts.js';
 import { ALONE, benchMain, COMPARED, WITH_PACKAGES } from '../compat/bench/smoke-runs.ts';
 import { SHARDS } from '../support/gate/shards.ts';
@@ -65,7 +65,7 @@ test('every shard has tests, a name of its own and a row in the manual', () => {
   const names = SHARDS.map(({ name }) => name);
   const [table] = /^\| Shard \|.*?\n\n/ms.exec(read('docs/internals/testing.md'))!;
   expect([...table.matchAll(/^\| `([a-z][a-z\d-]*)`/gm)].map(([, name]) => name).sort()).toEqual(names.sort());
-  expect(new Set([...names, 'all', 'changed', 'core']).size).toBe(names.length + 3);
+  expect(new Set([...names, 'all', 'core']).size).toBe(names.length + 2);
   expect(SHARDS.filter((shard) => !runs.some((run) => run.shard === shard))).toEqual([]);
 });
 
@@ -121,7 +121,9 @@ test('the lists of exceptions and the shards name only files that exist', () => 
   const repeated = SHARDS.flatMap(({ repeats = [], caseInsensitive = [] }) => [...repeats, ...caseInsensitive]);
   const sharded = [...Object.keys(OWNERS), ...repeated];
   const tests = filesIn('test');
-  expect(sharded.filter((entry) => !tests.some((path) => matches(entry, path)))).toEqual([]);
+  expect(
+    sharded.filter((entry) => !tests.some((path) => new RegExp(`^${entry.replace('*', '[^/]*')}`).test(path))),
+  ).toEqual([]);
   expect(SLOWEST_FILES.filter((path) => !existsSync(join(repositoryPath, path)))).toEqual([]);
 });
 

@@ -1,4 +1,4 @@
-// The gate runs a fixed core and some shards of shards.json. That file is JSON because .ci/ and the workflow read it too.
+// The shards of shards.json run by name. That file is JSON because .ci/ and the workflow read it too.
 import { readFileSync } from 'node:fs';
 
 export interface Shard {
@@ -17,7 +17,7 @@ export interface Shard {
   /** Files that the core runs once, and this shard repeats on disks that ignore case. */
   readonly caseInsensitive?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** The gate runs the shard once on each of these major versions of Node.js. */
+  /** The shard runs once on each of these major versions of Node.js. */
   readonly nodes?: readonly number[];
 }
 

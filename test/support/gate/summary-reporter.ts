@@ -1,9 +1,8 @@
 // Ends a test run with one line, `N passed, N failed`, over everything that ran. A suite or file that breaks outside of its tests counts
 // as a failure, and with CI=true so does a test that was skipped: there, everything has to run.
-// If OTTLA_TEST_SUMMARY names a file, the counts and each file's result are written there as JSON for .ci/run-part.js. That happens
-// after every failed file too, so that the failures of a shard still count if the gate has to stop it.
+// If OTTLA_TEST_SUMMARY names a file, the counts and each file's result are written there as JSON for .ci/run-part.js.
 
-import { renameSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import type { Reporter, TestModule } from 'vitest/node';
 import { mayRerun } from './reruns.ts';
 
@@ -62,46 +61,33 @@ function resultOf(module: TestModule): FileResult {
   };
 }
 
-function summarize(files: readonly FileResult[], unhandledCount: number): { passed: number; failed: number } {
-  const passed = files.reduce((sum, result) => sum + result.passed, 0);
-  const failed = files.reduce((sum, result) => sum + result.failed, unhandledCount);
-  return { passed, failed };
-}
-
-/** The file is replaced atomically, because the process may be killed at any moment. */
-function writeSummary(summary: object): void {
-  const path = process.env['OTTLA_TEST_SUMMARY'];
-  if (path === undefined) return;
-  writeFileSync(`${path}.new`, JSON.stringify(summary));
-  renameSync(`${path}.new`, path);
-}
-
 export default class SummaryReporter implements Reporter {
   #fileCount = 0;
-  #ended: FileResult[] = [];
+  #endedCount = 0;
 
   onTestRunStart(files: readonly unknown[]): void {
     this.#fileCount = files.length;
-    this.#ended = [];
+    this.#endedCount = 0;
   }
 
-  onTestModuleEnd(module: TestModule): void {
-    const endedCount = this.#ended.push(resultOf(module));
-    if (!module.ok()) writeSummary({ ...summarize(this.#ended, 0), files: this.#ended, isComplete: false });
+  onTestModuleEnd(): void {
+    const endedCount = ++this.#endedCount;
     if (endedCount % Math.ceil(this.#fileCount / PROGRESS_LINES) === 0)
       console.log(`${endedCount} of ${this.#fileCount} files`);
   }
 
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
     const results = modules.map(resultOf);
-    const { passed, failed } = summarize(results, unhandledErrors.length);
+    const passed = results.reduce((sum, result) => sum + result.passed, 0);
+    const failed = results.reduce((sum, result) => sum + result.failed, unhandledErrors.length);
     const skipped = results.flatMap(({ file, skippedTests }) => skippedTests.map((name) => `${file} > ${name}`));
     if (skipped.length > 0) {
       console.log(`${skipped.length} tests were skipped${ci ? ', which counts as a failure here' : ''}:`);
       for (const name of skipped) console.log(`  ${name}`);
     }
     if (process.env['npm_lifecycle_event'] === 'test') console.log(LARGER_SUITES);
-    writeSummary({ passed, failed, files: results, isComplete: true });
+    const path = process.env['OTTLA_TEST_SUMMARY'];
+    if (path !== undefined) writeFileSync(path, JSON.stringify({ passed, failed, files: results, isComplete: true }));
     if (failed > 0) process.exitCode = 1;
     // The line must follow the output of the other reporters and of Vitest itself.
     process.once('exit', () => process.stdout.write(`${passed} passed, ${failed} failed\n`));

@@ -8,6 +8,8 @@ test.each([
   { stepCount: 6, kinds: 'writes joins kills settings' },
   { stepCount: 5, kinds: 'kills sessions damage', minimums: [2] },
   { stepCount: 8, kinds: 'joins kills reassignments controllers', replicaCounts: [1], minimums: [2] },
+  // It takes nine steps for an abandoned write of a later epoch to compete with an acknowledged retry.
+  { stepCount: 9, kinds: 'partialWrites retries kills', replicaCounts: [3], minimums: [1] },
 ])('no history of $stepCount steps of $kinds loses a record or its leader', (bound) => {
   const { violation, stateCount } = enumerate(bound);
   expect(violation).toBeNull();

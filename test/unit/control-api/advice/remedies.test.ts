@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { affectedShards } from '../../../../.ci/affected.js';
 import { type Library, libraryOf } from '../../../../src/toolkit/control-api/advice/libraries.ts';
 import {
   BUILT_ON,
@@ -12,7 +11,6 @@ import { LIBRARIES, variantsOf } from '../../../compat/check-libraries/variants.
 import { casesOf } from '../../../compat/check-shapes/cases.ts';
 import { WIRED } from '../../../compat/check-shapes/wired.ts';
 import { ADVICE, SETTINGS } from '../../../compat/remedies/followed.ts';
-import { SHARDS } from '../../../support/gate/shards.ts';
 
 const survivesStoreErrors = ({ name, form, faults }) =>
   WIRED.includes(name) && form === 'safe' && faults.includes('store-error');
@@ -45,12 +43,6 @@ test('a library gets a remedy of its own, or an inherited one, only if a test fo
       .map((library) => `${problem} with ${library}`),
   );
   expect(unfollowed).toEqual([]);
-});
-
-test('a change of the table selects the shards that follow it', () => {
-  const changed = ['src/toolkit/control-api/advice/remedies.ts'];
-  const names = affectedShards(changed, SHARDS).map(({ name }) => name);
-  expect(new Set(names.slice(0, Object.keys(FOLLOWED).length))).toEqual(new Set(Object.keys(FOLLOWED)));
 });
 
 test('confluent-kafka-javascript does not get the setting of librdkafka that makes its connect() throw', () => {
