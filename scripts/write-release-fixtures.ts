@@ -7,7 +7,7 @@
  * It does the same, without logins, for two and three brokers that met at the ZooKeeper stand-in. It also saves a
  * directory with schemas and Kerberos keys, one whose `_schemas` the registry service wrote, one with saved records, a
  * schema export, and snapshots with and without schemas. surface.txt lists the release's flags, routes, fields and
- * metrics, and python.txt, java.txt and go.txt list the names in its packages.
+ * metrics, and python.txt, java.txt and go.txt list the names in its packages. Each list omits what earlier releases had.
  */
 import { deepStrictEqual, strictEqual } from 'node:assert';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -18,7 +18,14 @@ import { packDirectory } from '../test/release/archive.ts';
 import { CliProcess, cliOf, eventually, shiftedClock } from '../test/release/cli-process.ts';
 import { ClusterClient } from '../test/release/cluster-client.ts';
 import { exportedSnapshotOf } from '../test/release/exported-snapshot.ts';
-import { type Expectation, type FixtureKind, fixtureKinds, startArguments } from '../test/release/fixture.ts';
+import {
+  type Expectation,
+  type FixtureKind,
+  fixtureKinds,
+  namesAddedBy,
+  releases,
+  startArguments,
+} from '../test/release/fixture.ts';
 import { nameListers } from '../test/release/package-names.ts';
 import { writeServiceSchemas } from '../test/release/registry-service.ts';
 import { writeSavedRecords } from '../test/release/saved-records.ts';
@@ -88,6 +95,12 @@ async function writeFixture(checkout: string, target: string, kind: FixtureKind)
   }
 }
 
+function additionsTo(list: `${string}.txt`, names: readonly string[]): string {
+  const listing = releases.filter((release) => existsSync(join(repositoryPath, 'test/release', release, list)));
+  const known = new Set(listing.flatMap((release) => namesAddedBy(release, list)));
+  return names.filter((name) => !known.has(name)).join('\n');
+}
+
 async function main([checkout, release]: readonly string[]): Promise<string | null> {
   if (checkout === undefined || release === undefined)
     return 'Usage: write-release-fixtures.js <built checkout> <name>';
@@ -111,10 +124,11 @@ async function main([checkout, release]: readonly string[]): Promise<string | nu
     'schema-snapshot.json': () => schemaSnapshotOf(resolve(checkout)),
     'schema-export.txt': () => schemaExportOf(resolve(checkout)),
     'snapshot.json': () => exportedSnapshotOf(resolve(checkout)),
-    'surface.txt': async () => (await surfaceOf(resolve(checkout))).join('\n'),
+    'surface.txt': async () => additionsTo('surface.txt', await surfaceOf(resolve(checkout))),
   };
   for (const [language, prepare] of Object.entries(nameListers)) {
-    texts[`${language}.txt`] = async () => (await toolsOf(await prepare())(resolve(checkout))).join('\n');
+    texts[`${language}.txt`] = async () =>
+      additionsTo(`${language}.txt`, await toolsOf(await prepare())(resolve(checkout)));
   }
   for (const [name, textOf] of Object.entries(texts)) {
     const target = join(folder, name);

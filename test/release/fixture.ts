@@ -1,5 +1,6 @@
 /** A fixture is a data directory that a release wrote (`<name>.br`), and what that release served from it (`<name>.json`). */
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { ADMIN } from './access-and-shares.ts';
 import type { StoredState } from './stored-state.ts';
 import type { Sessions } from './workload.ts';
@@ -32,6 +33,12 @@ export const releasesSince1da28da8 = releasesSince35aa0e6.filter((name) => name 
 
 /** These releases also have saved records. */
 export const releasesSinceA57bb463 = releasesSince1da28da8.filter((name) => name !== '1da28da8' && name !== '97fd4e46');
+
+/** Reads a list such as `surface.txt`, which has only the names that no earlier release had. It may be empty. */
+export const namesAddedBy = (release: string, list: `${string}.txt`): string[] =>
+  readFileSync(join(import.meta.dirname, release, list), 'utf8')
+    .split('\n')
+    .filter((line) => line !== '');
 
 export interface FixtureKind {
   readonly name: string;

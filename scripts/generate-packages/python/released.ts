@@ -5,9 +5,11 @@ let facts: string | undefined;
 
 /** Returns the first group of `pattern` from each line of test/release/<release>/python.txt that it matches. */
 export function released(pattern: string): string[] {
+  // Each list has only a release's additions. Sorting keeps the output independent of which release added a name.
   facts ??= readdirSync('test/release')
     .map((release) => `test/release/${release}/python.txt`)
-    .map((path) => (existsSync(path) ? readFileSync(path, 'utf8') : ''))
+    .flatMap((path) => (existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []))
+    .sort()
     .join('\n');
   return [...new Set([...facts.matchAll(new RegExp(`^ottla\\.${pattern}$`, 'gm'))].map(([, group = '']) => group))];
 }

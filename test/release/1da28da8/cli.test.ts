@@ -1,6 +1,6 @@
 /**
  * The commands and exit codes that release 1da28da8 added, used as a script would.
- * `surface.txt` lists every flag and field. Do not change these tests to make them pass.
+ * `surface.txt` lists every new flag and field. Do not change these tests to make them pass.
  */
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,6 +1,6 @@
 /**
  * The project file, commands and exit codes that release 35aa0e6 added, used as a script would.
- * `surface.txt` lists every flag and field. Do not change these tests to make them pass.
+ * `surface.txt` lists every new flag and field. Do not change these tests to make them pass.
  */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 /**
  * The commands, output formats and exit codes that release 95cfd12 added, used as a script would.
- * `surface.txt` lists every flag and field. Do not change these tests to make them pass.
+ * `surface.txt` lists every new flag and field. Do not change these tests to make them pass.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

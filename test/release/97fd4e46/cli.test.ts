@@ -1,6 +1,6 @@
 /**
  * The commands and flags that release 97fd4e46 added, used as a script would.
- * `surface.txt` lists every flag and field. Do not change these tests to make them pass.
+ * `surface.txt` lists every new flag and field. Do not change these tests to make them pass.
  */
 import { expect, test } from 'vitest';
 import { freePort, run } from '../../support/processes.ts';

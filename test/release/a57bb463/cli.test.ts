@@ -1,6 +1,6 @@
 /**
  * The flags and variables that release a57bb463 added, used as a script would.
- * `surface.txt` lists every flag and field. Do not change these tests to make them pass.
+ * `surface.txt` lists every new flag and field. Do not change these tests to make them pass.
  */
 import { type Consumer, Kafka, logLevel } from 'kafkajs';
 import { expect, test } from 'vitest';
