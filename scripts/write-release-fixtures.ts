@@ -24,6 +24,7 @@ import {
   fixtureKinds,
   namesAddedBy,
   releases,
+  releasesPath,
   startArguments,
 } from '../test/release/fixture.ts';
 import { nameListers } from '../test/release/package-names.ts';
@@ -34,7 +35,7 @@ import { StandInCluster } from '../test/release/stand-in-cluster.ts';
 import { readStoredState, readVoters } from '../test/release/stored-state.ts';
 import { surfaceOf } from '../test/release/surface.ts';
 import { WORKLOAD_ARGUMENTS, Workload } from '../test/release/workload.ts';
-import { repositoryPath, temporaryFolder } from '../test/support/processes.ts';
+import { temporaryFolder } from '../test/support/processes.ts';
 import { toolsOf } from '../test/support/toolchain.ts';
 
 /** The data is years old from the start, so a test that depends on today's date fails at once and not some day. */
@@ -74,11 +75,14 @@ async function writeFixture(checkout: string, target: string, kind: FixtureKind)
       return before;
     });
     const voters = metAtStandIn ? { voters: await readVoters(client) } : {};
-    client.close();
-    // The disconnect releases the share group's acquired record, and every replica must have that before a clean stop.
-    if (!isKilled) await sleep(2000);
+    // The disconnect releases the share group's acquired record. A killed broker must not store that, and every replica
+    // must have it before a clean stop.
     if (isKilled) await cli.kill();
-    else strictEqual(await cli.stop(), 0);
+    client.close();
+    if (!isKilled) {
+      await sleep(2000);
+      strictEqual(await cli.stop(), 0);
+    }
     const expectation: Expectation = {
       brokers,
       isSecured,
@@ -96,7 +100,7 @@ async function writeFixture(checkout: string, target: string, kind: FixtureKind)
 }
 
 function additionsTo(list: `${string}.txt`, names: readonly string[]): string {
-  const listing = releases.filter((release) => existsSync(join(repositoryPath, 'test/release', release, list)));
+  const listing = releases.filter((release) => existsSync(join(releasesPath, release, list)));
   const known = new Set(listing.flatMap((release) => namesAddedBy(release, list)));
   return names.filter((name) => !known.has(name)).join('\n');
 }
@@ -107,7 +111,7 @@ async function main([checkout, release]: readonly string[]): Promise<string | nu
   if (!existsSync(join(checkout, 'package.json')) || !existsSync(cliOf(checkout))) {
     return `${checkout} is not a built checkout of Ottla. Run "npm ci && npm run build" there.`;
   }
-  const folder = join(repositoryPath, 'test/release', release);
+  const folder = join(releasesPath, release);
   mkdirSync(folder, { recursive: true });
   for (const kind of fixtureKinds) {
     const target = join(folder, kind.name);

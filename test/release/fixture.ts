@@ -1,6 +1,7 @@
 /** A fixture is a data directory that a release wrote (`<name>.br`), and what that release served from it (`<name>.json`). */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { repositoryPath } from '../support/processes.ts';
 import { ADMIN } from './access-and-shares.ts';
 import type { StoredState } from './stored-state.ts';
 import type { Sessions } from './workload.ts';
@@ -17,8 +18,10 @@ export interface Expectation {
   readonly state: StoredState;
 }
 
-/** Each release has a folder here. */
-export const releases = readdirSync(import.meta.dirname, { withFileTypes: true })
+/** Each release has a folder here. The path also holds for the script that loads this module from dist/. */
+export const releasesPath = join(repositoryPath, 'test/release');
+
+export const releases = readdirSync(releasesPath, { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name);
 
@@ -36,7 +39,7 @@ export const releasesSinceA57bb463 = releasesSince1da28da8.filter((name) => name
 
 /** Reads a list such as `surface.txt`, which has only the names that no earlier release had. It may be empty. */
 export const namesAddedBy = (release: string, list: `${string}.txt`): string[] =>
-  readFileSync(join(import.meta.dirname, release, list), 'utf8')
+  readFileSync(join(releasesPath, release, list), 'utf8')
     .split('\n')
     .filter((line) => line !== '');
 
