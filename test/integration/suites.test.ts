@@ -95,8 +95,8 @@ test('every benchmark has a smoke run', async () => {
   expect(new Set([...ALONE, ...WITH_PACKAGES, ...COMPARED.map(([name]) => name)])).toEqual(new Set(names));
 });
 
-test('no environment variable enables tests or seeds that the gate does not run', () => {
-  /** These let a developer narrow a run, record its output, or go beyond the seeds of the gate. */
+test('no environment variable enables tests or seeds that neither the gate nor a shard runs', () => {
+  /** These let a developer narrow a run, record its output, or go beyond the usual seeds. */
   const forDevelopers =
     /^(CI|PATH|npm_lifecycle_event|KAFKAJS_\w+|\w+_(DIR|RUNS|SEEDS|ONLY|DUMP|TIMES)|OTTLA_(TEST_\w+|FUZZ_\w+|RECORD|MAIN|CHROMIUM|SCREENSHOTS|COMPAT_SELFTEST))$/;
   const wrong = filesIn('test', /\.ts$/).flatMap((path) =>
