@@ -66,11 +66,12 @@ async function runVitest({ name, command, shard, node }, files, context) {
   try {
     const bashArgs = ['-c', TIMED_COMMAND, 'bash', timesPath, `${node ?? ''}`, ...args];
     const status = await runBash(bashArgs, env, context);
-    const summary = { passed: 0, failed: 0, files: [], isComplete: false, ...JSON.parse(read(summaryPath) || '{}') };
+    const reported = read(summaryPath);
+    const summary = { passed: 0, failed: 0, files: [], ...JSON.parse(reported || '{}') };
     const times = [...read(timesPath).matchAll(/(\d+)m([\d.]+)s/g)];
     const cpuSeconds = times.reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
     // An exit code that the counted failures do not explain is one more failure, which no rerun can excuse.
-    const isExplained = summary.isComplete && (status === 0 || (status === 1 && summary.failed > 0));
+    const isExplained = reported !== '' && (status === 0 || (status === 1 && summary.failed > 0));
     if (!isExplained) context.write(`${command} ended with exit code ${status}, which no failed test explains.\n`);
     return { ...summary, failed: summary.failed + (isExplained ? 0 : 1), cpuSeconds };
   } finally {

@@ -19,7 +19,7 @@ function project(files: Record<string, string>, shards: object[] = []) {
     mkdirSync(dirname(join(folder.path, path)), { recursive: true });
     writeFileSync(join(folder.path, path), text);
   };
-  write('empty.json', JSON.stringify({ isComplete: true }));
+  write('empty.json', '{}');
   const scripts = {
     test: 'vitest run --project quick',
     'test:integration': 'cp empty.json "$OTTLA_TEST_SUMMARY"',
@@ -79,7 +79,7 @@ function fakeRepository() {
     const files = [{ file: name, durationMs: 1, failed: 0, skippedTests: has('skip') ? ['test'] : [] }];
     if (has('edit')) writeFileSync('edited', '');
     console.log('start of ' + name);
-    writeFileSync(summary, JSON.stringify({ passed: 1 - failed, failed, files, isComplete: true }));
+    writeFileSync(summary, JSON.stringify({ passed: 1 - failed, failed, files }));
     setTimeout(() => console.log('end of ' + name), 50);`,
   );
   write('.gitignore', '.cache/');

@@ -87,7 +87,7 @@ export default class SummaryReporter implements Reporter {
     }
     if (process.env['npm_lifecycle_event'] === 'test') console.log(LARGER_SUITES);
     const path = process.env['OTTLA_TEST_SUMMARY'];
-    if (path !== undefined) writeFileSync(path, JSON.stringify({ passed, failed, files: results, isComplete: true }));
+    if (path !== undefined) writeFileSync(path, JSON.stringify({ passed, failed, files: results }));
     if (failed > 0) process.exitCode = 1;
     // The line must follow the output of the other reporters and of Vitest itself.
     process.once('exit', () => process.stdout.write(`${passed} passed, ${failed} failed\n`));
