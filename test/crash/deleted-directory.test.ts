@@ -1,4 +1,5 @@
 // Another program, such as `git clean`, deletes the data of running brokers.
+// Windows cannot rename a folder that has open files, so these tests are skipped there.
 import { cpSync, existsSync, readdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
