@@ -2,7 +2,6 @@
 
 import { Ages } from '../base/ages.ts';
 import type { Logger } from '../base/logger.ts';
-import { systemRandom } from '../base/system.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { REGISTRY_PORT, registrySettings } from '../config/registry-settings.ts';
 import type { FoundSources } from '../config/sources/origins.ts';
@@ -13,7 +12,7 @@ import { MemoryFileSystem } from '../io/memory-file-system.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
 import { providerAccess } from '../io/regular-file.ts';
 import { NO_LEADER } from '../metadata/metadata-image.ts';
-import { FreePorts } from '../net/free-ports.ts';
+import type { FreePorts } from '../net/free-ports.ts';
 import { LastingStates } from '../node/lasting-states.ts';
 import { Node } from '../node/node.ts';
 import { newMemoryFileSystem } from '../node/node-storage.ts';
@@ -34,14 +33,14 @@ import type { LocalState } from '../toolkit/public/cluster.ts';
 import { TestkitError } from '../toolkit/public/errors.ts';
 import type { Acl } from '../toolkit/public/security.ts';
 import {
-  brokerPorts,
-  ClusterDirectory,
+  type ClusterDirectory,
   ClusterError,
   memberQuorum,
   memberSettings,
   nodeIdsOf,
   refuseMemberSettings,
 } from './cluster-layout.ts';
+import { type Placement, placeCluster } from './cluster-placement.ts';
 import { createTopicsAt } from './cluster-topics.ts';
 import { embeddedLinks } from './embedded-links.ts';
 import { LocalBroker, noSuchBroker } from './local-broker.ts';
@@ -83,14 +82,6 @@ interface Member {
   quorum: MetadataQuorum | null;
 }
 
-interface Placement {
-  readonly directory: ClusterDirectory;
-  readonly freePorts: FreePorts;
-  readonly ports: readonly number[];
-  /** Empty if the schema registry has no port of its own. */
-  readonly registryPorts: readonly number[];
-}
-
 export class LocalCluster implements BrokerControl {
   readonly #options: LocalClusterOptions;
   /** The brokers share this object, so they all see the result of `applySchemasIn`. */
@@ -125,13 +116,8 @@ export class LocalCluster implements BrokerControl {
   static async start(options: LocalClusterOptions): Promise<LocalCluster> {
     const { brokers, port, dataDir, settings, topics } = options;
     refuseMemberSettings(settings.keys());
-    const wanted = brokerPorts(port, brokers);
-    const { port: registryPort } = registrySettings(settings);
-    const wantedByRegistry = registryPort === null ? [] : brokerPorts(registryPort, brokers);
-    const freePorts = new FreePorts(systemRandom);
-    const ports = port === 0 ? await freePorts.take(brokers, wantedByRegistry) : wanted;
-    const registryPorts = registryPort === 0 ? await freePorts.take(brokers, ports) : wantedByRegistry;
-    const directory = await ClusterDirectory.open({
+    const firstPorts = { port: port || 'free', registryPort: registrySettings(settings).port } as const;
+    const placement = await placeCluster(firstPorts, {
       fileSystem: dataDir === null ? new MemoryFileSystem() : new NodeFileSystem(systemPlatform.clock),
       path: dataDir ?? 'cluster',
       isNamed: dataDir !== null && !options.found?.names.has('log.dirs'),
@@ -139,14 +125,10 @@ export class LocalCluster implements BrokerControl {
       firstId: options.firstId,
       releaseVersion: options.releaseVersion,
       topics,
-      freePorts: (count, except) => freePorts.take(count, [...ports, ...registryPorts, ...except]),
-      random: systemRandom,
       logger: options.logger.child('cluster'),
-    }).catch((error: unknown) => {
-      freePorts.release();
-      throw error;
     });
-    const cluster = new LocalCluster(options, { directory, freePorts, ports, registryPorts });
+    const { directory } = placement;
+    const cluster = new LocalCluster(options, placement);
     try {
       if (dataDir !== null) options.security.save(dataDir, options.logger.child('cluster'));
       const { from } = options;

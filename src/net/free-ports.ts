@@ -32,9 +32,17 @@ export class FreePorts {
     for (let attempt = 0; ports.length < count; attempt++) {
       if (attempt === ATTEMPTS_MAX + count) throw new Error('there is no free port on 127.0.0.1');
       const port = this.#range.first + 2 * this.#random.nextInt(this.#range.count / 2);
-      if (!except.includes(port) && (await this.reserve(port))) ports.push(port);
+      if (except.includes(port) || except.includes(port + 1)) continue;
+      if (await this.reserve(port)) ports.push(port);
     }
     return ports;
+  }
+
+  /** Reserves ports that an earlier `take` returned, unless the reservation would occupy a port in `except`. */
+  async retake(ports: readonly number[], except: readonly number[]): Promise<void> {
+    const { first, count } = this.#range;
+    const isInRange = (port: number): boolean => port >= first && port < first + count && port % 2 === 0;
+    for (const port of ports.filter(isInRange)) if (!except.includes(port + 1)) await this.reserve(port);
   }
 
   /** Reserves a given port. Resolves with false if it is already reserved or in use. */

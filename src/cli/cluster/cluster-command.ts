@@ -5,13 +5,14 @@ import { LoggerLevelTable, leveledLogger } from '../../base/leveled-logger.ts';
 import type { Logger } from '../../base/logger.ts';
 import { ownCli } from '../../base/own-cli.ts';
 import { sleep } from '../../base/sleep.ts';
-import { systemClock, systemRandom, systemTimer } from '../../base/system.ts';
+import { systemClock, systemTimer } from '../../base/system.ts';
 import { formatEndpoint } from '../../config/listeners.ts';
 import { DEFAULT_PORT } from '../../config/sources/developer-profile.ts';
 import { givenInEnvironment } from '../../config/sources/environment.ts';
 import { MemoryFileSystem } from '../../io/memory-file-system.ts';
 import { NodeFileSystem } from '../../io/node-file-system.ts';
-import { brokerPorts, ClusterDirectory, refuseMemberSettings } from '../../local/cluster-layout.ts';
+import { brokerPorts, type ClusterDirectory, refuseMemberSettings } from '../../local/cluster-layout.ts';
+import { placeCluster } from '../../local/cluster-placement.ts';
 import { inSessionAt, SEEDING_CLIENT_ID } from '../../local/cluster-seeds.ts';
 import { createTopicsAt } from '../../local/cluster-topics.ts';
 import { saveEphemeralClientFiles } from '../../local/embedded-start.ts';
@@ -20,7 +21,6 @@ import { reportClusterLinks } from '../../local/start/found-links.ts';
 import { foundByMembers } from '../../local/start/found-sources.ts';
 import type { StartPlan } from '../../local/start/plan.ts';
 import { loadPlanConfig } from '../../local/start/plan-config.ts';
-import { FreePorts } from '../../net/free-ports.ts';
 import { rejectSeeds } from '../../node/startup-seeds.ts';
 import { emulatedRelease } from '../../releases/emulation/emulated-release.ts';
 import { loadSeeds } from '../../toolkit/control-api/seeds/load-seeds.ts';
@@ -74,14 +74,10 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
   const output = createLogger({ pretty });
   const logger = leveledLogger(output, levels).child('cluster');
   if (!ephemeral) reportClusterLinks(plan, logger);
-  const ports = brokerPorts(port ?? DEFAULT_PORT, brokers);
   const metricsPorts = metricsPort === null ? null : brokerPorts(metricsPort, brokers);
+  const firstPorts = { port: port ?? DEFAULT_PORT, registryPort: config.registry.port };
   // The ports stay reserved for as long as this process runs.
-  const freePorts = new FreePorts(systemRandom);
-  const { port: registryPort } = config.registry;
-  const wantedByRegistry = registryPort === null ? [] : brokerPorts(registryPort, brokers);
-  const registryPorts = registryPort === 0 ? await freePorts.take(brokers, ports) : wantedByRegistry;
-  const directory = await ClusterDirectory.open({
+  const { directory, ports, registryPorts } = await placeCluster(firstPorts, {
     fileSystem: ephemeral ? new MemoryFileSystem() : new NodeFileSystem(systemClock),
     path,
     isNamed: !ephemeral && !foundByMembers(plan)?.names.has('log.dirs'),
@@ -89,8 +85,6 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     topics,
     clusterId: config.clusterId,
     releaseVersion,
-    freePorts: (count, except) => freePorts.take(count, [...ports, ...registryPorts, ...except]),
-    random: systemRandom,
     logger,
   });
   await waitForOrphanedBrokers(directory, logger);

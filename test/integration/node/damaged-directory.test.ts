@@ -3,8 +3,10 @@
 import * as fs from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { systemRandom } from '../../../src/base/system.ts';
 import { readMember, writeMember } from '../../../src/cli/zookeeper/membership.ts';
 import { Broker } from '../../../src/index.ts';
+import { FreePorts } from '../../../src/net/free-ports.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 
 type Damage = 'deleted' | 'emptied' | 'CRLF';
@@ -139,6 +141,12 @@ describe.each([
       await kafka.trimTopic('t', { to: { offset: 1 } });
     }
     fs.renameSync(dataDir, template);
+    if (brokers === 1) return;
+    // Another test must not take the controllers' ports between two starts.
+    const { controllers } = JSON.parse(fs.readFileSync(join(template, 'cluster.json'), 'utf8'));
+    const reserved = new FreePorts(systemRandom);
+    for (const { port } of controllers) await reserved.reserve(port);
+    return () => reserved.release();
   }, 60_000);
   beforeEach(() => {
     remove(dataDir);
