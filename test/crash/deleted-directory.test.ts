@@ -126,13 +126,18 @@ describe.skipIf(process.platform === 'win32')('a supervisor', () => {
     const kafka = await cluster.connect();
     await kafka.createTopic('orders', { replicas: 3 });
     await kafka.produce('orders', [{ value: 'a' }]);
-    const serving = cluster.last('serving', 3);
     renameSync(bundle, away);
     remove(join(data, 'cluster.json'));
     renameSync(join(data, 'broker-3'), join(path, 'trash'));
     await expect.poll(cluster.output).toContain('Cannot find module');
     renameSync(away, bundle);
-    await until(() => cluster.last('serving', 3) !== serving);
+    // A broker logs that it serves before its supervisor learns of it, and accepts changes to it.
+    await until(() =>
+      kafka.heal(3).then(
+        () => true,
+        () => false,
+      ),
+    );
     expect(await kafka.records('orders')).toMatchObject([{ value: Buffer.from('a') }]);
 
     for (const node of [2, 3]) await kafka.kill(node);
