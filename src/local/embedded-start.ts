@@ -47,7 +47,7 @@ export async function startBroker(
     if (needsBroker && !config.isBroker)
       throw invalidOption(`${needsBroker} needs a broker, but process.roles is only controller.`);
     if (!ephemeral) reportLinks(plan, config.origins?.directories ?? [], logger);
-    const startup = await readStartup(plan, config, [config.metadataLogDir, ...config.logDirs]);
+    const startup = await readStartup(plan, config, [config.metadataLogDir, ...config.logDirs], logger);
     const node = await Node.start({
       config,
       ephemeral,
@@ -85,7 +85,7 @@ export async function startCluster(
   const { port = DEFAULT_PORT, host = '127.0.0.1', dataDir = './data', ephemeral, logLevel } = plan;
   const directory = ephemeral ? null : dataDir;
   if (!ephemeral) reportClusterLinks(plan, logger);
-  const startup = await readStartup(plan, null, [dataDir]);
+  const startup = await readStartup(plan, null, [dataDir], logger);
   const security = await LocalSecurity.prepare(plan.security, () => ({
     directory,
     hosts: [host],

@@ -45,21 +45,29 @@ export async function createWantedTopics(
 }
 
 /** A start never changes a stored topic, so the user must learn that it is not what they asked for. */
-export function warnOfDifferences(wanted: readonly TopicSpec[], image: MetadataImage, logger: Logger): void {
-  for (const { name, partitions, replicationFactor, configs } of wanted) {
-    const stored = image.topicsByName.get(name)?.partitions;
-    if (stored === undefined) continue;
-    const differences = [
-      ['partitions', stored.size, partitions],
-      ['replicas', stored.get(0)?.replicas.length, replicationFactor],
-      ...[...configs].map(([key, value]) => [key, image.configs.topic(name).get(key) ?? 'unset', value]),
-    ].flatMap(([what, actual, asked]) =>
-      asked === -1 || asked === actual ? [] : `${what} is ${actual}, not ${asked}`,
-    );
-    if (differences.length === 0) continue;
-    // Without its schema mapping, a topic's records are misread, and an embedded broker shows only errors by default.
-    logger[differences.some((each) => /^ottla\.(key|value)\./.test(each)) ? 'error' : 'warn'](
-      `the stored topic ${name} is left unchanged: ${differences.join('; ')}. Alter it, or delete it and restart`,
-    );
+export function warnOfDifferences(topics: readonly TopicSpec[], image: MetadataImage, logger: Logger): void {
+  for (const wanted of topics) {
+    const { name } = wanted;
+    const partitions = image.topicsByName.get(name)?.partitions;
+    if (partitions === undefined) continue;
+    const replicationFactor = partitions.get(0)?.replicas.length ?? 0;
+    const stored = { name, partitions: partitions.size, replicationFactor, configs: image.configs.topic(name) };
+    warnIfDifferent({ wanted, stored, remedy: 'delete it and restart' }, logger);
   }
+}
+
+export function warnIfDifferent(
+  { wanted, stored, remedy }: { readonly wanted: TopicSpec; readonly stored: TopicSpec; readonly remedy: string },
+  logger: Logger,
+): void {
+  const differences = [
+    ['partitions', stored.partitions, wanted.partitions],
+    ['replicas', stored.replicationFactor, wanted.replicationFactor],
+    ...[...wanted.configs].map(([key, value]) => [key, stored.configs.get(key) ?? 'unset', value]),
+  ].flatMap(([what, actual, asked]) => (asked === -1 || asked === actual ? [] : `${what} is ${actual}, not ${asked}`));
+  if (differences.length === 0) return;
+  // Without its schema mapping, a topic's records are misread, and an embedded broker shows only errors by default.
+  logger[differences.some((each) => /^ottla\.(key|value)\./.test(each)) ? 'error' : 'warn'](
+    `the stored topic ${wanted.name} is left unchanged: ${differences.join('; ')}. Alter it, or ${remedy}`,
+  );
 }

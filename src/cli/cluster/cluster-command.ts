@@ -63,15 +63,15 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
   const { config, security } = await loadPlanConfig(plan);
   const emulated = emulatedRelease(config);
   const path = resolve(plan.dataDir ?? DEFAULT_DATA_DIR);
-  const startup = await readStartup(plan, config, [path]);
+  const pretty = process.stdout.isTTY === true;
+  const output = createLogger({ pretty });
+  const startup = await readStartup(plan, config, [path], output);
   const acls = readAcls(plan, config);
   const { topics, seeds, from } = startup;
   const advertised =
     advertise === null ? null : brokerPorts(advertise.port, brokers).map((each) => ({ ...advertise, port: each }));
   const levels = new LoggerLevelTable();
   levels.setLevel('root', config.logLevel);
-  const pretty = process.stdout.isTTY === true;
-  const output = createLogger({ pretty });
   const logger = leveledLogger(output, levels).child('cluster');
   if (!ephemeral) reportClusterLinks(plan, logger);
   const metricsPorts = metricsPort === null ? null : brokerPorts(metricsPort, brokers);

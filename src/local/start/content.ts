@@ -1,4 +1,6 @@
 /** Reads what the brokers of a plan start with: topics, schemas, seeds, a snapshot and ACLs. */
+
+import type { Logger } from '../../base/logger.ts';
 import { authorizerSettings } from '../../config/definitions/authorizer-settings.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { TopicSpec } from '../../config/sources/topic-spec.ts';
@@ -6,13 +8,13 @@ import { rejectSeeds } from '../../node/startup-seeds.ts';
 import { mappingIn } from '../../toolkit/client/schemas/topic-mapping.ts';
 import type { StartupState } from '../../toolkit/control-api/reset/startup-state.ts';
 import { hasSchema, type Seed, seedOf } from '../../toolkit/control-api/seeds/seed.ts';
-import { hasTopic, topicsOfCopy } from '../../toolkit/control-api/snapshots/copy-snapshot.ts';
 import type { Acl } from '../../toolkit/public/security.ts';
 import { aclsOption } from '../acls-option.ts';
 import { invalidOption } from '../checked-options.ts';
 import { checkEncoding } from '../schemas-option.ts';
 import { seedSources } from '../seed-files.ts';
 import { snapshotOption, usedDirectory } from '../snapshot-option.ts';
+import { contentOfCopy } from '../snapshot-precedence.ts';
 import { type GivenTopic, givenTopic, mappingSettings, mergedBy, textOf } from './given-options.ts';
 import type { StartPlan } from './plan.ts';
 import { readSchemas } from './schemas.ts';
@@ -24,14 +26,13 @@ export async function readStartup(
   plan: StartPlan,
   config: NodeConfig | null,
   directories: readonly string[],
+  logger: Logger,
 ): Promise<Startup> {
   const startup = await readFiles(plan, config).catch(rejectSeeds);
   if (plan.from === undefined) return startup;
   refuseCopy(plan, config, plan.ephemeral ? [] : directories);
   const from = await snapshotOption(plan.from, plan.cluster ?? { count: 1, firstId: config!.nodeId });
-  // The snapshot's topics replace the given topics of the same name, and their seeds.
-  const seeds = startup.seeds.filter(({ topic }) => !hasTopic(from, topic));
-  return { ...startup, from, topics: topicsOfCopy(from, startup.topics), seeds };
+  return { ...startup, from, ...contentOfCopy(from, startup, logger, config?.logLevel) };
 }
 
 /** Throws a StartError. */

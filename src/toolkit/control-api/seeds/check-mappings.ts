@@ -7,7 +7,6 @@ import { checkPlainSchemas } from '../../client/schemas/record-encoder.ts';
 import { mappingIn } from '../../client/schemas/topic-mapping.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { StartupState } from '../reset/startup-state.ts';
-import { hasTopic } from '../snapshots/copy-snapshot.ts';
 
 /** A snapshot's topics are exempt, because the user cannot correct them before the start. */
 export async function checkMappings(
@@ -15,7 +14,7 @@ export async function checkMappings(
   { topics = [], from }: Partial<StartupState>,
 ): Promise<void> {
   for (const { name, configs } of topics) {
-    if (from !== undefined && hasTopic(from, name)) continue;
+    if (from?.topics.some((topic) => topic.name === name)) continue;
     const source = `The schema mapping of topic ${quoted(name)}`;
     for (const prefix of ['ottla.key', 'ottla.value']) {
       if (configs.get(`${prefix}.message`) && !configs.get(`${prefix}.schema`)) {

@@ -21,7 +21,7 @@ import { retentionOf } from '../../client/records/target-topics.ts';
 import { carriedId } from '../../client/schemas/schema-ids.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { TopicDetails } from '../../public/topics.ts';
-import { recordName, type Seed, seedPartition } from './seed.ts';
+import { recordName, SEED_SKIPPED, type Seed, seedPartition } from './seed.ts';
 import type { JournalEntry, SeedJournal } from './seed-journal.ts';
 
 export interface Seeding {
@@ -45,7 +45,7 @@ export async function loadSeeds(session: ClientSession, { seeds, journal, logger
   for (const seed of seeds) {
     const { name, id, partitions, replicas, configs } = await readyTopic(session, seed.topic);
     if (partitions.some(({ endOffset }) => endOffset !== 0)) {
-      logger.info('not loading the seed, because the topic has already been written to', { topic: name });
+      logger.info(SEED_SKIPPED, { topic: name });
       await warnOfLostSeed(session, seed, partitions, logger);
     } else if (seed.records.length === 0) {
       logger.warn('the seed has no records', { topic: name });

@@ -10,6 +10,8 @@ import { withCopiedRecords } from '../../public/copied-record.ts';
 import type { NewRecord } from '../../public/records.ts';
 import type { Partitioner, ProduceOptions } from '../../public/schemas.ts';
 
+export const SEED_SKIPPED = 'not loading the seed, because the topic has already been written to';
+
 /** A seed is plain data, because the supervisor of a cluster sends it to the brokers' processes. */
 export interface Seed {
   readonly topic: string;

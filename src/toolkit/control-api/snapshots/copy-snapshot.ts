@@ -5,7 +5,6 @@
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import { configResourceType } from '../../../config/config-resource.ts';
-import type { TopicSpec } from '../../../config/sources/topic-spec.ts';
 import type { Partition } from '../../../replication/partition.ts';
 import {
   alterShareGroupOffsetsRequest,
@@ -40,21 +39,6 @@ export function fittedTo(
       return nodeId >= firstId && nodeId < firstId + count;
     }),
   };
-}
-
-/** Returns the topics to create at startup. */
-export function topicsOfCopy(from: StoredSnapshot, wanted: readonly TopicSpec[]): readonly TopicSpec[] {
-  const copied = from.topics.map(({ name, partitions, replicationFactor, configs }) => ({
-    name,
-    partitions: partitions.length,
-    replicationFactor,
-    configs: new Map(Object.entries(configs)),
-  }));
-  return [...copied, ...wanted.filter(({ name }) => !hasTopic(from, name))];
-}
-
-export function hasTopic(from: StoredSnapshot, topic: string): boolean {
-  return from.topics.some(({ name }) => name === topic);
 }
 
 /** Copies the snapshot into brokers that are all in this process. */
