@@ -106,7 +106,7 @@ export function parseCommandLine(
     .exitOverride()
     .configureOutput({
       outputError: (message, write) => {
-        usageError = withAdvice(message, args);
+        usageError = withAdvice(message, args, program);
         write(usageError);
       },
     });

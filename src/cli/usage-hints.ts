@@ -1,6 +1,7 @@
 /** Suggests what the user probably meant when a command line would fail obscurely or do the wrong thing. */
 
 import { statSync } from 'node:fs';
+import type { Command } from 'commander';
 import { closestName } from '../base/closest-name.ts';
 import { printable } from '../base/printable.ts';
 import { flagWith, ottla, type Wording, wording } from '../base/suggestion.ts';
@@ -129,7 +130,7 @@ function foreignFlagAdvice(typed = ''): Wording | undefined {
 }
 
 /** Adds advice to an error message of the option parser, and makes it safe for a terminal. */
-export function withAdvice(message: string, args: readonly string[]): string {
+export function withAdvice(message: string, args: readonly string[], program: Command): string {
   // The value of an unknown option or of --override is removed from the message, because it may be a password.
   const withoutValue = withoutSecrets(message, args)
     .replace(/^(error: unknown option '-[uS])(?!ser)\w*[:=].*'/s, "$1'")
@@ -140,7 +141,9 @@ export function withAdvice(message: string, args: readonly string[]): string {
   const [first = '', ...rest] = withoutValue.trimEnd().split('\n');
   const unknownFlag = /^error: unknown option '([^'=]*)/.exec(first)?.[1];
   const [command = '', operand] = args;
-  let meant = isClientCommand(command) ? clientFlagAdvice(command, unknownFlag) : foreignFlagAdvice(unknownFlag);
+  let meant = isClientCommand(command)
+    ? clientFlagAdvice(program, command, unknownFlag)
+    : foreignFlagAdvice(unknownFlag);
   const isExcess = first.startsWith('error: too many arguments');
   if (isExcess && operand !== undefined && !operand.startsWith('-')) {
     const flag = /^\d+$/.test(operand) ? '--port' : /:\d+$/.test(operand) ? '--bootstrap' : '--data-dir';

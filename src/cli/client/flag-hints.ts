@@ -1,4 +1,5 @@
 /** Translates the flags of Kafka's scripts, kcat and rpk, which users type from habit, into those of the client commands. */
+import type { Command } from 'commander';
 import type { Wording } from '../../base/suggestion.ts';
 import { type ClientCommandName, spelled } from './command-names.ts';
 
@@ -53,10 +54,22 @@ export const FOREIGN_CLIENT_FLAGS: readonly (readonly [commands: string, flags: 
   ['*', '-J --format --output', '--json'],
 ];
 
-export function clientFlagAdvice(command: ClientCommandName, typed = ''): Wording | undefined {
+/** A row applies only if the subcommand that `program` is parsing has the row's flags. */
+export function clientFlagAdvice(program: Command, command: ClientCommandName, typed = ''): Wording | undefined {
   const flag = typed.startsWith('-X') ? '-X' : typed;
+  const accepted = acceptedFlags(program);
+  const isAccepted = (meant: Wording): boolean =>
+    typeof meant !== 'string' || (meant.match(/--[\w-]+/g) ?? []).every((each) => accepted.includes(each));
   return FOREIGN_CLIENT_FLAGS.find(
-    ([commands, flags]) =>
-      (commands === '*' || commands.split(' ').includes(command)) && flags.split(' ').includes(flag),
+    ([commands, flags, meant]) =>
+      (commands === '*' || commands.split(' ').includes(command)) &&
+      flags.split(' ').includes(flag) &&
+      isAccepted(meant),
   )?.[2];
+}
+
+/** Only the commands that the parser has entered have arguments. */
+function acceptedFlags(parent: Command): string[] {
+  const entered = parent.commands.find(({ args }) => args.length > 0);
+  return entered === undefined ? [] : [...entered.options.flatMap(({ long }) => long ?? []), ...acceptedFlags(entered)];
 }

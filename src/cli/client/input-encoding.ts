@@ -11,15 +11,18 @@ type Chunks = AsyncGenerator<Buffer, void>;
  * Removes the byte order mark. UTF-16 is recognized by that mark. If the input `isJson`, it begins with an ASCII
  * character, so a zero byte also reveals UTF-16.
  */
-export async function* asUtf8(input: AsyncIterable<Buffer>, { isJson }: { readonly isJson: boolean }): Chunks {
+export async function* asUtf8(
+  input: AsyncIterable<Buffer>,
+  { isJson, remedy = 'Save it as UTF-8.' }: { readonly isJson: boolean; readonly remedy?: string },
+): Chunks {
   // A typed line must not wait for more input, so a line feed also ends the head.
   const { head, all } = await peek(input, (bytes) => bytes.length >= HEAD_BYTES || bytes.includes('\n'));
   const beginsWith = (mark: Buffer): boolean => head.subarray(0, mark.length).equals(mark);
   const [first, second] = head;
-  if (UTF32_MARKS.some(beginsWith)) throw unreadable('is UTF-32');
+  if (UTF32_MARKS.some(beginsWith)) throw unreadable('is UTF-32', remedy);
   const isLittleEndian = (first === 0xff && second === 0xfe) || (isJson && first !== 0 && second === 0);
   const isBigEndian = (first === 0xfe && second === 0xff) || (isJson && first === 0 && second !== 0);
-  if (isLittleEndian || isBigEndian) return yield* fromUtf16(all, isBigEndian ? 'utf-16be' : 'utf-16le');
+  if (isLittleEndian || isBigEndian) return yield* fromUtf16(all, isBigEndian ? 'utf-16be' : 'utf-16le', remedy);
   let skipped = beginsWith(UTF8_MARK) ? UTF8_MARK.length : 0;
   for await (const chunk of all) {
     yield chunk.subarray(skipped);
@@ -52,22 +55,19 @@ export async function peek(
   return { head, all: all() };
 }
 
-async function* fromUtf16(input: Chunks, encoding: string): Chunks {
+async function* fromUtf16(input: Chunks, encoding: 'utf-16be' | 'utf-16le', remedy: string): Chunks {
   const decoder = new TextDecoder(encoding, { fatal: true });
   const decode = (chunk?: Buffer): Buffer => {
     try {
       return Buffer.from(decoder.decode(chunk, { stream: chunk !== undefined }));
     } catch {
-      throw unreadable('begins like UTF-16, but is not valid UTF-16');
+      throw unreadable('begins like UTF-16, but is not valid UTF-16', remedy);
     }
   };
   for await (const chunk of input) yield decode(chunk);
   yield decode();
 }
 
-function unreadable(problem: string): TestkitError {
-  return new TestkitError(
-    'OTTLA_INVALID_ARGUMENT',
-    `The input ${problem}. Save it as UTF-8, or write it unchanged as one record with --delimiter ''.`,
-  );
+function unreadable(problem: string, remedy: string): TestkitError {
+  return new TestkitError('OTTLA_INVALID_ARGUMENT', `The input ${problem}. ${remedy}`);
 }

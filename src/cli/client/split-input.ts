@@ -35,7 +35,7 @@ export async function* splitInput(
     tail = chunk.subarray(tailStart);
     if (pieces.length > 0) yield pieces;
     if (partBytes > pieceBytesMax) {
-      const message = `The input has a record of more than ${pieceBytesMax} bytes, which is the limit. Check its line endings and --delimiter.`;
+      const message = `The input has a record of more than ${pieceBytesMax} bytes, which is the limit. Check what separates its records.`;
       throw new TestkitError('OTTLA_INVALID_ARGUMENT', message);
     }
   }
