@@ -33,7 +33,8 @@ export function clientCommandOf(name: string, flags: ConnectionFlags, run: Clien
   return {
     kind: 'client',
     ...connectionOf(flags),
-    findsCluster: name === 'broker',
+    // A health check must fail for an address that is down.
+    findsCluster: name !== 'wait',
     registryUrl: flags.registry ?? null,
     clientId: `ottla-${name}`,
     json: flags.json ?? false,

@@ -1,8 +1,15 @@
-/** Says how to correct the TLS and SASL settings, in terms of the flags, file or variables that they came from. */
+/** Says how to correct the connection's settings, in terms of the flags, file or variables that they came from. */
 import type { OptionHints } from '../../toolkit/control-api/remote/failure-causes.ts';
+import { invocation } from '../invocation.ts';
 import type { ClientProperties } from './client-properties.ts';
 import type { ClientFailure } from './client-sockets.ts';
+import { instancesAt } from './local-brokers.ts';
 import { PASSWORD_VARIABLE } from './security-flags.ts';
+
+export interface AdvisedClient extends ClientProperties {
+  /** Only Ottla's own commands have flags such as `--tls`. The advice for any other client names settings. */
+  readonly acceptsOttlaFlags?: true;
+}
 
 const CLEAR_TEXT_EFFECT = 'to send the password to another host without verified TLS';
 const CLEAR_TEXT_FLAG = `--sasl-mechanism PLAIN ${CLEAR_TEXT_EFFECT}`;
@@ -19,36 +26,65 @@ export function httpHints({ sasl }: ClientProperties): OptionHints {
   };
 }
 
+/** A client may have no file yet, or have its settings from `--command-property`. */
+function placeOf({ path }: AdvisedClient): string {
+  return path ?? "the client's settings (--command-config FILE)";
+}
+
+export function addressAdvice({ path, isFromVariables, acceptsOttlaFlags }: AdvisedClient): string {
+  if (acceptsOttlaFlags) return 'Check the address in --bootstrap.';
+  return isFromVariables
+    ? `Check the address in ${path}.`
+    : 'Check the address. For a cluster, give several addresses.';
+}
+
+/** A new broker on the port of a cluster's dead broker would be empty, and would keep that broker from returning. */
+export function noListenerAdvice(properties: AdvisedClient): string {
+  if (!properties.acceptsOttlaFlags) return addressAdvice(properties);
+  const [instance] = instancesAt(properties.bootstrap);
+  if (instance !== undefined) {
+    const status = `${invocation()} status --port ${instance.listening[0]!.port}`;
+    return `Ottla is running as process ${instance.pid}, but does not serve there now. "${status}" shows its state.`;
+  }
+  // On Windows, a running cluster cannot be found.
+  return process.platform === 'win32'
+    ? `Give a running broker's address with --bootstrap. If none is running, start one with "${invocation()}".`
+    : `Start a broker with "${invocation()}", or give its address with --bootstrap.`;
+}
+
 /** Says how to turn TLS on if it is off, and off if it is on. */
-export function tlsSwitchAdvice({ path, isFromVariables, flags, tls, sasl }: ClientProperties): string {
-  const setting = `security.protocol=${sasl === null ? '' : 'SASL_'}${tls === null ? 'SSL' : 'PLAINTEXT'} in ${path}`;
-  if (isFromVariables) return `Set ${setting}.`;
+export function tlsSwitchAdvice(properties: AdvisedClient): string {
+  const { path, acceptsOttlaFlags, flags, tls, sasl } = properties;
+  const setting = `security.protocol=${sasl === null ? '' : 'SASL_'}${tls === null ? 'SSL' : 'PLAINTEXT'} in ${placeOf(properties)}`;
+  if (!acceptsOttlaFlags) return `Set ${setting}.`;
   if (tls === null) return path === null ? 'Pass --tls.' : `Pass --tls, or set ${setting}.`;
   const given = [...(flags.tls === true ? ['--tls'] : []), ...(flags.ca === undefined ? [] : ['--ca'])];
   return given.length === 0 ? `Set ${setting}.` : `Leave out ${given.join(' and ')}.`;
 }
 
-export function missingLoginAdvice({ path, isFromVariables, tls }: ClientProperties): string {
+export function missingLoginAdvice(properties: AdvisedClient): string {
+  const { path, acceptsOttlaFlags, tls } = properties;
   const setting = `security.protocol=SASL_${tls === null ? 'PLAINTEXT' : 'SSL'}`;
-  if (isFromVariables) return `Set ${setting} in ${path}.`;
+  if (!acceptsOttlaFlags) return `Set ${setting} in ${placeOf(properties)}.`;
   return `Pass --user NAME:PASSWORD, or ${path === null ? 'a file with --command-config' : `set ${setting} in ${path}`}.`;
 }
 
-export function refusedLoginAdvice(properties: ClientProperties, failure: ClientFailure): string {
-  const { path, isFromVariables, flags, sasl } = properties;
+export function refusedLoginAdvice(properties: AdvisedClient, failure: ClientFailure): string {
+  const { acceptsOttlaFlags, flags, sasl } = properties;
+  const place = placeOf(properties);
   const { user, saslMechanism } = flags;
   const { enabled, isPlainWithheld } = failure;
-  if (enabled?.length === 0) return user === undefined ? `Check security.protocol in ${path}.` : 'Leave out --user.';
+  if (enabled?.length === 0) return user === undefined ? `Check security.protocol in ${place}.` : 'Leave out --user.';
   const isDetected = sasl!.logins.length > 1;
-  const mechanism = saslMechanism === undefined ? `sasl.mechanism in ${path}` : '--sasl-mechanism';
+  const mechanism = saslMechanism === undefined ? `sasl.mechanism in ${place}` : '--sasl-mechanism';
   const clearTextSetting = `${mechanism} to PLAIN ${CLEAR_TEXT_EFFECT}`;
   if (enabled !== undefined) {
-    if (isPlainWithheld === true) return isFromVariables ? `Set ${clearTextSetting}.` : `Pass ${CLEAR_TEXT_FLAG}.`;
-    return isDetected && !isFromVariables ? 'Configure the login with --command-config.' : `Change ${mechanism}.`;
+    if (isPlainWithheld === true) return acceptsOttlaFlags ? `Pass ${CLEAR_TEXT_FLAG}.` : `Set ${clearTextSetting}.`;
+    return isDetected && acceptsOttlaFlags ? 'Configure the login with --command-config.' : `Change ${mechanism}.`;
   }
   const flag = user?.includes(':') === true ? '--user' : `--user and ${PASSWORD_VARIABLE}`;
-  const check = `Check the login in ${user === undefined ? path : flag}${isDetected ? '' : `, and ${mechanism}`}.`;
-  const usePlain = isFromVariables ? `set ${clearTextSetting}` : `pass ${CLEAR_TEXT_FLAG}`;
+  const check = `Check the login in ${user === undefined ? place : flag}${isDetected ? '' : `, and ${mechanism}`}.`;
+  const usePlain = acceptsOttlaFlags ? `pass ${CLEAR_TEXT_FLAG}` : `set ${clearTextSetting}`;
   return isPlainWithheld === true ? `${check} If the user has no SCRAM credential, ${usePlain}.` : check;
 }
 
@@ -57,9 +93,11 @@ export function refusedCertificateAdvice({ path, isFromVariables }: ClientProper
   return `Pass ${CERTIFICATE_FILE}.`;
 }
 
-export function untrustedBrokerAdvice({ path, flags }: ClientProperties): string {
+export function untrustedBrokerAdvice(properties: AdvisedClient): string {
+  const { path, acceptsOttlaFlags, flags } = properties;
   const host = 'that its certificate names this host';
-  if (path === null && flags.ca === undefined) return `Pass the broker's CA with --ca FILE, and check ${host}.`;
-  const place = flags.ca === undefined ? `ssl.truststore.* or ssl.ca.location in ${path}` : '--ca';
+  const namesNoCa = path === null && flags.ca === undefined;
+  if (acceptsOttlaFlags && namesNoCa) return `Pass the broker's CA with --ca FILE, and check ${host}.`;
+  const place = flags.ca === undefined ? `ssl.truststore.* or ssl.ca.location in ${placeOf(properties)}` : '--ca';
   return `Check that ${place} has the broker's CA, and ${host}.`;
 }

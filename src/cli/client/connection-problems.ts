@@ -12,11 +12,12 @@ import { errorName } from '../../wire/errors.ts';
 import type { NodeClient, NodeUnavailableError } from '../../wire/node-client.ts';
 import { metadataRequest, metadataResponse } from '../../wire/schema/metadata.ts';
 import { saslHandshakeRequest, saslHandshakeResponse } from '../../wire/schema/sasl-handshake.ts';
-import { invocation } from '../invocation.ts';
-import type { ClientProperties } from './client-properties.ts';
 import type { ClientFailure } from './client-sockets.ts';
 import {
+  type AdvisedClient,
+  addressAdvice,
   missingLoginAdvice,
+  noListenerAdvice,
   refusedCertificateAdvice,
   refusedLoginAdvice,
   tlsSwitchAdvice,
@@ -27,7 +28,7 @@ import {
 const NO_ROUTE_CODES = /ENOTFOUND|EAI_AGAIN|UNREACH/;
 
 export interface Probes {
-  readonly properties: ClientProperties;
+  readonly properties: AdvisedClient;
   /** Returns a connection with the TLS and SASL settings of the command. */
   configured(address: Endpoint): NodeClient;
   plaintext(address: Endpoint): NodeClient;
@@ -45,13 +46,12 @@ export async function bootstrapProblem(
   failures: readonly FailedAddress[],
 ): Promise<TestkitError | null> {
   const { properties } = probes;
-  const { path, isFromVariables, tls, sasl } = properties;
-  const checkAddress = `Check the address in ${isFromVariables ? path : '--bootstrap'}.`;
+  const { tls, sasl } = properties;
+  const checkAddress = addressAdvice(properties);
   const failure = failures.find(({ security }) => security !== null) ?? failures.find(({ error }) => !error.isRefused);
   if (failure === undefined) {
     const addresses = failures.map(({ address }) => formatEndpoint(address)).join(', ');
-    const advice = `Start a broker with "${invocation()}", or give its address with --bootstrap.`;
-    return unreachable(`Nothing is listening at ${addresses}. ${isFromVariables ? checkAddress : advice}`);
+    return unreachable(`Nothing is listening at ${addresses}. ${noListenerAdvice(properties)}`);
   }
   const { address, security } = failure;
   const broker = `The broker at ${formatEndpoint(address)}`;

@@ -13,6 +13,7 @@ import type { Backend } from '../../toolkit/public/operations.ts';
 import type { ClientCommand } from './client-command.ts';
 import { loadClientProperties } from './client-properties.ts';
 import { VERIFICATION_SETTING } from './client-tls.ts';
+import type { AdvisedClient } from './connection-advice.ts';
 import { connectionFlags } from './connection-flags.ts';
 import type { Context, KafkaOperation } from './context.ts';
 import { exitCodeOf, INCOMPATIBLE_EXIT_CODE, IncompatibleSchemaError, NegativeResultError } from './exit-codes.ts';
@@ -37,16 +38,17 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
   setMaxListeners(0, ended.signal);
   let brokers: SocketBrokers | null = null;
   try {
-    const properties = await loadClientProperties(command, streams.env ?? {});
+    const given = await loadClientProperties(command, streams.env ?? {});
+    const bootstrap = command.findsCluster ? await withClusterAddresses(given.bootstrap) : given.bootstrap;
+    const properties: AdvisedClient = { ...given, bootstrap, acceptsOttlaFlags: true };
     // The shell into which a command is pasted may not have the variable.
-    const address = properties.usesBootstrapVariable ? properties.bootstrap : command.bootstrap;
+    const address = given.usesBootstrapVariable ? given.bootstrap : command.bootstrap;
     output.connection = connectionFlags({ ...command, bootstrap: address });
     if (properties.tls?.trustsAnyCertificate === true) {
       output.warn(
         `The broker's certificate is not verified, because ${properties.path} turns off ${VERIFICATION_SETTING}.`,
       );
     }
-    const bootstrap = command.findsCluster ? withClusterAddresses(properties.bootstrap) : properties.bootstrap;
     brokers = new SocketBrokers({
       bootstrap,
       properties,

@@ -10,13 +10,13 @@ import { type NodeSocketFactory, openNodeSocket } from '../../net/node-socket.ts
 import type { BrokerAddress, Brokers, Sender } from '../../toolkit/client/cluster-client.ts';
 import type { TestkitError } from '../../toolkit/public/errors.ts';
 import { type NodeClient, NodeUnavailableError } from '../../wire/node-client.ts';
-import type { ClientProperties } from './client-properties.ts';
 import { type ClientFailure, clientSockets } from './client-sockets.ts';
+import type { AdvisedClient } from './connection-advice.ts';
 import { advertisedProblem, bootstrapProblem, type FailedAddress, type Probes } from './connection-problems.ts';
 
 export interface SocketBrokersOptions {
   readonly bootstrap: readonly Endpoint[];
-  readonly properties: ClientProperties;
+  readonly properties: AdvisedClient;
   readonly clientId: string;
   /** The time limit of a request that has none of its own. */
   readonly requestTimeoutMs?: number;
