@@ -20,6 +20,7 @@ import { startDetached } from './cli/detach/detached-start.ts';
 import { formatNode } from './cli/format-command.ts';
 import { forUser, invocation } from './cli/invocation.ts';
 import { runTool } from './cli/kafka-tools/run-tool.ts';
+import { kraftStartedLines, zooKeeperStartedLines } from './cli/kafka-tools/started-lines.ts';
 import { namesKafkaTool } from './cli/kafka-tools/tool-names.ts';
 import { createLogger } from './cli/logger.ts';
 import { reportUsageError, runManaged } from './cli/managed/managed-command.ts';
@@ -171,6 +172,10 @@ async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Pr
     shortcutMode: config.shortcutMode,
     warningLines: config.notes.flatMap(({ bannerLines = [] }) => bannerLines),
   });
+  if (image.logsStartedLines) {
+    const isKraft = loaded.config.zooKeeperSettings === null;
+    for (const line of isKraft ? kraftStartedLines(nodeId, config) : zooKeeperStartedLines(nodeId)) logger.info(line);
+  }
   systemTimer.schedule(DEFERRED_INIT_DELAY_MS, () => {
     prepareForLoad(config);
     void warnOfUnknownHosts(advertised, logger);
@@ -225,19 +230,23 @@ async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
 }
 
 type AdaptStart = (command: StartCommand) => StartCommand;
-type ImageHooks = ImageMeetingOptions & { readonly adaptStart: AdaptStart };
+type ImageOptions = ImageMeetingOptions & {
+  /** Whether a node logs Kafka's lines when it serves. By default, only one that a Kafka command starts does. */
+  readonly logsStartedLines?: boolean;
+};
+type ImageHooks = ImageOptions & { readonly adaptStart: AdaptStart };
 
 /** Runs the command that `process.argv` specifies. The container image adds its defaults with the arguments. */
 export async function runCommandLine(
   adaptStart: AdaptStart = (command) => command,
-  meeting: ImageMeetingOptions = {},
+  options: ImageOptions = {},
 ): Promise<void> {
-  const image = { ...meeting, adaptStart };
+  const image = { ...options, adaptStart };
   const args = process.argv.slice(2);
   hideSecrets(args);
   if (!namesKafkaTool(args[0] ?? '')) return runOwnCommand(args, image);
   process.exitCode = await runTool(args, process, async (ownArgs) => {
-    await runOwnCommand(ownArgs, image);
+    await runOwnCommand(ownArgs, { logsStartedLines: true, ...image });
     return process.exitCode ? 1 : 0;
   });
 }

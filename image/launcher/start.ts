@@ -1,5 +1,6 @@
 /** Runs the CLI in this process, in the role that the variables ask for, or with the image's defaults for a broker. */
 import { createRequire } from 'node:module';
+import { kraftStartedLines, zooKeeperStartedLines } from '../../src/cli/kafka-tools/started-lines.ts';
 import { runningInstances } from '../../src/cli/running-brokers.ts';
 import type * as Cli from '../../src/main.ts';
 import { adaptStart } from './adapt-start.ts';
@@ -10,13 +11,13 @@ import { chooseRole } from './roles.ts';
 /** Compose starts the ZooKeeper service at the same time as a broker, or just before it. */
 const ZOOKEEPER_WAIT_MS = 8000;
 
-/** The modules of Testcontainers wait for one of these lines of Apache Kafka, whatever the log level is. */
+/** The image replaces images of both eras, so it prints the lines of both, for any start and any settings. */
 function announceIfServing(): void {
   const own = runningInstances().find(({ pid }) => pid === process.pid);
   if (own?.state !== 'serving') return;
-  log('info', 'Transitioning from RECOVERY to RUNNING');
-  log('info', `[KafkaServer id=${own.brokers[0]?.nodeId}] started`);
-  log('info', 'Kafka Server started');
+  const { nodeId } = own.brokers[0]!;
+  const lines = [...zooKeeperStartedLines(nodeId), ...kraftStartedLines(nodeId, { isBroker: true })];
+  for (const line of lines) log('info', line);
 }
 
 // The CLI suggests commands and starts a cluster's brokers with this path. A daemon must run this file again.
@@ -29,6 +30,7 @@ async function start(): Promise<void> {
   const warning = process.argv.length === 2 ? otherProductWarning(process.env) : null;
   if (warning !== null) log('warn', warning);
   await cli.runCommandLine((command) => exitOnError(() => adaptStart(command)), {
+    logsStartedLines: false,
     zooKeeperWaitMs: ZOOKEEPER_WAIT_MS,
     // Testcontainers runs Confluent's start files beside a stand-in, and must not wait for it to name a founder.
     ignoresLocalStandIn: process.env['OTTLA_IMAGE_KEEPS_CLUSTER_ID'] !== undefined,

@@ -18,11 +18,11 @@ export const kafkaServerStart: Tool = {
     if (file === undefined || others.length > 0) {
       throw new ToolError('Give exactly one properties file, and each other setting as --override name=value.');
     }
-    const args = ['start', file, ...options.all('override').flatMap((setting) => ['--override', setting])];
-    if (!options.has('daemon')) return runOttla(args);
+    const args = [file, ...options.all('override').flatMap((setting) => ['--override', setting])];
+    if (!options.has('daemon')) return runOttla(['start', ...args]);
     try {
       accessSync(file, constants.R_OK);
-      const { pid, logPath } = await startDaemon(args, 'kafkaServer.out');
+      const { pid, logPath } = await startDaemon(['kafka-server-start', ...args], 'kafkaServer.out');
       streams.stderr.write(`The broker is starting as process ${pid}. Its log is ${printable(logPath)}.\n`);
       return 0;
     } catch (error) {

@@ -319,6 +319,14 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the image', toolchain)
     await start([], ['sh', '-c', script]);
   });
 
+  test.each([[[]], [['kafka-server-start', 'config/server.properties']]])(
+    "logs each of Kafka's started lines once with the command %j, at any log level",
+    async (args) => {
+      const { log } = await start(variables({ KAFKA_LOG4J_ROOT_LOGLEVEL: 'ERROR' }), args);
+      expect(log.match(/(?<=started \(kafka\.server\.)\w+/g)).toEqual(['KafkaServer', 'KafkaRaftServer']);
+    },
+  );
+
   test('warns in the banner that a broker for ZooKeeper runs alone, at any log level', async () => {
     const settings = { KAFKA_CFG_ZOOKEEPER_CONNECT: 'localhost:2181', KAFKA_LOG4J_ROOT_LOGLEVEL: 'ERROR' };
     expect((await start(variables(settings))).log).toMatch(
