@@ -7,12 +7,22 @@ import { parseInteger, type ToolOptions } from '../tool-options.ts';
 import { choiceOf, invalid, type Properties, refuseProperties } from './properties.ts';
 import type { SubscriptionOptions } from './subscription.ts';
 
-const ASSIGNOR_CLASS = /^org\.apache\.kafka\.clients\.consumer\.(Range|RoundRobin)Assignor$/;
+const ASSIGNORS_BY_CLASS = new Map([
+  ['org.apache.kafka.clients.consumer.RangeAssignor', 'range'],
+  ['org.apache.kafka.clients.consumer.RoundRobinAssignor', 'roundrobin'],
+  ['org.apache.kafka.clients.consumer.StickyAssignor', 'sticky'],
+  ['org.apache.kafka.clients.consumer.CooperativeStickyAssignor', 'cooperative-sticky'],
+]);
 
 export function subscriptionOptions(options: ToolOptions, { settings, session }: Connection): SubscriptionOptions {
   if (options.has('topic') === options.has('include')) throw invalid('Give exactly one of --topic and --include.');
   options.refuseWith('partition', ['include']);
   options.refuseWith('offset', ['from-beginning']);
+  if (settings.get('group.protocol')?.trim().toLowerCase() === 'consumer') {
+    throw invalid(
+      'group.protocol=consumer is not implemented. Remove it: this command can join a group of that protocol without the setting.',
+    );
+  }
   refuseProperties(settings, ['group.instance.id', 'group.remote.assignor', 'interceptor.classes']);
   choiceOf(settings, 'group.protocol', ['classic']);
   const group = options.get('group') ?? settings.get('group.id');
@@ -54,10 +64,10 @@ function resetOf(options: ToolOptions, settings: Properties, nowMs: number): Sub
 }
 
 function assignorName(className: string): string {
-  const name = ASSIGNOR_CLASS.exec(className.trim())?.[1];
-  if (name !== undefined) return name.toLowerCase();
+  const name = ASSIGNORS_BY_CLASS.get(className.trim());
+  if (name !== undefined) return name;
   throw invalid(
-    `partition.assignment.strategy=${className} is not implemented. Use Kafka's RangeAssignor or RoundRobinAssignor.`,
+    `partition.assignment.strategy=${className} is not implemented. Use one of ${[...ASSIGNORS_BY_CLASS.keys()].join(', ')}.`,
   );
 }
 
