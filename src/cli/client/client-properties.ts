@@ -24,6 +24,8 @@ export interface ConnectionArguments {
   readonly settings?: ClientSettings;
   /** If true, `settings` come from a container's variables, and `propertiesFile` is what messages call them. */
   readonly isFromVariables?: boolean;
+  /** Kafka's commands also read KAFKA_OPTS, and have none of Ottla's flags. */
+  readonly isKafkaTool?: boolean;
 }
 
 export interface ClientProperties {
@@ -63,7 +65,7 @@ export async function loadClientProperties(
   command: ConnectionArguments,
   environment: NodeJS.ProcessEnv,
 ): Promise<ClientProperties> {
-  const { propertiesFile: path, security: flags, isFromVariables = false } = command;
+  const { propertiesFile: path, security: flags, isFromVariables = false, isKafkaTool = false } = command;
   const source = path === null || isFromVariables ? path : `--command-config ${path}`;
   const { user, saslMechanism: mechanism, ca } = flags;
   const givenLogin = user === undefined ? undefined : loginOfFlag(user, environment);
@@ -90,7 +92,7 @@ export async function loadClientProperties(
       bootstrap,
       usesBootstrapVariable,
       tls: hasTls ? await loadTls(values, { authorities, findAuthorities }) : null,
-      sasl: hasSasl ? await loadSasl(values, { login, mechanism, environment, isFromVariables }) : null,
+      sasl: hasSasl ? await loadSasl(values, { login, mechanism, environment, isFromVariables, isKafkaTool }) : null,
       control: hasIdentity ? undefined : enclosing?.control,
       registry: registryProperties(values, source),
       partitioner: values.get('partitioner') || values.get('topic.partitioner') || undefined,

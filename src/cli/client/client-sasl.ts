@@ -14,6 +14,7 @@ import {
   type SaslMechanismName,
 } from '../../security/sasl/jaas.ts';
 import { allowsWeakCertificates } from '../../security/tls/tls-settings.ts';
+import { type ClientModule, jaasFileLogin } from './client-jaas.ts';
 import { asListenerSettings, type ClientSettings } from './client-settings.ts';
 import { loadStores } from './client-tls.ts';
 import { PASSWORD_VARIABLE } from './security-flags.ts';
@@ -25,6 +26,8 @@ export interface ClientSasl {
   readonly credential: Login | undefined;
   /** Whether the user's settings ask to send the password itself, even over a connection that others can read. */
   readonly allowsClearText: boolean;
+  /** It is set if the login is from a JAAS file. */
+  readonly jaasPath?: string | undefined;
 }
 
 export interface SaslOverrides {
@@ -33,6 +36,7 @@ export interface SaslOverrides {
   readonly environment: NodeJS.ProcessEnv;
   /** If true, there are neither flags nor a password variable to advise. */
   readonly isFromVariables: boolean;
+  readonly isKafkaTool: boolean;
 }
 
 /** PLAIN is last, because it reveals the password to the server. */
@@ -62,6 +66,7 @@ export async function loadSasl(values: ClientSettings, overrides: SaslOverrides)
   return {
     logins: await Promise.all(mechanisms.map((mechanism) => configuredLogin({ ...shared, mechanism }))),
     credential: username === undefined || password === undefined ? undefined : { username, password },
+    jaasPath: module.jaasPath,
     // A complete login in a Java client's file is documented to serve for HTTP as well, whatever its mechanism.
     allowsClearText: named === 'PLAIN' || (named !== null && module.source === 'sasl.jaas.config'),
   };
@@ -73,29 +78,43 @@ function mechanismOf(values: ClientSettings, overrides: SaslOverrides): SaslMech
   const mechanism = overrides.mechanism ?? values.get(setting)?.toUpperCase() ?? '';
   // GSSAPI is the default of Java clients, so their files need not name it.
   const impliesKerberos = mechanism === '' && values.get('sasl.jaas.config')?.includes(KERBEROS_LOGIN_MODULE);
-  if (overrides.login === undefined && (mechanism === 'GSSAPI' || impliesKerberos)) {
-    if (overrides.isFromVariables) {
-      const others = PASSWORD_MECHANISMS.join(', ');
-      throw new ConfigError(`Kerberos (GSSAPI) is not supported. Set sasl.mechanism to one of ${others}.`);
-    }
-    throw new ConfigError(
-      'This command cannot log in with Kerberos (GSSAPI). If the broker was started with --kerberos, use ' +
-        `${CLI_PROPERTIES_FILE}, which is next to its client.properties. Otherwise, add --user NAME:PASSWORD.`,
-    );
-  }
+  if (overrides.login === undefined && (mechanism === 'GSSAPI' || impliesKerberos)) throw kerberosRefusal(overrides);
   if (mechanism === '' || (overrides.login !== undefined && !PASSWORD_MECHANISMS.includes(mechanism))) return null;
   if (isSaslMechanism(mechanism)) return mechanism;
   throw new ConfigError(`Set ${setting} to one of ${SASL_MECHANISMS.join(', ')}.`);
 }
 
-function loginModuleOf(values: ClientSettings, mechanism: string | null, overrides: SaslOverrides): LoginModule {
+function kerberosRefusal({ isFromVariables, isKafkaTool }: SaslOverrides): ConfigError {
+  const setting = `sasl.mechanism to one of ${PASSWORD_MECHANISMS.join(', ')}`;
+  if (isFromVariables) return new ConfigError(`Kerberos (GSSAPI) is not supported. Set ${setting}.`);
+  const [condition, remedy] = isKafkaTool
+    ? ["uses Ottla's test KDC", `set ${setting}, and a login in sasl.jaas.config`]
+    : ['was started with --kerberos', 'add --user NAME:PASSWORD'];
+  return new ConfigError(
+    `This command cannot log in with Kerberos (GSSAPI). If the broker ${condition}, use ` +
+      `${CLI_PROPERTIES_FILE}, which is next to its client.properties. Otherwise, ${remedy}.`,
+  );
+}
+
+function loginModuleOf(values: ClientSettings, mechanism: string | null, overrides: SaslOverrides): ClientModule {
   if (overrides.login !== undefined) return moduleOf('--user', { ...overrides.login });
   const jaas = values.get('sasl.jaas.config');
   if (jaas !== undefined) return parseJaas(jaas, 'sasl.jaas.config');
+
+  const hasLibrdkafkaLogin = values.has('sasl.username') || values.has('sasl.oauthbearer.config') || usesOidc(values);
+  const inFile = overrides.isKafkaTool && !hasLibrdkafkaLogin ? jaasFileLogin(overrides.environment) : undefined;
+  if (inFile?.className === KERBEROS_LOGIN_MODULE) throw kerberosRefusal(overrides);
+  if (inFile !== undefined) return inFile;
+
   if (mechanism === 'OAUTHBEARER') return usesOidc(values) ? oidcModule(values) : unsecuredTokenModule(values);
   const username = values.get('sasl.username');
   const password = values.get('sasl.password') || overrides.environment[PASSWORD_VARIABLE];
   const [orFlag, orVariable] = overrides.isFromVariables ? ['', ''] : [', or pass --user', ` or ${PASSWORD_VARIABLE}`];
+  if (!username && overrides.isKafkaTool) {
+    throw new ConfigError(
+      'There is no login. Set sasl.jaas.config, or name a JAAS file with -Djava.security.auth.login.config in KAFKA_OPTS.',
+    );
+  }
   if (!username) throw new ConfigError(`There is no login. Set sasl.jaas.config or sasl.username${orFlag}.`);
   if (!password) throw new ConfigError(`sasl.username has no password. Set sasl.password${orVariable}.`);
   return moduleOf('sasl.username', { username, password });

@@ -19,7 +19,7 @@ import {
 } from './acl-options.ts';
 import { withException } from './exceptions.ts';
 import type { Tool, ToolContext } from './tool.ts';
-import { CONNECTION_OPTIONS } from './tool-connection.ts';
+import { CONNECTION_OPTIONS, CONTROLLER_OPTION } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
 
 export const kafkaAcls: Tool = {
@@ -49,7 +49,7 @@ export const kafkaAcls: Tool = {
     consumer: { help: 'the operations that a consumer needs' },
     idempotent: { help: 'with --producer, also IdempotentWrite on the cluster' },
     force: { help: 'do not ask before removing' },
-    'bootstrap-controller': 'unimplemented',
+    'bootstrap-controller': CONTROLLER_OPTION,
     authorizer: 'unimplemented',
     'zk-tls-config-file': 'unimplemented',
   },

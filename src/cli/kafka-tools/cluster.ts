@@ -2,7 +2,7 @@
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { brokerApiVersions } from './broker-api-versions.ts';
 import type { Tool, ToolContext } from './tool.ts';
-import { CONNECTION_OPTIONS } from './tool-connection.ts';
+import { CONNECTION_OPTIONS, CONTROLLER_OPTION } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
 
 export const kafkaCluster: Tool = {
@@ -12,8 +12,7 @@ export const kafkaCluster: Tool = {
   options: {
     'bootstrap-server': { ...CONNECTION_OPTIONS['bootstrap-server'], aliases: ['b'] },
     'command-config': { ...CONNECTION_OPTIONS['command-config'], aliases: ['c', 'config'] },
-    'bootstrap-controller': 'unimplemented',
-    C: 'unimplemented',
+    'bootstrap-controller': { ...CONTROLLER_OPTION, aliases: ['C'] },
     id: 'unimplemented',
     'include-fenced-brokers': 'unimplemented',
   },
@@ -33,6 +32,9 @@ async function printClusterId({ output, connect }: ToolContext): Promise<void> {
 }
 
 async function printApiVersions({ options, output, connect }: ToolContext): Promise<void> {
+  if (options.has('bootstrap-controller')) {
+    throw new ToolError('Ottla implements --bootstrap-controller only for cluster-id. Use --bootstrap-server.');
+  }
   options.required('bootstrap-server');
   options.assertBeforeCommand([]);
   const { client, timeoutMs } = await connect();

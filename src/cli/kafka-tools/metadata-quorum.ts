@@ -9,7 +9,7 @@ import {
   describeQuorumResponse,
 } from '../../wire/schema/describe-quorum.ts';
 import type { Tool } from './tool.ts';
-import { CONNECTION_OPTIONS, type Connection } from './tool-connection.ts';
+import { CONNECTION_OPTIONS, CONTROLLER_OPTION, type Connection } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
 
 type Partition = DescribeQuorumResponse['topics'][number]['partitions'][number];
@@ -17,7 +17,7 @@ type Replica = Partition['currentVoters'][number];
 type Quorum = Partition & { readonly leader: Replica; readonly nodes: DescribeQuorumResponse['nodes'] };
 
 export const kafkaMetadataQuorum: Tool = {
-  summary: 'Describes the metadata quorum. Put --bootstrap-server and --command-config before "describe".',
+  summary: 'Describes the metadata quorum. Put the address and --command-config before "describe".',
   usesArgparse: true,
   words: 'describe',
   options: {
@@ -25,7 +25,7 @@ export const kafkaMetadataQuorum: Tool = {
     status: { help: 'print the leader, the voters and the observers' },
     replication: { help: 'print the offset and lag of each replica' },
     'human-readable': { help: 'with --replication, print ages instead of timestamps' },
-    'bootstrap-controller': 'unimplemented',
+    'bootstrap-controller': CONTROLLER_OPTION,
     'controller-id': 'unimplemented',
     'controller-directory-id': 'unimplemented',
     'dry-run': 'unimplemented',
@@ -37,8 +37,8 @@ export const kafkaMetadataQuorum: Tool = {
         `Ottla implements only describe, not "${command}". Use Apache Kafka's own script for the rest.`,
       );
     }
-    options.required('bootstrap-server');
-    options.assertBeforeCommand(Object.keys(CONNECTION_OPTIONS));
+    if (!options.has('bootstrap-controller')) options.required('bootstrap-server');
+    options.assertBeforeCommand([...Object.keys(CONNECTION_OPTIONS), 'bootstrap-controller']);
     const view = options.oneOf(['status', 'replication']);
     options.refuseWith('human-readable', ['status']);
 

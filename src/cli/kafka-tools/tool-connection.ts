@@ -17,14 +17,20 @@ import { addresses } from '../client/flag-values.ts';
 import type { Output } from '../client/output.ts';
 import { SocketBrokers } from '../client/socket-brokers.ts';
 import { findBrokers } from '../zookeeper/find-brokers.ts';
+import { throughControllers } from './controller-route.ts';
 import { AuthenticationError } from './exceptions.ts';
-import { type OptionSpecs, parseInteger, type ToolOptions } from './tool-options.ts';
+import { type OptionSpec, type OptionSpecs, parseInteger, type ToolOptions } from './tool-options.ts';
 import type { ZooKeeperOption } from './zookeeper-option.ts';
 
 export const CONNECTION_OPTIONS = {
   'bootstrap-server': { value: 'host:port', help: "the broker's address, or a list" },
   'command-config': { value: 'file', help: "a properties file with the client's settings" },
 } as const satisfies OptionSpecs;
+
+export const CONTROLLER_OPTION = {
+  value: 'host:port',
+  help: "a controller's address, or a list, in place of --bootstrap-server",
+} as const satisfies OptionSpec;
 
 export interface ConnectOptions {
   /** These settings take precedence over the file of `--command-config`. */
@@ -53,6 +59,9 @@ export async function connect(
   { options, output, ended }: { options: ToolOptions; output: Output; ended: AbortController },
   { overrides = new Map(), clientId = 'adminclient-1', waitMs, zooKeeper }: ConnectOptions = {},
 ): Promise<Connection> {
+  options.refuseWith('bootstrap-controller', ['bootstrap-server']);
+  const usesControllers = options.has('bootstrap-controller');
+  const addressOption = usesControllers ? 'bootstrap-controller' : 'bootstrap-server';
   const propertiesFile = options.get('command-config') ?? null;
   const settings = new Map([...(propertiesFile === null ? [] : readSettings(propertiesFile)), ...overrides]);
   const securityProtocol = settings.get('security.protocol')?.trim().toUpperCase();
@@ -65,12 +74,13 @@ export async function connect(
       onWait: (sentence) => output.warn(sentence),
     }));
   const bootstrap = endpoints(
-    found ??
-      options.get('bootstrap-server') ??
-      settings.get('bootstrap.servers') ??
-      options.required('bootstrap-server'),
+    found ?? options.get(addressOption) ?? settings.get('bootstrap.servers') ?? options.required(addressOption),
+    addressOption,
   );
-  const properties = await loadClientProperties({ bootstrap, propertiesFile, security: {}, settings }, process.env);
+  const properties = await loadClientProperties(
+    { bootstrap, propertiesFile, security: {}, settings, isKafkaTool: true },
+    process.env,
+  );
   if (properties.tls?.trustsAnyCertificate === true) output.warn("The broker's certificate is not verified.");
   const reported = new Set<string>();
   const brokers = new SocketBrokers({
@@ -84,6 +94,8 @@ export async function connect(
       // Only a failure of TLS has a cause.
       if (isUntrusted || (isRefused && error.cause !== undefined))
         return ended.abort(new AuthenticationError('SSL', error));
+      if (isRefused && properties.sasl?.jaasPath !== undefined && !ended.signal.aborted)
+        output.warn(`The login is from section KafkaClient of ${properties.sasl.jaasPath}, which KAFKA_OPTS names.`);
       if (isRefused && properties.sasl !== null) return ended.abort(new AuthenticationError('SASL', error));
       if (error.code !== 'OTTLA_UNREACHABLE') return ended.abort(error);
       if (!reported.has(error.message) && !ended.signal.aborted) output.warn(`${error.message} Retrying.`);
@@ -92,11 +104,11 @@ export async function connect(
   });
   ended.signal.addEventListener('abort', () => brokers.close());
   const waits = { clock: systemClock, timer: systemTimer, signal: ended.signal };
-  const client = new ClusterClient({ ...waits, brokers });
+  const client = new ClusterClient({ ...waits, brokers: usesControllers ? throughControllers(brokers) : brokers });
   const session = { ...waits, random: systemRandom, client };
   const timeout = settings.get('default.api.timeout.ms');
   const timeoutMs = timeout === undefined ? DEFAULT_API_TIMEOUT_MS : parseInteger(timeout, 'default.api.timeout.ms');
-  if (waitMs !== 0) await waitForBrokers(client, { count: 1, timeoutMs: waitMs ?? timeoutMs });
+  if (waitMs !== 0) await waitForBrokers(client, { count: 1, timeoutMs: waitMs ?? timeoutMs, usesControllers });
   const kafka: Context['kafka'] = async (name, input) => {
     const operations: OperationTable<KafkaOperation, ClientSession> = KAFKA_OPERATIONS;
     return operations[name].run(session, checkedInput<typeof name>(operations[name], input));
@@ -107,9 +119,9 @@ export async function connect(
 /** Waits until the cluster lists `count` brokers. The time limit also holds while a request is in flight. */
 export async function waitForBrokers(
   client: ClusterClient,
-  { count, timeoutMs }: { count: number; timeoutMs: number },
+  { count, timeoutMs, usesControllers }: { count: number; timeoutMs: number; usesControllers?: boolean },
 ): Promise<void> {
-  let state = 'No broker has responded.';
+  let state = `No ${usesControllers ? 'active controller' : 'broker'} has responded.`;
   const listed = client.retrying(async () => {
     const { brokers } = await client.metadata([]);
     state = `Expected ${count} brokers but found only ${brokers.length}.`;
@@ -133,13 +145,13 @@ export function readSettings(path: string): ClientSettings {
 }
 
 /** Kafka ignores a listener name before an address, and takes an empty host for the local one. */
-function endpoints(list: string): Endpoint[] {
+function endpoints(list: string, option: string): Endpoint[] {
   const entries = (list.match(/[^,\s]+/g) ?? []).map((entry) =>
     entry.replace(/^[\w.-]*:\/\//, '').replace(/^:(?=\d+$)/, 'localhost:'),
   );
   try {
     return addresses(entries.join(','));
   } catch {
-    throw new TestkitError('OTTLA_INVALID_CONFIG', `--bootstrap-server must be a list of host:port, but is "${list}".`);
+    throw new TestkitError('OTTLA_INVALID_CONFIG', `--${option} must be a list of host:port, but is "${list}".`);
   }
 }

@@ -61,7 +61,7 @@ export function applyImageSecurity(context: ImageContext): void {
 }
 
 /** A value in quotes may have spaces. Compose files also leave quotes around the whole variable, which are dropped. */
-function optionValue({ environment }: ImageContext, option: RegExp): string | undefined {
+function optionValue(environment: ImageContext['environment'], option: RegExp): string | undefined {
   const rest = environment['KAFKA_OPTS']?.split(option).slice(1).at(-1) ?? '';
   const quoted = /^(["'])(.*?)\1/.exec(rest)?.[2];
   return (quoted ?? rest.split(/\s/)[0]!.replace(/^["']|["']+$/g, '')) || undefined;
@@ -69,16 +69,20 @@ function optionValue({ environment }: ImageContext, option: RegExp): string | un
 
 function applyKerberosOptions(context: ImageContext): void {
   for (const [name, option] of KERBEROS_OPTIONS) {
-    const value = optionValue(context, option);
+    const value = optionValue(context.environment, option);
     if (value !== undefined && !context.given.has(name))
       setFromVariable(context, { name, variable: 'KAFKA_OPTS' }, value);
   }
 }
 
 /** Reads the JVM option that names the JAAS file. Java also accepts `==` and a file URL, and the last option wins. */
+export function jaasPathIn(environment: ImageContext['environment']): string | undefined {
+  return optionValue(environment, JAAS_OPTION)?.replace(/^file:(\/\/)?/, '');
+}
+
 function applyJaasOption(context: ImageContext, isUsed: boolean): void {
   const { given, findings } = context;
-  const path = optionValue(context, JAAS_OPTION)?.replace(/^file:(\/\/)?/, '');
+  const path = jaasPathIn(context.environment);
   if (path === undefined || given.get(JAAS_FILE_SETTING)?.source === 'override') return;
   if (isUsed) setFromVariable(context, { name: JAAS_FILE_SETTING, variable: 'KAFKA_OPTS' }, path);
   // Kafka's client tools read this variable too, so it may not be meant for the broker.

@@ -138,7 +138,7 @@ export function jaasSettingName(listenerName: string, mechanism: string): string
   return `listener.name.${listenerName}.${mechanism}.sasl.jaas.config`.toLowerCase();
 }
 
-function assertSupported({ className, source }: LoginModule): void {
+export function assertSupported({ className, source }: LoginModule): void {
   const known = [...new Set(Object.values(LOGIN_MODULE_CLASSES))];
   if (!known.includes(className) && className !== IBM_KERBEROS_MODULE) {
     throw new ConfigError(
@@ -151,7 +151,7 @@ function assertSupported({ className, source }: LoginModule): void {
  * Java replaces `${name}` with a system property, but Ottla does not. Such a value is refused, because the placeholder
  * itself could otherwise become a password.
  */
-function assertNoPlaceholder({ options, source }: LoginModule): void {
+export function assertNoPlaceholder({ options, source }: LoginModule): void {
   for (const [key, value] of options) {
     const start = value.indexOf('${');
     if (start < 0 || !value.includes('}', start)) continue;

@@ -3,7 +3,7 @@
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
 import { exceptionFor, withException } from '../exceptions.ts';
 import type { Tool } from '../tool.ts';
-import { CONNECTION_OPTIONS, type Connection } from '../tool-connection.ts';
+import { CONNECTION_OPTIONS, CONTROLLER_OPTION, type Connection } from '../tool-connection.ts';
 import { ToolError } from '../tool-error.ts';
 import { parseInteger, type ToolOptions } from '../tool-options.ts';
 import { assignmentsJson, currentAssignments, proposeAssignments, withLogDirs } from './assignments.ts';
@@ -62,10 +62,13 @@ export const kafkaReassignPartitions: Tool = {
       value: 'ms',
       help: `the wait for a move between log directories to start (default: ${DEFAULT_TIMEOUT_MS})`,
     },
-    'bootstrap-controller': 'unimplemented',
+    'bootstrap-controller': CONTROLLER_OPTION,
   },
   async run({ options, output, connect }) {
     const name = options.oneOf(Object.keys(ACTIONS) as (keyof typeof ACTIONS)[]);
+    if (options.has('bootstrap-controller') && name !== 'list') {
+      throw new ToolError('Ottla implements --bootstrap-controller only for --list. Use --bootstrap-server.');
+    }
     const action = ACTIONS[name];
     const all = Object.values(ACTIONS).flatMap((each) => each.options);
     options.refuseWith(
