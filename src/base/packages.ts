@@ -1,11 +1,13 @@
 /**
  * Loads the packages that are needed only on demand. Such a package may be missing. The usual cause is that
  * `node_modules` was copied from another platform, or was installed without the optional dependencies that hold the
- * native binaries.
+ * native binaries. It is also missing for a while during a reinstallation, so a failed load is retried.
  */
 
 import { errorMessage } from './error-text.ts';
 import type { Logger } from './logger.ts';
+import { requireFrom } from './require.ts';
+import { systemClock } from './system.ts';
 
 /**
  * Thrown if a package cannot be loaded. The error has neither a `code` nor a `syscall` property, so it is never
@@ -28,11 +30,17 @@ export interface OnDemandPackage {
  * All nodes share the same packages, so every node logs each failure.
  */
 const loggers = new Map<Logger, Set<string>>();
-/**
- * The errors of failed loads, by package name. A failed load is not retried, because each retry would search the file
- * system again, possibly for every record batch.
- */
-const failures = new Map<string, PackageLoadError>();
+/** Each attempt searches the file system, which is too slow to repeat for every record batch. */
+const RETRY_MS = 3000;
+/** The last failed load of each package, by name. */
+const failures = new Map<string, { readonly error: PackageLoadError; readonly retryAtMs: number }>();
+// A test of the program that embeds the broker may replace this function later.
+const { existsSync } = process.getBuiltinModule('node:fs');
+
+function recentFailure(name: string): PackageLoadError | undefined {
+  const failure = failures.get(name);
+  return failure !== undefined && systemClock.monotonicMs() < failure.retryAtMs ? failure.error : undefined;
+}
 
 /**
  * Registers `logger` to receive one line for each package that fails to load, even if the code that loads the package
@@ -47,20 +55,22 @@ export function logPackageFailures(logger: Logger): () => void {
  * Calls `load` and returns its result. The result is not cached, so the caller should keep it. Throws PackageLoadError.
  */
 export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemandPackage, load: () => Loaded): Loaded {
-  let failure = failures.get(name);
+  let failure = recentFailure(name);
   if (failure === undefined) {
     try {
+      assertInstalled(name);
       return load();
     } catch (cause) {
       const dllError = missingDllError(cause);
       const advice =
         dllError === null
-          ? 'If the installation has changed since the start, restart the broker. Otherwise remove node_modules, run ' +
-            '"npm install --include=optional" on the machine or in the image that runs the broker, and restart it.'
+          ? 'If the installation has changed since the start, try again when it is complete, or restart the broker. ' +
+            'Otherwise remove node_modules, run "npm install --include=optional" on the machine or in the image that ' +
+            'runs the broker, and restart it.'
           : 'VCRUNTIME140.dll is missing. Install the Microsoft Visual C++ Redistributable, and restart the broker.';
       const message = `The package "${name}" cannot be loaded, so ${consequence}. ${advice}`;
       failure = new PackageLoadError(message, { cause: dllError ?? cause });
-      failures.set(name, failure);
+      failures.set(name, { error: failure, retryAtMs: systemClock.monotonicMs() + RETRY_MS });
     }
   }
   const reason = errorMessage(failure.cause);
@@ -72,6 +82,15 @@ export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemand
   throw failure;
 }
 
+/** Node.js caches the absence of a package.json, so a `require` of a missing package would make every retry fail too. */
+function assertInstalled(name: string): void {
+  // These find packages without a node_modules folder.
+  if (['pnp', 'bun', 'deno'].some((resolver) => resolver in process.versions)) return;
+  const folders = requireFrom(import.meta.url).resolve.paths(name) ?? [];
+  if (folders.some((folder) => existsSync(`${folder}/${name}/package.json`))) return;
+  throw new Error(`Cannot find module '${name}'`);
+}
+
 /**
  * Returns the error with which Windows refused an addon, if the system lacks the Visual C++ runtime. That error ends with
  * the addon's path and does not name the DLL, and the packages wrap it in an error that blames npm.
@@ -79,7 +98,6 @@ export function loadPackage<Loaded>({ name, consequence, hasFallback }: OnDemand
 function missingDllError(error: unknown): Error | null {
   if (process.platform !== 'win32' || !(error instanceof Error)) return null;
   if (!error.message.endsWith('.node')) return missingDllError(error.cause);
-  const { existsSync } = process.getBuiltinModule('node:fs');
   return existsSync(`${process.env['SystemRoot']}/System32/vcruntime140.dll`) ? null : error;
 }
 
@@ -89,6 +107,7 @@ export class OptionalPackage<Loaded> {
   readonly #load: () => Loaded;
   /** Undefined before the attempt to load the package, and null if it is unavailable. */
   #loaded: Loaded | null | undefined;
+  #hasFailed = false;
   #isUsed = true;
 
   constructor(description: Omit<OnDemandPackage, 'hasFallback'>, load: () => Loaded) {
@@ -96,7 +115,7 @@ export class OptionalPackage<Loaded> {
     this.#load = load;
   }
 
-  /** Whether `get` would return without loading anything. */
+  /** Whether the first attempt to load the package is over, or is not needed. */
   get isResolved(): boolean {
     return this.#loaded !== undefined || !this.#isUsed;
   }
@@ -104,11 +123,14 @@ export class OptionalPackage<Loaded> {
   /** Returns null if the caller must use its fallback. */
   get(): Loaded | null {
     if (!this.#isUsed) return null;
-    if (this.#loaded !== undefined) return this.#loaded;
+    const isRetryDue = this.#hasFailed && recentFailure(this.#description.name) === undefined;
+    if (this.#loaded !== undefined && !isRetryDue) return this.#loaded;
     try {
       this.#loaded = loadPackage(this.#description, this.#load);
+      this.#hasFailed = false;
     } catch {
       this.#loaded = null;
+      this.#hasFailed = true;
     }
     return this.#loaded;
   }

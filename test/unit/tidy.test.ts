@@ -71,7 +71,7 @@ const restrictedModules: Record<string, readonly string[]> = {
     'net/http-post.ts',
   ],
   'node:https': ['toolkit/control-api/remote/', 'net/http-get.ts', 'net/http-post.ts'],
-  'node:child_process': ['cli/', 'io/', 'local/global-setup/broker-process.ts'],
+  'node:child_process': ['cli/', 'io/'],
   'node:timers': [],
   'node:timers/promises': ['base/real-timers.ts'],
   pino: ['cli/'],
@@ -176,7 +176,8 @@ describe('tidy:', () => {
         const path = target(file, specifier);
         if (path === null) continue;
         const other = folderOf(path);
-        const mayUseSystem = realOnes.has(file.path) || /^log\/workers\/.*-worker\.ts$/.test(file.path);
+        const mayUseSystem =
+          realOnes.has(file.path) || /^(log\/workers\/.*-worker|base\/packages)\.ts$/.test(file.path);
         if ((other !== folder && !rule.includes(other)) || (realOnes.has(path) && !mayUseSystem))
           wrong.push(`${file.path} imports ${path}`);
       }

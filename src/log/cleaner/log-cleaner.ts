@@ -17,6 +17,7 @@ import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-text.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Logger } from '../../base/logger.ts';
+import { PackageLoadError } from '../../base/packages.ts';
 import type { Random } from '../../base/random.ts';
 import { runTimeSliced, type SliceBudget, type Steps } from '../../base/steps.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
@@ -100,6 +101,8 @@ export class LogCleaner {
    * operator may have repaired the log.
    */
   readonly #uncleanable = new WeakMap<PartitionLog, LogConfig>();
+  /** These logs need a package that is missing. They are retried after each backoff, so they block no other log. */
+  readonly #postponed = new Set<PartitionLog>();
   #timer: TimerHandle | null = null;
   #running: { readonly compaction: RunningCompaction; readonly log: PartitionLog } | null = null;
   #currentPass: Promise<void> | null = null;
@@ -180,7 +183,10 @@ export class LogCleaner {
 
   #waitAfter(pass: Promise<boolean>): Promise<void> {
     return pass.then(
-      (cleaned) => this.#wait(cleaned ? 0 : this.#options.settings().backoffMs),
+      (cleaned) => {
+        if (!cleaned) this.#postponed.clear();
+        this.#wait(cleaned ? 0 : this.#options.settings().backoffMs);
+      },
       (error: unknown) => this.#directory.storageFailed(error),
     );
   }
@@ -305,7 +311,7 @@ export class LogCleaner {
   }
 
   #isUncleanable(log: PartitionLog): boolean {
-    return this.#uncleanable.get(log) === log.config;
+    return this.#uncleanable.get(log) === log.config || this.#postponed.has(log);
   }
 
   /**
@@ -318,6 +324,11 @@ export class LogCleaner {
       return false;
     }
     if (isDiskError(error)) throw error;
+    if (error instanceof PackageLoadError) {
+      this.#postponed.add(log);
+      this.#directory.logger.error('compaction failed; retrying later', { log: name, reason: error.message });
+      return true;
+    }
     this.#uncleanable.set(log, log.config);
     const reason = errorMessage(error);
     this.#directory.logger.error('compaction failed; skipping the log until its config changes', {

@@ -2,6 +2,7 @@
  * Runs each compaction in its own worker thread, so the event loop is never blocked and an idle cleaner costs nothing.
  */
 
+import { PackageLoadError } from '../../base/packages.ts';
 import type { CompactionJob, CompactionResult, CompactionStep } from '../cleaner/compaction.ts';
 import type { CompactionRunner, RunningCompaction, RunOptions } from '../cleaner/log-cleaner.ts';
 import { errorOf, type ThrownInThread, thrownInThread } from './worker-error.ts';
@@ -46,7 +47,9 @@ export class CompactionThread implements CompactionRunner {
         // This is a failure of the thread, not of the disk, so it must not take the directory offline.
         const { code, ...thrown } = thrownInThread(error);
         failure = code?.endsWith('MODULE_NOT_FOUND')
-          ? new Error(`The installation has changed since the start, so restart the broker. ${thrown.message}`)
+          ? new PackageLoadError(
+              `The installation has changed. If this persists, restart the broker. ${thrown.message}`,
+            )
           : errorOf({ ...thrown, syscall: null, code: code === NOT_STARTED ? 'EMFILE' : code });
       });
       // Settle the promise only when the thread has exited, because until then the thread may still write files.
