@@ -18,6 +18,7 @@ import { runControlCommand } from './cli/control-commands.ts';
 import { STDOUT } from './cli/descriptor-output.ts';
 import { startDetached } from './cli/detach/detached-start.ts';
 import { formatNode } from './cli/format-command.ts';
+import { portHolderNote } from './cli/found-broker.ts';
 import { forUser, invocation } from './cli/invocation.ts';
 import { runTool } from './cli/kafka-tools/run-tool.ts';
 import { kraftStartedLines, zooKeeperStartedLines } from './cli/kafka-tools/started-lines.ts';
@@ -76,7 +77,7 @@ async function start(command: StartCommand, image: ImageHooks): Promise<void> {
     else await serveHere(printBanner);
   } catch (error) {
     if (!isForUser(error)) throw error;
-    console.error(`ottla: ${forUser(wordingOf(error))}`);
+    console.error(`ottla: ${forUser(wordingOf(error))}${portHolderNote(error)}`);
     process.exitCode = 1;
   }
 }

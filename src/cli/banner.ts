@@ -36,6 +36,7 @@ type BannerRecord = Pick<InstanceRecord, 'facts' | 'isPublished'>;
 /** Reports that a broker or cluster serves. */
 export type Announce = (record: BannerRecord, options: BannerOptions) => void;
 
+export const REINSTALL_ADVICE = 'Stop the broker before reinstalling (npm ci), because Windows locks its files.';
 const TOKEN_ADVICE = 'a bearer token; in a browser, enter it as the password of the user bearer-token';
 
 export function printBanner(record: BannerRecord, options: BannerOptions): void {
@@ -99,6 +100,7 @@ export function banner(
       (line, index) => [index === 0 ? 'try' : '', line] as const,
     ),
     ['stop', detached ? stop : `Ctrl-C   or   ${stop}`],
+    ['', detached && process.platform === 'win32' ? REINSTALL_ADVICE : null],
   ]);
   const protocol = emulated === null ? `speaking Apache Kafka ${KAFKA_RELEASE}` : `emulating Apache Kafka ${emulated}`;
   return ['', `  Ottla ${version}, ${protocol}`, '', ...lines, ''].join('\n');

@@ -12,6 +12,7 @@ import { isRunning } from '../io/process-identity.ts';
 import { LOCK_FILE } from '../log/log-files.ts';
 import { waitUntilServing } from '../net/wait-until-serving.ts';
 import { advertisedText, dataText, table } from './banner.ts';
+import { warningsAbout } from './found-broker.ts';
 import { invocation, killCommand, shellWord } from './invocation.ts';
 import {
   type Address,
@@ -69,7 +70,12 @@ export async function runControlCommand(command: StatusCommand | StopCommand): P
     return exitCode;
   }
   const lines = [message];
-  if (command.kind === 'status') lines.push(...instances.flatMap((instance) => ['', ...table(rowsOf(instance))]));
+  if (command.kind === 'status') {
+    for (const [index, instance] of instances.entries()) {
+      const warnings = warningsAbout(selected[index]!).map((warning) => ['warning', warning] as const);
+      lines.push('', ...table([...rowsOf(instance), ...warnings]));
+    }
+  }
   if (state === 'ambiguous') lines.push(...selected.flatMap((instance) => choice(command, instance)));
   if (state === 'not-running' && others.length > 0) {
     lines.push('These are running:', ...others.flatMap((instance) => choice(command, instance)));

@@ -10,6 +10,8 @@ import { findRecords, type OwnRecord, publishRecord } from '../io/process-record
 
 export const DEFAULT_DATA_DIR = './data';
 const RECORD_FORMAT = 1;
+/** The bundle's name has a hash of its content, which distinguishes two tarballs with the same version. */
+export const BUILD = basename(import.meta.filename);
 
 export interface Address {
   readonly host: string;
@@ -48,6 +50,8 @@ export interface InstanceFacts {
 interface Published extends InstanceFacts {
   readonly format: typeof RECORD_FORMAT;
   readonly version: string;
+  /** It is absent from records that earlier releases wrote. */
+  readonly build?: string;
   readonly workingDirectory: string;
   /** The process's network namespace. The ports in this record are meaningful only inside that namespace. */
   readonly networkNamespace: string | null;
@@ -74,6 +78,7 @@ export class InstanceRecord {
     this.#published = {
       format: RECORD_FORMAT,
       version,
+      build: BUILD,
       workingDirectory: realPath('.'),
       networkNamespace: networkNamespace(),
       state: 'starting',

@@ -123,7 +123,7 @@ function parseListing(line: string): ListedProcess | null {
 function outputOf(command: string, args: readonly string[]): string {
   const { execFileSync } = process.getBuiltinModule('node:child_process');
   const env = { ...process.env, LC_ALL: 'C' };
-  const options = { env, encoding: 'utf8', stdio: 'pipe', timeout: COMMAND_TIMEOUT_MS } as const;
+  const options = { env, encoding: 'utf8', stdio: 'pipe', timeout: COMMAND_TIMEOUT_MS, windowsHide: true } as const;
   return attempt(() => execFileSync(command, args, options).trim()) ?? '';
 }
 

@@ -322,11 +322,9 @@ export class ClusterDirectory {
     const fileSystem = this.#fileSystem;
     if (fileSystem instanceof MemoryFileSystem) return null;
     const { controllers, clusterId } = this.layout;
-    const isLost = (path: string): boolean => {
-      const found = attempt(() => readMetaProperties(fileSystem, path));
-      return found ? found.clusterId !== clusterId : lacksMetaProperties(fileSystem, path);
-    };
-    const lost = controllers.map(({ nodeId }) => this.memberPath(nodeId)).filter(isLost);
+    const lost = controllers
+      .map(({ nodeId }) => this.memberPath(nodeId))
+      .filter((path) => isLostDirectory(fileSystem, path, clusterId));
     if (lost.length < controllers.length / 2) return null;
     return new ClusterError(
       "The cluster cannot recover, because a majority of its controllers' directories were deleted or moved, or have " +
@@ -365,6 +363,12 @@ export class ClusterDirectory {
     const text = JSON.stringify(stored, null, 2);
     atomicWriteFile(this.#fileSystem, `${this.#path}/${CLUSTER_FILE}`, `${text}\n`);
   }
+}
+
+/** Whether a running broker's directory is gone, or holds another cluster by now. */
+export function isLostDirectory(fileSystem: FileSystem, path: string, clusterId: string): boolean {
+  const found = attempt(() => readMetaProperties(fileSystem, path));
+  return found ? found.clusterId !== clusterId : lacksMetaProperties(fileSystem, path);
 }
 
 /**
@@ -407,7 +411,7 @@ function checkMemberLink(options: ClusterDirectoryOptions, path: string, cluster
   removeForeignLink(options, path, claim);
 }
 
-function memberPathOf(path: string, nodeId: number): string {
+export function memberPathOf(path: string, nodeId: number): string {
   return `${path}/broker-${nodeId}`;
 }
 

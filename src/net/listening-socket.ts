@@ -59,7 +59,11 @@ export const listenTcp: Listen = async ({ host, port, backlog }, events) => {
   // Another server may listen on the wildcard address with the same port. On Linux, binding a specific address then
   // fails. Other systems allow the bind, so without this check the new listener would take over that server's clients.
   if (process.platform !== 'linux' && isLoopback && port !== 0 && (await isServed(host, port))) {
-    throw Object.assign(new Error(`address already in use ${host}:${port}`), { code: 'EADDRINUSE' });
+    throw Object.assign(new Error(`address already in use ${host}:${port}`), {
+      code: 'EADDRINUSE',
+      address: host,
+      port,
+    });
   }
   const server = createServer(
     { allowHalfOpen: true, noDelay: true, keepAlive: true, highWaterMark: SOCKET_HIGH_WATER_MARK },

@@ -1,40 +1,55 @@
-// `ottla start --detach`, with real processes, which these tests find in /proc.
+// `ottla start --detach`, with real processes.
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { version } from '../../src/base/version.ts';
+import { attempt } from '../../src/io/process-identity.ts';
+import { install } from '../support/installation.ts';
 import { freePortRow, repositoryPath, run, startProcess, temporaryFolder } from '../support/processes.ts';
 import { until } from '../support/until.ts';
 
 const main = join(repositoryPath, 'dist/bundle/main.cjs');
+const hasProc = process.platform === 'linux';
+/** Windows has no signals, file modes or instance records. */
+const unixTest = test.skipIf(process.platform === 'win32');
 const pidOf = (banner: string) => Number(/process id +(\d+)/.exec(banner)![1]);
 
 async function project() {
-  const { path: cwd, remove } = temporaryFolder('detach');
+  const { path, remove } = temporaryFolder('detach');
+  const cwd = fs.realpathSync(path);
   const port = await freePortRow(3);
-  const ottla = (...args: string[]) => run(process.execPath, [main, ...args], { cwd });
+  const pids = new Set<string>();
+  async function node(args: string[], variables = {}) {
+    const result = await run(process.execPath, args, { cwd, env: { ...process.env, ...variables } });
+    for (const [, pid] of result.stderr.matchAll(/process id +(\d+)/g)) pids.add(pid!);
+    return result;
+  }
+  const ottla = (...args: string[]) => node([main, ...args]);
+  /** Without /proc, only the processes that a banner has named are known. */
   const processes = () =>
-    fs.readdirSync('/proc').filter((pid) => {
-      try {
-        return fs.readlinkSync(`/proc/${pid}/cwd`) === cwd;
-      } catch {
-        return false;
-      }
-    });
+    hasProc
+      ? fs.readdirSync('/proc').filter((pid) => attempt(() => fs.readlinkSync(`/proc/${pid}/cwd`)) === cwd)
+      : [...pids].filter((pid) => attempt(() => process.kill(Number(pid), 0)));
   onTestFinished(async () => {
-    for (const pid of processes()) await run('kill', ['-9', pid]);
+    for (const pid of processes()) attempt(() => process.kill(Number(pid), 'SIGKILL'));
+    await until(() => processes().length === 0);
     remove();
   });
+  /** Runs the command that a message suggests. */
+  const follow = (text: string, command = 'stop') => ottla(...new RegExp(`${command} --.*`).exec(text)![0].split(' '));
   const detach = (...flags: string[]) => ottla('start', '--detach', '--port', `${port}`, ...flags);
-  return { cwd, port, ottla, detach, processes, log: join(cwd, `.ottla/ottla-${port}.log`) };
+  return { cwd, port, node, follow, ottla, detach, processes, log: join(cwd, `.ottla/ottla-${port}.log`) };
 }
 
-describe.skipIf(process.platform !== 'linux')('a detached start', () => {
+describe('a detached start', () => {
   test('concurrent starts run one broker, whose records survive kill -9 and the next start', async () => {
     const { port, ottla, detach, processes, log } = await project();
     const starts = await Promise.all([detach(), detach(), detach()]);
     expect(starts).toMatchObject([{ exitCode: 0 }, { exitCode: 0 }, { exitCode: 0 }]);
     const printed = starts.map(({ stderr }) => stderr).join('');
-    expect(printed.match(/already serves.*\n.*new options.* stop --port/g)).toHaveLength(2);
+    expect(printed.match(/already serves.*\n.*new options/g)).toHaveLength(2);
+    expect(printed.match(process.platform === 'win32' ? /before reinstalling/g : / stop --port/g)).toHaveLength(3);
+    expect(printed).not.toContain('It runs');
     expect(printed).toContain(log);
     expect(printed).not.toContain('Ctrl-C');
     expect(processes()).toEqual([`${pidOf(printed)}`]);
@@ -47,16 +62,19 @@ describe.skipIf(process.platform !== 'linux')('a detached start', () => {
     expect((await ottla('consume', 'orders', '--until-end', '--port', `${port}`)).stdout).toBe('hello\n');
   });
 
-  test("a cluster holds none of its caller's pipes, survives a hangup, and answers status and stop", async () => {
-    const { cwd, port, ottla, detach, processes } = await project();
-    const script = `"$@" start --detach --ephemeral --brokers 3 --port ${port} 2>&1 5>&1 200>&1 | cat; kill -HUP 0`;
-    const { stdout } = await run('setsid', ['-w', 'bash', '-c', script, 'bash', process.execPath, main], { cwd });
-    expect(stdout).toContain('(supervisor)');
-    expect((await detach('--brokers', '3')).stderr).toContain('already serves');
-    expect(await ottla('status')).toMatchObject({ exitCode: 0 });
-    await ottla('stop');
-    expect(processes()).toEqual([]);
-  });
+  test.runIf(hasProc)(
+    "a cluster holds none of its caller's pipes, survives a hangup, and answers status and stop",
+    async () => {
+      const { cwd, port, ottla, detach, processes } = await project();
+      const script = `"$@" start --detach --ephemeral --brokers 3 --port ${port} 2>&1 5>&1 200>&1 | cat; kill -HUP 0`;
+      const { stdout } = await run('setsid', ['-w', 'bash', '-c', script, 'bash', process.execPath, main], { cwd });
+      expect(stdout).toContain('(supervisor)');
+      expect((await detach('--brokers', '3')).stderr).toContain('already serves');
+      expect(await ottla('status')).toMatchObject({ exitCode: 0 });
+      await ottla('stop');
+      expect(processes()).toEqual([]);
+    },
+  );
 
   test.each(['1', '3'])(
     "a start of %s brokers on another directory's port fails as in the foreground",
@@ -81,7 +99,7 @@ describe.skipIf(process.platform !== 'linux')('a detached start', () => {
     expect(stderr).toMatch(/bootstrap +localhost:(\d+)\n.*ottla-\1\.log/s);
   });
 
-  test.each(['SIGINT', 'SIGKILL'] as const)('%s while it waits leaves no process', async (signal) => {
+  test.runIf(hasProc).each(['SIGINT', 'SIGKILL'] as const)('%s while it waits leaves no process', async (signal) => {
     const { cwd, port, ottla, processes } = await project();
     // The broker waits for a controller that does not exist.
     const settings = `process.roles=broker\nnode.id=1\nlog.dirs=data\nlisteners=PLAINTEXT://127.0.0.1:${port}
@@ -96,7 +114,7 @@ controller.listener.names=CONTROLLER\ncontroller.quorum.voters=2@127.0.0.1:${por
     expect(processes()).toEqual([]);
   });
 
-  test('the log is private and replaces a symbolic link, and no password is shown', async () => {
+  unixTest('the log is private and replaces a symbolic link, and no password is shown', async () => {
     const { cwd, detach, log } = await project();
     const notes = join(cwd, 'notes.txt');
     fs.writeFileSync(notes, 'mine');
@@ -106,17 +124,16 @@ controller.listener.names=CONTROLLER\ncontroller.quorum.voters=2@127.0.0.1:${por
     const { stderr } = await detach(...flags);
     expect(fs.readFileSync(notes, 'utf8')).toBe('mine');
     expect(fs.lstatSync(log).mode & 0o777).toBe(0o600);
-    expect(stderr + fs.readFileSync(log) + fs.readFileSync(`/proc/${pidOf(stderr)}/cmdline`)).not.toContain(
-      'swordfish',
-    );
+    const commandLine = hasProc ? fs.readFileSync(`/proc/${pidOf(stderr)}/cmdline`) : '';
+    expect(stderr + fs.readFileSync(log) + commandLine).not.toContain('swordfish');
     expect((await detach(...flags)).stderr).toContain('already serves');
   });
 
-  test('it refuses a linked log folder, and LOG_DIR names another', async () => {
-    const { cwd, port, detach } = await project();
+  unixTest('it refuses a linked log folder, and LOG_DIR names another', async () => {
+    const { cwd, port, node, detach } = await project();
     fs.symlinkSync(cwd, join(cwd, '.ottla'));
     expect(await detach()).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/symbolic link.*LOG_DIR/) });
-    await run('env', ['LOG_DIR=logs', process.execPath, main, '--detach', '--ephemeral', '--port', `${port}`], { cwd });
+    await node([main, '--detach', '--ephemeral', '--port', `${port}`], { LOG_DIR: 'logs' });
     expect(fs.readdirSync(join(cwd, 'logs'))).toEqual(['.gitignore', `ottla-${port}.log`]);
   });
 
@@ -131,4 +148,73 @@ controller.listener.names=CONTROLLER\ncontroller.quorum.voters=2@127.0.0.1:${por
     expect(await ottla(...line.split(' '))).toMatchObject({ exitCode, stderr: expect.stringContaining(message) });
     expect(fs.readdirSync(cwd)).toEqual([]);
   });
+});
+
+describe('a start that finds a broker', () => {
+  unixTest.each([[[]], [['--brokers=3']]])('starts a new one after the data was removed (%j)', async (flags) => {
+    const { cwd, port, ottla, detach, processes } = await project();
+    const old = pidOf((await detach(...flags)).stderr);
+    for (const name of ['data', '.ottla']) fs.renameSync(join(cwd, name), join(cwd, `${name}.trash`));
+    expect((await detach(...flags)).stderr).toContain('process id');
+    expect(processes()).not.toContain(`${old}`);
+    expect(await ottla('produce', 'orders', 'a', '--port', `${port}`)).toMatchObject({ exitCode: 0 });
+  });
+
+  unixTest("names another project's folder, and a command that stops its broker", async () => {
+    const [other, { port, ottla, follow, detach }] = [await project(), await project()];
+    const taken = `--port=${port + 1}`;
+    await other.ottla('--detach', '--ephemeral', taken);
+    const results = [await detach('--brokers=3'), await ottla(taken), await ottla('run', taken, '--', 'true')];
+    for (const { exitCode, stderr } of results) {
+      expect(stderr).toContain(`started in ${other.cwd}.\n  Its data is in memory only`);
+      expect(stderr).toContain(`stop --port ${port + 1}`);
+      expect(exitCode).toBe(1);
+    }
+    expect((await follow(results[0]!.stderr)).stdout).toContain('Stopped');
+  });
+
+  unixTest('leaves the port of a killed broker to its cluster, and says how to bring it back', async () => {
+    const [other, { port, ottla, follow, detach }] = [await project(), await project()];
+    await detach('--brokers=3', '--ephemeral');
+    await ottla('broker', 'kill', '1', `--port=${port + 1}`);
+    expect((await other.ottla('--detach', `--port=${port}`)).stderr).toContain('belongs to Ottla');
+    const refused = await detach('--brokers=3');
+    expect(refused).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('Broker 1 is down') });
+    await follow(refused.stderr, 'broker recover');
+    expect(await detach('--brokers=3')).toMatchObject({ exitCode: 0 });
+  });
+
+  const otherVersion = version.replace(/\d/g, '9');
+  unixTest.each([
+    [`It runs Ottla ${otherVersion}, but this command is ${version}`, `"${version}"`, `"${otherVersion}"`],
+    ['It runs a different build', 'build: BUILD', 'other: BUILD'],
+  ])('succeeds, and says "%s"', async (warning, text, replacement) => {
+    const { bundle } = install();
+    const { port, node, ottla, follow, detach } = await project();
+    const file = join(bundle, fs.readdirSync(bundle).find((name) => name.startsWith('ottla-'))!);
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replaceAll(text, replacement));
+    await node([join(bundle, 'main.cjs'), '--detach', `--port=${port}`]);
+    const repeated = await detach();
+    expect(repeated).toMatchObject({ exitCode: 0, stderr: expect.stringContaining(warning) });
+    expect((await ottla('status')).stdout).toContain(warning);
+    expect((await follow(repeated.stderr)).stdout).toContain('Stopped');
+  });
+
+  unixTest('gives the stop command if a broker without data does not end', async () => {
+    const { cwd, detach } = await project();
+    process.kill(pidOf((await detach()).stderr), 'SIGSTOP');
+    fs.rmSync(join(cwd, 'data'), { recursive: true });
+    const stderr = expect.stringMatching(/data was deleted or moved.\n.* stop --port/);
+    expect(await detach()).toMatchObject({ exitCode: 1, stderr });
+  });
+});
+
+test("children inherit no watch mode or debugger, and a preloaded module's messages are ignored", async () => {
+  const { cwd, port, node, log } = await project();
+  fs.writeFileSync(join(cwd, 'pre load.cjs'), "console.log('preloaded'); process.send?.(null); process.send?.({});");
+  const env = { WATCH_REPORT_DEPENDENCIES: '1', NODE_OPTIONS: '--inspect=0 --require "./pre load.cjs"' };
+  const flags = ['--detach', '--ephemeral', '--brokers=2', `--port=${port}`];
+  expect(await node(['--inspect', '--inspect-port', '0', main, ...flags], env)).toMatchObject({ exitCode: 0 });
+  expect(fs.readFileSync(log, 'utf8')).toContain('broker-2 | preloaded');
+  expect(fs.readFileSync(log, 'utf8')).not.toContain('Debugger');
 });

@@ -33,6 +33,7 @@ import { startupConfigsOf } from '../../toolkit/control-api/reset/startup-snapsh
 import type { StartupState } from '../../toolkit/control-api/reset/startup-state.ts';
 import type { StartupContent } from '../../toolkit/control-api/seeds/startup-schemas.ts';
 import type { Acl } from '../../toolkit/public/security.ts';
+import { portHolderNote } from '../found-broker.ts';
 import { createLogger } from '../logger.ts';
 import { prepareForLoad } from '../process-tuning.ts';
 import { notify } from '../start-flags.ts';
@@ -190,7 +191,7 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
           (error: unknown) => {
             // An unexpected error crashes the process with a stack trace.
             if (!isForUser(error)) throw error;
-            report({ kind: 'failed', message: error.message, keys: blamedKeys(error) });
+            report({ kind: 'failed', message: error.message + portHolderNote(error), keys: blamedKeys(error) });
             process.disconnect?.();
             process.exitCode = 1;
           },

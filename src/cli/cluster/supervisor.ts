@@ -7,7 +7,7 @@
  * - Shutdown makes all brokers hand over their partitions, and then stops them. A second signal kills them.
  */
 
-import { type ChildProcess, fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { blame } from '../../base/blame.ts';
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -15,6 +15,7 @@ import { ownCli } from '../../base/own-cli.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { REGISTRY_PORT } from '../../config/registry-settings.ts';
 import type { SecurityFlags } from '../../config/sources/security-flags.ts';
+import { onOwnMessage, startNodeChild } from '../../io/node-child.ts';
 import {
   type ClusterDirectory,
   ClusterError,
@@ -193,7 +194,7 @@ export class Supervisor {
     const done = new Set<ChildProcess>();
     for (const { child, bootstrapServers } of this.#members) {
       if (child === null || bootstrapServers === null) continue;
-      child.on('message', (report: MemberReport) => {
+      onOwnMessage(child, 'kind', (report: MemberReport) => {
         if (report.kind === reply) done.add(child);
         this.#wake();
       });
@@ -250,7 +251,7 @@ export class Supervisor {
     const { script, directory, overrides, ephemeral, pretty, kdc = null } = this.#options;
     const { layout } = directory;
     const { nodeId } = member;
-    const child = fork(script, [MEMBER_COMMAND], {
+    const child = startNodeChild(script, [MEMBER_COMMAND], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       serialization: 'advanced',
     });
@@ -283,7 +284,7 @@ export class Supervisor {
     let reason: string | null = null;
     let keys: readonly string[] = [];
     let steady: TimerHandle | null = null;
-    child.on('message', (report: MemberReport) => {
+    onOwnMessage(child, 'kind', (report: MemberReport) => {
       if (report.kind === 'serving') {
         member.bootstrapServers = report.bootstrapServers;
         // A broker that picked a free port keeps that port when it is restarted.

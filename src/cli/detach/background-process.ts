@@ -1,10 +1,11 @@
 /** Runs this CLI again in a session of its own, for `--detach` and for the `-daemon` of Kafka's commands. */
-import { type ChildProcess, fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { makeIgnoredDirectory } from '../../io/make-directory.ts';
+import { startNodeChild } from '../../io/node-child.ts';
 import { NodeFileSystem } from '../../io/node-file-system.ts';
 import { attempt } from '../../io/process-identity.ts';
 
@@ -14,7 +15,7 @@ const FIRST_UNMARKED_DESCRIPTOR = 16;
 
 /** The child takes over the descriptor `log`, to which it writes all its output. */
 export async function forkInBackground(args: readonly string[], log: number, env = process.env): Promise<ChildProcess> {
-  const child = fork(process.argv[1]!, args, { detached: true, env, stdio: ['ignore', log, log, 'ipc'] });
+  const child = startNodeChild(process.argv[1]!, args, { detached: true, env, stdio: ['ignore', log, log, 'ipc'] });
   closeSync(log);
   await once(child, 'spawn');
   return child;

@@ -7,16 +7,17 @@ import { printable } from '../../base/printable.ts';
 import { sleep } from '../../base/sleep.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
 import { ConfigError } from '../../config/config-key.ts';
+import { onOwnMessage } from '../../io/node-child.ts';
 import { attempt } from '../../io/process-identity.ts';
 import type { StartPlan } from '../../local/start/plan.ts';
-import { type Announce, printBanner } from '../banner.ts';
+import { type Announce, printBanner, REINSTALL_ADVICE } from '../banner.ts';
 import { openOutput, STDERR } from '../descriptor-output.ts';
 import { exitAfterSignal, exitCodeOfSignal } from '../run/signal-exit.ts';
 import { firstAddress } from '../running-brokers.ts';
 import { notify } from '../start-flags.ts';
 import { onStopSignals } from '../stop-signals.ts';
 import { closeInheritedDescriptors, forkInBackground, leaveRunning } from './background-process.ts';
-import { type ExistingBroker, existingBroker, wantedAddress } from './existing-broker.ts';
+import { existingBroker, type ServingBroker, wantedAddress } from './existing-broker.ts';
 import { LogFolder } from './log-folder.ts';
 
 const CHILD_VARIABLE = 'OTTLA_DETACHED_CHILD';
@@ -25,7 +26,9 @@ const POLL_MS = 100;
 /** A start has no timeout, because recovery can take long. After this time, it says what it waits for. */
 const SILENT_WAIT_MS = 10_000;
 
-type ReadyMessage = Parameters<Announce>;
+interface ReadyMessage {
+  readonly announcement: Parameters<Announce>;
+}
 
 export interface DetachedStart {
   /** Calls `use` with the plan, and prints nothing about the project file. */
@@ -50,7 +53,7 @@ async function serveAsChild(serveHere: DetachedStart['serveHere']): Promise<void
   process.once('disconnect', stop);
   try {
     await serveHere(({ facts, isPublished }, options) => {
-      const ready: ReadyMessage = [{ facts, isPublished }, options];
+      const ready: ReadyMessage = { announcement: [{ facts, isPublished }, options] };
       process.send!(ready, (error: Error | null) => error && stop());
     });
   } finally {
@@ -71,8 +74,9 @@ async function startUnlessServing(plan: StartPlan): Promise<void> {
       awaited = folder.tryLock();
     }
 
+    const lockedMs = systemClock.monotonicMs();
     for (;;) {
-      const existing = await existingBroker(plan, wanted, folder);
+      const existing = await existingBroker(plan, wanted, folder, systemClock.monotonicMs() - lockedMs);
       if (existing === null) break;
       if (existing.state === 'serving') return reportExisting(existing, wanted.port);
       awaited = `process ${existing.pid}, which is ${existing.state}`;
@@ -86,9 +90,11 @@ async function startUnlessServing(plan: StartPlan): Promise<void> {
   }
 }
 
-function reportExisting({ pid, stopCommand }: ExistingBroker, port: number): void {
-  notify(`this directory's broker already serves port ${port} (process ${pid}).`);
-  notify(printable(`to apply new options, stop it first${stopCommand === null ? '.' : `: ${stopCommand}`}`));
+function reportExisting({ pid, notes, stopCommand }: ServingBroker, port: number): void {
+  notify(printable([`this directory's broker already serves port ${port} (process ${pid}).`, ...notes].join(' ')));
+  const advice = 'to apply new options or another version, stop it and then repeat this start';
+  notify(printable(stopCommand === null ? `${advice}.` : `${advice}: ${stopCommand}`));
+  if (process.platform === 'win32') notify(REINSTALL_ADVICE);
 }
 
 async function startChild(folder: LogFolder, port: number): Promise<void> {
@@ -98,10 +104,10 @@ async function startChild(folder: LogFolder, port: number): Promise<void> {
   openOutput(STDERR).write(folder.startMessages());
   if (ready === null) return reportFailure(child, folder);
 
-  const [record, options] = ready;
+  const [record, options] = ready.announcement;
   try {
     const logPath = folder.keepLog(port || firstAddress(record.facts.brokers[0]!.bootstrapServers!).port);
-    if (!record.isPublished) folder.saveProcess(child.pid!);
+    if (!record.isPublished) folder.saveProcess(child.pid!, record.facts);
     printBanner(record, { ...options, detached: { pid: child.pid!, logPath } });
   } catch (error) {
     // Node.js waits for the child before it exits.
@@ -123,8 +129,8 @@ function untilReady(child: ChildProcess): Promise<ReadyMessage | null> {
     forceExit: () => attempt(() => process.kill(-child.pid!, 'SIGKILL')),
   });
   return new Promise((resolve) => {
-    child.once('message', (ready) => {
-      if (interruption === null) resolve(ready as ReadyMessage);
+    onOwnMessage(child, 'announcement', (ready: ReadyMessage) => {
+      if (interruption === null) resolve(ready);
     });
     child.once('exit', () => (interruption === null ? resolve(null) : exitAfterSignal(interruption)));
   });

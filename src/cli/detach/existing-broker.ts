@@ -1,23 +1,43 @@
-/** Finds the broker that makes a detached start unnecessary. */
+/** Finds the broker that makes a detached start unnecessary, or that it must wait for. It never stops one. */
+
+import { printable } from '../../base/printable.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { DEFAULT_PORT } from '../../config/sources/developer-profile.ts';
 import { livenessOf } from '../../io/process-identity.ts';
+import { brokerPorts } from '../../local/cluster-layout.ts';
 import type { StartPlan } from '../../local/start/plan.ts';
 import { sourcesOf } from '../../local/start/plan-config.ts';
 import { waitUntilServing } from '../../net/wait-until-serving.ts';
 import { loadConfig } from '../../node/settings/load-config.ts';
-import { invocation, killCommand } from '../invocation.ts';
+import {
+  dataSentences,
+  disruptionOn,
+  lostData,
+  portHolderText,
+  stopCommandOf,
+  warningsAbout,
+} from '../found-broker.ts';
+import { invocation, killCommand, shellWord } from '../invocation.ts';
 import { type Address, expectsTls, type Instance, isSelected, runningInstances } from '../running-brokers.ts';
 import { bootstrapListener } from '../start-config.ts';
 import type { LogFolder } from './log-folder.ts';
 
+const WILDCARDS = ['', '*', '0.0.0.0', '::'];
 const RESPONSE_TIMEOUT_MS = 10_000;
+/** How long a broker that has lost a directory may take to exit, or its cluster to replace that directory. */
+const EXIT_TIMEOUT_MS = 15_000;
 
-export interface ExistingBroker extends Pick<Instance, 'pid' | 'state'> {
+export interface ServingBroker {
+  readonly state: 'serving';
+  readonly pid: number;
+  /** Sentences about its data, version and brokers. */
+  readonly notes: readonly string[];
   /** Null if the process ID may belong to another program by now. */
   readonly stopCommand: string | null;
 }
+
+type ExistingBroker = ServingBroker | { readonly state: 'starting' | 'stopping'; readonly pid: number };
 
 /** This does not prepare the security flags, which would start a second KDC beside that of a running broker. */
 export function wantedAddress(plan: StartPlan): Address {
@@ -33,41 +53,90 @@ export function wantedAddress(plan: StartPlan): Address {
   }
 }
 
-/** Returns this directory's broker on the wanted port. Rejects if it should be serving, but does not respond. */
+/** Returns null if a new broker should start. Rejects if the one that has the port needs the user's decision. */
 export async function existingBroker(
-  { dataDir }: StartPlan,
+  { dataDir, cluster }: StartPlan,
   wanted: Address,
   folder: LogFolder,
+  waitedMs: number,
 ): Promise<ExistingBroker | null> {
   const { port } = wanted;
   if (port === 0) return null;
+  const running = runningInstances();
+  const hasPort = (each: Instance, port: number, host: string | null = null): boolean =>
+    isSelected(each, { kind: 'address', host, port });
+  const ports = brokerPorts(port, cluster?.count ?? 1);
+  const ending = running.find((each) => ports.some((one) => hasPort(each, one)) && isEnding(each, waitedMs));
+  if (ending !== undefined) return { pid: ending.pid, state: 'stopping' };
+
   const isOwn = (each: Instance): boolean =>
     isSelected(each, { kind: 'default' }) ||
     (dataDir !== undefined && isSelected(each, { kind: 'dataDir', path: dataDir }));
-  const instance = runningInstances().find(
-    (each) => isOwn(each) && isSelected(each, { kind: 'address', host: null, port }),
-  );
-  if (instance === undefined) return unpublishedBroker(wanted, folder);
+  const own = running.find((each) => isOwn(each) && hasPort(each, port));
+  if (own !== undefined) return ownBroker(own, port);
 
-  const { pid, state, listening } = instance;
-  const stopCommand = `${invocation()} stop --port ${port}`;
-  const address = listening.find((each) => each.port === port)!;
-  if (state !== 'serving' || (await responds(address, expectsTls(instance)))) return { pid, state, stopCommand };
-  throw new ConfigError(
-    `this directory's broker (process ${pid}) does not respond on port ${port}. Run: ${invocation()} status --port ${port}`,
-  );
+  // The port of a killed broker is free, but its cluster needs it back, and that cluster's clients still use it.
+  const host = WILDCARDS.includes(wanted.host) ? null : wanted.host;
+  const other = running.find((each) => hasPort(each, port, host) && disruptionOn(each, port) === 'down');
+  if (other !== undefined) throw new ConfigError(portHolderText(other, port));
+  return unpublishedBroker(wanted, folder, waitedMs);
 }
 
-async function unpublishedBroker(wanted: Address, folder: LogFolder): Promise<ExistingBroker | null> {
+function isEnding(instance: Instance, waitedMs: number): boolean {
+  if (waitedMs >= EXIT_TIMEOUT_MS) return false;
+  // The releases that publish no build keep running without their data.
+  return instance.state === 'stopping' || (instance.build !== undefined && lostData(instance).paths.length > 0);
+}
+
+async function ownBroker(instance: Instance, port: number): Promise<ExistingBroker> {
+  const { pid, state, listening } = instance;
+  if (state !== 'serving') return { pid, state };
+  const broker = servingBroker(instance, stopCommandOf(instance, port));
+  const address = listening.find((each) => each.port === port)!;
+  if (disruptionOn(instance, port) === undefined && (await responds(address, expectsTls(instance)))) return broker;
+  throw unusable(broker, `does not respond on port ${port}`);
+}
+
+async function unpublishedBroker(wanted: Address, folder: LogFolder, waitedMs: number): Promise<ExistingBroker | null> {
   const saved = folder.savedProcess();
   if (saved === null) return null;
   const liveness = livenessOf(saved);
-  if (liveness === 'gone' || !(await responds(wanted, false))) return null;
-  return { pid: saved.pid, state: 'serving', stopCommand: liveness === 'running' ? killCommand(saved.pid) : null };
+  if (liveness === 'gone') return null;
+
+  const { pid, startTime, facts } = saved;
+  const instance = facts && { ...facts, pid, startTime };
+  if (instance && isEnding(instance, waitedMs)) return { pid, state: 'stopping' };
+  if (!(await responds(wanted, false))) return null;
+  const stopCommand = liveness === 'running' ? killCommand(pid) : null;
+  if (instance) return servingBroker(instance, stopCommand);
+  return { pid, state: 'serving', notes: ['It runs an earlier release of Ottla.'], stopCommand };
+}
+
+/** Throws if the broker has lost all its data. */
+function servingBroker(instance: Instance, stopCommand: string | null): ServingBroker {
+  const notes = [...dataSentences(instance), ...warningsAbout(instance)];
+  const broker = { state: 'serving', pid: instance.pid, notes, stopCommand } as const;
+  if (lostData(instance).isTotal) throw unusable(broker, 'still runs, but cannot keep records');
+  return { ...broker, notes: [...notes, ...disruptionNotes(instance)] };
+}
+
+function disruptionNotes({ brokers, securityProtocol = 'PLAINTEXT' }: Instance): string[] {
+  const notes = brokers.flatMap(({ nodeId, disruption }) => (disruption ? [`Broker ${nodeId} is ${disruption}.`] : []));
+  const address = brokers.find(({ disruption }) => disruption === undefined)?.bootstrapServers;
+  // The command would need a login, which the record does not have.
+  const needsLogin = securityProtocol !== 'PLAINTEXT';
+  if (notes.length === 0 || !address || needsLogin) return notes;
+  return [...notes, `To bring back all brokers: ${invocation()} broker recover --bootstrap ${shellWord(address)}`];
+}
+
+function unusable({ pid, notes, stopCommand }: ServingBroker, problem: string): ConfigError {
+  const advice = `To start a new one, stop it first${stopCommand === null ? '.' : `: ${stopCommand}`}`;
+  const lines = [`this directory's broker (process ${pid}) ${problem}.`, ...notes, advice];
+  return new ConfigError(lines.map(printable).join('\n  '));
 }
 
 function responds({ host, port }: Address, triesTlsFirst: boolean): Promise<boolean> {
-  const isWildcard = ['', '*', '0.0.0.0', '::'].includes(host);
+  const isWildcard = WILDCARDS.includes(host);
   const probe = { host: isWildcard ? 'localhost' : host, port, triesTlsFirst, timeoutMs: RESPONSE_TIMEOUT_MS };
   return waitUntilServing({ ...probe, clock: systemClock, timer: systemTimer }).then(
     () => true,

@@ -12,9 +12,16 @@ import { NodeFileSystem } from '../../io/node-file-system.ts';
 import { OWNER_ONLY, readTextIfPresent, replaceFileWithMode } from '../../io/private-files.ts';
 import { attempt, type RecordedProcess, startTimeOf } from '../../io/process-identity.ts';
 import { removeFile } from '../../io/remove-file.ts';
+import type { Instance, InstanceFacts } from '../running-brokers.ts';
 import { formatForTerminal, type LogEntry } from '../terminal-format.ts';
 
 const DEFAULT_FOLDER = '.ottla';
+
+interface SavedProcess extends RecordedProcess {
+  readonly directory: string;
+  /** It is absent from files that earlier releases wrote. */
+  readonly facts?: Omit<Instance, 'pid' | 'startTime'>;
+}
 
 export class LogFolder {
   readonly #path = resolve(process.env['LOG_DIR'] || DEFAULT_FOLDER);
@@ -69,14 +76,14 @@ export class LogFolder {
   }
 
   /** Lets the next start recognize a broker that cannot publish an instance record, as on Windows. */
-  saveProcess(pid: number): void {
-    const saved = { pid, startTime: startTimeOf(pid), seenMs: systemClock.nowMs(), directory: resolve('.') };
+  saveProcess(pid: number, facts: InstanceFacts): void {
+    const saved = { pid, startTime: startTimeOf(pid), seenMs: systemClock.nowMs(), directory: resolve('.'), facts };
     this.#writing(() => replaceFileWithMode(this.#file('json'), JSON.stringify(saved), OWNER_ONLY));
   }
 
-  savedProcess(): RecordedProcess | null {
+  savedProcess(): SavedProcess | null {
     const text = attempt(() => readTextIfPresent(this.#file('json'))) ?? '';
-    const saved = attempt(() => JSON.parse(text) as RecordedProcess & { readonly directory: string });
+    const saved = attempt(() => JSON.parse(text) as SavedProcess);
     return saved?.directory === resolve('.') && Number.isInteger(saved.pid) && saved.pid > 0 ? saved : null;
   }
 

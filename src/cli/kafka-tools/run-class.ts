@@ -1,6 +1,7 @@
 /** `kafka-run-class`, which runs the command whose script starts the given Java class. */
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import { startNodeChild } from '../../io/node-child.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
 import { MISSING_SCRIPTS, refuseScript } from './missing-scripts.ts';
 import { kafkaServerStart } from './server-start.ts';
@@ -69,8 +70,7 @@ export const kafkaRunClass: Tool = {
 
 /** Returns the exit code that a shell would report. */
 async function runCommand(args: readonly string[]): Promise<number> {
-  const { spawn } = process.getBuiltinModule('node:child_process');
-  const child = spawn(process.execPath, [...process.execArgv, process.argv[1]!, ...args], { stdio: 'inherit' });
+  const child = startNodeChild(process.argv[1]!, args, { stdio: 'inherit' });
   for (const signal of STOP_SIGNALS) process.on(signal, () => child.kill(signal));
   const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
   return code ?? 128 + constants.signals[signal];

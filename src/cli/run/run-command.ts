@@ -12,6 +12,7 @@ import { injectedErrors } from '../../toolkit/control-api/explain/injected-error
 import type { Backend } from '../../toolkit/public/operations.ts';
 import type { RunCommand } from '../command-line.ts';
 import { openOutput, STDERR } from '../descriptor-output.ts';
+import { portHolderNote } from '../found-broker.ts';
 import type { Managed } from '../managed/managed-start.ts';
 import { prepareForLoad } from '../process-tuning.ts';
 import { STOP_SIGNALS } from '../stop-signals.ts';
@@ -39,7 +40,7 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
     command.start,
     command,
   ).catch((error: unknown) => {
-    report(error instanceof OttlaError ? error.message : errorStack(error));
+    report(error instanceof OttlaError ? error.message + portHolderNote(error) : errorStack(error));
     process.exit(1);
   });
   printShortcutMode(managed);

@@ -5,6 +5,7 @@ import { OttlaError } from '../../base/ottla-error.ts';
 import type { SetupResponse } from '../../local/global-setup/broker-process.ts';
 import { receivedOptions } from '../../local/global-setup/sent-records.ts';
 import type { SetupRequest } from '../../local/global-setup/setup-request.ts';
+import { portHolderNote } from '../found-broker.ts';
 import { prepareForLoad } from '../process-tuning.ts';
 import { exitAfterSignal } from './signal-exit.ts';
 import { printShortcutMode, startTemporaryBroker, type TemporaryBroker } from './temporary-broker.ts';
@@ -27,7 +28,7 @@ export async function runSetupBroker(): Promise<void> {
     broker = await startTemporaryBroker(receivedOptions(request.given), request, 'options');
   } catch (error) {
     const code = error instanceof OttlaError ? error.code : 'OTTLA_START_FAILED';
-    return respond({ event: 'failed', message: errorMessage(error), code });
+    return respond({ event: 'failed', message: errorMessage(error) + portHolderNote(error), code });
   }
   const { config } = broker.managed.links().home;
   printShortcutMode(broker.managed);

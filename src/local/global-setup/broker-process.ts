@@ -1,6 +1,6 @@
 /** The test runner's handle on the broker's process, which ends when its IPC channel closes. */
-import { fork } from 'node:child_process';
 import type { OttlaErrorCode } from '../../base/ottla-error.ts';
+import { onOwnMessage, startNodeChild } from '../../io/node-child.ts';
 import { StartError } from '../../node/public-errors.ts';
 import type { SetupRequest } from './setup-request.ts';
 
@@ -17,10 +17,8 @@ export interface BrokerProcess {
 
 /** Once the broker serves, its process does not keep this one alive. */
 export async function startBrokerProcess(script: string, request: SetupRequest): Promise<BrokerProcess> {
-  const child = fork(script, {
+  const child = startNodeChild(script, [], {
     execArgv: [],
-    // With this variable of `node --watch`, the process would send a message for each module that it loads.
-    env: { ...withoutDebugger(process.env), WATCH_REPORT_DEPENDENCIES: undefined },
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
@@ -39,9 +37,8 @@ export async function startBrokerProcess(script: string, request: SetupRequest):
   try {
     const response = await new Promise<SetupResponse>((resolve, reject) => {
       void ended.then((cause) => reject(new StartError(`The broker's process ended before it served (${cause}).`)));
-      // A module that NODE_OPTIONS preloads may send messages too.
-      child.on('message', (message: SetupResponse | null) => {
-        if (message?.event === 'ready' || message?.event === 'failed') resolve(message);
+      onOwnMessage(child, 'event', (message: SetupResponse) => {
+        if (message.event === 'ready' || message.event === 'failed') resolve(message);
       });
       child.send(request);
     });
@@ -56,9 +53,4 @@ export async function startBrokerProcess(script: string, request: SetupRequest):
     await stop();
     throw error;
   }
-}
-
-/** The tests' debugger must not pause the broker. Other options stay, because Yarn resolves packages through them. */
-function withoutDebugger({ NODE_OPTIONS, VSCODE_INSPECTOR_OPTIONS, ...others }: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return { ...others, NODE_OPTIONS: NODE_OPTIONS?.replace(/(?<!\S)--inspect(-brk|-wait)?(=\S+)?(?!\S)/g, '') };
 }

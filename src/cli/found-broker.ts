@@ -1,0 +1,79 @@
+/** Describes a running broker that a start has found: whose it is, what it runs, and whether its data still exists. */
+import { existsSync } from 'node:fs';
+import { printable } from '../base/printable.ts';
+import { version } from '../base/version.ts';
+import { formatEndpoint } from '../config/listeners.ts';
+import { NodeFileSystem } from '../io/node-file-system.ts';
+import { isLostDirectory, memberPathOf } from '../local/cluster-layout.ts';
+import { invocation, shellWord } from './invocation.ts';
+import { type BrokerFacts, BUILD, type Instance, isSelected, runningInstances } from './running-brokers.ts';
+
+function instancesOn(port: number, host: string | null = null): Instance[] {
+  return runningInstances().filter((each) => isSelected(each, { kind: 'address', host, port }));
+}
+
+/** The command works in any directory. */
+export function stopCommandOf({ listening }: Instance, port: number): string {
+  const holders = instancesOn(port).filter(({ state }) => state !== 'starting');
+  if (holders.length <= 1) return `${invocation()} stop --port ${port}`;
+  return `${invocation()} stop --bootstrap ${shellWord(formatEndpoint(listening.find((each) => each.port === port)!))}`;
+}
+
+export function lostData(instance: Instance): { readonly paths: string[]; readonly isTotal: boolean } {
+  const { state, pid, brokers, dataDirectories, clusterId } = instance;
+  // A broker that is starting may not have formatted its directories yet.
+  if (state === 'starting' || clusterId === null) return { paths: [], isTotal: false };
+  const isSupervisor = brokers[0]?.pid !== pid;
+  const all = dataDirectories.flatMap((path) =>
+    isSupervisor ? brokers.map(({ nodeId }) => memberPathOf(path, nodeId)) : [path],
+  );
+  const paths = all.filter((path) => isLostDirectory(new NodeFileSystem(), path, clusterId));
+  const isTotal = paths.length > 0 && paths.length === all.length;
+  return { paths: isTotal ? [...dataDirectories] : paths, isTotal };
+}
+
+/** Returns a sentence for each fact that a user would not expect of a running broker. */
+export function warningsAbout(instance: Instance): string[] {
+  const warnings: string[] = [];
+  if (instance.version !== version) warnings.push(`It runs Ottla ${instance.version}, but this command is ${version}.`);
+  else if (instance.build !== BUILD) warnings.push(`It runs a different build of Ottla ${version} than this command.`);
+  const { paths } = lostData(instance);
+  if (paths.length > 0) warnings.push(`Its data in ${paths.join(', ')} was deleted or moved.`);
+  return warnings;
+}
+
+export function dataSentences(instance: Instance): string[] {
+  const { dataDirectories } = instance;
+  if (dataDirectories.length === 0) return ['Its data is in memory only, so a stop discards it.'];
+  return lostData(instance).paths.length > 0 ? [] : [`Its data is in ${dataDirectories.join(', ')}.`];
+}
+
+export function portHolderText(instance: Instance, port: number): string {
+  const { pid, workingDirectory } = instance;
+  const folder = existsSync(workingDirectory) ? workingDirectory : `${workingDirectory}, which no longer exists`;
+  const lines = [
+    `Port ${port} belongs to Ottla (process ${pid}), started in ${folder}.`,
+    ...dataSentences(instance),
+    ...warningsAbout(instance),
+    `Choose another port, or stop it: ${stopCommandOf(instance, port)}`,
+  ];
+  return lines.map(printable).join('\n  ');
+}
+
+/** Returns the lines that follow a start's error if another Ottla has its port, and otherwise an empty string. */
+export function portHolderNote(error: unknown): string {
+  if (!(error instanceof Error)) return '';
+  const { code, port, address } = error as NodeJS.ErrnoException & { port?: number; address?: string };
+  if (code !== 'EADDRINUSE' || port === undefined) return portHolderNote(error.cause);
+
+  const isWildcard = address === '::' || address === '0.0.0.0';
+  // A start, such as this one, lists ports that it has not bound, and a killed broker has released its port.
+  const holder = instancesOn(port, isWildcard ? null : address).find(
+    (each) => each.state !== 'starting' && disruptionOn(each, port) !== 'down' && each.pid !== process.ppid,
+  );
+  return holder === undefined ? '' : `\n  ${portHolderText(holder, port)}`;
+}
+
+export function disruptionOn({ brokers, listening }: Instance, port: number): BrokerFacts['disruption'] {
+  return brokers[listening.findIndex((each) => each.port === port)]?.disruption;
+}

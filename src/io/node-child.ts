@@ -1,0 +1,38 @@
+/** Starts every Node.js child process, without the watch mode or the debugger of the program that runs Ottla. */
+import { type ChildProcess, type ForkOptions, fork, spawn } from 'node:child_process';
+
+/** A debugger would pause the child, or compete for its parent's port. Other options stay, as Yarn needs them. */
+const PARENT_OPTION = /^(--(inspect|watch)(-[a-z-]+)?|--debug-port|--eval|-e)(=|$)/;
+const PARENT_OPTION_WITH_VALUE = /^(--(inspect-(port|publish-uid)|watch-(path|kill-signal)|debug-port|eval)|-e)$/;
+const NODE_OPTIONS_WORD = /(?:"(?:\\.|[^"\\])*"|[^ "])+/g;
+
+type NodeChildOptions = Pick<ForkOptions, 'detached' | 'env' | 'execArgv' | 'serialization' | 'stdio'>;
+
+export function startNodeChild(script: string, args: readonly string[], given: NodeChildOptions): ChildProcess {
+  // With this variable of `node --watch`, the child would send a message for each module that it loads.
+  const { WATCH_REPORT_DEPENDENCIES, VSCODE_INSPECTOR_OPTIONS, ...env } = given.env ?? process.env;
+  const nodeOptions = env['NODE_OPTIONS']?.match(NODE_OPTIONS_WORD);
+  if (nodeOptions) env['NODE_OPTIONS'] = withoutParentOptions(nodeOptions).join(' ');
+  const execArgv = withoutParentOptions(given.execArgv ?? process.execArgv);
+  const options = { ...given, env, execArgv, windowsHide: true };
+
+  const hasChannel = Array.isArray(given.stdio) && given.stdio.includes('ipc');
+  return hasChannel ? fork(script, args, options) : spawn(process.execPath, [...execArgv, script, ...args], options);
+}
+
+/** Passes on the messages that have the property `key`. Node.js and preloaded modules use the same channel. */
+export function onOwnMessage<Message>(
+  child: ChildProcess,
+  key: keyof Message,
+  listener: (message: Message) => void,
+): void {
+  child.on('message', (message) => {
+    if (typeof message === 'object' && message !== null && key in message) listener(message as Message);
+  });
+}
+
+function withoutParentOptions(words: readonly string[]): string[] {
+  return words.filter(
+    (word, index) => !PARENT_OPTION.test(word) && !PARENT_OPTION_WITH_VALUE.test(words[index - 1] ?? ''),
+  );
+}
