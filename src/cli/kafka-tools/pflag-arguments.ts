@@ -13,7 +13,7 @@ export function fromPflag(specs: OptionSpecs, args: readonly string[]): string[]
     else if (!looksLikeOption(argument)) words.push(argument);
     else {
       const [typed, attached] = splitFlag(argument, names);
-      const name = names.get(completed(typed, names, true))!;
+      const name = names.get(completed(typed, specs, true))!;
       const spec = specs[name]!;
       // ToolOptions words the refusal.
       if (spec === 'unimplemented') return [`--${name}`];

@@ -33,7 +33,7 @@ export class ToolOptions {
       else if (!looksLikeOption(argument)) this.words.push(argument, ...(specs[ENDS_AT_WORD] ? rest.splice(0) : []));
       else {
         const [, typed, attached] = /^--?([^=]*)(?:=(.*))?$/s.exec(argument)!;
-        const spelling = completed(typed!, names, acceptsPrefixes);
+        const spelling = completed(typed!, specs, acceptsPrefixes);
         const name = names.get(spelling)!;
         const spec = specs[name]!;
         if (spec === 'unimplemented') {
@@ -119,11 +119,13 @@ export function looksLikeOption(argument: string): boolean {
 }
 
 /** A prefix is accepted only where Kafka's tool accepts it, so that a script that works here also works there. */
-export function completed(typed: string, names: ReadonlyMap<string, string>, acceptsPrefixes: boolean): string {
+export function completed(typed: string, specs: OptionSpecs, acceptsPrefixes: boolean): string {
+  const names = namesBySpelling(specs);
   if (names.has(typed)) return typed;
   const matches = [...names.keys()].filter((spelling) => spelling.startsWith(typed));
   if (acceptsPrefixes && new Set(matches.map((spelling) => names.get(spelling))).size === 1) return matches[0]!;
-  const advice = matches.length === 0 ? '--help lists the options.' : `It could mean --${matches.join(' or --')}.`;
+  const usable = matches.filter((spelling) => specs[names.get(spelling)!] !== 'unimplemented');
+  const advice = usable.length === 0 ? '--help lists the options.' : `It could mean --${usable.join(' or --')}.`;
   throw new ToolError(`${typed} is not a recognized option. ${advice}`);
 }
 

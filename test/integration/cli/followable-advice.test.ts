@@ -84,7 +84,10 @@ function accepts(command: string, flag: string): boolean {
 
 /** The flags within another command line, such as "ottla acls add --topic a", are those of that command. */
 function expectFollowable(command: string, message: string): void {
-  const flags = message.replace(/\b(ottla |kafka-)[a-z][^"\n]*/g, '').match(/(?<![\w-])--[a-z](?:[\w.-]*\w)?/g) ?? [];
+  const flags =
+    message
+      .replace(/\b(ottla |kafka-)[a-z][^"\n]*|broker was started with \S+/g, '')
+      .match(/(?<![\w-])--[a-z](?:[\w.-]*\w)?/g) ?? [];
   const refused = flags.filter((flag) => !accepts(command, flag));
   expect.soft(refused, `${command}: ${message}`).toEqual([]);
   expect.soft(message, command).not.toMatch(/ in (null|undefined)/);
@@ -98,6 +101,8 @@ test.each([
   ['no CA', tls, generated.replace(/ssl\.truststore.*/s, ''), /broker's CA/],
   ['no login', sasl, null, /requires a login/],
   ['no login in the file', sasl, '', /requires a login/],
+  ['no user', sasl, 'security.protocol=SASL_PLAINTEXT', /no login/],
+  ['Kerberos', sasl, `${LOGIN}sasl.mechanism=GSSAPI`, /Kerberos/],
   ['a wrong password', sasl, `${LOGIN}sasl.password=wrong`, /refused the login/],
   ['no password', sasl, `${LOGIN}sasl.password=`, /has no password/],
   ['a disabled mechanism', sasl, `${LOGIN}sasl.mechanism=OAUTHBEARER\nsasl.oauthbearer.config=principal=a`, /refused/],
@@ -141,6 +146,12 @@ test("the advice for a wrong use of Kafka's commands", async () => {
       expectFollowable(name, message);
     }
   }
+});
+
+test('the advice for the prefix of an option', async () => {
+  const message = await errorsOf(['kafka-topics', '--de']);
+  expect(message).toContain('--describe');
+  expectFollowable('kafka-topics', message);
 });
 
 test("the advice for another tool's flag in one of Ottla's commands", () => {
