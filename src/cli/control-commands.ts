@@ -12,8 +12,8 @@ import { isRunning } from '../io/process-identity.ts';
 import { LOCK_FILE } from '../log/log-files.ts';
 import { waitUntilServing } from '../net/wait-until-serving.ts';
 import { advertisedText, dataText, table } from './banner.ts';
-import { warningsAbout } from './found-broker.ts';
-import { invocation, killCommand, shellWord } from './invocation.ts';
+import { commandFor, warningsAbout } from './found-broker.ts';
+import { killCommand } from './invocation.ts';
 import {
   type Address,
   DEFAULT_DATA_DIR,
@@ -76,9 +76,9 @@ export async function runControlCommand(command: StatusCommand | StopCommand): P
       lines.push('', ...table([...rowsOf(instance), ...warnings]));
     }
   }
-  if (state === 'ambiguous') lines.push(...selected.flatMap((instance) => choice(command, instance)));
+  if (state === 'ambiguous') lines.push(...selected.flatMap((instance) => choice(command, instance, running)));
   if (state === 'not-running' && others.length > 0) {
-    lines.push('These are running:', ...others.flatMap((instance) => choice(command, instance)));
+    lines.push('These are running:', ...others.flatMap((instance) => choice(command, instance, running)));
   }
   const isError = command.kind === 'stop' && exitCode !== exitCodes.ok;
   (isError ? console.error : console.log)(`${isError ? 'ottla: ' : ''}${lines.map(printable).join('\n')}`);
@@ -258,11 +258,8 @@ function rowsOf(instance: Described): (readonly [string, string | null])[] {
 }
 
 /** Describes `instance`, and gives the command that selects it. Neither cmd nor an interactive zsh has `#` comments. */
-function choice({ kind }: StatusCommand | StopCommand, instance: Instance): string[] {
-  const address = sharesNetwork(instance) ? bootstrapServersOf(instance)?.split(',')[0] : undefined;
-  const [directory] = instance.dataDirectories;
+function choice({ kind }: StatusCommand | StopCommand, instance: Instance, running: readonly Instance[]): string[] {
   const title = `  process ${instance.pid}, started in ${instance.workingDirectory}`;
-  if (address !== undefined) return [title, `    ${invocation()} ${kind} --bootstrap ${shellWord(address)}`];
-  if (directory !== undefined) return [title, `    ${invocation()} ${kind} --data-dir ${shellWord(directory)}`];
-  return kind === 'stop' ? [title, `    ${killCommand(instance.pid)}`] : [title];
+  const command = commandFor(kind, instance, running);
+  return command === null ? [title] : [title, `    ${command}`];
 }

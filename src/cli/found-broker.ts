@@ -4,32 +4,56 @@ import { printable } from '../base/printable.ts';
 import { version } from '../base/version.ts';
 import { formatEndpoint } from '../config/listeners.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
-import { isLostDirectory, memberPathOf } from '../local/cluster-layout.ts';
-import { invocation, shellWord } from './invocation.ts';
-import { type BrokerFacts, BUILD, type Instance, isSelected, runningInstances } from './running-brokers.ts';
+import { controllerCount, isLostDirectory, memberPathOf } from '../local/cluster-layout.ts';
+import { invocation, killCommand, shellWord } from './invocation.ts';
+import {
+  type BrokerFacts,
+  BUILD,
+  firstAddress,
+  type Instance,
+  isSelected,
+  runningInstances,
+  type Selector,
+  sharesNetwork,
+} from './running-brokers.ts';
 
 function instancesOn(port: number, host: string | null = null): Instance[] {
   return runningInstances().filter((each) => isSelected(each, { kind: 'address', host, port }));
 }
 
 /** The command works in any directory. */
-export function stopCommandOf({ listening }: Instance, port: number): string {
+export function stopCommandOf(instance: Instance, port: number): string {
   const holders = instancesOn(port).filter(({ state }) => state !== 'starting');
-  if (holders.length <= 1) return `${invocation()} stop --port ${port}`;
-  return `${invocation()} stop --bootstrap ${shellWord(formatEndpoint(listening.find((each) => each.port === port)!))}`;
+  return holders.length <= 1 ? `${invocation()} stop --port ${port}` : commandFor('stop', instance, holders)!;
 }
 
-export function lostData(instance: Instance): { readonly paths: string[]; readonly isTotal: boolean } {
+/** Returns a command that selects none of the other instances, or null if no flag does. */
+export function commandFor(kind: 'status' | 'stop', instance: Instance, running: readonly Instance[]): string | null {
+  const isUnique = (selector: Selector): boolean =>
+    running.every((each) => each.pid === instance.pid || !isSelected(each, selector));
+  const address = (sharesNetwork(instance) ? instance.brokers : [])
+    .flatMap(({ bootstrapServers }) => (bootstrapServers === null ? [] : firstAddress(bootstrapServers)))
+    .find((each) => isUnique({ kind: 'address', ...each }));
+  if (address !== undefined) return `${invocation()} ${kind} --bootstrap ${shellWord(formatEndpoint(address))}`;
+  const path = instance.dataDirectories.find((each) => isUnique({ kind: 'dataDir', path: each }));
+  if (path !== undefined) return `${invocation()} ${kind} --data-dir ${shellWord(path)}`;
+  return kind === 'stop' ? killCommand(instance.pid) : null;
+}
+
+/** The loss `isFatal` if the remaining directories could not start again. */
+export function lostData(instance: Instance): { readonly paths: string[]; readonly isFatal: boolean } {
   const { state, pid, brokers, dataDirectories, clusterId } = instance;
   // A broker that is starting may not have formatted its directories yet.
-  if (state === 'starting' || clusterId === null) return { paths: [], isTotal: false };
+  if (state === 'starting' || clusterId === null) return { paths: [], isFatal: false };
   const isSupervisor = brokers[0]?.pid !== pid;
   const all = dataDirectories.flatMap((path) =>
     isSupervisor ? brokers.map(({ nodeId }) => memberPathOf(path, nodeId)) : [path],
   );
   const paths = all.filter((path) => isLostDirectory(new NodeFileSystem(), path, clusterId));
   const isTotal = paths.length > 0 && paths.length === all.length;
-  return { paths: isTotal ? [...dataDirectories] : paths, isTotal };
+  if (isTotal) return { paths: [...dataDirectories], isFatal: true };
+  const voters = isSupervisor ? all.slice(0, controllerCount(brokers.length)) : [];
+  return { paths, isFatal: voters.filter((path) => paths.includes(path)).length > voters.length / 2 };
 }
 
 /** Returns a sentence for each fact that a user would not expect of a running broker. */

@@ -184,6 +184,19 @@ describe('a start that finds a broker', () => {
     expect(await detach('--brokers=3')).toMatchObject({ exitCode: 0 });
   });
 
+  unixTest("names the broker that has taken a killed broker's port, and can stop each of the two", async () => {
+    const [other, { port, ottla, follow, detach }] = [await project(), await project()];
+    await detach('--brokers=3', '--ephemeral');
+    await ottla('broker', 'kill', '1', `--port=${port}`);
+    const intruder = startProcess(process.execPath, [main, `--port=${port}`], { cwd: other.cwd });
+    onTestFinished(() => intruder.stop());
+    await until(async () => (await other.ottla('status')).exitCode === 0);
+    const { stderr: choices } = await ottla('stop', `--port=${port}`);
+    expect(choices).toContain(`stop --bootstrap localhost:${port + 1}`);
+    expect(choices).toContain(`stop --data-dir ${other.cwd}`);
+    expect((await follow((await detach('--brokers=3')).stderr)).stdout).toContain(`(process ${intruder.pid})`);
+  });
+
   const otherVersion = version.replace(/\d/g, '9');
   unixTest.each([
     [`It runs Ottla ${otherVersion}, but this command is ${version}`, `"${version}"`, `"${otherVersion}"`],
@@ -200,12 +213,15 @@ describe('a start that finds a broker', () => {
     expect((await follow(repeated.stderr)).stdout).toContain('Stopped');
   });
 
-  unixTest('gives the stop command if a broker without data does not end', async () => {
+  unixTest.each([
+    [[], ['data']],
+    [['--brokers=3'], ['data/broker-2', 'data/broker-3']],
+  ])('gives the stop command if a broker without data does not end (%j)', async (flags, lost) => {
     const { cwd, detach } = await project();
-    process.kill(pidOf((await detach()).stderr), 'SIGSTOP');
-    fs.rmSync(join(cwd, 'data'), { recursive: true });
-    const stderr = expect.stringMatching(/data was deleted or moved.\n.* stop --port/);
-    expect(await detach()).toMatchObject({ exitCode: 1, stderr });
+    process.kill(pidOf((await detach(...flags)).stderr), 'SIGSTOP');
+    for (const name of lost) fs.renameSync(join(cwd, name), join(cwd, `${name}.trash`));
+    const stderr = expect.stringMatching(/was deleted or moved.\n.* stop --port/);
+    expect(await detach(...flags)).toMatchObject({ exitCode: 1, stderr });
   });
 });
 

@@ -73,13 +73,15 @@ export async function existingBroker(
     isSelected(each, { kind: 'default' }) ||
     (dataDir !== undefined && isSelected(each, { kind: 'dataDir', path: dataDir }));
   const own = running.find((each) => isOwn(each) && hasPort(each, port));
-  if (own !== undefined) return ownBroker(own, port);
 
   // The port of a killed broker is free, but its cluster needs it back, and that cluster's clients still use it.
   const host = WILDCARDS.includes(wanted.host) ? null : wanted.host;
-  const other = running.find((each) => hasPort(each, port, host) && disruptionOn(each, port) === 'down');
-  if (other !== undefined) throw new ConfigError(portHolderText(other, port));
-  return unpublishedBroker(wanted, folder, waitedMs);
+  const claimants = running.filter((each) => hasPort(each, port, host));
+  const killed = claimants.find((each) => disruptionOn(each, port) === 'down');
+  const intruder = claimants.find((each) => each !== killed);
+  if (own === undefined && killed !== undefined) throw new ConfigError(portHolderText(killed, port));
+  if (own !== undefined && own === killed && intruder) throw new ConfigError(portHolderText(intruder, port));
+  return own === undefined ? unpublishedBroker(wanted, folder, waitedMs) : ownBroker(own, port);
 }
 
 function isEnding(instance: Instance, waitedMs: number): boolean {
@@ -112,11 +114,11 @@ async function unpublishedBroker(wanted: Address, folder: LogFolder, waitedMs: n
   return { pid, state: 'serving', notes: ['It runs an earlier release of Ottla.'], stopCommand };
 }
 
-/** Throws if the broker has lost all its data. */
+/** Throws if the broker could not start again with the data that it has left. */
 function servingBroker(instance: Instance, stopCommand: string | null): ServingBroker {
   const notes = [...dataSentences(instance), ...warningsAbout(instance)];
   const broker = { state: 'serving', pid: instance.pid, notes, stopCommand } as const;
-  if (lostData(instance).isTotal) throw unusable(broker, 'still runs, but cannot keep records');
+  if (lostData(instance).isFatal) throw unusable(broker, 'still runs, but cannot keep records');
   return { ...broker, notes: [...notes, ...disruptionNotes(instance)] };
 }
 
