@@ -195,7 +195,7 @@ for (const [name, start] of Object.entries(servers)) {
       ['cooperative-sticky', strategy('CooperativeSticky'), strategy('Range', 'CooperativeSticky')],
       ['sticky', strategy('Sticky'), strategy('Sticky')],
       ['uniform', 'group.protocol=consumer', ''],
-    ])('both consumers share a group that uses %s, and read each record once', async (topic, ofJava, ofOurs) => {
+    ])('both consumers share a group that uses %s, and ours hands over its offsets', async (topic, ofJava, ofOurs) => {
       await own(`kafka-topics ${asAlice()} --create --topic ${topic} --partitions 4`);
       const consume = (...lines: string[]) =>
         wordsOf(`${asAlice(...lines)} --topic ${topic} --group ${topic} --from-beginning`);
@@ -227,7 +227,10 @@ for (const [name, start] of Object.entries(servers)) {
       await until(async () => new RegExp(` ${topic} +Stable +2`).test(await describeGroup('--state')));
       await members[0]!.stop();
       await add(startJava());
-      expect(members.flatMap(recordsOf).sort()).toEqual(written.sort());
+      const [first, ours, last] = members.map(recordsOf);
+      // Java's cooperative member commits before a rebalance and keeps reading, so its successor can repeat records.
+      const handedOver = topic === 'cooperative-sticky' ? first.filter((each) => !ours.includes(each)) : first;
+      expect([...handedOver, ...ours, ...last].sort()).toEqual(written.sort());
     });
   });
 }
