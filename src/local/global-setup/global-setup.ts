@@ -9,7 +9,7 @@ import { parseShortcutMode } from '../../config/shortcut-mode.ts';
 import { type BrokerInfo, enclosingBroker } from '../../toolkit/control-api/remote/enclosing-broker.ts';
 import { invalidOption } from '../checked-options.ts';
 import { startBrokerProcess } from './broker-process.ts';
-import { ignoredFiles, mayDependOnTestOrder, type RunnerArguments, rootFolder } from './project-search.ts';
+import { ignoredFiles, mayDependOnTestOrder, type RunnerArguments } from './project-search.ts';
 import type { GlobalSetup, GlobalSetupOptions } from './setup-options.ts';
 import { requestOf, type SetupRequest } from './setup-request.ts';
 
@@ -27,7 +27,7 @@ export function createGlobalSetup(script: string, options: GlobalSetupOptions = 
   return async function setup(...args) {
     const runnerArguments = args as RunnerArguments;
     const [runner] = runnerArguments;
-    const request = requestOf(options, rootFolder(runnerArguments));
+    const request = requestOf(options, runnerArguments);
     const isJestWatching = runner?.watch === true || runner?.watchAll === true;
     if (isJestWatching && [...(current?.callers ?? [])].some((caller) => caller.setup === setup)) await endRun();
 
@@ -84,7 +84,7 @@ async function endRun(): Promise<void> {
 async function provideBroker(script: string, request: SetupRequest): Promise<Run['stop']> {
   const enclosing = enclosingBroker(process.env);
   if (enclosing !== null) {
-    if (isDeepStrictEqual(request, requestOf({}, '.'))) {
+    if (isDeepStrictEqual(request, requestOf({}, []))) {
       warnOfLateVariable(enclosing);
       return async () => undefined;
     }

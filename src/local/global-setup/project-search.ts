@@ -19,7 +19,7 @@ interface Runner extends JestProject {
 export type RunnerArguments = [Runner?, JestProject?];
 
 /** For a set-up in its root config, Jest passes the project of whichever test it has sorted first. */
-export function rootFolder([runner, jestProject]: RunnerArguments): string {
+function rootFolder([runner, jestProject]: RunnerArguments): string {
   const isInRootConfig = Boolean(runner?.globalSetup) && (runner?.projects?.length ?? 0) > 1;
   return (isInRootConfig ? runner : jestProject)?.rootDir ?? runner?.config?.root ?? process.cwd();
 }
@@ -30,21 +30,28 @@ export function mayDependOnTestOrder([runner]: RunnerArguments): boolean {
 }
 
 /** An editor may start the runner in another folder, and Jest's root is often a subfolder of the package. */
-export function projectFiles(root: string): string[] {
-  return ['.', ...withPackageFolder(root)].map(filesIn).find((found) => found.length > 0) ?? [];
+export function projectFiles(args: RunnerArguments): string[] {
+  const nearest = ['.', ...withPackageFolder(rootFolder(args))].map(filesIn).find((found) => found.length > 0);
+  if (nearest !== undefined) return nearest;
+  // Jest does not say which projects were selected, so only a sole file is the same in every run.
+  const ofProjects = filesOfProjects(args[0]);
+  return ofProjects.length === 1 ? ofProjects : [];
 }
 
 /** Returns the files of a Jest run with several projects, other than those that apply. */
-export function ignoredFiles([runner]: RunnerArguments, applied: readonly string[]): string[] {
-  const { rootDir, projects } = runner ?? {};
+export function ignoredFiles([runner, first]: RunnerArguments, applied: readonly string[]): string[] {
+  // The list of projects does not show a rootDir that a project's config file sets.
+  return filesOfProjects(runner, first?.rootDir).filter((file) => !applied.includes(file));
+}
+
+function filesOfProjects({ rootDir, projects }: Runner = {}, otherFolder?: string): string[] {
   if (rootDir === undefined || !projects || projects.length < 2) return [];
   const folders = projects.map((project) => {
     if (typeof project !== 'string') return resolve(rootDir, project.rootDir?.replace('<rootDir>', '.') ?? '.');
     const isConfigFile = /\.([cm]?[jt]s|json)$/.test(project);
     return isConfigFile ? dirname(project) : project;
   });
-  const files = new Set([rootDir, ...folders].flatMap(withPackageFolder).flatMap(filesIn));
-  return [...files].filter((file) => !applied.includes(file));
+  return [...new Set([rootDir, ...folders, otherFolder ?? rootDir].flatMap(withPackageFolder).flatMap(filesIn))];
 }
 
 function filesIn(folder: string): string[] {

@@ -4,7 +4,7 @@ import { invalidOption } from '../checked-options.ts';
 import { defined, type GivenOptions } from '../start/given-options.ts';
 import { isCallback, OPTION_ROWS } from '../start/option-table.ts';
 import { checkSource, withTopicDefinitions } from '../start-options.ts';
-import { projectFiles } from './project-search.ts';
+import { projectFiles, type RunnerArguments } from './project-search.ts';
 import { type SentOptions, sentOptions } from './sent-records.ts';
 import type { GlobalSetupOptions } from './setup-options.ts';
 
@@ -13,8 +13,8 @@ export interface SetupRequest {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** `root` is the root folder of the runner's project. Throws a StartError. */
-export function requestOf(options: GlobalSetupOptions, root: string): SetupRequest {
+/** Throws a StartError. */
+export function requestOf(options: GlobalSetupOptions, runner: RunnerArguments): SetupRequest {
   if (!isRecord(options)) throw invalidOption("createGlobalSetup takes an object, such as { topics: ['orders'] }");
   const { env = {}, project, ...others } = defined(options);
   if (!isRecord(env) || Object.values(env).some((template) => typeof template !== 'string'))
@@ -35,7 +35,7 @@ export function requestOf(options: GlobalSetupOptions, root: string): SetupReque
     );
   checkSource(given);
 
-  const foundProjects = project === undefined ? projectFiles(root) : [];
+  const foundProjects = project === undefined ? projectFiles(runner) : [];
   return { given: sentOptions({ ...given, ephemeral: true, foundProjects }), env };
 }
 

@@ -150,6 +150,16 @@ describe.each(['jest', 'vitest'] as const)('the global set-up under %s', { timeo
     expect(await twoProjects('{ brokers: 3 }').sh(`${command}; test $? = 1`)).toContain('share one broker');
   });
 
+  if (runner === 'jest') {
+    test("the only project's ottla.yaml applies, whichever projects are selected", async () => {
+      const found = testOf("expect(process.env.FOUND).toBe('found');");
+      const files = { 'a/a.test.js': found, 'b/b.test.js': found, 'b/ottla.yaml': 'env: { FOUND: found }' };
+      const projects = ['a', 'b'].map((name) => ({ displayName: name, rootDir: name, transform: {} }));
+      const { sh } = project(runner, files, { projects });
+      expect(await sh(`${command} --selectProjects b && ${command}`)).not.toContain('ignoring');
+    });
+  }
+
   test('a single test that is run from another folder finds ottla.yaml', async () => {
     const { sh } = project(
       runner,

@@ -70,6 +70,23 @@ describe('the global set-up', { timeout: 120_000 }, () => {
   });
 
   test.each([
+    ['a', ['b'], 'b'],
+    ['b', ['b'], 'b'],
+    ['a', ['a', 'b'], undefined],
+    // Only the first project's rootDir is known, if a config file sets it.
+    ['elsewhere', ['elsewhere'], undefined],
+  ])('if Jest sorts %s first, and only %j have an ottla.yaml, that of %s applies', async (first, folders, found) => {
+    const { stdout, stderr } = await runScript(
+      `const root = { rootDir: __dirname, globalSetup: 'setup', projects: [__dirname + '/a', { rootDir: '<rootDir>/b' }] };
+      await createGlobalSetup()(root, { rootDir: __dirname + '/${first}' });
+      console.log(process.env.FOUND);`,
+      { files: Object.fromEntries(folders.map((name) => [`${name}/ottla.yaml`, `env: { FOUND: ${name} }`])) },
+    );
+    expect(stdout).toBe(`${found}\n`);
+    expect(stderr.includes('ignoring')).toBe(found === undefined);
+  });
+
+  test.each([
     ['a/ottla.yaml', true],
     ['ottla.yaml', false],
   ])("a project's own set-up that uses %s warns of the order of tests: %s", async (file, warns) => {
