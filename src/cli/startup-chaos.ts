@@ -4,6 +4,7 @@ import { errorMessage } from '../base/error-text.ts';
 import { StartError } from '../node/public-errors.ts';
 import { localBackend } from '../toolkit/control-api/backend.ts';
 import type { ClusterLinks } from '../toolkit/control-api/link/cluster-links.ts';
+import { requestOfMember } from './cluster/member-request.ts';
 
 export interface StartupChaos {
   readonly seed?: number;
@@ -28,18 +29,10 @@ export async function startGentleChaos(cluster: ClusterLinks, chaos: StartupChao
 }
 
 /** Runs in the supervisor, which has no login for the HTTP API. Returns the seed, or rejects with a StartError. */
-export function requestChaos(child: ChildProcess | null, chaos: StartupChaos): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const onExit = (): void => reject(new StartError('A broker exited while it started chaos.'));
-    if (child === null) return onExit();
-    child.once('close', onExit);
-    child.on('message', (report: ChaosStarted) => {
-      if (report.kind !== 'chaos') return;
-      if ('seed' in report) resolve(report.seed);
-      else reject(new StartError(report.failure));
-    });
-    child.send({ kind: 'chaos', chaos } satisfies ChaosCommand, () => undefined);
-  });
+export async function requestChaos(child: ChildProcess | null, chaos: StartupChaos): Promise<number> {
+  const report = await requestOfMember<ChaosCommand, ChaosStarted>(child, { kind: 'chaos', chaos }, 'chaos');
+  if (report !== null && 'seed' in report) return report.seed;
+  throw new StartError(report?.failure ?? 'A broker exited while it started chaos.');
 }
 
 /** Runs in a broker of a supervisor. */

@@ -20,15 +20,20 @@ export function startNodeChild(script: string, args: readonly string[], given: N
   return hasChannel ? fork(script, args, options) : spawn(process.execPath, [...execArgv, script, ...args], options);
 }
 
-/** Passes on the messages that have the property `key`. Node.js and preloaded modules use the same channel. */
+/**
+ * Passes on the messages that have the property `key`, until the returned function is called. Node.js and preloaded
+ * modules use the same channel.
+ */
 export function onOwnMessage<Message>(
   child: ChildProcess,
   key: keyof Message,
   listener: (message: Message) => void,
-): void {
-  child.on('message', (message) => {
+): () => void {
+  const onMessage = (message: unknown): void => {
     if (typeof message === 'object' && message !== null && key in message) listener(message as Message);
-  });
+  };
+  child.on('message', onMessage);
+  return () => child.off('message', onMessage);
 }
 
 function withoutParentOptions(words: readonly string[]): string[] {

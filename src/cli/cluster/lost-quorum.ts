@@ -6,6 +6,7 @@ import type { ChildProcess } from 'node:child_process';
 import type { Timer } from '../../base/clock.ts';
 import { sleep } from '../../base/sleep.ts';
 import type { Uuid } from '../../base/uuid.ts';
+import { requestOfMember } from './member-request.ts';
 
 export interface QuorumCommand {
   readonly kind: 'quorum';
@@ -41,14 +42,5 @@ export async function untilQuorumIsLost(controllers: () => readonly ChildProcess
 
 /** Resolves with null if the process exits. There is no timeout, because a suspended process still has its data. */
 function requestReport(child: ChildProcess): Promise<QuorumReport | null> {
-  return new Promise((resolve) => {
-    const onExit = (): void => resolve(null);
-    const onMessage = (report: QuorumReport): void => {
-      if (report.kind !== 'quorum') return;
-      child.off('close', onExit).off('message', onMessage);
-      resolve(report);
-    };
-    child.once('close', onExit).on('message', onMessage);
-    child.send({ kind: 'quorum' } satisfies QuorumCommand, () => undefined);
-  });
+  return requestOfMember<QuorumCommand, QuorumReport>(child, { kind: 'quorum' }, 'quorum');
 }

@@ -12,6 +12,7 @@ import type { StoredSnapshot } from '../../toolkit/control-api/reset/stored-snap
 import { readyTopic } from '../../toolkit/control-api/seeds/load-seeds.ts';
 import { copyLog } from '../../toolkit/control-api/snapshots/copy-log.ts';
 import { copyContent } from '../../toolkit/control-api/snapshots/copy-snapshot.ts';
+import { requestOfMember } from './member-request.ts';
 
 /** Every broker has the snapshot since its start, so the message only names the partitions. */
 export interface CopyCommand {
@@ -48,20 +49,14 @@ export function copyToMembers(
   });
 }
 
-function requestCopy(nodeId: number, child: ChildProcess | null, partitions: CopyCommand['partitions']): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const onExit = (): void => reject(new Error(`broker ${nodeId} exited`));
-    if (child === null) return onExit();
-    child.once('close', onExit);
-    child.on('message', (report: CopyReport) => {
-      // The broker's other reports are for the supervisor.
-      if (report.kind !== 'copied') return;
-      if (report.failure === null) resolve();
-      else reject(new Error(report.failure));
-    });
-    // Sending fails if the process has just exited, which `onExit` reports.
-    child.send({ kind: 'copy', partitions } satisfies CopyCommand, () => undefined);
-  });
+async function requestCopy(
+  nodeId: number,
+  child: ChildProcess | null,
+  partitions: CopyCommand['partitions'],
+): Promise<void> {
+  const report = await requestOfMember<CopyCommand, CopyReport>(child, { kind: 'copy', partitions }, 'copied');
+  if (report === null) throw new Error(`broker ${nodeId} exited`);
+  if (report.failure !== null) throw new Error(report.failure);
 }
 
 /** Runs in a broker. */

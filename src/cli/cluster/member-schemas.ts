@@ -9,6 +9,7 @@ import { ClusterError } from '../../local/cluster-layout.ts';
 import { applySchemasIn } from '../../node/startup-seeds.ts';
 import type { TestkitNode } from '../../toolkit/control-api/link/cluster-links.ts';
 import type { StartupContent } from '../../toolkit/control-api/seeds/startup-schemas.ts';
+import { requestOfMember } from './member-request.ts';
 
 /** Every broker has the schemas and the seeds since its start. */
 export interface SchemasCommand {
@@ -21,20 +22,11 @@ export type SchemasReport = { readonly kind: 'applied' } & (
 );
 
 /** Runs in the supervisor. Rejects with a ClusterError. */
-export function requestSchemas(child: ChildProcess | null): Promise<StartupContent> {
-  return new Promise((resolve, reject) => {
-    const onExit = (): void => reject(new ClusterError('A broker exited while it registered the schemas.'));
-    if (child === null) return onExit();
-    child.once('close', onExit);
-    child.on('message', (report: SchemasReport) => {
-      // The broker's other reports are for the supervisor.
-      if (report.kind !== 'applied') return;
-      if ('content' in report) resolve(report.content);
-      else reject(blame(new ClusterError(report.failure), ...(report.keys ?? [])));
-    });
-    // Sending fails if the process has just exited, which `onExit` reports.
-    child.send({ kind: 'schemas' } satisfies SchemasCommand, () => undefined);
-  });
+export async function requestSchemas(child: ChildProcess | null): Promise<StartupContent> {
+  const report = await requestOfMember<SchemasCommand, SchemasReport>(child, { kind: 'schemas' }, 'applied');
+  if (report === null) throw new ClusterError('A broker exited while it registered the schemas.');
+  if ('content' in report) return report.content;
+  throw blame(new ClusterError(report.failure), ...(report.keys ?? []));
 }
 
 /** Runs in a broker. */
