@@ -8,7 +8,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { SeverableNetwork } from '../net/severable-network.ts';
-import type { Node } from '../node/node.ts';
+import type { MetadataProgress, Node } from '../node/node.ts';
 import type { Platform } from '../node/platform.ts';
 import { ClusterError } from '../node/public-errors.ts';
 import type { BrokerAction } from '../toolkit/control-api/brokers/broker-control.ts';
@@ -65,6 +65,11 @@ export class LocalBroker {
   /** The control API's side of the running node, or else of the node that stopped last. */
   get latestTestkit(): Node['testkit'] | null {
     return this.#node?.testkit ?? this.#stoppedTestkit;
+  }
+
+  /** Null unless the broker is running. */
+  get metadataProgress(): MetadataProgress | null {
+    return this.state === 'running' ? (this.node?.metadataProgress ?? null) : null;
   }
 
   get state(): LocalState {

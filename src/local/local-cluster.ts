@@ -32,6 +32,7 @@ import { copySnapshot } from '../toolkit/control-api/snapshots/copy-snapshot.ts'
 import type { LocalState } from '../toolkit/public/cluster.ts';
 import { TestkitError } from '../toolkit/public/errors.ts';
 import type { Acl } from '../toolkit/public/security.ts';
+import { untilCaughtUp } from './cluster-catch-up.ts';
 import {
   type ClusterDirectory,
   ClusterError,
@@ -144,6 +145,8 @@ export class LocalCluster implements BrokerControl {
       });
       if (from !== undefined) await directory.copyMarker.removeAfter(() => copySnapshot(cluster.links, from));
       await cluster.#loadSeeds();
+      const members = [...cluster.#members.values()];
+      await untilCaughtUp(async () => members.map(({ broker }) => broker.metadataProgress), systemPlatform);
     } catch (error) {
       await cluster.stop();
       directory.undoFirstStart();

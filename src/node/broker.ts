@@ -280,6 +280,11 @@ export class BrokerParts {
     return [...this.#fetchSessions.missedChanges(), ...this.#fetchers.missedChanges()];
   }
 
+  /** The latest image whose partitions this broker has opened. */
+  get openedImage(): MetadataImage {
+    return this.#openedImage;
+  }
+
   get events(): EventLog {
     return this.#options.events;
   }

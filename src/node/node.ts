@@ -53,6 +53,13 @@ async function stopAll(servers: readonly SocketServer[], graceMs: number): Promi
   await Promise.all(servers.map((server) => server.stop(graceMs)));
 }
 
+export interface MetadataProgress {
+  readonly nodeId: number;
+  /** The last offset of the metadata log that this node knows to be committed. */
+  readonly committedOffset: number;
+  readonly appliedOffset: number;
+}
+
 export class Node {
   readonly nodeId: number;
   readonly ephemeral: boolean;
@@ -120,6 +127,15 @@ export class Node {
   get advertised(): readonly Listener[] {
     const { addresses } = this.#context;
     return addresses.advertisesDialledAddress ? [] : addresses.advertised;
+  }
+
+  get metadataProgress(): MetadataProgress {
+    const { raft, image } = this.#quorum!;
+    return {
+      nodeId: this.nodeId,
+      committedOffset: Math.max(image.highestOffset, (raft.describe()?.highWatermark ?? 0) - 1),
+      appliedOffset: (this.#broker?.openedImage ?? image).highestOffset,
+    };
   }
 
   /** The broker's side of the control API. Throws a TestkitError on a controller-only node. */

@@ -11,6 +11,7 @@ import { DEFAULT_PORT } from '../../config/sources/developer-profile.ts';
 import { givenInEnvironment } from '../../config/sources/environment.ts';
 import { MemoryFileSystem } from '../../io/memory-file-system.ts';
 import { NodeFileSystem } from '../../io/node-file-system.ts';
+import { untilCaughtUp } from '../../local/cluster-catch-up.ts';
 import { brokerPorts, type ClusterDirectory, refuseMemberSettings } from '../../local/cluster-layout.ts';
 import { placeCluster } from '../../local/cluster-placement.ts';
 import { inSessionAt, SEEDING_CLIENT_ID } from '../../local/cluster-seeds.ts';
@@ -101,7 +102,9 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     advertised: advertised?.map(formatEndpoint) ?? [],
   });
   const seeding = { seeds, journal: ephemeral ? null : new SeedJournal(new NodeFileSystem(), path), logger };
-  const holdsClients = hasSeedingWork(seeding) || needsRegistry(startup) || from !== undefined;
+  const hasContent = hasSeedingWork(seeding) || needsRegistry(startup) || from !== undefined;
+  // A client that was waiting for the port could otherwise create one of the topics with the default settings.
+  const holdsClients = hasContent || topics.length > 0;
   const supervisor = new Supervisor({
     directory,
     ports,
@@ -159,9 +162,9 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     await supervisor.start();
     security.saveAddress(supervisor.bootstrapServers, logger);
     const addresses = supervisor.bootstrapServers.split(',').map(firstAddress);
-    await createTopicsAt(addresses[0]!, topics, config, holdsClients ? { clientId: SEEDING_CLIENT_ID } : {});
-    if (holdsClients) {
-      let content: StartupContent = {};
+    await createTopicsAt(addresses[0]!, topics, config, { clientId: SEEDING_CLIENT_ID });
+    let content: StartupContent = {};
+    if (hasContent) {
       await inSessionAt(addresses, config, async (session) => {
         if (from !== undefined) {
           await directory.copyMarker.removeAfter(() => copyToMembers(session, from, (id) => supervisor.processOf(id)));
@@ -169,8 +172,9 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
         if (needsRegistry(startup)) content = await requestSchemas(supervisor.processOf(1));
         await loadSeeds(session, { ...seeding, seeds: content.seeds ?? seeds }).catch(rejectSeeds);
       });
-      supervisor.admitClients(content);
     }
+    await untilCaughtUp(() => supervisor.metadataProgress(), { clock: systemClock, timer: systemTimer });
+    if (holdsClients) supervisor.admitClients(content);
     chaosSeed = plan.chaos && (await requestChaos(supervisor.processOf(1), plan.chaos));
   } catch (error) {
     await supervisor.stop();

@@ -20,7 +20,7 @@ import { providerAccess } from '../../io/regular-file.ts';
 import { LocalBroker } from '../../local/local-broker.ts';
 import { readMetaProperties } from '../../log/directory/directory-files.ts';
 import { LastingStates } from '../../node/lasting-states.ts';
-import { Node } from '../../node/node.ts';
+import { type MetadataProgress, Node } from '../../node/node.ts';
 import { newMemoryFileSystem } from '../../node/node-storage.ts';
 import { systemPlatform } from '../../node/platform.ts';
 import { loadConfig } from '../../node/settings/load-config.ts';
@@ -105,6 +105,7 @@ export type MemberCommand =
   /** Precedes `leave`, for the writes that need all replicas. */
   | { readonly kind: 'prepare' }
   | { readonly kind: 'leave' }
+  | { readonly kind: 'progress' }
   | { readonly kind: 'stop' };
 
 export type MemberReport =
@@ -117,6 +118,7 @@ export type MemberReport =
   | KeptState
   | RelayMessage
   | { readonly kind: 'serving'; readonly bootstrapServers: string }
+  | { readonly kind: 'progress'; readonly progress: MetadataProgress | null }
   | { readonly kind: 'prepared' }
   | { readonly kind: 'left' }
   /** The broker received a stop signal, and waits for the supervisor's `stop`. */
@@ -223,6 +225,9 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
           voters: broker!.latestTestkit?.quorum.voters.voters.map(({ directoryId }) => directoryId) ?? [],
           isLeader: node !== null && node.testkit.quorum.leaderId === node.nodeId,
         });
+        break;
+      case 'progress':
+        report({ kind: 'progress', progress: broker!.metadataProgress });
         break;
       case 'relay':
         void relay.receive(command);

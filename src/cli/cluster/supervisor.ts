@@ -23,6 +23,7 @@ import {
   memberSettings,
   nodeIdsOf,
 } from '../../local/cluster-layout.ts';
+import type { MetadataProgress } from '../../node/node.ts';
 import type { KdcControl } from '../../toolkit/control-api/kdc/kdc-control.ts';
 import type { StartupContent } from '../../toolkit/control-api/seeds/startup-schemas.ts';
 import { MEMBER_COMMAND } from '../command-line.ts';
@@ -33,6 +34,7 @@ import type { MemberCommand, MemberReport, MemberStart } from './cluster-member.
 import { untilQuorumIsLost } from './lost-quorum.ts';
 import { MemberChanges } from './member-changes.ts';
 import { forwardRefusals, serveKdcRequest } from './member-kdc.ts';
+import { requestOfMember } from './member-request.ts';
 import { type KeptState, keepState } from './member-snapshots.ts';
 
 export interface SupervisorOptions {
@@ -141,6 +143,15 @@ export class Supervisor {
     Object.assign(this.#options.startup, content);
     this.#holdsClients = false;
     for (const { child } of this.#members) if (child !== null) send(child, { kind: 'admit', content });
+  }
+
+  metadataProgress(): Promise<(MetadataProgress | null)[]> {
+    type Report = Extract<MemberReport, { kind: 'progress' }>;
+    const requests = this.#members.map(async ({ child }) => {
+      const report = await requestOfMember<MemberCommand, Report>(child, { kind: 'progress' }, 'progress');
+      return report?.progress ?? null;
+    });
+    return Promise.all(requests);
   }
 
   /** Returns null while the broker's process is not running. */
