@@ -14,6 +14,7 @@ import { rejectionObservers } from '../apis/events/rejection-events.ts';
 import { withObservers } from '../apis/events/response-observer.ts';
 import { StaleFetchWatch } from '../apis/events/stale-fetch-watch.ts';
 import { metadataObserver, topicObservers } from '../apis/events/topic-events.ts';
+import { ConnectionLibraries } from '../apis/evidence/connection-libraries.ts';
 import { FetchNotes } from '../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../apis/evidence/group-notes.ts';
 import { groupObservers } from '../apis/evidence/group-observers.ts';
@@ -140,8 +141,9 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   const habits = options.lasting(ClientHabits);
   habits.image = image;
   const usesZooKeeper = config.emulated?.usesZooKeeper === true;
+  const libraries = new ConnectionLibraries();
   const sparedClients = config.hasShortcuts
-    ? new SparedClients({ habits, usesZooKeeper, logger: logger.child('apis') })
+    ? new SparedClients({ habits, libraries, usesZooKeeper, logger: logger.child('apis') })
     : undefined;
   const fetchNotes = options.lasting(FetchNotes);
   fetchNotes.image = image;
@@ -296,14 +298,15 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
     connection.isOwner === true ? ALL_PERMISSIONS : options.authorizer.permissionsOf(connection, apiName, clientId);
   const interception = new Interception();
   const watch = new AdvertisedAddressWatch({ events, metadata, clock });
+  const recognizing = withObservers(shared.observers, libraries.observers());
   const observers = withObservers(
     withObservers(
-      watch.observing(withObservers(shared.observers, sparedClients?.observers() ?? [])),
+      watch.observing(withObservers(recognizing, sparedClients?.observers() ?? [])),
       coordinators.unassigned.missedTopics.observers(),
     ),
     groupObservers(options.lasting(GroupNotes), image, clock),
   );
-  const served = listenerApis(options, parts, table);
+  const served = listenerApis(options, parts, table, libraries);
   const oldClients = oldClientDispatch(config, served.table, {
     ...services,
     events,
@@ -338,7 +341,12 @@ export function newBrokerApis(options: BrokerApisOptions, parts: ServingParts): 
   };
 }
 
-function listenerApis(options: BrokerApisOptions, parts: ServingParts, table: ApiTable): ListenerApis {
+function listenerApis(
+  options: BrokerApisOptions,
+  parts: ServingParts,
+  table: ApiTable,
+  libraries: ConnectionLibraries,
+): ListenerApis {
   const { config, clock, authorizer } = options;
   const apis = { table, unlisted: parts.unlistedApi };
   if (config.hasShortcuts && config.hasInstantVisibility) return apis;
@@ -350,6 +358,7 @@ function listenerApis(options: BrokerApisOptions, parts: ServingParts, table: Ap
     clock,
     authorizer,
     notes: options.lasting(RaceNotes),
+    libraries,
     allowsIfNoAcl: authorizerSettings(config.settings).allowsIfNoAcl,
     usesZooKeeper: release !== null && usesZooKeeper(release),
     sparesFirstRequests: config.hasShortcuts,

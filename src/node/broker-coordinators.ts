@@ -10,6 +10,7 @@ import {
   transactionTopicConfigs,
 } from '../apis/admin/internal-topic-creation.ts';
 import { UnassignedPartitionWatch } from '../apis/events/unassigned-partition-watch.ts';
+import { DelayNotes } from '../apis/evidence/delay-notes.ts';
 import type { Ages } from '../base/ages.ts';
 import type { Clock, Timer } from '../base/clock.ts';
 import type { EventLog } from '../base/event-log.ts';
@@ -19,6 +20,7 @@ import type { DynamicBrokerConfig } from '../config/dynamic-broker-config.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import { GROUP_METADATA_TOPIC } from '../coordinator/group/group-coordinator.ts';
 import { GroupCoordinatorService } from '../coordinator/group/group-coordinator-service.ts';
+import type { InitialDelay } from '../coordinator/group/initial-delay.ts';
 import { ShareGroupService } from '../coordinator/group/share/share-group-service.ts';
 import { StreamsDescriptions } from '../coordinator/group/streams/description/streams-descriptions.ts';
 import type { StreamsGroupConfig } from '../coordinator/group/streams/streams-group-config.ts';
@@ -44,6 +46,7 @@ import { CoordinatorPartitions } from '../replication/coordinator-partitions.ts'
 import type { HostedPartitions } from '../replication/hosted-partitions.ts';
 import type { Partition } from '../replication/partition.ts';
 import { ProducerIds } from '../replication/producer-ids.ts';
+import type { LastingStates } from './lasting-states.ts';
 import { coordinatorMetrics, groupMetrics } from './monitoring/group-metrics.ts';
 import { consumerGroupConfig } from './settings/consumer-group-settings.ts';
 import { shareGroupConfig } from './settings/share-group-settings.ts';
@@ -63,6 +66,7 @@ export interface BrokerCoordinatorsOptions {
   readonly random: Random;
   readonly events: EventLog;
   readonly ages: Ages;
+  readonly lasting: LastingStates['get'];
 }
 
 const COORDINATOR_QUEUE_COUNT_MAX = 10_000;
@@ -267,12 +271,16 @@ export class BrokerCoordinators {
 
   #newGroups(streams: StreamsGroupConfig): GroupCoordinatorService {
     const { config, clock, timer, timeBudget, random, events } = this.#options;
+    const onInitialDelay = (delay: InitialDelay): void => {
+      if (!config.hasShortcuts) this.#options.lasting(DelayNotes).add(delay);
+    };
     return new GroupCoordinatorService({
       config: {
         minSessionTimeoutMs: config.number('group.min.session.timeout.ms'),
         maxSessionTimeoutMs: config.number('group.max.session.timeout.ms'),
         groupSizeMax: config.number('group.max.size'),
         initialRebalanceDelayMs: config.number('group.initial.rebalance.delay.ms'),
+        onInitialDelay,
         newMemberJoinTimeoutMs: NEW_MEMBER_JOIN_TIMEOUT_MS,
         offsetMetadataSizeMax: config.number('offset.metadata.max.bytes'),
         offsetsRetentionMs: config.number('offsets.retention.minutes') * MS_PER_MINUTE,
@@ -280,7 +288,7 @@ export class BrokerCoordinators {
         ages: this.#options.ages,
         consumer: consumerGroupConfig(this.#options, this.#image),
         share: shareGroupConfig(this.#options, this.#image),
-        streams,
+        streams: { ...streams, onInitialDelay },
       },
       partitionCount: coordinatorPartitionCount(
         this.#image,

@@ -340,7 +340,8 @@ func (b *Broker) Explain(ctx context.Context) (Explanation, error) {
 // ExplainWith is like [Broker.Explain], with options.
 func (b *Broker) ExplainWith(ctx context.Context, options ExplainOptions) (Explanation, error) {
 	return fetch[Explanation](ctx, b, get("explain").withQuery(query{
-		"group": options.Group,
+		"group":    options.Group,
+		"relevant": options.Relevant,
 	}))
 }
 

@@ -41,3 +41,32 @@ func TestAFailedTestLogsFindingsOnlyIfTheyAreAvailable(t *testing.T) {
 	contains(t, string(output), `Problem: Group "crm"`, "The test has ended.")
 	equal(t, strings.Count(string(output), "Ottla's findings:"), 1)
 }
+
+func TestAFailedTestLogsTheRelevantFindingsOrThoseOfAnOlderBroker(t *testing.T) {
+	if isChild() {
+		broker := must(Launch(ctx, Topic("prices", 1, Seed(NewRecord{Value: 4}))))
+		defer broker.Stop()
+		t.Run("with finished groups", func(t *testing.T) {
+			kafka := broker.Use(t)
+			for _, group := range []string{"a", "b", "c"} {
+				kafka.SeekGroup(group, SeekOptions{To: Latest(), Topic: "prices"})
+			}
+			kafka.SeekGroup("crm", SeekOptions{To: Earliest(), Topic: "prices"})
+			t.Fail()
+		})
+		older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.RawQuery != "" {
+				w.WriteHeader(http.StatusBadRequest)
+				return
+			}
+			_, _ = w.Write([]byte(`{"text": "All findings."}`))
+		}))
+		defer older.Close()
+		(&Broker{ready: readyLine{ControlURL: older.URL}, client: older.Client()}).logFindings(t)
+		return
+	}
+	t.Parallel()
+	output, _ := asChild(t).CombinedOutput()
+	contains(t, string(output), `Problem: Group "crm"`, "All findings.")
+	equal(t, strings.Count(string(output), "committed everything"), 0)
+}

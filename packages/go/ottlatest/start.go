@@ -103,7 +103,13 @@ func (b *Broker) logFindings(t testing.TB) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), explainTimeout)
 	defer cancel()
-	if explanation, err := b.Explain(ctx); err == nil && explanation.Text != "" {
+	relevant := true
+	explanation, err := b.ExplainWith(ctx, ExplainOptions{Relevant: &relevant})
+	if err != nil {
+		// An older broker refuses the option.
+		explanation, err = b.Explain(ctx)
+	}
+	if err == nil && explanation.Text != "" {
 		t.Logf("Ottla's findings:\n%s", explanation.Text)
 	}
 }

@@ -1159,7 +1159,8 @@ type Finding struct {
 	// slow-handler, open-transaction, no-members, not-fetching, not-committing, deleted-unread, rebalancing, no-leader,
 	// offset-out-of-range, partitions-unassigned, address-unreachable, login-denied, access-denied, request-rejected,
 	// record-rejected, internal-topic-unavailable, streams-group-blocked, fault-hit, disk-full, broker-paused,
-	// topic-recreated, producer-fenced, transaction-aborted, schema-rejected, injected-error or unknown.
+	// topic-recreated, producer-fenced, transaction-aborted, schema-rejected, injected-error, initial-rebalance-delay or
+	// unknown.
 	Cause string `json:"cause"`
 	// Problem: It is false for a fact that may be intended, such as a group that has caught up.
 	Problem bool `json:"problem"`
@@ -1216,6 +1217,9 @@ type Explanation struct {
 type ExplainOptions struct {
 	// Group defaults to every group that the caller may describe.
 	Group string
+	// Relevant says whether to select the findings for the report of a failed test. Of more than three, those about groups
+	// that have committed everything are left out.
+	Relevant *bool
 }
 
 // FlowTopic is a topic in the overview.

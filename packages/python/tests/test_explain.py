@@ -28,7 +28,7 @@ def test_a_failure_shows_findings_only_if_they_are_available(pytester):
             assert False
 
         def test_gets_no_explanation(ottla, monkeypatch):
-            monkeypatch.setattr(ottla, "explain", threading.Event().wait)
+            monkeypatch.setattr(ottla, "explain", lambda **_: threading.Event().wait())
             assert False
 
         def test_loses_the_broker(ottla):
@@ -39,3 +39,17 @@ def test_a_failure_shows_findings_only_if_they_are_available(pytester):
     result.assert_outcomes(failed=4)
     result.stdout.fnmatch_lines(["*- Ottla findings -*", 'Note: Group "crm" started at the end of "orders"*'])
     assert result.stdout.str().count("Ottla findings") == 1
+
+
+def test_a_failure_leaves_out_the_many_groups_that_got_everything(pytester):
+    pytester.makepyfile("""
+        def test_fails(ottla):
+            ottla.produce("orders", [{"value": "early"}])
+            for group in "abcdef":
+                ottla.seek(group, to="latest", topic="orders")
+            ottla.seek("crm", to="earliest", topic="orders")
+            assert False
+    """)
+    result = pytester.runpytest_subprocess("-p", "no:asyncio")
+    result.stdout.fnmatch_lines(['Problem: Group "crm"*'])
+    result.stdout.no_fnmatch_line("*committed everything*")

@@ -1,4 +1,5 @@
 /** The errors that a broker without shortcuts has returned on purpose. They are not events, because no client is at fault. */
+import type { NonRetryingLibrary } from '../../base/client-traits.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 
 export const RACE_NOTES_MAX = 1000;
@@ -14,7 +15,7 @@ export interface LostRace {
 export interface RaceNote extends LostRace {
   readonly clientId: string;
   readonly timeMs: number;
-  readonly isKafkajs: boolean;
+  readonly library: NonRetryingLibrary | null;
   /** Whether the connection has sent CreateTopics, and so belongs to an admin client. */
   readonly isCreator: boolean;
   /** Whether the connection has repeated the Metadata request. */

@@ -2,16 +2,16 @@
  * Notices the calls that succeed only because Metadata waits for an auto-created topic. Kafka returns an error instead,
  * which most clients retry, but kafkajs's `subscribe()` and kafka-go's Writer and Reader do not.
  */
-import { joinsLikeKafkajs, nonRetryingLibraryOf, opensLikeKafkaGo } from '../../base/client-traits.ts';
+import { joinsLikeKafkajs } from '../../base/client-traits.ts';
 import type { Logger } from '../../base/logger.ts';
 import { quoted } from '../../base/phrases.ts';
 import { isInternalTopic } from '../../base/topic-name.ts';
 import { subscribedTopicsOf } from '../../coordinator/group/consumer/embedded-protocol.ts';
-import { apiVersionsRequest, apiVersionsResponse } from '../../wire/schema/api-versions.ts';
 import { joinGroupRequest, joinGroupResponse } from '../../wire/schema/join-group.ts';
 import { observerOf, type ResponseObserver } from '../events/response-observer.ts';
 import type { RequestContext } from '../handler.ts';
 import type { ClientHabits, Habit } from '../shared/client-habits.ts';
+import type { ConnectionLibraries } from './connection-libraries.ts';
 
 /** The `kind` of the advice, and the `advice` field of the warning. */
 export const FAILS_ON_KAFKA = 'fails-on-kafka';
@@ -27,6 +27,7 @@ const CALLS = {
 
 export interface SparedClientsOptions {
   readonly habits: ClientHabits;
+  readonly libraries: ConnectionLibraries;
   /** Whether the emulated release does. */
   readonly usesZooKeeper: boolean;
   readonly logger: Logger;
@@ -34,8 +35,6 @@ export interface SparedClientsOptions {
 
 export class SparedClients {
   readonly #options: SparedClientsOptions;
-  readonly #openedLikeKafkaGo = new WeakSet<object>();
-  readonly #joinedConnections = new WeakSet<object>();
   readonly #createdByConnection = new WeakMap<object, WeakSet<Habit>>();
   readonly #warnedRisks = new Set<string>();
 
@@ -45,11 +44,8 @@ export class SparedClients {
 
   /** Notes that a Metadata request has waited for the creation of these topics. */
   waitedFor(topics: readonly string[], context: RequestContext): void {
-    const { habits, usesZooKeeper } = this.#options;
-    const library = nonRetryingLibraryOf(context, {
-      openedLikeKafkaGo: this.#openedLikeKafkaGo.has(context.connection),
-      hasJoined: this.#joinedConnections.has(context.connection),
-    });
+    const { habits, libraries, usesZooKeeper } = this.#options;
+    const library = libraries.libraryOf(context);
     // The consumers do retry the error of a Kafka with ZooKeeper.
     if (library === null || (library !== 'kafka-go-writer' && usesZooKeeper)) return;
     const error = usesZooKeeper ? 'LEADER_NOT_AVAILABLE' : 'UNKNOWN_TOPIC_OR_PARTITION';
@@ -66,11 +62,7 @@ export class SparedClients {
 
   observers(): (readonly [number, ResponseObserver])[] {
     return [
-      observerOf(apiVersionsRequest, apiVersionsResponse, (_request, _response, context) => {
-        if (opensLikeKafkaGo(context)) this.#openedLikeKafkaGo.add(context.connection);
-      }),
       observerOf(joinGroupRequest, joinGroupResponse, ({ protocols: [protocol] }, { errorCode }, context) => {
-        this.#joinedConnections.add(context.connection);
         if (errorCode || !joinsLikeKafkajs(context)) return;
         if (protocol === undefined || protocol.metadata.length > SUBSCRIPTION_BYTES_MAX) return;
         for (const topic of subscribedTopicsOf([protocol.metadata]) ?? []) this.#joined(topic, context);

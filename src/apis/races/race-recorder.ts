@@ -1,19 +1,21 @@
 /** Notes each lost race, with what the client's other requests reveal about the call that lost it. */
-import { nonRetryingLibraryOf } from '../../base/client-traits.ts';
 import { fieldText } from '../../base/event-log.ts';
+import type { ConnectionLibraries } from '../evidence/connection-libraries.ts';
 import { type LostRace, RACE_NOTES_MAX, type RaceNote, type RaceNotes } from '../evidence/race-notes.ts';
 import type { RequestContext } from '../handler.ts';
 
 export class RaceRecorder {
   readonly #notes: RaceNotes;
+  readonly #libraries: ConnectionLibraries;
   /** Only Metadata reveals the library, and its other requests may use another connection. */
   readonly #kafkajsClientIds = new Set<string>();
   readonly #creators = new WeakSet<object>();
   /** The notes of each connection's latest Metadata request. */
   readonly #awaitingRetry = new WeakMap<object, RaceNote[]>();
 
-  constructor(notes: RaceNotes) {
+  constructor(notes: RaceNotes, libraries: ConnectionLibraries) {
     this.#notes = notes;
+    this.#libraries = libraries;
   }
 
   receivedCreateTopics({ connection }: RequestContext): void {
@@ -21,7 +23,7 @@ export class RaceRecorder {
   }
 
   receivedMetadata(context: RequestContext, topics: readonly string[]): void {
-    if (nonRetryingLibraryOf(context, { openedLikeKafkaGo: false, hasJoined: false }) === 'kafkajs') {
+    if (this.#libraries.libraryOf(context) === 'kafkajs') {
       if (this.#kafkajsClientIds.size === RACE_NOTES_MAX) this.#kafkajsClientIds.clear();
       this.#kafkajsClientIds.add(fieldText(context.clientId ?? ''));
     }
@@ -32,12 +34,13 @@ export class RaceRecorder {
 
   lost(context: RequestContext, race: LostRace): void {
     const clientId = fieldText(context.clientId ?? '');
+    const libraryOfClientId = this.#kafkajsClientIds.has(clientId) ? 'kafkajs' : null;
     const note: RaceNote = {
       ...race,
       topic: race.topic && fieldText(race.topic),
       clientId,
       timeMs: context.receivedAtMs,
-      isKafkajs: this.#kafkajsClientIds.has(clientId),
+      library: race.api === 'Metadata' ? this.#libraries.libraryOf(context) : libraryOfClientId,
       isCreator: this.#creators.has(context.connection),
       wasRetried: false,
       isCleared: false,

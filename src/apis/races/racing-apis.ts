@@ -1,5 +1,6 @@
 /** The entry module for a broker without shortcuts, whose clients lose the races that they can lose on Apache Kafka. */
 import type { Authorizer } from '../../security/authorization/permissions.ts';
+import type { ConnectionLibraries } from '../evidence/connection-libraries.ts';
 import type { RaceNotes } from '../evidence/race-notes.ts';
 import { type Api, type ApiTable, apiTableOf } from '../pipeline/dispatch.ts';
 import { firstRequestRules } from './first-requests.ts';
@@ -19,11 +20,12 @@ export interface ListenerApis {
 export interface RacingOptions extends RacePeers, Omit<RaceServices, 'races' | 'recorder' | 'announce'> {
   readonly authorizer: Authorizer;
   readonly notes: RaceNotes;
+  readonly libraries: ConnectionLibraries;
 }
 
 export function racingApis({ table, unlisted }: ListenerApis, options: RacingOptions): ListenerApis {
   const races = new RaceTable(options.clock);
-  const recorder = new RaceRecorder(options.notes);
+  const recorder = new RaceRecorder(options.notes, options.libraries);
   const services = { ...options, races, recorder, announce: () => announceChanges(races, options) };
   const rules = [
     ...(options.sparesFirstRequests ? [] : firstRequestRules(services)),

@@ -63,7 +63,7 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
     // A person who stops the command knows why its consumers have gone.
     if (received === undefined && !isUnused()) {
       await reportInjectedErrors(managed).catch(() => undefined);
-      await reportFindings(backend, [...(reported ?? []), 'injected-error']);
+      await reportFindings(backend, [...(reported ?? []), 'injected-error', 'initial-rebalance-delay']);
     }
   }
   if (isUnused()) report(UNUSED_WARNING);
@@ -90,9 +90,10 @@ async function reportProblems(backend: Backend): Promise<string[]> {
 async function reportInjectedErrors({ links }: Managed): Promise<void> {
   const findings = await injectedErrors(links(), ALL_PERMISSIONS);
   const lines = findings.map(({ message, remedy }) => printable(`${message} ${remedy}`));
+  const what = findings.every(({ cause }) => cause === 'injected-error') ? 'errors' : 'errors and waits';
   if (lines.length > 0)
     report(
-      ['the command failed, and the broker injected these errors because shortcuts are off:', ...lines].join('\n  '),
+      [`the command failed, and the broker injected these ${what} because shortcuts are off:`, ...lines].join('\n  '),
     );
 }
 

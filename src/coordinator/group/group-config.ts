@@ -1,5 +1,6 @@
 import type { Ages } from '../../base/ages.ts';
 import type { ConsumerGroupConfig } from './consumer/consumer-group-config.ts';
+import type { InitialDelayObserver } from './initial-delay.ts';
 import type { ShareGroupConfig } from './share/share-group-config.ts';
 import type { StreamsGroupConfig } from './streams/streams-group-config.ts';
 
@@ -12,6 +13,7 @@ export interface GroupConfig {
   readonly groupSizeMax: number;
   /** `group.initial.rebalance.delay.ms`. */
   readonly initialRebalanceDelayMs: number;
+  readonly onInitialDelay?: InitialDelayObserver | undefined;
   /** How long a new member may wait in its first JoinGroup. */
   readonly newMemberJoinTimeoutMs: number;
   /** `offset.metadata.max.bytes`. Like Kafka, Ottla counts UTF-16 code units, not bytes. */

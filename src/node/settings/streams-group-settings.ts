@@ -46,6 +46,7 @@ function settingsOf(
     heartbeatIntervalMs: number('streams.heartbeat.interval.ms'),
     assignmentIntervalMs: number('streams.assignment.interval.ms'),
     initialRebalanceDelayMs: number('streams.initial.rebalance.delay.ms'),
+    hasOwnInitialDelay: overrides.has('streams.initial.rebalance.delay.ms'),
     numStandbyReplicas: number('streams.num.standby.replicas'),
     rackAwareTags: elementsOf(effective.get('streams.rack.aware.assignment.tags')?.text ?? ''),
     taskOffsetIntervalMs: number('streams.task.offset.interval.ms'),

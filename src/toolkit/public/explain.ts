@@ -30,11 +30,17 @@ export type FindingCause =
   | 'transaction-aborted'
   | 'schema-rejected'
   | 'injected-error'
+  | 'initial-rebalance-delay'
   | 'unknown';
 
 export interface ExplainOptions {
   /** Defaults to every group that the caller may describe. */
   readonly group?: string;
+  /**
+   * Whether to select the findings for the report of a failed test. Of more than three, those about groups that have
+   * committed everything are left out.
+   */
+  readonly relevant?: boolean;
 }
 
 /** One reason why a consumer may get no records. */

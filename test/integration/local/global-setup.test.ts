@@ -39,6 +39,22 @@ describe('the global set-up', { timeout: 120_000 }, () => {
     expect(stderr).not.toContain('written');
   });
 
+  test.each([
+    ['the set-up', []],
+    ['an enclosing ottla run', OTTLA_RUN],
+  ])('%s prints the initial rebalance delay once', async (_, before) => {
+    const { stderr } = await runScript(
+      `await createGlobalSetup()();
+      await (await load('ottla').connect()).createTopic('orders');
+      const consumer = client().consumer({ groupId: 'crm' });
+      await consumer.subscribe({ topic: 'orders' });
+      await consumer.run({ eachMessage: async () => {} });
+      process.exit(1);`,
+      { env: { OTTLA_SHORTCUTS: 'minimal' }, before },
+    );
+    expect(stderr.match(/"crm".*group.initial.rebalance.delay.ms=0/g)).toHaveLength(1);
+  });
+
   test('leaves the mode and the report to an enclosing ottla run', async () => {
     const { stderr } = await runScript("await createGlobalSetup()(); await subscribe('auto');", {
       env: { OTTLA_SHORTCUTS: 'false' },

@@ -32,7 +32,11 @@ def describe_findings(broker: Broker) -> str:
     def explain() -> None:
         nonlocal text
         with contextlib.suppress(Exception):
-            text = broker.explain().text
+            try:
+                text = broker.explain(relevant=True).text
+            except OttlaError:
+                # An older broker refuses the option.
+                text = broker.explain().text
 
     thread = threading.Thread(target=explain, name="ottla-explain", daemon=True)
     thread.start()

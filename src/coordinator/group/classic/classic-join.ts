@@ -170,6 +170,10 @@ function addMember(
 
   const isInitialRebalance = group.state === 'PreparingRebalance' && group.previousState === 'Empty';
   if (isInitialRebalance) group.newMemberAdded = true;
+  if (isInitialRebalance || group.state === 'Empty') {
+    const delayMs = parts.config.initialRebalanceDelayMs;
+    parts.config.onInitialDelay?.({ groupId: group.groupId, source: 'classic', delayMs, timeMs: decision.nowMs });
+  }
   group.add(member);
   decision.events.push(memberJoined(group.groupId, member));
 

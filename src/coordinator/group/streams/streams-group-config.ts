@@ -1,5 +1,6 @@
 /** The settings of streams groups. `src/config` defines their names, ranges and defaults. */
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
+import type { InitialDelayObserver } from '../initial-delay.ts';
 
 /** The settings of one group. The group's dynamic configuration overrides the broker's settings. */
 export interface StreamsGroupSettings {
@@ -11,6 +12,7 @@ export interface StreamsGroupSettings {
   readonly assignmentIntervalMs: number;
   /** How long an empty group waits for more members before its first assignment. */
   readonly initialRebalanceDelayMs: number;
+  readonly hasOwnInitialDelay?: boolean | undefined;
   readonly numStandbyReplicas: number;
   /** The client tags that every member should send. */
   readonly rackAwareTags: readonly string[];
@@ -29,6 +31,7 @@ export interface StreamsGroupConfig {
   /** Has the same meaning as for KIP-848 groups. */
   readonly rejoinsLostGroups: boolean;
   readonly settingsOf: (groupId: string) => StreamsGroupSettings;
+  readonly onInitialDelay?: InitialDelayObserver | undefined;
   /** Returns the current cluster metadata. */
   readonly image: () => MetadataImage;
 }

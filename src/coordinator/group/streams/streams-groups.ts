@@ -151,6 +151,11 @@ export class StreamsGroups {
       this.#delayed.add(groupId);
       scheduleInitialDelay(groupId, settings.initialRebalanceDelayMs, decision);
     }
+    if (isJoining && beat.isInInitialDelay) {
+      const source = settings.hasOwnInitialDelay ? 'streams-group' : 'streams';
+      const delayMs = settings.initialRebalanceDelayMs;
+      this.#config.onInitialDelay?.({ groupId, source, delayMs, timeMs: decision.nowMs });
+    }
     if (input.taskOffsets !== null || input.taskEndOffsets !== null) {
       const old = group.reportedOffsets(memberId);
       group.soft.reportedOffsets.set(memberId, {

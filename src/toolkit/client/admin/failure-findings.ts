@@ -51,6 +51,7 @@ export async function explainedTimeout(
   const { group, filter, atLeast }: { group?: string; filter?: string; atLeast?: number } = condition;
   // Any group may be the one that should have written the records, but none explains a missing topic or leader.
   if ((group ?? filter ?? atLeast) === undefined) return timeout;
+  // `ottla wait` may ask an older broker, which refuses the option `relevant`.
   const findings = relevantFindings(await attempt(explainer, group === undefined ? {} : { group }));
   if (findings.length === 0) return timeout;
   // The hint about commit intervals is a guess, which misleads once the cause is known.
@@ -70,7 +71,7 @@ export function relevantFindings(findings: readonly Finding[], wholeMax = 3): re
 }
 
 function isInjected({ cause }: Finding): boolean {
-  return cause === 'injected-error';
+  return cause === 'injected-error' || cause === 'initial-rebalance-delay';
 }
 
 function outlastsCommit({ cause, problem }: Finding): boolean {

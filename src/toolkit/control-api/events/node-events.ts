@@ -1,5 +1,6 @@
 /** The steps that read, watch and clear the recent events of one broker. */
 
+import { DelayNotes } from '../../../apis/evidence/delay-notes.ts';
 import { FetchNotes } from '../../../apis/evidence/fetch-notes.ts';
 import { GroupNotes } from '../../../apis/evidence/group-notes.ts';
 import { RaceNotes } from '../../../apis/evidence/race-notes.ts';
@@ -84,6 +85,7 @@ export const clearEvidence: NodeOperation<null, null> = {
     node.lasting(FetchNotes).clear(node.clock.nowMs());
     node.lasting(GroupNotes).clear();
     node.lasting(RaceNotes).clear();
+    node.lasting(DelayNotes).clear();
     return null;
   },
 };

@@ -4,6 +4,7 @@ import { quoted } from '../../../base/phrases.ts';
 import { printable } from '../../../base/printable.ts';
 import { render } from '../../../base/suggestion.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
+import { relevantFindings } from '../../client/admin/failure-findings.ts';
 import { linesOf, remedyWith } from '../../client/admin/finding-text.ts';
 import { listGroups } from '../../client/admin/list-groups.ts';
 import { listTransactions } from '../../client/admin/transactions/list.ts';
@@ -20,6 +21,7 @@ import { caseOf } from './gather-case.ts';
 import type { GroupCase, Inquiry } from './group-case.ts';
 import { groupFindings } from './group-findings.ts';
 import { grouplessFindings } from './groupless-readers.ts';
+import { initialDelays } from './initial-delays.ts';
 import { injectedErrors } from './injected-errors.ts';
 import { leaderlessTopics } from './leaderless-topics.ts';
 import { expiredOffsets } from './log-causes.ts';
@@ -34,26 +36,32 @@ interface Examination extends Omit<Explanation, 'text'> {
   readonly subjects: readonly GroupCase[];
 }
 
-export async function explain(caller: Session, { group }: ExplainOptions): Promise<Explanation> {
+export async function explain(caller: Session, { group, ...selection }: ExplainOptions): Promise<Explanation> {
   if (group !== undefined && !caller.permissions().allows('DESCRIBE', 'GROUP', group)) {
     const message = `This call needs the Describe permission on group ${quoted(group)}.`;
     throw new TestkitError('OTTLA_NOT_AUTHORIZED', message, { kafkaError: 'GROUP_AUTHORIZATION_FAILED' });
   }
-  return explainGroups(caller, group === undefined ? null : [group]);
+  return explainGroups(caller, group === undefined ? null : [group], selection);
 }
 
 /** The caller must be allowed to describe the named groups. */
-export function explainGroups(caller: Session, named: readonly string[] | null): Promise<Explanation> {
+export function explainGroups(
+  caller: Session,
+  named: readonly string[] | null,
+  { relevant }: Pick<ExplainOptions, 'relevant'> = {},
+): Promise<Explanation> {
   return inSession({ cluster: caller.cluster, caller: 'owner', signal: caller.signal }, async (owner) => {
     const [inquiry, injected] = await Promise.all([
       inquiryOf(caller, owner),
-      named === null ? injectedErrors(caller.cluster, caller.permissions()) : [],
+      named === null
+        ? injectedErrors(caller.cluster, caller.permissions())
+        : initialDelays(caller.cluster, caller.permissions(), named),
     ]);
     const { positions, subjects, findings: ofClients } = await examine(inquiry, named);
     const found = [...ofClients, ...(named === null ? leaderlessTopics(inquiry, subjects) : [])];
     const findings = [...injected, ...(await withKnownFacts(inquiry, { findings: found, subjects }, named !== null))];
     const rank = ({ problem, cause }: Finding): number => (problem ? 0 : cause === 'caught-up' ? 2 : 1);
-    const sorted = findings
+    const sorted = (relevant ? relevantFindings(findings) : findings)
       .map((each) => ({ ...each, message: printable(each.message), remedy: printable(each.remedy) }))
       .sort((a, b) => rank(a) - rank(b));
     return {

@@ -7,8 +7,10 @@ import type { Permissions } from '../../../security/authorization/permissions.ts
 import type { Finding } from '../../public/explain.ts';
 import { askAll } from '../broker-insight.ts';
 import type { ClusterLinks, NodeOperation } from '../link/cluster-links.ts';
+import { initialDelays } from './initial-delays.ts';
 
 const RARE_REMEDY = 'To test without such races, use OTTLA_SHORTCUTS=minimal.';
+const READER_HINT = "kafka-go's Reader ignores this error, and is assigned no partitions.";
 const SITUATIONS: Record<RaceNote['situation'], { readonly onKafka: string; readonly remedy: string }> = {
   'auto-created': {
     onKafka: 'always does when it auto-creates a topic',
@@ -36,15 +38,29 @@ export const readRaceNotes: NodeOperation<null, readonly RaceNote[]> = {
   run: (node) => node.lasting(RaceNotes).all,
 };
 
-/** Like events, these findings name other clients, so they need Describe on the cluster. */
+/** Includes the groups' delays. They precede the errors that a library has probably retried. */
 export async function injectedErrors(cluster: ClusterLinks, permissions: Permissions): Promise<Finding[]> {
+  const [notes, delays] = await Promise.all([
+    visibleNotes(cluster, permissions),
+    initialDelays(cluster, permissions, null),
+  ]);
+  notes.sort((a, b) => b.timeMs - a.timeMs);
+  const findings = (isListed: (note: RaceNote) => boolean): Finding[] =>
+    [...groupedBy(notes.filter(isListed), kindOf).values()].map(findingOf);
+  return [
+    ...findings(isUnretried),
+    ...delays,
+    ...findings((note) => note.situation !== 'coordinator' && !isUnretried(note)),
+    ...findings((note) => note.situation === 'coordinator'),
+  ];
+}
+
+/** Like events, these notes name other clients, so they need Describe on the cluster. */
+async function visibleNotes(cluster: ClusterLinks, permissions: Permissions): Promise<RaceNote[]> {
   if (!permissions.allowsSilently('DESCRIBE', 'CLUSTER', CLUSTER_RESOURCE_NAME)) return [];
-  const notes = (await notesOf(cluster)).filter(
+  return (await notesOf(cluster)).filter(
     ({ topic, isCleared }) => !isCleared && (topic === null || permissions.allowsSilently('DESCRIBE', 'TOPIC', topic)),
   );
-  const rank = (note: RaceNote): number => (note.situation === 'coordinator' ? 2 : isUnretried(note) ? 0 : 1);
-  notes.sort((a, b) => rank(a) - rank(b) || b.timeMs - a.timeMs);
-  return [...groupedBy(notes, (note) => `${rank(note)} ${kindOf(note)}`).values()].map(findingOf);
 }
 
 /** Returns a finding for each kind of call that got an error until `untilMs`, and that its library does not retry. */
@@ -59,7 +75,7 @@ async function notesOf(cluster: ClusterLinks): Promise<RaceNote[]> {
 
 function kindOf(note: RaceNote): string {
   const { situation, api, error } = note;
-  return situation === 'coordinator' ? situation : [situation, api, error, kafkajsHint(note)].join(' ');
+  return situation === 'coordinator' ? situation : [situation, api, error, libraryRemedy(note)].join(' ');
 }
 
 /** Libraries pass a denial, and the result of an admin client's description, on to the application. */
@@ -68,11 +84,26 @@ function isUnretried(note: RaceNote): boolean {
   if (situation === 'coordinator') return false;
   if (error === 'TOPIC_AUTHORIZATION_FAILED' || api === 'DescribeConfigs' || api === 'DescribeTopicPartitions')
     return true;
-  return kafkajsHint(note) !== null;
+  return libraryRemedy(note) !== null;
 }
 
-function kafkajsHint({ situation, api, error, isKafkajs, isCreator, wasRetried }: RaceNote): string | null {
-  if (!isKafkajs || situation === 'new-grant') return null;
+/** Returns null unless the client's library is known to give up after this result. */
+function libraryRemedy(note: RaceNote): string | null {
+  const { library, situation, error } = note;
+  if (situation === 'new-grant') return null;
+  const { remedy } = SITUATIONS[situation];
+  // The Reader does retry LEADER_NOT_AVAILABLE. After this error, the application has no failed call to retry.
+  if (library === 'kafka-go-reader' && error === 'UNKNOWN_TOPIC_OR_PARTITION')
+    return situation === 'auto-created'
+      ? `${READER_HINT} Create the topic before the application starts.`
+      : `${READER_HINT} Start it only after ReadPartitions lists the topic. ${RARE_REMEDY}`;
+  if (library === 'kafka-go-writer' && error !== null)
+    return `kafka-go does not retry this in WriteMessages. ${remedy}`;
+  const hint = library === 'kafkajs' ? kafkajsHint(note) : null;
+  return hint === null ? null : `${hint} ${remedy}`;
+}
+
+function kafkajsHint({ situation, api, error, isCreator, wasRetried }: RaceNote): string | null {
   if (api === 'ListOffsets') return 'kafkajs does not retry this in fetchTopicOffsets().';
   if (api !== 'Metadata') return null;
   // Producers and consumers also request the list of all topics, but only to find the brokers.
@@ -92,12 +123,11 @@ function findingOf(notes: readonly RaceNote[]): Finding {
   const results = list(({ error }) => error ?? omission);
   const calls = list(({ api }) => api);
   const { onKafka, remedy } = SITUATIONS[situation];
-  const hint = kafkajsHint(first);
   return {
     cause: 'injected-error',
     problem: false,
     message: `Ottla returned ${results} on purpose to ${calls} (${list(subjectOf)}), as Kafka ${onKafka}; this may be the cause of a failure.`,
-    remedy: hint === null ? remedy : `${hint} ${remedy}`,
+    remedy: libraryRemedy(first) ?? remedy,
     ...(topic !== null && { topic }),
   };
 }

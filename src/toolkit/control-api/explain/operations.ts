@@ -1,9 +1,10 @@
 import * as v from 'valibot';
-import { name, optional } from '../input-fields.ts';
+import { flag, name, optional } from '../input-fields.ts';
 import type { NodeOperations } from '../link/cluster-links.ts';
 import type { Implementations } from '../operation.ts';
 import { readCondition, readNotes } from './evidence.ts';
 import { explain } from './explain.ts';
+import { readDelayNotes } from './initial-delays.ts';
 import { readRaceNotes } from './injected-errors.ts';
 import { readWithheld } from './withheld-records.ts';
 
@@ -12,9 +13,19 @@ export const explainOperations = {
     input: () =>
       v.strictObject({
         group: optional(name('The group ID.'), 'Defaults to every group that the caller may describe.'),
+        relevant: optional(
+          flag(),
+          'Whether to select the findings for the report of a failed test. Of more than three, those about groups that have committed everything are left out.',
+        ),
       }),
     run: (session, input) => explain(session, input),
   },
 } satisfies Implementations;
 
-export const explainNodeOperations = (): NodeOperations => [readNotes, readCondition, readWithheld, readRaceNotes];
+export const explainNodeOperations = (): NodeOperations => [
+  readNotes,
+  readCondition,
+  readWithheld,
+  readRaceNotes,
+  readDelayNotes,
+];

@@ -1481,6 +1481,7 @@ export const TYPES = {
           'transaction-aborted',
           'schema-rejected',
           'injected-error',
+          'initial-rebalance-delay',
           'unknown',
         ],
       },

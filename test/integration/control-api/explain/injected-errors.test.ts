@@ -72,7 +72,7 @@ test('reports a delayed grant', async () => {
 test('keeps the latest notes, and shows only those that the caller may describe', async () => {
   const notes = new RaceNotes();
   const race = { situation: 'new-topic', api: 'Metadata', error: null, clientId: 'a\n' } as const;
-  const flags = { isKafkajs: false, isCreator: false, wasRetried: false, isCleared: false };
+  const flags = { library: null, isCreator: false, wasRetried: false, isCleared: false };
   for (let n = 0; n <= RACE_NOTES_MAX; n++) notes.add({ ...race, ...flags, topic: `t${n}`, timeMs: n });
   const cluster = { memberIds: () => [1], call: async () => notes.all } as unknown as ClusterLinks;
   const seenWith = (...names: string[]) =>

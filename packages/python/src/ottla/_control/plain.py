@@ -716,13 +716,15 @@ class PlainApi(BaseApi):
         """
         return self._port.call("advice", list[models.Advice], shortcuts=shortcuts)
 
-    def explain(self, *, group: str | None = None) -> models.Explanation:
+    def explain(self, *, group: str | None = None, relevant: bool | None = None) -> models.Explanation:
         """Explain why consumers get no records.
 
         Args:
             group: Defaults to every group that the caller may describe.
+            relevant: Whether to select the findings for the report of a failed test. Of more than three, those
+                about groups that have committed everything are left out.
         """
-        return self._port.call("explain", models.Explanation, group=group)
+        return self._port.call("explain", models.Explanation, group=group, relevant=relevant)
 
     def overview(self) -> models.Overview:
         """Show who writes and reads which topics."""

@@ -898,7 +898,7 @@ class Advice:
 class Finding:
     """One reason why a consumer may get no records."""
 
-    cause: Literal["started-at-latest", "caught-up", "empty-topic", "idle-members", "mixed-subscriptions", "stuck-at-record", "slow-handler", "open-transaction", "no-members", "not-fetching", "not-committing", "deleted-unread", "rebalancing", "no-leader", "offset-out-of-range", "partitions-unassigned", "address-unreachable", "login-denied", "access-denied", "request-rejected", "record-rejected", "internal-topic-unavailable", "streams-group-blocked", "fault-hit", "disk-full", "broker-paused", "topic-recreated", "producer-fenced", "transaction-aborted", "schema-rejected", "injected-error", "unknown"]  # noqa: E501
+    cause: Literal["started-at-latest", "caught-up", "empty-topic", "idle-members", "mixed-subscriptions", "stuck-at-record", "slow-handler", "open-transaction", "no-members", "not-fetching", "not-committing", "deleted-unread", "rebalancing", "no-leader", "offset-out-of-range", "partitions-unassigned", "address-unreachable", "login-denied", "access-denied", "request-rejected", "record-rejected", "internal-topic-unavailable", "streams-group-blocked", "fault-hit", "disk-full", "broker-paused", "topic-recreated", "producer-fenced", "transaction-aborted", "schema-rejected", "injected-error", "initial-rebalance-delay", "unknown"]  # noqa: E501
     problem: bool
     """It is false for a fact that may be intended, such as a group that has caught up."""
     message: str

@@ -11,4 +11,13 @@ public final class ExplainOptions extends Fields {
     set("group", group);
     return this;
   }
+
+  /**
+   * Whether to select the findings for the report of a failed test. Of more than three, those about groups that have
+   * committed everything are left out.
+   */
+  public ExplainOptions relevant(boolean relevant) {
+    set("relevant", relevant);
+    return this;
+  }
 }

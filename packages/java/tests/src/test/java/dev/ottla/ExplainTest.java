@@ -30,6 +30,19 @@ class ExplainTest {
   }
 
   @Test
+  void reportsNoneOfManyGroupsThatGotEverything() {
+    try (Ottla kafka = Ottla.start()) {
+      kafka.produce("orders", NewRecord.of("early"));
+      List.of("a", "b", "c").forEach(group -> kafka.seek(group, Seek.toLatest().topic("orders")));
+      kafka.seek("crm", Seek.toEarliest().topic("orders"));
+      assertEquals(4, kafka.explain().findings().size());
+      String report = kafka.failureReport(Instant.EPOCH);
+      assertTrue(report.contains("Problem: Group \"crm\""), report);
+      assertFalse(report.contains("committed everything"), report);
+    }
+  }
+
+  @Test
   void leavesOutAnExplanationThatFails() {
     Ottla kafka = Ottla.start();
     kafka.close();
