@@ -3,6 +3,7 @@ package dev.ottla.testcontainers;
 import static dev.ottla.testcontainers.ContainerOnly.refusal;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.PortBinding;
 import dev.ottla.Ottla;
@@ -17,18 +18,27 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.testcontainers.containers.BindMode;
+import org.testcontainers.containers.Container;
 import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.Network;
+import org.testcontainers.containers.SelinuxContext;
 import org.testcontainers.containers.output.OutputFrame;
+import org.testcontainers.containers.startupcheck.StartupCheckStrategy;
 import org.testcontainers.containers.wait.strategy.HostPortWaitStrategy;
+import org.testcontainers.containers.wait.strategy.WaitStrategy;
+import org.testcontainers.images.ImagePullPolicy;
 import org.testcontainers.images.RemoteDockerImage;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.kafka.KafkaContainer;
+import org.testcontainers.lifecycle.Startable;
 import org.testcontainers.lifecycle.Startables;
 import org.testcontainers.lifecycle.TestDescription;
 import org.testcontainers.lifecycle.TestLifecycleAware;
 import org.testcontainers.utility.DockerImageName;
+import org.testcontainers.utility.MountableFile;
 
 /**
  * A {@link KafkaContainer} that runs Ottla as a child process, without Docker.
@@ -239,12 +249,6 @@ public final class OttlaContainer extends KafkaContainer implements TestLifecycl
   }
 
   @Override
-  public OttlaContainer withLogConsumer(Consumer<OutputFrame> consumer) {
-    super.withLogConsumer(consumer);
-    return this;
-  }
-
-  @Override
   public OttlaContainer withStartupTimeout(Duration timeout) {
     return withOptions(builder -> builder.startTimeout(timeout));
   }
@@ -309,5 +313,162 @@ public final class OttlaContainer extends KafkaContainer implements TestLifecycl
   @Override
   public InspectContainerResponse getContainerInfo() {
     throw refusal("Reading the container's name or details");
+  }
+
+  // KafkaContainer fixes the return type of its fluent methods. The remaining overrides only narrow that type.
+
+  @Override
+  public OttlaContainer withEnv(String key, Function<Optional<String>, String> mapper) {
+    return (OttlaContainer) super.withEnv(key, mapper);
+  }
+
+  @Override
+  public OttlaContainer withLogConsumer(Consumer<OutputFrame> consumer) {
+    return (OttlaContainer) super.withLogConsumer(consumer);
+  }
+
+  @Override
+  public OttlaContainer dependsOn(Startable... startables) {
+    return (OttlaContainer) super.dependsOn(startables);
+  }
+
+  @Override
+  public OttlaContainer dependsOn(List<? extends Startable> startables) {
+    return (OttlaContainer) super.dependsOn(startables);
+  }
+
+  @Override
+  public OttlaContainer dependsOn(Iterable<? extends Startable> startables) {
+    return (OttlaContainer) super.dependsOn(startables);
+  }
+
+  @Override
+  public OttlaContainer withStartupAttempts(int attempts) {
+    return (OttlaContainer) super.withStartupAttempts(attempts);
+  }
+
+  @Override
+  public OttlaContainer withExposedPorts(Integer... ports) {
+    return (OttlaContainer) super.withExposedPorts(ports);
+  }
+
+  @Override
+  public OttlaContainer waitingFor(WaitStrategy strategy) {
+    return (OttlaContainer) super.waitingFor(strategy);
+  }
+
+  @Override
+  public OttlaContainer withLabel(String key, String value) {
+    return (OttlaContainer) super.withLabel(key, value);
+  }
+
+  @Override
+  public OttlaContainer withLabels(Map<String, String> labels) {
+    return (OttlaContainer) super.withLabels(labels);
+  }
+
+  @Override
+  public OttlaContainer withImagePullPolicy(ImagePullPolicy policy) {
+    return (OttlaContainer) super.withImagePullPolicy(policy);
+  }
+
+  @Override
+  public OttlaContainer withNetworkAliases(String... aliases) {
+    return (OttlaContainer) super.withNetworkAliases(aliases);
+  }
+
+  // start() refuses a change to these settings and names the alternative, which a compiler error would not.
+
+  @Override
+  public OttlaContainer withNetworkMode(String mode) {
+    return (OttlaContainer) super.withNetworkMode(mode);
+  }
+
+  @Override
+  public OttlaContainer withExtraHost(String hostname, String address) {
+    return (OttlaContainer) super.withExtraHost(hostname, address);
+  }
+
+  @Override
+  public OttlaContainer withAccessToHost(boolean accessible) {
+    return (OttlaContainer) super.withAccessToHost(accessible);
+  }
+
+  @Override
+  public OttlaContainer withCommand(String command) {
+    return (OttlaContainer) super.withCommand(command);
+  }
+
+  @Override
+  public OttlaContainer withCommand(String... commandParts) {
+    return (OttlaContainer) super.withCommand(commandParts);
+  }
+
+  @Override
+  public OttlaContainer withWorkingDirectory(String directory) {
+    return (OttlaContainer) super.withWorkingDirectory(directory);
+  }
+
+  @Override
+  public OttlaContainer withPrivilegedMode(boolean privileged) {
+    return (OttlaContainer) super.withPrivilegedMode(privileged);
+  }
+
+  @Override
+  public OttlaContainer withTmpFs(Map<String, String> mapping) {
+    return (OttlaContainer) super.withTmpFs(mapping);
+  }
+
+  @Override
+  public OttlaContainer withSharedMemorySize(Long bytes) {
+    return (OttlaContainer) super.withSharedMemorySize(bytes);
+  }
+
+  @Override
+  public OttlaContainer withCreateContainerCmdModifier(Consumer<CreateContainerCmd> modifier) {
+    return (OttlaContainer) super.withCreateContainerCmdModifier(modifier);
+  }
+
+  @Override
+  public OttlaContainer withStartupCheckStrategy(StartupCheckStrategy strategy) {
+    return (OttlaContainer) super.withStartupCheckStrategy(strategy);
+  }
+
+  @Override
+  public OttlaContainer withMinimumRunningDuration(Duration duration) {
+    return (OttlaContainer) super.withMinimumRunningDuration(duration);
+  }
+
+  @Override
+  @SuppressWarnings("rawtypes")
+  public OttlaContainer withVolumesFrom(Container container, BindMode mode) {
+    return (OttlaContainer) super.withVolumesFrom(container, mode);
+  }
+
+  @Override
+  @Deprecated
+  public OttlaContainer withFileSystemBind(String hostPath, String containerPath) {
+    return (OttlaContainer) super.withFileSystemBind(hostPath, containerPath);
+  }
+
+  @Override
+  public OttlaContainer withFileSystemBind(String hostPath, String containerPath, BindMode mode) {
+    return (OttlaContainer) super.withFileSystemBind(hostPath, containerPath, mode);
+  }
+
+  @Override
+  public OttlaContainer withCopyFileToContainer(MountableFile file, String containerPath) {
+    return (OttlaContainer) super.withCopyFileToContainer(file, containerPath);
+  }
+
+  @Override
+  public OttlaContainer withClasspathResourceMapping(String resource, String containerPath, BindMode mode) {
+    return (OttlaContainer) super.withClasspathResourceMapping(resource, containerPath, mode);
+  }
+
+  @Override
+  public OttlaContainer withClasspathResourceMapping(
+      String resource, String containerPath, BindMode mode, SelinuxContext context) {
+    return (OttlaContainer) super.withClasspathResourceMapping(resource, containerPath, mode, context);
   }
 }

@@ -11,6 +11,7 @@ import java.lang.reflect.Method;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -25,6 +26,7 @@ import org.testcontainers.containers.BindMode;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.output.ToStringConsumer;
 import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.images.PullPolicy;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
 
@@ -86,6 +88,37 @@ class ContainerTest {
           .forEach((name, value) -> assertThat(config.get(name)).as(name).extracting("value").isEqualTo(value));
       assertThat(config.entries()).extracting("name").contains("ottla.fast.rejoin.enable", "ottla.fetch.max.wait.ms");
       assertThat(kafka.ottla().topics()).extracting("name").containsExactly("orders", "paid");
+    }
+  }
+
+  @Test
+  void everyFluentMethodReturnsAnOttlaContainer() {
+    List<Method> fluent = Arrays.stream(OttlaContainer.class.getMethods())
+        .filter(method -> method.getName().matches("with.*|waitingFor|dependsOn")).toList();
+    assertThat(fluent).isNotEmpty().allSatisfy(method -> assertThat(
+        OttlaContainer.class.getMethod(method.getName(), method.getParameterTypes()).getReturnType())
+        .isEqualTo(OttlaContainer.class));
+  }
+
+  @Test
+  void startsAfterChainedCallsWithOneOffsetsPartition() throws Exception {
+    try (OttlaContainer other = new OttlaContainer(); OttlaContainer kafka = new OttlaContainer()
+        .withNetworkAliases("kafka").withLabel("a", "b").withLabels(Map.of("c", "d")).withExposedPorts(9092, 9093)
+        .withImagePullPolicy(PullPolicy.alwaysPull()).waitingFor(Wait.forListeningPort()).withStartupAttempts(2)
+        .dependsOn(List.of(other)).withEnv("KAFKA_NUM_PARTITIONS", previous -> previous.orElse("3"))
+        .withEnv("KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS", "1")) {
+      kafka.start();
+      assertThat(configOf(kafka.ottla().clientProperties()).get("num.partitions").value()).isEqualTo("3");
+      assertThat(offsetsPartitionsOf(kafka)).isEqualTo(1);
+      assertThat(offsetsPartitionsOf(other)).isEqualTo(50);
+    }
+  }
+
+  private static int offsetsPartitionsOf(OttlaContainer kafka) throws Exception {
+    String topic = "__consumer_offsets";
+    try (Admin admin = Admin.create(kafka.ottla().clientProperties())) {
+      admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata().get();
+      return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions().size();
     }
   }
 
