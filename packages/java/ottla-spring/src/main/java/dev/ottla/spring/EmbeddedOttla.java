@@ -32,7 +32,9 @@ import org.springframework.test.context.aot.DisabledInAotMode;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Inherited
-@ExtendWith({SpringKafkaVersion.Check.class, EmbeddedOttlaExtension.class})
+// JUnit before 5.9 cannot load the second class, and so cannot read any other class in the same annotation.
+@ExtendWith(SpringKafkaVersion.Check.class)
+@ExtendWith(EmbeddedOttlaExtension.class)
 @DisabledInAotMode
 public @interface EmbeddedOttla {
   /** An alias for {@link #count()}. */

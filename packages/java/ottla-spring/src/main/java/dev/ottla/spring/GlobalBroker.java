@@ -29,10 +29,10 @@ final class GlobalBroker {
       return;
     }
     try {
+      SpringKafkaVersion.check();
       Assert.isTrue(Boolean.parseBoolean(enabled), () -> "It must be true or false, not \"" + enabled + "\".");
       Assert.isTrue(!Boolean.parseBoolean(properties.apply(SPRING_ENABLED).orElse("")),
           "Remove " + SPRING_ENABLED + ", which starts Apache Kafka.");
-      SpringKafkaVersion.check();
       broker = start(properties);
       failure = null;
     } catch (RuntimeException e) {
