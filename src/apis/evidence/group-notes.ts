@@ -33,6 +33,8 @@ export interface Claim {
   committedMs: number;
   /** When a commit last changed the offset. */
   progressMs: number;
+  /** The connection of the first such commit. It ends with the first run that committed. */
+  firstProgressFate?: ConnectionFate | undefined;
   /** The error of the latest lookup or commit, and when it began. */
   error: ErrorName;
   errorMs: number;

@@ -110,7 +110,10 @@ export function groupObservers(
       );
       if (claim === undefined) continue;
       const offset = clampLong(committedOffset);
-      if (offset !== claim.committedOffset && offset !== claim.foundOffset) claim.progressMs = claim.lastMs;
+      if (offset !== claim.committedOffset && offset !== claim.foundOffset) {
+        claim.progressMs = claim.lastMs;
+        claim.firstProgressFate ??= context.connection.fate;
+      }
       claim.committedOffset = offset;
       claim.committedMs = claim.lastMs;
     }

@@ -10,12 +10,19 @@ export interface AssignedMember {
   readonly clientId: string;
   readonly clientHost: string;
   readonly assignment: readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+  /** A classic member's JoinGroup request is waiting, or a KIP-848 member has yet to release partitions. */
+  readonly rebalanceStep?: 'joining' | 'revoking' | null;
 }
 
 export function assignedMember(member: ClassicMember | ConsumerMember, image: MetadataImage): AssignedMember {
   const { memberId, clientId, clientHost } = member;
   const assignment = 'assigned' in member ? consumerAssignment(member, image) : classicAssignment(member, image);
-  return { memberId, clientId, clientHost, assignment };
+  return { memberId, clientId, clientHost, assignment, rebalanceStep: rebalanceStepOf(member) };
+}
+
+function rebalanceStepOf(member: ClassicMember | ConsumerMember): 'joining' | 'revoking' | null {
+  if ('assigned' in member) return member.pendingRevocation.size > 0 ? 'revoking' : null;
+  return member.awaitingJoin === null ? null : 'joining';
 }
 
 function consumerAssignment(member: ConsumerMember, image: MetadataImage): AssignedMember['assignment'] {

@@ -1,6 +1,7 @@
 // What each recorded application does, and what `ottla explain` must say about it. A script waits for its programs' progress,
 // so that a busy machine only makes it longer. A sleep is part of the pattern, and outlasts the thresholds of the causes.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { groupFindings } from '../../../src/toolkit/control-api/explain/group-findings.ts';
 import type { FindingCause } from '../../../src/toolkit/public/explain.ts';
 import { LIBRARIES, variantsOf } from '../check-libraries/variants.ts';
 import type { Program, Stage } from './stage.ts';
@@ -14,6 +15,10 @@ export interface Pattern {
   readonly trouble?: { readonly cause: FindingCause; readonly problem?: true; readonly says?: RegExp };
   /** Some sample of a healthy pattern has a note with this cause. */
   readonly note?: FindingCause;
+  /** Some sample has a finding with this text. */
+  readonly says?: RegExp;
+  /** The client finishes and records are left, so the last sample has `no-members` as a note with this remedy. */
+  readonly finishes?: RegExp;
   /** Only these patterns may be offered a command that skips a record. */
   readonly maySkip?: true;
   play(stage: Stage): Promise<void>;
@@ -233,6 +238,74 @@ const HEALTHY: readonly Pattern[] = [
   },
 ];
 
+/** More orders arrive once the broker has seen the client go. */
+async function leavesBacklog({ groupHas, produce }: Stage): Promise<void> {
+  await groupHas(
+    ({ members, partitions }) =>
+      members.length === 0 && partitions.every(({ reads }) => reads.every(({ fate }) => fate.closedBy !== null)),
+  );
+  await produce(orders(5));
+}
+
+const job = (form: string, runs: number, ordersPerRun = 5): Pick<Pattern, 'finishes' | 'play'> => ({
+  finishes: /scheduled job/,
+  async play(stage) {
+    for (let run = 0; run < runs; run++) {
+      await stage.produce(orders(ordersPerRun));
+      await stage.start(form).succeeded();
+    }
+    await leavesBacklog(stage);
+  },
+});
+
+const consoleRun = (name: string, flags: string, signal?: NodeJS.Signals): Pattern => ({
+  name,
+  programs: ['console consumer'],
+  finishes: /Run the tool again/,
+  async play(stage) {
+    await stage.produce(orders(5));
+    const tool = stage.start(flags);
+    await tool.printed(/"id":0/);
+    await (signal ? tool.stop(signal) : tool.succeeded());
+    await leavesBacklog(stage);
+  },
+});
+
+const FINISHED: readonly Pattern[] = [
+  { name: 'a job that subscribes', programs: ['kafkajs', 'java'], ...job('batch-job', 2) },
+  { name: 'a job with many quick runs', programs: ['confluent-kafka'], ...job('batch-job', 13) },
+  { name: 'a job with KIP-848', programs: ['confluent-kafka', 'java'], ...job('incremental-job', 2) },
+  { name: 'a job that assigns its partitions', programs: ['confluent-kafka', 'java'], ...job('assigning-job', 2) },
+  {
+    name: 'a job that does not reach every partition',
+    programs: ['confluent-kafka', 'java'],
+    partitions: 6,
+    ...job('bounded-job', 4, 180),
+  },
+  consoleRun('a tool that reads one record', '--from-beginning --max-messages 1'),
+  consoleRun('a tool that is interrupted', '--from-beginning --command-property group.protocol=consumer', 'SIGINT'),
+];
+
+/** A slow handler looks the same, so these count as healthy. Each ends by following the remedy. */
+const UNPOLLED = ['plain', 'cooperative', 'incremental'].map((form): Pattern => {
+  const says = /waits for client "forgotten" [^,]*, which sends heartbeats/;
+  return {
+    name: `a member that is no longer polled, in the form "${form}"`,
+    programs: ['confluent-kafka'],
+    partitions: 2,
+    says,
+    async play({ produce, start, groupHas }) {
+      await produce(orders(4));
+      const first = start(`forgotten-${form}`);
+      await first.handled(1);
+      const second = start(form);
+      await groupHas((sample) => groupFindings(sample).some(({ message }) => says.test(message)));
+      await first.stop();
+      await second.handled(3);
+    },
+  };
+});
+
 const SAFE_SERVICES = LIBRARIES.flatMap(variantsOf)
   .filter(({ losesOn }) => losesOn === null)
   .map(
@@ -359,6 +432,6 @@ const TROUBLED: readonly Pattern[] = [
   },
 ];
 
-export const RUNS = [...HEALTHY, ...SAFE_SERVICES, ...TROUBLED].flatMap((pattern) =>
+export const RUNS = [...HEALTHY, ...FINISHED, ...UNPOLLED, ...SAFE_SERVICES, ...TROUBLED].flatMap((pattern) =>
   pattern.programs.map((program) => ({ title: `${pattern.name} (${program})`, pattern, program })),
 );

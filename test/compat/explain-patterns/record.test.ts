@@ -26,7 +26,8 @@ function withoutRepeats(samples: readonly GroupCase[]): GroupCase[] {
     const evidence = JSON.stringify(sample, (key, value) =>
       typeof value === 'number' && key !== 'returnCount' ? 0 : key === 'isWaiting' ? undefined : value,
     );
-    const shape = `${labelOf(groupFindings(sample))} ${evidence}`;
+    const findings = groupFindings(sample);
+    const shape = `${labelOf(findings)} ${findings.map(({ remedy }) => remedy).join()} ${evidence}`;
     if (shape === kept.shape && sample.nowMs - kept.nowMs < AGING_MS && sample !== samples.at(-1)) return false;
     kept = { shape, nowMs: sample.nowMs };
     return true;

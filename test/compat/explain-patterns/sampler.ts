@@ -18,8 +18,13 @@ function sample(cluster: ClusterLinks, group: string): Promise<GroupCase> {
 }
 
 /** Appends to `samples` until `playing` has ended, and once after that. */
-export async function sampleWhile(playing: Promise<void>, cluster: ClusterLinks, group: string, samples: GroupCase[]) {
+export async function sampleWhile(
+  playing: Promise<void>,
+  cluster: ClusterLinks,
+  group: () => string,
+  samples: GroupCase[],
+) {
   const ended = playing.then(() => true);
-  while (!(await Promise.race([ended, sleep(SAMPLE_INTERVAL_MS)]))) samples.push(await sample(cluster, group));
-  samples.push(await sample(cluster, group));
+  while (!(await Promise.race([ended, sleep(SAMPLE_INTERVAL_MS)]))) samples.push(await sample(cluster, group()));
+  samples.push(await sample(cluster, group()));
 }

@@ -1,20 +1,29 @@
 // The broker and the processes of one run. Every program reads "orders" in the group "billing". Its argument names a form, it
 // prints "handled ID" for each order, and SIGTERM closes its consumer. The services of `ottla check` print nothing.
+// The console consumer takes its flags as the form.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { GroupNotes } from '../../../src/apis/evidence/group-notes.ts';
 import { connect } from '../../../src/index.ts';
 import { startBroker } from '../../../src/local/embedded-start.ts';
 import { FRONT_ENDS } from '../../../src/local/start/front-ends.ts';
 import { withPlan } from '../../../src/local/start/plan.ts';
 import type { GroupCase } from '../../../src/toolkit/control-api/explain/group-case.ts';
 import { type RunningProcess, startProcess } from '../../support/processes.ts';
-import { preparePython, type Toolchain, toolsOf } from '../../support/toolchain.ts';
+import { javaArguments, prepareJava, preparePython, type Toolchain, toolsOf } from '../../support/toolchain.ts';
 import { until } from '../../support/until.ts';
 import { type Command, prepareService } from '../check-libraries/services.ts';
 import type { Library } from '../check-libraries/variants.ts';
-import { go, script } from '../remedies/commands.ts';
+import { go, java, script } from '../remedies/commands.ts';
 
-export type Program = 'kafkajs' | 'confluent-kafka' | 'kafka-python' | 'sarama' | `${Library} service`;
+export type Program =
+  | 'kafkajs'
+  | 'confluent-kafka'
+  | 'kafka-python'
+  | 'sarama'
+  | 'java'
+  | 'console consumer'
+  | `${Library} service`;
 export type Stage = Awaited<ReturnType<typeof openStage>>;
 
 const CONFIG = {
@@ -33,6 +42,14 @@ export async function prepareProgram(program: Program): Promise<Toolchain<Comman
       return script(program, here('confluent.py'));
     case 'sarama':
       return go(here('go'));
+    case 'java':
+      return java(here('Job.java'));
+    case 'console consumer': {
+      const jars = await prepareJava();
+      if (jars.kind === 'missing') return jars;
+      const tool = 'org.apache.kafka.tools.consumer.ConsoleConsumer';
+      return { ...jars, tools: ['java', ...javaArguments(jars.tools, '128m', tool, ['--topic', 'orders'])] };
+    }
     case 'kafka-python': {
       const python = await preparePython(here('requirements.txt'));
       return python.kind === 'missing' ? python : { ...python, tools: [python.tools.python, here('kafka_python.py')] };
@@ -90,15 +107,21 @@ export async function openStage(commands: ReadonlyMap<Program, Toolchain<Command
 
   return {
     cluster: node.testkit.cluster,
-    // NestJS appends this to the group ID.
-    group: own === 'nestjs service' ? 'billing-server' : 'billing',
+    group(): string {
+      // The console consumer generates its group ID, and NestJS appends to it.
+      if (own === 'console consumer')
+        return [...node.testkit.lasting(GroupNotes).members.values()].at(-1)?.group ?? 'billing';
+      return own === 'nestjs service' ? 'billing-server' : 'billing';
+    },
     samples,
     warnings,
     produce,
     start(form: string, program = own) {
       const [command, ...args] = toolsOf(commands.get(program)!);
       const env = { ...process.env, KAFKA_BOOTSTRAP_SERVERS: node.bootstrapServers };
-      processes.push(startProcess(command, [...args, form], { env }));
+      const rest =
+        program === 'console consumer' ? ['--bootstrap-server', node.bootstrapServers, ...form.split(' ')] : [form];
+      processes.push(startProcess(command, [...args, ...rest], { env }));
       return instanceOf(processes.at(-1)!);
     },
     /** Produces an order every second while the action runs. */
@@ -107,6 +130,7 @@ export async function openStage(commands: ReadonlyMap<Program, Toolchain<Command
       do await produce([{}]);
       while (!(await Promise.race([done, sleep(1000)])));
     },
+    groupHas,
     joined: (count: number) => groupHas(({ group, members }) => group?.state === 'Stable' && members.length === count),
     drained: () => groupHas(({ partitions }) => partitions.length > 0 && partitions.every(({ lag }) => lag === 0)),
     output: () => processes.map((each) => each.output().slice(-1500)).join('\n'),

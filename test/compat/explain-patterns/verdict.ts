@@ -13,15 +13,25 @@ const textsOf = (findings: readonly Finding[]): string[] => [
 ];
 
 /** `moments` has the findings of each sample, oldest first. */
-export function expectVerdict({ trouble, note, maySkip }: Pattern, moments: readonly (readonly Finding[])[]): void {
+export function expectVerdict(
+  { trouble, note, says, maySkip, finishes }: Pattern,
+  moments: readonly (readonly Finding[])[],
+): void {
   const all = moments.flat();
-  expect(all.some(({ cause }) => cause !== 'no-members')).toBe(true);
+  const last = moments.at(-1)!;
+  if (finishes) {
+    expect(last.find(({ cause }) => cause === 'no-members')).toMatchObject({
+      problem: false,
+      remedy: expect.stringMatching(finishes),
+    });
+    expect(textsOf(all).join('\n')).not.toContain('keeps rebalancing');
+  } else expect(all.some(({ cause }) => cause !== 'no-members')).toBe(true);
   const accusations = all.filter(({ cause, problem }) => problem && cause !== 'no-members' && cause !== trouble?.cause);
   expect(textsOf(accusations), 'problems that the application does not have').toEqual([]);
   if (!maySkip) expect(textsOf(all.filter(discards)), 'commands that discard something').toEqual([]);
   if (note !== undefined) expect(all.map(({ cause }) => cause)).toContain(note);
+  if (says) expect(textsOf(all).join('\n')).toMatch(says);
   if (trouble === undefined) return;
-  const last = moments.at(-1)!;
   const found = last.find(({ cause }) => cause === trouble.cause);
   expect(found, `${trouble.cause} among ${textsOf(last).join('\n')}`).toBeDefined();
   if (trouble.problem) expect(found!.problem, found!.message).toBe(true);

@@ -10,6 +10,7 @@ import {
   describeGroupsResponse,
 } from '../../../wire/schema/describe-groups.ts';
 import { WireError } from '../../../wire/wire-error.ts';
+import type { GroupMember } from '../../public/groups.ts';
 import { assertSuccess } from '../request-errors.ts';
 import { type GroupAddress, type GroupBatch, type Membership, memberIdentity, sortedAssignment } from './group-type.ts';
 import { partitionName } from './phrases.ts';
@@ -43,15 +44,19 @@ function membershipOf(group: DescribeGroupsResponse['groups'][number]): Membersh
       assignment: sortedAssignment(assignment?.assignedPartitions ?? []),
     };
   });
-  const subscriptions = isReadable ? group.members.flatMap(({ memberMetadata }) => subscriptionOf(memberMetadata)) : [];
+  const subscriptions = isReadable
+    ? group.members.flatMap(({ memberId, memberMetadata }) =>
+        subscriptionOf(memberMetadata).map((each) => ({ ...each, memberId })),
+      )
+    : [];
   const topics = [
     ...subscriptions.flatMap((subscription) => subscription.topics),
     ...members.flatMap(({ assignment }) => assignment.map(({ topic }) => topic)),
   ];
-  const previouslyOwned = new Set(
-    subscriptions
-      .flatMap(({ ownedPartitions }) => ownedPartitions)
-      .flatMap(({ topic, partitions }) => partitions.map((partition) => partitionName({ topic, partition }))),
+  const previouslyOwned = new Set(subscriptions.flatMap(({ ownedPartitions }) => namesIn(ownedPartitions)));
+  const assigned = new Set(members.flatMap(({ assignment }) => namesIn(assignment)));
+  const revoking = subscriptions.filter(({ ownedPartitions }) =>
+    namesIn(ownedPartitions).some((name) => !assigned.has(name)),
   );
   return {
     id,
@@ -63,7 +68,14 @@ function membershipOf(group: DescribeGroupsResponse['groups'][number]): Membersh
     // A cooperative rebalance (KIP-429) has two rounds. Between them the group is stable, but the partitions that change
     // hands belong to nobody. Any other partition may stay unassigned, because the clients choose the assignor.
     mustAssign: (partition) => previouslyOwned.has(partitionName(partition)),
+    revokingIds: revoking.map(({ memberId }) => memberId),
   };
+}
+
+function namesIn(assignment: GroupMember['assignment']): string[] {
+  return assignment.flatMap(({ topic, partitions }) =>
+    partitions.map((partition) => partitionName({ topic, partition })),
+  );
 }
 
 function subscriptionOf(metadata: Buffer): ConsumerProtocolSubscription[] {

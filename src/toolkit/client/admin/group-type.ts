@@ -11,6 +11,8 @@ export interface Membership extends GroupSummary {
   readonly hasPattern?: boolean;
   /** Whether a stable group has yet to finish a rebalance if this subscribed partition belongs to no member. */
   mustAssign(partition: TopicPartition): boolean;
+  /** The classic members that have lost partitions in the first round of a cooperative rebalance, and must rejoin. */
+  readonly revokingIds?: readonly string[];
   /** The members that have yet to get their first assignment, if the group's state does not show that. */
   readonly waitingMembers?: readonly GroupMember[];
 }

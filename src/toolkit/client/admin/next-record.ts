@@ -34,6 +34,8 @@ export interface NextRecord {
   lastConsecutiveOffset?: number;
   /** Whether an open transaction keeps a `read_committed` consumer from reading this offset. */
   isBlocked: boolean;
+  /** Whether a transaction's batch was skipped. Compaction also leaves offsets without records. */
+  skipsTransaction?: boolean;
 }
 
 type Scan = LogPosition & NextRecord;
@@ -96,7 +98,7 @@ async function advance(client: ClusterClient, scan: Scan, fetched: FetchedPartit
         scan.lastConsecutiveOffset = lastConsecutiveOffsetIn(fetched, scan.offset);
         return true;
       }
-    }
+    } else scan.skipsTransaction = true;
     scan.offset = Math.min(Math.max(scan.offset, header.nextOffset(batch, 0)), scan.endOffset);
   }
   scan.isBlocked = scan.offset < scan.endOffset && lastStableOffset >= 0 && scan.offset >= lastStableOffset;

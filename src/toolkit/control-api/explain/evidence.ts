@@ -48,6 +48,8 @@ export interface Evidence {
   readonly shareStarts: ReadonlyMap<string, readonly ShareStart[]>;
   readonly holders: ReadonlyMap<string, readonly Omit<AssignedMember, 'assignment'>[]>;
   readonly members: ReadonlyMap<string, readonly MemberNote[]>;
+  /** The key is a member ID. */
+  readonly rebalanceSteps?: ReadonlyMap<string, AssignedMember['rebalanceStep']>;
   /** A finding may use the numbers of these events, but never their text. */
   readonly history: readonly KafkaEvent[];
   readonly logins?: readonly Login[];
@@ -136,6 +138,7 @@ export async function gatherEvidence(owner: Session): Promise<Evidence> {
     ),
     holders: groupedBy(held, partitionName),
     members: groupedBy(notes, ({ group }) => group),
+    rebalanceSteps: new Map(assigned.map(({ memberId, rebalanceStep }) => [memberId, rebalanceStep])),
     history: withoutPauseEffects(history, notes, pauses),
     logins: brokers.flatMap(({ logins = [] }) => logins),
     newTransactionalIdMs: highest(brokers, ({ newTransactionalIdMs = 0 }) => newTransactionalIdMs),

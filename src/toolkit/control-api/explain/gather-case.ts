@@ -90,6 +90,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
         startOffset: startOf(each),
         resetOffset: resets.get(each.topic)?.get(each.partition) ?? 0,
         nextOffset: lag?.next.get(name)?.offset ?? each.endOffset ?? 0,
+        skipsTransaction: lag?.next.get(name)?.skipsTransaction,
         electable: electableBrokers(topicsByName.get(each.topic)?.partitions.get(each.partition)),
         lastRead: attribution.reads.at(-1),
         progressMs: highest(attribution.claims, ({ progressMs }) => progressMs),
@@ -116,6 +117,10 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     group: group && { type: group.type, protocolType: group.protocolType, state: group.state },
     similarGroup: group === null ? closestName(id, otherGroups()) : null,
     members: [...members.values()],
+    joiningIds: [...members.keys()].filter((memberId) => evidence.rebalanceSteps?.get(memberId) === 'joining'),
+    revokingIds:
+      group?.revokingIds ??
+      [...members.keys()].filter((memberId) => evidence.rebalanceSteps?.get(memberId) === 'revoking'),
     notes,
     lastRun,
     isSuperseded,

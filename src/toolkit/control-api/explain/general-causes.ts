@@ -7,7 +7,8 @@ import type { Finding, FindingCause } from '../../public/explain.ts';
 import type { OptionalCodec } from '../advice/remedies.ts';
 import { keepsMembersOut } from './broker-causes.ts';
 import { openUntilMs } from './evidence.ts';
-import { type GroupCase, noteOf, type PartitionCase } from './group-case.ts';
+import { endedLikeJob, isFinishedTool } from './finished-clients.ts';
+import type { GroupCase, PartitionCase } from './group-case.ts';
 import { backlogOf, expiredOffsets } from './log-causes.ts';
 import { type Repeat, recordAt, STALLED_MS, suspectedCodec, uncommittedRepeat } from './reading-causes.ts';
 import { untouchedBy } from './topic-scope.ts';
@@ -28,6 +29,16 @@ const LOG_CAUSES: readonly FindingCause[] = ['empty-topic', 'started-at-latest',
 
 function explainsProgress({ cause, problem }: Finding): boolean {
   return problem || !SIDE_NOTES.includes(cause);
+}
+
+/** Nobody returns to a console tool's group, so the records that it has left are a note. */
+export function* finishedTool(subject: GroupCase, earlier: readonly Finding[]): Iterable<null> {
+  const { group, lookups, partitions } = subject;
+  if (!isFinishedTool(subject) || earlier.some(explainsProgress)) return;
+  const hasRun = group !== null || lookups.some(({ fate }) => fate.closedBy !== null);
+  // `progress` says why there was nothing to read.
+  const isCaughtUp = group !== null && partitions.length > 0 && partitions.every(({ lag }) => !lag);
+  if (hasRun && !isCaughtUp) yield null;
 }
 
 export interface MissingGroup {
@@ -61,6 +72,7 @@ export interface Absence {
 export function* noMembers(subject: GroupCase, earlier: readonly Finding[]): Iterable<Absence> {
   const { group, members, partitions, history } = subject;
   if (group === null || members.length > 0 || isReadWithoutMembers(subject) || keepsMembersOut(subject)) return;
+  if (isFinishedTool(subject)) return;
   const explaining = earlier.filter(explainsProgress);
   const backlog = partitions.reduce((sum, each) => sum + backlogOf(each), 0);
   if (backlog === 0 && (partitions.length > 0 || explaining.length > 0)) return;
@@ -87,23 +99,6 @@ function isUnfinished({ nextOffset, lastRead: read }: PartitionCase, departure: 
   return read.deliveredOffset <= nextOffset && nextOffset < read.deliveredEndOffset;
 }
 
-/**
- * A job commits a part of what it fetched and leaves, or continues where an earlier run left. A first run that read everything
- * looks like a service that was stopped, and a run that received records and committed none looks like a crash.
- */
-function endedLikeJob(subject: GroupCase, departure: KafkaEvent | undefined, stop: PartitionCase | undefined): boolean {
-  const { history, partitions, progressMs } = subject;
-  const member = departure?.kind === 'member-left' && noteOf(subject, departure.details['member']);
-  if (!member || progressMs === 0) return false;
-  if (stop !== undefined && progressMs < member.firstMs) return false;
-  if (stop?.lastRead && stop.lastRead.deliveredMs <= progressMs) return true;
-  const hasResumed = ({ claims, lastRead }: PartitionCase): boolean =>
-    claims.some(({ foundOffset }) => foundOffset >= 0) && (lastRead?.lastMs ?? 0) >= member.firstMs;
-  return (
-    history.some(({ kind, time }) => kind === 'member-left' && time <= member.firstMs) && partitions.some(hasResumed)
-  );
-}
-
 function isStarting({ lookups, nowMs }: GroupCase): boolean {
   const lookup = lookups.at(-1);
   return lookup?.fate.closedBy === null && nowMs - lookup.firstMs < STALLED_MS;
@@ -124,6 +119,7 @@ export type Progress =
   | 'caught-up'
   | 'caught-up-after-repeat'
   | 'only-markers'
+  | 'no-records'
   | 'no-topics'
   | 'unknown'
   /** Other findings explain some topics, but not the lag of these partitions. */
@@ -144,7 +140,8 @@ export function* progress(
   }
   if (partitions.length === 0) yield !hasHiddenTopics && group?.protocolType === 'consumer' ? 'no-topics' : 'unknown';
   else if (hasLag) yield 'unknown';
-  else if (partitions.every(({ committedOffset }) => committedOffset === null)) yield 'only-markers';
+  else if (partitions.every(({ committedOffset }) => committedOffset === null))
+    yield partitions.some(({ skipsTransaction }) => skipsTransaction) ? 'only-markers' : 'no-records';
   else yield earlier.some(({ cause }) => cause === 'not-committing') ? 'caught-up-after-repeat' : 'caught-up';
 }
 

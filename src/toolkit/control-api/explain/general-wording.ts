@@ -14,6 +14,15 @@ const PARTITIONS_MAX = 3;
 const START =
   'Start a consumer with this group ID and the address of this broker, and check that it subscribes and keeps polling.';
 
+export function finishedTool({ title }: GroupCase): Finding {
+  return {
+    cause: 'no-members',
+    problem: false,
+    message: `${title} belongs to a console tool that has ended.`,
+    remedy: 'Run the tool again if you want to read more.',
+  };
+}
+
 export function missingGroup(
   { title, similarGroup }: GroupCase,
   { problem, lookup, hasExpired }: MissingGroup,
@@ -112,12 +121,22 @@ export function progress(subject: GroupCase, state: Progress): Finding {
     mayHaveSkipped && 'either it or another reader with the same client ID may have started at the end',
   ];
   const names = listed(topics, quoted);
+  if (state === 'no-records') {
+    return {
+      cause: 'caught-up',
+      problem: false,
+      message: sentence(`${title} has nothing to read in ${names}, where no records are left`, ...details),
+      remedy:
+        "Produce new records. If the earlier ones should still be there, check the topic's retention and cleanup policy.",
+    };
+  }
   if (state === 'only-markers') {
+    const transactional = new Set(partitions.flatMap(({ topic, skipsTransaction }) => (skipsTransaction ? topic : [])));
     return {
       cause: 'caught-up',
       problem: false,
       message: sentence(
-        `${title} has nothing to read in ${names}, where only aborted records or transaction markers are left`,
+        `${title} has nothing to read in ${listed([...transactional], quoted)}, where only aborted records or transaction markers are left`,
         ...details,
       ),
       remedy: 'Check that the producer commits its transactions.',

@@ -32,6 +32,8 @@ export interface PartitionCase extends GroupPartition, Attribution {
   readonly resetOffset: number;
   /** The first record after the committed offset that is neither a marker nor aborted. */
   readonly nextOffset: number;
+  /** Whether a transaction's marker or aborted records are between the committed offset and `nextOffset`. */
+  readonly skipsTransaction?: boolean | undefined;
   readonly holder: GroupMember | undefined;
   /** Whether a stable group has yet to finish a rebalance if nobody holds this partition. */
   readonly mustAssign: boolean;
@@ -93,6 +95,9 @@ export interface GroupCase {
   /** A group with a similar ID, if this one does not exist. */
   readonly similarGroup: string | null;
   readonly members: readonly GroupMember[];
+  /** The members whose JoinGroup request is waiting, and those that have yet to release revoked partitions. */
+  readonly joiningIds?: readonly string[];
+  readonly revokingIds?: readonly string[];
   /** The notes of all members, of those of the latest run, and of the clients that looked for the coordinator. */
   readonly notes: readonly MemberNote[];
   readonly lastRun: readonly MemberNote[];

@@ -63,6 +63,7 @@ const CAUSES: readonly (Row | MergedRow)[] = [
   row(member.rebalancing, memberText.rebalancing),
 
   // General causes come last.
+  row(general.finishedTool, generalText.finishedTool),
   row(general.missingGroup, generalText.missingGroup),
   row(general.noMembers, generalText.noMembers),
   row(general.repeatedRecords, generalText.repeatedRecords),

@@ -6,6 +6,7 @@ import type { TopicPartition } from '../../../base/topic-partition.ts';
 import type { Finding } from '../../public/explain.ts';
 import { topicsOf } from '../events/public-event.ts';
 import { highest, openUntilMs } from './evidence.ts';
+import { isFinishedTool } from './finished-clients.ts';
 import type { EmptyTopic, GroupCase, PartitionCase, WithheldRecords } from './group-case.ts';
 
 /** A loss that the group has moved past is a problem for this long, and then a fact. */
@@ -186,8 +187,9 @@ export interface Loss extends Pick<Finding, 'problem'> {
 }
 
 /** Retention or a trim produces this evidence, with any consumer that was behind. The loss is a fact, and accuses nobody. */
-export function deletedUnread({ partitions, nowMs }: GroupCase): Loss[] {
-  return partitions.flatMap((each) => lossIn(each, nowMs) ?? []);
+export function deletedUnread(subject: GroupCase): Loss[] {
+  const losses = subject.partitions.flatMap((each) => lossIn(each, subject.nowMs) ?? []);
+  return isFinishedTool(subject) ? losses.map((loss) => ({ ...loss, problem: false })) : losses;
 }
 
 function lossIn(partition: PartitionCase, nowMs: number): Loss | null {

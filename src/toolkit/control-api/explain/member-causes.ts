@@ -8,6 +8,7 @@ import type { GroupMember } from '../../public/groups.ts';
 import type { Library } from '../advice/libraries.ts';
 import { RECENT_MS } from './event-causes.ts';
 import { highest, openUntilMs } from './evidence.ts';
+import { CLOSE_MS, hasProgressed } from './finished-clients.ts';
 import { type GroupCase, noteOf, type PartitionCase } from './group-case.ts';
 import { isDisturbed } from './reading-causes.ts';
 import { timedOutInRetries } from './repetition.ts';
@@ -17,8 +18,6 @@ const DEPARTURES_MAX = 50;
 const POLL_INTERVAL_SHARE = 0.8;
 /** A library notices an overrun at its next heartbeat. */
 const LEAVE_DELAY_MS = 5000;
-/** A consumer that is closed disconnects within this time of leaving. */
-const CLOSE_MS = 1000;
 /** A group keeps rebalancing after this many returns of a running consumer. A restart counts as half of one. */
 const RETURNS_MIN = 5;
 /** Rebalances have stopped after this time without one, or after twice their usual interval if that is longer. */
@@ -120,18 +119,39 @@ export function* idleMembers(subject: GroupCase, earlier: readonly Finding[]): I
 export interface Rebalance {
   readonly ageMs: number | null;
   readonly disconnected: readonly GroupMember[];
+  /** The connected members that know of the rebalance, and have not done their part. */
+  readonly awaited: readonly MemberNote[];
 }
 
-/** Every group produces this evidence whenever its members change, so it is a note. */
+/**
+ * Every group produces this evidence whenever its members change, so it is a note. A consumer that is no longer polled
+ * prolongs it, but so does a slow handler.
+ */
 export function* rebalancing(subject: GroupCase, earlier: readonly Finding[]): Iterable<Rebalance> {
   const { group, members, history, nowMs } = subject;
   if (earlier.some(({ cause }) => cause === 'rebalancing')) return;
-  if (group === null || members.length === 0 || group.state === 'Stable' || group.state === 'NotReady') return;
+  if (group === null || members.length === 0 || group.state === 'NotReady') return;
+  const awaited = awaitedMembers(subject);
+  // A group is stable between the two rounds of a cooperative rebalance.
+  const isBetweenRounds =
+    awaited.length > 0 && subject.partitions.some(({ holder, mustAssign }) => mustAssign && !holder);
+  if (group.state === 'Stable' && !isBetweenRounds) return;
   const start = history.findLast(({ kind }) => kind === 'rebalance');
   yield {
     ageMs: start === undefined ? null : nowMs - start.time,
     disconnected: members.filter(({ memberId }) => noteOf(subject, memberId)?.fate.closedBy === 'client'),
+    awaited,
   };
+}
+
+function awaitedMembers(subject: GroupCase): MemberNote[] {
+  const { members, joiningIds = [], revokingIds = [] } = subject;
+  return members.flatMap(({ memberId }) => {
+    const note = noteOf(subject, memberId);
+    if (note?.fate.closedBy !== null || joiningIds.includes(memberId)) return [];
+    const isRevoking = revokingIds.includes(memberId) && note.lastMs > note.assignedMs;
+    return note.mustRejoin || isRevoking ? note : [];
+  });
 }
 
 export interface RepeatedRebalances {
@@ -181,8 +201,16 @@ function recentReturns(subject: GroupCase): Return[] {
     const hasLeft = previous.kind === 'member-left' || previous.details['cause'] === 'disconnected';
     if (kind !== 'member-joined' || !hasLeft) return [];
     const isSameConsumer = noteOf(subject, previous.details['member'])?.connectionId === note.connectionId;
-    return { note, time, way: isSameConsumer ? 'leave' : 'restart' };
+    if (isSameConsumer) return { note, time, way: 'leave' };
+    return isEndOfJob(subject, previous) ? [] : { note, time, way: 'restart' };
   });
+}
+
+/** The runs of a job interrupt nobody, because each leaves the group empty. */
+function isEndOfJob(subject: GroupCase, { kind, time, details }: KafkaEvent): boolean {
+  const hasStayed = ({ memberId, firstMs, lastMs }: MemberNote): boolean =>
+    memberId !== details['member'] && firstMs < time && lastMs > time;
+  return kind === 'member-left' && hasProgressed(subject) && !subject.notes.some(hasStayed);
 }
 
 /**

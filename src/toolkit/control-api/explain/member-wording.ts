@@ -43,9 +43,26 @@ export function idleMembers(subject: GroupCase, { idle, holders, isCurrent }: Id
   };
 }
 
-export function rebalancing({ title }: GroupCase, { ageMs, disconnected }: Rebalance): Finding {
+export function rebalancing({ title, group, nowMs }: GroupCase, { ageMs, disconnected, awaited }: Rebalance): Finding {
   const state = ageMs === null ? 'is rebalancing' : `has been rebalancing for ${seconds(ageMs)}`;
   const gone = disconnected.length > 0 ? `, and ${listed(disconnected, clientAt)} disconnected without leaving` : '';
+  if (awaited.length > 0) {
+    const ago = (timeMs: number): string => `${seconds(Math.max(0, nowMs - timeMs))} ago`;
+    const names = listed(
+      awaited,
+      ({ client, firstMs, lastMs }) =>
+        `${clientAt(client)} (first seen ${ago(firstMs)}; last heartbeat ${ago(lastMs)})`,
+    );
+    const verbs = awaited.length === 1 ? 'sends heartbeats but has' : 'send heartbeats but have';
+    const step = group?.type === 'classic' ? 'rejoined' : 'released the revoked partitions';
+    return {
+      cause: 'rebalancing',
+      problem: false,
+      message: `${title} ${state}${gone}. It waits for ${names}, which ${verbs} not ${step}.`,
+      remedy:
+        'Close a consumer that is no longer polled, such as one from an earlier test. A slow handler looks the same, and delays the group until it returns or its poll interval ends.',
+    };
+  }
   return {
     cause: 'rebalancing',
     problem: false,

@@ -11,6 +11,7 @@ import { mayLackCodec, type OptionalCodec } from '../advice/remedies.ts';
 import { isHindered } from './broker-causes.ts';
 import { RECENT_MS } from './event-causes.ts';
 import { highest, openUntilMs } from './evidence.ts';
+import { isFinishedTool } from './finished-clients.ts';
 import {
   type BlockingTransaction,
   type GroupCase,
@@ -197,6 +198,7 @@ export interface Silence {
 export function notFetching(subject: GroupCase, partition: PartitionCase): Silence | null {
   const { group, members, nowMs, completeFromMs, lastRun } = subject;
   const { topic, memberId, holder, possibleReads, lastRead, nextOffset, progressMs } = partition;
+  if (isFinishedTool(subject)) return null;
   const hasMembers = members.length > 0;
   const note = hasMembers
     ? noteOf(subject, memberId)
@@ -266,7 +268,7 @@ export interface MissingCommit {
 export function notCommitting(subject: GroupCase, partition: PartitionCase): MissingCommit | null {
   const { nowMs, progressMs } = subject;
   const { lastRead: read, nextOffset, claims } = partition;
-  if (backlogOf(partition) === 0) return null;
+  if (backlogOf(partition) === 0 || isFinishedTool(subject)) return null;
   if (
     read === undefined ||
     read.deliveredMs === 0 ||

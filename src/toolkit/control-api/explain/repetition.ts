@@ -2,6 +2,7 @@
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import { highest, openUntilMs } from './evidence.ts';
+import { hasCommittedInRun } from './finished-clients.ts';
 import type { GroupCase, PartitionCase } from './group-case.ts';
 
 const RETURNS_MIN = 3;
@@ -89,7 +90,10 @@ export function keepsCrashing(subject: GroupCase, { runs }: Repetition): boolean
   const isUndecided = ({ fate, firstReturnMs }: Read): boolean =>
     fate.closedBy === null && subject.nowMs - firstReturnMs < 2 * CRASH_MS;
   const latest = runs.filter((read) => !isUndecided(read)).slice(-RETURNS_MIN);
-  return latest.length === RETURNS_MIN && latest.every(hasCrashed) && areSeparateRuns(subject, latest);
+  if (latest.length < RETURNS_MIN || !latest.every(hasCrashed) || !areSeparateRuns(subject, latest)) return false;
+  // A quick job ends as soon, but it commits and closes its consumer.
+  const hasDied = subject.history.some(({ kind, time }) => kind === 'member-timed-out' && time > latest[0]!.firstMs);
+  return hasDied || !hasCommittedInRun(subject, latest.at(-1)!);
 }
 
 /**

@@ -1,6 +1,7 @@
 """Ways to use confluent-kafka. ../stage.ts describes the argument and the output."""
 
 import contextlib
+import itertools
 import json
 import os
 import signal
@@ -12,6 +13,7 @@ from confluent_kafka import Consumer, Message, Producer, TopicPartition
 
 CLIENT = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
 MANUAL = {"enable.auto.commit": False}
+COOPERATIVE = {"partition.assignment.strategy": "cooperative-sticky"}
 # The successor of a killed member would otherwise wait for 45 seconds at each restart.
 SHORT_SESSION = {"session.timeout.ms": 6000, "heartbeat.interval.ms": 2000}
 signals: set[int] = set()
@@ -147,6 +149,25 @@ def batch_job() -> None:
         handle(message)
 
 
+def handle_five(consumer: Consumer) -> None:
+    for message in itertools.islice(messages_of(consumer), 5):
+        handle(message)
+
+
+def assigning_job() -> None:
+    consumer = Consumer({**CLIENT, "group.id": "billing", "auto.offset.reset": "earliest"})
+    cleanup.callback(consumer.close)
+    consumer.assign([TopicPartition("orders", 0)])
+    handle_five(consumer)
+
+
+def forgotten(settings: dict | None = None) -> None:
+    consumer = subscribe({"client.id": "forgotten", **(settings or {})})
+    handle(next(messages_of(consumer)))
+    while signal.SIGTERM not in signals:
+        time.sleep(0.1)
+
+
 def exactly_once() -> None:
     consumer, producer = subscribe(MANUAL), Producer({**CLIENT, "transactional.id": "billing"})
     producer.init_transactions()
@@ -222,6 +243,13 @@ FORMS = {
     "transient-error": transient_error,
     "rewind": rewind,
     "batch-job": batch_job,
+    "bounded-job": lambda: handle_five(subscribe()),
+    "incremental-job": lambda: handle_five(subscribe({"group.protocol": "consumer"})),
+    "assigning-job": assigning_job,
+    "cooperative": lambda: plain(COOPERATIVE),
+    "forgotten-plain": forgotten,
+    "forgotten-cooperative": lambda: forgotten(COOPERATIVE),
+    "forgotten-incremental": lambda: forgotten({"group.protocol": "consumer"}),
     "exactly-once": exactly_once,
     "checkpointing-producer": lambda: write_transactions(25, [True]),
     "aborting-producer": lambda: write_transactions(2, [False, True, False]),
