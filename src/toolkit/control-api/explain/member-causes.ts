@@ -121,6 +121,7 @@ export interface Rebalance {
   readonly disconnected: readonly GroupMember[];
   /** The connected members that know of the rebalance, and have not done their part. */
   readonly awaited: readonly MemberNote[];
+  readonly haveAllJoined: boolean;
 }
 
 /**
@@ -141,6 +142,7 @@ export function* rebalancing(subject: GroupCase, earlier: readonly Finding[]): I
     ageMs: start === undefined ? null : nowMs - start.time,
     disconnected: members.filter(({ memberId }) => noteOf(subject, memberId)?.fate.closedBy === 'client'),
     awaited,
+    haveAllJoined: subject.joiningIds?.length === members.length,
   };
 }
 

@@ -43,7 +43,8 @@ export function idleMembers(subject: GroupCase, { idle, holders, isCurrent }: Id
   };
 }
 
-export function rebalancing({ title, group, nowMs }: GroupCase, { ageMs, disconnected, awaited }: Rebalance): Finding {
+export function rebalancing({ title, group, nowMs }: GroupCase, rebalance: Rebalance): Finding {
+  const { ageMs, disconnected, awaited, haveAllJoined } = rebalance;
   const state = ageMs === null ? 'is rebalancing' : `has been rebalancing for ${seconds(ageMs)}`;
   const gone = disconnected.length > 0 ? `, and ${listed(disconnected, clientAt)} disconnected without leaving` : '';
   if (awaited.length > 0) {
@@ -67,8 +68,9 @@ export function rebalancing({ title, group, nowMs }: GroupCase, { ageMs, disconn
     cause: 'rebalancing',
     problem: false,
     message: `${title} ${state}${gone}.`,
-    remedy:
-      'Wait until every member has rejoined or timed out. Close consumers before their process ends, and keep handlers short.',
+    remedy: haveAllJoined
+      ? 'Wait longer. Every member has joined, but a new or empty group waits for more during group.initial.rebalance.delay.ms.'
+      : 'Wait until every member has rejoined or timed out. Close consumers before their process ends, and keep handlers short.',
   };
 }
 

@@ -52,6 +52,7 @@ test('reports a running delay, and after a reset only if another member joins it
       60_000,
     );
     expect((await delays())[0].message).toContain('600000 ms');
+    expect((await kafka.explain()).text).toContain('Every member has joined');
     await kafka.reset();
     expect(await delays()).toEqual([]);
   }
