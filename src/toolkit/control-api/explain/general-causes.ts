@@ -8,7 +8,7 @@ import type { OptionalCodec } from '../advice/remedies.ts';
 import { keepsMembersOut } from './broker-causes.ts';
 import { openUntilMs } from './evidence.ts';
 import { endedLikeJob, isFinishedTool } from './finished-clients.ts';
-import type { GroupCase, PartitionCase } from './group-case.ts';
+import { type GroupCase, noteOf, type PartitionCase } from './group-case.ts';
 import { backlogOf, expiredOffsets } from './log-causes.ts';
 import { type Repeat, recordAt, STALLED_MS, suspectedCodec, uncommittedRepeat } from './reading-causes.ts';
 import { untouchedBy } from './topic-scope.ts';
@@ -61,6 +61,8 @@ export interface Absence {
   readonly problem: boolean;
   readonly backlog: number;
   readonly mayBeJob: boolean;
+  /** The last member left a classic group before its first assignment, as during the initial rebalance delay. */
+  readonly gaveUp: boolean;
   readonly departure: KafkaEvent | undefined;
   /** The partition in which the last consumer stopped before a record that it had received. */
   readonly stop: PartitionCase | undefined;
@@ -83,10 +85,14 @@ export function* noMembers(subject: GroupCase, earlier: readonly Finding[]): Ite
   const stop = waiting.find((each) => isUnfinished(each, departure));
   const missesSchema = stop !== undefined && recordAt(subject, stop, stop.nextOffset)?.missesSchema === true;
   const codec = stop === undefined ? null : suspectedCodec(subject, stop, stop.nextOffset);
-  const mayBeJob = !missesSchema && codec === null && endedLikeJob(subject, departure, stop);
+  const isFailing =
+    missesSchema || codec !== null || earlier.some((each) => each.problem && each.cause === 'stuck-at-record');
+  const mayBeJob = !isFailing && endedLikeJob(subject, departure, stop);
+  const leaver = departure?.kind === 'member-left' ? noteOf(subject, departure.details['member']) : undefined;
+  const gaveUp = group.type === 'classic' && leaver?.assignedMs === 0 && !partitions.some(({ lastRead }) => lastRead);
   const mayBeIntended = mayBeJob || subject.isSuperseded || isStarting(subject);
   const problem = waiting.length > 0 && !mayBeIntended && !partitions.some(({ isAmbiguous }) => isAmbiguous);
-  yield { problem, backlog, mayBeJob, departure, stop, missesSchema, codec };
+  yield { problem, backlog, mayBeJob, gaveUp, departure, stop, missesSchema, codec };
 }
 
 /** A consumer that crashes at a record leaves no other trace, until it has been restarted several times. */

@@ -47,7 +47,7 @@ export function missingGroup(
 
 export function noMembers(
   subject: GroupCase,
-  { problem, backlog, mayBeJob, departure, stop, missesSchema, codec }: Absence,
+  { problem, backlog, mayBeJob, gaveUp, departure, stop, missesSchema, codec }: Absence,
 ): Finding {
   const { title, nowMs } = subject;
   const ending = departure?.kind === 'member-left' ? 'left' : 'was removed';
@@ -66,7 +66,8 @@ export function noMembers(
       mayBeJob && 'This is normal between the runs of a scheduled job. If it should still be running, read its log.',
       stop && !mayBeJob && 'It may have failed at that record or a later one, so read its log.',
       codec && codecRemedy(subject, codec),
-      START,
+      gaveUp && 'It left before it was assigned any partition, so let it poll longer.',
+      !mayBeJob && !gaveUp && START,
     ),
     ...(stop && place(stop, stop.nextOffset)),
   };

@@ -28,7 +28,8 @@ const SITUATIONS: Record<RaceNote['situation'], { readonly onKafka: string; read
   },
   coordinator: {
     onKafka: 'nearly always does for the first such request to a new cluster, and sometimes for the next ones',
-    remedy: 'Most libraries retry these errors, so keep their retries on.',
+    remedy:
+      'Most libraries retry these errors, so keep their retries on. That can take several seconds, so let the test wait longer.',
   },
 };
 

@@ -5,6 +5,7 @@ import { flagWith } from '../../../base/suggestion.ts';
 import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
 import { listed, partitionName } from '../../client/admin/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
+import { isFinishedTool } from './finished-clients.ts';
 import type { GroupCase, PartitionCase, WithheldRecords } from './group-case.ts';
 import type { Emptiness, Expiry, LateStart, Loss } from './log-causes.ts';
 import {
@@ -120,7 +121,10 @@ export function lateStart(subject: GroupCase, skips: LateStart): Finding {
       `${subject.title} started at the end of ${quoted(topic)}${reason}${result}`,
       neverCommits && 'its earlier run committed nothing, so it misses whatever is written between runs',
     ),
-    ...withSeek(subject, advice, seekCondition(subject, skips), ['--to', 'earliest', ...scope]),
+    // The next run of a console consumer has another group.
+    ...(isFinishedTool(subject) && subject.group?.type !== 'share'
+      ? { remedy: advice }
+      : withSeek(subject, advice, seekCondition(subject, skips), ['--to', 'earliest', ...scope])),
     ...(skips.length === 1 ? place(first, first.offset) : { topic }),
   };
 }

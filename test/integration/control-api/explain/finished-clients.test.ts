@@ -1,7 +1,7 @@
 // A client that has finished is told from one that has failed, and an emptied log from aborted transactions.
 import kafkajs from 'kafkajs';
 import { expect, onTestFinished, test } from 'vitest';
-import { clientOf } from '../reset/clients.ts';
+import { clientOf, coordinatorOf } from '../reset/clients.ts';
 import { records, start } from './replayed-consumer.ts';
 
 type Broker = Awaited<ReturnType<typeof start>>;
@@ -31,6 +31,35 @@ test('a job that assigns its partitions is a note from its second run, until a r
   expect(await broker.causes()).toEqual(['no-members!']);
   for (const _ of [1, 2]) await run(broker, 2);
   expect((await broker.findings())[0].cause).toBe('stuck-at-record');
+});
+
+test.each([
+  ['workers', /poll longer/, /Start a consumer/],
+  ['console-consumer-1', /started at the end/, /groups seek/],
+])('%s gets only advice that can help after it has left', async (groupId, advice, useless) => {
+  const { kafka, consumer } = await start();
+  const { client, listEnd, fetch } = await consumer();
+  const protocols = [
+    { name: 'range', metadata: kafkajs.AssignerProtocol.MemberMetadata.encode({ version: 0, topics: ['jobs'] }) },
+  ];
+  await coordinatorOf(kafka.bootstrapServers, groupId);
+  const { memberId } = await client.send('JoinGroup', 3, {
+    groupId,
+    protocolType: 'consumer',
+    sessionTimeoutMs: 60_000,
+    rebalanceTimeoutMs: 60_000,
+    protocols,
+  });
+  if (groupId !== 'workers') {
+    await client.send('OffsetFetch', 5, { groupId, topics: [{ name: 'jobs', partitionIndexes: [0] }] });
+    await listEnd();
+    await fetch([5]);
+  }
+  await client.send('LeaveGroup', 2, { groupId, memberId });
+  client.close();
+  const text = async () => (await kafka.explain({ group: groupId })).text;
+  await expect.poll(text).not.toMatch(useless);
+  expect(await text()).toMatch(advice);
 });
 
 test('a restarted service that ends at records which came after its last commit is a problem', async () => {
