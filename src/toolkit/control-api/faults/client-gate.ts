@@ -74,6 +74,7 @@ export class ClientGate implements Interceptor {
   readonly #waiting = new Map<ClientRequest, () => void>();
   #waitingBytes = 0;
   #isClosed = false;
+  #hasObserved = false;
 
   constructor(node: TestkitNode) {
     this.#node = node;
@@ -132,12 +133,13 @@ export class ClientGate implements Interceptor {
     const { connection } = context;
     if (this.#closing.has(connection)) throw new ReplacedResponse('an earlier request of the connection was dropped');
     const mustWait = this.#resumed !== null || this.#queueEnds.has(connection);
-    const isIdle = !mustWait && this.faults === null && this.chaos === null && this.observer === null;
+    const observer = this.#observerOf(handler.request);
+    const isIdle = !mustWait && this.faults === null && this.chaos === null && observer === null;
     if (isIdle || isInterBrokerTraffic(handler.request, body, context)) {
       return handler.handle(body, context);
     }
     // The gate treats all APIs alike, and passes each handler only its own messages.
-    const request = observed({ handler, body, context } as unknown as ClientRequest, this.observer);
+    const request = observed({ handler, body, context } as unknown as ClientRequest, observer);
     const newPlan = mustWait ? undefined : this.#match(request);
     const response = newPlan === null ? request.handler.handle(request.body, context) : this.#serve(request, newPlan);
     return response as InputOf<Res> | null | Promise<InputOf<Res> | null>;
@@ -147,6 +149,13 @@ export class ClientGate implements Interceptor {
     this.#isClosed = true;
     for (const drop of this.#waiting.values()) drop();
     for (const key of this.#holds.keys()) this.resume(key);
+  }
+
+  /** A fetch that arrives between two runs of chaos may wait, and deliver the first records of the second. */
+  #observerOf({ name }: MessageSchema): Observer | null {
+    this.#hasObserved ||= this.observer !== null;
+    const mayWaitForRun = this.#hasObserved && (name === fetchRequest.name || name === shareFetchRequest.name);
+    return this.observer ?? (mayWaitForRun ? (request, response) => this.observer?.(request, response) : null);
   }
 
   #match(request: ClientRequest): (() => Promise<FaultPlan>) | null {
