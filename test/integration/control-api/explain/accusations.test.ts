@@ -1,7 +1,7 @@
 // Each test pairs a failing program with a correct one that sends similar requests.
 import kafkajs from 'kafkajs';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { records, start, summary } from './replayed-consumer.ts';
+import { disconnect, records, start, summary } from './replayed-consumer.ts';
 
 const { Kafka, Partitioners, logLevel } = kafkajs;
 const SUBSCRIPTION = Buffer.from('\0\0\0\0\0\x01\0\x04jobs\0\0\0\0');
@@ -24,11 +24,7 @@ async function group({ library = 'librdkafka', pollIntervalMs = 300_000, groupIn
     const member = { groupId: 'workers', memberId, generationId };
     await client.send('SyncGroup', 2, { ...member, assignments: [{ memberId, assignment: ASSIGNMENT }] });
     await consumer.lookUp();
-    const end = async () => {
-      client.close();
-      await broker.kafka.topics();
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    };
+    const end = () => disconnect(client);
     const leave = () => client.send('LeaveGroup', 2, { groupId: 'workers', memberId });
     return {
       ...consumer,

@@ -1,10 +1,8 @@
-// A problem ends when its remedy has worked, and a finding about one topic hides nothing about another.
-import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
 import { CONFIG } from '../reset/clients.ts';
-import { records, start, summary } from './replayed-consumer.ts';
+import { disconnect, records, start, summary } from './replayed-consumer.ts';
 
 vi.setConfig({ testTimeout: 90_000 });
 
@@ -38,8 +36,7 @@ async function join({ consumer, pass }, { topics = ['jobs'], groupId = 'workers'
     commit: (offset) => commit(offset, { memberId, generationIdOrMemberEpoch: generationId }),
     async close(reason = null) {
       await client.send('LeaveGroup', 5, { groupId, members: [{ memberId, reason }] });
-      client.close();
-      await sleep(50);
+      await disconnect(client);
     },
   };
 }

@@ -1,4 +1,5 @@
 // A broker whose wall clock a test can move, and consumers that send single requests to it.
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { onTestFinished, vi } from 'vitest';
 import { systemClock } from '../../../../src/base/system.ts';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
@@ -6,6 +7,13 @@ import { CONFIG, clientOf, coordinatorOf } from '../reset/clients.ts';
 
 export const records = (length, partition = 0) => Array.from({ length }, () => ({ value: 'v', partition }));
 export const summary = (findings) => findings.map(({ cause, problem }) => (problem ? `${cause}!` : cause));
+
+/** The broker shares this event loop. After a stall, a timer fires before the loop has polled the closed socket. */
+export async function disconnect(client) {
+  client.close();
+  await setTimeout(20);
+  for (let iteration = 0; iteration < 3; iteration++) await setImmediate();
+}
 
 /** The topic "jobs" has five records in its first partition. `pass` moves the broker's wall clock forward. */
 export async function start({ partitions = 1, settings = {}, ...options } = {}) {
