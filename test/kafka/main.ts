@@ -3,16 +3,18 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { cachePath } from '../support/processes.ts';
+import { cachePath, repositoryPath } from '../support/processes.ts';
 import { prepareKafkaTests, toolsOf } from '../support/toolchain.ts';
 import { leftOutApplicationClasses } from './application-classes.ts';
 import { moduleOf } from './class-names.ts';
 import { classes, listProblems } from './classes.ts';
 import { expectedFailures } from './expected-failures.ts';
 import { ResultsFile, WHOLE_CLASS } from './results.ts';
+import { type ClassSummary, countsOf, OUTCOMES, updateSummary } from './summary.ts';
 import { builtOttla, type JvmOptions, listCandidates, TestJvm } from './test-jvm.ts';
-import { type ExpectedFailure, judge, problemsOf, simpleName, staleEntriesOf } from './verdicts.ts';
+import { type ExpectedFailure, problemsOf, simpleName, staleEntriesOf } from './verdicts.ts';
 
+const SUMMARY = join(repositoryPath, 'test', 'kafka', 'summary.tsv');
 const USAGE = `Usage: npm run test:kafka -- [options] [Class | Class#methods ...]
 
 Runs Apache Kafka's integration tests on Ottla. The default is every class that test/kafka/classes.ts does not leave out.
@@ -22,6 +24,7 @@ A class needs no package, and "methods" is a regular expression.
   --results <file>  Write the results here, and the logs beside it. The default is in .cache/kafka-tests/.
   --resume          Keep the results, and run only the methods that are missing or ended unexpectedly.
   --report          Run nothing, and judge the results that the file has.
+  --record <commit> Store the complete classes in test/kafka/summary.tsv as results of this commit, and print that file's totals.
   --ottla <file>    Test this main.cjs instead of the one in dist/bundle/.
   --kafka           Run the tests on Apache Kafka, for comparison.
   --keep-going      Continue a test after any failed comparison. This breaks the retry loops of some tests.`;
@@ -92,18 +95,22 @@ function problemsOfSelection({ results, expected }: Suite, { className, methods 
   return problems;
 }
 
-function printTotals({ results, expected }: Suite, selections: readonly Selection[], module: string): void {
-  const classNames = new Set(selections.map(({ className }) => className).filter((name) => moduleOf(name) === module));
-  const totals = new Map<string, number>();
-  for (const className of classNames) {
-    for (const result of results.methodsOf(className).flatMap(({ cases }) => cases)) {
-      const verdict = judge(className, result, expected);
-      const label = verdict.outcome === 'expected failure' ? `expected failure: ${verdict.kind}` : verdict.outcome;
-      totals.set(label, (totals.get(label) ?? 0) + 1);
+function summariesOf({ results, expected }: Suite, selections: readonly Selection[], commit = ''): ClassSummary[] {
+  return [...new Set(selections.map(({ className }) => className))].map((className) => {
+    const cases = results.methodsOf(className).flatMap((method) => method.cases);
+    return { className, commit, counts: countsOf(className, cases, expected) };
+  });
+}
+
+function printTotals(summaries: readonly ClassSummary[]): void {
+  for (const module of new Set(summaries.map(({ className }) => moduleOf(className)))) {
+    const ofModule = summaries.filter(({ className }) => moduleOf(className) === module);
+    console.info(`\nCases of ${ofModule.length} classes of ${module}:`);
+    for (const [index, outcome] of OUTCOMES.entries()) {
+      const total = ofModule.reduce((sum, { counts }) => sum + counts[index]!, 0);
+      if (total > 0) console.info(`${String(total).padStart(6)} ${outcome}`);
     }
   }
-  console.info(`\nCases of ${classNames.size} classes of ${module}:`);
-  for (const [label, count] of [...totals].sort()) console.info(`${String(count).padStart(6)} ${label}`);
 }
 
 /** Returns the exit code. */
@@ -116,6 +123,7 @@ export async function main(args: string[]): Promise<number> {
       jobs: { type: 'string', default: '2' },
       results: { type: 'string' },
       ottla: { type: 'string', default: builtOttla },
+      record: { type: 'string' },
       resume: flag,
       report: flag,
       kafka: flag,
@@ -129,6 +137,8 @@ export async function main(args: string[]): Promise<number> {
   }
   const jobs = Number(values.jobs);
   if (!Number.isInteger(jobs) || jobs < 1) throw new Error(`--jobs needs a positive integer, not "${values.jobs}".`);
+  if (values.kafka && values.record !== undefined)
+    throw new Error("The summary is for Ottla's results. Omit --record.");
   const selections = (positionals.length > 0 ? positionals : classes).map(select);
   const path = resolve(values.results ?? join(cachePath, 'kafka-tests', values.kafka ? 'kafka.jsonl' : 'ottla.jsonl'));
   mkdirSync(dirname(path), { recursive: true });
@@ -144,8 +154,9 @@ export async function main(args: string[]): Promise<number> {
   const problems = values.report ? [] : await runAll(suite, selections, jobs);
   problems.push(...selections.flatMap((selection) => problemsOfSelection(suite, selection)));
   for (const problem of problems) console.error(`\n${problem}`);
-  const modules = new Set(selections.map(({ className }) => moduleOf(className)));
-  for (const module of modules) printTotals(suite, selections, module);
+  const summaries = summariesOf(suite, selections, values.record);
+  const complete = summaries.filter(({ className }) => suite.results.isComplete(className));
+  printTotals(values.record === undefined ? summaries : updateSummary(SUMMARY, complete));
   console.info(`The results are in ${path}, and the logs in ${suite.logs}.`);
   return problems.length === 0 ? 0 : 1;
 }

@@ -2,13 +2,15 @@
 
 import type { CaseResult, MethodResult } from './results.ts';
 
-export type FailureKind =
-  | 'wording'
-  | 'hash order'
-  | 'inspects the JVM'
-  | 'deviation'
-  | 'race in the test'
-  | 'fails on Kafka too';
+export const FAILURE_KINDS = [
+  'wording',
+  'hash order',
+  'inspects the JVM',
+  'deviation',
+  'race in the test',
+  'fails on Kafka too',
+] as const;
+export type FailureKind = (typeof FAILURE_KINDS)[number];
 
 export interface ExpectedFailure {
   readonly kind: FailureKind;

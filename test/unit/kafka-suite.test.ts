@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { classes, leftOut, listProblems } from '../kafka/classes.ts';
 import { expectedFailures } from '../kafka/expected-failures.ts';
 import { type CaseResult, ResultsFile } from '../kafka/results.ts';
+import { countsOf, OUTCOMES, updateSummary } from '../kafka/summary.ts';
 import { type ExpectedFailure, judge, simpleName, staleEntriesOf } from '../kafka/verdicts.ts';
 import { temporaryFolder } from '../support/processes.ts';
 
@@ -54,6 +55,26 @@ describe("the runner of Apache Kafka's tests", () => {
     const third = new ResultsFile(path);
     expect(third.isComplete(CLASS)).toBe(true);
     expect(third.methodsOf(CLASS)).toMatchObject([{ cases: [{ status: 'passed' }] }]);
+  });
+
+  it('replaces only the summaries of the classes that ran again', () => {
+    const folder = temporaryFolder('kafka-summary');
+    onTestFinished(folder.remove);
+    const path = join(folder.path, 'summary.tsv');
+    const counts = countsOf(
+      CLASS,
+      [result('a'), result('b'), result('testAll', 'other words'), result('c', 'lost')],
+      expected,
+    );
+    expect(OUTCOMES.flatMap((name, index) => Array(counts[index]).fill(name))).toEqual([
+      'passed',
+      'passed',
+      'wording',
+      'unexpected',
+    ]);
+    const summary = (className, commit) => ({ className, commit, counts });
+    updateSummary(path, [summary('B', 'old'), summary('A', 'old')]);
+    expect(updateSummary(path, [summary('B', 'new')])).toEqual([summary('A', 'old'), summary('B', 'new')]);
   });
 
   it('reports a published class that is in no list, and a listed class that is not published', () => {
