@@ -149,7 +149,7 @@ export const classes: readonly string[] = [
   ...applicationClasses,
 ];
 
-/** The classes that cannot run on Ottla, do not test the broker, or have not been run. */
+/** The classes that cannot run on Ottla or do not test the broker. */
 export const leftOut: readonly LeftOut[] = [
   {
     reason:

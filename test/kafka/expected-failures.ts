@@ -571,4 +571,15 @@ export const expectedFailures: readonly ExpectedFailure[] = [
       ConsumerIntegrationTest: ['testSingleCoordinatorOwnershipAfterPartitionReassignment'],
     },
   },
+  {
+    kind: 'wording',
+    reason: 'With the streams protocol, the broker words the error for topics that are not copartitioned.',
+    error: /KStreamRepartitionIntegrationTest\.java:204 /,
+    tests: {
+      KStreamRepartitionIntegrationTest: [
+        'shouldThrowAnExceptionWhenNumberOfPartitionsOfRepartitionOperationDoNotMatchSourceTopicWhenJoining-2',
+        'shouldThrowAnExceptionWhenNumberOfPartitionsOfRepartitionOperationDoNotMatchSourceTopicWhenJoining-4',
+      ],
+    },
+  },
 ];
