@@ -30,7 +30,7 @@ export const SHORTCUTS: readonly Shortcut[] = [
   },
   {
     name: 'Failover',
-    on: "A killed broker's partitions get new leaders within 500 ms, and a local cluster has short timeouts.",
+    on: "A killed broker's partitions get new leaders [quickly](../guides/cluster.md), and a local cluster has short timeouts.",
     off: "They get them when the broker's session expires, after about 9 seconds.",
     settings: [
       'broker.session.timeout.ms',
