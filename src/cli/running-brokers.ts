@@ -109,8 +109,8 @@ export class InstanceRecord {
   }
 }
 
-export function runningInstances(): Instance[] {
-  return findRecords().flatMap(({ pid, startTime, content }) => {
+export function runningInstances(programs?: RegExp): Instance[] {
+  return findRecords(undefined, programs).flatMap(({ pid, startTime, content }) => {
     const published = content as Published | null;
     return published?.format === RECORD_FORMAT ? [{ ...published, pid, startTime }] : [];
   });

@@ -111,15 +111,20 @@ function watchFiles(prefix: string, restore: () => void): void {
   );
 }
 
-/** The records of this user's running processes in this PID namespace. */
-export function findRecords(place: RecordPlace = systemPlace()): FoundRecord[] {
-  const found = place.kind === 'proc' ? findInProc() : findInDirectory(place.path);
+/**
+ * The records of this user's running processes in this PID namespace. The search in /proc reads every descriptor of
+ * every process, so a caller that may miss a record can limit it to the executables whose names match `programs`.
+ */
+export function findRecords(place: RecordPlace = systemPlace(), programs?: RegExp): FoundRecord[] {
+  const found = place.kind === 'proc' ? findInProc(programs) : findInDirectory(place.path);
   return found.sort((a, b) => a.pid - b.pid);
 }
 
-function findInProc(): FoundRecord[] {
+function findInProc(programs?: RegExp): FoundRecord[] {
   const pids = listOrEmpty('/proc').filter((name) => /^\d+$/.test(name) && isOwnedByThisUser(`/proc/${name}`));
-  return pids.flatMap((pid) =>
+  const isSearched = (pid: string): boolean =>
+    programs?.test(basename(attempt(() => fs.readlinkSync(`/proc/${pid}/exe`)) ?? '')) ?? true;
+  return pids.filter(isSearched).flatMap((pid) =>
     listOrEmpty(`/proc/${pid}/fd`).flatMap((descriptor) => {
       const path = `/proc/${pid}/fd/${descriptor}`;
       const record = isRecordDescriptor(path) ? readRecord(path) : null;

@@ -4,9 +4,12 @@ import type { Endpoint } from '../../config/listeners.ts';
 import { acceptsConnections } from '../../net/text-sockets.ts';
 import { firstAddress, type Instance, isSelected, runningInstances } from '../running-brokers.ts';
 
+/** Every command looks for a cluster, so it must not pay for the open files of browsers and JVMs. */
+const RUNTIMES = /^(node|bun|deno)/;
+
 /** Returns this user's brokers and clusters that have one of the addresses, even if nothing listens there now. */
-export function instancesAt(addresses: readonly Endpoint[]): Instance[] {
-  return runningInstances().filter((instance) => addresses.some((address) => hasAddress(instance, address)));
+export function instancesAt(addresses: readonly Endpoint[], programs?: RegExp): Instance[] {
+  return runningInstances(programs).filter((instance) => addresses.some((address) => hasAddress(instance, address)));
 }
 
 /**
@@ -14,7 +17,7 @@ export function instancesAt(addresses: readonly Endpoint[]): Instance[] {
  * An address that is known to have failed comes last, because a paused broker would accept a request and not respond.
  */
 export async function withClusterAddresses(given: readonly Endpoint[]): Promise<readonly Endpoint[]> {
-  const [cluster, ...rivals] = instancesAt(given);
+  const [cluster, ...rivals] = instancesAt(given, RUNTIMES);
   if (cluster === undefined || cluster.brokers.length < 2 || rivals.length > 0) return given;
 
   const own = given.filter((address) => hasAddress(cluster, address));
