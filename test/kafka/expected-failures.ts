@@ -241,12 +241,7 @@ export const expectedFailures: readonly ExpectedFailure[] = [
         'testGetOffsetsBeforeEarliestTime',
         'testGetOffsetsBeforeLatestTime',
       ],
-      LogRecoveryTest: [
-        'testHWCheckpointNoFailuresMultipleLogSegments',
-        'testHWCheckpointNoFailuresSingleLogSegment',
-        'testHWCheckpointWithFailuresMultipleLogSegments',
-        'testHWCheckpointWithFailuresSingleLogSegment',
-      ],
+      LogRecoveryTest: ['testHWCheckpointNoFailuresSingleLogSegment'],
       MinInSyncReplicasConfigTest: ['testDefaultKafkaConfig'],
       RaftClusterSnapshotTest: ['testSnapshotsGenerated'],
       ReplicationQuotasTest: [
@@ -543,6 +538,26 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     },
   },
   {
+    kind: 'race in the test',
+    reason:
+      "The test leaves auto-commit on, so after 5 s the consumer's position replaces the offset that it committed.",
+    error: /PlaintextConsumerTest\.java:710 .*expected: <5> but was: <10>/,
+    isIntermittent: true,
+    tests: {
+      PlaintextConsumerTest: ['testClassicConsumerInterceptors'],
+    },
+  },
+  {
+    kind: 'race in the test',
+    reason:
+      'The join can write each of its three results twice, on Apache Kafka too, and the test stops reading once it has three records.',
+    error: /KTableKTableForeignKeyJoinDistributedTest\.java:197 /,
+    isIntermittent: true,
+    tests: {
+      KTableKTableForeignKeyJoinDistributedTest: ['shouldBeInitializedWithDefaultSerde'],
+    },
+  },
+  {
     kind: 'fails on Kafka too',
     reason:
       'After a broker restarts, the client of 4.4.0 reports a NetworkException, which the test of 4.3.1 does not expect.',
@@ -561,6 +576,16 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     error: /RestoreIntegrationTest\.java:597 .*Expected: <3> but: was <2>/,
     tests: {
       RestoreIntegrationTest: ['shouldRecycleStateFromStandbyTaskPromotedToActiveTaskAndNotRestore-1'],
+    },
+  },
+  {
+    kind: 'fails on Kafka too',
+    reason: 'Streams 4.4.0 refuses a query of a local store with another exception than the test of 4.3.1 expects.',
+    error: /IQv2StoreIntegrationTest\.java:801 .*UNKNOWN_QUERY_TYPE/,
+    // The test shuffles its cases, so the failing ones have no fixed numbers.
+    isIntermittent: true,
+    tests: {
+      IQv2StoreIntegrationTest: ['verifyStore'],
     },
   },
   {

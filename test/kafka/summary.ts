@@ -24,14 +24,17 @@ export function countsOf(
   return OUTCOMES.map((outcome) => outcomes.filter((each) => each === outcome).length);
 }
 
-/** Replaces the lines of these classes, and returns all lines. */
-export function updateSummary(path: string, updates: readonly ClassSummary[]): ClassSummary[] {
+export function readSummary(path: string): ClassSummary[] {
   const [, ...lines] = existsSync(path) ? readFileSync(path, 'utf8').trim().split(/\r?\n/) : [];
-  const stored = lines.map((line): ClassSummary => {
+  return lines.map((line): ClassSummary => {
     const [className = '', commit = '', ...counts] = line.split('\t');
     return { className, commit, counts: counts.map(Number) };
   });
-  const all = [...new Map([...stored, ...updates].map((each) => [each.className, each])).values()];
+}
+
+/** Replaces the lines of these classes, and returns all lines. */
+export function updateSummary(path: string, updates: readonly ClassSummary[]): ClassSummary[] {
+  const all = [...new Map([...readSummary(path), ...updates].map((each) => [each.className, each])).values()];
   const rows = all.map(({ className, commit, counts }) => [className, commit, ...counts].join('\t')).sort();
   writeFileSync(path, `${[['class', 'commit', ...OUTCOMES].join('\t'), ...rows].join('\n')}\n`);
   return all;

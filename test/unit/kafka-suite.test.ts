@@ -1,12 +1,14 @@
 // The rules by which `npm run test:kafka` judges and resumes a run.
 
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { moduleOf } from '../kafka/class-names.ts';
 import { classes, leftOut, listProblems } from '../kafka/classes.ts';
 import { expectedFailures } from '../kafka/expected-failures.ts';
 import { type CaseResult, ResultsFile } from '../kafka/results.ts';
-import { countsOf, OUTCOMES, updateSummary } from '../kafka/summary.ts';
-import { type ExpectedFailure, judge, simpleName, staleEntriesOf } from '../kafka/verdicts.ts';
+import { countsOf, OUTCOMES, readSummary, updateSummary } from '../kafka/summary.ts';
+import { type ExpectedFailure, FAILURE_KINDS, judge, simpleName, staleEntriesOf } from '../kafka/verdicts.ts';
 import { temporaryFolder } from '../support/processes.ts';
 
 const CLASS = 'kafka.server.SomeTest';
@@ -87,6 +89,53 @@ describe("the runner of Apache Kafka's tests", () => {
     expect(new Set(names).size).toBe(names.length);
     expect(expectedFailures.flatMap(({ tests }) => Object.keys(tests)).filter((name) => !names.includes(name))).toEqual(
       [],
+    );
+  });
+});
+
+describe("the published results of Apache Kafka's tests", () => {
+  const summary = readSummary('test/kafka/summary.tsv');
+  const modules = [...new Set(summary.map(({ className }) => moduleOf(className)))].map((module) =>
+    summary.filter(({ className }) => moduleOf(className) === module),
+  );
+  const ran = ['passed', ...FAILURE_KINDS];
+  const total = (outcomes, lines = summary) =>
+    lines
+      .flatMap(({ counts }) => outcomes.map((outcome) => counts[OUTCOMES.indexOf(outcome)]))
+      .reduce((sum, count) => sum + count)
+      .toLocaleString('en');
+
+  it('cover every class, and explain every failure', () => {
+    expect(summary.map(({ className }) => className).sort()).toEqual([...classes].sort());
+    expect(total(['unexpected'])).toBe('0');
+  });
+
+  it.each([
+    ['with a broker', ran],
+    ['Passed', ['passed']],
+    ["the broker's JVM", ['inspects the JVM']],
+    ['of a message', ['wording']],
+    ['deviations.md)', ['deviation']],
+    ['hash map', ['hash order']],
+    ['on Kafka 4.4.0', ['fails on Kafka too']],
+    ['race in the test', ['race in the test']],
+  ])('follow from the summary in the row that ends with "%s"', (label, outcomes) => {
+    const page = readFileSync('docs/internals/testing.md', 'utf8').replaceAll('*', '');
+    expect(page).toContain(`${label} | ${modules.map((lines) => total(outcomes, lines)).join(' | ')} |`);
+  });
+
+  it('follow from the summary in the README', () => {
+    const line = readFileSync('README.md', 'utf8').match(/own integration tests.*/)[0];
+    expect(line.match(/\d+(,\d+)?/g)).toEqual(
+      [
+        ['passed'],
+        ran,
+        ['deviation'],
+        ['inspects the JVM'],
+        ['wording', 'hash order'],
+        ['fails on Kafka too'],
+        ['race in the test'],
+      ].map((outcomes) => total(outcomes)),
     );
   });
 });
