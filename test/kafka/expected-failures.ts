@@ -491,7 +491,8 @@ export const expectedFailures: readonly ExpectedFailure[] = [
   },
   {
     kind: 'deviation',
-    reason: 'Size limits: int64 fields are clamped to 2^53-1. The test expects a token to expire at Long.MAX_VALUE.',
+    reason:
+      'What an application can notice: int64 fields are clamped to 2^53-1. The test expects a token to expire at Long.MAX_VALUE.',
     error: /SaslSslAdminIntegrationTest\.scala:(655 .*but was: <9007199254740991>|662 .*but was: <false>)/,
     tests: {
       SaslSslAdminIntegrationTest: ['testCreateTokenWithOverflowTimestamp', 'testExpireTokenWithOverflowTimestamp'],

@@ -118,7 +118,7 @@ describe("the published results of Apache Kafka's tests", () => {
     ['deviations.md)', ['deviation']],
     ['hash map', ['hash order']],
     ['on Kafka 4.4.0', ['fails on Kafka too']],
-    ['race in the test', ['race in the test']],
+    ['on timing', ['race in the test']],
   ])('follow from the summary in the row that ends with "%s"', (label, outcomes) => {
     const page = readFileSync('docs/internals/testing.md', 'utf8').replaceAll('*', '');
     expect(page).toContain(`${label} | ${modules.map((lines) => total(outcomes, lines)).join(' | ')} |`);
