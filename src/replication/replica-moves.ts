@@ -178,20 +178,25 @@ export class ReplicaMoves {
   *describe(wanted: ((topic: string, partition: number) => boolean) | null): Steps<DescribedDirectory[]> {
     const { directories } = this.#options;
     const described: DescribedDirectory[] = [];
-    let count = 0;
-    for (const path of directories.paths) {
+    // A move can end at any yield. All directories are listed first, so that each replica has exactly one current log.
+    const listings = directories.paths.map((path) => {
       const directory = directories.directory(path);
-      const volume = directory?.volumeSize() ?? null;
-      if (directory === undefined || volume === null) {
+      return { path, current: [...(directory?.logs() ?? [])], future: [...(directory?.futureLogs() ?? [])] };
+    });
+    let count = 0;
+    for (const { path, current, future } of listings) {
+      const volume = directories.directory(path)?.volumeSize() ?? null;
+      if (volume === null) {
         described.push({ path, error: 'KAFKA_STORAGE_ERROR' });
         continue;
       }
       const logs: DescribedLog[] = [];
       for (const isFuture of [false, true]) {
-        for (const log of isFuture ? directory.futureLogs() : directory.logs()) {
+        for (const log of isFuture ? future : current) {
           const { topic, partition } = log.topicPartition;
           if (++count % LOGS_PER_STEP === 0) yield;
-          if (wanted?.(topic, partition) === false) continue;
+          const isRemoved = log.offline && directories.log(topic, partition) === undefined;
+          if (isRemoved || wanted?.(topic, partition) === false) continue;
           const offsetLag = this.#offsetLag(log, isFuture);
           logs.push({ topic, partition, sizeInBytes: log.sizeInBytes, offsetLag, isFuture });
         }

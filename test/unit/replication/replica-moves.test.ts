@@ -1,6 +1,7 @@
 // Tests moving a follower's replica between log directories. Whole-node tests are in test/integration/node/replica-moves.test.ts.
 import { expect, test, vi } from 'vitest';
 import { silentLogger } from '../../../src/base/logger.ts';
+import { runToCompletion } from '../../../src/base/steps.ts';
 import { LogDirectories } from '../../../src/log/directory/log-directories.ts';
 import { HostedPartitions } from '../../../src/replication/hosted-partitions.ts';
 import { Partition } from '../../../src/replication/partition.ts';
@@ -68,7 +69,7 @@ async function newFollower(disk: SimulatedDisk, time: FakeTime) {
   return { directories, partitions, partition, follow };
 }
 
-/** Starts a move to /b and lets it run. Returns a function that lets it run again. */
+/** Starts a move to /b and lets it run. The returned `timeBudget` lets it run again. */
 async function startMove({ directories, partitions, time }) {
   const moves = new ReplicaMoves({
     directories,
@@ -86,7 +87,7 @@ async function startMove({ directories, partitions, time }) {
   };
   expect(moves.alter('t', 0, '/b')).toBe('NONE');
   await timeBudget();
-  return timeBudget;
+  return { moves, timeBudget };
 }
 
 /** Runs `prepare` and starts a move to /b. The future log catches up, but its fsync blocks until `release` is called. */
@@ -106,7 +107,7 @@ async function moveUnderWay(prepare: (partition: Partition) => Promise<void> | v
     if (path.includes('-future/')) handle.sync = () => busy.then(sync);
     return handle;
   };
-  const timeBudget = await startMove({ directories, partitions, time });
+  const { moves, timeBudget } = await startMove({ directories, partitions, time });
   expect(directories.future('t', 0)?.log.logEndOffset).toBe(partition.log.logEndOffset);
   const ended = async () => {
     release();
@@ -114,7 +115,7 @@ async function moveUnderWay(prepare: (partition: Partition) => Promise<void> | v
     expect(directories.directoryOf('t', 0)?.path).toBe('/b');
     return directories.log('t', 0)!;
   };
-  return { partition, follow, ended, release, time, disk, directories, timeBudget };
+  return { partition, follow, ended, release, time, disk, directories, moves, timeBudget };
 }
 
 test.each([4, 6])(
@@ -202,10 +203,24 @@ test('a move waits while a hole is pending, so that the copy does not hide it', 
 
   const time = new FakeTime();
   const { directories, partitions, partition } = await newFollower(damaged, time);
-  const runMove = await startMove({ directories, partitions, time });
+  const { timeBudget: runMove } = await startMove({ directories, partitions, time });
   expect([directories.directoryOf('t', 0)?.path, partition.log.holeOffset]).toEqual(['/a', 1]);
 
   await partition.truncateAtHole();
   await runMove();
   expect([directories.directoryOf('t', 0)?.path, await readValues(partition.log)]).toEqual(['/b', ['0 of 1']]);
+});
+
+test('a description shows one state of a move that ends while the description is paused', async () => {
+  const { directories, moves, ended } = await moveUnderWay((moved) => void moved.appendAsFollower(replicated(0, 1)));
+  for (let partition = 0; partition < 300; partition++) {
+    directories.directory('/a').createLog({ topic: 'other', partition, topicId, config: logConfig });
+  }
+  const describing = moves.describe((topic) => topic === 't');
+  expect(describing.next().done).toBe(false);
+  await ended();
+  expect(runToCompletion(describing)).toMatchObject([
+    { path: '/a', logs: [{ isFuture: false, offsetLag: 0 }] },
+    { path: '/b', logs: [{ isFuture: true, offsetLag: 0 }] },
+  ]);
 });
