@@ -62,7 +62,9 @@ function* respondInSteps(
 function oneOf(topics: NonNullable<DescribeLogDirsRequest['topics']>) {
   const wanted = new Map<string, Set<number>>();
   for (const { topic, partitions } of topics) {
-    wanted.set(topic, new Set([...(wanted.get(topic) ?? []), ...partitions]));
+    const known = wanted.get(topic) ?? new Set<number>();
+    for (const partition of partitions) known.add(partition);
+    wanted.set(topic, known);
   }
   return (topic: string, partition: number): boolean => wanted.get(topic)?.has(partition) === true;
 }
