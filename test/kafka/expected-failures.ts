@@ -552,7 +552,8 @@ export const expectedFailures: readonly ExpectedFailure[] = [
     kind: 'race in the test',
     reason:
       'The join can write each of its three results twice, on Apache Kafka too, and the test stops reading once it has three records.',
-    error: /KTableKTableForeignKeyJoinDistributedTest\.java:197 /,
+    error:
+      /KTableKTableForeignKeyJoinDistributedTest\.java:197 .*but was: <\[(?:KeyValue\(lhsValue(\d), \(lhsValue\1\|rhs\1,rhsValue\1\)\)(?:, )?){2}\]>/,
     isIntermittent: true,
     tests: {
       KTableKTableForeignKeyJoinDistributedTest: ['shouldBeInitializedWithDefaultSerde'],
