@@ -89,6 +89,21 @@ export const EDITS: Record<string, readonly (readonly [released: string, current
       [['__\\w+', '__[a-z_]{16,}']],
     ]),
   ),
+  // These two files move a private clock, which they cannot reach in the bundle.
+  // With the current wait for a disconnect, they equal the working tree's, and run there.
+  'a24ffa45:test/integration/control-api/explain/accusations.test.ts': [
+    [
+      `async () => {
+      client.close();
+      await broker.kafka.topics();
+      await new Promise((resolve) => setTimeout(resolve, 20));
+    };`,
+      '() => disconnect(client);',
+    ],
+  ],
+  'a24ffa45:test/integration/control-api/explain/later-successes.test.ts': [
+    ['client.close();\n      await sleep(50);', 'await disconnect(client);'],
+  ],
   // A suggested command now repeats OTTLA_BOOTSTRAP, which the test sets and the pages' readers do not.
   '1da28da8:test/compat/readme/reader.ts': [
     ['isShown(printed,', "isShown(printed.replaceAll(' -b ' + env.OTTLA_BOOTSTRAP, ''),"],

@@ -1,3 +1,4 @@
+// A problem ends when its remedy has worked, and a finding about one topic hides nothing about another.
 import kafkajs from 'kafkajs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { startTestkit } from '../../../support/clusters/front-ends.ts';
