@@ -21,13 +21,14 @@ import { prepareJava, suiteTitle, toolsOf } from '../../support/toolchain.ts';
 import { ToolHost } from '../java/tool-host.ts';
 
 const java = await prepareJava();
+const TIMEOUT_MS = 240_000;
 const MECHANISM = 'SCRAM-SHA-256';
 const DENIED = 'TOPIC_AUTHORIZATION_FAILED';
 const TOPICS = ['orders', 'team-a', 'team-secret', 'public'];
 /** What happens when each user writes to each of `TOPICS`. */
 const WRITES = { alice: ['NONE', DENIED, DENIED, 'NONE'], bob: [DENIED, 'NONE', DENIED, 'NONE'] };
 
-describe.skipIf(java.kind === 'missing')(suiteTitle('ACLs', java), { timeout: 240_000 }, () => {
+describe.skipIf(java.kind === 'missing')(suiteTitle('ACLs', java), { timeout: TIMEOUT_MS }, () => {
   let folder: ReturnType<typeof temporaryFolder>;
   let tools: ToolHost;
   let ottla: RunningBroker;
@@ -52,7 +53,7 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('ACLs', java), { timeout: 24
       'metadata.log.max.record.bytes.between.snapshots': '1000',
     };
     ottla = await startOttla({ properties });
-  }, 240_000);
+  }, TIMEOUT_MS);
 
   afterAll(async () => {
     await Promise.all([tools?.stop(), apache?.remove()]);
@@ -99,7 +100,8 @@ describe.skipIf(java.kind === 'missing')(suiteTitle('ACLs', java), { timeout: 24
 
   /** The error codes of requests that the Java client cannot send or rarely does. None of them changes an ACL. */
   async function unusualRequests(broker: RunningBroker): Promise<string[]> {
-    using ask = await askAt(broker.bootstrap);
+    // Apache Kafka handles CreateAcls in quadratic time, so `many` can take over a minute on a busy machine.
+    using ask = await askAt(broker.bootstrap, TIMEOUT_MS);
     const many = Array.from({ length: 10_001 }, (_, index) => acl({ resourceName: `t${index}` }));
     const invalid = [
       ...[{ resourceName: '' }, { resourceType: CLUSTER }, { principal: 'alice' }],

@@ -59,11 +59,11 @@ export function sortedAcls(acls: readonly AclBinding[]): AclBinding[] {
 }
 
 /** Connects to `host:port`. Disposing of the function closes the connection. */
-export async function askAt(address: string): Promise<Ask & Disposable> {
+export async function askAt(address: string, silenceMs?: number): Promise<Ask & Disposable> {
   const [host = '', port] = address.split(':');
   const connection = await RawConnection.open({ host, port: Number(port) });
   const ask: Ask = async <T>(api: string, version: number, body: object) => {
-    const answer = await connection.send({ api, version, body: body as Body });
+    const answer = await connection.send({ api, version, body: body as Body }, silenceMs);
     if (answer.kind !== 'answer') throw new Error(`${api}: ${answer.kind}`);
     return answer.body as T;
   };
