@@ -50,7 +50,8 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
     });
   });
 
-  afterEach(async () => {
+  afterEach(async ({ task }) => {
+    if (task.result?.state === 'fail') console.error(running?.output(), ottla.output());
     await running?.stop('SIGKILL');
     running = null;
   });
@@ -165,7 +166,12 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('Kafka Connect 4.3.1', 
     append(1000);
     startWorker();
     // A sink may rewrite records that it had not committed.
-    await expect.poll(() => new Set(sunk()).size, { timeout: WAIT_MS }).toBe(lines.length);
+    const distinct = (): number => new Set(sunk()).size;
+    // The limit applies to a stall, because some 400 transactions can take longer than that on a busy machine.
+    for (let count = distinct(); count < lines.length; count = distinct()) {
+      await expect.poll(distinct, { timeout: WAIT_MS, interval: 500 }).toBeGreaterThan(count);
+    }
+    expect(distinct()).toBe(lines.length);
     expect(await recordsOf(ottla, 'lines', lines.length)).toBe(lines.map((line) => `${line}\n`).join(''));
   });
 
