@@ -5,7 +5,7 @@ import { namedShards } from './.ci/parts.js';
 import { SlowestFirst } from './test/support/gate/sequencer.ts';
 import { SHARDS } from './test/support/gate/shards.ts';
 import { STRIPPED_FILE, strippedImports } from './test/support/gate/stripped-source.ts';
-import { findSuites, isolationOf } from './test/support/gate/suites.ts';
+import { findSuites, isolationOf, WITHOUT_PROC_FILES } from './test/support/gate/suites.ts';
 
 // Node.js 20 parses these certificates at every start, which can take longer than the start of a broker. In the tests, only npm needs
 // them, and it ignores them if it has a `cafile`.
@@ -45,6 +45,11 @@ export default defineConfig({
       ...nodeOnlyProjects('integration'),
       { name: 'compat', include: inCore(compat), ...stripped },
       { name: 'compat-case-insensitive', include: inCore(log), ...ignoringCase },
+      {
+        name: 'compat-without-proc',
+        include: inCore(WITHOUT_PROC_FILES),
+        setupFiles: ['test/support/without-proc.cjs'],
+      },
       ...shards.flatMap((shard) => [
         {
           name: `compat:${shard.name}`,

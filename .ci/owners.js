@@ -77,6 +77,7 @@ export const OWNERS = {
   'test/crash/stand-in-recovery.test.ts': 'processes',
   'test/crash/terminal.test.ts': 'processes',
   'test/crash/transactional-copy.test.ts': 'processes',
+  'test/crash/whose-broker.test.ts': 'processes',
   'test/crash/zookeeper-stand-in.test.ts': 'processes',
   'test/simulation/election-histories.test.ts': 'simulation',
   'test/simulation/sim.test.ts': 'simulation',

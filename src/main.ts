@@ -4,11 +4,13 @@ import { isatty } from 'node:tty';
 import { errorMessage, errorStack } from './base/error-text.ts';
 import type { Logger } from './base/logger.ts';
 import { ownCli } from './base/own-cli.ts';
+import { printable } from './base/printable.ts';
 import { wordingOf } from './base/suggestion.ts';
 import { systemClock, systemRandom, systemTimer } from './base/system.ts';
 import { version } from './base/version.ts';
 import { type Announce, printBanner } from './cli/banner.ts';
 import { runCheck } from './cli/check/check-command.ts';
+import { findLocalBrokers } from './cli/client/local-brokers.ts';
 import { runClientCommand } from './cli/client/run-client-command.ts';
 import type { WaitCommand } from './cli/client/wait.ts';
 import { startCluster } from './cli/cluster/cluster-command.ts';
@@ -28,7 +30,7 @@ import { reportUsageError, runManaged } from './cli/managed/managed-command.ts';
 import { prepareForLoad } from './cli/process-tuning.ts';
 import { type ContainerStart, startInContainer } from './cli/registry-service/container-start.ts';
 import { runWithBroker } from './cli/run/run-command.ts';
-import { expectsTls, firstAddress, InstanceRecord, isSelected, runningInstances } from './cli/running-brokers.ts';
+import { expectsTls, firstAddress, InstanceRecord } from './cli/running-brokers.ts';
 import { hideSecrets } from './cli/secret-arguments.ts';
 import {
   bootstrapHttpLogin,
@@ -48,6 +50,7 @@ import { NodeFileSystem } from './io/node-file-system.ts';
 import { ClusterError } from './local/cluster-layout.ts';
 import { startBroker } from './local/embedded-start.ts';
 import { FRONT_ENDS } from './local/start/front-ends.ts';
+import { optionsDigest } from './local/start/options-digest.ts';
 import { type PlanHooks, type StartPlan, withPlan } from './local/start/plan.ts';
 import { loadPlanConfig, type PlanConfig } from './local/start/plan-config.ts';
 import { addressOf } from './net/host-lookup.ts';
@@ -77,7 +80,7 @@ async function start(command: StartCommand, image: ImageHooks): Promise<void> {
     else await serveHere(printBanner);
   } catch (error) {
     if (!isForUser(error)) throw error;
-    console.error(`ottla: ${forUser(wordingOf(error))}${portHolderNote(error)}`);
+    console.error(`ottla: ${forUser(wordingOf(error))}${await portHolderNote(error)}`);
     process.exitCode = 1;
   }
 }
@@ -132,6 +135,7 @@ async function serve(plan: StartPlan, image: ImageHooks, announce: Announce): Pr
     securityProtocol: bootstrapProtocol(loaded.config),
     dataDirectories: plan.ephemeral ? [] : loaded.config.logDirs,
     processRoles: [...loaded.config.processRoles],
+    optionsDigest: optionsDigest(plan, loaded.sources),
   });
   if (security.caCertificate !== null) record.update({ caCertificate: security.caCertificate });
   const startNode = async (given: Pick<PlanConfig, 'config'>) => {
@@ -215,13 +219,13 @@ function format(command: FormatCommand): void {
   }
 }
 
-async function wait({ host, port, timeoutMs }: WaitCommand): Promise<void> {
+async function wait({ host, port, isDefault, timeoutMs }: WaitCommand): Promise<void> {
+  const local = await findLocalBrokers([{ host, port }], isDefault);
+  if (local.ownBrokerNotice !== null) notify(printable(local.ownBrokerNotice));
   try {
     // TLS is tried first if the broker is known to use it, because a plaintext attempt would make the broker log a
     // warning.
-    const triesTlsFirst = runningInstances().some(
-      (each) => expectsTls(each) && isSelected(each, { kind: 'address', host, port }),
-    );
+    const triesTlsFirst = local.instances.some(expectsTls);
     await waitUntilServing({ host, port, triesTlsFirst, timeoutMs, clock: systemClock, timer: systemTimer });
   } catch (error) {
     const reason = errorMessage(error);

@@ -10,7 +10,7 @@ const TIMEOUT_MS = 5000;
 const RETRY_MS = 200;
 
 async function probe(): Promise<void> {
-  const [instance] = runningInstances();
+  const [instance] = await runningInstances();
   const role = instance === undefined ? await chooseRole(null).catch(() => null) : null;
   if (role !== null) return role.probe();
   const options = { timeoutMs: 0, clock, timer };

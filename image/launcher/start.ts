@@ -12,8 +12,8 @@ import { chooseRole } from './roles.ts';
 const ZOOKEEPER_WAIT_MS = 8000;
 
 /** The image replaces images of both eras, so it prints the lines of both, for any start and any settings. */
-function announceIfServing(): void {
-  const own = runningInstances().find(({ pid }) => pid === process.pid);
+async function announceIfServing(): Promise<void> {
+  const [own] = await runningInstances(({ pid }) => pid === process.pid);
   if (own?.state !== 'serving') return;
   const { nodeId } = own.brokers[0]!;
   const lines = [...zooKeeperStartedLines(nodeId), ...kraftStartedLines(nodeId, { isBroker: true })];
@@ -35,7 +35,7 @@ async function start(): Promise<void> {
     // Testcontainers runs Confluent's start files beside a stand-in, and must not wait for it to name a founder.
     ignoresLocalStandIn: process.env['OTTLA_IMAGE_KEEPS_CLUSTER_ID'] !== undefined,
   });
-  announceIfServing();
+  await announceIfServing();
 }
 
 void start();

@@ -22,7 +22,7 @@ async function isTaken(launch: Launch | null): Promise<boolean> {
   if (launch?.args.length) return launch.args[0] === COMMAND;
   const variable = Object.keys(process.env).find((name) => SERVER_VARIABLE.test(name));
   const reason = brokerSign();
-  if (launch === null) return reason === null && runningStandIns().length > 0;
+  if (launch === null) return reason === null && (await runningStandIns()).length > 0;
   if (reason === null) return variable !== undefined || (await ownNames()).some((name) => SERVER_NAME.test(name));
   if (variable !== undefined)
     log('warn', `${variable} is set, but this container is a broker and not ZooKeeper's stand-in, because ${reason}`);
@@ -77,7 +77,7 @@ function settingsInVariables(): Record<string, string | undefined> {
 }
 
 async function probe(): Promise<void> {
-  const [standIn] = runningStandIns();
+  const [standIn] = await runningStandIns();
   if (standIn && (await acceptsConnections(standIn.address, systemTimer))) return;
   throw new Error("ZooKeeper's stand-in does not listen");
 }

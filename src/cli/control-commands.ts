@@ -8,10 +8,12 @@ import { sleep } from '../base/sleep.ts';
 import { systemClock, systemTimer } from '../base/system.ts';
 import { formatEndpoint } from '../config/listeners.ts';
 import { readLockFile, refusalOf, refusalOfUnnamedHolder } from '../io/lock-holder.ts';
-import { isRunning } from '../io/process-identity.ts';
+import { exists, isRunning } from '../io/process-identity.ts';
+import { requestStop } from '../io/process-records.ts';
 import { LOCK_FILE } from '../log/log-files.ts';
 import { waitUntilServing } from '../net/wait-until-serving.ts';
 import { advertisedText, dataText, table } from './banner.ts';
+import { unrecordedBroker } from './detach/existing-broker.ts';
 import { commandFor, warningsAbout } from './found-broker.ts';
 import { killCommand } from './invocation.ts';
 import {
@@ -24,6 +26,7 @@ import {
   runningInstances,
   type Selector,
   sharesNetwork,
+  wasStartedHere,
 } from './running-brokers.ts';
 
 export interface StatusCommand {
@@ -61,9 +64,7 @@ const POLL_MS = 25;
 
 /** Returns the exit code. */
 export async function runControlCommand(command: StatusCommand | StopCommand): Promise<number> {
-  const running = runningInstances();
-  const selected = running.filter((instance) => isSelected(instance, command.selector));
-  const others = running.filter((instance) => !selected.includes(instance));
+  const selected = await runningInstances((instance) => isSelected(instance, command.selector));
   const { exitCode, state, message, instances } = await outcomeOf(command, selected);
   if (command.json) {
     console.log(printable(JSON.stringify({ state, message, instances })));
@@ -76,9 +77,10 @@ export async function runControlCommand(command: StatusCommand | StopCommand): P
       lines.push('', ...table([...rowsOf(instance), ...warnings]));
     }
   }
+  const running = state === 'ambiguous' || state === 'not-running' ? await runningInstances() : [];
   if (state === 'ambiguous') lines.push(...selected.flatMap((instance) => choice(command, instance, running)));
-  if (state === 'not-running' && others.length > 0) {
-    lines.push('These are running:', ...others.flatMap((instance) => choice(command, instance, running)));
+  else if (running.length > 0) {
+    lines.push('These are running:', ...running.flatMap((instance) => choice(command, instance, running)));
   }
   const isError = command.kind === 'stop' && exitCode !== exitCodes.ok;
   (isError ? console.error : console.log)(`${isError ? 'ottla: ' : ''}${lines.map(printable).join('\n')}`);
@@ -99,13 +101,14 @@ async function outcomeOf(command: StatusCommand | StopCommand, selected: readonl
 }
 
 async function noneFound({ kind, selector }: StatusCommand | StopCommand): Promise<Outcome> {
-  const occupant = await occupantOf(selector);
-  // On Windows no broker publishes a record. Only a port or a directory that was named can be checked.
-  if (process.platform === 'win32' && (occupant !== null || selector.kind === 'default')) {
-    const found = occupant ?? 'To check whether a broker runs, give its --port or --data-dir';
-    const message = `On Windows, this command cannot find or stop a broker's process. ${found}. Stop a broker with Ctrl-C. A detached one needs the taskkill command in its banner.`;
+  const unrecorded = await unrecordedBroker(selector);
+  if (unrecorded !== null) {
+    const { pid, stopCommand } = unrecorded;
+    const advice = stopCommand === null ? 'Stop it as its banner said.' : `Stop it with: ${stopCommand}`;
+    const message = `A detached broker of this directory (process ${pid}) is running, but this command cannot control it. It may be from an earlier release. ${advice}`;
     return { exitCode: exitCodes.unmanaged, state: 'unmanaged', message, instances: [] };
   }
+  const occupant = await occupantOf(selector);
   if (occupant !== null) {
     const message =
       `${occupant}, but that is not a process that this command controls. It may be a broker embedded in a program, one broker of a ` +
@@ -182,15 +185,14 @@ async function stop(instance: Instance, timeoutMs: number): Promise<Outcome> {
   const outcome = (exitCode: number, state: State, message: string): Outcome => {
     return { exitCode, state, message, instances: [describe(instance, state)] };
   };
-  try {
-    // A process that is already stopping is skipped, because a second signal would abort its clean shutdown.
-    if (instance.state !== 'stopping' && isRunning(recorded)) process.kill(pid, 'SIGTERM');
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code !== 'ESRCH') return outcome(exitCodes.failed, instance.state, `Cannot signal process ${pid}: ${code}.`);
-  }
+  // Windows has no zombies, and reading a start time there would run PowerShell for every check.
+  const isAlive = (): boolean => (instance.pipe === undefined ? isRunning(recorded) : exists(pid));
+  // A process that is already stopping is skipped, because a second signal would abort its clean shutdown.
+  const code = instance.state !== 'stopping' && isAlive() ? await requestStop(instance) : null;
+  if (code !== null) return outcome(exitCodes.failed, instance.state, `Cannot signal process ${pid}: ${code}.`);
+
   const deadlineMs = systemClock.monotonicMs() + timeoutMs;
-  while (isRunning(recorded)) {
+  while (isAlive()) {
     if (systemClock.monotonicMs() >= deadlineMs) {
       const advice = `Run this command again to keep waiting, or kill it with: ${killCommand(pid, { force: true })}`;
       return outcome(
@@ -202,7 +204,9 @@ async function stop(instance: Instance, timeoutMs: number): Promise<Outcome> {
     await sleep(systemTimer, POLL_MS);
   }
   const address = bootstrapServersOf(instance);
-  return outcome(exitCodes.ok, 'stopped', `Stopped Ottla${address === null ? '' : ` at ${address}`} (process ${pid}).`);
+  const stopped = `Stopped Ottla${address === null ? '' : ` at ${address}`} (process ${pid}).`;
+  const folder = wasStartedHere(instance) ? '' : ` It was started in ${instance.workingDirectory}.`;
+  return outcome(exitCodes.ok, 'stopped', stopped + folder);
 }
 
 /** An element of `instances` in the JSON output. */

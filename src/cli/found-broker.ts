@@ -7,8 +7,8 @@ import { NodeFileSystem } from '../io/node-file-system.ts';
 import { controllerCount, isLostDirectory, memberPathOf } from '../local/cluster-layout.ts';
 import { invocation, killCommand, shellWord } from './invocation.ts';
 import {
-  type BrokerFacts,
   BUILD,
+  disruptionOn,
   firstAddress,
   type Instance,
   isSelected,
@@ -17,13 +17,13 @@ import {
   sharesNetwork,
 } from './running-brokers.ts';
 
-function instancesOn(port: number, host: string | null = null): Instance[] {
-  return runningInstances().filter((each) => isSelected(each, { kind: 'address', host, port }));
+function instancesOn(port: number, host: string | null = null): Promise<Instance[]> {
+  return runningInstances((each) => isSelected(each, { kind: 'address', host, port }));
 }
 
 /** The command works in any directory. */
-export function stopCommandOf(instance: Instance, port: number): string {
-  const holders = instancesOn(port).filter(({ state }) => state !== 'starting');
+export async function stopCommandOf(instance: Instance, port: number): Promise<string> {
+  const holders = (await instancesOn(port)).filter(({ state }) => state !== 'starting');
   return holders.length <= 1 ? `${invocation()} stop --port ${port}` : commandFor('stop', instance, holders)!;
 }
 
@@ -72,32 +72,28 @@ export function dataSentences(instance: Instance): string[] {
   return lostData(instance).paths.length > 0 ? [] : [`Its data is in ${dataDirectories.join(', ')}.`];
 }
 
-export function portHolderText(instance: Instance, port: number): string {
+export async function portHolderText(instance: Instance, port: number): Promise<string> {
   const { pid, workingDirectory } = instance;
   const folder = existsSync(workingDirectory) ? workingDirectory : `${workingDirectory}, which no longer exists`;
   const lines = [
     `Port ${port} belongs to Ottla (process ${pid}), started in ${folder}.`,
     ...dataSentences(instance),
     ...warningsAbout(instance),
-    `Choose another port, or stop it: ${stopCommandOf(instance, port)}`,
+    `Choose another port, or stop it: ${await stopCommandOf(instance, port)}`,
   ];
   return lines.map(printable).join('\n  ');
 }
 
 /** Returns the lines that follow a start's error if another Ottla has its port, and otherwise an empty string. */
-export function portHolderNote(error: unknown): string {
+export async function portHolderNote(error: unknown): Promise<string> {
   if (!(error instanceof Error)) return '';
   const { code, port, address } = error as NodeJS.ErrnoException & { port?: number; address?: string };
   if (code !== 'EADDRINUSE' || port === undefined) return portHolderNote(error.cause);
 
   const isWildcard = address === '::' || address === '0.0.0.0';
   // A start, such as this one, lists ports that it has not bound, and a killed broker has released its port.
-  const holder = instancesOn(port, isWildcard ? null : address).find(
+  const holder = (await instancesOn(port, isWildcard ? null : address)).find(
     (each) => each.state !== 'starting' && disruptionOn(each, port) !== 'down' && each.pid !== process.ppid,
   );
-  return holder === undefined ? '' : `\n  ${portHolderText(holder, port)}`;
-}
-
-export function disruptionOn({ brokers, listening }: Instance, port: number): BrokerFacts['disruption'] {
-  return brokers[listening.findIndex((each) => each.port === port)]?.disruption;
+  return holder === undefined ? '' : `\n  ${await portHolderText(holder, port)}`;
 }

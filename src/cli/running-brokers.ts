@@ -3,13 +3,14 @@
  * these records to select a running instance.
  */
 import { readlinkSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { version } from '../base/version.ts';
 import { usesTls } from '../config/listener-protocols.ts';
-import { findRecords, type OwnRecord, publishRecord } from '../io/process-records.ts';
+import { type FoundRecord, findRecords, type OwnRecord, publishRecord } from '../io/process-records.ts';
 
 export const DEFAULT_DATA_DIR = './data';
 const RECORD_FORMAT = 1;
+const LOOPBACKS = ['localhost', '127.0.0.1', '::1'];
 /** The bundle's name has a hash of its content, which distinguishes two tarballs with the same version. */
 export const BUILD = basename(import.meta.filename);
 
@@ -45,6 +46,8 @@ export interface InstanceFacts {
   /** Empty for an ephemeral broker. */
   readonly dataDirectories: readonly string[];
   readonly brokers: readonly BrokerFacts[];
+  /** See `optionsDigest`. It is absent from records that earlier releases wrote. */
+  readonly optionsDigest?: string;
 }
 
 interface Published extends InstanceFacts {
@@ -57,10 +60,7 @@ interface Published extends InstanceFacts {
   readonly networkNamespace: string | null;
 }
 
-export interface Instance extends Published {
-  readonly pid: number;
-  readonly startTime: string | null;
-}
+export interface Instance extends Published, Omit<FoundRecord, 'content'> {}
 
 /**
  * Publishes this process's state. Only the CLI publishes such a record, so `ottla stop` never signals a program that
@@ -73,6 +73,7 @@ export class InstanceRecord {
   constructor(
     facts: Pick<InstanceFacts, 'listening' | 'dataDirectories' | 'processRoles'> & {
       readonly securityProtocol: string;
+      readonly optionsDigest: string;
     },
   ) {
     this.#published = {
@@ -89,6 +90,7 @@ export class InstanceRecord {
       ...(facts.processRoles && { processRoles: facts.processRoles }),
       dataDirectories: facts.dataDirectories.map(realPath),
       brokers: [],
+      optionsDigest: facts.optionsDigest,
     };
     this.#record = publishRecord(this.#published);
   }
@@ -109,11 +111,15 @@ export class InstanceRecord {
   }
 }
 
-export function runningInstances(programs?: RegExp): Instance[] {
-  return findRecords(undefined, programs).flatMap(({ pid, startTime, content }) => {
-    const published = content as Published | null;
-    return published?.format === RECORD_FORMAT ? [{ ...published, pid, startTime }] : [];
-  });
+/** Only the instances that `matches` selects are probed. `isQuick` is that of `RecordSearch`. */
+export async function runningInstances(
+  matches: (instance: Instance) => boolean = () => true,
+  { isQuick = false } = {},
+): Promise<Instance[]> {
+  const instanceOf = ({ content, ...owner }: FoundRecord): Instance => ({ ...(content as Published), ...owner });
+  const isWanted = (record: FoundRecord): boolean =>
+    (record.content as Published | null)?.format === RECORD_FORMAT && matches(instanceOf(record));
+  return (await findRecords({ matches: isWanted, isQuick })).map(instanceOf);
 }
 
 export type Selector =
@@ -125,17 +131,28 @@ export type Selector =
 export function isSelected(instance: Instance, selector: Selector): boolean {
   switch (selector.kind) {
     case 'default':
-      return (
-        instance.workingDirectory === realPath('.') || instance.dataDirectories.includes(realPath(DEFAULT_DATA_DIR))
-      );
+      return wasStartedHere(instance) || isSelected(instance, { kind: 'dataDir', path: DEFAULT_DATA_DIR });
     case 'dataDir':
-      return instance.dataDirectories.includes(realPath(selector.path));
+      return instance.dataDirectories.some((directory) => isSamePath(directory, realPath(selector.path)));
     case 'address':
       return (
         sharesNetwork(instance) &&
         instance.listening.some(({ host, port }) => port === selector.port && accepts(host, selector.host))
       );
   }
+}
+
+export function wasStartedHere({ workingDirectory }: Instance): boolean {
+  return isSamePath(workingDirectory, realPath('.'));
+}
+
+/** On Windows, `relative` ignores case. */
+function isSamePath(one: string, other: string): boolean {
+  return one === other || (process.platform === 'win32' && relative(one, other) === '');
+}
+
+export function disruptionOn({ brokers, listening }: Instance, port: number): BrokerFacts['disruption'] {
+  return brokers[listening.findIndex((each) => each.port === port)]?.disruption;
 }
 
 export function expectsTls({ securityProtocol = 'PLAINTEXT' }: InstanceFacts): boolean {
@@ -152,13 +169,15 @@ export function sharesNetwork(instance: Instance): boolean {
  */
 function accepts(listening: string, wanted: string | null): boolean {
   if (wanted === null || wanted === listening) return true;
-  const loopbacks = ['localhost', '127.0.0.1', '::1'];
-  if (!['', '*', '0.0.0.0', '::'].includes(listening)) {
-    return [listening, wanted].includes('localhost') && [listening, wanted].every((host) => loopbacks.includes(host));
-  }
+  if (['', '*', '0.0.0.0', '::'].includes(listening)) return isThisMachine(wanted);
+  return [listening, wanted].includes('localhost') && [listening, wanted].every((host) => LOOPBACKS.includes(host));
+}
+
+export function isThisMachine(host: string): boolean {
+  if (LOOPBACKS.includes(host)) return true;
   const { hostname, networkInterfaces } = process.getBuiltinModule('node:os');
   const addresses = Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
-  return [...loopbacks, '0.0.0.0', '::', hostname(), ...addresses].includes(wanted);
+  return ['0.0.0.0', '::', hostname(), ...addresses].includes(host);
 }
 
 /** Splits the first `host:port` of a comma-separated list. */
@@ -168,10 +187,13 @@ export function firstAddress(addresses: string): Address {
   return { host: first.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(first.slice(colon + 1)) };
 }
 
-/** Resolves symbolic links. If the path does not exist, the links in its longest existing prefix are resolved. */
+/**
+ * Resolves symbolic links, short names and the case of names. If the path does not exist, its longest existing prefix is
+ * resolved.
+ */
 function realPath(path: string): string {
   try {
-    return realpathSync(path);
+    return realpathSync.native(path);
   } catch {
     try {
       const absolute = resolve(path);

@@ -107,7 +107,7 @@ export function probe(path: string): SocketState {
  * Calls `use` with a path that is short enough for a socket. A long path is replaced with a path through /proc/self/fd
  * on Linux, and through a temporary symbolic link elsewhere.
  */
-function withShortPath<Result>(path: string, use: (short: string) => Result): Result {
+export function withShortPath<Result>(path: string, use: (short: string) => Result): Result {
   if (Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX) return use(path);
   if (process.platform !== 'linux') {
     // $TMPDIR is not used, because on macOS it takes up half of a socket's path.

@@ -77,7 +77,8 @@ export function posixLockHolder(path: string): number | null {
   });
 }
 
-function exists(pid: number): boolean {
+/** Whether any process has this id. */
+export function exists(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;

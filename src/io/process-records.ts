@@ -5,24 +5,26 @@
  *
  * - On systems with /proc, the process creates a file, deletes it at once and keeps it open. Readers find the file
  *   among the process's file descriptors. The kernel frees the file when the process exits, even after a crash.
- * - Without /proc, the record stays in the temporary directory, and is valid only while the socket beside it is
- *   listening. Readers delete the files that a killed process left behind. macOS deletes temporary files after three
- *   days without use, so the process watches its files and creates them again.
+ * - Without /proc, the record stays in a directory, and is valid only while its socket is listening (record-socket.ts).
+ *   Readers delete the files that a killed process left behind. macOS deletes temporary files after three days without
+ *   use, so the process watches its files and creates them again.
  */
 import * as fs from 'node:fs';
-import { tmpdir } from 'node:os';
+import { tmpdir, userInfo } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { listenAt, probe } from './lock-socket.ts';
-import { attempt, pidNamespace, type RecordedProcess, startTimeOf } from './process-identity.ts';
+import { listenAt } from './lock-socket.ts';
+import { attempt, exists, pidNamespace, type RecordedProcess, startTimeOf } from './process-identity.ts';
+import { contact, listenForStop, type StopPipe } from './record-socket.ts';
 import { removeFile } from './remove-file.ts';
 
-const RECORD_NAME = /^ottla-\d+-\w+\.process$/;
+const RECORD_NAME = /^ottla-(\d+)-\w+\.process$/;
 const DELETED_SUFFIX = ' (deleted)';
 const RECORD_BYTES_MAX = 1 << 20;
 /** The number of attempts to read a record. During an update, a reader may see a partly written record. */
 const READ_ATTEMPTS = 3;
 
-export type RecordPlace = { readonly kind: 'proc' } | { readonly kind: 'directory'; readonly path: string };
+/** A process publishes its record in the first of `paths` that it can write to. */
+export type RecordPlace = { readonly kind: 'proc' } | { readonly kind: 'directory'; readonly paths: readonly string[] };
 
 export interface OwnRecord {
   /** Replaces the content. It never throws. */
@@ -30,17 +32,36 @@ export interface OwnRecord {
 }
 
 export interface FoundRecord extends Pick<RecordedProcess, 'pid' | 'startTime'> {
+  /** It is present on Windows. */
+  readonly pipe?: StopPipe | undefined;
   readonly content: unknown;
 }
 
-function systemPlace(): RecordPlace {
-  return pidNamespace() === null ? { kind: 'directory', path: tmpdir() } : { kind: 'proc' };
+export interface RecordSearch {
+  /** Selects the records that matter to the caller, so that no other process is probed. */
+  readonly matches?: (record: FoundRecord) => boolean;
+  /**
+   * The search in /proc reads every descriptor of every process. A quick one skips the programs that do not look like
+   * Ottla, such as browsers and JVMs, so it can miss a record.
+   */
+  readonly isQuick?: boolean;
 }
 
-/** Returns null if no record can be stored, as on Windows or without a writable temporary directory. */
+/** No variable decides where a record goes, because an IDE's terminal or an SSH session has other values. */
+export function systemPlace(): RecordPlace {
+  if (pidNamespace() !== null) return { kind: 'proc' };
+  // Earlier releases publish in $TMPDIR, and a sandbox may allow nothing else.
+  if (process.platform !== 'win32') return { kind: 'directory', paths: ['/tmp', tmpdir()] };
+  const profile = attempt(() => userInfo().homedir);
+  return { kind: 'directory', paths: profile ? [join(profile, 'AppData', 'Local', 'ottla', 'processes')] : [] };
+}
+
+/** Returns null if no record can be stored. */
 export function publishRecord(content: unknown, place: RecordPlace = systemPlace()): OwnRecord | null {
   const name = `ottla-${process.pid}-${process.hrtime.bigint().toString(36)}.process`;
-  const identity = { pid: process.pid, startTime: startTimeOf(process.pid), pidNamespace: pidNamespace() };
+  const pipe = process.platform === 'win32' ? listenForStop(() => process.emit('SIGTERM', 'SIGTERM')) : undefined;
+  if (pipe === null) return null;
+  const identity = { pid: process.pid, startTime: startTimeOf(process.pid), pidNamespace: pidNamespace(), pipe };
   let latest = content;
   const write = (next: unknown): boolean => {
     latest = next;
@@ -60,7 +81,10 @@ export function publishRecord(content: unknown, place: RecordPlace = systemPlace
     file = created;
     write(latest);
   };
-  let file = place.kind === 'proc' ? openDeleted(name) : openWithSocket(join(place.path, name), moveTo);
+  let file = place.kind === 'proc' ? openDeleted(name) : null;
+  for (const directory of place.kind === 'proc' ? [] : place.paths) {
+    file ??= pipe ? attempt(() => openUntilExit(join(directory, name))) : openWithSocket(join(directory, name), moveTo);
+  }
   return write(content) ? { update: write } : null;
 }
 
@@ -77,15 +101,19 @@ function openDeleted(name: string): number | null {
   return null;
 }
 
+function openUntilExit(path: string): number {
+  fs.mkdirSync(dirname(path), { recursive: true });
+  const file = fs.openSync(path, 'wx', 0o600);
+  process.once('exit', () => attempt(() => removeFile(path)));
+  return file;
+}
+
 function openWithSocket(path: string, onRecreated: (file: number) => void): number | null {
   let socket = listenAt(`${path}.sock`);
   if (socket === null) return null;
   try {
-    const file = fs.openSync(path, 'wx', 0o600);
-    process.once('exit', () => {
-      removeFile(path);
-      socket?.close();
-    });
+    const file = openUntilExit(path);
+    process.once('exit', () => socket?.close());
     watchFiles(path, () => {
       if (socket !== null && !fs.existsSync(`${path}.sock`)) {
         socket.close();
@@ -111,20 +139,37 @@ function watchFiles(prefix: string, restore: () => void): void {
   );
 }
 
-/**
- * The records of this user's running processes in this PID namespace. The search in /proc reads every descriptor of
- * every process, so a caller that may miss a record can limit it to the executables whose names match `programs`.
- */
-export function findRecords(place: RecordPlace = systemPlace(), programs?: RegExp): FoundRecord[] {
-  const found = place.kind === 'proc' ? findInProc(programs) : findInDirectory(place.path);
+/** Returns the records of this user's running processes in this PID namespace. */
+export async function findRecords(
+  { matches = () => true, isQuick = false }: RecordSearch = {},
+  place: RecordPlace = systemPlace(),
+): Promise<FoundRecord[]> {
+  const found =
+    place.kind === 'proc' ? findInProc(isQuick).filter(matches) : await findInDirectories(place.paths, matches);
   return found.sort((a, b) => a.pid - b.pid);
 }
 
-function findInProc(programs?: RegExp): FoundRecord[] {
+/** Asks the process to shut down cleanly. Resolves with an error's code, unless it was asked or has already ended. */
+export async function requestStop({ pid, pipe }: Pick<FoundRecord, 'pid' | 'pipe'>): Promise<string | null> {
+  if (pipe === undefined) return sendSignal(pid, 'SIGTERM');
+  const code = await contact(pipe.path, pipe.secret);
+  return code === 'ENOENT' ? null : code;
+}
+
+/** Returns an error's code, unless the signal was sent or the process has already ended. */
+export function sendSignal(pid: number, signal: NodeJS.Signals | number): string | null {
+  try {
+    process.kill(pid, signal);
+    return null;
+  } catch (error) {
+    const { code = 'UNKNOWN' } = error as NodeJS.ErrnoException;
+    return code === 'ESRCH' ? null : code;
+  }
+}
+
+function findInProc(isQuick: boolean): FoundRecord[] {
   const pids = listOrEmpty('/proc').filter((name) => /^\d+$/.test(name) && isOwnedByThisUser(`/proc/${name}`));
-  const isSearched = (pid: string): boolean =>
-    programs?.test(basename(attempt(() => fs.readlinkSync(`/proc/${pid}/exe`)) ?? '')) ?? true;
-  return pids.filter(isSearched).flatMap((pid) =>
+  return (isQuick ? pids.filter(mayRunOttla) : pids).flatMap((pid) =>
     listOrEmpty(`/proc/${pid}/fd`).flatMap((descriptor) => {
       const path = `/proc/${pid}/fd/${descriptor}`;
       const record = isRecordDescriptor(path) ? readRecord(path) : null;
@@ -132,6 +177,12 @@ function findInProc(programs?: RegExp): FoundRecord[] {
       return record?.pid === Number(pid) ? [record] : [];
     }),
   );
+}
+
+function mayRunOttla(pid: string): boolean {
+  const program = basename(attempt(() => fs.readlinkSync(`/proc/${pid}/exe`)) ?? '');
+  if (/^(node|bun|deno)/.test(program)) return true;
+  return /ottla|main\.cjs/.test(attempt(() => fs.readFileSync(`/proc/${pid}/cmdline`, 'latin1')) ?? '');
 }
 
 function isRecordDescriptor(path: string): boolean {
@@ -143,15 +194,24 @@ function isRecordDescriptor(path: string): boolean {
   }
 }
 
-function findInDirectory(directory: string): FoundRecord[] {
-  return listOrEmpty(directory).flatMap((name) => {
-    const path = join(directory, name);
-    if (!RECORD_NAME.test(name) || !isOwnedByThisUser(path) || !isOwnedByThisUser(`${path}.sock`)) return [];
-    const state = probe(`${path}.sock`);
-    if (state === 'closed') for (const stale of [path, `${path}.sock`]) removeFile(stale);
-    const record = state === 'listening' ? readRecord(path) : null;
-    return record === null ? [] : [record];
+async function findInDirectories(
+  directories: readonly string[],
+  matches: (record: FoundRecord) => boolean,
+): Promise<FoundRecord[]> {
+  // Two of the directories may be the same one.
+  const paths = new Map(directories.flatMap((each) => listOrEmpty(each).map((name) => [name, join(each, name)])));
+  const checks = [...paths].map(async ([name, path]) => {
+    const pid = Number(RECORD_NAME.exec(name)?.[1]);
+    if (!(pid > 0) || !isOwnedByThisUser(path)) return [];
+    // A refused connection is no evidence of an exit, because macOS also refuses one if the backlog is full.
+    if (!exists(pid)) for (const stale of [path, `${path}.sock`]) attempt(() => removeFile(stale));
+    const record = readRecord(path);
+    if (record === null || !matches(record)) return [];
+    if (record.pipe === undefined && !isOwnedByThisUser(`${path}.sock`)) return [];
+    const failure = await contact(record.pipe?.path ?? `${path}.sock`).catch(String);
+    return failure === null ? [record] : [];
   });
+  return (await Promise.all(checks)).flat();
 }
 
 function readRecord(path: string): FoundRecord | null {
@@ -160,10 +220,10 @@ function readRecord(path: string): FoundRecord | null {
       const stat = fs.statSync(path);
       if (!stat.isFile() || stat.size > RECORD_BYTES_MAX) return null;
       const [line = ''] = fs.readFileSync(path, 'utf8').split('\n', 1);
-      const { pid, startTime, pidNamespace: namespace, content } = JSON.parse(line) as Record<string, unknown>;
+      const { pid, startTime, pidNamespace: namespace, pipe, content } = JSON.parse(line) as Record<string, unknown>;
       if (typeof pid !== 'number' || !Number.isInteger(pid) || pid <= 0 || namespace !== pidNamespace()) return null;
-      const currentStartTime = startTimeOf(pid);
-      return startTime === currentStartTime ? { pid, startTime: currentStartTime, content } : null;
+      const record = { pid, startTime: startTimeOf(pid), pipe: pipe as StopPipe | undefined, content };
+      return startTime === record.startTime ? record : null;
     } catch {
       // The record is being written, or its process has just ended.
     }
@@ -173,7 +233,8 @@ function readRecord(path: string): FoundRecord | null {
 
 function isOwnedByThisUser(path: string): boolean {
   try {
-    return fs.lstatSync(path).uid === process.geteuid?.();
+    // Windows reports no owner, but only the user can write to the profile.
+    return fs.lstatSync(path).uid === (process.geteuid?.() ?? 0);
   } catch {
     return false;
   }

@@ -10,7 +10,7 @@ import { until } from '../support/until.ts';
 
 const main = join(repositoryPath, 'dist/bundle/main.cjs');
 const hasProc = process.platform === 'linux';
-/** Windows has no signals, file modes or instance records. */
+/** Windows has no signals or file modes, and cannot rename a folder that has open files. */
 const unixTest = test.skipIf(process.platform === 'win32');
 const pidOf = (banner: string) => Number(/process id +(\d+)/.exec(banner)![1]);
 
@@ -48,7 +48,7 @@ describe('a detached start', () => {
     expect(starts).toMatchObject([{ exitCode: 0 }, { exitCode: 0 }, { exitCode: 0 }]);
     const printed = starts.map(({ stderr }) => stderr).join('');
     expect(printed.match(/already serves.*\n.*new options/g)).toHaveLength(2);
-    expect(printed.match(process.platform === 'win32' ? /before reinstalling/g : / stop --port/g)).toHaveLength(3);
+    expect(printed.match(/ stop --port/g)).toHaveLength(3);
     expect(printed).not.toContain('It runs');
     expect(printed).toContain(log);
     expect(printed).not.toContain('Ctrl-C');
@@ -134,7 +134,10 @@ controller.listener.names=CONTROLLER\ncontroller.quorum.voters=2@127.0.0.1:${por
     fs.symlinkSync(cwd, join(cwd, '.ottla'));
     expect(await detach()).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/symbolic link.*LOG_DIR/) });
     await node([main, '--detach', '--ephemeral', '--port', `${port}`], { LOG_DIR: 'logs' });
-    expect(fs.readdirSync(join(cwd, 'logs'))).toEqual(['.gitignore', `ottla-${port}.log`]);
+    expect(fs.readdirSync(join(cwd, 'logs')).filter((name) => !name.endsWith('.json'))).toEqual([
+      '.gitignore',
+      `ottla-${port}.log`,
+    ]);
   });
 
   test.each([
@@ -160,7 +163,7 @@ describe('a start that finds a broker', () => {
     expect(await ottla('produce', 'orders', 'a', '--port', `${port}`)).toMatchObject({ exitCode: 0 });
   });
 
-  unixTest("names another project's folder, and a command that stops its broker", async () => {
+  test("names another project's folder, and a command that stops its broker", async () => {
     const [other, { port, ottla, follow, detach }] = [await project(), await project()];
     const taken = `--port=${port + 1}`;
     await other.ottla('--detach', '--ephemeral', taken);
@@ -173,7 +176,7 @@ describe('a start that finds a broker', () => {
     expect((await follow(results[0]!.stderr)).stdout).toContain('Stopped');
   });
 
-  unixTest('leaves the port of a killed broker to its cluster, and says how to bring it back', async () => {
+  test('leaves the port of a killed broker to its cluster, and says how to bring it back', async () => {
     const [other, { port, ottla, follow, detach }] = [await project(), await project()];
     await detach('--brokers=3', '--ephemeral');
     await ottla('broker', 'kill', '1', `--port=${port + 1}`);
@@ -184,7 +187,7 @@ describe('a start that finds a broker', () => {
     expect(await detach('--brokers=3')).toMatchObject({ exitCode: 0 });
   });
 
-  unixTest("names the broker that has taken a killed broker's port, and can stop each of the two", async () => {
+  test("names the broker that has taken a killed broker's port, and can stop each of the two", async () => {
     const [other, { port, ottla, follow, detach }] = [await project(), await project()];
     await detach('--brokers=3', '--ephemeral');
     await ottla('broker', 'kill', '1', `--port=${port}`);
@@ -195,6 +198,65 @@ describe('a start that finds a broker', () => {
     expect(choices).toContain(`stop --bootstrap localhost:${port + 1}`);
     expect(choices).toContain(`stop --data-dir ${other.cwd}`);
     expect((await follow((await detach('--brokers=3')).stderr)).stdout).toContain(`(process ${intruder.pid})`);
+  });
+
+  const YAML = 'users:\n  - { username: alice, password: secret }\ntopics:\n  - orders\n';
+  test.each(['1', '3'])('says whether the options of %s brokers have changed, and changes nothing', async (count) => {
+    const { cwd, port, node, detach, processes } = await project();
+    const start = async (
+      yaml: string,
+      flags = '--override=num.partitions=2 --override=log.retention.hours=1',
+      env = {},
+    ) => {
+      fs.writeFileSync(join(cwd, 'ottla.yaml'), yaml);
+      const result = await node([main, '--detach', `--port=${port}`, `--brokers=${count}`, ...flags.split(' ')], env);
+      expect(result.exitCode, result.stderr).toBe(0);
+      return /older options.*ottla\.yaml.*\n.* stop --port/.test(result.stderr);
+    };
+    await start(YAML);
+    const before = processes();
+    const reordered = '--override=log.retention.hours=1 --data-dir=./data --override=num.partitions=2';
+    expect(await start(`# A comment\n${YAML}`, reordered)).toBe(false);
+    expect(await start(`${YAML}  - refunds\n`)).toBe(true);
+    expect(await start(YAML.replace('secret', 'other'))).toBe(true);
+    expect(await start(YAML, '--override=num.partitions=2')).toBe(true);
+    expect(await start(YAML, undefined, { KAFKA_NUM_IO_THREADS: '4' })).toBe(true);
+    expect(await start(YAML)).toBe(false);
+    expect((await detach('--no-project')).stderr).toContain('older options');
+    expect(processes()).toEqual(before);
+  });
+
+  test('notices a changed properties file of a broker that runs in the foreground', async () => {
+    const { cwd, port, ottla } = await project();
+    const settings = `process.roles=broker,controller\nnode.id=1\nlog.dirs=data\ncontroller.listener.names=CONTROLLER
+listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}\ncontroller.quorum.voters=1@127.0.0.1:${port + 1}`;
+    const file = join(cwd, 'server.properties');
+    fs.writeFileSync(file, settings);
+    const broker = startProcess(process.execPath, [main, 'server.properties'], { cwd });
+    onTestFinished(() => broker.stop());
+    await until(() => broker.output().includes('process id'));
+    fs.appendFileSync(file, '\n# A comment');
+    expect((await ottla('--detach', 'server.properties')).stderr).not.toContain('older options');
+    fs.appendFileSync(file, '\nnum.partitions=2');
+    expect((await ottla('--detach', 'server.properties')).stderr).toContain('older options');
+  });
+
+  test('finds a broker that only the log folder knows, and claims nothing without a digest', async () => {
+    const { bundle } = install();
+    const { cwd, port, node, ottla, detach } = await project();
+    const file = join(bundle, fs.readdirSync(bundle).find((name) => name.startsWith('ottla-'))!);
+    // The bundle's parts are found by their positions, so no length may change.
+    const unpublished = (line: string) => 'this.#record = null;'.padEnd(line.length);
+    const code = fs.readFileSync(file, 'utf8').replace(/this\.#record = .*publishRecord.*/, unpublished);
+    fs.writeFileSync(file, code.replace('optionsDigest: facts', 'anotherDigest: facts'));
+    const pid = pidOf((await node([join(bundle, 'main.cjs'), '--detach', '--ephemeral', `--port=${port}`])).stderr);
+    expect(fs.existsSync(join(cwd, `.ottla/ottla-${port}.json`))).toBe(true);
+    const { exitCode, stderr } = await detach('--topic=orders');
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining('already serves')]);
+    expect(stderr).not.toContain('older options');
+    expect(await ottla('stop')).toMatchObject({ exitCode: 4, stderr: expect.stringContaining(`process ${pid}`) });
+    process.kill(pid, 'SIGKILL');
+    await until(async () => (await ottla('status')).exitCode === 3);
   });
 
   const otherVersion = version.replace(/\d/g, '9');

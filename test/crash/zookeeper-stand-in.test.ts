@@ -81,7 +81,7 @@ test('brokers that start together form one cluster, which outlives the stand-in 
 
   const fourth = brokers.find((broker) => /node id +1004/.test(broker.output()));
   // kafka-server-stop selects by this record. It is not run here, because it would also stop the brokers of other tests.
-  expect(runningInstances().find(({ pid }) => pid === fourth.child.pid).processRoles).toEqual(['broker']);
+  expect((await runningInstances(({ pid }) => pid === fourth.child.pid))[0].processRoles).toEqual(['broker']);
 
   await Promise.all([standIn, ...brokers].map((each) => each.stop('SIGKILL')));
   // Another program takes a voter's controller port in the meantime.

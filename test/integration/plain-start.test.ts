@@ -61,8 +61,8 @@ test('an embedded start and a round trip load only what they use', async () => {
 test('the command loads only what it uses before its banner', async () => {
   const { first } = started('ottla.runCommandLine()', { args: ['--ephemeral', '--port', '0'] });
   expect(await first).toEqual({
-    // Without /proc, the record of the process needs the code for a lock's socket.
-    parts: [...CORE, 'cli', ...(process.platform === 'linux' ? [] : ['disk'])],
+    // Without /proc, the record of the process needs a socket.
+    parts: [...CORE, 'cli', ...(process.platform === 'linux' ? [] : ['sockets'])],
     builtIns: ['module', 'os', 'tty', 'worker_threads'],
   });
 });

@@ -6,7 +6,7 @@ import { OWNERS, ownerOf } from '../../.ci/owners.js';
 import { partsOf } from '../../.ci/parts.js';
 import { ALONE, benchMain, COMPARED, WITH_PACKAGES } from '../compat/bench/smoke-runs.ts';
 import { SHARDS } from '../support/gate/shards.ts';
-import { MOCKS_MODULES, SLOWEST_FILES } from '../support/gate/suites.ts';
+import { MOCKS_MODULES, SLOWEST_FILES, WITHOUT_PROC_FILES } from '../support/gate/suites.ts';
 import { repositoryPath, runOrThrow } from '../support/processes.ts';
 import { prepareGo, prepareJava, prepareKcat, preparePython } from '../support/toolchain.ts';
 
@@ -19,18 +19,21 @@ async function filesRunBy(script: string, choice: string) {
   const listing = await runOrThrow(process.execPath, [vitest, 'list', filter!, '--filesOnly', '--json'], {
     env: { ...process.env, OTTLA_SHARD: choice },
   });
-  return (JSON.parse(listing) as { file: string; projectName: string }[]).map(({ file, projectName }) => {
-    const path = relative(repositoryPath, file).replaceAll('\\', '/');
-    const shard = SHARDS.find(({ name }) => name === projectName.split(':')[1]);
-    const isRepeat = shard !== undefined && ownerOf(path) !== shard.name;
-    return {
-      path,
-      shard,
-      isRepeat,
-      ignoresCase: projectName.includes('case-insensitive'),
-      canMock: projectName.endsWith('-mocking'),
-    };
-  });
+  const listed = JSON.parse(listing) as { file: string; projectName: string }[];
+  return listed
+    .filter(({ projectName }) => projectName !== 'compat-without-proc')
+    .map(({ file, projectName }) => {
+      const path = relative(repositoryPath, file).replaceAll('\\', '/');
+      const shard = SHARDS.find(({ name }) => name === projectName.split(':')[1]);
+      const isRepeat = shard !== undefined && ownerOf(path) !== shard.name;
+      return {
+        path,
+        shard,
+        isRepeat,
+        ignoresCase: projectName.includes('case-insensitive'),
+        canMock: projectName.endsWith('-mocking'),
+      };
+    });
 }
 
 function filesIn(folder: string, pattern = /\.(test|spec)\.[cm]?[jt]s$/): string[] {
@@ -124,7 +127,9 @@ test('the lists of exceptions and the shards name only files that exist', () => 
   expect(
     sharded.filter((entry) => !tests.some((path) => new RegExp(`^${entry.replace('*', '[^/]*')}`).test(path))),
   ).toEqual([]);
-  expect(SLOWEST_FILES.filter((path) => !existsSync(join(repositoryPath, path)))).toEqual([]);
+  expect([...SLOWEST_FILES, ...WITHOUT_PROC_FILES].filter((path) => !existsSync(join(repositoryPath, path)))).toEqual(
+    [],
+  );
 });
 
 test.each([prepareJava, preparePython, prepareGo, prepareKcat])(

@@ -55,7 +55,7 @@ const composition = new Set(['main.ts', 'index.ts', 'cli', 'local', 'node']);
 
 /** The only files that may import each Node or npm module. Folders end with a slash. */
 const restrictedModules: Record<string, readonly string[]> = {
-  'node:net': ['net/', 'io/lock-socket.ts'],
+  'node:net': ['net/', 'io/lock-socket.ts', 'io/record-socket.ts'],
   'node:tls': ['net/'],
   'node:dns': ['net/'],
   'node:dns/promises': ['net/'],

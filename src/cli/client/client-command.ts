@@ -12,6 +12,8 @@ export interface ClientCommand extends ConnectionArguments {
   readonly kind: 'client';
   /** Whether the command also tries the other brokers of the local cluster that an address belongs to. */
   readonly findsCluster: boolean;
+  /** False if the command works without a broker. */
+  readonly usesBroker: boolean;
   /** The value of `--registry`, which may hold a password. */
   readonly registryUrl: string | null;
   readonly clientId: string;
@@ -35,6 +37,7 @@ export function clientCommandOf(name: string, flags: ConnectionFlags, run: Clien
     ...connectionOf(flags),
     // A health check must fail for an address that is down.
     findsCluster: name !== 'wait',
+    usesBroker: name !== 'completion' && !(name === 'schemas' && flags.registry !== undefined),
     registryUrl: flags.registry ?? null,
     clientId: `ottla-${name}`,
     json: flags.json ?? false,

@@ -9,7 +9,7 @@ import { type EnclosingBroker, enclosingBroker } from '../../toolkit/control-api
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import { type ClientSasl, loadSasl } from './client-sasl.ts';
 import { type ClientSettings, readClientSettings } from './client-settings.ts';
-import { loadTls } from './client-tls.ts';
+import { type CommandTls, loadTls } from './client-tls.ts';
 import { addresses } from './flag-values.ts';
 import { localAuthorities } from './local-brokers.ts';
 import { readAuthorities } from './pem-files.ts';
@@ -37,7 +37,7 @@ export interface ClientProperties {
   readonly bootstrap: readonly Endpoint[];
   /** Whether `bootstrap` is the value of OTTLA_BOOTSTRAP. */
   readonly usesBootstrapVariable: boolean;
-  readonly tls: ClientTls | null;
+  readonly tls: CommandTls | null;
   readonly sasl: ClientSasl | null;
   /** It is set inside `ottla run`, unless the user chose an address or an identity. */
   readonly control?: EnclosingBroker['control'] | undefined;
@@ -82,7 +82,7 @@ export async function loadClientProperties(
       throw new TestkitError('OTTLA_INVALID_ARGUMENT', '--sasl-mechanism needs --user.');
     }
     const findLocal = flags.tls === true ? () => localAuthorities(bootstrap) : undefined;
-    const findAuthorities = caCertificate ? () => [caCertificate] : findLocal;
+    const findAuthorities = caCertificate ? async () => [caCertificate] : findLocal;
     const hasTls = usesTls(protocol) || findAuthorities !== undefined || ca !== undefined;
     const hasSasl = usesSasl(protocol) || login !== undefined || mechanism !== undefined;
     return {

@@ -11,7 +11,12 @@ export interface TrustOptions {
   /** These CAs replace all that the settings say about trusting the certificate's issuer. */
   readonly authorities?: readonly string[] | undefined;
   /** Returns the CAs to trust if none is configured, or null for the system's. */
-  readonly findAuthorities?: (() => readonly string[] | null) | undefined;
+  readonly findAuthorities?: (() => Promise<readonly string[] | null>) | undefined;
+}
+
+export interface CommandTls extends ClientTls {
+  /** Repeats the search of `TrustOptions`, for a command that may have begun before the broker did. */
+  findAuthorities?(): Promise<void>;
 }
 
 export const VERIFICATION_SETTING = 'enable.ssl.certificate.verification';
@@ -25,7 +30,7 @@ const PEM_SETTINGS = [
 ];
 
 /** Rejects with ConfigError. */
-export async function loadTls(given: ClientSettings, trust: TrustOptions = {}): Promise<ClientTls> {
+export async function loadTls(given: ClientSettings, trust: TrustOptions = {}): Promise<CommandTls> {
   const { authorities, findAuthorities } = trust;
   const isReplaced = (name: string) => /^ssl\.(truststore|ca)\./.test(name) || name === VERIFICATION_SETTING;
   const values = new Map([...given].filter(([name]) => authorities === undefined || !isReplaced(name)));
@@ -54,15 +59,12 @@ export async function loadTls(given: ClientSettings, trust: TrustOptions = {}): 
   const trusted = authorities ?? stores.trustedPem;
   const tls = { context: contextFor(trusted), verifiesHostName, trustsAnyCertificate: !verifiesCertificate(values) };
   if (trusted !== null || findAuthorities === undefined) return tls;
-  let found: TlsContext | undefined;
-  return {
-    ...tls,
-    // The search waits for the first connection, because `ottla wait` may begin before the broker does.
-    get context() {
-      found ??= contextFor(findAuthorities());
-      return found;
-    },
+  const search = async (): Promise<void> => {
+    const found = await findAuthorities();
+    if (found !== null) tls.context = contextFor(found);
   };
+  await search();
+  return Object.assign(tls, { findAuthorities: search });
 }
 
 function verifiesCertificate(values: ClientSettings): boolean {

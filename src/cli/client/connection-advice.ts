@@ -1,6 +1,7 @@
 /** Says how to correct the connection's settings, in terms of the flags, file or variables that they came from. */
 import type { OptionHints } from '../../toolkit/control-api/remote/failure-causes.ts';
 import { invocation } from '../invocation.ts';
+import { wasStartedHere } from '../running-brokers.ts';
 import type { ClientProperties } from './client-properties.ts';
 import type { ClientFailure } from './client-sockets.ts';
 import { instancesAt } from './local-brokers.ts';
@@ -39,17 +40,13 @@ export function addressAdvice({ path, isFromVariables, acceptsOttlaFlags }: Advi
 }
 
 /** A new broker on the port of a cluster's dead broker would be empty, and would keep that broker from returning. */
-export function noListenerAdvice(properties: AdvisedClient): string {
+export async function noListenerAdvice(properties: AdvisedClient): Promise<string> {
   if (!properties.acceptsOttlaFlags) return addressAdvice(properties);
-  const [instance] = instancesAt(properties.bootstrap);
-  if (instance !== undefined) {
-    const status = `${invocation()} status --port ${instance.listening[0]!.port}`;
-    return `Ottla is running as process ${instance.pid}, but does not serve there now. "${status}" shows its state.`;
-  }
-  // On Windows, a running cluster cannot be found.
-  return process.platform === 'win32'
-    ? `Give a running broker's address with --bootstrap. If none is running, start one with "${invocation()}".`
-    : `Start a broker with "${invocation()}", or give its address with --bootstrap.`;
+  const [instance] = await instancesAt(properties.bootstrap);
+  if (instance === undefined) return `Start a broker with "${invocation()}", or give its address with --bootstrap.`;
+  const folder = wasStartedHere(instance) ? '' : ` It was started in ${instance.workingDirectory}.`;
+  const status = `${invocation()} status --port ${instance.listening[0]!.port}`;
+  return `Ottla is running as process ${instance.pid}, but does not serve there now.${folder} "${status}" shows its state.`;
 }
 
 /** Says how to turn TLS on if it is off, and off if it is on. */

@@ -51,7 +51,7 @@ export async function bootstrapProblem(
   const failure = failures.find(({ security }) => security !== null) ?? failures.find(({ error }) => !error.isRefused);
   if (failure === undefined) {
     const addresses = failures.map(({ address }) => formatEndpoint(address)).join(', ');
-    return unreachable(`Nothing is listening at ${addresses}. ${noListenerAdvice(properties)}`);
+    return unreachable(`Nothing is listening at ${addresses}. ${await noListenerAdvice(properties)}`);
   }
   const { address, security } = failure;
   const broker = `The broker at ${formatEndpoint(address)}`;

@@ -11,7 +11,7 @@ import type { OperationTable } from '../../toolkit/control-api/operation.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 import type { Backend } from '../../toolkit/public/operations.ts';
 import type { ClientCommand } from './client-command.ts';
-import { loadClientProperties } from './client-properties.ts';
+import { type ClientProperties, loadClientProperties } from './client-properties.ts';
 import { VERIFICATION_SETTING } from './client-tls.ts';
 import type { AdvisedClient } from './connection-advice.ts';
 import { connectionFlags } from './connection-flags.ts';
@@ -20,7 +20,7 @@ import { exitCodeOf, INCOMPATIBLE_EXIT_CODE, IncompatibleSchemaError, NegativeRe
 import { httpBackend } from './http-backend.ts';
 import { httpInsight } from './http-insight.ts';
 import { httpRegistry, mayHaveSubjects } from './http-registry.ts';
-import { withClusterAddresses } from './local-brokers.ts';
+import { findLocalBrokers, withClusterAddresses } from './local-brokers.ts';
 import { Output, OutputClosedError, type OutputStream } from './output.ts';
 import { SocketBrokers } from './socket-brokers.ts';
 
@@ -39,7 +39,7 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
   let brokers: SocketBrokers | null = null;
   try {
     const given = await loadClientProperties(command, streams.env ?? {});
-    const bootstrap = command.findsCluster ? await withClusterAddresses(given.bootstrap) : given.bootstrap;
+    const bootstrap = await chooseBootstrap(command, given, output);
     const properties: AdvisedClient = { ...given, bootstrap, acceptsOttlaFlags: true };
     // The shell into which a command is pasted may not have the variable.
     const address = given.usesBootstrapVariable ? given.bootstrap : command.bootstrap;
@@ -90,4 +90,19 @@ export async function runClientCommand(command: ClientCommand, streams: Standard
     ended.abort(new TestkitError('OTTLA_NOT_RUNNING', 'The command has ended.'));
     brokers?.close();
   }
+}
+
+/** Also says whose broker the command reaches, if the user may expect another one. */
+async function chooseBootstrap(
+  command: ClientCommand,
+  { bootstrap, usesBootstrapVariable }: ClientProperties,
+  output: Output,
+): Promise<ClientProperties['bootstrap']> {
+  const notify = (notice: string | null): void => {
+    if (notice !== null && command.usesBroker && !command.json) output.notice(`ottla: ${notice}`);
+  };
+  const isDefault = command.bootstrap === null && command.propertiesFile === null && !usesBootstrapVariable;
+  const { instances, ownBrokerNotice } = await findLocalBrokers(bootstrap, isDefault);
+  notify(ownBrokerNotice);
+  return command.findsCluster ? withClusterAddresses(bootstrap, instances, notify) : bootstrap;
 }

@@ -21,6 +21,8 @@ export interface WaitCommand {
   readonly kind: 'wait';
   readonly host: string;
   readonly port: number;
+  /** Whether no address was given. */
+  readonly isDefault: boolean;
   readonly timeoutMs: number;
 }
 
@@ -54,7 +56,7 @@ export function defineWait(wait: Command, select: Select, selectPlainWait: (comm
         (flags.commandConfig ?? flags.user ?? flags.tls ?? flags.ca ?? flags.saslMechanism) !== undefined;
       const usesVariable = bootstrapOf(flags) === null && Boolean(process.env['OTTLA_BOOTSTRAP']);
       if (condition === null && others.length === 0 && flags.json !== true && !hasSettings && !usesVariable) {
-        selectPlainWait({ kind: 'wait', ...address, timeoutMs: flags.timeout });
+        selectPlainWait({ kind: 'wait', ...address, isDefault: bootstrapOf(flags) === null, timeoutMs: flags.timeout });
       } else select((context) => waitFor(context, condition, flags.timeout));
     });
   addRegistryFlag(wait);
@@ -88,6 +90,7 @@ function conditionOf(
 async function waitFor(context: Context, condition: WaitCondition | null, limitMs: number): Promise<void> {
   const deadlineMs = systemClock.monotonicMs() + limitMs;
   await waitForAny(context, deadlineMs);
+  await context.properties.tls?.findAuthorities?.();
   // Without a condition, one request checks the TLS and SASL settings.
   if (condition === null) await context.session.client.metadata([]);
   else await waitUntilMet(context, condition, { deadlineMs, limitMs });

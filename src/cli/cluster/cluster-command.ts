@@ -20,6 +20,7 @@ import { saveEphemeralClientFiles } from '../../local/embedded-start.ts';
 import { readAcls, readStartup } from '../../local/start/content.ts';
 import { reportClusterLinks } from '../../local/start/found-links.ts';
 import { foundByMembers } from '../../local/start/found-sources.ts';
+import { optionsDigest } from '../../local/start/options-digest.ts';
 import type { StartPlan } from '../../local/start/plan.ts';
 import { loadPlanConfig } from '../../local/start/plan-config.ts';
 import { rejectSeeds } from '../../node/startup-seeds.ts';
@@ -61,7 +62,7 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
   const brokers = plan.cluster!.count;
   const variables = givenInEnvironment(process.env);
   refuseMemberSettings([...variables.keys(), ...overrides.keys()], (name) => variables.get(name)?.typed ?? name);
-  const { config, security } = await loadPlanConfig(plan);
+  const { config, security, sources } = await loadPlanConfig(plan);
   const emulated = emulatedRelease(config);
   const path = resolve(plan.dataDir ?? DEFAULT_DATA_DIR);
   const pretty = process.stdout.isTTY === true;
@@ -95,6 +96,7 @@ export async function startCluster(plan: StartPlan, announce: Announce): Promise
     listening,
     securityProtocol: bootstrapProtocol(config),
     dataDirectories: ephemeral ? [] : [path],
+    optionsDigest: optionsDigest(plan, sources),
   });
   record.update({
     clusterId,

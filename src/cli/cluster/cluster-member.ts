@@ -190,10 +190,11 @@ export function runClusterMember(isForUser: (error: unknown) => error is Error):
             if (command.nodeId === 1) report({ kind: 'startup-configs', configs: startupConfigsOf(started.testkit) });
             report({ kind: 'serving', bootstrapServers: started.bootstrapServers });
           },
-          (error: unknown) => {
+          async (error: unknown) => {
             // An unexpected error crashes the process with a stack trace.
             if (!isForUser(error)) throw error;
-            report({ kind: 'failed', message: error.message + portHolderNote(error), keys: blamedKeys(error) });
+            const message = error.message + (await portHolderNote(error));
+            report({ kind: 'failed', message, keys: blamedKeys(error) });
             process.disconnect?.();
             process.exitCode = 1;
           },

@@ -9,7 +9,10 @@ import { systemClock, systemTimer } from '../../base/system.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { onOwnMessage } from '../../io/node-child.ts';
 import { attempt } from '../../io/process-identity.ts';
+import { systemPlace } from '../../io/process-records.ts';
+import { optionsDigest } from '../../local/start/options-digest.ts';
 import type { StartPlan } from '../../local/start/plan.ts';
+import { sourcesOf } from '../../local/start/plan-config.ts';
 import { type Announce, printBanner, REINSTALL_ADVICE } from '../banner.ts';
 import { openOutput, STDERR } from '../descriptor-output.ts';
 import { exitAfterSignal, exitCodeOfSignal } from '../run/signal-exit.ts';
@@ -76,9 +79,9 @@ async function startUnlessServing(plan: StartPlan): Promise<void> {
 
     const lockedMs = systemClock.monotonicMs();
     for (;;) {
-      const existing = await existingBroker(plan, wanted, folder, systemClock.monotonicMs() - lockedMs);
+      const existing = await existingBroker(plan, wanted, systemClock.monotonicMs() - lockedMs);
       if (existing === null) break;
-      if (existing.state === 'serving') return reportExisting(existing, wanted.port);
+      if (existing.state === 'serving') return reportExisting(existing, plan, wanted.port);
       awaited = `process ${existing.pid}, which is ${existing.state}`;
       await sleep(systemTimer, POLL_MS);
     }
@@ -90,8 +93,14 @@ async function startUnlessServing(plan: StartPlan): Promise<void> {
   }
 }
 
-function reportExisting({ pid, notes, stopCommand }: ServingBroker, port: number): void {
+function reportExisting(broker: ServingBroker, plan: StartPlan, port: number): void {
+  const { pid, notes, stopCommand } = broker;
   notify(printable([`this directory's broker already serves port ${port} (process ${pid}).`, ...notes].join(' ')));
+  if (broker.optionsDigest !== null && broker.optionsDigest !== optionsDigest(plan, sourcesOf(plan))) {
+    const file = plan.file?.path ?? plan.propertiesFile;
+    const changed = file === undefined ? 'The options have' : `The options or ${printable(file)} have`;
+    notify(`warning: it runs with older options. ${changed} changed since it started, and this start applied nothing.`);
+  }
   const advice = 'to apply new options or another version, stop it and then repeat this start';
   notify(printable(stopCommand === null ? `${advice}.` : `${advice}: ${stopCommand}`));
   if (process.platform === 'win32') notify(REINSTALL_ADVICE);
@@ -107,7 +116,8 @@ async function startChild(folder: LogFolder, port: number): Promise<void> {
   const [record, options] = ready.announcement;
   try {
     const logPath = folder.keepLog(port || firstAddress(record.facts.brokers[0]!.bootstrapServers!).port);
-    if (!record.isPublished) folder.saveProcess(child.pid!, record.facts);
+    // Without /proc, an earlier release looks for the record in another place.
+    if (!record.isPublished || systemPlace().kind !== 'proc') folder.saveProcess(child.pid!, record.facts);
     printBanner(record, { ...options, detached: { pid: child.pid!, logPath } });
   } catch (error) {
     // Node.js waits for the child before it exits.

@@ -10,18 +10,20 @@ import type { StartPlan } from '../../local/start/plan.ts';
 import { sourcesOf } from '../../local/start/plan-config.ts';
 import { waitUntilServing } from '../../net/wait-until-serving.ts';
 import { loadConfig } from '../../node/settings/load-config.ts';
-import {
-  dataSentences,
-  disruptionOn,
-  lostData,
-  portHolderText,
-  stopCommandOf,
-  warningsAbout,
-} from '../found-broker.ts';
+import { dataSentences, lostData, portHolderText, stopCommandOf, warningsAbout } from '../found-broker.ts';
 import { invocation, killCommand, shellWord } from '../invocation.ts';
-import { type Address, expectsTls, type Instance, isSelected, runningInstances } from '../running-brokers.ts';
+import {
+  type Address,
+  BUILD,
+  disruptionOn,
+  expectsTls,
+  type Instance,
+  isSelected,
+  runningInstances,
+  type Selector,
+} from '../running-brokers.ts';
 import { bootstrapListener } from '../start-config.ts';
-import type { LogFolder } from './log-folder.ts';
+import { type SavedProcess, savedProcesses } from './log-folder.ts';
 
 const WILDCARDS = ['', '*', '0.0.0.0', '::'];
 const RESPONSE_TIMEOUT_MS = 10_000;
@@ -35,6 +37,8 @@ export interface ServingBroker {
   readonly notes: readonly string[];
   /** Null if the process ID may belong to another program by now. */
   readonly stopCommand: string | null;
+  /** Null unless this build computed it. */
+  readonly optionsDigest: string | null;
 }
 
 type ExistingBroker = ServingBroker | { readonly state: 'starting' | 'stopping'; readonly pid: number };
@@ -57,16 +61,15 @@ export function wantedAddress(plan: StartPlan): Address {
 export async function existingBroker(
   { dataDir, cluster }: StartPlan,
   wanted: Address,
-  folder: LogFolder,
   waitedMs: number,
 ): Promise<ExistingBroker | null> {
   const { port } = wanted;
   if (port === 0) return null;
-  const running = runningInstances();
   const hasPort = (each: Instance, port: number, host: string | null = null): boolean =>
     isSelected(each, { kind: 'address', host, port });
   const ports = brokerPorts(port, cluster?.count ?? 1);
-  const ending = running.find((each) => ports.some((one) => hasPort(each, one)) && isEnding(each, waitedMs));
+  const running = await runningInstances((each) => ports.some((one) => hasPort(each, one)));
+  const ending = running.find((each) => isEnding(each, waitedMs));
   if (ending !== undefined) return { pid: ending.pid, state: 'stopping' };
 
   const isOwn = (each: Instance): boolean =>
@@ -79,9 +82,25 @@ export async function existingBroker(
   const claimants = running.filter((each) => hasPort(each, port, host));
   const killed = claimants.find((each) => disruptionOn(each, port) === 'down');
   const intruder = claimants.find((each) => each !== killed);
-  if (own === undefined && killed !== undefined) throw new ConfigError(portHolderText(killed, port));
-  if (own !== undefined && own === killed && intruder) throw new ConfigError(portHolderText(intruder, port));
-  return own === undefined ? unpublishedBroker(wanted, folder, waitedMs) : ownBroker(own, port);
+  if (own === undefined && killed !== undefined) throw new ConfigError(await portHolderText(killed, port));
+  if (own !== undefined && own === killed && intruder) throw new ConfigError(await portHolderText(intruder, port));
+  if (own !== undefined) return ownBroker(own, port);
+  const saved = savedProcesses().get(port);
+  return saved === undefined || intruder ? null : unpublishedBroker(saved, wanted, waitedMs);
+}
+
+/** Finds a detached broker that serves, but that only this directory's log folder knows. */
+export async function unrecordedBroker(selector: Selector): Promise<Pick<ServingBroker, 'pid' | 'stopCommand'> | null> {
+  for (const [port, saved] of savedProcesses()) {
+    const { pid, facts } = saved;
+    const isWanted = facts ? isSelected({ ...facts, ...saved }, selector) : selector.kind === 'default';
+    const liveness = isWanted ? livenessOf(saved) : 'gone';
+    if (liveness === 'gone') continue;
+    const address = facts?.listening[0] ?? { host: 'localhost', port };
+    if (await responds(address, false, 0))
+      return { pid, stopCommand: liveness === 'running' ? killCommand(pid) : null };
+  }
+  return null;
 }
 
 function isEnding(instance: Instance, waitedMs: number): boolean {
@@ -93,15 +112,17 @@ function isEnding(instance: Instance, waitedMs: number): boolean {
 async function ownBroker(instance: Instance, port: number): Promise<ExistingBroker> {
   const { pid, state, listening } = instance;
   if (state !== 'serving') return { pid, state };
-  const broker = servingBroker(instance, stopCommandOf(instance, port));
+  const broker = servingBroker(instance, await stopCommandOf(instance, port));
   const address = listening.find((each) => each.port === port)!;
   if (disruptionOn(instance, port) === undefined && (await responds(address, expectsTls(instance)))) return broker;
   throw unusable(broker, `does not respond on port ${port}`);
 }
 
-async function unpublishedBroker(wanted: Address, folder: LogFolder, waitedMs: number): Promise<ExistingBroker | null> {
-  const saved = folder.savedProcess();
-  if (saved === null) return null;
+async function unpublishedBroker(
+  saved: SavedProcess,
+  wanted: Address,
+  waitedMs: number,
+): Promise<ExistingBroker | null> {
   const liveness = livenessOf(saved);
   if (liveness === 'gone') return null;
 
@@ -111,13 +132,14 @@ async function unpublishedBroker(wanted: Address, folder: LogFolder, waitedMs: n
   if (!(await responds(wanted, false))) return null;
   const stopCommand = liveness === 'running' ? killCommand(pid) : null;
   if (instance) return servingBroker(instance, stopCommand);
-  return { pid, state: 'serving', notes: ['It runs an earlier release of Ottla.'], stopCommand };
+  return { pid, state: 'serving', notes: ['It runs an earlier release of Ottla.'], stopCommand, optionsDigest: null };
 }
 
 /** Throws if the broker could not start again with the data that it has left. */
 function servingBroker(instance: Instance, stopCommand: string | null): ServingBroker {
   const notes = [...dataSentences(instance), ...warningsAbout(instance)];
-  const broker = { state: 'serving', pid: instance.pid, notes, stopCommand } as const;
+  const optionsDigest = (instance.build === BUILD && instance.optionsDigest) || null;
+  const broker = { state: 'serving', pid: instance.pid, notes, stopCommand, optionsDigest } as const;
   if (lostData(instance).isFatal) throw unusable(broker, 'still runs, but cannot keep records');
   return { ...broker, notes: [...notes, ...disruptionNotes(instance)] };
 }
@@ -137,9 +159,9 @@ function unusable({ pid, notes, stopCommand }: ServingBroker, problem: string): 
   return new ConfigError(lines.map(printable).join('\n  '));
 }
 
-function responds({ host, port }: Address, triesTlsFirst: boolean): Promise<boolean> {
+function responds({ host, port }: Address, triesTlsFirst: boolean, timeoutMs = RESPONSE_TIMEOUT_MS): Promise<boolean> {
   const isWildcard = WILDCARDS.includes(host);
-  const probe = { host: isWildcard ? 'localhost' : host, port, triesTlsFirst, timeoutMs: RESPONSE_TIMEOUT_MS };
+  const probe = { host: isWildcard ? 'localhost' : host, port, triesTlsFirst, timeoutMs };
   return waitUntilServing({ ...probe, clock: systemClock, timer: systemTimer }).then(
     () => true,
     () => false,

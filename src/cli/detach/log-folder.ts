@@ -1,6 +1,6 @@
 /** The files of detached brokers. Their names have the port, because one directory can run several brokers. */
-import { openSync, readFileSync, renameSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { openSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
 import { printable } from '../../base/printable.ts';
 import { systemClock } from '../../base/system.ts';
@@ -15,16 +15,29 @@ import { removeFile } from '../../io/remove-file.ts';
 import type { Instance, InstanceFacts } from '../running-brokers.ts';
 import { formatForTerminal, type LogEntry } from '../terminal-format.ts';
 
-const DEFAULT_FOLDER = '.ottla';
+const folderPath = (): string => resolve(process.env['LOG_DIR'] || '.ottla');
 
-interface SavedProcess extends RecordedProcess {
+export interface SavedProcess extends RecordedProcess {
   readonly directory: string;
   /** It is absent from files that earlier releases wrote. */
   readonly facts?: Omit<Instance, 'pid' | 'startTime'>;
 }
 
+/** Returns what the starts in this directory have saved, by their configured ports. The processes may have ended. */
+export function savedProcesses(): Map<number, SavedProcess> {
+  const found = new Map<number, SavedProcess>();
+  for (const name of attempt(() => readdirSync(folderPath())) ?? []) {
+    const port = /^ottla-(\d+)\.json$/.exec(name)?.[1];
+    if (port === undefined) continue;
+    const saved = attempt(() => JSON.parse(readTextIfPresent(join(folderPath(), name))!) as SavedProcess);
+    const isHere = attempt(() => relative(saved!.directory, '.')) === '';
+    if (saved && isHere && Number.isInteger(saved.pid) && saved.pid > 0) found.set(Number(port), saved);
+  }
+  return found;
+}
+
 export class LogFolder {
-  readonly #path = resolve(process.env['LOG_DIR'] || DEFAULT_FOLDER);
+  readonly #path = folderPath();
   readonly #port: number;
   /** The log has this name until the broker serves, so a failed start replaces no other broker's log. */
   readonly startLog: string;
@@ -75,16 +88,10 @@ export class LogFolder {
     return path;
   }
 
-  /** Lets the next start recognize a broker that cannot publish an instance record, as on Windows. */
+  /** Lets the next start recognize a broker without an instance record, or with one that its release cannot read. */
   saveProcess(pid: number, facts: InstanceFacts): void {
     const saved = { pid, startTime: startTimeOf(pid), seenMs: systemClock.nowMs(), directory: resolve('.'), facts };
     this.#writing(() => replaceFileWithMode(this.#file('json'), JSON.stringify(saved), OWNER_ONLY));
-  }
-
-  savedProcess(): SavedProcess | null {
-    const text = attempt(() => readTextIfPresent(this.#file('json'))) ?? '';
-    const saved = attempt(() => JSON.parse(text) as SavedProcess);
-    return saved?.directory === resolve('.') && Number.isInteger(saved.pid) && saved.pid > 0 ? saved : null;
   }
 
   #file(extension: string, port = this.#port): string {

@@ -2,6 +2,7 @@
 
 import { constants } from 'node:os';
 import { ottlaClient } from '../../base/suggestion.ts';
+import { requestStop, sendSignal } from '../../io/process-records.ts';
 import { forUser } from '../invocation.ts';
 import { type Instance, runningInstances } from '../running-brokers.ts';
 import type { Tool } from './tool.ts';
@@ -17,10 +18,7 @@ export const kafkaServerStop: Tool = {
     const nodeId = options.integer('node-id');
     const roles = options.get('process-role')?.split(',').sort().join();
     const signal = signalOf(process.env['SIGNAL'] || 'TERM');
-    if (process.platform === 'win32') {
-      throw new ToolError("On Windows, this command cannot find a broker's process. Stop a broker with Ctrl-C.");
-    }
-    const running = runningInstances();
+    const running = await runningInstances();
     if (running.length === 0) {
       await output.lines(['No kafka server to stop']);
       return 1;
@@ -39,7 +37,7 @@ export const kafkaServerStop: Tool = {
       );
     }
     if (selected.length === 0) output.warn('No broker that has started matches, so none was stopped.');
-    for (const instance of selected) send(signal, instance);
+    for (const instance of selected) await send(signal, instance);
     return 0;
   },
 };
@@ -52,13 +50,12 @@ function signalOf(text: string): number {
   return found[1];
 }
 
-function send(signal: number, { pid, state }: Instance): void {
+async function send(signal: number, instance: Instance): Promise<void> {
+  const { pid, state, pipe } = instance;
+  const isKill = signal === constants.signals.SIGKILL;
   // A second stop signal would abort a clean shutdown.
-  if (state === 'stopping' && signal !== constants.signals.SIGKILL) return;
-  try {
-    process.kill(pid, signal);
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code !== 'ESRCH') throw new ToolError(`Cannot signal process ${pid}: ${code}.`);
-  }
+  if (state === 'stopping' && !isKill) return;
+  // On Windows, every signal would kill the process.
+  const code = pipe === undefined || isKill ? sendSignal(pid, signal) : await requestStop(instance);
+  if (code !== null) throw new ToolError(`Cannot signal process ${pid}: ${code}.`);
 }

@@ -39,8 +39,8 @@ export async function runWithBroker(command: RunCommand): Promise<never> {
   const { managed, backend, environment, warnOfSparedClients } = await startTemporaryBroker(
     command.start,
     command,
-  ).catch((error: unknown) => {
-    report(error instanceof OttlaError ? error.message + portHolderNote(error) : errorStack(error));
+  ).catch(async (error: unknown) => {
+    report(error instanceof OttlaError ? error.message + (await portHolderNote(error)) : errorStack(error));
     process.exit(1);
   });
   printShortcutMode(managed);

@@ -28,7 +28,7 @@ export async function runSetupBroker(): Promise<void> {
     broker = await startTemporaryBroker(receivedOptions(request.given), request, 'options');
   } catch (error) {
     const code = error instanceof OttlaError ? error.code : 'OTTLA_START_FAILED';
-    return respond({ event: 'failed', message: errorMessage(error) + portHolderNote(error), code });
+    return respond({ event: 'failed', message: errorMessage(error) + (await portHolderNote(error)), code });
   }
   const { config } = broker.managed.links().home;
   printShortcutMode(broker.managed);

@@ -8,9 +8,8 @@ export function publishStandIn(address: Endpoint): void {
   publishRecord({ format: FORMAT, address });
 }
 
-export function runningStandIns(): (FoundRecord & { readonly address: Endpoint })[] {
-  return findRecords().flatMap((record) => {
-    const content = record.content as { readonly format?: unknown; readonly address: Endpoint } | null;
-    return content?.format === FORMAT ? { ...record, address: content.address } : [];
-  });
+export async function runningStandIns(): Promise<(FoundRecord & { readonly address: Endpoint })[]> {
+  const contentOf = ({ content }: FoundRecord) => content as { format?: unknown; address: Endpoint } | null;
+  const records = await findRecords({ matches: (record) => contentOf(record)?.format === FORMAT });
+  return records.map((record) => ({ ...record, address: contentOf(record)!.address }));
 }

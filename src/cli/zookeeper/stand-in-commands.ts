@@ -8,6 +8,7 @@ import { printable } from '../../base/printable.ts';
 import { sleep } from '../../base/sleep.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
 import { type Endpoint, formatEndpoint, isWildcardAddress } from '../../config/listeners.ts';
+import { requestStop } from '../../io/process-records.ts';
 import { acceptsConnections } from '../../net/text-sockets.ts';
 import { STDOUT } from '../descriptor-output.ts';
 import { startDaemon } from '../detach/background-process.ts';
@@ -105,8 +106,11 @@ export const zooKeeperServerStop: Tool = {
   summary: "Stops this user's stand-ins for ZooKeeper.",
   options: {},
   async run({ output }) {
-    const standIns = runningStandIns();
-    for (const { pid } of standIns) process.kill(pid, 'SIGTERM');
+    const standIns = await runningStandIns();
+    for (const standIn of standIns) {
+      const code = await requestStop(standIn);
+      if (code !== null) throw new ToolError(`Cannot signal process ${standIn.pid}: ${code}.`);
+    }
     if (standIns.length === 0) await output.lines(['No zookeeper server to stop']);
     return standIns.length === 0 ? 1 : 0;
   },
@@ -119,7 +123,7 @@ export const zkServer: Tool = {
   async run({ options, output }) {
     if (options.words[0] !== 'status')
       throw new ToolError('Ottla has only zkServer status. Use zookeeper-server-start.');
-    const [standIn] = runningStandIns();
+    const [standIn] = await runningStandIns();
     const isUp = standIn !== undefined && (await acceptsConnections(standIn.address, systemTimer));
     await output.lines(
       isUp ? [STAND_IN_NAME, 'Mode: standalone'] : ['Error contacting service. It is probably not running.'],

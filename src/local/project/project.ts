@@ -62,13 +62,16 @@ export class Project {
   readonly options: GivenOptions;
   /** The templates of the variables that `ottla run` sets. */
   readonly env: Readonly<Record<string, string>>;
+  /** The file's values, without its comments and layout. */
+  readonly content: Content;
   readonly #file: YamlFile;
 
   /** Throws a StartError that names the line. */
   constructor(path: string) {
     this.path = path;
     this.#file = new YamlFile(path, readBytes(path));
-    const { topics = [], schemas = {}, acls, from, env = {}, ...plain } = this.#file.read(PROJECT_SHAPE) as Content;
+    this.content = this.#file.read(PROJECT_SHAPE) as Content;
+    const { topics = [], schemas = {}, acls, from, env = {}, ...plain } = this.content;
     // The options are added one by one, so that a contradiction gets the line of the later one.
     const checked = {};
     for (const [name, value] of Object.entries(plain)) {

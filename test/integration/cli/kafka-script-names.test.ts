@@ -19,7 +19,7 @@ import { freePort, repositoryPath, run, temporaryFolder } from '../../support/pr
 const ownPids = vi.hoisted(() => new Set<number>());
 vi.mock('../../../src/cli/running-brokers.ts', async (importOriginal) => {
   const original = await importOriginal<typeof RunningBrokers>();
-  return { ...original, runningInstances: () => original.runningInstances().filter(({ pid }) => ownPids.has(pid)) };
+  return { ...original, runningInstances: () => original.runningInstances(({ pid }) => ownPids.has(pid)) };
 });
 
 const broker = await Broker.start({ port: 0, ephemeral: true, topics: [{ name: 'orders', partitions: 1 }] });
@@ -55,7 +55,7 @@ async function startServer(nodeId: number) {
   const exit = once(child, 'exit');
   ownPids.add(child.pid!);
   onTestFinished(() => void child.kill('SIGKILL'));
-  const state = () => runningInstances().find(({ pid }) => pid === child.pid)?.state;
+  const state = async () => (await runningInstances()).find(({ pid }) => pid === child.pid)?.state;
   await expect.poll(state, { timeout: 60_000 }).toBe('serving');
   return { exit, state };
 }
@@ -116,7 +116,7 @@ test.skipIf(process.platform === 'win32')(
     expect(await inProcess('kafka-server-stop --process-role=broker')).toMatchObject({ exitCode: 0, stdout: '' });
     expect(await inProcess('kafka-server-stop --node-id=1')).toEqual({ exitCode: 0, stdout: '', stderr: '' });
     expect(await first.exit).toEqual([0, null]);
-    expect(second.state()).toBe('serving');
+    expect(await second.state()).toBe('serving');
     onTestFinished(() => void vi.unstubAllEnvs());
     vi.stubEnv('SIGNAL', 'nonsense');
     expect(await inProcess('kafka-server-stop')).toEqual(failure('SIGNAL must name a signal'));

@@ -1,17 +1,23 @@
 // A record is found only while the process that wrote it runs, with /proc and without it.
 import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { build } from 'rolldown';
-import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { pidNamespace, startTimeOf } from '../../../src/io/process-identity.ts';
-import { findRecords, type RecordPlace } from '../../../src/io/process-records.ts';
+import { findRecords, type RecordPlace, requestStop } from '../../../src/io/process-records.ts';
+import { contact, listenForStop } from '../../../src/io/record-socket.ts';
 import { type RunningProcess, repositoryPath, startProcess, temporaryFolder } from '../../support/processes.ts';
 
+const isWindows = process.platform === 'win32';
 const code = temporaryFolder('records-code');
 const shared = temporaryFolder('records');
 const modulePath = join(code.path, 'records.cjs');
-const inDirectory: RecordPlace = { kind: 'directory', path: shared.path };
+const inDirectory: RecordPlace = {
+  kind: 'directory',
+  paths: [join(shared.path, 'missing'), shared.path].slice(isWindows ? 1 : 0),
+};
 const places: RecordPlace[] = existsSync('/proc/self/fd') ? [{ kind: 'proc' }, inDirectory] : [inDirectory];
 const UNSHARE = ['unshare', '--user', '--map-root-user', '--pid', '--fork', '--kill-child', '--mount-proc'];
 const canUnshare = spawnSync(UNSHARE[0]!, [...UNSHARE.slice(1), 'true']).status === 0;
@@ -20,7 +26,7 @@ const children: RunningProcess[] = [];
 /** Publishes a long record, replaces it with a short one, and exits when its input ends. */
 async function publisher(place: RecordPlace, prefix: readonly string[] = []): Promise<RunningProcess> {
   const script = `require(${JSON.stringify(modulePath)}).publishRecord('x'.repeat(500), ${JSON.stringify(place)})
-    .update(${JSON.stringify(shared.path)}); console.log('ready'); process.stdin.resume();`;
+    .update(${JSON.stringify(shared.path)}); process.on('SIGTERM', () => process.exit(7)); console.log('ready'); process.stdin.resume();`;
   const [command, ...args] = [...prefix, process.execPath, '-e', script];
   const { promise, resolve } = deferred();
   const child = startProcess(command!, args, { stdin: true, onStdoutLine: resolve });
@@ -38,8 +44,8 @@ function deferred(): { promise: Promise<unknown>; resolve: (value: unknown) => v
   return { promise, resolve };
 }
 
-const foundPids = (place: RecordPlace): number[] =>
-  findRecords(place).flatMap(({ pid, content }) => (content === shared.path ? [pid] : []));
+const found = (place: RecordPlace) => findRecords({ matches: ({ content }) => content === shared.path }, place);
+const foundPids = async (place: RecordPlace): Promise<number[]> => (await found(place)).map(({ pid }) => pid);
 const recordPath = (): string => join(shared.path, readdirSync(shared.path).find((name) => name.endsWith('.process'))!);
 const recordOf = (pid: number): string =>
   JSON.stringify({ pid, startTime: startTimeOf(pid), pidNamespace: pidNamespace(), content: shared.path });
@@ -59,36 +65,42 @@ afterAll(() => {
   shared.remove();
 });
 
-const isWindows = process.platform === 'win32';
-
-describe.skipIf(isWindows).each(places)('a record kept in $kind (needs Unix sockets)', (place) => {
+describe.each(places)('a record kept in $kind', (place) => {
   test('is found with its latest content, and leaves nothing when its process exits', async () => {
     const child = await publisher(place);
-    expect(foundPids(place)).toEqual([child.pid]);
+    expect(await foundPids(place)).toEqual([child.pid]);
     child.child.stdin?.end();
     await child.exited;
     expect(readdirSync(shared.path)).toEqual([]);
-    expect(foundPids(place)).toEqual([]);
+    expect(await foundPids(place)).toEqual([]);
+  });
+
+  test('lets its process be asked to stop', async () => {
+    const child = await publisher(place);
+    const [record] = await found(place);
+    expect(await requestStop(record)).toBeNull();
+    expect(await child.exited).toBe(7);
+    expect(readdirSync(shared.path)).toEqual([]);
   });
 
   test('is not found after kill -9', async () => {
     await (await publisher(place)).stop('SIGKILL');
-    expect(foundPids(place)).toEqual([]);
+    expect(await foundPids(place)).toEqual([]);
     expect(readdirSync(shared.path)).toEqual([]);
   });
 
-  test('is not found by another user', async () => {
+  test.skipIf(isWindows)('is not found by another user (needs user IDs)', async () => {
     const child = await publisher(place);
     const otherUser = process.geteuid!() + 1;
     const geteuid = vi.spyOn(process as { geteuid: () => number }, 'geteuid').mockReturnValue(otherUser);
-    const found = foundPids(place);
+    const byOther = await foundPids(place);
     geteuid.mockRestore();
-    expect([found, foundPids(place)]).toEqual([[], [child.pid]]);
+    expect([byOther, await foundPids(place)]).toEqual([[], [child.pid]]);
   });
 
   test.runIf(canUnshare)('is not found from another PID namespace (needs unshare)', async () => {
     await publisher(place, UNSHARE);
-    expect(foundPids(place)).toEqual([]);
+    expect(await foundPids(place)).toEqual([]);
   });
 });
 
@@ -97,7 +109,7 @@ test.skipIf(isWindows)(
   async () => {
     await (await publisher(inDirectory)).stop('SIGKILL');
     writeFileSync(recordPath(), recordOf(process.pid));
-    expect(foundPids(inDirectory)).toEqual([]);
+    expect(await foundPids(inDirectory)).toEqual([]);
   },
 );
 
@@ -115,14 +127,39 @@ test.skipIf(isWindows).each([/process$/, /sock$/, /ottla/])(
   },
 );
 
-test.runIf(places.length > 1)('a process cannot publish a record for another one (needs /proc)', () => {
+test.runIf(places.length > 1)('a process cannot publish a record for another one (needs /proc)', async () => {
   const path = join(shared.path, `ottla-${process.ppid}-0.process`);
   writeFileSync(path, recordOf(process.ppid));
   const file = openSync(path, 'r');
   rmSync(path);
   try {
-    expect(foundPids({ kind: 'proc' })).toEqual([]);
+    expect(await foundPids({ kind: 'proc' })).toEqual([]);
   } finally {
     closeSync(file);
   }
+});
+
+test.skipIf(isWindows)('only the records that matter are probed (needs Unix sockets)', async () => {
+  const path = join(shared.path, `ottla-${process.pid}-0.process`);
+  writeFileSync(path, recordOf(process.pid));
+  const onConnection = vi.fn((socket) => socket.destroy());
+  const server = createServer(onConnection).listen(`${path}.sock`);
+  onTestFinished(() => void server.close());
+  expect(await findRecords({ matches: () => false }, inDirectory)).toEqual([]);
+  expect(await foundPids(inDirectory)).toEqual([process.pid]);
+  await expect.poll(() => onConnection.mock.calls.length).toBe(1);
+});
+
+test('a pipe ignores a request to stop that lacks its secret', async () => {
+  const onStop = vi.fn();
+  const { path, secret } = listenForStop(onStop, isWindows ? undefined : join(code.path, 'pipe'));
+  for (const request of ['stop', '0'.repeat(secret.length), secret.slice(1), secret.repeat(9999)]) {
+    const socket = connect(path).on('error', () => {});
+    socket.resume().write(request);
+    await new Promise((resolve) => socket.on('close', resolve));
+  }
+  expect(await contact(path)).toBeNull();
+  expect(onStop).not.toHaveBeenCalled();
+  await contact(path, secret);
+  await expect.poll(() => onStop.mock.calls).toHaveLength(1);
 });

@@ -26,6 +26,15 @@ export const SLOWEST_FILES = [
   'test/release/stored-data.test.ts',
 ];
 
+/** The tests of the commands that find a broker's process. The core repeats them with the mechanism of macOS. */
+export const WITHOUT_PROC_FILES = [
+  'test/crash/detach.test.ts',
+  'test/crash/find-cluster.test.ts',
+  'test/crash/terminal.test.ts',
+  'test/crash/whose-broker.test.ts',
+  'test/integration/cli/kafka-script-names.test.ts',
+];
+
 /**
  * A file that patches or measures its process must not share that process with other files. Vitest restores spies after each file,
  * so only those on `process` count, which would also see the warnings of other files.

@@ -3,8 +3,6 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { runControlCommand } from '../../../src/cli/control-commands.ts';
-import type { Selector } from '../../../src/cli/running-brokers.ts';
 import { listenAt, probe } from '../../../src/io/lock-socket.ts';
 import { repositoryPath } from '../../support/processes.ts';
 
@@ -16,7 +14,6 @@ vi.mock('node:fs', async (importOriginal) => {
     openSync: (path: string, flags: number) => fs.openSync(fs.statSync(path).isDirectory() ? '' : path, flags),
   };
 });
-vi.mock('../../../src/io/process-records.ts', () => ({ findRecords: () => [], publishRecord: () => null }));
 
 const { platform } = process;
 const pretend = (value: string) => Object.defineProperty(process, 'platform', { value });
@@ -28,18 +25,7 @@ beforeEach(() => {
 
 afterEach(() => {
   pretend(platform);
-  vi.restoreAllMocks();
   rmSync(folder, { recursive: true });
-});
-
-test('on Windows, stop succeeds only if it has checked that no broker runs', async () => {
-  pretend('win32');
-  const errors = vi.spyOn(console, 'error').mockImplementation(() => {});
-  vi.spyOn(console, 'log').mockImplementation(() => {});
-  const stop = (selector: Selector) => runControlCommand({ kind: 'stop', selector, json: false, timeoutMs: 0 });
-  expect(await stop({ kind: 'default' })).toBe(4);
-  expect(errors).toHaveBeenCalledWith(expect.stringContaining('Ctrl-C'));
-  expect(await stop({ kind: 'dataDir', path: folder })).toBe(0);
 });
 
 test.skipIf(platform === 'win32')(

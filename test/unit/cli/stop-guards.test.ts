@@ -22,7 +22,7 @@ test.each([
 ])('stop %s', async (_, instances, isAlive, state, signals) => {
   const kill = vi.spyOn(process, 'kill').mockReturnValue(true);
   const log = vi.spyOn(console, 'log').mockReturnValue();
-  vi.mocked(runningInstances).mockReturnValue(instances as never);
+  vi.mocked(runningInstances).mockResolvedValue(instances as never);
   vi.mocked(isRunning).mockReturnValue(isAlive);
   await runControlCommand({ kind: 'stop', selector: { kind: 'default' }, json: true, timeoutMs: 0 });
   expect(kill.mock.calls).toEqual(signals);

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { withClusterAddresses } from '../../../../src/cli/client/local-brokers.ts';
+import { findLocalBrokers } from '../../../../src/cli/client/local-brokers.ts';
 import { startProcess } from '../../../support/processes.ts';
 
 vi.mock('node:fs', async (original) => {
@@ -11,7 +11,7 @@ vi.mock('node:fs', async (original) => {
 test.runIf(process.platform === 'linux')('a command skips the open files of other programs (needs /proc)', async () => {
   const other = startProcess('sleep', ['60']);
   onTestFinished(() => other.stop());
-  await withClusterAddresses([{ host: 'localhost', port: 0 }]);
+  await findLocalBrokers([{ host: 'localhost', port: 0 }], true);
   expect(readdirSync).toHaveBeenCalledWith(`/proc/${process.pid}/fd`);
   expect(readdirSync).not.toHaveBeenCalledWith(`/proc/${other.pid}/fd`);
 });
