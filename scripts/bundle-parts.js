@@ -80,7 +80,7 @@ const PARTS = {
     'log/(truncation|saved-records|recovery/(leftovers|lost-segments|holes)|cleaner/(cleanable-part|retention)|segment/(batch-scanner|segment-deletion)|directory/(lock-fence|log-folders|idle-syncs))',
     'metadata/image-records',
     'replication/damaged-replicas',
-    'quorum/(stored-levels|damaged-directory)',
+    'quorum/(stored-levels|damaged-directory|lost-voters)',
     'config/sources/origins',
     'io/links-within',
     'local/start/found-(links|sources)',

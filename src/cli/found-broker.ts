@@ -4,7 +4,8 @@ import { printable } from '../base/printable.ts';
 import { version } from '../base/version.ts';
 import { formatEndpoint } from '../config/listeners.ts';
 import { NodeFileSystem } from '../io/node-file-system.ts';
-import { controllerCount, isLostDirectory, memberPathOf } from '../local/cluster-layout.ts';
+import { controllerCount, memberPathOf } from '../local/cluster-layout.ts';
+import { isLostDirectory } from '../quorum/lost-voters.ts';
 import { invocation, killCommand, shellWord } from './invocation.ts';
 import {
   BUILD,

@@ -18,13 +18,7 @@ import { type FileLock, type FileSystem, isRefusal, type LockRefusal, lockRefusa
 import { trustNamedDirectories } from '../io/link-ownership.ts';
 import { makeIgnoredDirectory } from '../io/make-directory.ts';
 import { MemoryFileSystem } from '../io/memory-file-system.ts';
-import { attempt } from '../io/process-identity.ts';
-import {
-  lacksMetaProperties,
-  META_PROPERTIES,
-  readMetaProperties,
-  readOwnFile,
-} from '../log/directory/directory-files.ts';
+import { META_PROPERTIES, readMetaProperties, readOwnFile } from '../log/directory/directory-files.ts';
 import { isForeignLink, isLink } from '../log/directory/log-folders.ts';
 import { CorruptFileError } from '../log/storage-error.ts';
 import { CopyMarker } from '../node/copy-marker.ts';
@@ -34,6 +28,7 @@ import { CLUSTER_FILE, warnOfForeignEntries } from '../quorum/directory-contents
 import { FirstStart } from '../quorum/first-start.ts';
 import { FormatError, type FormatOptions } from '../quorum/format.ts';
 import { removeForeignLink } from '../quorum/linked-folders.ts';
+import { lostVoters } from '../quorum/lost-voters.ts';
 import { QuorumStorageError } from '../quorum/quorum-storage.ts';
 import { refuseNewerRelease, releaseMismatch } from '../quorum/release-check.ts';
 import { StoredLevels } from '../quorum/stored-levels.ts';
@@ -273,6 +268,8 @@ export class ClusterDirectory {
         );
       }
       if (known !== null) refuseDamagedMembers(options, known);
+      const lostQuorum = known?.isFormed ? lostQuorumError(fileSystem, path, known) : null;
+      if (lostQuorum !== null) throw lostQuorum;
       const cluster = known?.brokers === brokers ? known : await clusterOf(options, known);
       for (const memberPath of memberPaths) checkMemberLink(options, memberPath, cluster.clusterId);
       const directory = new ClusterDirectory(options, lock, cluster, known?.brokers ?? brokers);
@@ -314,24 +311,10 @@ export class ClusterDirectory {
     });
   }
 
-  /**
-   * Returns why no broker of a running cluster may be restarted, or null. Without the directories of a majority of the
-   * controllers, a broker would format a new one, and then wait in vain for a quorum.
-   */
+  /** Returns why no broker of a running cluster may be restarted, or null. */
   restartRefusal(): ClusterError | null {
-    const fileSystem = this.#fileSystem;
-    if (fileSystem instanceof MemoryFileSystem) return null;
-    const { controllers, clusterId } = this.layout;
-    const lost = controllers
-      .map(({ nodeId }) => this.memberPath(nodeId))
-      .filter((path) => isLostDirectory(fileSystem, path, clusterId));
-    if (lost.length < controllers.length / 2) return null;
-    return new ClusterError(
-      "The cluster cannot recover, because a majority of its controllers' directories were deleted or moved, or have " +
-        `lost their ${META_PROPERTIES}: ${lost.join(', ')}. If you need the cluster's records, restore what is missing. ` +
-        'Then start the cluster again.',
-      { code: 'OTTLA_CLUSTER_FAILED' },
-    );
+    if (this.#fileSystem instanceof MemoryFileSystem) return null;
+    return lostQuorumError(this.#fileSystem, this.#path, this.layout);
   }
 
   /**
@@ -365,10 +348,21 @@ export class ClusterDirectory {
   }
 }
 
-/** Whether a running broker's directory is gone, or holds another cluster by now. */
-export function isLostDirectory(fileSystem: FileSystem, path: string, clusterId: string): boolean {
-  const found = attempt(() => readMetaProperties(fileSystem, path));
-  return found ? found.clusterId !== clusterId : lacksMetaProperties(fileSystem, path);
+/** Without its quorum, a broker would format a new directory, and then wait in vain for a leader. */
+function lostQuorumError(fileSystem: FileSystem, path: string, layout: ClusterLayout): ClusterError | null {
+  const controllers = layout.controllers.slice(0, controllerCount(layout.brokers));
+  const lost = lostVoters(fileSystem, {
+    clusterId: layout.clusterId,
+    paths: new Map(layout.controllers.map(({ nodeId }) => [nodeId, memberPathOf(path, nodeId)])),
+    expectedIds: controllers.map(({ nodeId }) => nodeId),
+  });
+  if (lost === null) return null;
+  return new ClusterError(
+    'The cluster cannot recover, because no majority of its controllers is left. These directories were deleted, moved ' +
+      `or formatted again, or have lost their ${META_PROPERTIES}: ${lost.join(', ')}. If you need the cluster's ` +
+      `records, restore those directories. Otherwise move ${path} away. Then start the cluster again.`,
+    { code: 'OTTLA_CLUSTER_FAILED' },
+  );
 }
 
 /**

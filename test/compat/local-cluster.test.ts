@@ -229,7 +229,9 @@ describe('a cluster of three brokers in one process', () => {
     await once(taken, 'listening');
     await expect(start({ dataDir, brokers: 4, port })).rejects.toThrow(`Cannot listen on port ${port + 3} `);
     taken.close();
-    await (await start({ dataDir, brokers: 2 })).stop();
+    const unchanged = await start({ dataDir, brokers: 2 });
+    await unchanged.restart(2);
+    await unchanged.stop();
 
     const four = await start({ dataDir, brokers: 4, topics: [{ name: 'wide', partitions: 1, replicas: 4 }] });
     expect(four.clusterId).toBe(two.clusterId);

@@ -4,6 +4,7 @@ import { cpSync, existsSync, readdirSync, renameSync, rmSync, symlinkSync } from
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { Broker, connect } from '../../src/index.ts';
+import { describeQuorum } from '../support/clusters/process-cluster.ts';
 import { repositoryPath, startProcess, temporaryFolder } from '../support/processes.ts';
 import { until } from '../support/until.ts';
 
@@ -115,6 +116,53 @@ describe.skipIf(process.platform === 'win32')('a supervisor', () => {
     await start(flagsOf(data));
     process.kill(cluster.pid, 'SIGCONT');
     await cluster.expectToEnd('ottla: The cluster cannot recover');
+  });
+
+  test('ends if a directory is lost before a new one has become a voter, and a start says why', async () => {
+    const { path, data } = project();
+    const cluster = await start(flagsOf(data));
+    const first = cluster.last('a broker is started', 1);
+    renameSync(join(data, 'broker-1'), join(path, 'first'));
+    await until(() => cluster.last('a broker is started', 1) !== first);
+    // Without these two, nothing can commit a change of the voters.
+    const [second, third] = [2, 3].map((node) => cluster.last('a broker is started', node).processId);
+    for (const pid of [second, third]) process.kill(pid, 'SIGSTOP');
+    await until(() => existsSync(join(data, 'broker-1/meta.properties')));
+    renameSync(join(data, 'broker-2'), join(path, 'second'));
+    process.kill(second, 'SIGKILL');
+    await cluster.expectToEnd('ottla: The cluster cannot recover');
+
+    // The new directory had time to replicate the metadata log.
+    const log = (member) => join(data, member, '__cluster_metadata-0');
+    cpSync(log('broker-3'), log('broker-1'), { recursive: true });
+    const files = () =>
+      readdirSync(data, { recursive: true })
+        .filter((name) => !name.startsWith('.lock'))
+        .sort();
+    const before = files();
+    await (await start(flagsOf(data))).expectToEnd(`${join(data, 'broker-1')}, ${join(data, 'broker-2')}. If you need`);
+    expect(files()).toEqual(before);
+    renameSync(join(path, 'second'), join(data, 'broker-2'));
+    expect((await start(flagsOf(data))).last('the cluster serves')).toBeDefined();
+  });
+
+  test('survives the replacement of two directories, one after the other, and starts again', async () => {
+    const { path, data } = project();
+    const cluster = await start(flagsOf(data));
+    const third = cluster.last('the cluster serves').bootstrapServers.split(',')[2];
+    const kafka = await connect(third);
+    await kafka.createTopic('orders', { replicas: 3 });
+    await kafka.produce('orders', [{ value: 'a' }]);
+    for (const node of [1, 2]) {
+      const voterId = async () =>
+        (await describeQuorum(third))?.voters.find(({ replicaId }) => replicaId === node)?.replicaDirectoryId;
+      const old = await until(voterId);
+      renameSync(join(data, `broker-${node}`), join(path, `trash-${node}`));
+      await until(async () => ![old, undefined].includes(await voterId()));
+    }
+    await cluster.stop();
+    expect(await cluster.exited).toBe(0);
+    expect(await (await (await start(flagsOf(data))).connect()).records('orders')).toHaveLength(1);
   });
 
   test("survives the loss of its program, cluster.json and one broker's directory", async () => {
