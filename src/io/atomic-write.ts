@@ -1,4 +1,4 @@
-import type { FileHandle, FileSystem } from './file-system.ts';
+import type { FileHandle, FileSystem, RenameMode } from './file-system.ts';
 
 /**
  * Replaces a small file so that a crash at any moment leaves the old or the new content, never a mixture:
@@ -7,8 +7,13 @@ import type { FileHandle, FileSystem } from './file-system.ts';
  * 2. Rename the temporary file to `path`.
  * 3. Fsync the directory.
  */
-export function atomicWriteFile(fileSystem: FileSystem, path: string, data: Uint8Array | string): void {
-  replaceFile(fileSystem, path, data, true);
+export function atomicWriteFile(
+  fileSystem: FileSystem,
+  path: string,
+  data: Uint8Array | string,
+  mode?: RenameMode,
+): void {
+  replaceFile(fileSystem, path, data, true, mode);
   fileSystem.syncDirectory(directoryOf(path));
 }
 
@@ -68,7 +73,7 @@ export class ReplacedFile {
     return true;
   }
 
-  writeNow(data: string): void {
+  writeNow(data: string, mode: RenameMode): void {
     this.cancel();
     const fileSystem = this.#fileSystem;
     // A write in flight has the temporary file open. If that file were renamed into place, Windows would refuse to
@@ -76,7 +81,7 @@ export class ReplacedFile {
     const isTemporaryOpen = this.#syncsInFlight > 0 && fileSystem.protectsOpenFiles === true;
     const temporary = temporaryOf(isTemporaryOpen ? temporaryOf(this.#path) : this.#path);
     writeSynced(fileSystem, temporary, data);
-    fileSystem.rename(temporary, this.#path);
+    fileSystem.rename(temporary, this.#path, mode);
     fileSystem.syncDirectory(directoryOf(this.#path));
   }
 
@@ -86,7 +91,13 @@ export class ReplacedFile {
   }
 }
 
-function replaceFile(fileSystem: FileSystem, path: string, data: Uint8Array | string, syncContent: boolean): void {
+function replaceFile(
+  fileSystem: FileSystem,
+  path: string,
+  data: Uint8Array | string,
+  syncContent: boolean,
+  mode?: RenameMode,
+): void {
   const temporary = temporaryOf(path);
   const handle = openWith(fileSystem, temporary, data);
   try {
@@ -94,7 +105,7 @@ function replaceFile(fileSystem: FileSystem, path: string, data: Uint8Array | st
   } finally {
     handle.close();
   }
-  fileSystem.rename(temporary, path);
+  fileSystem.rename(temporary, path, mode);
 }
 
 const temporaryOf = (path: string): string => `${path}.tmp`;

@@ -24,7 +24,7 @@ export interface FileSystem {
   /** Creates a directory and its missing parents. */
   makeDirectory(path: string): void;
   /** Renames a file, replacing any existing file at `to`. */
-  rename(from: string, to: string, freeing?: Freeing): void;
+  rename(from: string, to: string, mode?: RenameMode): void;
   /** Deletes a file. It does nothing if the file does not exist. */
   remove(path: string): void;
   /** Like `remove`, but on the thread pool, because freeing the blocks of a large file can take long. */
@@ -114,8 +114,11 @@ export interface FileHandle {
 }
 
 /**
- * Determines when `rename` frees the disk space of the file that it replaces. The default is `now`, because callers on
- * a full disk need that space. With `later`, the space is freed in the background, so the rename does not wait for a
- * busy disk.
+ * Determines what `rename` waits for.
+ *
+ * - `now`, the default, frees the disk space of the file that it replaces, because callers on a full disk need that
+ *   space. On Windows, it blocks for up to a second while another program has one of the files open.
+ * - `once` fails at once in that case, for a caller that can postpone its work.
+ * - `later` is like `once`, but frees the space in the background, so the rename does not wait for a busy disk either.
  */
-export type Freeing = 'now' | 'later';
+export type RenameMode = 'now' | 'once' | 'later';

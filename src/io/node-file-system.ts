@@ -9,9 +9,9 @@ import type {
   FileLock,
   FileStat,
   FileSystem,
-  Freeing,
   LockRefusal,
   OpenMode,
+  RenameMode,
   VolumeSize,
 } from './file-system.ts';
 import { detachLink, detachSwapLink, isLink } from './linked-file.ts';
@@ -83,9 +83,10 @@ export class NodeFileSystem implements FileSystem {
     fs.mkdirSync(path, { recursive: true });
   }
 
-  rename(from: string, to: string, freeing?: Freeing): void {
+  rename(from: string, to: string, mode: RenameMode = 'now'): void {
     detachSwapLink(from);
-    if (freeing === 'later') freeLater(to, () => this.rename(from, to));
+    if (mode === 'later') freeLater(to, () => fs.renameSync(from, to));
+    else if (mode === 'once') fs.renameSync(from, to);
     // A folder is usually held by the broker's own I/O, which cannot end while the event loop is blocked.
     else if (this.protectsOpenFiles && !this.stat(from).isDirectory) retryWhileHeld(() => fs.renameSync(from, to));
     else fs.renameSync(from, to);

@@ -4,7 +4,7 @@ import type { Offset } from '../base/flavor.ts';
 import type { Logger } from '../base/logger.ts';
 import type { Random } from '../base/random.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
-import type { FileSystem } from '../io/file-system.ts';
+import type { FileSystem, RenameMode } from '../io/file-system.ts';
 import type { PendingRemovals } from './directory/pending-removals.ts';
 import type { TailBudget } from './log-tail.ts';
 import type { OpenFiles } from './segment/open-files.ts';
@@ -54,5 +54,5 @@ export interface LogEnvironment {
    * Writes the checkpoints synchronously. A lowered recovery point must be on disk before the log is truncated.
    * Otherwise recovery after a crash would skip the records that are appended after the truncation.
    */
-  checkpointNow(): void;
+  checkpointNow(mode?: RenameMode): void;
 }

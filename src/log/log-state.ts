@@ -3,6 +3,7 @@
  * deletions), truncation.ts and log-cleaning.ts, and read by log-reads.ts.
  */
 import { assert } from '../base/assert.ts';
+import { errorMessage } from '../base/error-text.ts';
 import type { Offset } from '../base/flavor.ts';
 import type { TopicPartition } from '../base/topic-partition.ts';
 import type { Uuid } from '../base/uuid.ts';
@@ -16,7 +17,7 @@ import type { ProducerState } from './producers/producer-state.ts';
 import type { Hole } from './recovery/holes.ts';
 import type { LoadedLog } from './recovery/log-loader.ts';
 import { LogSegments } from './segment/log-segments.ts';
-import { isShortage } from './storage-error.ts';
+import { HELD_TEXT, isShortage, shortageText } from './storage-error.ts';
 
 export interface PartitionLogOptions {
   readonly topicPartition: TopicPartition;
@@ -26,6 +27,8 @@ export interface PartitionLogOptions {
   readonly environment: LogEnvironment;
   readonly loaded: LoadedLog;
 }
+
+type HeldWork = 'deletion of a segment' | 'compaction';
 
 export class LogState {
   readonly topicPartition: TopicPartition;
@@ -52,6 +55,8 @@ export class LogState {
   closed = false;
   /** Whether a shortage of disk space or file descriptors has been logged since the last successful append. */
   isShortageLogged = false;
+  /** The kinds of work that are waiting for another program to close a file. Each has been logged. */
+  heldWork: Set<HeldWork> | null = null;
   /**
    * The number of moves to another directory that are in progress for this log. The log is not compacted during a move.
    */
@@ -142,6 +147,14 @@ export class LogState {
     abort?.();
   }
 
+  /** Warns once, until the work is removed from `heldWork`. */
+  postponed(work: HeldWork, error: unknown): void {
+    if (this.heldWork?.has(work) === true) return;
+    this.heldWork ??= new Set();
+    this.heldWork.add(work);
+    this.environment.logger.warn(`${work} postponed: ${HELD_TEXT}`, { log: this.name, reason: errorMessage(error) });
+  }
+
   /**
    * Handles a disk error. A shortage of space or file descriptors is temporary and fails only the current operation.
    * Any other error takes the log directory offline.
@@ -150,7 +163,7 @@ export class LogState {
     if (!isShortage(error)) this.writer.fail(error);
     else if (!this.isShortageLogged) {
       this.isShortageLogged = true;
-      this.environment.logger.warn('a log operation failed: no disk space or file descriptors left', {
+      this.environment.logger.warn(`a log operation failed: ${shortageText(error)}`, {
         log: this.name,
         error,
       });

@@ -55,7 +55,6 @@ import {
 import { checkReadyBatches } from './ready-batches.ts';
 import { acceptHole } from './recovery/holes.ts';
 import {
-  deleteSegmentsBefore,
   isSnapshotDispensable,
   roll,
   rollIfAged,
@@ -63,7 +62,7 @@ import {
   type SnapshotOptions,
   takeProducerSnapshot,
 } from './segment/segment-changes.ts';
-import { deleteOldSegments } from './segment/segment-deletion.ts';
+import { deleteOldSegments, deleteSegmentsBefore } from './segment/segment-deletion.ts';
 import type { AbortedTransaction } from './segment/transaction-index.ts';
 import { isFailedSync, type StorageError } from './storage-error.ts';
 import { saveRecordsFrom, truncateFullyAndStartAt, truncateTo } from './truncation.ts';
@@ -485,13 +484,22 @@ export class PartitionLog {
     this.#state.cleaningPauses--;
   }
 
-  cleaningEnded(): void {
+  cleaningEnded({ isComplete = false } = {}): void {
+    if (isComplete) this.#state.heldWork?.delete('compaction');
     this.#state.onAbortCleaning = null;
   }
 
-  /** Replaces a group of inactive segments with their compacted segment. The compaction must not have been aborted. */
-  replaceSegments(group: CleanedGroup): void {
-    replaceSegments(this.#state, group);
+  /**
+   * Replaces a group of inactive segments with their compacted segment. The compaction must not have been aborted.
+   * Returns `held` if another program's open file has aborted it.
+   */
+  replaceSegments(group: CleanedGroup): 'held' | undefined {
+    return replaceSegments(this.#state, group);
+  }
+
+  /** Reports that another program's open file keeps a compaction from starting or finishing. */
+  cleaningPostponed(error: unknown): void {
+    this.#state.postponed('compaction', error);
   }
 
   // ---- reading

@@ -1,4 +1,5 @@
 import { errorMessage } from '../base/error-text.ts';
+import type { FileSystem } from '../io/file-system.ts';
 
 /** The disk under a log failed; its directory is offline. Clients see KAFKA_STORAGE_ERROR. */
 export class StorageError extends Error {
@@ -23,12 +24,17 @@ export function isDiskError(error: unknown): boolean {
 }
 
 /**
- * Whether the disk is full or the process is out of file descriptors. Such a shortage may be temporary, so the
- * operation is retried later and the directory stays online.
+ * Whether the disk is full, the process is out of file descriptors, or a checkpoint is held. Such a shortage may be
+ * temporary, so the operation is retried later and the directory stays online.
  */
 export function isShortage(error: unknown): boolean {
   const code = codeOf(error);
-  return code === 'ENOSPC' || code === 'EDQUOT' || isHandleShortage(error);
+  return code === 'ENOSPC' || code === 'EDQUOT' || isHandleShortage(error) || error instanceof HeldCheckpointError;
+}
+
+/** Names the cause of a shortage for a log message. */
+export function shortageText(error: unknown): string {
+  return error instanceof HeldCheckpointError ? HELD_TEXT : 'no disk space or file descriptors left';
 }
 
 export function isHandleShortage(error: unknown): boolean {
@@ -54,6 +60,19 @@ export function withDescriptorRemedy(error: Error): string {
 export function isHeld(error: unknown): boolean {
   const code = codeOf(error);
   return code === 'EPERM' || code === 'EACCES' || code === 'EBUSY';
+}
+
+/** Whether another program, such as a virus scanner, may have the file open. On other systems, a denial is permanent. */
+export function isHeldOpen({ protectsOpenFiles }: FileSystem, error: unknown): boolean {
+  return protectsOpenFiles === true && isHeld(error) && !isFailedSync(error);
+}
+
+export const HELD_TEXT = 'another program has a file open';
+
+/** An offset checkpoint could not be replaced. It still has its old content, as after a write to a full disk. */
+export class HeldCheckpointError extends Error {
+  override name = 'HeldCheckpointError';
+  override stack = this.message;
 }
 
 const codeOf = (error: unknown) => (error instanceof Error && 'code' in error ? error.code : undefined);

@@ -132,7 +132,7 @@ function resetLog(log: LogState, offset: Offset): void {
   log.writer.restarted(offset);
   // If the log start offset was lowered, checkpoint it immediately. The old, higher value would hide new records after
   // a crash. A checkpoint that is too low is harmless for a while, so a raised offset can wait.
-  if (isLower) log.environment.checkpointNow();
+  if (isLower) log.environment.checkpointNow('now');
   else log.environment.logStartOffsetAdvanced(log.topicPartition);
 }
 

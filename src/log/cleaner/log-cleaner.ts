@@ -26,7 +26,15 @@ import { readOffsetCheckpoint, writeOffsetCheckpoint } from '../directory/checkp
 import type { LogConfig } from '../log-config.ts';
 import { CLEANED_SUFFIX, CLEANER_OFFSET_CHECKPOINT, isLogFolderFile, partitionDirectoryName } from '../log-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { CorruptFileError, causeOf, isDiskError, isShortage } from '../storage-error.ts';
+import {
+  CorruptFileError,
+  causeOf,
+  HeldCheckpointError,
+  isDiskError,
+  isHeldOpen,
+  isShortage,
+  shortageText,
+} from '../storage-error.ts';
 import type { CleanablePart } from './cleanable-part.ts';
 import type { CleanedGroup, CompactionJob, CompactionResult } from './compaction.ts';
 import { HASH_KEY_SIZE } from './key-offset-map.ts';
@@ -101,11 +109,16 @@ export class LogCleaner {
    * operator may have repaired the log.
    */
   readonly #uncleanable = new WeakMap<PartitionLog, LogConfig>();
-  /** These logs need a package that is missing. They are retried after each backoff, so they block no other log. */
+  /**
+   * These logs need a package that is missing, or another program has one of their files open. They are retried after each
+   * backoff, so they block no other log.
+   */
   readonly #postponed = new Set<PartitionLog>();
   #timer: TimerHandle | null = null;
   #running: { readonly compaction: RunningCompaction; readonly log: PartitionLog } | null = null;
   #currentPass: Promise<void> | null = null;
+  /** Whether the last write of the checkpoint was postponed. Each pass then repeats it. */
+  #isCheckpointStale = false;
   #stopped = false;
   #cleanings = 0;
   #bytesFreed = 0;
@@ -138,8 +151,10 @@ export class LogCleaner {
 
   /** Aborts the running compaction, waits for it to end, and prevents further compactions. */
   async stop(): Promise<void> {
+    const wasRunning = !this.#stopped;
     this.abandon();
     await this.#currentPass;
+    if (wasRunning && this.#isCheckpointStale) this.#writeCheckpoints();
   }
 
   /** Like `stop`, but does not wait for the runner to end. */
@@ -222,6 +237,7 @@ export class LogCleaner {
     const retention = runTimeSliced(this.#deleteOldSegments(), this.#options.timeBudget, () => !this.#stopped);
     if (retention instanceof Promise) await retention;
     if (this.#stopped) return false;
+    if (this.#isCheckpointStale) this.#writeCheckpoints();
     const due = this.#mostDue();
     return due === null || this.#stopped ? false : this.#clean(due);
   }
@@ -234,8 +250,11 @@ export class LogCleaner {
     // log has been compacted. Without it, recovery would mistake an offset gap for lost records.
     if (!this.#checkpoints.has(name) && !this.setCheckpoint(name, due.part.firstDirtyOffset)) return false;
     const { directory } = due.log;
+    // Recovery would take a leftover for a sign that the swap of a later segment was unfinished, and discard its result.
+    if (!this.#removeCleaned(due.log, directory)) return this.#postponed.has(due.log);
     const startMs = clock.monotonicMs();
     let aborted = false;
+    let isComplete = false;
     try {
       const settings = this.#options.settings();
       // Delete horizons are written and compared on a clock that includes every advance of the control API.
@@ -246,7 +265,7 @@ export class LogCleaner {
         onGroup: (group) => {
           if (aborted) return;
           const sizeBefore = due.log.sizeInBytes;
-          due.log.replaceSegments(group);
+          if (due.log.replaceSegments(group) === 'held') this.#postponed.add(due.log);
           this.#bytesFreed += sizeBefore - due.log.sizeInBytes;
         },
       });
@@ -256,7 +275,8 @@ export class LogCleaner {
         compaction.abort();
       });
       const result = await compaction.done;
-      if (aborted || result === null) return false;
+      if (aborted || result === null) return this.#postponed.has(due.log);
+      isComplete = true;
       this.#cleanings++;
       this.#checkpoints.set(name, result.endOffset);
       this.#writeCheckpoints();
@@ -272,7 +292,7 @@ export class LogCleaner {
       return !aborted && this.#cleaningFailed(due.log, name, causeOf(error));
     } finally {
       this.#running = null;
-      if (!aborted) due.log.cleaningEnded();
+      if (!aborted) due.log.cleaningEnded({ isComplete });
       this.#removeCleaned(due.log, directory);
     }
   }
@@ -323,6 +343,7 @@ export class LogCleaner {
       this.#directory.logger.warn('compaction postponed: no disk space or file descriptors left', { log: name, error });
       return false;
     }
+    if (this.#postponeIfHeld(log, error)) return true;
     if (isDiskError(error)) throw error;
     if (error instanceof PackageLoadError) {
       this.#postponed.add(log);
@@ -338,19 +359,28 @@ export class LogCleaner {
     return true;
   }
 
+  #postponeIfHeld(log: PartitionLog, error: unknown): boolean {
+    if (!isHeldOpen(this.#directory.fileSystem, error)) return false;
+    this.#postponed.add(log);
+    log.cleaningPostponed(error);
+    return true;
+  }
+
   /**
-   * Removes leftover `.cleaned` files, including those that an earlier attempt could not remove for lack of file
-   * descriptors. Does nothing if the log has moved to another folder.
+   * Removes leftover `.cleaned` files, and returns false if that must be tried again later. Does nothing if the log has
+   * moved to another folder.
    */
-  #removeCleaned(log: PartitionLog, directory: string): void {
+  #removeCleaned(log: PartitionLog, directory: string): boolean {
     const { fileSystem } = this.#directory;
-    if (log.directory !== directory || !fileSystem.exists(directory)) return;
+    if (log.directory !== directory || !fileSystem.exists(directory)) return true;
     try {
       for (const name of fileSystem.list(directory)) {
         if (name.endsWith(CLEANED_SUFFIX) && isLogFolderFile(name)) fileSystem.remove(`${directory}/${name}`);
       }
+      return true;
     } catch (error) {
-      if (!isShortage(error)) throw error;
+      if (!isShortage(error) && !this.#postponeIfHeld(log, error)) throw error;
+      return false;
     }
   }
 
@@ -367,13 +397,18 @@ export class LogCleaner {
   }
 
   #writeCheckpoints(): boolean {
-    const { fileSystem, path } = this.#directory;
+    const { fileSystem, path, logger } = this.#directory;
     try {
       writeOffsetCheckpoint(fileSystem, `${path}/${CLEANER_OFFSET_CHECKPOINT}`, this.#checkpoints);
+      this.#isCheckpointStale = false;
       return true;
     } catch (error) {
       // A stale checkpoint is harmless, because compacting a range twice gives the same result.
       if (!isShortage(error)) this.#directory.storageFailed(error);
+      else if (error instanceof HeldCheckpointError && !this.#isCheckpointStale) {
+        logger.warn(`checkpoint postponed: ${shortageText(error)}`, { directory: path, error });
+      }
+      this.#isCheckpointStale = isShortage(error);
       return false;
     }
   }

@@ -1,9 +1,10 @@
 /** The operations that the cleaner performs on a log: finding the range to compact, and swapping in the result. */
 import { assert } from '../../base/assert.ts';
 import type { Offset } from '../../base/flavor.ts';
-import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from '../log-files.ts';
 import type { LogState } from '../log-state.ts';
 import { LogSegment } from '../segment/log-segment.ts';
+import { deleteSnapshot } from '../segment/segment-deletion.ts';
+import { isHeld } from '../storage-error.ts';
 import { type CleanablePart, cleanablePart as findCleanablePart } from './cleanable-part.ts';
 import type { CleanedGroup, CompactionSegment } from './compaction.ts';
 import { PostponedSwap, swapCleanedSegment } from './segment-swap.ts';
@@ -45,8 +46,8 @@ export function compactionSegments(log: LogState, firstUncleanableOffset: Offset
     }));
 }
 
-/** Replaces a group of inactive segments with their compacted segment. The compaction must not have been aborted. */
-export function replaceSegments(log: LogState, group: CleanedGroup): void {
+/** Implements `PartitionLog.replaceSegments`. */
+export function replaceSegments(log: LogState, group: CleanedGroup): 'held' | undefined {
   if (log.offline) return;
   const { fileSystem, files, pendingRemovals } = log.environment;
   const bases = new Set(group.replacedBaseOffsets);
@@ -79,20 +80,20 @@ export function replaceSegments(log: LogState, group: CleanedGroup): void {
     log.truncations++;
     log.tail.dropBelow(endOffset ?? log.segments.active.baseOffset);
     log.sizeInBytes = log.segments.sizeInBytes;
-    for (const { baseOffset } of replaced.slice(1)) {
-      const path = `${log.directory}/${segmentFileName(baseOffset, PRODUCER_SNAPSHOT_SUFFIX)}`;
-      if (!fileSystem.exists(path)) continue;
-      fileSystem.rename(path, path + DELETED_SUFFIX);
-      paths.push(path + DELETED_SUFFIX);
-    }
+    for (const { baseOffset } of replaced.slice(1)) deleteSnapshot(log, baseOffset, paths);
     pendingRemovals.removeFilesLater(paths, log.config.fileDeleteDelayMs);
   } catch (error) {
     if (!(error instanceof PostponedSwap)) {
       log.writer.fail(error);
       return;
     }
-    log.diskFailed(error.cause);
     // Abort the whole compaction, which also discards the output for later segments.
     log.abortCleaning();
+    if (isHeld(error.cause)) {
+      log.postponed('compaction', error.cause);
+      return 'held';
+    }
+    log.diskFailed(error.cause);
   }
+  return;
 }

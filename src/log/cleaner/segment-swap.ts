@@ -8,10 +8,12 @@
  *     x.log                  the new segment is in place.
  *
  * The new segment's log file is always renamed after its index files, because they are meaningless without it.
+ * If another program has one of the files open, the steps are undone in reverse order.
  */
 import type { FileSystem } from '../../io/file-system.ts';
 import {
   CLEANED_SUFFIX,
+  DELETED_SUFFIX,
   INDEX_SUFFIX,
   LOG_SUFFIX,
   SWAP_SUFFIX,
@@ -20,7 +22,8 @@ import {
   TRANSACTION_INDEX_SUFFIX,
 } from '../log-files.ts';
 import type { LogSegment } from '../segment/log-segment.ts';
-import { isFailedSync, isShortage } from '../storage-error.ts';
+import { Renames } from '../segment/renames.ts';
+import { isFailedSync, isHeldOpen, isShortage } from '../storage-error.ts';
 
 const LOG_FILE_LAST = [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX, LOG_SUFFIX] as const;
 
@@ -37,18 +40,34 @@ export function swapCleanedSegment(options: {
 }): string[] {
   const { fileSystem, directory, baseOffset, replaced, syncDirectory } = options;
   const paths = LOG_FILE_LAST.map((suffix) => `${directory}/${segmentFileName(baseOffset, suffix)}`);
-  const renameAll = (from: string, to: string) => {
-    for (const path of paths) if (fileSystem.exists(path + from)) fileSystem.rename(path + from, path + to);
-  };
-  renameAll(CLEANED_SUFFIX, SWAP_SUFFIX);
+  const [staged, swapped] = [new Renames(fileSystem), new Renames(fileSystem)];
+  let isStaged = false;
+  try {
+    staged.changeSuffix(paths, { from: CLEANED_SUFFIX, to: SWAP_SUFFIX });
+    syncStaged(staged, syncDirectory);
+    isStaged = true;
+    for (const segment of replaced) swapped.changeSuffix(segment.paths, { from: '', to: DELETED_SUFFIX });
+    const deleted = swapped.newPaths;
+    swapped.changeSuffix(paths, { from: SWAP_SUFFIX, to: '' });
+    for (const segment of replaced) segment.markDeleted();
+    return deleted;
+  } catch (error) {
+    if (!isHeldOpen(fileSystem, error)) throw error;
+    swapped.undo();
+    // The old segments must be back durably before recovery stops completing the swap.
+    if (isStaged) syncDirectory();
+    staged.undo();
+    if (isStaged) syncDirectory();
+    throw new PostponedSwap('a file is held', { cause: error });
+  }
+}
+
+function syncStaged(staged: Renames, syncDirectory: () => void): void {
   try {
     syncDirectory();
   } catch (error) {
     if (!isShortage(error) || isFailedSync(error)) throw error;
-    renameAll(SWAP_SUFFIX, CLEANED_SUFFIX);
+    staged.undo();
     throw new PostponedSwap('no file descriptors left', { cause: error });
   }
-  const deleted = replaced.flatMap((segment) => segment.renameToDeleted());
-  renameAll(SWAP_SUFFIX, '');
-  return deleted;
 }

@@ -4,11 +4,12 @@
  * `leader-epoch-checkpoint` and `topic partition offset` in the offset checkpoints.
  */
 
+import { errorMessage } from '../../base/error-text.ts';
 import type { Offset } from '../../base/flavor.ts';
 import { decodeText } from '../../base/text-file.ts';
 import { atomicWriteFile, ReplacedFile, replaceFileSynced, replaceFileUnsynced } from '../../io/atomic-write.ts';
-import type { FileSystem } from '../../io/file-system.ts';
-import { CorruptFileError } from '../storage-error.ts';
+import type { FileSystem, RenameMode } from '../../io/file-system.ts';
+import { CorruptFileError, HeldCheckpointError, isHeldOpen } from '../storage-error.ts';
 
 function render(lines: readonly string[]): string {
   const body = lines.length === 0 ? '' : `${lines.join('\n')}\n`;
@@ -57,7 +58,15 @@ export function writeOffsetCheckpoint(
   path: string,
   offsets: ReadonlyMap<string, Offset>,
 ): void {
-  atomicWriteFile(fileSystem, path, renderOffsets(offsets));
+  try {
+    atomicWriteFile(fileSystem, path, renderOffsets(offsets), 'once');
+  } catch (error) {
+    throw postponable(fileSystem, error);
+  }
+}
+
+function postponable(fileSystem: FileSystem, error: unknown): unknown {
+  return isHeldOpen(fileSystem, error) ? new HeldCheckpointError(errorMessage(error)) : error;
 }
 
 function renderOffsets(offsets: ReadonlyMap<string, Offset>): string {
@@ -71,12 +80,14 @@ function renderOffsets(offsets: ReadonlyMap<string, Offset>): string {
 
 /** One offset checkpoint file. It tracks the offsets in the file and the offsets that are currently being written. */
 export class OffsetCheckpoint {
+  readonly #fileSystem: FileSystem;
   readonly #file: ReplacedFile;
   #offsets: ReadonlyMap<string, Offset>;
   /** The offsets of a write that is not known to have succeeded. The file holds either these offsets or `#offsets`. */
   #inFlight: ReadonlyMap<string, Offset> | null = null;
 
   constructor(fileSystem: FileSystem, path: string, offsets: ReadonlyMap<string, Offset>) {
+    this.#fileSystem = fileSystem;
     this.#file = new ReplacedFile(fileSystem, path);
     this.#offsets = offsets;
   }
@@ -103,25 +114,38 @@ export class OffsetCheckpoint {
   async write(offsets: ReadonlyMap<string, Offset>): Promise<void> {
     if (this.holds(offsets)) return;
     this.#inFlight = offsets;
-    if (!(await this.#file.write(renderOffsets(offsets)))) return;
+    try {
+      if (!(await this.#file.write(renderOffsets(offsets)))) return;
+    } catch (error) {
+      throw postponable(this.#fileSystem, error);
+    }
     // A later write finished while the directory was being synced.
     if (this.#inFlight === null) return;
     this.#offsets = offsets;
     if (this.#inFlight === offsets) this.#inFlight = null;
   }
 
-  /** Writes the file synchronously. */
-  writeNow(offsets: ReadonlyMap<string, Offset>): void {
+  /** Repeats the last write unless it has succeeded. */
+  async retry(): Promise<void> {
+    if (this.#inFlight !== null) await this.write(this.#inFlight);
+  }
+
+  /** Writes the file synchronously. The mode `now` is for a caller that cannot postpone the write. */
+  writeNow(offsets: ReadonlyMap<string, Offset>, mode: RenameMode = 'once'): void {
     if (this.holds(offsets)) return;
     this.#inFlight = offsets;
-    this.#file.writeNow(renderOffsets(offsets));
+    try {
+      this.#file.writeNow(renderOffsets(offsets), mode);
+    } catch (error) {
+      throw mode === 'now' ? error : postponable(this.#fileSystem, error);
+    }
     this.#offsets = offsets;
     this.#inFlight = null;
   }
 
   /** Completes the write in flight synchronously. */
   settle(): void {
-    if (this.#inFlight !== null) this.writeNow(this.#inFlight);
+    if (this.#inFlight !== null) this.writeNow(this.#inFlight, 'now');
   }
 
   /** Cancels the write in flight. Its offsets reach the file only if `settle` is called. */

@@ -7,7 +7,7 @@
 import type { Clock, Timer, TimerHandle } from '../../base/clock.ts';
 import type { Offset } from '../../base/flavor.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { FileSystem } from '../../io/file-system.ts';
+import type { FileSystem, RenameMode } from '../../io/file-system.ts';
 import type { LogConfig } from '../log-config.ts';
 import {
   CLEANER_OFFSET_CHECKPOINT,
@@ -15,7 +15,7 @@ import {
   RECOVERY_POINT_CHECKPOINT,
   REPLICATION_OFFSET_CHECKPOINT,
 } from '../log-files.ts';
-import { CorruptFileError, isShortage } from '../storage-error.ts';
+import { CorruptFileError, HeldCheckpointError, isShortage, shortageText } from '../storage-error.ts';
 import { OffsetCheckpoint, readOffsetCheckpoint } from './checkpoint-file.ts';
 
 export interface DirectoryCheckpointsOptions {
@@ -75,7 +75,7 @@ export class DirectoryCheckpoints {
    * The queued write that has not started yet. Further callers of `save` wait for it instead of queuing another write.
    */
   #queuedSave: Promise<void> | null = null;
-  /** True if a lack of disk space or file descriptors has been logged, and no checkpoint has succeeded since. */
+  /** True if a shortage has been logged, and not all checkpoints have succeeded since. */
   #isShortageLogged = false;
   /**
    * False until the logs are loaded. No checkpoint is written before then, because it would omit the entries of logs
@@ -178,12 +178,13 @@ export class DirectoryCheckpoints {
   #failed(error: unknown): void {
     if (this.#ended) return;
     if (isShortage(error)) {
-      // A lack of disk space or file descriptors only delays the checkpoint, and checkpoints are allowed to lag.
+      // A shortage only delays the checkpoint, and checkpoints are allowed to lag.
       const { logger, path, recoveryPointCheckpointIntervalMs } = this.#options;
       if (!this.#isShortageLogged)
-        logger.warn('checkpoint postponed: no disk space or file descriptors left', { directory: path, error });
+        logger.warn(`checkpoint postponed: ${shortageText(error)}`, { directory: path, error });
       this.#isShortageLogged = true;
-      this.later(this.#current().unsaved.length > 0 ? LOG_START_RETRY_MS : recoveryPointCheckpointIntervalMs);
+      const retriesSoon = error instanceof HeldCheckpointError || this.#current().unsaved.length > 0;
+      this.later(retriesSoon ? LOG_START_RETRY_MS : recoveryPointCheckpointIntervalMs);
     } else {
       this.#options.onFailure(error);
     }
@@ -217,19 +218,19 @@ export class DirectoryCheckpoints {
     return this.#lastSave;
   }
 
-  /** Like `checkpoint`, but throws if a write fails. */
-  write(): void {
+  /** Like `checkpoint`, but throws if a write fails. `mode` is that of `OffsetCheckpoint.writeNow`. */
+  write(mode?: RenameMode): void {
     if (!this.#begun) return;
     const current = this.#current();
-    this.#recoveryPoints.writeNow(current.recoveryPoints);
-    this.#logStartOffsets.writeNow(current.logStartOffsets);
+    this.#recoveryPoints.writeNow(current.recoveryPoints, mode);
+    this.#logStartOffsets.writeNow(current.logStartOffsets, mode);
     this.#confirmLogStartOffsets(current);
   }
 
   /** Writes the final checkpoints after the logs have been closed. Throws if a write fails. */
   writeLast(): void {
     this.#highWatermarks.settle();
-    this.write();
+    this.write('now');
   }
 
   async #writeAsync(): Promise<void> {
@@ -238,6 +239,8 @@ export class DirectoryCheckpoints {
     const results = await Promise.allSettled([
       this.#recoveryPoints.write(current.recoveryPoints),
       this.#logStartOffsets.write(current.logStartOffsets),
+      // The caller writes the high watermarks again only if they have moved.
+      this.#isShortageLogged && this.#highWatermarks.retry(),
     ]);
     this.#confirmLogStartOffsets(current);
     const failures = results.filter((result) => result.status === 'rejected');

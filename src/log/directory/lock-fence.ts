@@ -124,7 +124,7 @@ function fencedFileSystem(
       checkNow();
       writable().makeDirectory(path);
     },
-    rename: (from, to, freeing) => writable().rename(from, to, freeing),
+    rename: (from, to, mode) => writable().rename(from, to, mode),
     remove: (path) => writable().remove(path),
     removeAsync: async (path) => writable().removeAsync(path),
     removeDirectory: (path) => writable().removeDirectory(path),

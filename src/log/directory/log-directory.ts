@@ -161,7 +161,7 @@ export class LogDirectory {
       },
       saveLogStartOffsets: () => this.#checkpoints.save(),
       logTruncated: (log, logEndOffset) => this.#cleaner?.logTruncated(log, logEndOffset),
-      checkpointNow: () => this.#checkpoints.write(),
+      checkpointNow: (mode) => this.#checkpoints.write(mode),
     };
     this.#loader = new DirectoryLoader(this.#environment, this.#checkpoints, this.#folders);
   }

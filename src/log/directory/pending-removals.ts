@@ -5,7 +5,10 @@
 import type { Timer, TimerHandle } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { FileSystem } from '../../io/file-system.ts';
+import { HELD_TEXT, isHeldOpen } from '../storage-error.ts';
 import { folderContent, logFileNames, removeEmptiedFolder } from './log-folders.ts';
+
+const HELD_RETRY_MS = 5000;
 
 export interface PendingRemovalsOptions {
   readonly fileSystem: FileSystem;
@@ -26,6 +29,8 @@ export class PendingRemovals {
    * thread pool is also needed for reads, writes and syncs.
    */
   #lastRemoval: Promise<void> = Promise.resolve();
+  /** The files that another program has open. Each has been logged. */
+  readonly #held = new Set<string>();
   #cancelled = false;
 
   constructor(options: PendingRemovalsOptions) {
@@ -36,14 +41,20 @@ export class PendingRemovals {
   }
 
   removeFilesLater(paths: readonly string[], delayMs: number): void {
-    if (paths.length > 0) this.#later(delayMs, () => this.#removeFiles(paths));
+    let remaining = paths;
+    if (paths.length === 0) return;
+    this.#later(this.#skipsDelay ? 0 : delayMs, async () => {
+      remaining = await this.#removeFiles(remaining);
+      return remaining.length > 0 ? 'held' : undefined;
+    });
   }
 
   /** Removes a log's folder after the delay. Files that no broker wrote are kept, and so is their folder. */
   removeDirectoryLater(path: string, delayMs: number): void {
-    this.#later(delayMs, async () => {
+    this.#later(this.#skipsDelay ? 0 : delayMs, async () => {
       try {
-        await this.#removeFiles(logFileNames(this.#fileSystem, path).map((name) => `${path}/${name}`));
+        const held = await this.#removeFiles(logFileNames(this.#fileSystem, path).map((name) => `${path}/${name}`));
+        if (held.length > 0) return 'held';
         if (this.#cancelled || removeEmptiedFolder(this.#fileSystem, path)) return;
         if (folderContent(this.#fileSystem, path) !== 'foreign') return;
         this.#logger.warn('kept the folder of a deleted log: it holds files that no broker wrote', {
@@ -52,6 +63,7 @@ export class PendingRemovals {
       } catch (error) {
         this.#failed(path, error);
       }
+      return;
     });
   }
 
@@ -71,23 +83,32 @@ export class PendingRemovals {
     this.#timers.clear();
   }
 
-  /** `remove` never rejects. */
-  #later(delayMs: number, remove: () => Promise<void>): void {
+  /** `remove` never rejects. It runs again after it has resolved with `held`. */
+  #later(delayMs: number, remove: () => Promise<'held' | undefined>): void {
     // A retention pass that was interrupted by a shutdown still submits its files afterwards.
     if (this.#cancelled) return;
     const start = (): void => {
       this.#timers.delete(handle);
-      this.#lastRemoval = this.#lastRemoval.then(remove);
+      this.#lastRemoval = this.#lastRemoval.then(async () => {
+        if ((await remove()) === 'held') this.#later(HELD_RETRY_MS, remove);
+      });
     };
-    const handle = this.#timer.schedule(this.#skipsDelay ? 0 : delayMs, start);
+    const handle = this.#timer.schedule(delayMs, start);
     this.#timers.set(handle, start);
   }
 
-  async #removeFiles(paths: readonly string[]): Promise<void> {
+  /** Returns the files that another program has open. */
+  async #removeFiles(paths: readonly string[]): Promise<string[]> {
     for (const path of paths) {
-      if (this.#cancelled) return;
-      await this.#fileSystem.removeAsync(path).catch((error: unknown) => this.#failed(path, error));
+      if (this.#cancelled) break;
+      const wasHeld = this.#held.delete(path);
+      await this.#fileSystem.removeAsync(path).catch((error: unknown) => {
+        if (!isHeldOpen(this.#fileSystem, error)) return this.#failed(path, error);
+        this.#held.add(path);
+        if (!wasHeld) this.#logger.warn(`removal postponed: ${HELD_TEXT}`, { path });
+      });
     }
+    return paths.filter((path) => this.#held.has(path));
   }
 
   #failed(path: string, error: unknown): void {

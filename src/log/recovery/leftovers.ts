@@ -12,6 +12,7 @@ import {
   SWAP_SUFFIX,
 } from '../log-files.ts';
 import { scanBatches } from '../segment/batch-scanner.ts';
+import { isHeldOpen } from '../storage-error.ts';
 import type { LogLoaderOptions } from './log-folder.ts';
 
 /** `names` lists the folder. After a swap, the folder needs a sync. */
@@ -27,7 +28,7 @@ export function removeLeftovers(log: LogLoaderOptions, names: Iterable<string>):
     // `….checkpoint.deleted` files are metadata snapshots, which the quorum manages.
     if (name.endsWith(DELETED_SUFFIX) && !name.includes('.checkpoint')) {
       if (name.includes(LOG_SUFFIX)) removeIndexesOfDeletedSegment(log, offsetOfFileName(name)!);
-      fileSystem.remove(`${directory}/${name}`);
+      removeDeletedFile(log, `${directory}/${name}`);
       changed = true;
     } else if (name.endsWith(CLEANED_SUFFIX)) {
       cleaned.push(name);
@@ -44,6 +45,15 @@ export function removeLeftovers(log: LogLoaderOptions, names: Iterable<string>):
   if (finished.length === 0) return changed || swaps.length > 0 || cleaned.length > 0 ? 'removed' : 'unchanged';
   finishSwap(log, finished);
   return 'swapped';
+}
+
+function removeDeletedFile({ environment: { fileSystem, pendingRemovals } }: LogLoaderOptions, path: string): void {
+  try {
+    fileSystem.remove(path);
+  } catch (error) {
+    if (!isHeldOpen(fileSystem, error)) throw error;
+    pendingRemovals?.removeFilesLater([path], 0);
+  }
 }
 
 /** The indexes must be removed before the `.log.deleted` file, because without it they would look like a hole. */

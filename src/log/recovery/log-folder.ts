@@ -20,7 +20,9 @@ export interface LogFolder extends LogContext {
 export type LoaderEnvironment = Pick<
   LogEnvironment,
   'fileSystem' | 'files' | 'logger' | 'random' | 'producerIdExpirationMs'
->;
+> &
+  // A recovery thread has none. The log is loaded again after it.
+  Partial<Pick<LogEnvironment, 'pendingRemovals'>>;
 
 export interface LogLoaderOptions extends LogFolder {
   readonly environment: LoaderEnvironment;

@@ -11,7 +11,7 @@ import { clampLong, type Long, subtractLongs } from '../../base/long.ts';
 import type { FileSystem } from '../../io/file-system.ts';
 import * as batch from '../../wire/records/record-batch.ts';
 import type { LogConfig } from '../log-config.ts';
-import { DELETED_SUFFIX, SEGMENT_SUFFIXES, SegmentPlace } from '../log-files.ts';
+import { SEGMENT_SUFFIXES, SegmentPlace } from '../log-files.ts';
 import { CorruptIndexError } from '../storage-error.ts';
 import { scanBatches } from './batch-scanner.ts';
 import { OffsetIndex } from './offset-index.ts';
@@ -446,21 +446,19 @@ export class LogSegment {
     this.#files.close(this.file);
   }
 
-  /** Adds the suffix `.deleted` to the segment's files and returns their new paths. Reads in flight continue. */
-  renameToDeleted(): string[] {
+  /**
+   * The segment's files, in the order in which a deletion renames them. The log file is first, so that a crash leaves
+   * only orphaned indexes, which the next start removes. In the opposite order, a crash could leave a log file without
+   * its transaction index, which would expose aborted records.
+   */
+  get paths(): string[] {
+    return [this.file.path, this.offsetIndex.path, this.timeIndex.path, this.transactionIndex.path];
+  }
+
+  /** Called after the files were renamed for deletion. Reads in flight continue. */
+  markDeleted(): void {
     this.closeFile();
     this.file.removed = true;
-    const renamed: string[] = [];
-    // Rename the log file first, so that a crash leaves only orphaned indexes, which the next start removes. In the
-    // opposite order, a crash could leave a log file without its transaction index, which would expose aborted records.
-    const { path } = this.file;
-    for (const from of [path, this.offsetIndex.path, this.timeIndex.path, this.transactionIndex.path]) {
-      if (!this.#fileSystem.exists(from)) continue;
-      const to = from + DELETED_SUFFIX;
-      this.#fileSystem.rename(from, to);
-      renamed.push(to);
-    }
-    return renamed;
   }
 
   /** Removes the segment's four files immediately. */

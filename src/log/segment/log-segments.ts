@@ -75,11 +75,9 @@ export class LogSegments {
     this.#segments.splice(index, replaced.length, by);
   }
 
-  /** Removes the segments that end at or before `offset` from the list, except the active one. */
-  takeBefore(offset: Offset): LogSegment[] {
-    let count = 0;
-    while (count + 1 < this.#segments.length && this.#segments[count + 1]!.baseOffset <= offset) count++;
-    return this.#segments.splice(0, count);
+  /** Returns the base offset of the segment that contains `offset`, or of the first segment. */
+  floorBaseOffset(offset: Offset): Offset {
+    return this.#segments[this.#floorIndex(offset)]!.baseOffset;
   }
 
   /** Returns all segments except the active one, oldest first. */

@@ -2,7 +2,7 @@
 
 import type { Offset } from '../../base/flavor.ts';
 import type { Long } from '../../base/long.ts';
-import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from '../log-files.ts';
+import { PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from '../log-files.ts';
 import type { LogState } from '../log-state.ts';
 import { snapshotOffsets } from '../producers/producer-rebuild.ts';
 import { encodeProducerSnapshot, keepRecentSnapshot } from '../producers/producer-snapshot.ts';
@@ -156,41 +156,4 @@ export function takeProducerSnapshot(log: LogState, { needsSync, isIdle = false 
   log.environment.fileSystem.writeFile(path, encodeProducerSnapshot(log.producerState.producers()));
   if (needsSync) log.writer.addUnsyncedPath(path);
   log.producerState.snapshotOffset = log.logEndOffset;
-}
-
-/**
- * Deletes the inactive segments that end at or before `offset`, together with the producer snapshots below the new
- * first segment, and advances the log start offset to that segment. Returns the number of deleted segments.
- */
-export function deleteSegmentsBefore(log: LogState, offset: Offset): number {
-  if (log.offline) return 0;
-  return deleteSegments(log, log.segments.takeBefore(Math.min(offset, log.writer.writtenEndOffset)));
-}
-
-function deleteSegments(log: LogState, segments: readonly LogSegment[]): number {
-  if (segments.length === 0) return 0;
-  log.abortCleaning();
-  log.truncations++;
-  log.sizeInBytes = log.segments.sizeInBytes;
-  const first = log.segments.firstBaseOffset;
-  // Advance the log start offset first, so that no reader tries to read the files that are being deleted.
-  log.advanceLogStartOffset(first);
-  const { fileSystem, pendingRemovals } = log.environment;
-  const paths: string[] = [];
-  try {
-    for (const segment of segments) {
-      log.writer.forgetSegment(segment);
-      paths.push(...segment.renameToDeleted());
-    }
-    for (const offset of snapshotOffsets(fileSystem, log.directory)) {
-      if (offset >= first) continue;
-      const path = snapshotPath(log, offset);
-      fileSystem.rename(path, path + DELETED_SUFFIX);
-      paths.push(path + DELETED_SUFFIX);
-    }
-  } catch (error) {
-    log.diskFailed(error);
-  }
-  pendingRemovals.removeFilesLater(paths, log.config.fileDeleteDelayMs);
-  return segments.length;
 }

@@ -4,7 +4,8 @@
  *
  * The log start offset first advances past everything to be deleted. The segments below it are then removed one per
  * step, oldest first. Between steps the log is in the same state as after DeleteRecords, so any other operation may
- * run, and no step relies on an earlier one.
+ * run, and no step relies on an earlier one. The log also stays in that state if another program has a segment's file
+ * open, until a later retention check can rename it.
  */
 import type { Offset } from '../../base/flavor.ts';
 import type { Steps } from '../../base/steps.ts';
@@ -12,6 +13,8 @@ import { deletableSegmentCount } from '../cleaner/retention.ts';
 import { DELETED_SUFFIX, PRODUCER_SNAPSHOT_SUFFIX, segmentFileName } from '../log-files.ts';
 import type { LogState } from '../log-state.ts';
 import { snapshotOffsets } from '../producers/producer-rebuild.ts';
+import { isHeldOpen } from '../storage-error.ts';
+import { Renames } from './renames.ts';
 import { roll } from './segment-changes.ts';
 
 /**
@@ -41,20 +44,40 @@ export function* deleteOldSegments(log: LogState, highWatermark: () => Offset | 
       // offset has changed. If they restarted in every step, reads at higher offsets might never finish.
       if (restartedAt !== log.logStartOffset) log.truncations++;
       restartedAt = log.logStartOffset;
+      if (!deleteOldest(log, paths)) break;
       count++;
-      deleteOldest(log, paths);
       yield;
     }
-    if (!log.offline && count + log.segments.count <= LISTED_SEGMENTS_MAX) {
-      for (const offset of snapshotOffsets(log.environment.fileSystem, log.directory)) {
-        if (offset < log.segments.firstBaseOffset) deleteSnapshot(log, offset, paths);
-      }
-    }
+    if (!log.offline && count + log.segments.count <= LISTED_SEGMENTS_MAX) deleteOrphanedSnapshots(log, paths);
   } catch (error) {
     log.diskFailed(error);
   } finally {
     log.environment.pendingRemovals.removeFilesLater(paths, log.config.fileDeleteDelayMs);
   }
+  return count;
+}
+
+/**
+ * Deletes the inactive segments that end at or before `offset`, together with the producer snapshots below the new
+ * first segment, and advances the log start offset to that segment. Returns the number of deleted segments.
+ */
+export function deleteSegmentsBefore(log: LogState, offset: Offset): number {
+  if (log.offline) return 0;
+  const endOffset = log.segments.floorBaseOffset(Math.min(offset, log.writer.writtenEndOffset));
+  if (endOffset === log.segments.firstBaseOffset) return 0;
+  log.truncations++;
+  // Advance the log start offset first, so that no reader tries to read the files that are being deleted.
+  log.advanceLogStartOffset(endOffset);
+
+  const paths: string[] = [];
+  let count = 0;
+  try {
+    while (hasSegmentBelow(log, endOffset) && deleteOldest(log, paths)) count++;
+    deleteOrphanedSnapshots(log, paths);
+  } catch (error) {
+    log.diskFailed(error);
+  }
+  log.environment.pendingRemovals.removeFilesLater(paths, log.config.fileDeleteDelayMs);
   return count;
 }
 
@@ -100,19 +123,53 @@ function hasSegmentBelow(log: LogState, endOffset: Offset): boolean {
   return next.baseOffset <= Math.min(endOffset, log.logStartOffset, log.writer.writtenEndOffset);
 }
 
-function deleteOldest(log: LogState, paths: string[]): void {
-  const segment = log.segments.takeOldest(1)[0]!;
+/**
+ * Returns false if the segment stays in the log. It leaves the log only after the renames, because the checkpoint omits
+ * a log start offset that the first segment's name implies.
+ */
+function deleteOldest(log: LogState, paths: string[]): boolean {
+  const { fileSystem } = log.environment;
+  const segment = log.segments.all()[0]!;
+  const renames = new Renames(fileSystem);
+  let failure: unknown = null;
   log.abortCleaning();
+  try {
+    renames.changeSuffix(segment.paths, { from: '', to: DELETED_SUFFIX });
+  } catch (error) {
+    failure = error;
+  }
+  if (isHeldOpen(fileSystem, failure)) {
+    renames.undo();
+    log.postponed('deletion of a segment', failure);
+    return false;
+  }
+
+  segment.markDeleted();
+  log.segments.takeOldest(1);
   log.sizeInBytes -= segment.size;
   log.writer.forgetSegment(segment);
-  paths.push(...segment.renameToDeleted());
+  if (failure !== null) throw failure;
+  log.heldWork?.delete('deletion of a segment');
+  paths.push(...renames.newPaths);
   deleteSnapshot(log, segment.baseOffset, paths);
+  return true;
 }
 
-function deleteSnapshot(log: LogState, offset: Offset, paths: string[]): void {
+function deleteOrphanedSnapshots(log: LogState, paths: string[]): void {
+  for (const offset of snapshotOffsets(log.environment.fileSystem, log.directory)) {
+    if (offset < log.segments.firstBaseOffset) deleteSnapshot(log, offset, paths);
+  }
+}
+
+/** A snapshot that another program has open stays, as after a crash, until a later deletion or start removes it. */
+export function deleteSnapshot(log: LogState, offset: Offset, paths: string[]): void {
   const { fileSystem } = log.environment;
   const path = `${log.directory}/${segmentFileName(offset, PRODUCER_SNAPSHOT_SUFFIX)}`;
   if (!fileSystem.exists(path)) return;
-  fileSystem.rename(path, path + DELETED_SUFFIX);
-  paths.push(path + DELETED_SUFFIX);
+  try {
+    fileSystem.rename(path, path + DELETED_SUFFIX, 'once');
+    paths.push(path + DELETED_SUFFIX);
+  } catch (error) {
+    if (!isHeldOpen(fileSystem, error)) throw error;
+  }
 }

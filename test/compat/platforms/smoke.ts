@@ -19,7 +19,7 @@ const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 /** The addons handle only large batches. */
 export const LINE = `${Array.from({ length: 3000 }, (_, index) => `order ${index * 7919}`)}\n`;
 
-export async function outputOf(program: RunningProcess, exitCode = 0): Promise<string> {
+export async function outputOf(program: Pick<RunningProcess, 'exited' | 'output'>, exitCode = 0): Promise<string> {
   expect(await program.exited, program.output()).toBe(exitCode);
   return program.output();
 }

@@ -42,8 +42,7 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the Windows archive un
   const windows: Platform = {
     folder: () => wine.drive,
     ottla: (args) => cmd(['ottla', ...args]),
-    // This is the command that the banner suggests.
-    kill: (broker) => cmd(/taskkill .*\d/.exec(broker.output())![0].split(' ')).exited,
+    kill: (broker) => cmd(['taskkill', '-f', '-pid', /process id +(\d+)/.exec(broker.output())![1]!]).exited,
   };
 
   beforeAll(async () => {
@@ -88,12 +87,17 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the Windows archive un
     const detach = () =>
       outputOf(wine.start([`${installation}\\lib\\node\\node.exe`, '--eval', launcher], { WINEPATH }));
     async function stop(banner: string): Promise<void> {
-      await cmd(/taskkill .*\d/.exec(banner)![0].split(' ')).exited;
-      for (let index = 0; index < count; index++) await until(() => isFree(port + index));
+      expect(await outputOf(cmd(/ottla stop .*\d/.exec(banner)![0].split(' ')))).toContain('Stopped');
+      for (let index = 0; index < count; index++) {
+        expect(await isFree(port + index)).toBe(true);
+        const member = count === 1 ? '' : `broker-${index + 1}`;
+        expect(readdirSync(join(wine.drive, `detached-${count}`, member))).toContain('.kafka_cleanshutdown');
+      }
     }
 
     const banner = await detach();
     expect(await detach()).toContain(`already serves port ${port}`);
+    expect(await outputOf(windows.ottla(['status']))).toContain('Ottla is serving');
     await outputOf(windows.ottla(['produce', 'orders', 'hello', '--bootstrap', address]));
     expect(readFileSync(join(wine.drive, `.ottla/ottla-${port}.log`), 'utf8')).toContain('topic created');
     await stop(banner);
@@ -101,6 +105,26 @@ describe.skipIf(toolchain.kind === 'missing')(suiteTitle('the Windows archive un
     const restarted = await detach();
     expect(await outputOf(windows.ottla(['consume', 'orders', '--until-end', '--bootstrap', address]))).toBe('hello\n');
     await stop(restarted);
+  });
+
+  test("commands find a cluster's CA and its other brokers, and nothing after a kill", async () => {
+    const cluster = await serve(windows, ['--brokers', '3', '--data-dir', 'Found', '--tls', '--topic', 'orders:1:3']);
+    await cluster.cli('broker', 'kill', '1', '--tls');
+    expect(await cluster.cli('topics', '--tls')).toContain('orders');
+    expect(await outputOf(windows.ottla(['status', '--data-dir', 'c:\\FOUND']), 1)).toContain('1 (down)');
+    await cluster.kill();
+    await until(async () => (await windows.ottla(['status', '--data-dir', 'Found']).exited) === 3);
+  });
+
+  test("Kafka's and ZooKeeper's stop scripts end their processes cleanly", async () => {
+    const standIn = cmd(['ottla', 'zookeeper-server-start', '--override', `clientPort=${await freePortRow(1)}`]);
+    await until(() => standIn.output().includes('listens on'));
+    const broker = await serve(windows, ['--data-dir', 'scripts']);
+    await outputOf(cmd(['kafka-server-stop']));
+    expect(await outputOf(broker)).toContain('"msg":"stopped"');
+    await outputOf(cmd(['ottla', 'zookeeper-server-stop']));
+    await outputOf(standIn);
+    await outputOf(cmd(['kafka-server-stop']), 1);
   });
 
   test('without VCRUNTIME140.dll, every codec works, and the warnings say what to install', async () => {

@@ -97,12 +97,21 @@ export async function startWine(programs: string) {
   let count = 0;
 
   /** The output goes to a file, because Node.js for Windows cannot open a Unix pipe. */
-  function start(args: readonly string[], variables: NodeJS.ProcessEnv = {}): RunningProcess {
+  function start(args: readonly string[], variables: NodeJS.ProcessEnv = {}, cwd = drive): RunningProcess {
     const log = join(prefix, `${count++}.log`);
     writeFileSync(log, '');
     const command = ['-c', 'exec "$@" >>"$0" 2>&1', log, join(programs, 'wine64'), ...args];
-    const running = startProcess('/bin/sh', command, { cwd: drive, env: { ...env, ...variables } });
+    const running = startProcess('/bin/sh', command, { cwd, env: { ...env, ...variables } });
     return { ...running, output: () => readFileSync(log, 'utf8') };
+  }
+
+  /** Returns a function that runs a line in cmd.exe. The line is in a batch file, so nothing quotes it again. */
+  function shell(variables: NodeJS.ProcessEnv) {
+    return (line: string, cwd = drive, more: NodeJS.ProcessEnv = {}): RunningProcess => {
+      const name = `line-${count}.cmd`;
+      writeFileSync(join(drive, name), `@${line}\r\n`);
+      return start(['cmd', '/c', `C:\\${name}`], { ...variables, ...more }, cwd);
+    };
   }
 
   async function stop(): Promise<void> {
@@ -113,5 +122,5 @@ export async function startWine(programs: string) {
   }
 
   await start(['wineboot', '--init']).exited;
-  return { drive, start, stop };
+  return { drive, start, shell, stop };
 }
