@@ -1,10 +1,14 @@
 /** Starts every Node.js child process, without the watch mode or the debugger of the program that runs Ottla. */
 import { type ChildProcess, type ForkOptions, fork, spawn } from 'node:child_process';
+import type { TimerHandle } from '../base/clock.ts';
+import { systemTimer } from '../base/system.ts';
 
 /** A debugger would pause the child, or compete for its parent's port. Other options stay, as Yarn needs them. */
 const PARENT_OPTION = /^(--(inspect|watch)(-[a-z-]+)?|--debug-port|--eval|-e)(=|$)/;
 const PARENT_OPTION_WITH_VALUE = /^(--(inspect-(port|publish-uid)|watch-(path|kill-signal)|debug-port|eval)|-e)$/;
 const NODE_OPTIONS_WORD = /(?:"(?:\\.|[^"\\])*"|[^ "])+/g;
+
+const LAST_MESSAGES_MS = 100;
 
 type NodeChildOptions = Pick<ForkOptions, 'detached' | 'env' | 'execArgv' | 'serialization' | 'stdio'>;
 
@@ -34,6 +38,33 @@ export function onOwnMessage<Message>(
   };
   child.on('message', onMessage);
   return () => child.off('message', onMessage);
+}
+
+/**
+ * Calls `listener` when the child has exited, and its output and messages have been read. That is the event `close`, but
+ * Deno often omits it, because it does not notice that the IPC channel has closed. Returns a function that cancels the call.
+ */
+export function onEnded(child: ChildProcess, listener: () => void): () => void {
+  const streams = [child.stdout, child.stderr].filter((stream) => stream !== null);
+  let lastMessages: TimerHandle | null = null;
+  const check = (): void => {
+    const hasExited = child.exitCode !== null || child.signalCode !== null;
+    if (hasExited && streams.every((stream) => stream.closed))
+      lastMessages ??= systemTimer.schedule(LAST_MESSAGES_MS, end);
+  };
+  const cancel = (): void => {
+    lastMessages?.cancel();
+    child.off('close', end).off('exit', check);
+    for (const stream of streams) stream.off('close', check);
+  };
+  function end(): void {
+    cancel();
+    listener();
+  }
+  child.on('close', end).on('exit', check);
+  for (const stream of streams) stream.on('close', check);
+  check();
+  return cancel;
 }
 
 function withoutParentOptions(words: readonly string[]): string[] {

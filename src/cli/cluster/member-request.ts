@@ -1,6 +1,6 @@
 /** Sends a command from the supervisor to a broker's process, and waits for its report. */
 import type { ChildProcess } from 'node:child_process';
-import { onOwnMessage } from '../../io/node-child.ts';
+import { onEnded, onOwnMessage } from '../../io/node-child.ts';
 
 /** Resolves with null if there is no process, or if it exits. A suspended process is awaited without a timeout. */
 export function requestOfMember<Command extends object, Report extends { readonly kind: string }>(
@@ -11,10 +11,10 @@ export function requestOfMember<Command extends object, Report extends { readonl
   return new Promise((resolve) => {
     const onExit = (): void => resolve(null);
     if (child === null) return onExit();
-    child.once('close', onExit);
+    const stopWatching = onEnded(child, onExit);
     const stopListening = onOwnMessage(child, 'kind', (report: Report) => {
       if (report.kind !== reportKind) return;
-      child.off('close', onExit);
+      stopWatching();
       stopListening();
       resolve(report);
     });

@@ -15,7 +15,7 @@ import { ownCli } from '../../base/own-cli.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { REGISTRY_PORT } from '../../config/registry-settings.ts';
 import type { SecurityFlags } from '../../config/sources/security-flags.ts';
-import { onOwnMessage, startNodeChild } from '../../io/node-child.ts';
+import { onEnded, onOwnMessage, startNodeChild } from '../../io/node-child.ts';
 import {
   type ClusterDirectory,
   ClusterError,
@@ -316,7 +316,8 @@ export class Supervisor {
     child.on('error', (error) => {
       reason = error.message;
     });
-    child.on('close', (code, signal) => {
+    onEnded(child, () => {
+      const { exitCode: code, signalCode: signal } = child;
       steady?.cancel();
       member.child = null;
       this.#changes.exited(nodeId);
@@ -390,6 +391,6 @@ export class Supervisor {
 }
 
 function send(child: ChildProcess, command: MemberCommand): void {
-  // Sending fails if the process has just exited, which the `close` handler deals with.
+  // Sending fails if the process has just exited, which the listener of `onEnded` deals with.
   child.send(command, () => undefined);
 }

@@ -23,14 +23,19 @@ const PROGRAM = `
     await broker.stop();
   }`;
 
+const SETUP_TEST = `
+  import { connect } from 'ottla';
+  import { expect, test } from 'vitest';
+  test('it has a broker', async () => expect(await (await connect()).topics()).toEqual([]), 60_000);`;
+
 const kcat = await prepareKcat();
 const packed = temporaryFolder('tarball');
 let tarball: string;
 
-function npmInstall(cwd: string, spec: string): Promise<string> {
+function npmInstall(cwd: string, ...specs: string[]): Promise<string> {
   writeFileSync(join(cwd, 'package.json'), '{}');
   const flags = ['--prefix', cwd, '--prefer-offline', '--no-audit', '--no-fund'];
-  return runOrThrow('npm', ['install', ...flags, spec], { cwd, timeoutMs: 600_000 });
+  return runOrThrow('npm', ['install', ...flags, ...specs], { cwd, timeoutMs: 600_000 });
 }
 
 beforeAll(async () => {
@@ -56,7 +61,7 @@ describe.skipIf(kcat.kind === 'missing').each(RUNTIMES)(suiteTitle('$name', kcat
     const spec = `${runtime.name}@${runtime.version}`;
     const folder = await cached(runtime.name, [spec], async (path) => void (await npmInstall(path, spec)));
     binary = join(folder, 'node_modules', runtime.binary);
-    await npmInstall(project.path, tarball);
+    await npmInstall(project.path, tarball, 'vitest@4');
   }, 900_000);
   afterAll(() => project.remove());
 
@@ -66,6 +71,24 @@ describe.skipIf(kcat.kind === 'missing').each(RUNTIMES)(suiteTitle('$name', kcat
     const broker = await serve(platform, ['--data-dir', 'stopped']);
     await outputOf(platform.ottla(['stop', '--data-dir', 'stopped']));
     expect(await broker.exited).toBe(0);
+  });
+
+  test('a cluster stops without waiting for its time limit', async () => {
+    for (let round = 0; round < 3; round++) {
+      const cluster = await serve(platform, ['--brokers', '3', '--data-dir', 'stopped-cluster']);
+      await outputOf(platform.ottla(['stop', '--data-dir', 'stopped-cluster']));
+      const output = await outputOf(cluster);
+      expect(output).not.toContain('shutdown timed out');
+      expect(output.trimEnd().split('\n').at(-1)).toContain('"msg":"stopped"');
+    }
+  });
+
+  test("Vitest's global set-up starts a broker", async () => {
+    const config = { test: { globalSetup: 'ottla/global-setup', include: ['setup.test.mjs'] } };
+    writeFileSync(join(project.path, 'vitest.config.mjs'), `export default ${JSON.stringify(config)}`);
+    writeFileSync(join(project.path, 'setup.test.mjs'), SETUP_TEST);
+    const vitest = [...runtime.cli.map((word) => word.replace('ottla', 'vitest')), 'run', '--no-color'];
+    expect(await outputOf(start(vitest))).toMatch(/Tests +1 passed/);
   });
 
   test('the library runs a broker, a cluster and a secured broker, and lets the program exit', async () => {
