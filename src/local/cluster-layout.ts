@@ -360,7 +360,7 @@ function lostQuorumError(fileSystem: FileSystem, path: string, layout: ClusterLa
   return new ClusterError(
     'The cluster cannot recover, because no majority of its controllers is left. These directories were deleted, moved ' +
       `or formatted again, or have lost their ${META_PROPERTIES}: ${lost.join(', ')}. If you need the cluster's ` +
-      `records, restore those directories. Otherwise move ${path} away. Then start the cluster again.`,
+      `records, restore those directories. Otherwise move away what is left of ${path}. Then start the cluster again.`,
     { code: 'OTTLA_CLUSTER_FAILED' },
   );
 }

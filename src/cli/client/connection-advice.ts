@@ -1,10 +1,10 @@
 /** Says how to correct the connection's settings, in terms of the flags, file or variables that they came from. */
 import type { OptionHints } from '../../toolkit/control-api/remote/failure-causes.ts';
 import { invocation } from '../invocation.ts';
-import { wasStartedHere } from '../running-brokers.ts';
+import { DEFAULT_DATA_DIR, isSelected, runningInstances, wasStartedHere } from '../running-brokers.ts';
 import type { ClientProperties } from './client-properties.ts';
 import type { ClientFailure } from './client-sockets.ts';
-import { instancesAt } from './local-brokers.ts';
+import { hasOtherDataThan, instancesAt } from './local-brokers.ts';
 import { PASSWORD_VARIABLE } from './security-flags.ts';
 
 export interface AdvisedClient extends ClientProperties {
@@ -43,10 +43,21 @@ export function addressAdvice({ path, isFromVariables, acceptsOttlaFlags }: Advi
 export async function noListenerAdvice(properties: AdvisedClient): Promise<string> {
   if (!properties.acceptsOttlaFlags) return addressAdvice(properties);
   const [instance] = await instancesAt(properties.bootstrap);
-  if (instance === undefined) return `Start a broker with "${invocation()}", or give its address with --bootstrap.`;
-  const folder = wasStartedHere(instance) ? '' : ` It was started in ${instance.workingDirectory}.`;
-  const status = `${invocation()} status --port ${instance.listening[0]!.port}`;
-  return `Ottla is running as process ${instance.pid}, but does not serve there now.${folder} "${status}" shows its state.`;
+  if (instance === undefined) {
+    const [own] = await runningInstances((each) => isSelected(each, { kind: 'default' }));
+    const start = `Start a broker with "${invocation()}", or give its address with --bootstrap.`;
+    return own === undefined ? start : `${start} "${invocation()} status" shows the one that runs in this directory.`;
+  }
+
+  const sentences = [`Ottla is running as process ${instance.pid}, but does not serve there now.`];
+  if (!wasStartedHere(instance)) sentences.push(`It was started in ${instance.workingDirectory}.`);
+  sentences.push(`"${invocation()} status --port ${instance.listening[0]!.port}" shows its state.`);
+  if (instance.brokers.length > 1 && hasOtherDataThan(instance)) {
+    sentences.push(
+      `This command did not try its other brokers, because ${DEFAULT_DATA_DIR} belongs to another cluster.`,
+    );
+  }
+  return sentences.join(' ');
 }
 
 /** Says how to turn TLS on if it is off, and off if it is on. */

@@ -111,7 +111,7 @@ async function missedInstances(given: readonly Endpoint[]): Promise<Instance[]> 
 }
 
 /** A copy of the cluster's data counts as other data too, although it has the same cluster ID. */
-function hasOtherDataThan(cluster: Instance): boolean {
+export function hasOtherDataThan(cluster: Instance): boolean {
   const hasData = [META_PROPERTIES, CLUSTER_FILE].some((name) => existsSync(`${DEFAULT_DATA_DIR}/${name}`));
   return hasData && !isSelected(cluster, { kind: 'default' });
 }
