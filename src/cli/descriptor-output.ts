@@ -1,5 +1,6 @@
 /** Writes synchronously to standard output or standard error, without creating Node's streams for them. */
 import { writeSync } from 'node:fs';
+import { isatty } from 'node:tty';
 
 export const STDOUT = 1;
 export const STDERR = 2;
@@ -11,6 +12,7 @@ const FULL_PIPE_WAIT_MS = 10;
  * buffered, up to a limit, and retried with the next text.
  */
 export function openOutput(descriptor: number): { write(text: string): void } {
+  if (process.platform === 'win32' && isatty(descriptor)) return consoleStream(descriptor);
   const unwritten: Buffer[] = [];
   let unwrittenBytes = 0;
   const flush = (): void => {
@@ -38,4 +40,11 @@ export function openOutput(descriptor: number): { write(text: string): void } {
       flush();
     },
   };
+}
+
+/** A Windows console reads bytes in its own code page. Node's stream writes UTF-16, and emulates colours on an old console. */
+function consoleStream(descriptor: number): NodeJS.WriteStream {
+  const stream = descriptor === STDOUT ? process.stdout : process.stderr;
+  if (stream.listenerCount('error') === 0) stream.on('error', () => undefined);
+  return stream;
 }

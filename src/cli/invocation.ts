@@ -2,6 +2,7 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, delimiter, isAbsolute, join, relative, sep } from 'node:path';
+import { isSamePath } from '../base/same-path.ts';
 import { quotedWord } from '../base/shell-word.ts';
 import { render, type Shell, type Wording } from '../base/suggestion.ts';
 
@@ -55,7 +56,7 @@ function lookUp(name: string, searchPath: string): string | undefined {
 
 /** A link to the program counts, but not the target of a link: the Python of a virtual environment is such a link. */
 function isSameProgram(found: string | undefined, path: string): boolean {
-  return found !== undefined && (found === path || realpathSync(found) === path);
+  return found !== undefined && (isSamePath(found, path) || isSamePath(realpathSync(found), path));
 }
 
 function shortPath(path: string): string {
@@ -77,7 +78,8 @@ export function shellWord(text: string): string {
 }
 
 export function killCommand(pid: number, { force = false } = {}): string {
-  return isWindows() ? `taskkill /F /T /PID ${pid}` : `kill ${force ? '-9 ' : ''}${pid}`;
+  // Git Bash would turn a flag that begins with a slash into a path.
+  return isWindows() ? `taskkill -F -T -PID ${pid}` : `kill ${force ? '-9 ' : ''}${pid}`;
 }
 
 /** Returns a line for each of the platform's shells. A process cannot tell cmd from PowerShell behind a .cmd file. */

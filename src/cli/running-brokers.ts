@@ -3,9 +3,11 @@
  * these records to select a running instance.
  */
 import { readlinkSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
+import { isSamePath } from '../base/same-path.ts';
 import { version } from '../base/version.ts';
 import { usesTls } from '../config/listener-protocols.ts';
+import { attempt } from '../io/process-identity.ts';
 import { type FoundRecord, findRecords, type OwnRecord, publishRecord } from '../io/process-records.ts';
 
 export const DEFAULT_DATA_DIR = './data';
@@ -133,7 +135,9 @@ export function isSelected(instance: Instance, selector: Selector): boolean {
     case 'default':
       return wasStartedHere(instance) || isSelected(instance, { kind: 'dataDir', path: DEFAULT_DATA_DIR });
     case 'dataDir':
-      return instance.dataDirectories.some((directory) => isSamePath(directory, realPath(selector.path)));
+      return instance.dataDirectories.some((directory) =>
+        attempt(() => isSamePath(directory, realPath(selector.path))),
+      );
     case 'address':
       return (
         sharesNetwork(instance) &&
@@ -143,12 +147,8 @@ export function isSelected(instance: Instance, selector: Selector): boolean {
 }
 
 export function wasStartedHere({ workingDirectory }: Instance): boolean {
-  return isSamePath(workingDirectory, realPath('.'));
-}
-
-/** On Windows, `relative` ignores case. */
-function isSamePath(one: string, other: string): boolean {
-  return one === other || (process.platform === 'win32' && relative(one, other) === '');
+  // Neither path can be resolved if the working directory was deleted.
+  return attempt(() => isSamePath(workingDirectory, realPath('.'))) === true;
 }
 
 export function disruptionOn({ brokers, listening }: Instance, port: number): BrokerFacts['disruption'] {

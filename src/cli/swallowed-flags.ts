@@ -33,6 +33,7 @@ export function flagsSwallowedByNpm(
     const isNegation = name.startsWith('no-');
     const value = environment[`npm_config_${name.replace(/^no-/, '').replaceAll('-', '_')}`];
     if (value === undefined || isNegation !== (value === '' || value === 'false')) return [];
+    if (isSettingOfNpm(name, value)) return [];
     if (args.some((argument) => argument === `--${name}` || argument.startsWith(`--${name}=`))) return [];
     if (name === 'user') return [{ name, value: 'name:password' }];
     return [{ name, value: takesValue && value === 'true' ? null : takesValue ? shownValue(name, value) : '' }];
@@ -51,6 +52,12 @@ export function flagsSwallowedByNpm(
     isCertain:
       event === 'start' || event === 'npx' || (passedOn.length > 0 && swallowed.some(({ value }) => value === null)),
   };
+}
+
+/** A mirror is often configured in the environment, and Yarn and pnpm export their registry to every script. */
+function isSettingOfNpm(name: string, value: string): boolean {
+  if (name === 'registry') return value.includes('://');
+  return name === 'ca' && value.includes('-----BEGIN');
 }
 
 function shownValue(flagName: string, value: string): string {

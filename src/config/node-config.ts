@@ -1,5 +1,6 @@
 /** The validated static configuration of one node. The settings are merged beforehand, in compose-settings.ts. */
 
+import { isSamePath } from '../base/same-path.ts';
 import { BrokerSettings } from './broker-settings.ts';
 import {
   adviseOnExposure,
@@ -228,7 +229,8 @@ export class NodeConfig extends BrokerSettings {
     });
     this.interBrokerListenerName = this.#interBrokerListenerName();
     this.logDirs = this.listOrNull('log.dirs') ?? this.list('log.dir');
-    this.metadataLogDir = this.textOrNull('metadata.log.dir') ?? this.logDirs[0]!;
+    const metadataLogDir = this.textOrNull('metadata.log.dir') ?? this.logDirs[0]!;
+    this.metadataLogDir = this.logDirs.find((each) => isSamePath(each, metadataLogDir)) ?? metadataLogDir;
     this.metricsEndpoint = this.#metricsEndpoint();
     this.httpHostNames = this.#httpHostNames();
     this.httpListenerNames = this.#httpListenerNames();

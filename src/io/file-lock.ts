@@ -15,6 +15,7 @@
  */
 import * as fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { pathKey } from '../base/same-path.ts';
 import { type FileLock, HELD_BY_THIS_PROCESS, type LockRefusal, type LockState } from './file-system.ts';
 import { isLink } from './linked-file.ts';
 import {
@@ -26,6 +27,7 @@ import {
   thisProcess,
 } from './lock-holder.ts';
 import { listenAt, removeClosedSockets } from './lock-socket.ts';
+import { attempt } from './process-identity.ts';
 import { removeFile } from './remove-file.ts';
 
 /** The errors of link() on file systems without hard links. exFAT on Windows returns EISDIR. */
@@ -53,7 +55,9 @@ export function acquireFileLock(path: string, nowMs?: number): FileLock | LockRe
   const directory = fs.realpathSync(dirname(resolve(path)));
   const name = join(directory, basename(path));
   const held = heldHere();
-  if (held.has(name)) return HELD_BY_THIS_PROCESS;
+  // Only the native function resolves short names on Windows, and case on macOS. It fails on some RAM disks.
+  const key = pathKey(join(attempt(() => fs.realpathSync.native(directory)) ?? directory, basename(path)));
+  if (held.has(key)) return HELD_BY_THIS_PROCESS;
   // A broken link has no holder, but would keep the name taken.
   if (isLink(name) && !fs.existsSync(name)) removeFile(name);
   // This check precedes listening, so that two processes that start together cannot both refuse because of the other.
@@ -70,7 +74,7 @@ export function acquireFileLock(path: string, nowMs?: number): FileLock | LockRe
       socket?.close();
       return refusal;
     }
-    held.add(name);
+    held.add(key);
     removeClosedSockets(name, `${draft}.sock`);
     let isReleased = false;
     return {
@@ -78,7 +82,7 @@ export function acquireFileLock(path: string, nowMs?: number): FileLock | LockRe
       release() {
         if (isReleased) return;
         isReleased = true;
-        held.delete(name);
+        held.delete(key);
         try {
           if (readOrNull(name)?.startsWith(text.trimEnd()) === true) removeFile(name);
         } finally {

@@ -12,7 +12,8 @@
  * Files pass this check in node-file-system.ts. Folders pass it before they are opened and before they are emptied.
  */
 import * as fs from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join } from 'node:path';
+import { pathKey } from '../base/same-path.ts';
 import { ONE_UUID, type Uuid } from '../base/uuid.ts';
 import { readLimited } from './limited-read.ts';
 
@@ -36,7 +37,7 @@ const namedDirectories = new Set<readonly string[]>();
 
 /** Lets these directories take their identity from a linked meta.properties, until the returned function is called. */
 export function trustNamedDirectories(paths: readonly string[]): () => void {
-  const entry = paths.map((path) => resolve(path));
+  const entry = paths.map(pathKey);
   namedDirectories.add(entry);
   return () => void namedDirectories.delete(entry);
 }
@@ -82,7 +83,7 @@ function isInOtherNode(link: string, target: string): boolean {
 
 /** A directory with a separate metadata log is another broker's, and not the place to which this one's files moved. */
 function mayHaveMoved({ here, there }: Readonly<Record<'here' | 'there', string>>): boolean {
-  const isNamed = [...namedDirectories].some((paths) => paths.includes(resolve(here)));
+  const isNamed = [...namedDirectories].some((paths) => paths.includes(pathKey(here)));
   const logs = [here, there].map((directory) => join(directory, '__cluster_metadata-0'));
   const [own, other] = logs.map((log) => (fs.existsSync(log) ? fs.realpathSync.native(log) : null));
   return isNamed && (other === null || own === other);

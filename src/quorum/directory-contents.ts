@@ -1,5 +1,7 @@
 /** Distinguishes the files that a broker writes into a data directory from all other files. */
+import { sep } from 'node:path';
 import type { Logger } from '../base/logger.ts';
+import { pathKey } from '../base/same-path.ts';
 import { CLUSTER_METADATA_TOPIC } from '../base/topic-name.ts';
 import type { FileSystem } from '../io/file-system.ts';
 import { META_PROPERTIES } from '../log/directory/directory-files.ts';
@@ -100,7 +102,8 @@ export function isBrokerEntry(fileSystem: FileSystem, directory: string, name: s
 
 /** Returns the entries of `directory` that no broker wrote. Entries that contain one of `ownPaths` are omitted. */
 export function foreignEntries(fileSystem: FileSystem, directory: string, ownPaths: readonly string[]): string[] {
-  const isOwn = (name: string): boolean => ownPaths.some((path) => `${path}/`.startsWith(`${directory}/${name}/`));
+  const isOwn = (name: string): boolean =>
+    ownPaths.some((path) => (pathKey(path) + sep).startsWith(pathKey(`${directory}/${name}`) + sep));
   try {
     return fileSystem
       .list(directory)

@@ -32,6 +32,7 @@ import { collectHeaderFormat } from './record-formats.ts';
 import { type InputFlags, recordParser } from './record-input.ts';
 import { keySeparator, type Separator, separator } from './separators.ts';
 import { splitInput, textLines } from './split-input.ts';
+import { endOfInputKeys, untilEndKey } from './typed-input.ts';
 
 interface ProduceFlags extends InputFlags {
   delimiter?: Separator;
@@ -249,11 +250,11 @@ async function splitStandardInput(context: Context, flags: ProduceFlags): Promis
 
 async function* readInput({ input, output }: Context): AsyncGenerator<Buffer> {
   const stdin = input();
-  if (stdin.isTTY === true) output.hint('Type one record per line. Press Ctrl-D to finish.');
+  if (stdin.isTTY === true) output.hint(`Type one record per line. Press ${endOfInputKeys()} to finish.`);
   // A failure of standard input destroys the buffer, whose iterator then throws it.
   const buffered = pipeline(stdin, new PassThrough({ readableHighWaterMark: READ_AHEAD_BYTES }), () => undefined);
   try {
-    yield* buffered;
+    yield* untilEndKey(stdin, buffered);
   } catch (cause) {
     throw new TestkitError('OTTLA_INVALID_ARGUMENT', `Cannot read standard input: ${errorMessage(cause)}.`, { cause });
   }

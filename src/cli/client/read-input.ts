@@ -1,12 +1,16 @@
 import { errorMessage } from '../../base/error-text.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
+import { untilEndKey } from './typed-input.ts';
 
 /** Reads standard input until it ends or exceeds `bytesMax`, which the caller sees from the length. */
-export async function readInput(input: AsyncIterable<Buffer>, bytesMax: number): Promise<Buffer> {
+export async function readInput(
+  input: AsyncIterable<Buffer> & { readonly isTTY?: boolean },
+  bytesMax: number,
+): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
   try {
-    for await (const chunk of input) {
+    for await (const chunk of untilEndKey(input, input)) {
       chunks.push(chunk);
       size += chunk.length;
       if (size > bytesMax) break;

@@ -86,8 +86,9 @@ async function startUnlessServing(plan: StartPlan): Promise<void> {
       await sleep(systemTimer, POLL_MS);
     }
 
+    const log = folder.openStartLog();
     awaited = `the broker, whose log is ${folder.startLog}`;
-    await startChild(folder, wanted.port);
+    await startChild(folder, { log, port: wanted.port });
   } finally {
     notice.cancel();
   }
@@ -98,7 +99,10 @@ function reportExisting(broker: ServingBroker, plan: StartPlan, port: number): v
   notify(printable([`this directory's broker already serves port ${port} (process ${pid}).`, ...notes].join(' ')));
   if (broker.optionsDigest !== null && broker.optionsDigest !== optionsDigest(plan, sourcesOf(plan))) {
     const file = plan.file?.path ?? plan.propertiesFile;
-    const changed = file === undefined ? 'The options have' : `The options or ${printable(file)} have`;
+    const changed =
+      file === undefined
+        ? 'The flags or variables have'
+        : `The flags, the variables or the values from ${printable(file)} have`;
     notify(`warning: it runs with older options. ${changed} changed since it started, and this start applied nothing.`);
   }
   const advice = 'to apply new options or another version, stop it and then repeat this start';
@@ -106,9 +110,9 @@ function reportExisting(broker: ServingBroker, plan: StartPlan, port: number): v
   if (process.platform === 'win32') notify(REINSTALL_ADVICE);
 }
 
-async function startChild(folder: LogFolder, port: number): Promise<void> {
+async function startChild(folder: LogFolder, { log, port }: { log: number; port: number }): Promise<void> {
   const env = { ...process.env, [CHILD_VARIABLE]: '1' };
-  const child = await forkInBackground(process.argv.slice(2), folder.openStartLog(), env);
+  const child = await forkInBackground(process.argv.slice(2), log, env);
   const ready = await untilReady(child);
   openOutput(STDERR).write(folder.startMessages());
   if (ready === null) return reportFailure(child, folder);
@@ -116,8 +120,10 @@ async function startChild(folder: LogFolder, port: number): Promise<void> {
   const [record, options] = ready.announcement;
   try {
     const logPath = folder.keepLog(port || firstAddress(record.facts.brokers[0]!.bootstrapServers!).port);
+    const save = (): void => folder.saveProcess(child.pid!, record.facts);
+    if (!record.isPublished) save();
     // Without /proc, an earlier release looks for the record in another place.
-    if (!record.isPublished || systemPlace().kind !== 'proc') folder.saveProcess(child.pid!, record.facts);
+    else if (systemPlace().kind !== 'proc') attempt(save);
     printBanner(record, { ...options, detached: { pid: child.pid!, logPath } });
   } catch (error) {
     // Node.js waits for the child before it exits.

@@ -1,8 +1,9 @@
 /** The files of detached brokers. Their names have the port, because one directory can run several brokers. */
 import { openSync, readdirSync, readFileSync, renameSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
 import { printable } from '../../base/printable.ts';
+import { isSamePath } from '../../base/same-path.ts';
 import { systemClock } from '../../base/system.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { acquireFileLock } from '../../io/file-lock.ts';
@@ -12,10 +13,14 @@ import { NodeFileSystem } from '../../io/node-file-system.ts';
 import { OWNER_ONLY, readTextIfPresent, replaceFileWithMode } from '../../io/private-files.ts';
 import { attempt, type RecordedProcess, startTimeOf } from '../../io/process-identity.ts';
 import { removeFile } from '../../io/remove-file.ts';
+import { isHeld } from '../../log/storage-error.ts';
 import type { Instance, InstanceFacts } from '../running-brokers.ts';
 import { formatForTerminal, type LogEntry } from '../terminal-format.ts';
 
 const folderPath = (): string => resolve(process.env['LOG_DIR'] || '.ottla');
+
+/** On Windows, a file cannot be replaced while another program follows it. The log then gets one of this many other names. */
+const OTHER_NAMES_MAX = 9;
 
 export interface SavedProcess extends RecordedProcess {
   readonly directory: string;
@@ -30,7 +35,7 @@ export function savedProcesses(): Map<number, SavedProcess> {
     const port = /^ottla-(\d+)\.json$/.exec(name)?.[1];
     if (port === undefined) continue;
     const saved = attempt(() => JSON.parse(readTextIfPresent(join(folderPath(), name))!) as SavedProcess);
-    const isHere = attempt(() => relative(saved!.directory, '.')) === '';
+    const isHere = attempt(() => isSamePath(saved!.directory, '.'));
     if (saved && isHere && Number.isInteger(saved.pid) && saved.pid > 0) found.set(Number(port), saved);
   }
   return found;
@@ -40,7 +45,7 @@ export class LogFolder {
   readonly #path = folderPath();
   readonly #port: number;
   /** The log has this name until the broker serves, so a failed start replaces no other broker's log. */
-  readonly startLog: string;
+  startLog: string;
 
   /** `port` is the configured port, which may be 0. */
   constructor(port: number) {
@@ -64,10 +69,13 @@ export class LogFolder {
 
   /** The file is always new, so it is not a link, and no other user has it open. */
   openStartLog(): number {
-    return this.#writing(() => {
-      removeFile(this.startLog);
-      return openSync(this.startLog, 'ax', OWNER_ONLY);
-    });
+    return this.#writing(() =>
+      this.#withFreeName('start.log', this.#port, (path) => {
+        removeFile(path);
+        this.startLog = path;
+        return openSync(path, 'ax', OWNER_ONLY);
+      }),
+    );
   }
 
   /** Returns the warnings and errors of the log, and the text that the broker wrote to standard error. */
@@ -81,11 +89,23 @@ export class LogFolder {
     return shown.join('');
   }
 
-  /** Gives the log its final name, and returns its path. */
+  /** Gives the log its final name if it can, and returns its path. */
   keepLog(boundPort: number): string {
-    const path = this.#file('log', boundPort);
-    this.#writing(() => renameSync(this.startLog, path));
-    return path;
+    const renameTo = (path: string): string => {
+      renameSync(this.startLog, path);
+      return path;
+    };
+    return attempt(() => this.#withFreeName('log', boundPort, renameTo)) ?? this.startLog;
+  }
+
+  #withFreeName<Result>(extension: string, port: number, use: (path: string) => Result): Result {
+    for (let number = 0; ; number++) {
+      try {
+        return use(this.#file(number === 0 ? extension : `${number}.${extension}`, port));
+      } catch (error) {
+        if (!isHeld(error) || number === OTHER_NAMES_MAX) throw error;
+      }
+    }
   }
 
   /** Lets the next start recognize a broker without an instance record, or with one that its release cannot read. */

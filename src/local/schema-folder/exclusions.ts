@@ -1,6 +1,8 @@
 /** Matches the globs of `--schema-exclude`. A project file may give them, so no regular expression is built from one. */
-import { relative, resolve } from 'node:path';
+
+import { relative } from 'node:path';
 import { quoted } from '../../base/phrases.ts';
+import { isSamePath } from '../../base/same-path.ts';
 import { pathEndings, slashed } from '../../toolkit/control-api/seeds/schema-links.ts';
 import { TestkitError } from '../../toolkit/public/errors.ts';
 
@@ -33,7 +35,7 @@ export function excluder(folder: string, globs: readonly string[]): (path: strin
 export function exclusionOf(path: string, folders: readonly string[]): string | undefined {
   const folder = folders.find((each) => pathIn(each, path) !== null);
   if (folder === undefined) return undefined;
-  const taken = folders.filter((each) => resolve(each) !== resolve(folder)).flatMap(pathEndings);
+  const taken = folders.filter((each) => !isSamePath(each, folder)).flatMap(pathEndings);
   const prefix = taken.length > 0 ? `${pathEndings(folder).findLast((each) => !taken.includes(each))}/` : '';
   // A shell would interpret these characters even between double quotes.
   const glob = (prefix + pathIn(folder, path)).replace(/["$`\\!%*{\p{C}]/gu, '?');

@@ -35,7 +35,7 @@ test('Windows gets the syntax of its own shells', () => {
   expect(lines).toEqual([
     'C:\\a',
     '"C:\\a b"',
-    'taskkill /F /T /PID 7',
+    'taskkill -F -T -PID 7',
     'set "A=b c"   & rem cmd',
     "$env:A = 'b c'   # PowerShell",
   ]);

@@ -146,6 +146,15 @@ describe('an option that npm took for itself', () => {
     expect([command.kind, output]).toEqual(['start', expect.stringContaining('npm run kafka -- --port 3000')]);
   });
 
+  test.each(['start', 'topics'])("is not npm's own registry, for %s", (line) => {
+    const environment = {
+      ...npm('npx', 'ottla'),
+      npm_config_port: undefined,
+      npm_config_registry: 'https://example.com/',
+    };
+    expect(parse(line, environment).output).toBe('');
+  });
+
   test.each([
     ['', 'ottla & vite'],
     ['--port 9000', 'ottla --port 9000'],

@@ -6,6 +6,7 @@ import { TestkitError } from '../../../toolkit/public/errors.ts';
 import type { SchemaType } from '../../../toolkit/public/schemas.ts';
 import { asUtf8 } from '../../client/input-encoding.ts';
 import { interruptibly } from '../../client/interruption.ts';
+import { untilEndKey } from '../../client/typed-input.ts';
 import { withException } from '../exceptions.ts';
 import { FORMATS, registrySession, typeOfClass } from '../schemas/registry.ts';
 import { SCHEMA_READER_PROPERTIES, schemaEncoder } from '../schemas/schema-reader.ts';
@@ -110,7 +111,7 @@ async function writeInput(
   { parse, writer }: { parse: Parser; writer: LineWriter },
   interrupted: AbortSignal,
 ): Promise<void> {
-  const chunks = linesOf(asUtf8(stdin, { isJson: false }));
+  const chunks = linesOf(asUtf8(untilEndKey(stdin, stdin), { isJson: false }));
   let number = 0;
   try {
     for (;;) {
