@@ -3,6 +3,8 @@ import { cpSync, existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { buildNodeRuntime } from '../../../scripts/packaging/node-runtime.ts';
 import { runOrThrow } from '../../support/processes.ts';
+import type { System } from '../readme/reader.ts';
+import { outputOf } from './smoke.ts';
 import { startWine } from './wine.ts';
 
 export type Windows = Awaited<ReturnType<typeof startWindows>>;
@@ -28,5 +30,30 @@ export async function startWindows(programs: string) {
     npm_config_update_notifier: 'false',
     npm_config_yes: 'false',
   };
-  return { ...wine, variables, cmd: wine.shell(variables) };
+  const shell = wine.shell(variables);
+  /** In a clone, npx links the package into its cache with a junction, which Wine lacks. */
+  const withoutJunction =
+    (start: typeof shell.cmd): typeof shell.cmd =>
+    (line, cwd, more) =>
+      existsSync(join(cwd, 'src/main.ts')) && line.startsWith('npx ottla ')
+        ? start(line.replace('npx ottla', 'node dist/bundle/main.cjs'), cwd, {
+            ...more,
+            OTTLA_LAUNCHER: 'C:\\node\\npx.cmd\nottla',
+          })
+        : start(line, cwd, more);
+  const [cmd, inConsole] = [shell.cmd, shell.console].map(withoutJunction);
+  const system: System = {
+    async run(command, cwd) {
+      const output = await outputOf(cmd(command, cwd));
+      return { output, cwd: join(cwd, /^cd (.*)/.exec(command)?.[1] ?? '.') };
+    },
+    async onTerminal(command, cwd, more) {
+      const running = inConsole(command, cwd, more);
+      await running.exited;
+      return running.output();
+    },
+    open: (command, cwd) => cmd(command, cwd),
+    npmOutlivesInterrupt: false,
+  };
+  return { ...wine, ...shell, variables, system };
 }

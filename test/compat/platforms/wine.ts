@@ -21,6 +21,10 @@ const PACKAGES = ['wine64', 'libwine', 'libc6', 'libunwind8', 'libz-mingw-w64', 
 /** Without the first two, Wine does not try to download Mono and Gecko. The others use the host's desktop and devices. */
 const DISABLED_MODULES = 'mscoree,mshtml,winemenubuilder.exe,winebth.sys,winebus.sys,wineusb.sys';
 
+const [ESCAPE, BELL] = ['\x1b', '\x07'];
+const CURSOR_FORWARD = new RegExp(`${ESCAPE}\\[\\d*C`, 'g');
+const WINDOW_TITLE = new RegExp(`${ESCAPE}\\][^${BELL}]*${BELL}`, 'g');
+
 /** APT gets its own sources and state, so the system's are not changed. */
 async function unpackPackages(root: string): Promise<void> {
   const sources = await runOrThrow('apt-get', ['indextargets', '--no-release-info', '--format', '$(REPO_URI)']);
@@ -101,16 +105,29 @@ export async function startWine(programs: string) {
     const log = join(prefix, `${count++}.log`);
     writeFileSync(log, '');
     const command = ['-c', 'exec "$@" >>"$0" 2>&1', log, join(programs, 'wine64'), ...args];
-    const running = startProcess('/bin/sh', command, { cwd, env: { ...env, ...variables } });
+    const running = startProcess('/bin/sh', command, { cwd, env: { ...env, ...variables }, ownSession: true });
     return { ...running, output: () => readFileSync(log, 'utf8') };
   }
 
-  /** Returns a function that runs a line in cmd.exe. The line is in a batch file, so nothing quotes it again. */
+  /** The line is in a batch file, so nothing quotes it again. */
+  function batchFile(line: string): string {
+    const name = `line-${count++}.cmd`;
+    writeFileSync(join(drive, name), `@echo off\r\n${line}\r\n`);
+    return `C:\\${name}`;
+  }
+
+  /** Returns functions that run a line in cmd.exe. With `console`, it has a console, and its standard input is the keyboard. */
   function shell(variables: NodeJS.ProcessEnv) {
-    return (line: string, cwd = drive, more: NodeJS.ProcessEnv = {}): RunningProcess => {
-      const name = `line-${count}.cmd`;
-      writeFileSync(join(drive, name), `@${line}\r\n`);
-      return start(['cmd', '/c', `C:\\${name}`], { ...variables, ...more }, cwd);
+    return {
+      cmd: (line: string, cwd = drive, more: NodeJS.ProcessEnv = {}): RunningProcess =>
+        start(['cmd', '/c', batchFile(line)], { ...variables, ...more }, cwd),
+      console(line: string, cwd = drive, more: NodeJS.ProcessEnv = {}): RunningProcess {
+        const command = `stty cols 250 rows 100; exec '${join(programs, 'wine64')}' cmd /c '${batchFile(line)}'`;
+        const options = { cwd, env: { ...env, PATH: '/usr/bin:/bin', ...variables, ...more }, stdin: true };
+        const running = startProcess('script', ['-qec', command, '/dev/null'], options);
+        // The console moves the cursor instead of writing spaces.
+        return { ...running, output: () => running.output().replace(CURSOR_FORWARD, ' ').replace(WINDOW_TITLE, '') };
+      },
     };
   }
 

@@ -1,4 +1,4 @@
-// Follows the steps of a page as a reader would. Commands run in bash, a `cd` lasts, and a broker or a group's member keeps running
+// Follows the steps of a page as a reader would. Commands run in a `System`'s shell, a `cd` lasts, and a broker or a group's member keeps running
 // in its own terminal until the page mentions Ctrl-C. The only change to the text is that ports 9092 to 9095, and a registry's,
 // become free ports.
 
@@ -31,21 +31,50 @@ const TIMEOUT_MS = 280_000;
 /** The first leader of a partition is random. An example that fails for one leader in three passes this many runs in under 1 % of cases. */
 const RUNS_WITH_RANDOM_LEADER = 12;
 
+/** The machine of a reader. Paths are those of the host. */
+export interface System {
+  /** Resolves with the command's standard output, and with the working directory after it. Rejects if it fails. */
+  run(command: string, cwd: string): Promise<{ readonly output: string; readonly cwd: string }>;
+  /** Resolves with what the command has written to a terminal. */
+  onTerminal(command: string, cwd: string, variables: NodeJS.ProcessEnv): Promise<string>;
+  /** Starts a command in a process group of its own. */
+  open(command: string, cwd: string): RunningProcess;
+  /** Whether `npm start` exits with its broker's code after Ctrl-C. */
+  readonly npmOutlivesInterrupt: boolean;
+}
+
+function bash(scratchPath: string, given: NodeJS.ProcessEnv): System {
+  // In CI, npx would otherwise download a command that is not installed.
+  const env = { ...given, npm_config_yes: 'false' };
+  const directoryFile = join(scratchPath, 'directory');
+  return {
+    async run(command, cwd) {
+      // `set -e` would ignore a failure in the middle of `a && b`.
+      const script = `set -o pipefail\n${command}\nstatus=$?\npwd > "$0"\nexit $status`;
+      const output = await runOrThrow('bash', ['-c', script, directoryFile], { cwd, env, timeoutMs: TIMEOUT_MS });
+      return { output, cwd: readFileSync(directoryFile, 'utf8').trim() };
+    },
+    async onTerminal(command, cwd, variables) {
+      const options = { cwd, env: { ...env, ...variables }, timeoutMs: TIMEOUT_MS };
+      return (await run('script', ['-qec', command, '/dev/null'], options)).stdout;
+    },
+    open: (command, cwd) => startProcess('bash', ['-c', `exec ${command}`], { cwd, env, ownSession: true }),
+    npmOutlivesInterrupt: true,
+  };
+}
+
 export class Reader {
   directory: string;
   /** The standard output of each command that has ended, by its text on the page. */
   readonly outputs = new Map<string, string>();
-  readonly #scratchPath: string;
-  readonly #env: NodeJS.ProcessEnv;
+  readonly #system: System;
   readonly #brokers: { readonly process: RunningProcess; readonly command: string }[] = [];
   readonly #members: RunningProcess[] = [];
   #firstPort = 0;
 
-  constructor(options: { directory: string; scratchPath: string; env: NodeJS.ProcessEnv }) {
+  constructor(options: { directory: string } & ({ scratchPath: string; env: NodeJS.ProcessEnv } | { system: System })) {
     this.directory = options.directory;
-    this.#scratchPath = options.scratchPath;
-    // In CI, npx would otherwise download a command that is not installed.
-    this.#env = { ...options.env, npm_config_yes: 'false' };
+    this.#system = 'system' in options ? options.system : bash(options.scratchPath, options.env);
   }
 
   /** `atEnd` runs while the page's servers are still up. It gets their output, and the port that stands for 9092. */
@@ -81,20 +110,17 @@ export class Reader {
     else if (needsPort && /\bnpm (run )?start\b|(^|npx |[;&|] )ottla\b/.test(command)) {
       throw new Error(`Cannot give a free port to "${text}".`);
     }
-    const directoryFile = join(this.#scratchPath, 'directory');
-    // `set -e` would ignore a failure in the middle of `a && b`.
-    const script = `set -o pipefail\n${command}\nstatus=$?\npwd > "$0"\nexit $status`;
-    this.outputs.set(text, await this.#run('bash', ['-c', script, directoryFile]));
-    this.directory = readFileSync(directoryFile, 'utf8').trim();
+    const { output, cwd } = await this.#system.run(command, this.directory);
+    this.outputs.set(text, output);
+    this.directory = cwd;
   }
 
   /** Runs the command on a terminal, because a pipe gets neither headings nor messages. It may fail, if the page shows that. */
   async #compare(text: string, shown: Shown): Promise<void> {
     if (STARTS_OTTLA.test(text)) throw new Error(`Cannot give a free port to "${text}": use an sh block.`);
     const quietNpm = { npm_config_progress: 'false', npm_config_update_notifier: 'false' };
-    const env = { ...this.#env, ...quietNpm, OTTLA_BOOTSTRAP: `127.0.0.1:${this.#firstPort}` };
-    const options = { cwd: this.directory, env, timeoutMs: TIMEOUT_MS };
-    const { stdout } = await run('script', ['-qec', this.#withFreePorts(text), '/dev/null'], options);
+    const env = { ...quietNpm, OTTLA_BOOTSTRAP: `127.0.0.1:${this.#firstPort}` };
+    const stdout = await this.#system.onTerminal(this.#withFreePorts(text), this.directory, env);
     // A line of progress is overwritten after a carriage return.
     const screen = stripVTControlCharacters(stdout.replace(/\r+\n/g, '\n').replace(/.*\r/g, ''));
     // A suggested command repeats OTTLA_BOOTSTRAP, which a reader on the default port does not set.
@@ -107,16 +133,11 @@ export class Reader {
     if (!/\bport: /.test(text)) throw new Error(`Cannot give a free port to this example:\n${text}`);
     writeFileSync(join(this.directory, 'example.mjs'), this.#withFreePorts(text));
     const runs = text.includes('leaderOf') ? RUNS_WITH_RANDOM_LEADER : 1;
-    for (let count = 0; count < runs; count++) await this.#run(process.execPath, ['example.mjs']);
-  }
-
-  #run(command: string, args: readonly string[]): Promise<string> {
-    return runOrThrow(command, args, { cwd: this.directory, env: this.#env, timeoutMs: TIMEOUT_MS });
+    for (let count = 0; count < runs; count++) await this.#system.run('node example.mjs', this.directory);
   }
 
   #openTerminal(command: string): RunningProcess {
-    const options = { cwd: this.directory, env: this.#env, ownSession: true };
-    const running = startProcess('bash', ['-c', `exec ${command}`], options);
+    const running = this.#system.open(command, this.directory);
     this.#brokers.push({ process: running, command });
     return running;
   }
@@ -136,8 +157,7 @@ export class Reader {
 
   /** Returns when the group has rebalanced and caught up, which a reader would see in the members' terminals. */
   async #startMember(command: string): Promise<void> {
-    const options = { cwd: this.directory, env: this.#env, ownSession: true };
-    this.#members.push(startProcess('bash', ['-c', `exec ${command} --port ${this.#firstPort}`], options));
+    this.#members.push(this.#system.open(`${command} --port ${this.#firstPort}`, this.directory));
     const url = `http://127.0.0.1:${this.#firstPort}/api/v1/groups/${command.split(' ')[5]}`;
     await until(
       async () => (await fetch(url)).json(),
@@ -164,7 +184,8 @@ export class Reader {
     expect(child.exitCode ?? child.signalCode, `the broker ended by itself:\n${output()}`).toBeNull();
     const exitCode = await signalGroup(broker.process, 'SIGINT');
     // npx ends with the signal itself, so only the log shows that its broker stopped cleanly.
-    if (broker.command.startsWith('npx ')) await until(() => output().includes('"msg":"stopped"'));
+    if (broker.command.startsWith('npx ') || !this.#system.npmOutlivesInterrupt)
+      await until(() => output().includes('"msg":"stopped"'));
     else if (broker.command.startsWith('npm ')) expect(exitCode, output()).toBe(0);
   }
 }

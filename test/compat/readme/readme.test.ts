@@ -1,25 +1,18 @@
 // Runs every command and example of the README in order, in a copy of the repository, and then those of the pages that continue from it.
-// The copy keeps only two test files, so that the README's `npm test` does not repeat the whole suite.
 
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { manifest } from '../../../scripts/packaging/checkout.ts';
 import { stepsOf } from '../../support/page-steps.ts';
-import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/processes.ts';
+import { repositoryPath, temporaryFolder } from '../../support/processes.ts';
 import { prepareJava, suiteTitle } from '../../support/toolchain.ts';
+import { copyClone, isPublished, pageText } from './clone.ts';
 import { Reader } from './reader.ts';
 
-const KEPT_TESTS = ['test/unit/docs.test.ts', 'test/unit/log/transaction-index.test.ts'];
 /** What npm and Vitest set for this run, and what would configure the brokers. */
 const NOT_INHERITED = /^(npm_(package|lifecycle)_|npm_config_local_prefix$|INIT_CWD$|VITEST|NODE_ENV$|OTTLA_|KAFKA_)/;
 
-/** After `npm run use-published`, a reader begins without a clone, and the README's broker runs in the project. */
-const isPublished = !readFileSync(join(repositoryPath, 'README.md'), 'utf8').includes('published yet');
 const [FIRST_FOLDER, BROKER_FOLDER] = isPublished ? ['.', 'my-app'] : ['ottla', 'ottla'];
-
-const withOwnTarball = (page: string) =>
-  page.replace(/(?<=^npm install (.* )?)ottla(@\S+)?(?= |$)/gm, `../ottla/ottla-${manifest.version}.tgz`);
 
 const java = await prepareJava();
 
@@ -30,7 +23,7 @@ describe('the documented commands', { timeout: 900_000 }, () => {
   /** Follows the page up to the heading `end`, if one is given. */
   async function follow(page: string, directory: string, end?: string): Promise<void> {
     reader.directory = join(folder.path, directory);
-    const text = withOwnTarball(readFileSync(join(repositoryPath, page), 'utf8'));
+    const text = pageText(page);
     await reader.follow(stepsOf(end === undefined ? text : text.split(end)[0]!));
   }
 
@@ -38,14 +31,7 @@ describe('the documented commands', { timeout: 900_000 }, () => {
 
   beforeAll(async () => {
     folder = temporaryFolder('readme');
-    const files = await runOrThrow('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard']);
-    for (const path of files.split('\0')) {
-      if (path === '' || !existsSync(join(repositoryPath, path))) continue;
-      // The manual names folders that hold only tests.
-      mkdirSync(join(folder.path, 'ottla', path, '..'), { recursive: true });
-      if (path.endsWith('.test.ts') && !KEPT_TESTS.includes(path)) continue;
-      cpSync(join(repositoryPath, path), join(folder.path, 'ottla', path));
-    }
+    await copyClone(join(folder.path, 'ottla'));
     // Apache Kafka's scripts: the tests' wrappers, and one more for the server.
     const bin = join(folder.path, 'bin');
     mkdirSync(bin);

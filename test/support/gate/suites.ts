@@ -5,6 +5,8 @@ import { join } from 'node:path';
 
 /** The slowest files, which start first. */
 export const SLOWEST_FILES = [
+  'test/compat/platforms/windows-readme.test.ts',
+  'test/compat/platforms/windows-guides.test.ts',
   'test/compat/tools/tools.test.ts',
   'test/compat/java/handover.test.ts',
   'test/compat/readme/readme.test.ts',
