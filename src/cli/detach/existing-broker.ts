@@ -4,7 +4,7 @@ import { printable } from '../../base/printable.ts';
 import { systemClock, systemTimer } from '../../base/system.ts';
 import { ConfigError } from '../../config/config-key.ts';
 import { DEFAULT_PORT } from '../../config/sources/developer-profile.ts';
-import { livenessOf } from '../../io/process-identity.ts';
+import { attempt, livenessOf } from '../../io/process-identity.ts';
 import { brokerPorts } from '../../local/cluster-layout.ts';
 import type { StartPlan } from '../../local/start/plan.ts';
 import { sourcesOf } from '../../local/start/plan-config.ts';
@@ -93,10 +93,10 @@ export async function existingBroker(
 export async function unrecordedBroker(selector: Selector): Promise<Pick<ServingBroker, 'pid' | 'stopCommand'> | null> {
   for (const [port, saved] of savedProcesses()) {
     const { pid, facts } = saved;
-    const isWanted = facts ? isSelected({ ...facts, ...saved }, selector) : selector.kind === 'default';
+    const isWanted = facts ? attempt(() => isSelected({ ...facts, ...saved }, selector)) : selector.kind === 'default';
     const liveness = isWanted ? livenessOf(saved) : 'gone';
     if (liveness === 'gone') continue;
-    const address = facts?.listening[0] ?? { host: 'localhost', port };
+    const address = facts?.listening?.[0] ?? { host: 'localhost', port };
     if (await responds(address, false, 0))
       return { pid, stopCommand: liveness === 'running' ? killCommand(pid) : null };
   }

@@ -1,6 +1,6 @@
 /** The files of detached brokers. Their names have the port, because one directory can run several brokers. */
 import { openSync, readdirSync, readFileSync, renameSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { isAbsolute, join, resolve } from 'node:path';
 import { errorMessage } from '../../base/error-text.ts';
 import { printable } from '../../base/printable.ts';
 import { isSamePath } from '../../base/same-path.ts';
@@ -35,7 +35,8 @@ export function savedProcesses(): Map<number, SavedProcess> {
     const port = /^ottla-(\d+)\.json$/.exec(name)?.[1];
     if (port === undefined) continue;
     const saved = attempt(() => JSON.parse(readTextIfPresent(join(folderPath(), name))!) as SavedProcess);
-    const isHere = attempt(() => isSamePath(saved!.directory, '.'));
+    // A file from a cloned repository could match every directory with a relative path.
+    const isHere = attempt(() => isAbsolute(saved!.directory) && isSamePath(saved!.directory, '.'));
     if (saved && isHere && Number.isInteger(saved.pid) && saved.pid > 0) found.set(Number(port), saved);
   }
   return found;

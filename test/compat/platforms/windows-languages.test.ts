@@ -27,7 +27,7 @@ const JAVA_PROGRAM = `
     public static void main(String[] args) throws Exception {
       for (int round = 0; round < 2; round++) {
         try (Ottla kafka = Ottla.builder().dataDir(java.nio.file.Path.of("data")).start()) {
-          kafka.produce("orders", new NewRecord().value("hello"));
+          kafka.produce("orders", NewRecord.of("hello"));
           System.out.println(kafka.records("orders").size());
         }
       }
