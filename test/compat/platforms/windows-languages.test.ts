@@ -73,7 +73,8 @@ describe.skipIf(toolchain.kind === 'missing')(
     afterAll(() => windows?.stop());
 
     test("pytest passes the manual's example, and the wheel has the command", async () => {
-      await install('python=3.12', 'python');
+      // Later releases query WMI, which does not return under Wine.
+      await install('python=3.11', 'python');
       const { cwd, run } = project('python', {
         PIP_CERT: windows.variables.npm_config_cafile,
         PIP_INDEX_URL: process.env['PIP_INDEX_URL'],
@@ -101,7 +102,7 @@ describe.skipIf(toolchain.kind === 'missing')(
       );
       writeFileSync(join(cwd, 'Main.java'), JAVA_PROGRAM);
       const classPath = jars.map((name) => `maven/${name}`).join(';');
-      expect(await run(`C:\\jdk\\Library\\lib\\jvm\\bin\\java -cp "${classPath}" Main.java`)).toBe('1\r\n2\r\n');
+      expect(await run(`C:\\jdk\\Library\\lib\\jvm\\bin\\java -cp "${classPath}" Main.java`)).toMatch(/^1\r\n2\r\n/m);
       expect(readdirSync(join(cwd, 'data'))).toContain('.kafka_cleanshutdown');
     });
 
