@@ -34,6 +34,19 @@ const JAVA_PROGRAM = `
     }
   }`;
 
+/**
+ * When a program starts a .cmd file, Wine ignores the list of handles to inherit. The child then has both ends of its
+ * standard input, which therefore never closes. This program has only the one end to pass on.
+ */
+const GO_WRAPPER = `package main
+import ("os"; "os/exec")
+func main() {
+  command := exec.Command(os.Getenv("INSTALLED"), os.Args[1:]...)
+  command.Stdin, command.Stdout, command.Stderr = os.Stdin, os.Stdout, os.Stderr
+  command.Run()
+  os.Exit(command.ProcessState.ExitCode())
+}`;
+
 const firstBlock = (page: string, language: string): string =>
   new RegExp(`^\`{3}${language}\n(.*?)^\`{3}`, 'ms').exec(pageText(page))![1]!;
 
@@ -116,8 +129,11 @@ describe.skipIf(toolchain.kind === 'missing')(
       const options = { cwd, env: { ...process.env, GOOS: 'windows', GOARCH: 'amd64' }, timeoutMs: TIMEOUT_MS };
       await runOrThrow('go', ['build', '-o', 'setup-ottla.exe', `${module}/cmd/install`], options);
       await runOrThrow('go', ['test', '-c', '-o', 'shop.exe'], options);
-      expect(await run('setup-ottla archives')).toContain('Installed');
-      expect(await run('shop -test.v')).toContain('--- PASS: TestOrders');
+      writeFileSync(join(cwd, 'wrapper.go'), GO_WRAPPER);
+      await runOrThrow('go', ['build', 'wrapper.go'], options);
+      const INSTALLED = /^Installed (.*\.cmd)/m.exec(await run('setup-ottla archives'))![1];
+      const tests = project('go', { INSTALLED, OTTLA_BINARY: 'C:\\my projects\\go\\wrapper.exe' });
+      expect(await tests.run('shop -test.v')).toContain('--- PASS: TestOrders');
     });
   },
 );
