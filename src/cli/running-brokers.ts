@@ -5,6 +5,7 @@
 import { readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isSamePath } from '../base/same-path.ts';
+import { systemRandom } from '../base/system.ts';
 import { version } from '../base/version.ts';
 import { usesTls } from '../config/listener-protocols.ts';
 import { attempt } from '../io/process-identity.ts';
@@ -94,7 +95,7 @@ export class InstanceRecord {
       brokers: [],
       optionsDigest: facts.optionsDigest,
     };
-    this.#record = publishRecord(this.#published);
+    this.#record = publishRecord(this.#published, systemRandom);
   }
 
   get facts(): InstanceFacts {

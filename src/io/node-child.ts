@@ -1,7 +1,6 @@
 /** Starts every Node.js child process, without the watch mode or the debugger of the program that runs Ottla. */
 import { type ChildProcess, type ForkOptions, fork, spawn } from 'node:child_process';
-import type { TimerHandle } from '../base/clock.ts';
-import { systemTimer } from '../base/system.ts';
+import type { Timer, TimerHandle } from '../base/clock.ts';
 
 /** A debugger would pause the child, or compete for its parent's port. Other options stay, as Yarn needs them. */
 const PARENT_OPTION = /^(--(inspect|watch)(-[a-z-]+)?|--debug-port|--eval|-e)(=|$)/;
@@ -44,13 +43,12 @@ export function onOwnMessage<Message>(
  * Calls `listener` when the child has exited, and its output and messages have been read. That is the event `close`, but
  * Deno often omits it, because it does not notice that the IPC channel has closed. Returns a function that cancels the call.
  */
-export function onEnded(child: ChildProcess, listener: () => void): () => void {
+export function onEnded(child: ChildProcess, timer: Timer, listener: () => void): () => void {
   const streams = [child.stdout, child.stderr].filter((stream) => stream !== null);
   let lastMessages: TimerHandle | null = null;
   const check = (): void => {
     const hasExited = child.exitCode !== null || child.signalCode !== null;
-    if (hasExited && streams.every((stream) => stream.closed))
-      lastMessages ??= systemTimer.schedule(LAST_MESSAGES_MS, end);
+    if (hasExited && streams.every((stream) => stream.closed)) lastMessages ??= timer.schedule(LAST_MESSAGES_MS, end);
   };
   const cancel = (): void => {
     lastMessages?.cancel();

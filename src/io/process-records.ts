@@ -12,6 +12,7 @@
 import * as fs from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import type { Random } from '../base/random.ts';
 import { listenAt } from './lock-socket.ts';
 import { attempt, exists, pidNamespace, type RecordedProcess, startTimeOf } from './process-identity.ts';
 import { contact, listenForStop, type StopPipe } from './record-socket.ts';
@@ -57,9 +58,10 @@ export function systemPlace(): RecordPlace {
 }
 
 /** Returns null if no record can be stored. */
-export function publishRecord(content: unknown, place: RecordPlace = systemPlace()): OwnRecord | null {
+export function publishRecord(content: unknown, random: Random, place: RecordPlace = systemPlace()): OwnRecord | null {
   const name = `ottla-${process.pid}-${process.hrtime.bigint().toString(36)}.process`;
-  const pipe = process.platform === 'win32' ? listenForStop(() => process.emit('SIGTERM', 'SIGTERM')) : undefined;
+  const pipe =
+    process.platform === 'win32' ? listenForStop(random, () => process.emit('SIGTERM', 'SIGTERM')) : undefined;
   if (pipe === null) return null;
   const identity = { pid: process.pid, startTime: startTimeOf(process.pid), pidNamespace: pidNamespace(), pipe };
   let latest = content;

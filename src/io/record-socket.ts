@@ -5,7 +5,7 @@
  */
 import { timingSafeEqual } from 'node:crypto';
 import { connect, createServer } from 'node:net';
-import { systemRandom, systemTimer } from '../base/system.ts';
+import type { Random } from '../base/random.ts';
 import { withShortPath } from './lock-socket.ts';
 
 /** A connection to a pipe waits while the pipe exists and its process accepts nothing, as under a debugger. */
@@ -17,11 +17,15 @@ export interface StopPipe {
   readonly secret: string;
 }
 
-const randomText = (): string => Buffer.from(systemRandom.bytes(16)).toString('hex');
+const randomText = (random: Random): string => Buffer.from(random.bytes(16)).toString('hex');
 
 /** Returns null if no pipe can be created. */
-export function listenForStop(onStop: () => void, path = `\\\\.\\pipe\\ottla-${randomText()}`): StopPipe | null {
-  const secret = randomText();
+export function listenForStop(
+  random: Random,
+  onStop: () => void,
+  path = `\\\\.\\pipe\\ottla-${randomText(random)}`,
+): StopPipe | null {
+  const secret = randomText(random);
   const server = createServer((connection) => {
     connection.unref().on('error', () => undefined);
     connection.once('data', (request: Buffer) => {
@@ -41,10 +45,12 @@ export function listenForStop(onStop: () => void, path = `\\\\.\\pipe\\ottla-${r
  */
 export function contact(path: string, request?: string): Promise<string | null> {
   return new Promise((resolve) => {
-    const socket = process.platform === 'win32' ? connect(path) : withShortPath(path, (short) => connect(short));
-    const busy = systemTimer.schedule(BUSY_PIPE_MS, () => finish(null));
+    const socket =
+      process.platform === 'win32'
+        ? connect({ path, timeout: BUSY_PIPE_MS })
+        : withShortPath(path, (short) => connect(short));
+    socket.on('timeout', () => finish(null));
     function finish(code: string | null): void {
-      busy.cancel();
       // A request stays open, so that a suspended process still reads it when it continues.
       if (request === undefined) socket.destroy();
       else socket.unref();

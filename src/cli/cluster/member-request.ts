@@ -1,5 +1,6 @@
 /** Sends a command from the supervisor to a broker's process, and waits for its report. */
 import type { ChildProcess } from 'node:child_process';
+import { systemTimer } from '../../base/system.ts';
 import { onEnded, onOwnMessage } from '../../io/node-child.ts';
 
 /** Resolves with null if there is no process, or if it exits. A suspended process is awaited without a timeout. */
@@ -11,7 +12,7 @@ export function requestOfMember<Command extends object, Report extends { readonl
   return new Promise((resolve) => {
     const onExit = (): void => resolve(null);
     if (child === null) return onExit();
-    const stopWatching = onEnded(child, onExit);
+    const stopWatching = onEnded(child, systemTimer, onExit);
     const stopListening = onOwnMessage(child, 'kind', (report: Report) => {
       if (report.kind !== reportKind) return;
       stopWatching();

@@ -316,7 +316,7 @@ export class Supervisor {
     child.on('error', (error) => {
       reason = error.message;
     });
-    onEnded(child, () => {
+    onEnded(child, this.#options.timer, () => {
       const { exitCode: code, signalCode: signal } = child;
       steady?.cancel();
       member.child = null;

@@ -1,11 +1,12 @@
 /** The record that a stand-in's process publishes, for `zookeeper-server-stop` and the image's health check. */
+import { systemRandom } from '../../base/system.ts';
 import type { Endpoint } from '../../config/listeners.ts';
 import { type FoundRecord, findRecords, publishRecord } from '../../io/process-records.ts';
 
 const FORMAT = 'zookeeper-1';
 
 export function publishStandIn(address: Endpoint): void {
-  publishRecord({ format: FORMAT, address });
+  publishRecord({ format: FORMAT, address }, systemRandom);
 }
 
 export async function runningStandIns(): Promise<(FoundRecord & { readonly address: Endpoint })[]> {

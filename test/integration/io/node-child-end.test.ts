@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { systemTimer } from '../../../src/base/system.ts';
 import { onEnded, startNodeChild } from '../../../src/io/node-child.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 
@@ -15,6 +16,6 @@ test("a child's end is reported after its last output and message, even without 
   const seen = { bytes: 0, message: null };
   child.stdout.on('data', (chunk) => (seen.bytes += chunk.length));
   child.on('message', (message) => (seen.message = message));
-  await new Promise((resolve) => onEnded(child, resolve));
+  await new Promise((resolve) => onEnded(child, systemTimer, resolve));
   expect([seen, child.exitCode]).toEqual([{ bytes: 1e6, message: 'last' }, 3]);
 });

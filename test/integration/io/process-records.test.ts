@@ -5,6 +5,7 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { build } from 'rolldown';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { systemRandom } from '../../../src/base/system.ts';
 import { pidNamespace, startTimeOf } from '../../../src/io/process-identity.ts';
 import { findRecords, type RecordPlace, requestStop } from '../../../src/io/process-records.ts';
 import { contact, listenForStop } from '../../../src/io/record-socket.ts';
@@ -25,7 +26,7 @@ const children: RunningProcess[] = [];
 
 /** Publishes a long record, replaces it with a short one, and exits when its input ends. */
 async function publisher(place: RecordPlace, prefix: readonly string[] = []): Promise<RunningProcess> {
-  const script = `require(${JSON.stringify(modulePath)}).publishRecord('x'.repeat(500), ${JSON.stringify(place)})
+  const script = `require(${JSON.stringify(modulePath)}).publishRecord('x'.repeat(500), { bytes: require('node:crypto').randomBytes }, ${JSON.stringify(place)})
     .update(${JSON.stringify(shared.path)}); process.on('SIGTERM', () => process.exit(7)); console.log('ready'); process.stdin.resume();`;
   const [command, ...args] = [...prefix, process.execPath, '-e', script];
   const { promise, resolve } = deferred();
@@ -152,7 +153,7 @@ test.skipIf(isWindows)('only the records that matter are probed (needs Unix sock
 
 test('a pipe ignores a request to stop that lacks its secret', async () => {
   const onStop = vi.fn();
-  const { path, secret } = listenForStop(onStop, isWindows ? undefined : join(code.path, 'pipe'));
+  const { path, secret } = listenForStop(systemRandom, onStop, isWindows ? undefined : join(code.path, 'pipe'));
   for (const request of ['stop', '0'.repeat(secret.length), secret.slice(1), secret.repeat(9999)]) {
     const socket = connect(path).on('error', () => {});
     socket.resume().write(request);

@@ -49,6 +49,7 @@ describe('the command line', () => {
     expect(parse('wait', '--bootstrap', '[::1]:9092')).toEqual({
       kind: 'wait',
       host: '::1',
+      isDefault: false,
       port: 9092,
       timeoutMs: 60_000,
     });
