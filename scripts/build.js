@@ -86,7 +86,9 @@ async function build() {
   const { buildBundle, buildWorkers } = await import('./build-bundle.js');
   await buildWorkers(root, bundles);
   const { manifest, moduleIds, exports } = await buildBundle(root, bundles);
-  const load = readFileSync(join(root, 'scripts/load.cjs'), 'utf8').replace('MANIFEST', JSON.stringify(manifest));
+  // Node.js prints a whole source line with an uncaught error, so each part gets its own.
+  const manifestText = JSON.stringify(manifest).replaceAll('],', '],\n');
+  const load = readFileSync(join(root, 'scripts/load.cjs'), 'utf8').replace('MANIFEST', manifestText);
   writeFileSync(join(bundles, 'load.cjs'), load);
   // main.cjs repeats the loader instead of requiring it, because resolving another file takes a millisecond.
   const command = `#!/usr/bin/env node\n${load}\nexports.runCommandLine();\n`;

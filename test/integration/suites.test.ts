@@ -99,9 +99,9 @@ test('every benchmark has a smoke run', async () => {
 });
 
 test('no environment variable enables tests or seeds that neither the gate nor a shard runs', () => {
-  /** These let a developer narrow a run, record its output, or go beyond the usual seeds. */
+  /** These describe the machine, or let a developer narrow a run, record its output, or go beyond the usual seeds. */
   const forDevelopers =
-    /^(CI|PATH|npm_lifecycle_event|KAFKAJS_\w+|\w+_(DIR|RUNS|SEEDS|ONLY|DUMP|TIMES)|OTTLA_(TEST_\w+|FUZZ_\w+|RECORD|MAIN|CHROMIUM|SCREENSHOTS|COMPAT_SELFTEST))$/;
+    /^(CI|PATH|NODE_EXTRA_CA_CERTS|PIP_INDEX_URL|npm_lifecycle_event|KAFKAJS_\w+|\w+_(DIR|RUNS|SEEDS|ONLY|DUMP|TIMES)|OTTLA_(TEST_\w+|FUZZ_\w+|RECORD|MAIN|CHROMIUM|SCREENSHOTS|COMPAT_SELFTEST))$/;
   const wrong = filesIn('test', /\.ts$/).flatMap((path) =>
     [...read(path).matchAll(/process\.env\['(\w+)'\](?! = )/g)].flatMap(([, name]) => {
       const isSet = runs.some((run) => run.path === path && run.shard?.env?.[name!] !== undefined);
