@@ -11,6 +11,7 @@ const PLATFORM_DEPENDENT = [
   'test/unit/io/',
   'test/integration/io/',
   'test/integration/cli/found-project.test.ts',
+  'test/unit/cli/check/address.test.ts',
   'test/unit/cli/other-systems.test.ts',
   'test/unit/config/node-config.test.ts',
   'test/integration/config/config-providers.test.ts',

@@ -188,7 +188,9 @@ test.for([
   ['DB_PORT=5', { REDIS_HOST: 'redis', DB_HOST: '127.0.0.1' }, /^null$/],
 ] as const)('says why a service with %s and %o would miss the proxy', ([argument, environment, pattern]) => {
   const { host, through, misdirection } = parseDependency(argument, environment);
-  expect(String(misdirection)).toMatch(pattern);
+  // PowerShell splits a word at a comma, so Windows always gets double quotes.
+  const asOnUnix = (text: string) => text.replace(/"(.*)"/, (_, word) => (word.includes('[') ? `'${word}'` : word));
+  expect(process.platform === 'win32' ? asOnUnix(String(misdirection)) : String(misdirection)).toMatch(pattern);
   expect([host, Object.values(through(7))]).toEqual(['localhost', ['7']]);
 });
 
