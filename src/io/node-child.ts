@@ -41,7 +41,7 @@ export function onOwnMessage<Message>(
 
 /**
  * Calls `listener` when the child has exited, and its output and messages have been read. That is the event `close`, but
- * Deno often omits it, because it does not notice that the IPC channel has closed. Returns a function that cancels the call.
+ * Deno often omits it for a child with an IPC channel. Returns a function that cancels the call.
  */
 export function onEnded(child: ChildProcess, timer: Timer, listener: () => void): () => void {
   const streams = [child.stdout, child.stderr].filter((stream) => stream !== null);

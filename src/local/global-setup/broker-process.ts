@@ -44,7 +44,7 @@ export async function startBrokerProcess(script: string, request: SetupRequest):
     });
     if (response.event === 'failed') throw new StartError(response.message, { code: response.code });
     child.unref();
-    // Bun's channel has no such method, and does not keep the process alive.
+    // Bun's channel has no such method.
     child.channel?.unref?.();
     void ended.then((cause) => {
       if (!isStopping) process.stderr.write(`ottla: the broker's process ended (${cause}). Restart the test runner.\n`);

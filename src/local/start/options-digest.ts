@@ -2,17 +2,18 @@
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 import type { NodeConfigSources } from '../../config/node-config.ts';
+import { DEFAULT_DATA_DIRECTORY } from '../../config/sources/developer-profile.ts';
 import { givenInEnvironment } from '../../config/sources/environment.ts';
 import { givenInFile } from '../../config/sources/properties-file.ts';
 import { OPTION_ROWS } from './option-table.ts';
 import type { StartPlan } from './plan.ts';
 
 /**
- * Covers the flags, the variables, and the values in the project file and the properties file, but not the seeds and other
- * files that they name. The port is left out, because the later start finds the broker by it.
+ * Covers the flags, the variables, and the values in the project file and the properties file. Of the files that they name, it covers
+ * only the schemas and ACLs of the project file. The port is left out, because the later start finds the broker by it.
  */
 export function optionsDigest(plan: StartPlan, { file, environment = {} }: NodeConfigSources): string {
-  const normalized = { ...plan, port: null, project: null, dataDir: resolve(plan.dataDir ?? 'data') };
+  const normalized = { ...plan, port: null, project: null, dataDir: resolve(plan.dataDir ?? DEFAULT_DATA_DIRECTORY) };
   const settings = [givenInEnvironment(environment), ...(file ? [givenInFile(file)] : [])].map((given) =>
     Object.fromEntries([...given].map(([name, { text }]) => [name, text])),
   );

@@ -60,9 +60,9 @@ export class LogSegments {
     return this.#segments.splice(this.#floorIndex(offset - 1) + 1);
   }
 
-  /** Removes the `count` oldest segments from the list, except the active one. */
-  takeOldest(count: number): LogSegment[] {
-    return this.#segments.splice(0, Math.min(count, this.#segments.length - 1));
+  /** Removes the oldest segment from the list, unless it is the active one. */
+  dropOldest(): void {
+    if (this.#segments.length > 1) this.#segments.shift();
   }
 
   /** Replaces adjacent inactive segments with a single segment. */

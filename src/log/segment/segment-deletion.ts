@@ -145,7 +145,7 @@ function deleteOldest(log: LogState, paths: string[]): boolean {
   }
 
   segment.markDeleted();
-  log.segments.takeOldest(1);
+  log.segments.dropOldest();
   log.sizeInBytes -= segment.size;
   log.writer.forgetSegment(segment);
   if (failure !== null) throw failure;
