@@ -44,15 +44,16 @@ export function isHandleShortage(error: unknown): boolean {
 
 export const RAISE_FILE_LIMIT =
   'Raise the limit on open files with "ulimit -n", LimitNOFILE in systemd or "--ulimit nofile" in Docker, or use fewer connections.';
-const DESCRIPTOR_REMEDIES: Readonly<Record<string, string>> = {
+const REMEDIES: Readonly<Record<string, string>> = {
+  EBUSY: 'Another program probably has the file open. Close that program, or exclude the folder from scanning.',
   EMFILE: RAISE_FILE_LIMIT,
   ENFILE:
     'The whole machine has too many open files. Stop other programs, or raise fs.file-max (kern.maxfiles on macOS).',
 };
 
-/** Returns the error's message, followed by the remedy if file descriptors ran out. */
-export function withDescriptorRemedy(error: Error): string {
-  const remedy = DESCRIPTOR_REMEDIES[String(codeOf(error) ?? codeOf(error.cause))];
+/** Returns the error's message, followed by the remedy if file descriptors ran out or a file is locked. */
+export function withRemedy(error: Error): string {
+  const remedy = REMEDIES[String(codeOf(error) ?? codeOf(error.cause))];
   return remedy === undefined ? error.message : `${error.message}. ${remedy}`;
 }
 

@@ -17,7 +17,7 @@ import {
   isShortage,
   StorageError,
   UnsupportedFormatError,
-  withDescriptorRemedy,
+  withRemedy,
 } from '../log/storage-error.ts';
 import { BindError } from '../net/socket-server.ts';
 import { FormatError, type FormatOptions } from '../quorum/format.ts';
@@ -113,12 +113,9 @@ export { StartError };
 /** Wraps a failure that the user can fix in a StartError, and returns any other error unchanged. */
 export function startError(error: unknown): unknown {
   if (isShortage(error) && error instanceof Error) {
-    return new StartError(
-      `The disk is full, or the process has run out of file descriptors: ${withDescriptorRemedy(error)}`,
-      {
-        cause: error,
-      },
-    );
+    return new StartError(`The disk is full, or the process has run out of file descriptors: ${withRemedy(error)}`, {
+      cause: error,
+    });
   }
   if (!(error instanceof Error)) return error;
   const isForUser =
@@ -135,7 +132,7 @@ export function startError(error: unknown): unknown {
     error instanceof DuplicateLogError ||
     error instanceof RegistrationError ||
     error instanceof WantedTopicError;
-  return isForUser ? new StartError(withDescriptorRemedy(error), { code: codeOf(error), cause: error }) : error;
+  return isForUser ? new StartError(withRemedy(error), { code: codeOf(error), cause: error }) : error;
 }
 
 function codeOf(error: Error): OttlaErrorCode {

@@ -13,7 +13,7 @@ import { LogDirectory, type LogDirectoryOptions } from '../log/directory/log-dir
 import { MemoryLimit } from '../log/directory/memory-limit.ts';
 import { LOCK_FILE } from '../log/log-files.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import { LogDirectoryLockedError, withDescriptorRemedy } from '../log/storage-error.ts';
+import { LogDirectoryLockedError, withRemedy } from '../log/storage-error.ts';
 import { recoveryThreads } from '../log/workers/recovery-thread.ts';
 import { LATEST_METADATA_VERSION, metadataVersionName } from '../metadata/features.ts';
 import { refuseDamagedDirectory } from '../quorum/damaged-directory.ts';
@@ -120,7 +120,7 @@ export class NodeStorage {
     this.#closeOnStop('log directories', logDirectories);
     this.#logDirectories = logDirectories;
     if (logDirectories.live.length === 0) {
-      const reasons = this.failures.queued.map(({ error }) => withDescriptorRemedy(error)).join('; ');
+      const reasons = this.failures.queued.map(({ error }) => withRemedy(error)).join('; ');
       throw new StartError(`None of the log directories ${paths.join(', ')} can be used: ${reasons}`);
     }
     return logDirectories;

@@ -1,6 +1,6 @@
 /** Lets a later start notice that a running broker has other options, without storing the passwords among them. */
 import { createHash } from 'node:crypto';
-import { resolve } from 'node:path';
+import { pathKey } from '../../base/same-path.ts';
 import type { NodeConfigSources } from '../../config/node-config.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../config/sources/developer-profile.ts';
 import { givenInEnvironment } from '../../config/sources/environment.ts';
@@ -13,7 +13,7 @@ import type { StartPlan } from './plan.ts';
  * only the schemas and ACLs of the project file. The port is left out, because the later start finds the broker by it.
  */
 export function optionsDigest(plan: StartPlan, { file, environment = {} }: NodeConfigSources): string {
-  const normalized = { ...plan, port: null, project: null, dataDir: resolve(plan.dataDir ?? DEFAULT_DATA_DIRECTORY) };
+  const normalized = { ...plan, port: null, project: null, dataDir: pathKey(plan.dataDir ?? DEFAULT_DATA_DIRECTORY) };
   const settings = [givenInEnvironment(environment), ...(file ? [givenInFile(file)] : [])].map((given) =>
     Object.fromEntries([...given].map(([name, { text }]) => [name, text])),
   );

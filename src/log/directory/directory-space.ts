@@ -5,7 +5,7 @@ import { partitionDirectoryName } from '../log-files.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { AppendAdmission, type IncomingBatch } from '../producers/append-admission.ts';
 import type { SegmentWrites } from '../segment/segment-writes.ts';
-import { type StorageError, withDescriptorRemedy } from '../storage-error.ts';
+import { type StorageError, withRemedy } from '../storage-error.ts';
 import type { DirectoryHealth, LogDirectoryOptions } from './directory-types.ts';
 import { APPEND_RESERVE_FRACTION, DiskSpaceGuard } from './reserved-space.ts';
 import { fullVolume, type SimulatedCondition } from './simulated-condition.ts';
@@ -94,7 +94,7 @@ export class DirectorySpace {
     this.#simulatedFull?.refused();
     this.#options.logger.error('writes paused: no disk space or file descriptors left', {
       log: name,
-      reason: withDescriptorRemedy(error),
+      reason: withRemedy(error),
     });
     if (log === undefined) return;
     this.#heldLogs.set(name, error.message);
