@@ -45,6 +45,7 @@ export const OWNERS = {
   'test/compat/released/35aa0e6.test.ts': 'later-releases',
   'test/compat/released/97fd4e46.test.ts': 'later-releases',
   'test/compat/released/a24ffa45.test.ts': 'later-releases',
+  'test/compat/released/c369e6e0.test.ts': 'later-releases',
   'test/compat/released/a57bb463.test.ts': 'later-releases',
   'test/compat/released/rules.test.ts': 'core',
   'test/compat/released/': 'early-releases',

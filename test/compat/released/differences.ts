@@ -194,7 +194,7 @@ export const DIFFERENCES: readonly Difference[] = [
     reason: NEW_OPERATIONS,
   },
   {
-    file: 'a24ffa45:docs/start/test-frameworks.md, program 2',
+    file: 'c369e6e0:docs/start/test-frameworks.md, program 2',
     test: 'program 2',
     error: /for 1 record in topic "orders", but found none.*topic ordres was created/s,
     reason: 'This is no difference. The example misspells a topic on purpose, to show what a failure prints.',
