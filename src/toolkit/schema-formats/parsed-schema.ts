@@ -120,7 +120,7 @@ export interface ParsedSchema {
    */
   incompatibilities(older: ParsedSchema, direction: Direction, options?: ComparisonOptions): Incompatibility[];
   /** Proposes a value as JSON text, if it finds one. Throws a ValueError or a SchemaError. */
-  example(message: string | undefined, nowMs: () => number): string | undefined;
+  example(message?: string): string | undefined;
   /** `message` names a Protobuf message. Throws a ValueError. */
   encode(value: Json, message?: string, findMessage?: MessageFinder): EncodedValue;
   /**

@@ -104,14 +104,6 @@ export const EDITS: Record<string, readonly (readonly [released: string, current
   'a24ffa45:test/integration/control-api/explain/later-successes.test.ts': [
     ['client.close();\n      await sleep(50);', 'await disconnect(client);'],
   ],
-  // A busy machine uses up the search's time limit. With the clock stopped, this file also equals the working tree's.
-  'a24ffa45:test/integration/client/schemas/examples.test.ts': [
-    [
-      'const response = await fetch(',
-      "const clock = vi.spyOn(systemClock, 'monotonicMs').mockReturnValue(systemClock.monotonicMs());\n  const url = ",
-    ],
-    ['/s/example`);', '/s/example`;\n  const response = await fetch(url).finally(() => clock.mockRestore());'],
-  ],
   // A suggested command now repeats OTTLA_BOOTSTRAP, which the test sets and the pages' readers do not.
   '1da28da8:test/compat/readme/reader.ts': [
     ['isShown(printed,', "isShown(printed.replaceAll(' -b ' + env.OTTLA_BOOTSTRAP, ''),"],

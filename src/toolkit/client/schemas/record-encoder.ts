@@ -74,7 +74,7 @@ export class RecordEncoder {
     for (const { field, parsed, message } of this.#schemas) {
       try {
         // Only the lookup of the message can fail here.
-        if (message !== undefined) parsed.example(message, () => 0);
+        if (message !== undefined) parsed.example(message);
       } catch (cause) {
         throw cause instanceof ValueError ? invalid(`A ${problemOf(field, cause)}`) : cause;
       }

@@ -17,7 +17,7 @@ export async function schemaExample(
   const stored = await subjectVersion(api, subject);
   try {
     const schema = await new SchemaLoader(api).load(stored);
-    const text = schema.example(message, () => session.clock.monotonicMs());
+    const text = schema.example(message);
     if (text === undefined) return { text: null, problem: 'No small value that fits the schema was found.' };
     schema.encode(parseExactJson(text, { depthMax: DEPTH_MAX }), message);
     return { text, problem: null };

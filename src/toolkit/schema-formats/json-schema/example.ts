@@ -1,11 +1,11 @@
 /** Proposes values for each subschema, and keeps the first that it accepts. Optional parts without one are omitted. */
-import { type Json, JsonNumber, printExactJson } from '../../json/exact-json.ts';
+import { type Json, JsonNumber, type JsonObject, printExactJson } from '../../json/exact-json.ts';
 import { DEPTH_MAX, EXAMPLE_VALUES_MAX, ValueError } from '../parsed-schema.ts';
 import { ANYTHING, type Constraints, type SchemaNode } from './schema-node.ts';
-import { validateValue } from './validate-value.ts';
+import { validateValue, validationBudget } from './validate-value.ts';
 
-/** Every validation has its own budget, so the search also has a time limit. */
-const SEARCH_MS_MAX = 250;
+/** Visiting this many subschemas, or copying this many properties, takes about as long as the budget of one validation. */
+const ITEMS_PER_BUDGET = 1_000_000;
 const FORMATS = new Map(
   Object.entries({
     'date-time': '1970-01-01T00:00:00Z',
@@ -21,46 +21,90 @@ const FORMATS = new Map(
   }),
 );
 
-export function jsonExample(root: SchemaNode, nowMs: () => number): string | undefined {
-  const endMs = nowMs() + SEARCH_MS_MAX;
-  const parents = new Set<SchemaNode>();
-  let count = 0;
-  const isSpent = (): boolean => ++count > EXAMPLE_VALUES_MAX || nowMs() > endMs;
-  const exampleOf = (node: SchemaNode): Json | undefined => {
-    if (parents.has(node) || parents.size > DEPTH_MAX / 4 || isSpent()) return undefined;
-    parents.add(node);
-    try {
-      for (const value of candidates(node, exampleOf)) {
-        if (isSpent()) break;
-        if (value !== undefined && fits(value, node)) return value;
-      }
-      return undefined;
-    } finally {
-      parents.delete(node);
-    }
-  };
-  const value = exampleOf(root);
+export function jsonExample(root: SchemaNode): string | undefined {
+  const value = new ExampleSearch().exampleOf(root);
   return value === undefined ? undefined : printExactJson(value);
 }
 
 type ExampleOf = (node: SchemaNode) => Json | undefined;
 
-function* candidates(node: SchemaNode, exampleOf: ExampleOf): Generator<Json | undefined> {
-  const { constraints, ref, allOf = [], anyOf = [], oneOf = [] } = node;
-  yield* constraints?.values?.values() ?? [];
-  for (const [json, other] of node.resource?.document.nodes ?? []) {
-    if (other === node) yield* [...[json.get('examples')].flat(), json.get('default')];
+/** It counts its work and reads no clock, so a busy machine finds the same example. */
+class ExampleSearch {
+  readonly #parents = new Set<SchemaNode>();
+  readonly #documents = new Set<unknown>();
+  readonly #sources = new Map<SchemaNode, JsonObject>();
+  #count = 0;
+  /** Every validation has its own budget. The search ends when its work adds up to a whole one. */
+  #usedFraction = 0;
+
+  readonly exampleOf: ExampleOf = (node) => {
+    this.#usedFraction += 1 / ITEMS_PER_BUDGET;
+    if (this.#parents.has(node) || this.#parents.size > DEPTH_MAX / 4 || this.#isSpent()) return undefined;
+    this.#parents.add(node);
+    try {
+      for (const value of this.#candidates(node)) {
+        if (this.#isSpent()) break;
+        if (value !== undefined && this.#fits(value, node)) return value;
+      }
+      return undefined;
+    } finally {
+      this.#parents.delete(node);
+    }
+  };
+
+  #isSpent(): boolean {
+    return ++this.#count > EXAMPLE_VALUES_MAX || this.#usedFraction >= 1;
   }
-  const parts = [...(ref ? [ref] : []), ...allOf].map(exampleOf);
-  const branches = [...anyOf, ...oneOf].map(exampleOf).filter((value) => value !== null);
-  const own = constraints ? [...ofTypes(constraints, node.format, exampleOf)] : [];
-  for (const branch of [...branches, undefined]) {
-    const objects = [branch, ...parts, own[0]].filter((value) => value instanceof Map);
-    if (objects.length < 2) continue;
-    yield new Map(objects.flatMap((object) => [...object]));
-    yield new Map(objects.reverse().flatMap((object) => [...object]));
+
+  *#candidates(node: SchemaNode): Generator<Json | undefined> {
+    const { constraints, ref, allOf = [], anyOf = [], oneOf = [] } = node;
+    yield* constraints?.values?.values() ?? [];
+    const source = this.#sourceOf(node);
+    if (source !== undefined) {
+      const examples = source.get('examples');
+      yield* Array.isArray(examples) ? examples : [examples];
+      yield source.get('default');
+    }
+    const parts = [...(ref ? [ref] : []), ...allOf].map(this.exampleOf);
+    const branches = [...anyOf, ...oneOf].map(this.exampleOf).filter((value) => value !== null);
+    const own = constraints ? [...ofTypes(constraints, node.format, this.exampleOf)] : [];
+    const shared = [...parts, own[0]].filter((value) => value instanceof Map);
+    for (const branch of [...branches, undefined]) {
+      if (shared.length + Number(branch instanceof Map) < 2) continue;
+      const objects = branch instanceof Map ? [branch, ...shared] : shared;
+      yield this.#merged(objects);
+      yield this.#merged(objects.toReversed());
+    }
+    yield* [...branches, ...parts, ...own, new Map(), null];
   }
-  yield* [...branches, ...parts, ...own, new Map(), null];
+
+  #sourceOf(node: SchemaNode): JsonObject | undefined {
+    const document = node.resource?.document;
+    if (document !== undefined && !this.#documents.has(document)) {
+      this.#documents.add(document);
+      for (const [json, each] of document.nodes) this.#sources.set(each, json);
+    }
+    return this.#sources.get(node);
+  }
+
+  #merged(objects: readonly JsonObject[]): JsonObject {
+    const entries = objects.flatMap((object) => [...object]);
+    this.#usedFraction += (objects.length + entries.length) / ITEMS_PER_BUDGET;
+    return new Map(entries);
+  }
+
+  #fits(value: Json, node: SchemaNode): boolean {
+    const budget = validationBudget();
+    try {
+      validateValue(value, node, budget);
+      return true;
+    } catch (error) {
+      if (error instanceof ValueError) return false;
+      throw error;
+    } finally {
+      this.#usedFraction += budget.usedFraction;
+    }
+  }
 }
 
 function* ofTypes(constraints: Constraints, format: string | undefined, exampleOf: ExampleOf): Generator<Json> {
@@ -99,15 +143,5 @@ function* ofTypes(constraints: Constraints, format: string | undefined, exampleO
       ];
       yield* numbers.filter(Number.isFinite).map((number) => new JsonNumber(String(number)));
     }
-  }
-}
-
-function fits(value: Json, node: SchemaNode): boolean {
-  try {
-    validateValue(value, node);
-    return true;
-  } catch (error) {
-    if (error instanceof ValueError) return false;
-    throw error;
   }
 }

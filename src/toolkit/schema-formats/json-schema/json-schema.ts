@@ -52,8 +52,8 @@ class JsonSchema implements ParsedSchema {
     return compareSchemas({ newer: this.#root, older: (older as JsonSchema).#root }, direction, options);
   }
 
-  example(_message: string | undefined, nowMs: () => number): string | undefined {
-    return jsonExample(this.#root, nowMs);
+  example(): string | undefined {
+    return jsonExample(this.#root);
   }
 
   encode(value: Json): EncodedValue {

@@ -28,13 +28,22 @@ const FORMATTED_LENGTH_MAX = 2048;
 const FORMATS =
   /^(?:date|time|date-time|duration|uri|uri-reference|uri-template|email|hostname|ipv[46]|uuid|(?:relative-)?json-pointer)$/;
 
+function overLimit(limit: string): ValueError {
+  return new ValueError(
+    '',
+    `cannot be validated within the limit of ${limit}; use a smaller value or a simpler schema`,
+  );
+}
+
+export function validationBudget(): StepBudget {
+  return new StepBudget({ stepsMax: STEPS_MAX, depthMax: NESTING_MAX }, overLimit);
+}
+
 /** Throws a ValueError. */
-export function validateValue(value: Json, root: SchemaNode): void {
+export function validateValue(value: Json, root: SchemaNode, budget = validationBudget()): void {
   // scripts/build.js replaces this call, so that the library is in the bundle and still loads on first use.
   library ??= requireFrom(import.meta.url)('@cfworker/json-schema') as Library;
-  const overLimit = (limit: string) =>
-    new ValueError('', `cannot be validated within the limit of ${limit}; use a smaller value or a simpler schema`);
-  const validation = new Validation(new StepBudget({ stepsMax: STEPS_MAX, depthMax: NESTING_MAX }, overLimit));
+  const validation = new Validation(budget);
   try {
     const { valid, errors } = library.validate(
       validation.view(value),

@@ -1,5 +1,4 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { systemClock } from '../../../../src/base/system.ts';
+import { expect, it, onTestFinished } from 'vitest';
 import { Broker } from '../../../../src/index.ts';
 
 const avroTypes = [
@@ -36,10 +35,7 @@ it.each([
   const kafka = await Broker.start({ port: 0, ephemeral: true });
   onTestFinished(() => kafka.stop());
   await kafka.registerSchema('s', { type, schema });
-  // The search has a time limit, which a busy machine would use up.
-  const clock = vi.spyOn(systemClock, 'monotonicMs').mockReturnValue(systemClock.monotonicMs());
-  const url = `http://${kafka.bootstrapServers}/api/v1/schemas/s/example`;
-  const response = await fetch(url).finally(() => clock.mockRestore());
+  const response = await fetch(`http://${kafka.bootstrapServers}/api/v1/schemas/s/example`);
   const example = (await response.json()) as { text: string };
   expect(example).toEqual({ text: expect.any(String), problem: null });
   const value = JSON.parse(example.text);
