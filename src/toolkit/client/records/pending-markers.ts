@@ -9,11 +9,14 @@ import { nullIfUnsupported } from '../request-errors.ts';
 import { partitionOffsets } from './partition-requests.ts';
 
 const MARKER_POLL_MS = 5;
-const MARKER_WAIT_MS = 1000;
+/** Markers take milliseconds, but far longer on an overloaded machine. Only a broker that is down makes this time run out. */
+const MARKER_WAIT_MS = 10_000;
+/** A broker before 3.0 cannot list its transactions, so every read behind an open one waits this long. */
+const BLIND_WAIT_MS = 1000;
 
 /**
  * A producer's commit returns before the transaction's markers are written. A test that reads right after the commit
- * expects its records, so this function waits briefly while the topic has an open transaction and any is being ended.
+ * expects its records, so this function waits while the topic has an open transaction, until those that were being ended are over.
  */
 export async function awaitMarkers(session: ClientSession, topic: string): Promise<void> {
   // The read that follows reports any failure of this step.
@@ -23,16 +26,18 @@ export async function awaitMarkers(session: ClientSession, topic: string): Promi
 async function pollMarkers(session: ClientSession, name: string): Promise<void> {
   const { client, clock } = session;
   const topic = await client.topic(name);
-  const deadlineMs = clock.monotonicMs() + MARKER_WAIT_MS;
-  while (clock.monotonicMs() < deadlineMs) {
+  const startMs = clock.monotonicMs();
+  let awaited: ReadonlySet<string> | undefined;
+  while (clock.monotonicMs() - startMs < MARKER_WAIT_MS) {
     if ((await blockedPartitions(client, topic)).length === 0) return;
     const { brokers } = await client.metadata([]);
     const exchange = { request: listTransactionsRequest, response: listTransactionsResponse };
     const body = { stateFilters: ['PrepareCommit', 'PrepareAbort'] };
     const requests = brokers.map(({ nodeId }) => client.send(nodeId, exchange, { body }));
-    // A broker before 3.0 cannot list its transactions, so any of them may be ending.
     const responses = await Promise.all(requests).catch(nullIfUnsupported);
-    if (responses?.every((response) => response.body.transactionStates.length === 0)) return;
+    const ending = responses?.flatMap(({ body }) => body.transactionStates.map((each) => each.transactionalId));
+    awaited = ending && new Set(ending.filter((id) => awaited?.has(id) ?? true));
+    if (awaited === undefined ? clock.monotonicMs() - startMs >= BLIND_WAIT_MS : awaited.size === 0) return;
     await pause(session, MARKER_POLL_MS);
   }
 }

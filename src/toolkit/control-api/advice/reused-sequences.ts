@@ -14,8 +14,10 @@ import type { TestkitNode } from '../link/cluster-links.ts';
 
 const BATCHES_MAX = 10_000;
 const RECORDS_PER_BATCH_MAX = 100;
-/** The comparison cannot yield, so it skips the rest of a request after this time. */
-const REQUEST_MS_MAX = 20;
+/** The comparison cannot yield, so it skips the rest of a request after this many uncompressed bytes. */
+const REQUEST_BYTES_MAX = 8 * 1024 * 1024;
+/** A smaller batch counts as this large. */
+const BATCH_COST_BYTES = 8 * 1024;
 
 export class ReusedSequences {
   readonly #node: TestkitNode;
@@ -26,7 +28,7 @@ export class ReusedSequences {
   }
 
   compare(context: RequestContext, { topicData }: ProduceRequest, { responses = [] }: ProduceResponse): void {
-    const { clock, habits } = this.#node;
+    const { habits } = this.#node;
     const nameOf = ({ name, topicId }: { name: string; topicId: string }): string =>
       name || (this.#node.image().topicsById.get(topicId)?.name ?? '');
     const sent = new Map(
@@ -34,23 +36,24 @@ export class ReusedSequences {
         topic.partitionData.map(({ index, records }) => [`${nameOf(topic)} ${index}`, records]),
       ),
     );
-    const deadlineMs = clock.monotonicMs() + REQUEST_MS_MAX;
+    let comparedBytes = 0;
     for (const topic of responses) {
       for (const { index: partition, errorCode = 0, baseOffset: offset } of topic.partitionResponses) {
         const batch = sent.get(`${nameOf(topic)} ${partition}`) ?? null;
         if (errorCode !== 0 || !isIdempotentBatch(batch)) continue;
         const habit = habits.habitOf(context, nameOf(topic));
-        if (habit && this.#differs(`${habit.topicId} ${partition} ${offset}`, batch))
+        if (!habit) continue;
+        const sample = sampleOf(batch);
+        if (sample && this.#differs(`${habit.topicId} ${partition} ${offset}`, batch, sample.checksum))
           habit.reusedSequenceAt ??= { partition, offset };
-        if (clock.monotonicMs() > deadlineMs) return;
+        comparedBytes += Math.max(BATCH_COST_BYTES, sample?.size ?? SAMPLE_BYTES_MAX);
+        if (comparedBytes >= REQUEST_BYTES_MAX) return;
       }
     }
   }
 
   /** A duplicate is acknowledged with the offset of the original. */
-  #differs(place: string, batch: Buffer): boolean {
-    const checksum = checksumOf(batch);
-    if (checksum === null) return false;
+  #differs(place: string, batch: Buffer, checksum: number): boolean {
     const key = `${place} ${header.producerId(batch, 0)} ${header.producerEpoch(batch, 0)} ${header.baseSequence(batch, 0)}`;
     const original = this.#checksums.get(key);
     if (original !== undefined) return original !== checksum;
@@ -60,8 +63,8 @@ export class ReusedSequences {
   }
 }
 
-/** Covers keys, values and headers, but not timestamps, which kafkajs sets again in a retry. Returns null for a large batch. */
-function checksumOf(batch: Buffer): number | null {
+/** The checksum covers keys, values and headers, but not timestamps, which kafkajs sets again in a retry. Returns null for a large batch. */
+function sampleOf(batch: Buffer): { checksum: number; size: number } | null {
   const { crc32 } = process.getBuiltinModule('node:zlib');
   try {
     const bytes = recordBytes(batch, 0, SAMPLE_BYTES_MAX);
@@ -71,7 +74,7 @@ function checksumOf(batch: Buffer): number | null {
       cursor.next();
       checksum = crc32(bytes.subarray(cursor.keyLengthPosition, cursor.end), checksum);
     }
-    return checksum;
+    return { checksum, size: bytes.length };
   } catch (error) {
     if (error instanceof RecordError) return null;
     throw error;
