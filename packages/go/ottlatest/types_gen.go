@@ -1211,6 +1211,8 @@ type Explanation struct {
 	Positions []FetchPosition `json:"positions"`
 	// Text is the findings for a terminal or a test report, one on each line. It is empty if there are none.
 	Text string `json:"text"`
+	// EndedGroups is the examined groups whose consumers have all left. It is absent if there are none.
+	EndedGroups []string `json:"endedGroups"`
 }
 
 // ExplainOptions holds the options of [Broker.ExplainWith].
@@ -1218,7 +1220,7 @@ type ExplainOptions struct {
 	// Group defaults to every group that the caller may describe.
 	Group string
 	// Relevant says whether to select the findings for the report of a failed test. Of more than three, those about groups
-	// that have committed everything are left out.
+	// that have committed everything are left out. The text also shortens the notes.
 	Relevant *bool
 }
 

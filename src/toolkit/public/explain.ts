@@ -38,7 +38,7 @@ export interface ExplainOptions {
   readonly group?: string;
   /**
    * Whether to select the findings for the report of a failed test. Of more than three, those about groups that have
-   * committed everything are left out.
+   * committed everything are left out. The text also shortens the notes.
    */
   readonly relevant?: boolean;
 }
@@ -83,4 +83,6 @@ export interface Explanation {
   readonly positions: readonly FetchPosition[];
   /** The findings for a terminal or a test report, one on each line. It is empty if there are none. */
   readonly text: string;
+  /** The examined groups whose consumers have all left. It is absent if there are none. */
+  readonly endedGroups?: readonly string[];
 }

@@ -70,3 +70,25 @@ test('reports leave out the many groups that got everything', async () => {
     expect(text).not.toContain('committed everything');
   }
 });
+
+test('the groups of tests that passed without committing share one line in every report', async () => {
+  const kafka = await start();
+  const client = new Kafka({ ...kafka.kafkajsConfig(), logLevel: logLevel.NOTHING });
+  for (let index = 0; index < 12; index++) {
+    const consumer = client.consumer({ groupId: `test-${index}`, maxWaitTimeInMs: 10 });
+    let fetchCount = 0;
+    await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+    consumer.on(consumer.events.FETCH, () => fetchCount++);
+    await consumer.run({ autoCommit: false, eachMessage: async () => undefined });
+    await expect.poll(() => fetchCount, { interval: 5 }).toBeGreaterThan(1);
+    await consumer.disconnect();
+  }
+  await expect.poll(async () => (await kafka.explain()).endedGroups).toHaveLength(12);
+
+  const { text, findings } = await kafka.explain({ relevant: true });
+  expect(text).toMatch(/^Note: The consumers of 12 groups have left.*not-committing\.$/);
+  expect(findings).toHaveLength(24);
+  expect(JSON.stringify(findings)).not.toMatch(/poll/);
+  expect(await findingLines({ timer: systemTimer, explain: () => kafka.explain() }, [])).toEqual([text]);
+  expect(await failureReport(kafka)).toContain(`\nOttla findings:\n  ${text}`);
+});

@@ -8,6 +8,7 @@ import type { ExplainOptions, Explanation, Finding } from '../../public/explain.
 import type { WaitCondition } from '../../public/groups.ts';
 import { linesOf, withoutCommand } from './finding-text.ts';
 import type { PollTimeoutError } from './polling.ts';
+import { relevantFindings, reportLinesOf } from './report-lines.ts';
 
 const LIMIT_MS = 3000;
 
@@ -34,12 +35,13 @@ export class ExplainedTimeoutError extends TestkitError {
 }
 
 /**
- * Returns a line for each finding of any group, except for those with an `omitted` cause. It never rejects. The broker is
+ * Returns the report about all groups, without the findings that have an `omitted` cause. It never rejects. The broker is
  * about to end, so the lines have no commands.
  */
 export async function findingLines(explainer: Explainer, omitted: readonly string[]): Promise<string[]> {
-  const findings = relevantFindings(await attempt(explainer, {}), 1).filter(({ cause }) => !omitted.includes(cause));
-  return linesOf(findings.map(withoutCommand)).map((line) => render(line));
+  const explanation = await attempt(explainer, {});
+  const findings = explanation.findings.filter(({ cause }) => !omitted.includes(cause)).map(withoutCommand);
+  return reportLinesOf({ ...explanation, findings }).map((line) => render(line));
 }
 
 /** Returns the error to throw in place of `timeout`. It never rejects. */
@@ -51,27 +53,14 @@ export async function explainedTimeout(
   const { group, filter, atLeast }: { group?: string; filter?: string; atLeast?: number } = condition;
   // Any group may be the one that should have written the records, but none explains a missing topic or leader.
   if ((group ?? filter ?? atLeast) === undefined) return timeout;
-  // `ottla wait` may ask an older broker, which refuses the option `relevant`.
-  const findings = relevantFindings(await attempt(explainer, group === undefined ? {} : { group }));
+  const explanation = await attempt(explainer, group === undefined ? {} : { group });
+  const { findings } = explanation;
   if (findings.length === 0) return timeout;
   // The hint about commit intervals is a guess, which misleads once the cause is known.
   const first = findings.some(outlastsCommit) ? timeout.withoutGuess() : timeout.message;
-  return new ExplainedTimeoutError([first, ...linesOf(findings)], explainer.shell);
-}
-
-/**
- * Leaves out the groups that have committed everything, if there are more than `wholeMax` findings. Such a group may explain
- * a failure by itself, but among many it probably belongs to a test that passed.
- */
-export function relevantFindings(findings: readonly Finding[], wholeMax = 3): readonly Finding[] {
-  // A group that found only aborted records has the same cause, but no command to read them again.
-  const gotEverything = ({ cause, command }: Finding): boolean => cause === 'caught-up' && command !== undefined;
-  const count = findings.filter((each) => !isInjected(each)).length;
-  return count <= wholeMax ? findings : findings.filter((each) => !gotEverything(each));
-}
-
-function isInjected({ cause }: Finding): boolean {
-  return cause === 'injected-error' || cause === 'initial-rebalance-delay';
+  // The caller waited for a named group, so all its notes matter.
+  const lines = group === undefined ? reportLinesOf(explanation) : linesOf(findings);
+  return new ExplainedTimeoutError([first, ...lines], explainer.shell);
 }
 
 function outlastsCommit({ cause, problem }: Finding): boolean {
@@ -82,14 +71,15 @@ function outlastsCommit({ cause, problem }: Finding): boolean {
 async function attempt(
   { timer, limitMs = LIMIT_MS, explain }: Explainer,
   options: ExplainOptions,
-): Promise<readonly Finding[]> {
+): Promise<Pick<Explanation, 'findings' | 'endedGroups'>> {
   const expired = new AbortController();
   const expiry = timer.schedule(limitMs, () => expired.abort());
   try {
     const explanation = await unlessAborted(explain(options, expired.signal), expired.signal);
-    return explanation?.findings ?? [];
+    // `ottla wait` may ask an older broker, which refuses the option `relevant`.
+    return { ...explanation, findings: relevantFindings(explanation?.findings ?? []) };
   } catch {
-    return [];
+    return { findings: [] };
   } finally {
     expiry.cancel();
   }

@@ -23,10 +23,14 @@ export function withoutCommand({ command, commandPurpose, remedyWithoutCommand, 
   return { ...finding, remedy: remedyWithoutCommand ?? finding.remedy };
 }
 
+export function lineOf(finding: Finding): Wording {
+  return wording`${headOf(finding)}${finding.remedy && ' '}${remedyOf(finding)}`;
+}
+
 /** Returns one line for each finding, up to a limit. */
 export function linesOf(findings: readonly Finding[]): Wording[] {
   const { shown, omission } = limited(findings);
-  return [...shown.map((each) => wording`${headOf(each)}${each.remedy && ' '}${remedyOf(each)}`), ...omission];
+  return [...shown.map(lineOf), ...omission];
 }
 
 /** Returns the cause, the remedy and the command of each finding on separate lines. A command is never wrapped. */

@@ -4,9 +4,9 @@ import { quoted } from '../../../base/phrases.ts';
 import { printable } from '../../../base/printable.ts';
 import { render } from '../../../base/suggestion.ts';
 import { timeSlices } from '../../../base/time-slices.ts';
-import { relevantFindings } from '../../client/admin/failure-findings.ts';
 import { linesOf, remedyWith } from '../../client/admin/finding-text.ts';
 import { listGroups } from '../../client/admin/list-groups.ts';
+import { relevantFindings, reportLinesOf } from '../../client/admin/report-lines.ts';
 import { listTransactions } from '../../client/admin/transactions/list.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { ExplainOptions, Explanation, FetchPosition, Finding } from '../../public/explain.ts';
@@ -18,6 +18,7 @@ import { ALL_KINDS } from './event-roles.ts';
 import { gatherEvidence } from './evidence.ts';
 import { narrowedTo } from './examined-evidence.ts';
 import { caseOf } from './gather-case.ts';
+import { haveAllLeft } from './general-causes.ts';
 import type { GroupCase, Inquiry } from './group-case.ts';
 import { groupFindings } from './group-findings.ts';
 import { grouplessFindings } from './groupless-readers.ts';
@@ -31,7 +32,7 @@ const GROUPS_MAX = 100;
 /** A caller is often reporting a failure already, so a broker that is down must not delay it for long. */
 const RETRY_MS = 2000;
 
-interface Examination extends Omit<Explanation, 'text'> {
+interface Examination extends Pick<Explanation, 'findings' | 'positions'> {
   readonly completed: ReadonlySet<string>;
   readonly subjects: readonly GroupCase[];
 }
@@ -64,13 +65,10 @@ export function explainGroups(
     const sorted = (relevant ? relevantFindings(findings) : findings)
       .map((each) => ({ ...each, message: printable(each.message), remedy: printable(each.remedy) }))
       .sort((a, b) => rank(a) - rank(b));
-    return {
-      findings: sorted,
-      positions,
-      text: linesOf(sorted)
-        .map((line) => render(line))
-        .join('\n'),
-    };
+    const endedGroups = subjects.filter(haveAllLeft).map(({ id }) => id);
+    const lines = relevant ? reportLinesOf({ findings: sorted, endedGroups }) : linesOf(sorted);
+    const text = lines.map((line) => render(line)).join('\n');
+    return { findings: sorted, positions, text, ...(endedGroups.length > 0 && { endedGroups }) };
   });
 }
 

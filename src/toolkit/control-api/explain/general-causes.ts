@@ -27,8 +27,9 @@ const SIDE_NOTES: readonly FindingCause[] = [
 /** These are about one topic's records. Any other cause may be why the consumer has stopped reading all its topics. */
 const LOG_CAUSES: readonly FindingCause[] = ['empty-topic', 'started-at-latest', 'deleted-unread', 'topic-recreated'];
 
-function explainsProgress({ cause, problem }: Finding): boolean {
-  return problem || !SIDE_NOTES.includes(cause);
+/** A side note with an offset that the log lacks is about the group's current position. */
+function explainsProgress({ cause, problem, offset }: Finding): boolean {
+  return problem || !SIDE_NOTES.includes(cause) || (cause === 'offset-out-of-range' && offset !== undefined);
 }
 
 /** Nobody returns to a console tool's group, so the records that it has left are a note. */
@@ -103,6 +104,10 @@ function isUnfinished({ nextOffset, lastRead: read }: PartitionCase, departure: 
     departure?.kind === 'member-left' && read.firstMs <= departure.time && departure.time < read.deliveredMs;
   if (hadLeft || read.deliveredMs > openUntilMs(read.fate)) return false;
   return read.deliveredOffset <= nextOffset && nextOffset < read.deliveredEndOffset;
+}
+
+export function haveAllLeft(subject: GroupCase): boolean {
+  return subject.members.length === 0 && !isReadWithoutMembers(subject) && !isStarting(subject);
 }
 
 function isStarting({ lookups, nowMs }: GroupCase): boolean {

@@ -13,6 +13,7 @@ import { paragraph, place, seconds, sentence, unreadClause, withSeek } from './w
 const PARTITIONS_MAX = 3;
 const START =
   'Start a consumer with this group ID and the address of this broker, and check that it subscribes and keeps polling.';
+const RESTART = 'Start a consumer with this group ID again, and let it run until it has read what it needs.';
 
 export function finishedTool({ title }: GroupCase): Finding {
   return {
@@ -41,8 +42,15 @@ export function missingGroup(
       `${title} does not exist: ${reason}`,
       !lookup && similarGroup !== null && `a similar group is ${quoted(similarGroup)}`,
     ),
-    remedy: `${lookup ? 'Check that the consumer subscribes and keeps polling.' : START} Some libraries join only once their topic exists.`,
+    remedy: `${joinRemedy(lookup)} Some libraries join only once their topic exists.`,
   };
+}
+
+function joinRemedy(lookup: MissingGroup['lookup']): string {
+  if (lookup === undefined) return START;
+  return lookup.fate.closedBy === null
+    ? 'Check that the consumer subscribes and keeps polling.'
+    : 'It has disconnected, so check that the consumer subscribes, and runs long enough to join.';
 }
 
 export function noMembers(
@@ -50,6 +58,7 @@ export function noMembers(
   { problem, backlog, mayBeJob, gaveUp, departure, stop, missesSchema, codec }: Absence,
 ): Finding {
   const { title, nowMs } = subject;
+  const hasRun = departure !== undefined || subject.partitions.some(({ lastRead }) => lastRead);
   const ending = departure?.kind === 'member-left' ? 'left' : 'was removed';
   return {
     cause: 'no-members',
@@ -61,13 +70,14 @@ export function noMembers(
       stop && `it stopped at offset ${stop.nextOffset} of ${stop.name}, although that record was there`,
       stop && missesSchema && schemaClause(stop.nextOffset),
       codec && codecClause(codec),
+      possibleSkipClause(subject),
     ),
     remedy: paragraph(
       mayBeJob && 'This is normal between the runs of a scheduled job. If it should still be running, read its log.',
       stop && !mayBeJob && 'It may have failed at that record or a later one, so read its log.',
       codec && codecRemedy(subject, codec),
       gaveUp && 'It left before it was assigned any partition, so let it poll longer.',
-      !mayBeJob && !gaveUp && START,
+      !mayBeJob && !gaveUp && (hasRun ? RESTART : START),
     ),
     ...(stop && place(stop, stop.nextOffset)),
   };
@@ -111,15 +121,12 @@ export function progress(subject: GroupCase, state: Progress): Finding {
         'Check its pattern, and that it subscribes before it starts. If the topic is newer than the subscription, restart the consumer.',
     };
   }
-  const mayHaveSkipped = partitions.some(
-    ({ isAmbiguous, possibleReads }) => isAmbiguous && possibleReads.some(({ latestMs }) => latestMs > 0),
-  );
   const details = [
     isShared(subject)
       ? `its ${membersPhrase(members)} share the records`
       : members.length !== 1 && readersClause(subject),
     unread.length > 0 && `it reads only some partitions, and ${unreadClause(unread)}`,
-    mayHaveSkipped && 'either it or another reader with the same client ID may have started at the end',
+    possibleSkipClause(subject),
   ];
   const names = listed(topics, quoted);
   if (state === 'no-records') {
@@ -157,6 +164,13 @@ export function progress(subject: GroupCase, state: Progress): Finding {
     ),
     ...withSeek(subject, 'To read the records again, use a new group ID.', 'Or', ['--to', 'earliest']),
   };
+}
+
+function possibleSkipClause({ partitions }: GroupCase): string | false {
+  const mayHaveSkipped = partitions.some(
+    ({ isAmbiguous, possibleReads }) => isAmbiguous && possibleReads.some(({ latestMs }) => latestMs > 0),
+  );
+  return mayHaveSkipped && 'either it or another reader with the same client ID may have started at the end';
 }
 
 /** Whether several members all have a part of one topic's records. */

@@ -15,7 +15,7 @@ export const explainOperations = {
         group: optional(name('The group ID.'), 'Defaults to every group that the caller may describe.'),
         relevant: optional(
           flag(),
-          'Whether to select the findings for the report of a failed test. Of more than three, those about groups that have committed everything are left out.',
+          'Whether to select the findings for the report of a failed test. Of more than three, those about groups that have committed everything are left out. The text also shortens the notes.',
         ),
       }),
     run: (session, input) => explain(session, input),

@@ -182,6 +182,7 @@ export interface Silence {
   readonly note: MemberNote;
   readonly silentMs: number;
   readonly isGone: boolean;
+  readonly hasLeft: boolean;
   readonly isStatic: boolean;
   /** It has records that it has not committed. A client stops fetching while it works through them. */
   readonly hasWork: boolean;
@@ -222,7 +223,7 @@ export function notFetching(subject: GroupCase, partition: PartitionCase): Silen
     nowMs - Math.max(lastRead.deliveredMs, subject.progressMs) >= Math.max(PROCESSING_MS, note.pollIntervalMs);
   const problem = (isAbandoned || isOverdue) && !isDisturbed(subject);
   const skip = problem && isStuck ? skipAfterMismatch(partition, record) : 'none';
-  return { problem, note, silentMs, isGone, isStatic, hasWork, missesSchema, isStuck, skip };
+  return { problem, note, silentMs, isGone, hasLeft: !hasMembers, isStatic, hasWork, missesSchema, isStuck, skip };
 }
 
 export interface Repeat {
@@ -257,6 +258,7 @@ export interface MissingCommit {
   readonly fetchedOffset: number;
   /** This run has committed before, so its commits are not turned off. */
   readonly hasCommitted: boolean;
+  readonly isClosed: boolean;
   readonly error: ErrorName | null;
   readonly missesSchema: boolean;
 }
@@ -289,6 +291,7 @@ export function notCommitting(subject: GroupCase, partition: PartitionCase): Mis
     problem: refused !== undefined && refused.lastMs - refused.errorMs >= NOTICED_MS && !isDisturbed(subject),
     fetchedOffset: read.offset,
     hasCommitted: progressMs >= read.firstMs,
+    isClosed: endOfRunMs(subject, read) <= nowMs,
     error: refused?.error ?? null,
     missesSchema: recordAt(subject, partition, nextOffset)?.missesSchema === true,
   };

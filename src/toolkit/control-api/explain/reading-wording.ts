@@ -169,7 +169,7 @@ export function notFetching(subject: GroupCase, partition: PartitionCase, facts:
   return { cause: 'not-fetching', ...finding, remedy };
 }
 
-function silenceOf({ isGone, isStatic, hasWork }: Silence): { reason: string; remedy: string } {
+function silenceOf({ isGone, hasLeft, isStatic, hasWork }: Silence): { reason: string; remedy: string } {
   if (isGone && isStatic) {
     return {
       reason: 'and has disconnected, as a static member does while it restarts',
@@ -180,6 +180,12 @@ function silenceOf({ isGone, isStatic, hasWork }: Silence): { reason: string; re
     return {
       reason: 'and has disconnected without leaving',
       remedy: 'Wait for its session timeout, and close consumers before their process ends.',
+    };
+  }
+  if (hasLeft) {
+    return {
+      reason: 'before it left',
+      remedy: 'If it should have read them, read its log for a deserialization error or a handler that did not return.',
     };
   }
   return {
@@ -196,7 +202,9 @@ export function notCommitting(subject: GroupCase, partition: PartitionCase, fact
   const refusal = error === null ? '' : `, and its commits fail with ${error}`;
   const withoutCommits = paragraph(
     committedOffset === fetchedOffset - 1 && PLUS_ONE,
-    'Check that the consumer still polls and that its handler returns, because most libraries fetch ahead of it.',
+    facts.isClosed
+      ? 'The consumer has ended, perhaps before it processed them, because most libraries fetch ahead.'
+      : 'Check that the consumer still polls and that its handler returns, because most libraries fetch ahead of it.',
     facts.hasCommitted
       ? 'It has committed earlier in this run, so its commits are not turned off.'
       : `Only if it does process these records: ${settingFor(subject, 'commit')}`,

@@ -1548,6 +1548,11 @@ export const TYPES = {
         type: 'string',
         description: 'The findings for a terminal or a test report, one on each line. It is empty if there are none.',
       },
+      endedGroups: {
+        type: 'array',
+        items: { type: 'string' },
+        description: 'The examined groups whose consumers have all left. It is absent if there are none.',
+      },
     },
     required: ['findings', 'positions', 'text'],
   },

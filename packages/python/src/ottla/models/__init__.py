@@ -940,6 +940,8 @@ class Explanation:
     """It leaves out the partitions whose fetches cannot be attributed to one group."""
     text: str
     """The findings for a terminal or a test report, one on each line. It is empty if there are none."""
+    ended_groups: list[str] | None = dataclasses.field(default=None, kw_only=True)
+    """The examined groups whose consumers have all left. It is absent if there are none."""
 
 
 @dataclasses.dataclass(frozen=True)

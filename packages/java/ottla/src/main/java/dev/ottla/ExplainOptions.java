@@ -14,7 +14,7 @@ public final class ExplainOptions extends Fields {
 
   /**
    * Whether to select the findings for the report of a failed test. Of more than three, those about groups that have
-   * committed everything are left out.
+   * committed everything are left out. The text also shortens the notes.
    */
   public ExplainOptions relevant(boolean relevant) {
     set("relevant", relevant);

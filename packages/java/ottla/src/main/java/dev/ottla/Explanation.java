@@ -8,6 +8,7 @@ public final class Explanation extends Result {
   private List<Finding> findings;
   private List<FetchPosition> positions;
   private String text;
+  private List<String> endedGroups;
 
   Explanation() {}
 
@@ -24,5 +25,10 @@ public final class Explanation extends Result {
   /** The findings for a terminal or a test report, one on each line. It is empty if there are none. */
   public String text() {
     return text;
+  }
+
+  /** The examined groups whose consumers have all left. It is absent if there are none. */
+  public List<String> endedGroups() {
+    return endedGroups;
   }
 }
