@@ -1,5 +1,6 @@
 /** Notes what the clients of each group have told its coordinator, and who has logged in, for `explain`. The notes outlive the clients. */
 import { TEXT_LENGTH_MAX } from '../../base/event-log.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
 import type { ConnectionFate } from '../../wire/connection-context.ts';
 import type { ErrorName } from '../../wire/errors.ts';
 import type { RequestContext } from '../handler.ts';
@@ -60,6 +61,8 @@ export interface MemberNote {
   topics: readonly string[] | null;
   /** The subscribed topics of which it has ever held a partition. */
   heldTopics: readonly string[];
+  /** The partitions whose offsets one connection has looked up, although they did not exist. */
+  missing?: { readonly partitions: readonly TopicPartition[]; readonly fate: ConnectionFate };
 }
 
 /** The broker has started a share group at the end of a partition. */

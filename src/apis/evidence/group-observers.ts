@@ -3,6 +3,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { fieldText } from '../../base/event-log.ts';
 import { clampLong, type Long } from '../../base/long.ts';
+import type { TopicPartition } from '../../base/topic-partition.ts';
 import { decodeAssignment, subscribedTopicsOf } from '../../coordinator/group/consumer/embedded-protocol.ts';
 import type { MetadataImage, TopicImage } from '../../metadata/metadata-image.ts';
 import { type ErrorName, errorName } from '../../wire/errors.ts';
@@ -32,6 +33,7 @@ import type { RequestContext } from '../handler.ts';
 import type { Claim, GroupNotes, MemberNote } from './group-notes.ts';
 
 const TOPICS_MAX = 50;
+const MISSING_PARTITIONS_MAX = 10;
 const EMBEDDED_BYTES_MAX = 64 * 1024;
 const PARTITIONS_PER_REQUEST_MAX = 2000;
 const GROUP_KEY_TYPE = 0;
@@ -189,9 +191,11 @@ export function groupObservers(
       const { groupId, topics } = request.groups[0] ?? request;
       // Only tools ask about several groups, or about all topics.
       if (request.groups.length > 1 || topics === null) return;
-      for (const [topic, partition, { errorCode, committedOffset = -1 }] of existing(
-        response.groups?.[0] ?? response,
-      )) {
+      const offsets = response.groups?.[0] ?? response;
+      const partitions = missingPartitions(offsets, image());
+      const lookup = partitions.length > 0 ? notes.memberOf(context, groupId, '') : undefined;
+      if (lookup !== undefined) lookup.missing = { partitions, fate: lookup.fate };
+      for (const [topic, partition, { errorCode, committedOffset = -1 }] of existing(offsets)) {
         const claim = claimed(context, groupId, topic, partition, errorCode);
         const offset = clampLong(committedOffset);
         if (claim === undefined || (claim.foundMs > 0 && claim.foundOffset === offset)) continue;
@@ -203,6 +207,20 @@ export function groupObservers(
       }
     }),
   ];
+}
+
+/** A client never fetches a partition that its metadata lacks, so only this lookup shows that it has assigned one. */
+function missingPartitions({ topics = [] }: Offsets, { topicsByName, topicsById }: MetadataImage): TopicPartition[] {
+  const missing: TopicPartition[] = [];
+  for (const { name, topicId = '', partitions = [] } of topics) {
+    const topic = name || topicsById.get(topicId)?.name;
+    if (!topic || fieldText(topic) !== topic) continue;
+    for (const { partitionIndex: partition = 0, errorCode } of partitions) {
+      if (errorCode || topicsByName.get(topic)?.partitions.has(partition)) continue;
+      if (missing.push({ topic, partition }) >= MISSING_PARTITIONS_MAX) return missing;
+    }
+  }
+  return missing;
 }
 
 function bounded(topics: readonly string[]): readonly string[] | null {

@@ -7,13 +7,25 @@ import { type GroupCase, noteOf, type PartitionCase } from './group-case.ts';
 
 /** Kafka's tools use these group IDs if the user names none. */
 const TOOL_GROUP = /^(console|perf)-(consumer-\d{1,5}|share-consumer)$/;
+/** Kafka's tools and `ottla consume` use these client IDs if the user names none. */
+const TOOL_CLIENT = /^(console-(share-)?consumer|perf-(share-)?consumer-client(-\d+)?|ottla-consume)$/;
 /** A consumer that is closed commits, leaves and disconnects within this time. */
 export const CLOSE_MS = 1000;
 
-export function isFinishedTool({ id, members, partitions }: GroupCase): boolean {
-  return (
-    TOOL_GROUP.test(id) && members.length === 0 && !partitions.some(({ lastRead }) => lastRead?.fate.closedBy === null)
-  );
+export function hasToolGroupId({ id }: GroupCase): boolean {
+  return TOOL_GROUP.test(id);
+}
+
+export function isOfTool({ client }: Pick<Read, 'client'>): boolean {
+  return TOOL_CLIENT.test(client.clientId);
+}
+
+/** A tool that looks into an application's group does not make that group its own. */
+export function isFinishedTool(subject: GroupCase): boolean {
+  const { members, notes, partitions } = subject;
+  if (members.length > 0 || partitions.some(({ lastRead }) => lastRead?.fate.closedBy === null)) return false;
+  const consumers = [...notes, ...partitions.flatMap(({ reads }) => reads)];
+  return hasToolGroupId(subject) || (consumers.length > 0 && consumers.every(isOfTool));
 }
 
 /** The acknowledgements of a share group are not noted, so only its offsets show them. */

@@ -13,7 +13,7 @@ import type { GroupPartition } from '../../public/groups.ts';
 import { consumerLibrary } from '../advice/libraries.ts';
 import type { Session } from '../session.ts';
 import { attribute } from './attribution.ts';
-import { findEmptyTopics } from './empty-topics.ts';
+import { findEmptyTopics, findMissingPartitions } from './empty-topics.ts';
 import { isAbout } from './event-causes.ts';
 import { highest } from './evidence.ts';
 import type { BlockingTransaction, GroupCase, Inquiry, PartitionCase } from './group-case.ts';
@@ -154,6 +154,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     ...subject,
     events: events.filter((event) => isAbout(subject, event)),
     emptyTopics: await findEmptyTopics(inquiry, subject),
+    missingPartitions: findMissingPartitions(inquiry, subject),
     withheld: await withheldRecords(owner, partitions),
     transactions: await blockingTransactions(inquiry, partitions),
     records: await standingRecords(inquiry, subject),

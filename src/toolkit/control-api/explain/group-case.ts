@@ -54,6 +54,13 @@ export interface EmptyTopic {
   readonly similar: string | null;
 }
 
+/** The partitions that a consumer has assigned to itself, and that the topic lacks. */
+export interface MissingPartitions {
+  readonly topic: string;
+  readonly partitions: readonly number[];
+  readonly partitionCount: number;
+}
+
 /** The records of the partition `name` that are above its high watermark. */
 export interface WithheldRecords {
   readonly name: string;
@@ -119,6 +126,7 @@ export interface GroupCase {
   /** The unresolved events that name a cause, as the caller may see them. */
   readonly events: readonly KafkaEvent[];
   readonly emptyTopics: readonly EmptyTopic[];
+  readonly missingPartitions?: readonly MissingPartitions[];
   /** The partitions of its topics that have records, and that its consumers have not assigned to themselves. */
   readonly unread?: readonly TopicPartition[];
   readonly withheld: readonly WithheldRecords[];

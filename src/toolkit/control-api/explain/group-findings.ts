@@ -44,6 +44,8 @@ const CAUSES: readonly (Row | MergedRow)[] = [
   row(member.unassigned, memberText.unassigned),
   perPartition(row(log.recreatedTopics, logText.recreatedTopic)),
   perPartition(row(log.committedBeyondEnd, logText.committedBeyondEnd)),
+  perPartition(row(log.missingOffsets, logText.missingOffset)),
+  row(({ missingPartitions = [] }) => missingPartitions, logText.missingPartitions),
   perPartition(row(log.deletedUnread, logText.deletedUnread)),
   perPartition(
     firstInEachPartitionWithLag([

@@ -5,9 +5,9 @@ import { flagWith } from '../../../base/suggestion.ts';
 import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
 import { listed, partitionName } from '../../client/admin/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
-import { isFinishedTool } from './finished-clients.ts';
-import type { GroupCase, PartitionCase, WithheldRecords } from './group-case.ts';
-import type { Emptiness, Expiry, LateStart, Loss } from './log-causes.ts';
+import { hasToolGroupId, isFinishedTool } from './finished-clients.ts';
+import type { GroupCase, MissingPartitions, PartitionCase, WithheldRecords } from './group-case.ts';
+import type { Emptiness, Expiry, LateStart, Loss, MissingOffset } from './log-causes.ts';
 import {
   ASSIGN_REMEDY,
   paragraph,
@@ -84,6 +84,34 @@ export function emptyTopic({ title }: GroupCase, facts: Emptiness): Finding {
   return { ...finding, message: `${message}.`, remedy };
 }
 
+export function missingPartitions(
+  { title }: GroupCase,
+  { topic, partitions, partitionCount }: MissingPartitions,
+): Finding {
+  const names = listed(partitions, (partition) => partitionName({ topic, partition }));
+  const which = partitions.length === 1 ? `partition ${names}, which does` : `partitions ${names}, which do`;
+  return {
+    cause: 'empty-topic',
+    problem: false,
+    message: `${title} asked for its offset in ${which} not exist: ${quoted(topic)} has ${counted(partitionCount, 'partition')}, numbered from 0.`,
+    remedy: 'Assign only partitions that exist, or create the topic with more partitions.',
+    topic,
+    partition: partitions[0]!,
+  };
+}
+
+export function missingOffset({ title }: Pick<GroupCase, 'title'>, facts: MissingOffset): Finding {
+  const { offset, startOffset, endOffset } = facts;
+  return {
+    cause: 'offset-out-of-range',
+    problem: false,
+    message: `${title} fetched offset ${offset} of ${partitionName(facts)}, which does not exist: the log starts at offset ${startOffset} and ends at offset ${endOffset}.`,
+    remedy:
+      'Seek to an offset in that range. Otherwise auto.offset.reset decides whether and where the consumer continues.',
+    ...place(facts, offset),
+  };
+}
+
 function emptyState({ partitionCount, wasReset, readsOnlySome }: Emptiness): string {
   if (partitionCount === null) return 'does not exist';
   const state = wasReset ? 'has had no record since the reset' : 'has never had a record';
@@ -122,7 +150,7 @@ export function lateStart(subject: GroupCase, skips: LateStart): Finding {
       neverCommits && 'its earlier run committed nothing, so it misses whatever is written between runs',
     ),
     // The next run of a console consumer has another group.
-    ...(isFinishedTool(subject) && subject.group?.type !== 'share'
+    ...(isFinishedTool(subject) && hasToolGroupId(subject) && subject.group?.type !== 'share'
       ? { remedy: advice }
       : withSeek(subject, advice, seekCondition(subject, skips), ['--to', 'earliest', ...scope])),
     ...(skips.length === 1 ? place(first, first.offset) : { topic }),

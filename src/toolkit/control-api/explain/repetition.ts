@@ -2,7 +2,7 @@
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { KafkaEvent } from '../../public/events.ts';
 import { highest, openUntilMs } from './evidence.ts';
-import { hasCommittedInRun } from './finished-clients.ts';
+import { hasCommittedInRun, isOfTool } from './finished-clients.ts';
 import type { GroupCase, PartitionCase } from './group-case.ts';
 
 const RETURNS_MIN = 3;
@@ -24,7 +24,10 @@ export interface Repetition {
 }
 
 export function repetitionOf(subject: GroupCase, partition: PartitionCase): Repetition | null {
-  const { reads, claims, lastRead, nextOffset, committedOffset } = partition;
+  const { claims, nextOffset, committedOffset } = partition;
+  // A person who looks at the same records again with a console tool is not failing at them.
+  const reads = partition.reads.filter((read) => !isOfTool(read));
+  const lastRead = reads.at(-1);
   const last = reads.findLast(({ returnCount }) => returnCount > 0);
   if (last === undefined || lastRead === undefined || (committedOffset ?? 0) > last.returnOffset) return null;
   // Neither a replay of committed records nor a fetch that a rebalance repeats is a failure.
