@@ -1,13 +1,12 @@
-/** Finds the topics and partitions of a group that are empty or missing, and the topics that may have been meant instead. */
+/** Finds the topics of a group that have no records, and the topics that may have been meant instead. */
 import { closestName } from '../../../base/closest-name.ts';
-import { groupedBy } from '../../../base/grouped-by.ts';
 import { isInternalTopic } from '../../../base/topic-name.ts';
-import type { TopicPartition } from '../../../base/topic-partition.ts';
 import { locate, logRanges } from '../../client/admin/log-offsets.ts';
 import { partitionName } from '../../client/admin/phrases.ts';
-import { highest, openUntilMs } from './evidence.ts';
-import type { EmptyTopic, GroupCase, Inquiry, MissingPartitions } from './group-case.ts';
+import { highest } from './evidence.ts';
+import type { EmptyTopic, GroupCase, Inquiry } from './group-case.ts';
 import { isMisspelling, usedTopics } from './log-causes.ts';
+import { assignedInVain } from './missing-positions.ts';
 
 const EMPTY_TOPICS_MAX = 10;
 const SIMILAR_TOPICS_MAX = 20;
@@ -25,22 +24,6 @@ export async function findEmptyTopics(inquiry: Inquiry, subject: GroupCase): Pro
     found.push({ topic, partitionCount: topicsByName.get(topic)?.partitions.size ?? null, similar });
   }
   return found;
-}
-
-export function findMissingPartitions(inquiry: Inquiry, subject: GroupCase): MissingPartitions[] {
-  const { topicsByName } = inquiry.owner.cluster.home.image();
-  return [...groupedBy(assignedInVain(inquiry, subject), ({ topic }) => topic)].flatMap(([topic, assigned]) => {
-    const existing = topicsByName.get(topic)?.partitions;
-    if (existing === undefined || !inquiry.mayDescribe('TOPIC', topic)) return [];
-    const partitions = [...new Set(assigned.map(({ partition }) => partition))].filter((each) => !existing.has(each));
-    return partitions.length === 0 ? [] : { topic, partitions, partitionCount: existing.size };
-  });
-}
-
-/** A later run of the application, which may have been corrected, ends this. */
-function assignedInVain({ evidence }: Inquiry, { id, notes, lookups }: GroupCase): TopicPartition[] {
-  const activeMs = highest([...notes, ...(evidence.claimsByGroup.get(id) ?? [])], ({ lastMs }) => lastMs);
-  return lookups.flatMap(({ missing }) => (missing && openUntilMs(missing.fate) >= activeMs ? missing.partitions : []));
 }
 
 /** librdkafka does not join while its topics are missing, so only its Metadata requests name them. */

@@ -161,7 +161,8 @@ export async function examine(
       }
     });
   }
-  if (named === null) findings.push(...((await attempt(undefined, () => grouplessFindings(inquiry))) ?? []));
+  const groupless = named === null ? await attempt(undefined, () => grouplessFindings(inquiry)) : [];
+  findings.push(...(groupless ?? []).filter((each) => !findings.some((other) => isSameRefusal(each, other))));
   if (mayLackClient) findings.unshift(...eventFindings([...unclaimed]));
   // A full disk may be why there is no group, and it stops producers even if it stores no group.
   if (!findings.some(({ cause }) => cause === 'disk-full'))
@@ -177,6 +178,12 @@ export async function examine(
     positions,
     completed,
   };
+}
+
+/** A consumer that seeks in a partition of its own choice looks like one without a group. */
+function isSameRefusal(one: Finding, other: Finding): boolean {
+  const fields = ['cause', 'topic', 'partition', 'offset'] as const;
+  return one.cause === 'offset-out-of-range' && fields.every((field) => one[field] === other[field]);
 }
 
 export function mostRecentFirst(

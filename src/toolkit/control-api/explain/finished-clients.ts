@@ -16,7 +16,7 @@ export function hasToolGroupId({ id }: GroupCase): boolean {
   return TOOL_GROUP.test(id);
 }
 
-export function isOfTool({ client }: Pick<Read, 'client'>): boolean {
+export function isOfTool({ client }: { readonly client: { readonly clientId: string } }): boolean {
   return TOOL_CLIENT.test(client.clientId);
 }
 

@@ -13,12 +13,13 @@ import type { GroupPartition } from '../../public/groups.ts';
 import { consumerLibrary } from '../advice/libraries.ts';
 import type { Session } from '../session.ts';
 import { attribute } from './attribution.ts';
-import { findEmptyTopics, findMissingPartitions } from './empty-topics.ts';
+import { findEmptyTopics } from './empty-topics.ts';
 import { isAbout } from './event-causes.ts';
 import { highest } from './evidence.ts';
 import type { BlockingTransaction, GroupCase, Inquiry, PartitionCase } from './group-case.ts';
 import { hasMoved } from './later-successes.ts';
 import { electableBrokers } from './leaderless-topics.ts';
+import { findMissingOffsets, findMissingPartitions } from './missing-positions.ts';
 import { standingRecords } from './standing-records.ts';
 import { withheldRecords } from './withheld-records.ts';
 
@@ -155,6 +156,7 @@ export async function caseOf(inquiry: Inquiry, id: string, events: readonly Kafk
     events: events.filter((event) => isAbout(subject, event)),
     emptyTopics: await findEmptyTopics(inquiry, subject),
     missingPartitions: findMissingPartitions(inquiry, subject),
+    missingOffsets: await findMissingOffsets(inquiry, subject),
     withheld: await withheldRecords(owner, partitions),
     transactions: await blockingTransactions(inquiry, partitions),
     records: await standingRecords(inquiry, subject),

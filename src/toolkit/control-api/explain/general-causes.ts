@@ -7,7 +7,7 @@ import type { Finding, FindingCause } from '../../public/explain.ts';
 import type { OptionalCodec } from '../advice/remedies.ts';
 import { keepsMembersOut } from './broker-causes.ts';
 import { openUntilMs } from './evidence.ts';
-import { endedLikeJob, isFinishedTool } from './finished-clients.ts';
+import { endedLikeJob, isFinishedTool, isOfTool } from './finished-clients.ts';
 import { type GroupCase, noteOf, type PartitionCase } from './group-case.ts';
 import { backlogOf, expiredOffsets } from './log-causes.ts';
 import { type Repeat, recordAt, STALLED_MS, suspectedCodec, uncommittedRepeat } from './reading-causes.ts';
@@ -82,7 +82,9 @@ export function* noMembers(subject: GroupCase, earlier: readonly Finding[]): Ite
 
   const hasReason = explaining.some(({ cause }) => !LOG_CAUSES.includes(cause));
   const waiting = hasReason ? [] : untouchedBy(explaining, partitions).filter((each) => backlogOf(each) > 0);
-  const departure = history.findLast(({ kind }) => kind === 'member-left' || kind === 'member-timed-out');
+  const departure = history
+    .filter(({ kind }) => kind === 'member-left' || kind === 'member-timed-out')
+    .findLast(({ clientId = '' }) => !isOfTool({ client: { clientId } }));
   const stop = waiting.find((each) => isUnfinished(each, departure));
   const missesSchema = stop !== undefined && recordAt(subject, stop, stop.nextOffset)?.missesSchema === true;
   const codec = stop === undefined ? null : suspectedCodec(subject, stop, stop.nextOffset);
@@ -98,7 +100,7 @@ export function* noMembers(subject: GroupCase, earlier: readonly Finding[]): Ite
 
 /** A consumer that crashes at a record leaves no other trace, until it has been restarted several times. */
 function isUnfinished({ nextOffset, lastRead: read }: PartitionCase, departure: KafkaEvent | undefined): boolean {
-  if (!read?.hasRecords) return false;
+  if (!read?.hasRecords || isOfTool(read)) return false;
   // A waiting fetch can complete after its consumer has gone.
   const hadLeft =
     departure?.kind === 'member-left' && read.firstMs <= departure.time && departure.time < read.deliveredMs;

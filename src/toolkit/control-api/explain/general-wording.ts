@@ -48,9 +48,8 @@ export function missingGroup(
 
 function joinRemedy(lookup: MissingGroup['lookup']): string {
   if (lookup === undefined) return START;
-  return lookup.fate.closedBy === null
-    ? 'Check that the consumer subscribes and keeps polling.'
-    : 'It has disconnected, so check that the consumer subscribes, and runs long enough to join.';
+  const step = lookup.fate.closedBy === null ? 'keeps polling' : 'runs long enough to join';
+  return `If the consumer assigns its own partitions, it never joins, so check that they exist. Otherwise, check that it subscribes and ${step}.`;
 }
 
 export function noMembers(

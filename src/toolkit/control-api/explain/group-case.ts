@@ -61,6 +61,13 @@ export interface MissingPartitions {
   readonly partitionCount: number;
 }
 
+/** An offset that a consumer has fetched, and the range that the log has instead. */
+export interface MissingOffset extends TopicPartition {
+  readonly offset: number;
+  readonly startOffset: number;
+  readonly endOffset: number;
+}
+
 /** The records of the partition `name` that are above its high watermark. */
 export interface WithheldRecords {
   readonly name: string;
@@ -126,6 +133,7 @@ export interface GroupCase {
   /** The unresolved events that name a cause, as the caller may see them. */
   readonly events: readonly KafkaEvent[];
   readonly emptyTopics: readonly EmptyTopic[];
+  readonly missingOffsets?: readonly MissingOffset[];
   readonly missingPartitions?: readonly MissingPartitions[];
   /** The partitions of its topics that have records, and that its consumers have not assigned to themselves. */
   readonly unread?: readonly TopicPartition[];

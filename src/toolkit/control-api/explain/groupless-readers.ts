@@ -12,8 +12,9 @@ import { identity } from './attribution.ts';
 import { similarTopic } from './empty-topics.ts';
 import type { Evidence } from './evidence.ts';
 import type { Inquiry } from './group-case.ts';
-import { isMisspelling, refusedOffset } from './log-causes.ts';
+import { isMisspelling } from './log-causes.ts';
 import { missingOffset } from './log-wording.ts';
+import { hasRecovered, missingOffsetOf } from './missing-positions.ts';
 import { ASSIGN_REMEDY, clientAt, renameRemedy, settingFor, unreadClause } from './wording.ts';
 
 const READERS_MAX = 10;
@@ -49,13 +50,9 @@ export async function grouplessFindings(inquiry: Inquiry): Promise<Finding[]> {
       const startOffset = ranges.get(partitionName(read))?.startOffset ?? read.latestOffset;
       return sum + (hasGoneBack ? 0 : Math.max(0, read.latestOffset - startOffset));
     }, 0);
-    const missing = reads.flatMap((read) => {
-      const offset = refusedOffset([read]);
-      const range = ranges.get(partitionName(read));
-      if (offset === null || range === undefined || (offset >= range.startOffset && offset <= range.endOffset))
-        return [];
-      return { topic, partition: read.partition, offset, ...range };
-    });
+    const missing = reads
+      .filter((read) => !hasRecovered(read, [read]))
+      .flatMap((read) => missingOffsetOf(read, ranges.get(partitionName(read))) ?? []);
     if (missing.length > 0) findings.push(missingOffset({ title }, missing[0]!));
     if (skipped > 0) {
       findings.push({

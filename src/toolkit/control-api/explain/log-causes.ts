@@ -7,7 +7,7 @@ import type { Finding } from '../../public/explain.ts';
 import { topicsOf } from '../events/public-event.ts';
 import { highest, openUntilMs } from './evidence.ts';
 import { isFinishedTool } from './finished-clients.ts';
-import type { EmptyTopic, GroupCase, PartitionCase, WithheldRecords } from './group-case.ts';
+import type { EmptyTopic, GroupCase, MissingOffset, PartitionCase, WithheldRecords } from './group-case.ts';
 
 /** A loss that the group has moved past is a problem for this long, and then a fact. */
 const RECENT_LOSS_MS = 300_000;
@@ -157,32 +157,14 @@ export function committedBeyondEnd({ partitions }: GroupCase): PartitionCase[] {
   );
 }
 
-export interface MissingOffset extends TopicPartition {
-  readonly offset: number;
-  readonly startOffset: number;
-  readonly endOffset: number;
-}
-
-/** Returns the offset of the latest fetch that was out of range, unless the reader has received records since. */
-export function refusedOffset(reads: readonly Read[]): number | null {
-  const read = reads.findLast(({ outOfRangeMs }) => outOfRangeMs > 0);
-  if (read === undefined) return null;
-  const hasRecovered = reads.some(
-    (each) => each.deliveredMs >= read.outOfRangeMs && each.offset !== read.outOfRangeOffset,
-  );
-  return hasRecovered ? null : read.outOfRangeOffset;
-}
-
 /**
  * A seek beyond the end produces this evidence. So does a correct consumer whose topic was created again, so it is a note.
  * An offset before the start is a loss, and one that the group has committed is a problem.
  */
-export function missingOffsets({ partitions }: GroupCase): MissingOffset[] {
-  return partitions.flatMap(({ topic, partition, reads, startOffset, endOffset, committedOffset }) => {
-    const offset = refusedOffset(reads);
-    if (offset === null || endOffset === null || offset === committedOffset) return [];
-    return offset > endOffset || offset < 0 ? { topic, partition, offset, startOffset, endOffset } : [];
-  });
+export function missingOffsets({ missingOffsets = [], partitions }: GroupCase): MissingOffset[] {
+  const isCommitted = ({ topic, partition, offset }: MissingOffset): boolean =>
+    partitions.some((each) => each.topic === topic && each.partition === partition && each.committedOffset === offset);
+  return missingOffsets.filter((each) => (each.offset > each.endOffset || each.offset < 0) && !isCommitted(each));
 }
 
 export interface Expiry {

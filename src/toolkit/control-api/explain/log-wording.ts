@@ -6,8 +6,8 @@ import { type Remedy, remedyWith } from '../../client/admin/finding-text.ts';
 import { listed, partitionName } from '../../client/admin/phrases.ts';
 import type { Finding } from '../../public/explain.ts';
 import { hasToolGroupId, isFinishedTool } from './finished-clients.ts';
-import type { GroupCase, MissingPartitions, PartitionCase, WithheldRecords } from './group-case.ts';
-import type { Emptiness, Expiry, LateStart, Loss, MissingOffset } from './log-causes.ts';
+import type { GroupCase, MissingOffset, MissingPartitions, PartitionCase, WithheldRecords } from './group-case.ts';
+import type { Emptiness, Expiry, LateStart, Loss } from './log-causes.ts';
 import {
   ASSIGN_REMEDY,
   paragraph,

@@ -45,5 +45,5 @@ test("a tool's peeks are no crashes, and do not hide that an application has sto
   await broker.kafka.produce('jobs', records(1));
   for (const _ of [1, 2, 3]) await read(broker, 'console-consumer', false);
   expect((await broker.causes()).join()).toContain('no-members');
-  expect((await broker.kafka.explain()).text).not.toMatch(/console tool|skip it|groups seek/);
+  expect((await broker.kafka.explain()).text).not.toMatch(/console tool|may have failed|skip it|groups seek/);
 });

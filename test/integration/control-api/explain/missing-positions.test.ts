@@ -51,3 +51,16 @@ test.each([
   await fetch([0]);
   expect((await kafka.explain()).text).not.toContain('which does not exist');
 });
+
+test('the offset of a consumer that seeks without looking up its own is named after it has closed', async () => {
+  const { kafka, consumer, findings } = await start();
+  // The set-up has used the same client ID for another group.
+  await kafka.reset();
+  const { client, fetch } = await consumer();
+  await client.send('FindCoordinator', 2, { key: 'workers', keyType: 0 });
+  await fetch([100]);
+  await disconnect(client);
+  const expected = [{ cause: 'offset-out-of-range', group: 'workers', offset: 100 }];
+  expect(await findings()).toMatchObject(expected);
+  expect((await kafka.explain()).findings).toMatchObject(expected);
+});
