@@ -56,6 +56,12 @@ export function securityCorrection(name: string): Correction | null {
   return corrected === name ? null : { name: corrected, isClose: isClose && !CLIENT_KEYS.includes(typedKey) };
 }
 
+/** Whether the name is a setting after the prefix of a listener, and perhaps that of a SASL mechanism. */
+function isListenerSetting(name: string): boolean {
+  const [, withMechanism = '', key = ''] = /^listener\.name\.[^.]*\.([^.]*\.(.*))$/.exec(name) ?? [];
+  return [withMechanism, key].some((each) => Object.hasOwn(brokerConfigs, each) || SECURITY_KEYS.includes(each));
+}
+
 /**
  * Checks the `listener.name.` prefix of an `ssl.` or `sasl.` setting. If the prefix matches no listener, this returns
  * the name that the user probably meant, and otherwise null. The names in `listeners` must be in lower case.
@@ -69,7 +75,12 @@ function prefixCorrection(name: string, listeners: readonly string[]): Correctio
   }
   // In an environment variable, a single underscore in a listener's name becomes a dot.
   const dotted = listeners.find((each) => scoped.startsWith(`${each.replaceAll('_', '.')}.`));
-  if (dotted !== undefined) return { name: `listener.name.${dotted}${scoped.slice(dotted.length)}`, isClose: true };
+  if (dotted !== undefined) {
+    const name = `listener.name.${dotted}${scoped.slice(dotted.length)}`;
+    const isMeaningful = isListenerSetting(name) || securityCorrection(name) !== null;
+    // With a listener such as INTERNAL_SSL, `internal.ssl.` may also be another listener's name and the start of a key.
+    return isMeaningful ? { name, isClose: true } : { name: `listener.name.${dotted}.${rest}`, isClose: false };
+  }
   const likely = correctionAmong(listener.toLowerCase(), listeners);
   return { name: `listener.name.${likely.name}.${rest.toLowerCase()}`, isClose: likely.isClose };
 }
@@ -85,7 +96,8 @@ export function checkSecurityNames(config: SecuredConfig, given: GivenSettings, 
   const mapped = given.has('listener.security.protocol.map') ? config.securityProtocols.keys() : [];
   const listeners = [...used, ...mapped].map((name) => name.toLowerCase());
   for (const [name, setting] of given) {
-    if (!findings.attempt(() => assertLowerCasePrefix(name, config.securityProtocols), [name])) continue;
+    const assertPrefix = (): void => assertLowerCasePrefix(name, config.securityProtocols);
+    if (isListenerSetting(name.toLowerCase()) && !findings.attempt(assertPrefix, [name])) continue;
     const ofPrefix = prefixCorrection(name, listeners);
     const ofKey = securityCorrection(ofPrefix?.name ?? name);
     const likely = ofKey ?? ofPrefix;
@@ -96,9 +108,13 @@ export function checkSecurityNames(config: SecuredConfig, given: GivenSettings, 
         : "applies to no listener (the prefix must be lower case and contain a listener's name)";
     const suggestion = `did you mean ${spelledLike(setting, likely.name)}?`;
     // A misspelled prefix does no harm if the same setting is also given with the correct prefix.
-    const isTypo = likely.isClose && (ofPrefix === null || (ofPrefix.isClose && !given.has(likely.name)));
+    const isSetting = ofKey !== null || isListenerSetting(likely.name);
+    const isTypo = isSetting && likely.isClose && (ofPrefix === null || (ofPrefix.isClose && !given.has(likely.name)));
     if (isSecured && isTypo) {
       findings.problem(`${setting.typed} ${fault}; ${suggestion} Correct it or remove it.`, [name]);
-    } else findings.warn(`${setting.typed} ${fault} and is ignored; ${suggestion}`, { names: [setting.typed] });
+    } else
+      findings.warn(`${setting.typed} ${fault} and is ignored${isSetting ? `; ${suggestion}` : ''}`, {
+        names: [setting.typed],
+      });
   }
 }

@@ -65,6 +65,16 @@ describe("a listener's name with a single underscore", () => {
     expect(() => withBoth(key, { wide, own })).toThrow(`did you mean KAFKA_LISTENER_NAME_SSL__HOST_${key}?`);
   });
 
+  test.each([
+    ['KAFKA_LISTENER_NAME_INTERNAL_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM', /INTERNAL__SSL_SSL_ENDPOINT_\w+\?$/],
+    ['KAFKA_LISTENER_NAME_INTERNAL_SSL_VENDOR_MODE', /is ignored/],
+    ['KAFKA_LISTENER_NAME_INTERNAL_A_B_SSL_MODE', /is ignored$/],
+  ])('only warns of %s, whose correction is no setting', (variable, warning) => {
+    expect(load({ ...on('INTERNAL_SSL', 'SSL'), [variable]: 'x' }).notes.split('\n')).toContainEqual(
+      expect.stringMatching(warning),
+    );
+  });
+
   test('does not take the setting of a listener with a shorter name', () => {
     const { settings } = load({
       KAFKA_LISTENERS: 'HOST://localhost:9092,HOST_SSL://localhost:9093',
