@@ -12,6 +12,7 @@ export const NEWER_APIS: Readonly<Record<string, { readonly action: string; read
   // ZooKeeper mode has had these two since 2.7.
   DescribeUserScramCredentials: { action: 'list the users', since: '3.5' },
   AlterUserScramCredentials: { action: 'change the user', since: '3.5' },
+  ConsumerGroupHeartbeat: { action: 'join a group with group.protocol=consumer', since: '3.7' },
   DescribeShareGroupOffsets: { action: 'read the offsets of a share group', since: '4.1' },
   AlterShareGroupOffsets: { action: 'change the offsets of a share group', since: '4.1' },
 };

@@ -23,7 +23,7 @@ export const NOT_IMPLEMENTED: readonly RegExp[] = [
   /^kafka-cluster (list-endpoints|unregister)/,
   /^kafka-metadata-quorum .*(add|remove)-controller/,
   /^kafka-storage (version-mapping|feature-dependencies)/,
-  /^kafka-console-consumer .*(group\.protocol=consumer|group\.instance\.id=|OffsetsMessageFormatter)/,
+  /^kafka-console-consumer .*(group\.instance\.id=|OffsetsMessageFormatter)/,
 ];
 
 /** Kafka's tool logs an error for these calls and exits with 0. Ottla must exit with 1, and the official tool then runs too. */

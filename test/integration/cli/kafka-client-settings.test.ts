@@ -93,7 +93,7 @@ test.each([
 });
 
 test.each([
-  ['group.protocol=CONSUMER', 'can join a group of that protocol without the setting'],
+  ['group.remote.assignor=range', 'set group.protocol=consumer'],
   ['partition.assignment.strategy=cooperative-sticky', 'org.apache.kafka.clients.consumer.CooperativeStickyAssignor'],
 ])('the refusal of %s names the way out', async (setting, text) => {
   expect(await tool(`kafka-console-consumer --topic t --command-property ${setting}`)).toEqual(ended(1, text));

@@ -2,6 +2,7 @@
 import { ExpressionError } from '../../../base/re2.ts';
 import { resetDurationMs } from '../../../config/reset-duration.ts';
 import { compileJavaPattern } from '../../../security/java-patterns.ts';
+import type { GroupProtocol } from '../../../toolkit/client/consumer/group-consumer.ts';
 import type { Connection } from '../tool-connection.ts';
 import { parseInteger, type ToolOptions } from '../tool-options.ts';
 import { choiceOf, invalid, type Properties, refuseProperties } from './properties.ts';
@@ -14,17 +15,17 @@ const ASSIGNORS_BY_CLASS = new Map([
   ['org.apache.kafka.clients.consumer.CooperativeStickyAssignor', 'cooperative-sticky'],
 ]);
 
+/** Kafka's consumer refuses these settings with the other protocol. */
+const SETTINGS_BY_PROTOCOL = {
+  classic: ['partition.assignment.strategy', 'session.timeout.ms', 'heartbeat.interval.ms'],
+  consumer: ['group.remote.assignor'],
+} as const;
+
 export function subscriptionOptions(options: ToolOptions, { settings, session }: Connection): SubscriptionOptions {
   if (options.has('topic') === options.has('include')) throw invalid('Give exactly one of --topic and --include.');
   options.refuseWith('partition', ['include']);
   options.refuseWith('offset', ['from-beginning']);
-  if (settings.get('group.protocol')?.trim().toLowerCase() === 'consumer') {
-    throw invalid(
-      'group.protocol=consumer is not implemented. Remove it: this command can join a group of that protocol without the setting.',
-    );
-  }
-  refuseProperties(settings, ['group.instance.id', 'group.remote.assignor', 'interceptor.classes']);
-  choiceOf(settings, 'group.protocol', ['classic']);
+  refuseProperties(settings, ['group.instance.id', 'interceptor.classes'], "Remove it, or use Apache Kafka's tool.");
   const group = options.get('group') ?? settings.get('group.id');
   if (group !== (settings.get('group.id') ?? group)) throw invalid('--group and group.id name different groups.');
   const partition = options.integer('partition');
@@ -41,8 +42,18 @@ export function subscriptionOptions(options: ToolOptions, { settings, session }:
     assigned: partition === undefined ? null : { partition, from: offsetOf(options) },
     group: group ?? `console-consumer-${session.random.nextInt(100_000)}`,
     commits: isTrue('enable.auto.commit', group !== undefined),
-    assignors: settings.get('partition.assignment.strategy')?.split(',').map(assignorName),
+    protocol: protocolOf(settings),
   };
+}
+
+function protocolOf(settings: Properties): GroupProtocol {
+  const name = choiceOf(settings, 'group.protocol', ['classic', 'consumer']);
+  const other = name === 'classic' ? 'consumer' : 'classic';
+  const misplaced = SETTINGS_BY_PROTOCOL[other].find((each) => settings.get(each)?.trim());
+  if (misplaced !== undefined)
+    throw invalid(`${misplaced} cannot be set with group.protocol=${name}. Remove it, or set group.protocol=${other}.`);
+  if (name === 'consumer') return { name, assignor: settings.get('group.remote.assignor')?.trim() || null };
+  return { name, assignors: settings.get('partition.assignment.strategy')?.split(',').map(assignorName) };
 }
 
 function offsetOf(options: ToolOptions): 'earliest' | 'latest' | { offset: number } {

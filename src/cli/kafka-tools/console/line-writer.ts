@@ -40,7 +40,9 @@ export class LineWriter {
   #stickyIndex: number;
 
   constructor({ session, settings }: Connection, options: WriterOptions) {
-    refuseProperties(settings, ['transactional.id', 'interceptor.classes', 'partitioner']);
+    refuseProperties(settings, ['transactional.id'], "Remove it. Kafka's tool cannot write in a transaction either.");
+    refuseProperties(settings, ['interceptor.classes'], "Remove it, or use Apache Kafka's tool.");
+    refuseProperties(settings, ['partitioner'], 'Remove it, or use partitioner.class.');
     const acks = ['all', '-1'].includes(choiceOf(settings, 'acks', ['all', '-1', '1', '0'])) ? -1 : 1;
     const isIdempotent =
       choiceOf(settings, 'enable.idempotence', acks === 1 ? ['false', 'true'] : ['true', 'false']) === 'true';

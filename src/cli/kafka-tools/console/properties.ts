@@ -33,10 +33,9 @@ export function countOf(properties: Properties, name: string, byDefault: number)
   return Number(value);
 }
 
-export function refuseProperties(properties: Properties, names: readonly string[]): void {
+export function refuseProperties(properties: Properties, names: readonly string[], advice: string): void {
   const name = names.find((each) => properties.get(each)?.trim());
-  if (name !== undefined)
-    throw invalid(`The property ${name} is not implemented. Remove it, or use Apache Kafka's tool.`);
+  if (name !== undefined) throw invalid(`The property ${name} is not implemented. ${advice}`);
 }
 
 /** Kafka ignores unknown names, so scripts contain them, and they are no error. */

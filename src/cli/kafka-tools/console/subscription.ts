@@ -18,7 +18,7 @@ import type { Output } from '../../client/output.ts';
 import type { Connection } from '../tool-connection.ts';
 import { invalid } from './properties.ts';
 
-export interface SubscriptionOptions extends Pick<GroupOptions, 'group' | 'assignors'> {
+export interface SubscriptionOptions extends Required<Pick<GroupOptions, 'group' | 'protocol'>> {
   readonly topics: string | ((name: string) => boolean);
   readonly createsTopic: boolean;
   readonly excludesInternal: boolean;
@@ -132,7 +132,7 @@ export class Subscription {
 
   async #join(topics: readonly string[], brokers: readonly Endpoint[]): Promise<GroupConsumer | null> {
     const { session, bootstrap, settings } = this.#connection;
-    const { reset, group, commits, assignors } = this.#options;
+    const { reset, group, commits, protocol } = this.#options;
     // A topic that appears later is read from its beginning, because all its records are newer than this consumer.
     if (this.#topics === null && reset !== 'none')
       this.#remember((await this.#read(topics.map((topic) => ({ topic, from: reset })))).offsets);
@@ -140,7 +140,7 @@ export class Subscription {
     return new GroupConsumer(session, {
       group,
       commits,
-      assignors,
+      protocol,
       topics,
       starts: [...this.#starts.values()],
       limits: this.#limits,

@@ -31,6 +31,7 @@ export function refuseSerializerProperties(properties: Properties): void {
   refuseProperties(
     properties,
     [...properties.keys()].filter((name) => UNIMPLEMENTED.test(name)),
+    "Remove it, or use Confluent's tool.",
   );
 }
 

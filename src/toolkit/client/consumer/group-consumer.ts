@@ -6,15 +6,23 @@ import { pause, unlessAborted } from '../../../base/abortable-waits.ts';
 import { groupedBy } from '../../../base/grouped-by.ts';
 import { quoted } from '../../../base/phrases.ts';
 import type { TopicPartition } from '../../../base/topic-partition.ts';
+import { randomUuid } from '../../../base/uuid.ts';
 import { TestkitError } from '../../public/errors.ts';
 import type { PartitionOffset } from '../admin/committed-offsets.ts';
 import { partitionName } from '../admin/phrases.ts';
 import type { ClientSession } from '../client-session.ts';
 import type { ClusterClient } from '../cluster-client.ts';
 import type { BatchRecord } from '../records/fetched-batches.ts';
-import { GroupMember, needsRejoin, OUTAGE_MAX_MS } from './group-member.ts';
+import { ClassicMember } from './classic-member.ts';
+import { type GroupMember, needsRejoin, OUTAGE_MAX_MS } from './group-member.ts';
+import { ModernMember } from './modern-member.ts';
 import type { Delivery, RecordSource } from './record-source.ts';
 import { type ReadLimits, TopicsReader } from './topics-reader.ts';
+
+export type GroupProtocol =
+  /** The member offers the assignors in this order. */
+  | { readonly name: 'classic'; readonly assignors?: readonly string[] | undefined }
+  | { readonly name: 'consumer'; readonly assignor: string | null };
 
 export interface GroupOptions {
   readonly group: string;
@@ -24,8 +32,8 @@ export interface GroupOptions {
   readonly limits: ReadLimits;
   /** Whether the member commits its offsets. Defaults to true. */
   readonly commits?: boolean;
-  /** The assignors to offer, in order of preference. Defaults to all. */
-  readonly assignors?: readonly string[] | undefined;
+  /** Defaults to the classic protocol with all assignors. */
+  readonly protocol?: GroupProtocol;
   /** A client with its own connections, so that heartbeats do not wait behind fetches. The consumer closes it. */
   readonly coordination: { readonly client: ClusterClient; close(): void };
   /** If this throws, the consumer fails without reading the partitions. */
@@ -43,7 +51,6 @@ export interface Position extends TopicPartition {
 /** The positions by partition name. Every rebalance creates a new map. */
 type Assignment = ReadonlyMap<string, Position>;
 
-const HEARTBEAT_INTERVAL_MS = 1000;
 const IDLE_POLL_MS = 25;
 const REJOIN_BACKOFF_MS = 10;
 const LAST_COMMIT_TIMEOUT_MS = 15_000;
@@ -65,7 +72,7 @@ export class GroupConsumer implements RecordSource {
   constructor(session: ClientSession, options: GroupOptions) {
     this.#session = session;
     this.#options = options;
-    this.#member = new GroupMember(options.coordination.client, options.group, options.topics, options.assignors);
+    this.#member = newMember(session, options);
     this.#loop = this.#run().catch((error: unknown) => {
       this.#failure = error;
       this.#isRebalancing = true;
@@ -163,7 +170,7 @@ export class GroupConsumer implements RecordSource {
   async #adopt(partitions: readonly TopicPartition[]): Promise<void> {
     let committed = await this.#member.stableOffsets(partitions);
     while (committed === null) {
-      await pause(this.#session, HEARTBEAT_INTERVAL_MS);
+      await pause(this.#session, this.#member.heartbeatIntervalMs);
       await this.#member.heartbeat();
       committed = await this.#member.stableOffsets(partitions);
     }
@@ -185,10 +192,10 @@ export class GroupConsumer implements RecordSource {
     const untilClosing = { timer: this.#session.timer, signal: this.#closing.signal };
     do {
       await this.#commit();
-      await pause(untilClosing, HEARTBEAT_INTERVAL_MS).catch(() => undefined);
+      await pause(untilClosing, this.#member.heartbeatIntervalMs).catch(() => undefined);
       if (this.#closing.signal.aborted) return;
       await this.#member.heartbeat();
-    } while (!(await this.#member.hasNewPartitions()));
+    } while (!(await this.#member.needsRebalance()));
   }
 
   async #commit(): Promise<void> {
@@ -205,6 +212,14 @@ export class GroupConsumer implements RecordSource {
     await unlessAborted(work, expired.signal).catch(() => undefined);
     expiry.cancel();
   }
+}
+
+function newMember({ random }: ClientSession, options: GroupOptions): GroupMember {
+  const { coordination, group, topics, protocol = { name: 'classic' } } = options;
+  const membership = { client: coordination.client, groupId: group, topics };
+  return protocol.name === 'classic'
+    ? new ClassicMember(membership, protocol.assignors)
+    : new ModernMember(membership, { memberId: randomUuid(random), assignor: protocol.assignor });
 }
 
 function ignoreRejoin(error: unknown): void {

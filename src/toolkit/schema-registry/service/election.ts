@@ -6,7 +6,8 @@ import { heartbeatRequest, heartbeatResponse } from '../../../wire/schema/heartb
 import { joinGroupRequest, joinGroupResponse } from '../../../wire/schema/join-group.ts';
 import { syncGroupRequest, syncGroupResponse } from '../../../wire/schema/sync-group.ts';
 import type { ClusterClient } from '../../client/cluster-client.ts';
-import { leaveGroup, needsRejoin } from '../../client/consumer/group-member.ts';
+import { leaveGroup } from '../../client/consumer/classic-member.ts';
+import { needsRejoin } from '../../client/consumer/group-member.ts';
 import { assertSuccess, isRetriable } from '../../client/request-errors.ts';
 import { TestkitError } from '../../public/errors.ts';
 import { NotReadyError } from '../host/leader-log.ts';
