@@ -24,10 +24,10 @@ ln -s /opt/ottla/dist/bundle/main.cjs /usr/local/bin/ottla
 commands=(
   kafka-{acls,broker-api-versions,cluster,configs,consumer-groups,get-offsets,reassign-partitions,run-class,storage,topics}
   kafka-{,avro-,json-schema-,protobuf-}console-{producer,consumer} kafka-{leader,preferred-replica}-election
-  {kafka,zookeeper}-server-{start,stop} kafka-metadata-quorum
+  {kafka,zookeeper}-server-{start,stop} kafka-{delete-records,metadata-quorum}
   # These only say what to use instead.
   connect-{distributed,internal-topics,mirror-maker,plugin-path,standalone} schema-registry-{run-class,start,stop} trogdor
-  kafka-{client-metrics,console-share-consumer,consumer-offset-checker,delegation-tokens,delete-records,dump-log,e2e-latency}
+  kafka-{client-metrics,console-share-consumer,consumer-offset-checker,delegation-tokens,dump-log,e2e-latency}
   kafka-{features,groups,jmx,log-dirs,metadata-shell,mirror-maker,replica-verification,transactions}
   kafka-{producer,consumer,share-consumer}-perf-test kafka-{share,streams}-groups kafka-streams-application-reset
   kafka-verifiable-{producer,consumer} zookeeper-{security-migration,shell} zk{Cleanup,Cli}

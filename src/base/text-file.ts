@@ -26,6 +26,11 @@ export function decodeText(bytes: Buffer): string {
   return (decodeUtf16(bytes) ?? bytes.toString()).replace(/^\ufeff+/, '');
 }
 
+/** Whether a program that knows neither UTF-16 nor byte order marks reads the same text as `decodeText`. */
+export function isUnmarkedUtf8(bytes: Buffer): boolean {
+  return decodeText(bytes) === bytes.toString();
+}
+
 /** Returns null if the bytes are not UTF-16. The text must begin with a byte order mark or an ASCII character. */
 export function decodeUtf16(bytes: Buffer): string | null {
   const [first, second] = bytes;

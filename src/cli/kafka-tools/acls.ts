@@ -22,6 +22,13 @@ import type { Tool, ToolContext } from './tool.ts';
 import { CONNECTION_OPTIONS, CONTROLLER_OPTION } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
 
+/** Before Kafka 4.0, the tool could load one of these itself. The broker's ACLs mean the same. */
+const OWN_AUTHORIZERS = [
+  'kafka.security.auth.SimpleAclAuthorizer',
+  'kafka.security.authorizer.AclAuthorizer',
+  'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+];
+
 export const kafkaAcls: Tool = {
   summary: 'Lists, adds and removes ACLs.',
   options: {
@@ -50,12 +57,18 @@ export const kafkaAcls: Tool = {
     idempotent: { help: 'with --producer, also IdempotentWrite on the cluster' },
     force: { help: 'do not ask before removing' },
     'bootstrap-controller': CONTROLLER_OPTION,
-    authorizer: 'unimplemented',
+    authorizer: { value: 'class', help: "one of Kafka's own authorizers; has no effect" },
     'zk-tls-config-file': 'unimplemented',
   },
   async run(context) {
     const { options, output } = context;
     const action = options.oneOf(['list', 'add', 'remove']);
+    const authorizer = options.get('authorizer');
+    if (authorizer !== undefined && !OWN_AUTHORIZERS.includes(authorizer)) {
+      throw new ToolError(
+        `Ottla does not implement --authorizer ${authorizer}. Remove the option to manage the ACLs of the broker's own authorizer.`,
+      );
+    }
     options.refuseWith('principal', ['add', 'remove']);
     options.refuseWith('list', [
       'producer',

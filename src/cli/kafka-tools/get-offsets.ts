@@ -4,7 +4,7 @@ import { partitionName } from '../../toolkit/client/admin/phrases.ts';
 import type { Tool } from './tool.ts';
 import { CONNECTION_OPTIONS } from './tool-connection.ts';
 import { ToolError } from './tool-error.ts';
-import { parseInteger, type ToolOptions } from './tool-options.ts';
+import { isInteger, parseInteger, type ToolOptions } from './tool-options.ts';
 import { matcherOf } from './topics/selection.ts';
 
 /** The names of the timestamps -1, -2 and so on. */
@@ -57,20 +57,23 @@ export const kafkaGetOffsets: Tool = {
 function rulesOf(options: ToolOptions): Rule[] {
   options.refuseWith('topic-partitions', ['topic', 'partitions']);
   const list = options.get('topic-partitions');
-  if (list !== undefined) return list.replace(/,+$/, '').split(',').map(parseRule);
+  if (list !== undefined)
+    return list
+      .replace(/,+$/, '')
+      .split(',')
+      .map((text) => parseRule(text, options));
   const matches = matcherOf(options.get('topic') ?? '.*');
-  const ids = options
-    .get('partitions')
-    ?.match(/[^,]+/g)
-    ?.map((id) => parseInteger(id, 'Each of --partitions'));
-  return [({ topic, partition }) => matches(topic) && (ids?.includes(partition) ?? true)];
+  const ids = options.list('partitions')?.map((id) => parseInteger(id, 'Each of --partitions')) ?? [];
+  return [({ topic, partition }) => matches(topic) && (ids.length === 0 || ids.includes(partition))];
 }
 
 /** The end of a range is exclusive. */
-function parseRule(text: string): Rule {
+function parseRule(text: string, options: ToolOptions): Rule {
   const parts = /^([^:]*)(?::(\d*)(?:-(\d*))?)?$/.exec(text);
   if (parts === null) throw new ToolError(`--topic-partitions takes items such as a, a:1 or a:0-3, not "${text}".`);
   const [, pattern, from, to] = parts;
+  if ([from, to].some((id) => id && !isInteger(id, 32)))
+    options.tolerate(`the partition in ${text}, which exceeds 32 bits`, 'Leave out the end of an open range.');
   const matches = matcherOf(pattern || '.*');
   const start = Number(from || 0);
   const end = from && to === undefined ? start + 1 : Number(to || Infinity);

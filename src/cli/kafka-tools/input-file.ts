@@ -1,7 +1,8 @@
-import { decodeText, decodeTextFile } from '../../base/text-file.ts';
+import { decodeText, decodeTextFile, isUnmarkedUtf8 } from '../../base/text-file.ts';
 import { readFailure } from '../../config/sources/read-failure.ts';
 import { readLimited } from '../../io/limited-read.ts';
 import { ToolError } from './tool-error.ts';
+import type { ToolOptions } from './tool-options.ts';
 
 /** Reads a file or a pipe that an option names. */
 export function readInputFile(path: string, bytesMax: number): Buffer {
@@ -16,4 +17,10 @@ export function readInputFile(path: string, bytesMax: number): Buffer {
 export function readInputText(path: string, bytesMax: number): string {
   const bytes = readInputFile(path, bytesMax);
   return decodeTextFile(bytes) ?? decodeText(bytes);
+}
+
+/** Kafka's tools read a file of JSON or CSV as UTF-8 without a byte order mark. */
+export function tolerateEncoding(options: ToolOptions, path: string, bytes: Buffer): void {
+  if (isUnmarkedUtf8(bytes)) return;
+  options.tolerate(`the encoding of ${path}`, 'Save it as UTF-8 without a byte order mark.');
 }

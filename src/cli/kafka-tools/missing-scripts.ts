@@ -18,7 +18,6 @@ export const MISSING_SCRIPTS: Readonly<Record<string, string>> = {
   'kafka-consumer-offset-checker': 'Use kafka-consumer-groups --describe.',
   'kafka-consumer-perf-test': KAFKAS,
   'kafka-delegation-tokens': KAFKAS,
-  'kafka-delete-records': 'Use "ottla topics trim" or "ottla topics empty".',
   'kafka-dump-log': `"ottla consume --json" shows the records of a running broker. ${KAFKAS}`,
   'kafka-e2e-latency': KAFKAS,
   'kafka-features': KAFKAS,
@@ -36,7 +35,8 @@ export const MISSING_SCRIPTS: Readonly<Record<string, string>> = {
   'kafka-transactions': 'Use "ottla transactions".',
   'kafka-verifiable-consumer': `"ottla verify" checks for lost and repeated records. ${KAFKAS}`,
   'kafka-verifiable-producer': `"ottla verify" checks for lost and repeated records. ${KAFKAS}`,
-  'schema-registry-run-class': 'Use kafka-run-class.',
+  'schema-registry-run-class':
+    'Use "ottla schemas serve" for the registry, and commands such as kafka-avro-console-consumer for its tools.',
   'schema-registry-start':
     'Use "ottla schemas serve --bootstrap ADDRESS --registry-port 8081", or the registry that is part of the broker.',
   'schema-registry-stop': 'The schema registry stops with the process that serves it.',

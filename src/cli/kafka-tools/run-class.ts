@@ -60,7 +60,8 @@ export const kafkaRunClass: Tool = {
     }
     const script = SCRIPTS.get(TOOL_CLASS.exec(className)?.[1] ?? '');
     if (script === undefined) {
-      throw new ToolError(`Ottla does not implement ${className}, and has no JVM. Use Apache Kafka's own script.`);
+      const advice = 'Run it with the script of the distribution or image that has this class.';
+      throw new ToolError(`Ottla does not implement ${className}, and has no JVM. ${advice}`);
     }
     if (script in MISSING_SCRIPTS) refuseScript(script);
     if (options.has('daemon')) throw new ToolError('Ottla does not implement -daemon for any class but kafka.Kafka.');

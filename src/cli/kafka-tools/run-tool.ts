@@ -53,6 +53,7 @@ export async function runTool(
     const { others, zooKeeper } = 'bootstrap-server' in tool.options ? takeZooKeeper(script!, args) : { others: args };
     const specs = { ...STANDARD_OPTIONS, ...tool.options };
     const options = new ToolOptions(specs, tool.usesPflag ? fromPflag(specs, others) : others, tool.usesArgparse);
+    options.onWarning = (sentence) => output.warn(sentence);
     if (args.length === 0 && !NEEDS_NO_ARGUMENTS.test(name)) throw new ToolError(helpLines(name, tool).join('\n'));
     if (options.has('help') || options.has('version')) {
       await output.lines(options.has('help') ? helpLines(name, tool) : [`${LAST_PATCHES['4.4']} (Ottla ${version})`]);

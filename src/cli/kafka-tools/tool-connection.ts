@@ -19,6 +19,7 @@ import { SocketBrokers } from '../client/socket-brokers.ts';
 import { findBrokers } from '../zookeeper/find-brokers.ts';
 import { throughControllers } from './controller-route.ts';
 import { AuthenticationError } from './exceptions.ts';
+import { type JavaClient, tolerateSettings } from './java-settings.ts';
 import { type OptionSpec, type OptionSpecs, parseInteger, type ToolOptions } from './tool-options.ts';
 import type { ZooKeeperOption } from './zookeeper-option.ts';
 
@@ -37,6 +38,8 @@ export interface ConnectOptions {
   readonly overrides?: ClientSettings;
   /** It applies unless the settings have a `client.id`. */
   readonly clientId?: string;
+  /** The kind of client that Kafka's version of the command creates. The default is `admin`. */
+  readonly javaClient?: JavaClient;
   /** How long to wait for the first response. The default is `default.api.timeout.ms`, and 0 sends no request. */
   readonly waitMs?: number;
   /** The brokers are those that have announced themselves there. The default time to wait for one is 10 s. */
@@ -57,13 +60,14 @@ const ZOOKEEPER_WAIT_MS = 10_000;
 /** The connection closes when `ended` aborts. A refused login aborts it, because retries cannot fix that. */
 export async function connect(
   { options, output, ended }: { options: ToolOptions; output: Output; ended: AbortController },
-  { overrides = new Map(), clientId = 'adminclient-1', waitMs, zooKeeper }: ConnectOptions = {},
+  { overrides = new Map(), clientId = 'adminclient-1', javaClient = 'admin', waitMs, zooKeeper }: ConnectOptions = {},
 ): Promise<Connection> {
   options.refuseWith('bootstrap-controller', ['bootstrap-server']);
   const usesControllers = options.has('bootstrap-controller');
   const addressOption = usesControllers ? 'bootstrap-controller' : 'bootstrap-server';
   const propertiesFile = options.get('command-config') ?? null;
   const settings = new Map([...(propertiesFile === null ? [] : readSettings(propertiesFile)), ...overrides]);
+  tolerateSettings(options, settings, javaClient);
   const securityProtocol = settings.get('security.protocol')?.trim().toUpperCase();
   const found =
     zooKeeper &&

@@ -17,6 +17,14 @@ export const ENDS_AT_WORD = Symbol('ENDS_AT_WORD');
 /** The keys are names without dashes. `unimplemented` marks an option of Kafka's tool that is refused by name. */
 export type OptionSpecs = Readonly<Record<string, OptionSpec | 'unimplemented'>> & { readonly [ENDS_AT_WORD]?: true };
 
+/** Kafka's own scripts no longer implement these options either. */
+const OBSOLETE_OPTIONS: Readonly<Record<string, string>> = {
+  'delete-config': 'Use kafka-configs --alter --topic NAME --delete-config SETTING.',
+  'disable-rack-aware': 'Remove it. To place replicas regardless of racks, use --replica-assignment.',
+  'zk-tls-config-file':
+    'Remove it, and give a broker with --bootstrap-server and its TLS settings with --command-config.',
+};
+
 export class ToolOptions {
   /** The arguments that belong to no option. */
   readonly words: string[] = [];
@@ -24,6 +32,7 @@ export class ToolOptions {
   readonly order: string[] = [];
   readonly #values = new Map<string, string[]>();
   #countBeforeWords = 0;
+  onWarning: (sentence: string) => void = () => undefined;
 
   constructor(specs: OptionSpecs, args: readonly string[], acceptsPrefixes = false) {
     const names = namesBySpelling(specs);
@@ -37,7 +46,8 @@ export class ToolOptions {
         const name = names.get(spelling)!;
         const spec = specs[name]!;
         if (spec === 'unimplemented') {
-          throw new ToolError(`Ottla does not implement --${spelling}. Use Apache Kafka's own script for this option.`);
+          const advice = OBSOLETE_OPTIONS[name] ?? "Use Apache Kafka's own script for this option.";
+          throw new ToolError(`Ottla does not implement --${spelling}. ${advice}`);
         }
         this.order.push(name);
         if (this.words.length === 0) this.#countBeforeWords++;
@@ -72,6 +82,18 @@ export class ToolOptions {
     return text === undefined ? undefined : parseInteger(text, `--${name}`, bits);
   }
 
+  /** Splits a list of numbers at its commas. Java drops only the empty items at the end. */
+  list(name: string): string[] | undefined {
+    const text = this.get(name);
+    if (/(^|,),[^,]/.test(text ?? '')) this.tolerate(`an empty item in --${name}`, 'Remove the extra comma.');
+    return text?.split(',').filter((item) => item !== '');
+  }
+
+  /** Warns of an input that this command accepts and Kafka's does not, because the script would fail in production. */
+  tolerate(input: string, remedy: string): void {
+    this.onWarning(`Kafka's own tool refuses ${input}. ${remedy}`);
+  }
+
   /** Reads a repeated `key=value` option. A key alone has an empty value, and the last value of a key applies. */
   pairs(name: string): Map<string, string> {
     return new Map(this.all(name).map((pair) => [pair.split('=', 1)[0]!, pair.replace(/^[^=]*=?/, '')]));
@@ -100,8 +122,12 @@ export class ToolOptions {
   }
 }
 
+export function isInteger(text: string, bits: number): boolean {
+  return /^[+-]?\d+$/.test(text) && BigInt.asIntN(bits, BigInt(text)) === BigInt(text);
+}
+
 export function parseInteger(text: string, subject: string, bits = 32): number {
-  if (/^[+-]?\d+$/.test(text) && BigInt.asIntN(bits, BigInt(text)) === BigInt(text)) return Number(text);
+  if (isInteger(text, bits)) return Number(text);
   throw new ToolError(`${subject} must be a ${bits}-bit integer, but is "${text}".`);
 }
 

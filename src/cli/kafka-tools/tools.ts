@@ -11,6 +11,7 @@ import { kafkaConsumerGroups } from './consumer-groups/command.ts';
 import { cub } from './cub.ts';
 import { kafkaGetOffsets } from './get-offsets.ts';
 import { kafkaMetadataQuorum } from './metadata-quorum.ts';
+import { kafkaDeleteRecords } from './partitions/delete-records.ts';
 import { kafkaLeaderElection, kafkaPreferredReplicaElection } from './partitions/leader-election.ts';
 import { kafkaReassignPartitions } from './partitions/reassign.ts';
 import { kafkaRunClass } from './run-class.ts';
@@ -32,6 +33,7 @@ export const TOOLS: Readonly<Record<string, () => Tool>> = {
   'kafka-console-consumer': () => kafkaConsoleConsumer(),
   'kafka-console-producer': () => kafkaConsoleProducer(),
   'kafka-consumer-groups': () => kafkaConsumerGroups,
+  'kafka-delete-records': () => kafkaDeleteRecords,
   'kafka-get-offsets': () => kafkaGetOffsets,
   'kafka-json-schema-console-consumer': () => kafkaConsoleConsumer('JSON'),
   'kafka-json-schema-console-producer': () => kafkaConsoleProducer('JSON'),

@@ -75,7 +75,7 @@ test.skipIf(process.platform === 'win32')(
 );
 
 test.each([
-  ['kafka-delete-records.sh --offset-json-file a.json', 'ottla topics trim'],
+  ['kafka-transactions.sh list', 'ottla transactions'],
   ['connect-standalone', 'image that has Java'],
   ['zookeeper-shell localhost:2181 ls /brokers/ids', 'ottla cluster'],
   ['kafka-run-class kafka.tools.DumpLogSegments --files a.log', 'does not implement kafka-dump-log'],

@@ -136,3 +136,34 @@ test('kafka-acls warns of the flags that Kafka ignores', async () => {
   const { stderr } = await start(`kafka-acls --bootstrap-server ${bootstrapServers} ${flags}`).result;
   expect(stderr.match(/\S+(?= has no effect)/g)).toEqual(['--deny-host', '--operation', '--cluster']);
 });
+
+test.each([
+  ['kafka-topics --alter --topic a --delete-config retention.ms', 'kafka-configs --alter'],
+  ['kafka-topics --create --topic a --disable-rack-aware', 'Remove it'],
+  ['kafka-acls --list --zk-tls-config-file a', 'Remove it'],
+  ['kafka-acls --list --authorizer com.example.Authorizer', 'Remove the option'],
+])("%s does not advise Kafka's script, which lacks the option too", async (line, advice) => {
+  const result = await start(line).result;
+  expect(result).toMatchObject(failure(advice));
+  expect(result.stderr).not.toContain('own script');
+});
+
+test("kafka-acls ignores Kafka's own authorizers", async () => {
+  const config = { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' };
+  const { bootstrapServers } = await started({ port: 0, config: { ...config, 'super.users': 'User:ANONYMOUS' } });
+  const acls = `kafka-acls --bootstrap-server ${bootstrapServers} --authorizer-properties zookeeper.connect=127.0.0.1:0`;
+  await start(`${acls} --authorizer kafka.security.auth.SimpleAclAuthorizer --add --allow-principal User:a --topic t`)
+    .result;
+  const listed = await start(`${acls} --authorizer=kafka.security.authorizer.AclAuthorizer --list`).result;
+  expect(listed).toEqual({ ...(await start(`${acls} --list`).result), stdout: expect.stringContaining('User:a') });
+});
+
+test.each([
+  ['an unknown assignor', {}, '--command-property group.remote.assignor=none', 'UnsupportedAssignorException'],
+  ['a release without it', { emulate: '3.9' }, '--from-beginning', 'group.protocol=classic'],
+  ['an older release', { emulate: '3.6' }, '--from-beginning', 'group.protocol=consumer'],
+])('group.protocol=consumer fails clearly with %s', async (_, options, flags, text) => {
+  const { bootstrapServers } = await started({ port: 0, topics: ['t'], ...options });
+  const line = `kafka-console-consumer --bootstrap-server ${bootstrapServers} --topic t ${flags}`;
+  expect(await start(`${line} --command-property group.protocol=consumer`).result).toMatchObject(failure(text));
+});

@@ -8,6 +8,7 @@ import { DEFAULT_ENTITY, listQuotas, setQuotas } from '../../../toolkit/control-
 import { deleteCredentials, listUsers, setUser } from '../../../toolkit/control-api/security/users.ts';
 import type { ClientQuota } from '../../../toolkit/public/security.ts';
 import { ToolError } from '../tool-error.ts';
+import type { ToolOptions } from '../tool-options.ts';
 import type { Changes, Entity } from './entities.ts';
 
 const PARTS = [
@@ -37,7 +38,7 @@ export async function describeClients(session: ClientSession, entities: readonly
 }
 
 export async function alterClients(
-  session: ClientSession,
+  { session, options }: { session: ClientSession; options: ToolOptions },
   entities: readonly Entity[],
   changes: Changes,
 ): Promise<void> {
@@ -50,6 +51,7 @@ export async function alterClients(
     if (value === null && current?.quotas[key] === undefined)
       throw new ToolError(`${key} is not set, so it cannot be deleted.`, { kafkaError: 'INVALID_CONFIG' });
     if (Number.isNaN(Number(value))) throw new ToolError(`The quota ${key} must be a number.`);
+    if (/^(0[xob].*)?$/i.test(value ?? '0')) options.tolerate(`${key}=${value}`, `Write ${Number(value)}.`);
     return [key, value === null ? null : Number(value)];
   });
   const names = entities.map(({ type, name }) => [

@@ -37,7 +37,9 @@ export const kafkaConfigs: Tool = {
     }
     const changes = changesOf(options);
     const { session } = await connect();
-    await (isResource(first) ? alterResource(session, first, changes) : alterClients(session, entities, changes));
+    await (isResource(first)
+      ? alterResource(session, first, changes)
+      : alterClients({ session, options }, entities, changes));
     const { type, name } = first;
     const subject =
       name === '' ? `default config for ${type} in the cluster` : `config for ${type.slice(0, -1)} ${name}`;

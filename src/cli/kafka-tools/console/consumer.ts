@@ -49,7 +49,7 @@ export const kafkaConsoleConsumer = (type?: SchemaType): Tool => ({
     const { options, output, streams, connect } = context;
     const overrides = options.pairs('command-property');
     if (options.has('isolation-level')) overrides.set('isolation.level', options.required('isolation-level'));
-    const connection = await connect({ overrides, clientId: CONSUMER_CLIENT_ID, waitMs: 0 });
+    const connection = await connect({ overrides, clientId: CONSUMER_CLIENT_ID, javaClient: 'consumer', waitMs: 0 });
     const subscription = new Subscription(connection, subscriptionOptions(options, connection), output);
     const printer = new Printer(context, connection.session, await formatterOf(context, connection, type));
     await interruptibly(output, async (interrupted) => {

@@ -27,13 +27,15 @@ const SETTINGS_BY_FLAG = {
   timeout: 'linger.ms',
   'max-block-ms': 'max.block.ms',
 };
-const TUNING_FLAGS = [
-  'message-send-max-retries',
-  'retry-backoff-ms',
-  'request-timeout-ms',
-  'metadata-expiry-ms',
-  'socket-buffer-size',
-];
+/** These settings have no effect here. */
+const TUNINGS_BY_FLAG = {
+  'message-send-max-retries': 'retries',
+  'retry-backoff-ms': 'retry.backoff.ms',
+  'request-timeout-ms': 'request.timeout.ms',
+  'metadata-expiry-ms': 'metadata.max.age.ms',
+  'socket-buffer-size': 'send.buffer.bytes',
+};
+const TUNING_FLAGS = Object.keys(TUNINGS_BY_FLAG);
 
 const LINE_READER_CLASS = /^(org\.apache\.)?kafka\.tools\.(ConsoleProducer\$)?LineMessageReader$/;
 
@@ -73,7 +75,12 @@ export const kafkaConsoleProducer = (defaultType?: SchemaType): Tool => ({
     ]);
     const topic = properties.get('topic') ?? givenTopic;
     const split = lineParser(properties);
-    const connection = await connect({ overrides: overridesOf(options), clientId: 'console-producer', waitMs: 0 });
+    const connection = await connect({
+      overrides: overridesOf(options),
+      clientId: 'console-producer',
+      javaClient: 'producer',
+      waitMs: 0,
+    });
     const encode =
       type &&
       (await schemaEncoder({ type, topic, properties, session: await registrySession(connection, properties) }));
@@ -99,7 +106,7 @@ export const kafkaConsoleProducer = (defaultType?: SchemaType): Tool => ({
 
 function overridesOf(options: ToolOptions): Map<string, string> {
   const overrides = options.pairs('command-property');
-  for (const [flag, name] of Object.entries(SETTINGS_BY_FLAG)) {
+  for (const [flag, name] of Object.entries({ ...SETTINGS_BY_FLAG, ...TUNINGS_BY_FLAG })) {
     if (options.has(flag)) overrides.set(name, options.required(flag));
   }
   if (options.has('compression-codec')) overrides.set('compression.type', options.get('compression-codec') || 'gzip');

@@ -3,8 +3,9 @@
 import { decodeTextFile, numberedLines } from '../../../base/text-file.ts';
 import { readLimited } from '../../../io/limited-read.ts';
 import type { PartitionOffset } from '../../../toolkit/client/admin/committed-offsets.ts';
+import { tolerateEncoding } from '../input-file.ts';
 import { ToolError } from '../tool-error.ts';
-import { parseInteger } from '../tool-options.ts';
+import { parseInteger, type ToolOptions } from '../tool-options.ts';
 
 export interface GroupOffset extends PartitionOffset {
   readonly group: string;
@@ -25,9 +26,14 @@ export function csvLine({ group, topic, partition, offset }: GroupOffset, onlyGr
   ].join(',');
 }
 
-export function readOffsets(path: string, onlyGroup: string | undefined): GroupOffset[] {
-  const text = decodeTextFile(readBytes(path));
+export function readOffsets(options: ToolOptions, onlyGroup: string | undefined): GroupOffset[] {
+  const path = options.required('from-file');
+  const bytes = readBytes(path);
+  const text = decodeTextFile(bytes);
   if (text === null) throw new ToolError(`${path} is neither UTF-8 nor UTF-16. Save it as UTF-8.`);
+  tolerateEncoding(options, path, bytes);
+  if (/^(\r?\n|Warn: Partition )|\n(\r?\n|Warn: Partition )/.test(text))
+    options.tolerate(`the empty lines and warnings in ${path}`, 'Remove them.');
   return [...numberedLines(text)].flatMap(([number, line]) => {
     // An export by time has these warnings among its lines.
     if (line.trim() === '' || line.startsWith('Warn: Partition ')) return [];

@@ -1,6 +1,5 @@
 /** `kafka-consumer-groups --reset-offsets`. */
 import type { TopicPartition } from '../../../base/topic-partition.ts';
-import { resetDurationMs } from '../../../config/reset-duration.ts';
 import {
   commitOffsets,
   committedOffsets,
@@ -16,6 +15,7 @@ import { chosenGroups, type GroupsContext, inOrder, namedPartitions } from './co
 import { type Description, descriptionOf } from './description.ts';
 import { csvLine, type GroupOffset, readOffsets } from './offsets-csv.ts';
 import { errorLines, FITTED, tableLines } from './report.ts';
+import { resetTimestamp } from './reset-time.ts';
 
 export const RESET_TARGETS: OptionSpecs = {
   'to-earliest': { help: 'reset to the start of the log' },
@@ -41,8 +41,13 @@ export async function resetOffsets(context: GroupsContext): Promise<void> {
   const file = options.get('from-file');
   if (file === undefined && !options.has('topic') && !options.has('all-topics'))
     throw new ToolError('--reset-offsets needs --topic or --all-topics.');
-  const fromFile = file === undefined ? undefined : readOffsets(file, onlyGroup);
-  const reset: Reset = { ...context, timestamp: timestampOf(context), fromFile, notes: [] };
+  const fromFile = file === undefined ? undefined : readOffsets(options, onlyGroup);
+  const reset: Reset = {
+    ...context,
+    timestamp: resetTimestamp(options, client.waits.clock.nowMs()),
+    fromFile,
+    notes: [],
+  };
   if (!options.has('execute') && !options.has('dry-run'))
     output.warn('This is a dry run. Add --execute to commit the offsets.');
   // Every group is planned before the first commit, so that an error in one plan leaves all offsets unchanged.
@@ -150,23 +155,4 @@ async function withLeaders<Item extends TopicPartition>(
     const error = hiddenTopics.includes(each.topic) ? 'TOPIC_AUTHORIZATION_FAILED' : 'UNKNOWN_TOPIC_OR_PARTITION';
     throw requestError(`find ${partitionName(each)}`, error);
   });
-}
-
-/** The result is never negative, because ListOffsets gives such timestamps other meanings. */
-function timestampOf({ options, client }: GroupsContext): number | undefined {
-  const duration = options.get('by-duration');
-  if (duration !== undefined) {
-    const durationMs = resetDurationMs(`by_duration:${duration}`);
-    if (durationMs === null)
-      throw new ToolError(`--by-duration takes a duration such as P1DT2H30M, not "${duration}".`);
-    return Math.max(0, client.waits.clock.nowMs() - durationMs);
-  }
-  const text = options.get('to-datetime');
-  if (text === undefined) return undefined;
-  const [, local, hours = '+00', minutes = '00'] =
-    /^(\d{4}-\d\d-\d\dT[\d:.]+)(?:Z|([+-]\d\d):?(\d\d)?)?$/.exec(text) ?? [];
-  const timestamp = local === undefined ? Number.NaN : Date.parse(`${local}${hours}:${minutes}`);
-  if (Number.isNaN(timestamp))
-    throw new ToolError(`--to-datetime takes a time such as 2025-01-31T12:00:00.000, not "${text}".`);
-  return Math.max(0, timestamp);
 }

@@ -1,10 +1,13 @@
-/** Reads the JSON files that name topics, partitions and their replicas. */
+/** Reads the JSON files that name topics, partitions, and their replicas or offsets. */
 
 import * as v from 'valibot';
 import { errorMessage } from '../../../base/error-text.ts';
+import { decodeText, decodeTextFile } from '../../../base/text-file.ts';
+import type { PartitionOffset } from '../../../toolkit/client/admin/committed-offsets.ts';
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
-import { readInputText } from '../input-file.ts';
+import { readInputFile, tolerateEncoding } from '../input-file.ts';
 import { ToolError } from '../tool-error.ts';
+import type { ToolOptions } from '../tool-options.ts';
 import type { Partition } from './partition-lists.ts';
 
 export interface Assignment extends Partition {
@@ -14,30 +17,51 @@ export interface Assignment extends Partition {
 }
 
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
+/** Kafka does not take `1.0` or `1e3` for an integer. */
+const FLOATING_INTEGER = /"(?:(?:version|partition|offset)"\s*:\s*-?\d+|replicas"\s*:\s*\[[\s\d,-]*)[.eE]/;
 
 const int32 = () => v.pipe(v.number(), v.integer(), v.minValue(-(2 ** 31)), v.maxValue(2 ** 31 - 1));
 
-export function readTopics(path: string): string[] {
+export function readTopics(options: ToolOptions, path: string): string[] {
   const topics = v.optional(v.array(v.object({ topic: v.string() })), []);
-  const names = read(path, { version: v.optional(v.literal(1)), topics }).topics.map(({ topic }) => topic);
+  const names = read(options, path, { version: v.optional(v.literal(1)), topics }).topics.map(({ topic }) => topic);
   refuseRepeats(names, path);
   return names;
 }
 
-export function readPartitions(path: string): Partition[] {
-  const { partitions } = read(path, { partitions: v.array(v.object({ topic: v.string(), partition: int32() })) });
+export function readPartitions(options: ToolOptions, path: string): Partition[] {
+  const { partitions } = read(options, path, {
+    partitions: v.array(v.object({ topic: v.string(), partition: int32() })),
+  });
   refuseRepeats(partitions.map(partitionName), path);
   return partitions;
 }
 
-export function readAssignments(path: string): Assignment[] {
+export function readOffsets(options: ToolOptions, path: string): PartitionOffset[] {
+  // An offset that a `number` cannot hold is beyond the end of any log.
+  const offset = v.pipe(
+    v.number(),
+    v.integer(),
+    v.toMinValue(-Number.MAX_SAFE_INTEGER),
+    v.toMaxValue(Number.MAX_SAFE_INTEGER),
+  );
+  const entry = v.object({ topic: v.string(), partition: int32(), offset });
+  const { partitions } = read(options, path, { version: v.optional(v.literal(1)), partitions: v.array(entry) });
+  refuseRepeats(partitions.map(partitionName), path);
+  return partitions;
+}
+
+export function readAssignments(options: ToolOptions, path: string): Assignment[] {
   const entry = v.object({
     topic: v.string(),
     partition: int32(),
     replicas: v.array(int32()),
     log_dirs: v.optional(v.array(v.string())),
   });
-  const { partitions } = read(path, { version: v.optional(v.literal(1)), partitions: v.optional(v.array(entry), []) });
+  const { partitions } = read(options, path, {
+    version: v.optional(v.literal(1)),
+    partitions: v.optional(v.array(entry), []),
+  });
   const uneven = partitions.find(({ replicas, log_dirs = replicas }) => log_dirs.length !== replicas.length);
   if (uneven !== undefined)
     throw new ToolError(`${path}: ${partitionName(uneven)} needs as many log_dirs as replicas.`);
@@ -53,10 +77,12 @@ export function refuseRepeats(items: readonly (string | number)[], place: string
 }
 
 function read<Entries extends v.ObjectEntries>(
+  options: ToolOptions,
   path: string,
   entries: Entries,
 ): v.InferOutput<v.ObjectSchema<Entries, undefined>> {
-  const text = readInputText(path, FILE_BYTES_MAX);
+  const bytes = readInputFile(path, FILE_BYTES_MAX);
+  const text = decodeTextFile(bytes) ?? decodeText(bytes);
   let json: unknown;
   try {
     json = JSON.parse(text);
@@ -64,6 +90,12 @@ function read<Entries extends v.ObjectEntries>(
     throw new ToolError(`${path} is not valid JSON: ${errorMessage(error)}`);
   }
   const result = v.safeParse(v.object(entries), json, { abortEarly: true });
-  if (result.success) return result.output;
-  throw new ToolError(`${path}, at ${v.getDotPath(result.issues[0]) ?? 'the top level'}: ${result.issues[0].message}`);
+  if (!result.success)
+    throw new ToolError(
+      `${path}, at ${v.getDotPath(result.issues[0]) ?? 'the top level'}: ${result.issues[0].message}`,
+    );
+  tolerateEncoding(options, path, bytes);
+  if (FLOATING_INTEGER.test(text))
+    options.tolerate(`the numbers with a point or an exponent in ${path}`, 'Write only digits.');
+  return result.output;
 }

@@ -58,7 +58,7 @@ export const kafkaPreferredReplicaElection: Tool = {
 
 function partitionsInFile({ options }: ToolContext): Partition[] | null {
   const path = options.get('path-to-json-file');
-  return path === undefined ? null : readPartitions(path);
+  return path === undefined ? null : readPartitions(options, path);
 }
 
 interface Election {

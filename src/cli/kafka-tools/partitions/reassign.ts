@@ -92,10 +92,11 @@ export const kafkaReassignPartitions: Tool = {
 };
 
 async function* generate(...[options, connect]: Parameters<Action>): ReturnType<Action> {
-  const ids = options.required('broker-list').match(/[^,]+/g) ?? [];
+  options.required('broker-list');
+  const ids = options.list('broker-list')!;
   const brokerIds = ids.map((id) => parseInteger(id, 'Each id in --broker-list'));
   refuseRepeats(brokerIds, '--broker-list');
-  const topics = readTopics(options.required('topics-to-move-json-file'));
+  const topics = readTopics(options, options.required('topics-to-move-json-file'));
   const { client, session } = await connect();
   const current = await currentAssignments(client, topics);
   const missing = topics.find((topic) => !current.has(partitionName({ topic, partition: 0 })));
@@ -107,7 +108,7 @@ async function* generate(...[options, connect]: Parameters<Action>): ReturnType<
 }
 
 async function* execute(...[options, connect]: Parameters<Action>): ReturnType<Action> {
-  const targets = executableTargets(options.required(FILE));
+  const targets = executableTargets(options);
   const [rate, logDirRate] = ['throttle', LOG_DIR_THROTTLE].map((name) =>
     (options.integer(name, 64) ?? -1) < 0 ? null : String(BigInt(options.required(name))),
   );
@@ -159,8 +160,9 @@ async function* execute(...[options, connect]: Parameters<Action>): ReturnType<A
   yield* startMoves(client, moves, timeoutMs);
 }
 
-function executableTargets(path: string): Assignment[] {
-  const targets = sorted(readAssignments(path));
+function executableTargets(options: ToolOptions): Assignment[] {
+  const path = options.required(FILE);
+  const targets = sorted(readAssignments(options, path));
   if (targets.length === 0) throw new ToolError(`${path} has no partitions.`);
   refuseRepeats(targets.map(partitionName), path);
   for (const target of targets) {
@@ -192,7 +194,7 @@ function transfersOf(
 }
 
 async function* verify(...[options, connect]: Parameters<Action>): ReturnType<Action> {
-  const targets = sorted(readAssignments(options.required(FILE)));
+  const targets = sorted(readAssignments(options, options.required(FILE)));
   const { client, session } = await connect();
   const active = new Set((await listReassignments(client)).map(partitionName));
   const current = await currentAssignments(
@@ -217,7 +219,7 @@ async function* verify(...[options, connect]: Parameters<Action>): ReturnType<Ac
 }
 
 async function* cancel(...[options, connect]: Parameters<Action>): ReturnType<Action> {
-  const targets = readAssignments(options.required(FILE));
+  const targets = readAssignments(options, options.required(FILE));
   const timeoutMs = options.integer('timeout', 64) ?? DEFAULT_TIMEOUT_MS;
   const { client, session } = await connect();
   const names = new Set(targets.map(partitionName));

@@ -7,7 +7,47 @@ const memberIds = { without: /[\da-f-]{36}|(?<= )[\w-]{22}(?= +(\/|one))/g };
 const unordered = { without: /^ (?=\t)/gm, normalise: ['lines'] } as const;
 const reset = (args: string, more = {}) => step(`--reset-offsets --group @g ${args}`, more);
 
+const offsetsFile = (...entries: [string, number, number][]) =>
+  JSON.stringify({ partitions: entries.map(([topic, partition, offset]) => ({ topic, partition, offset })) });
+
 export const ownAdminScripts: readonly ToolScript[] = [
+  {
+    name: 'delete-records-refusals',
+    tool: 'kafka-delete-records',
+    steps: [
+      createTopic('@t'),
+      createTopic('@compact', 1, '--config cleanup.policy=compact'),
+      produce('@t', 5),
+      produce('@compact', 2),
+      step('--offset-json-file {file}', {
+        file: offsetsFile(['@compact', 0, 1], ['@t', 0, 3]),
+        shows: /PolicyViolationException/,
+        normalise: ['lines'],
+      }),
+      step('--offset-json-file {file}', { file: offsetsFile(['@t', 0, 1]), shows: /low_watermark: 3/ }),
+      step('--offset-json-file {file}', { file: offsetsFile(['@t', 0, 2 ** 62]), shows: /OffsetOutOfRange/ }),
+      step('--offset-json-file {file}', { file: '{"partitions":[{"topic":"@t","partition":0,"offset":"4"}]}' }),
+      step('--offset-json-file {file}', { file: '{"partitions":[{"topic":"@t","partition":0}]}' }),
+      step('--topic @t --time earliest', { run: 'kafka-get-offsets', shows: /:0:3/ }),
+    ],
+  },
+  {
+    name: 'console-protocol-settings',
+    tool: 'kafka-console-consumer',
+    steps: [
+      createTopic('@t'),
+      produce('@t', 2),
+      ...[
+        'group.protocol=CONSUMER group.remote.assignor=uniform',
+        'group.remote.assignor=range',
+        'group.protocol=consumer session.timeout.ms=10000',
+        'group.protocol=consumer heartbeat.interval.ms=1000',
+        'group.protocol=consumer partition.assignment.strategy=org.apache.kafka.clients.consumer.RangeAssignor',
+      ].map((settings) =>
+        step(`--topic @t --from-beginning --max-messages 2 ${settings.replace(/\S+/g, '--command-property $&')}`),
+      ),
+    ],
+  },
   ...GROUP_PROTOCOLS.map(
     (protocol): ToolScript => ({
       name: `consumer-groups-active-${protocol}`,
