@@ -12,5 +12,6 @@ export const inPackage = (name: string, simpleNames: readonly string[]): string[
 export function moduleOf(className: string): string {
   if (className.startsWith('org.apache.kafka.clients.')) return 'clients-integration-tests';
   if (className.startsWith('org.apache.kafka.streams.')) return 'streams-integration-tests';
+  if (className.startsWith('org.apache.kafka.connect.')) return 'connect-runtime';
   return 'core, server, storage and tools';
 }

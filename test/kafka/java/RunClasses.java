@@ -42,6 +42,8 @@ public class RunClasses implements TestExecutionListener {
 
   /** Stands for the method when the set-up or tear-down of the whole class fails. */
   private static final String WHOLE_CLASS = "(class)";
+  /** A test of these classes leaves its cluster running for the later ones. */
+  private static final String SHARING_CLASSES = ".*\\.(OffsetsApi|ConnectorRestartApi)IntegrationTest\\].*";
   /** The threads that the JDK and libraries start on demand, and that no test stops. */
   private static final String SHARED_THREADS = String.join("|",
       "process reaper.*", "Attach Listener", "ForkJoinPool.*", "CompletableFutureDelayScheduler", "Keep-Alive-Timer",
@@ -124,7 +126,9 @@ public class RunClasses implements TestExecutionListener {
 
   @Override
   public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-    boolean usedBroker = OttlaNode.killAllExcept(sharedNodes.remove(test));
+    List<OttlaNode> shared = sharedNodes.remove(test);
+    boolean keepsNodes = test.isTest() && test.getUniqueId().matches(SHARING_CLASSES);
+    boolean usedBroker = OttlaNode.killAllExcept(keepsNodes ? OttlaNode.running() : shared);
     KeyPairs.releaseAll();
     List<Throwable> failures = DeferredFailures.drain();
     boolean isAborted = result.getStatus() == TestExecutionResult.Status.ABORTED;
