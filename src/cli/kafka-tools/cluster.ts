@@ -20,7 +20,10 @@ export const kafkaCluster: Tool = {
     const command = context.options.words.join(' ');
     if (command === 'cluster-id') await printClusterId(context);
     else if (command === 'api-versions') await printApiVersions(context);
-    else throw new ToolError(`Ottla implements only the commands cluster-id and api-versions, not "${command}".`);
+    else
+      throw new ToolError(
+        `Ottla implements only the commands cluster-id and api-versions, not "${command}". Use Apache Kafka's own script for the rest.`,
+      );
     return 0;
   },
 };

@@ -64,7 +64,10 @@ export const kafkaRunClass: Tool = {
       throw new ToolError(`Ottla does not implement ${className}, and has no JVM. ${advice}`);
     }
     if (script in MISSING_SCRIPTS) refuseScript(script);
-    if (options.has('daemon')) throw new ToolError('Ottla does not implement -daemon for any class but kafka.Kafka.');
+    if (options.has('daemon'))
+      throw new ToolError(
+        'Ottla does not implement -daemon for any class but kafka.Kafka. Remove it, and end the line with &.',
+      );
     return runCommand([script, ...args]);
   },
 };

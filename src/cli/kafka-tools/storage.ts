@@ -34,7 +34,9 @@ export const kafkaStorage: Tool = {
       return runOttla(['format', ...given.flatMap(flagsOf)]);
     }
     if (command !== 'info' && command !== 'random-uuid') {
-      throw new ToolError(`Ottla implements the commands random-uuid, format and info, but not "${command}".`);
+      throw new ToolError(
+        `Ottla implements the commands random-uuid, format and info, but not "${command}". Use Apache Kafka's own script for the rest.`,
+      );
     }
     const stray = given.find((name) => command !== 'info' || name !== 'config');
     if (stray !== undefined) throw new ToolError(`${command} does not take --${stray}.`);

@@ -79,7 +79,9 @@ function prefixCorrection(name: string, listeners: readonly string[]): Correctio
     const name = `listener.name.${dotted}${scoped.slice(dotted.length)}`;
     const isMeaningful = isListenerSetting(name) || securityCorrection(name) !== null;
     // With a listener such as INTERNAL_SSL, `internal.ssl.` may also be another listener's name and the start of a key.
-    return isMeaningful ? { name, isClose: true } : { name: `listener.name.${dotted}.${rest}`, isClose: false };
+    // Only ignoring `ssl.client.auth` would leave that listener open.
+    if (isMeaningful) return { name, isClose: true };
+    return { name: `listener.name.${dotted}.${rest}`, isClose: rest === 'ssl.client.auth' };
   }
   const likely = correctionAmong(listener.toLowerCase(), listeners);
   return { name: `listener.name.${likely.name}.${rest.toLowerCase()}`, isClose: likely.isClose };
@@ -108,12 +110,13 @@ export function checkSecurityNames(config: SecuredConfig, given: GivenSettings, 
         : "applies to no listener (the prefix must be lower case and contain a listener's name)";
     const suggestion = `did you mean ${spelledLike(setting, likely.name)}?`;
     // A misspelled prefix does no harm if the same setting is also given with the correct prefix.
-    const isSetting = ofKey !== null || isListenerSetting(likely.name);
-    const isTypo = isSetting && likely.isClose && (ofPrefix === null || (ofPrefix.isClose && !given.has(likely.name)));
+    const isPlausible = ofKey === null ? isListenerSetting(likely.name) : ofKey.isClose || ofPrefix?.isClose !== false;
+    const isTypo =
+      isPlausible && likely.isClose && (ofPrefix === null || (ofPrefix.isClose && !given.has(likely.name)));
     if (isSecured && isTypo) {
       findings.problem(`${setting.typed} ${fault}; ${suggestion} Correct it or remove it.`, [name]);
     } else
-      findings.warn(`${setting.typed} ${fault} and is ignored${isSetting ? `; ${suggestion}` : ''}`, {
+      findings.warn(`${setting.typed} ${fault} and is ignored${isPlausible ? `; ${suggestion}` : ''}`, {
         names: [setting.typed],
       });
   }

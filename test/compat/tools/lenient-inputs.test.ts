@@ -43,6 +43,12 @@ const REFUSED = [
   [`${PRODUCE} --request-timeout-ms 9999999999`],
   [`${PRODUCE} --message-send-max-retries -1`],
   [`${PRODUCE} --command-property max.request.size=9999999999`],
+  [`${PRODUCE} --command-property max.in.flight.requests.per.connection=6`],
+  [`${PRODUCE} --command-property delivery.timeout.ms=2499`],
+  [`${PRODUCE} --socket-buffer-size -5`],
+  [`${CONSUME} --command-property session.timeout.ms=3000`],
+  [`${CONSUME} --command-property max.poll.records=0`],
+  [`${RESET} --to-earliest --timeout 3000000000`],
   [`${PRODUCE} --compression-codec GZIP`],
   [`${PRODUCE} --command-property acks=ALL`],
 ];
@@ -60,7 +66,9 @@ const ACCEPTED = [
   [DELETE, offsets('0')],
   [LIST, 'request.timeout.ms=+5000 \ndefault.api.timeout.ms=20000\nlinger.ms=soon'],
   [`${CONSUME} --timeout-ms 9999999999 --command-property enable.auto.commit=FALSE`],
-  [`${PRODUCE} --max-block-ms 9999999999`],
+  [`${PRODUCE} --max-block-ms 9999999999 --socket-buffer-size -1 --command-property delivery.timeout.ms=2500`],
+  [`${PRODUCE} --command-property enable.idempotence=false --command-property max.in.flight.requests.per.connection=6`],
+  [`${CONSUME} --command-property session.timeout.ms=3001`],
 ];
 
 describe.skipIf(toolchain.kind === 'missing')(suiteTitle("the inputs of Kafka's commands", toolchain), () => {

@@ -67,12 +67,17 @@ describe("a listener's name with a single underscore", () => {
 
   test.each([
     ['KAFKA_LISTENER_NAME_INTERNAL_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM', /INTERNAL__SSL_SSL_ENDPOINT_\w+\?$/],
-    ['KAFKA_LISTENER_NAME_INTERNAL_SSL_VENDOR_MODE', /is ignored/],
+    ['KAFKA_LISTENER_NAME_INTERNAL_SSL_VENDOR_MODE', /is ignored$/],
     ['KAFKA_LISTENER_NAME_INTERNAL_A_B_SSL_MODE', /is ignored$/],
   ])('only warns of %s, whose correction is no setting', (variable, warning) => {
     expect(load({ ...on('INTERNAL_SSL', 'SSL'), [variable]: 'x' }).notes.split('\n')).toContainEqual(
       expect.stringMatching(warning),
     );
+  });
+
+  test('is still refused where ignoring it would leave the listener open', () => {
+    const environment = { ...on('INTERNAL_SSL', 'SSL'), KAFKA_LISTENER_NAME_INTERNAL_SSL_CLIENT_AUTH: 'required' };
+    expect(() => load(environment)).toThrow('did you mean KAFKA_LISTENER_NAME_INTERNAL__SSL_SSL_CLIENT_AUTH?');
   });
 
   test('does not take the setting of a listener with a shorter name', () => {

@@ -70,6 +70,8 @@ function resetOf(options: ToolOptions, settings: Properties, nowMs: number): Sub
     throw invalid(`--from-beginning contradicts auto.offset.reset=${text}. Remove one of them.`);
   }
   const durationMs = resetDurationMs(text ?? '');
+  if (durationMs === null && text?.startsWith('by_duration:'))
+    throw invalid(`auto.offset.reset=${text} needs a duration in days or less, such as by_duration:P7DT12H.`);
   if (durationMs === null) return choiceOf(settings, 'auto.offset.reset', ['latest', 'earliest', 'none']);
   return { timestamp: nowMs - durationMs };
 }

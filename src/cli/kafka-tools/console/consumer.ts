@@ -141,7 +141,7 @@ async function formatterOf(context: ToolContext, connection: Connection, byDefau
   const kind = className === undefined ? 'Default' : FORMATTER_CLASS.exec(className)?.[1];
   if (kind === undefined && type === undefined) {
     throw new ToolError(
-      `Ottla does not implement --formatter ${className}. "ottla consume" decodes internal topics and records that have a schema.`,
+      `Ottla does not implement --formatter ${className}. "ottla consume --decode" decodes internal topics and records that have a schema.`,
     );
   }
   if (kind === 'NoOp') return async () => Buffer.alloc(0);

@@ -51,7 +51,7 @@ export function deserializerOf(properties: Properties, field: 'key' | 'value' | 
   const type = types.find((each) => className === `${PACKAGE}${each}Deserializer`);
   if (type === undefined) {
     throw invalid(
-      `The ${name} ${className} is not implemented. Use ${PACKAGE}<Type>Deserializer with one of ${types.join(', ')}. "ottla consume" decodes records that have a schema.`,
+      `The ${name} ${className} is not implemented. Use ${PACKAGE}<Type>Deserializer with one of ${types.join(', ')}. "ottla consume --decode" decodes records that have a schema.`,
     );
   }
   // The formatter removes its own prefix before it passes a property to the deserializer.

@@ -48,6 +48,9 @@ export class LineWriter {
       choiceOf(settings, 'enable.idempotence', acks === 1 ? ['false', 'true'] : ['true', 'false']) === 'true';
     if (isIdempotent && acks === 1) throw invalid('enable.idempotence=true needs acks=all.');
     const compression = choiceOf(settings, 'compression.type', compressionTypes);
+    // Of the three classes, Kafka 4 has only RoundRobinPartitioner, so the advice names no other.
+    if (!PARTITIONERS.some((each) => each.toLowerCase() === settings.get('partitioner.class')?.trim().toLowerCase()))
+      refuseProperties(settings, ['partitioner.class'], `Remove it, or use ${PARTITIONERS[1]}.`);
     const partitioner = choiceOf(settings, 'partitioner.class', PARTITIONERS);
     const isRoundRobin = partitioner.endsWith('RoundRobinPartitioner');
     this.#session = session;

@@ -58,6 +58,7 @@ export const kafkaConsumerGroups: Tool = {
     }
     assertUsage(options);
     const timeoutMs = options.integer('timeout', 64) ?? DEFAULT_TIMEOUT_MS;
+    if (timeoutMs >= 2 ** 31) options.tolerate('a --timeout beyond 32 bits', `Give at most ${2 ** 31 - 1}.`);
     const { client } = await connect({ waitMs: timeoutMs });
     try {
       await ACTIONS[action]({

@@ -28,6 +28,7 @@ const REASONS: Readonly<Record<string, string>> = {
 const KAFKA_MESSAGES: Readonly<Record<string, string>> = {
   OFFSET_OUT_OF_RANGE: 'The requested offset is not within the range of offsets maintained by the server.',
   POLICY_VIOLATION: 'Request parameters do not satisfy the configured policy.',
+  TOPIC_AUTHORIZATION_FAILED: 'Topic authorization failed.',
 };
 
 /** The new start of the log, or the latest failure, by partition name. */

@@ -42,7 +42,10 @@ export function schemaFormatter(
   { session, isTerminal }: { readonly session: RegistrySession; readonly isTerminal: boolean },
 ): (record: BatchRecord) => Promise<Buffer> {
   refuseSerializerProperties(properties);
-  if (isOn(properties, 'use.latest.version')) throw invalid('use.latest.version is not implemented for a consumer.');
+  if (isOn(properties, 'use.latest.version'))
+    throw invalid(
+      'use.latest.version is not implemented for a consumer. Remove it to decode each record with its own schema.',
+    );
   const layout = new Map([...properties].filter(([name]) => LAYOUT_PROPERTIES.some((each) => name.startsWith(each))));
   const format = defaultFormatter(layout, { isTerminal });
   const nullLiteral = properties.get('null.literal') ?? 'null';

@@ -36,7 +36,9 @@ export function matcherOf(pattern: string): (name: string) => boolean {
     .replace(/^["']+|["']+$/g, '');
   // Both engines would give these forms of Java another meaning, which could delete the wrong topics.
   if (/\[[^\]]*(&&|\[)/.test(source))
-    throw new ToolError(`Ottla does not implement nested character classes: ${source}`);
+    throw new ToolError(
+      `Ottla does not implement nested character classes: ${source}. List the characters in one class.`,
+    );
   // JavaScript has Java's lookarounds, and RE2 has its escapes and inline flags.
   try {
     const whole = new RegExp(`^(?:${new RegExp(source, 'u').source})$`, 'u');
