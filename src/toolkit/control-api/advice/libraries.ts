@@ -1,4 +1,4 @@
-/** Recognizes a client's library. The result selects the words of advice, and never decides a verdict of `ottla check`. */
+/** Recognizes a client's library. The result selects the words of advice and some rules of `explain`, but never decides a verdict of `ottla check`. */
 import type { Read } from '../../../apis/evidence/fetch-notes.ts';
 import type { MemberNote } from '../../../apis/evidence/group-notes.ts';
 import { rewindsWholeRequest } from '../../../base/client-traits.ts';
