@@ -29,7 +29,10 @@ export function invocation(
     const isLocalInstall =
       (project !== undefined && (searchPath === undefined || /^[.\\/]*$/.test(relativePath(project)))) ||
       (packageManager !== undefined && script.includes('node_modules'));
-    if (isLocalInstall && isFound('npx')) return 'npx ottla';
+    // In a clone, npx runs the clone's own command.
+    const isStartedInClone =
+      environment['npm_package_name'] === 'ottla' && environment['npm_lifecycle_event'] === 'start';
+    if ((isLocalInstall || isStartedInClone) && isFound('npx')) return 'npx ottla';
     if (basename(script) === 'ottla') return programWord(script, searchPath, shown);
     // Version managers put a shim on the PATH, so `node` need not be this executable itself.
     return `node ${shellWord(shown(script))}`;

@@ -182,7 +182,11 @@ async function writeAll(
   const missing = await session.client.topic(topic, 'The other topics are').catch((error: unknown) => error);
   await producer.check([{ topic, records: [] }]);
   if (missing instanceof TestkitError && missing.code === 'OTTLA_NOT_FOUND') {
-    output.warn(`${missing.message} This command has created ${quoted(topic)}.`);
+    // The name of a broker's first topic cannot be a typing error for another.
+    const { topics } = await session.client.retrying(() => session.client.metadata(null));
+    if (topics.every(({ name, isInternal }) => isInternal || name === topic))
+      output.notice(`This command has created topic ${quoted(topic)}.`);
+    else output.warn(`${missing.message} This command has created ${quoted(topic)}.`);
   }
   if (flags.tombstone === true && flags.partition === undefined)
     await warnOfStrayTombstones(context, { topic, partitioner });

@@ -174,3 +174,10 @@ test.each([
 ])('a CLI that runs as %s suggests commands that begin with %s', (script, command) => {
   expect(invocation(script, {})).toBe(command);
 });
+
+test.each([
+  ['ottla', 'npx ottla'],
+  ['my-app', 'node main.cjs'],
+])('"npm start" in the package %s suggests commands that begin with %s', (name, command) => {
+  expect(invocation('main.cjs', { npm_package_name: name, npm_lifecycle_event: 'start' })).toBe(command);
+});

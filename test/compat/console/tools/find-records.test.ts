@@ -110,6 +110,23 @@ describe.skipIf(browser.kind === 'missing')(suiteTitle('finding and reading reco
     await page.close();
   });
 
+  test.each([false, true])(
+    'offers a column only on the current line, unless the screen has touch (%s)',
+    async (hasTouch) => {
+      const kafka = await startTestkit('broker', { topics });
+      await kafka.produce('orders', orders(0, 8));
+      const page = await openConsole(kafka, '#/topics/orders?record=1:2', { hasTouch });
+      const opacities = () =>
+        page
+          .locator('.json-tree .column-button')
+          .evaluateAll((all) => all.map((each) => getComputedStyle(each).opacity).join(''));
+      await expect.poll(opacities).toMatch(hasTouch ? /^1{3,}$/ : /^0{3,}$/);
+      await page.getByRole('treeitem').nth(1).hover();
+      await page.getByRole('treeitem').nth(2).focus();
+      expect(await opacities()).toMatch(hasTouch ? /^1+$/ : /^110+$/);
+    },
+  );
+
   test('shows chosen fields as columns, and remembers them', async () => {
     const kafka = await startTestkit('broker', { topics });
     await kafka.produce('orders', orders(0, 8));

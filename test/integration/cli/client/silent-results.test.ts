@@ -29,6 +29,13 @@ test('produce does not ask to choose another topic after it has created one', as
   expect(await stderrOf('produce greetings x')).toMatch(/"greetings"\. The other topics are .*"orders".*created/);
 });
 
+test("produce reports a broker's first topic without a warning", async () => {
+  const kafka = await Broker.start({ port: 0, ephemeral: true });
+  onTestFinished(() => kafka.stop());
+  const { stderr } = await clientCli('-b', kafka.bootstrapServers)('produce greetings hello');
+  expect(stderr).toBe('This command has created topic "greetings".\n');
+});
+
 test('produce names a topic that it creates, and seek a group', async () => {
   const { stderrOf } = await start();
   expect(await stderrOf('produce ordres x')).toMatch(/"ordres".*Did you mean "orders".*created/);
