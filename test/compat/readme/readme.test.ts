@@ -3,6 +3,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
 import { stepsOf } from '../../support/page-steps.ts';
 import { repositoryPath, temporaryFolder } from '../../support/processes.ts';
 import { prepareJava, suiteTitle } from '../../support/toolchain.ts';
@@ -59,6 +60,19 @@ describe('the documented commands', { timeout: 900_000 }, () => {
     await follow('README.md', FIRST_FOLDER);
     expect(outputOf(/^npx ottla consume /)).toBe('hello\n');
     expect(outputOf(/^npm test$/)).toMatch(/^[1-9]\d* passed, 0 failed$/m);
+  });
+
+  test('docs/start/install.md', () => follow('docs/start/install.md', FIRST_FOLDER));
+
+  test('the opening of docs/start/global-setup.md', () =>
+    follow('docs/start/global-setup.md', 'first-project', '\n## '));
+
+  test("the commands of docs/start/ci.md's workflow", async () => {
+    const { jobs } = parse(/```yaml\n(.*?)```/s.exec(pageText('docs/start/ci.md'))![1]);
+    const commands = ['npm pkg set scripts.test="vitest run"', ...jobs.test.steps.flatMap(({ run }) => run ?? [])];
+    reader.directory = join(folder.path, 'first-project');
+    await reader.follow(commands.map((text) => ({ kind: 'command', text })));
+    expect(outputOf(/^npx ottla run -- npm test$/)).toContain('1 passed');
   });
 
   test('the installation of docs/start/tutorial.md', () =>
