@@ -66,7 +66,7 @@ export function headlineRows(runs: Runs, phase: 'warm' | 'cold'): BenchRow[] {
   });
 }
 
-/** The `backlog` and `reads` benchmarks judge the CPU time of reading. */
+/** The `backlog` benchmark judges the CPU time of reading. */
 function cpuTargetOf(workload: Workload): Pick<BenchRow, 'target'> {
   if (workload === CONSUME || isOlder(workload)) return {};
   return { target: workload === 'uncompressed' ? 0.7 : 1 };

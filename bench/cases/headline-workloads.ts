@@ -3,11 +3,10 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runOrThrow } from '../../test/support/processes.ts';
-import { type Measurement, runGoClient, startKfake } from '../harness/go-clients.ts';
+import { type Contender, type Measurement, runGoClient, startKfake } from '../harness/go-clients.ts';
 import { noteRaw } from '../harness/raw.ts';
 import { startServer } from '../harness/side-by-side.ts';
 import { startCpuClock, untilQuiet } from '../harness/thread-times.ts';
-import type { Contender } from './floor.ts';
 import { CACHED, CONSUME, EVICTED, isOlder, type Kind, type Sample, SINGLES, type Workload } from './headline-rows.ts';
 
 /** The number of records of each kind of workload. */

@@ -4,10 +4,10 @@ import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
 import type { BenchOptions, BenchRow, BenchSize } from '../harness/bench.ts';
 import { runCold, runWarm } from '../harness/java-clients.ts';
 import { createTopic, waitForEnd } from '../harness/log-data.ts';
+import { produceRecords } from '../harness/producer-tool.ts';
 import { noteRaw } from '../harness/raw.ts';
 import { alternate, ROUNDS, rehearse, rowOf, type Sample, startServer, together } from '../harness/side-by-side.ts';
 import { untilIdle } from '../harness/watch.ts';
-import { produceRecords } from './produce.ts';
 
 const COUNTS: Readonly<Record<BenchSize, Record<'unloaded' | 'besideLoad', { warmUp: number; records: number }>>> = {
   smoke: { unloaded: { warmUp: 50, records: 50 }, besideLoad: { warmUp: 17, records: 17 } },

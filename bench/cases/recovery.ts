@@ -42,7 +42,7 @@ export async function benchRecovery({ size }: BenchOptions): Promise<BenchRow[]>
 function startsOf({ directories, partitions }: Layout, size: BenchSize) {
   const batchSize = 16_384;
   const count = Math.floor((MEGABYTES[size] * MIB) / batchSize / partitions);
-  const shape = { count, batchSize, recordSize: 1024, keyCount: 0 };
+  const shape = { count, batchSize, recordSize: 1024 };
   const properties: Record<string, string> =
     directories === 1 ? {} : { 'log.dirs': foldersIn('<data>', directories).join(',') };
   return alternate(1, async (kind) => {
@@ -55,7 +55,7 @@ function startsOf({ directories, partitions }: Layout, size: BenchSize) {
       const ends: number[] = [];
       for (let partition = 0; partition < partitions; partition++) {
         const folder = folders.find((each) => existsSync(join(each, `${TOPIC}-${partition}`)))!;
-        ends.push(await fillPartition(folder, TOPIC, shape, {}, partition));
+        ends.push(await fillPartition(folder, TOPIC, shape, partition));
       }
       const start = async (): Promise<number> => {
         const startMs = performance.now();

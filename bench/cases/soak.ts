@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel } from 'kafkajs';
 import { type BenchOptions, type BenchRow, median } from '../harness/bench.ts';
 import { createTopic, waitForEnd } from '../harness/log-data.ts';
+import { produceRecords } from '../harness/producer-tool.ts';
 import { startServer } from '../harness/side-by-side.ts';
 import { cpuSeconds, residentMegabytes } from '../harness/watch.ts';
-import { produceRecords } from './produce.ts';
 
 const TOPIC = 'soaked';
 const RECORDS_PER_SECOND = Number(process.env['SOAK_RECORDS_PER_SECOND'] ?? 20_000);

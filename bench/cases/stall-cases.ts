@@ -15,7 +15,6 @@ import {
 } from '../../test/support/clients/raw-client.ts';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
 import { createTopic, request, waitForEnd } from '../harness/log-data.ts';
-import { coordinator } from './groups.ts';
 import { type LongestWait, longestWaitDuring } from './second-client.ts';
 
 export interface Stall extends LongestWait {
@@ -267,4 +266,10 @@ export async function manyNames(broker: RunningBroker, count: number): Promise<S
     stalls.push({ name: `${api}, ${counted(count)} names`, ...wait });
   }
   return stalls;
+}
+
+/** Waits until the group has a coordinator. */
+async function coordinator(broker: RunningBroker, groupId: string): Promise<void> {
+  const body = { key: groupId, keyType: 0, coordinatorKeys: [groupId] };
+  while ((await request(broker, 'FindCoordinator', 2, body))['errorCode'] !== 0) await sleep(20);
 }

@@ -13,7 +13,7 @@ export interface BenchRow {
   readonly targetAtLeast?: number;
 }
 
-/** `smoke` only checks that a benchmark works. `quick` is sized so that `all --quick` takes at most twenty minutes. */
+/** `smoke` only checks that a benchmark works. `quick` has less data and fewer rounds. */
 export type BenchSize = 'smoke' | 'quick' | 'full';
 
 /** The command-line options that a benchmark receives. */
@@ -27,25 +27,6 @@ export interface BenchOptions {
 
 /** A mistake on the command line, which is printed without a stack trace. */
 export class BenchUsageError extends Error {}
-
-/** Microseconds per call: the median over `rounds` runs of about `roundMs` each, after a warm-up. */
-export function measureMicroseconds(action: () => unknown, roundMs = 100, rounds = 5): number {
-  let calls = 1;
-  for (;;) {
-    const elapsed = timeCalls(action, calls);
-    if (elapsed >= roundMs) break;
-    calls = Math.max(calls * 2, Math.ceil((calls * roundMs) / Math.max(elapsed, 0.01)));
-  }
-  const samples: number[] = [];
-  for (let round = 0; round < rounds; round++) samples.push((timeCalls(action, calls) * 1000) / calls);
-  return median(samples);
-}
-
-function timeCalls(action: () => unknown, calls: number): number {
-  const start = performance.now();
-  for (let i = 0; i < calls; i++) action();
-  return performance.now() - start;
-}
 
 /** Returns the median. For an even count, that is the mean of the middle two samples. */
 export function median(samples: readonly number[]): number {
@@ -61,7 +42,7 @@ export function ratioOf(row: BenchRow): number | null {
   return row.apache === undefined ? null : row.value / row.apache;
 }
 
-const UNITS_OF_MORE = new Set(['records/s', 'transactions/s', 'topics/s', 'offsets/s', 'MB/s', 'MiB/s', '%', '']);
+const UNITS_OF_MORE = new Set(['records/s', 'transactions/s', 'topics/s', 'MB/s', 'MiB/s', '%', '']);
 
 /** The row's bound decides the direction. Without one, higher is better only for rates, percentages and counts. */
 export function isMoreBetter({ unit, target, targetAtLeast }: BenchRow): boolean {

@@ -2,7 +2,13 @@
 import { join } from 'node:path';
 import { repositoryPath, runOrThrow, startProcess } from '../../test/support/processes.ts';
 import { prepareGo, toolsOf } from '../../test/support/toolchain.ts';
-import type { Contender } from '../cases/floor.ts';
+
+/** A running server, as the clients and the measuring code see it. */
+export interface Contender {
+  readonly bootstrap: string;
+  readonly pid: number;
+  remove(): Promise<void>;
+}
 
 /** The timed part of a workload. The commands that only create or delete a topic report nothing. */
 export interface Measurement {

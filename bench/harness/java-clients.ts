@@ -1,9 +1,9 @@
 /**
  * Runs Kafka's tools and our Java programs (test/compat/java/programs) by their main class. A new JVM spends most of a short run on JIT
- * compilation of the client, whichever server it uses. See "Warm clients" in bench/README.md.
+ * compilation of the client, whichever server it uses.
  */
 import { ToolHost, toolClasses } from '../../test/compat/java/tool-host.ts';
-import { runOrThrow, startProcess } from '../../test/support/processes.ts';
+import { runOrThrow } from '../../test/support/processes.ts';
 import { type JavaToolchain, prepareJava, programArguments, toolsOf } from '../../test/support/toolchain.ts';
 import { noteRaw } from './raw.ts';
 import { jvmOptionsOf } from './smoke.ts';
@@ -17,20 +17,10 @@ const clientJvmOptions = ['-Xmx512m', '-Xms512m', '-server', '-XX:+UseG1GC'];
 let java: Promise<JavaToolchain> | undefined;
 /** The long-lived JVM of each main class. */
 const hosts = new Map<string, ToolHost>();
-let areAllCold = false;
 
 export function toolchain(): Promise<JavaToolchain> {
   java ??= prepareJava().then(toolsOf);
   return java;
-}
-
-export function areClientsCold(): boolean {
-  return areAllCold;
-}
-
-/** Makes all later calls of `runWarm` behave like `runCold`. */
-export function keepClientsCold(): void {
-  areAllCold = true;
 }
 
 /** Runs the client in a new JVM, as Kafka's scripts do. */
@@ -43,7 +33,6 @@ export const runCold: RunClient = async (mainClass, args, expectedMs = 0) => {
 
 /** Runs the client in a JVM that all runs of this main class share, for all servers. Callers should discard the first runs, which warm it up. */
 export const runWarm: RunClient = async (mainClass, args, expectedMs = 0) => {
-  if (areAllCold) return runCold(mainClass, args, expectedMs);
   const printed = await runHosted(
     mainClass,
     args,
@@ -73,31 +62,4 @@ async function runHosted(mainClass: string, args: readonly string[], expectedMs:
 export async function stopWarmClients(): Promise<void> {
   for (const host of hosts.values()) await host.stop();
   hosts.clear();
-}
-
-/** Starts a long-running Java program that prints one line for each line of input. `ask` rejects if the program has exited. */
-export async function startProgram(
-  program: string,
-  args: readonly string[],
-  jvmOptions: readonly string[],
-): Promise<{ ask(line: string): Promise<string>; stop(): Promise<void> }> {
-  const options = programArguments(
-    await toolchain(),
-    jvmOptionsOf([...clientJvmOptions, ...jvmOptions]),
-    program,
-    args,
-  );
-  let answer: (line: string) => void = () => undefined;
-  const running = startProcess('java', options, { stdin: true, onStdoutLine: (line) => answer(line) });
-  setTimeout(() => void running.stop(), 2 * CLIENT_TIMEOUT_MS).unref();
-  noteRaw(`$ ${[program, ...args].join(' ')}`);
-  return {
-    ask: (line) =>
-      new Promise((resolve, reject) => {
-        answer = resolve;
-        void running.exited.then(() => reject(new Error(`${program} has exited: ${running.output()}`)));
-        running.child.stdin?.write(`${line}\n`);
-      }),
-    stop: () => running.stop(),
-  };
 }

@@ -1,6 +1,5 @@
-// Test data for the log benchmarks: record batches, and whole partitions written into the directory of a stopped broker.
+// Test data for the benchmarks: record batches, and whole partitions written into the directory of a stopped broker.
 import { NodeFileSystem } from '../../src/io/node-file-system.ts';
-import type { LogConfig } from '../../src/log/log-config.ts';
 import { buildBatch } from '../../src/wire/records/records.ts';
 import { type Body, RawConnection } from '../../test/support/clients/raw-client.ts';
 import type { RunningBroker } from '../../test/support/clusters/brokers.ts';
@@ -10,36 +9,20 @@ import { isAlive } from './watch.ts';
 export interface BatchShape {
   readonly count: number;
   readonly batchSize: number;
-  /** The size of each record's key and value together, in bytes. */
+  /** The size of each record's value, in bytes. */
   readonly recordSize: number;
-  /** The number of distinct keys, which repeat in a scattered but fixed order. With 0, records have no key. */
-  readonly keyCount: number;
 }
 
-/** This step is coprime to every key count in use, so each key occurs once in `keyCount` consecutive records. */
-const KEY_STEP = 7_919;
 const RECORD_OVERHEAD = 10;
 
-/** Builds the batch at position `index`, of about `batchSize` bytes. The position determines its keys. */
-export function batchAt(shape: BatchShape, index: number): Buffer {
-  const { batchSize, recordSize, keyCount } = shape;
-  const recordCount = recordsPerBatch(shape);
-  const records: { key: Buffer | null; value: Buffer }[] = [];
-  for (let i = 0; i < recordCount; i++) {
-    const number = index * recordCount + i;
-    const key = keyCount === 0 ? null : Buffer.from(String((number * KEY_STEP) % keyCount).padStart(10, '0'));
-    const value = Buffer.alloc(recordSize - (key?.length ?? 0), `${number} of ${batchSize}, `);
-    records.push({ key, value });
-  }
+/** Builds the batch at position `index`, of about `batchSize` bytes. */
+function batchAt({ batchSize, recordSize }: BatchShape, index: number): Buffer {
+  const length = Math.max(1, Math.floor(batchSize / (recordSize + RECORD_OVERHEAD)));
+  const records = Array.from({ length }, (_, record) => ({
+    key: null,
+    value: Buffer.alloc(recordSize, `${index * length + record} of ${batchSize}, `),
+  }));
   return buildBatch({ nowMs: Date.now(), records });
-}
-
-export function recordsPerBatch({ batchSize, recordSize }: BatchShape): number {
-  return Math.max(1, Math.floor(batchSize / (recordSize + RECORD_OVERHEAD)));
-}
-
-export function batchesOf(shape: BatchShape): Buffer[] {
-  return Array.from({ length: shape.count }, (_, index) => batchAt(shape, index));
 }
 
 export async function request(
@@ -102,12 +85,10 @@ export async function fillPartition(
   dataPath: string,
   topic: string,
   shape: BatchShape,
-  config: Partial<LogConfig>,
-  partition = 0,
+  partition: number,
 ): Promise<number> {
   const directory = openLogDirectory(new NodeFileSystem(), { path: dataPath });
-  const merged = { ...defaultLogConfig, ...config };
-  await directory.loadLogs(() => merged);
+  await directory.loadLogs(() => defaultLogConfig);
   const log = directory.log(topic, partition);
   if (log === undefined) throw new Error(`${dataPath} has no log for ${topic}-${partition}`);
   for (let index = 0; index < shape.count; index++) {

@@ -1,6 +1,5 @@
 // Measures the event-loop delay inside a broker process: `node --import probe.js?path=<file>`. On SIGUSR2, the probe replaces that file
-// with its figures as JSON. It then discards its samples if `<file>.reset` exists, and pauses until the next signal if `<file>.paused`
-// exists.
+// with its figures as JSON. It then discards its samples if `<file>.reset` exists.
 //
 // A timer is late either because the event loop was busy or because the kernel ran other processes. The main thread's CPU time between two
 // ticks separates the two causes, because it counts only the event loop's own work.
@@ -32,7 +31,7 @@ function percentile(values: number[], share: number): number {
 
 if (path !== null && isMainThread) {
   const threadMs = threadTimer();
-  // `monitorEventLoopDelay` is not used, because it would count a pause of the probe as a delay.
+  // `monitorEventLoopDelay` is not used, because it cannot report the CPU time between two ticks.
   let delays: number[] = [];
   let timeBudget: number[] = [];
   let last = { wallMs: 0, threadMs: 0 };
@@ -56,9 +55,8 @@ if (path !== null && isMainThread) {
       count: delays.length,
     };
     if (existsSync(`${path}.reset`)) [delays, timeBudget] = [[], []];
-    const goesOn = !existsSync(`${path}.paused`);
     writeFileSync(`${path}.written`, JSON.stringify(taken));
     renameSync(`${path}.written`, path);
-    if (goesOn) start();
+    start();
   });
 }

@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- --profile <name>` runs only Ottla, with V8's profilers enabled in each broker process. They write a .cpuprofile and a
- * .heapprofile when the process exits. An in-process benchmark is rerun in a profiled child process.
+ * .heapprofile when the process exits.
  */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';

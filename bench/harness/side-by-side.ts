@@ -1,24 +1,22 @@
 /**
- * Measures Apache Kafka and Ottla alternately (A B A B …) on one machine, with the same clients and the same properties. Apache Kafka's JVM
- * gets the options of its start script.
+ * Measures Apache Kafka and Ottla alternately (A B A B …) with the same clients and the same properties, because the speed of a shared
+ * machine can drift by a third within a minute. Apache Kafka's JVM gets the options of its start script.
  */
 import { type RunningBroker, startApacheKafka, startOttla } from '../../test/support/clusters/brokers.ts';
 import { runOrThrow } from '../../test/support/processes.ts';
 import { javaArguments } from '../../test/support/toolchain.ts';
-import { type Contender, startFloor } from '../cases/floor.ts';
 import { type BenchRow, type BenchSize, BenchUsageError, median } from './bench.ts';
-import { areClientsCold, runStorageTool, toolchain } from './java-clients.ts';
+import { runStorageTool, toolchain } from './java-clients.ts';
 import { profileArguments } from './profile.ts';
 import { noteRaw } from './raw.ts';
 import { isSmokeRun, jvmOptionsOf } from './smoke.ts';
-import { newProbe, restProbe, untilIdle, watched } from './watch.ts';
+import { newProbe, watched } from './watch.ts';
 
-export { cpuSeconds, cpuSecondsOf, residentMegabytes } from './watch.ts';
+export { cpuSeconds, residentMegabytes } from './watch.ts';
 
 export type ServerKind = RunningBroker['kind'];
 
-export const SERVER_KINDS: readonly ServerKind[] = ['apache', 'ottla'];
-const CONTENDER_KINDS: readonly ContenderKind[] = [...SERVER_KINDS, 'floor'];
+const SERVER_KINDS: readonly ServerKind[] = ['apache', 'ottla'];
 let isAlone = false;
 let hasStandIn = false;
 const shippedJvmOptions = [
@@ -49,16 +47,8 @@ export async function startServer(
   return watched(await startOttla({ ...options, nodeArguments }), probe);
 }
 
-/** Apache Kafka, Ottla, or the "floor": the bare Node program in bench/cases/floor-broker.ts. */
-export type ContenderKind = ServerKind | 'floor';
-
-function startContender(kind: ContenderKind, properties?: Readonly<Record<string, string>>): Promise<Contender> {
-  return kind === 'floor' ? startFloor() : startServer(kind, properties);
-}
-
 /** Warms up the client's JVM by running `work` against a temporary broker that is not measured. */
 export async function rehearse(work: (broker: RunningBroker) => Promise<unknown>): Promise<void> {
-  if (areClientsCold()) return;
   const broker = await startOttla();
   try {
     await work(broker);
@@ -67,7 +57,7 @@ export async function rehearse(work: (broker: RunningBroker) => Promise<unknown>
   }
 }
 
-/** The number of times that each server is measured. `quick` has one round, so that `all --quick` fits into twenty minutes. */
+/** The number of times that each server is measured. */
 export const ROUNDS: Readonly<Record<BenchSize, number>> = { smoke: 1, quick: 1, full: 3 };
 
 /** The servers that three-node benchmarks measure. A smoke run skips Apache Kafka, because three JVMs are too slow for it. */
@@ -78,7 +68,7 @@ export const KINDS_OF_THREE: Readonly<Record<BenchSize, readonly ServerKind[]>> 
 /** The figures of one run, by name. */
 export type Sample<Figure extends string> = Readonly<Record<Figure, number>>;
 
-export type Samples<Figure extends string> = Readonly<Record<ContenderKind, readonly Sample<Figure>[]>>;
+export type Samples<Figure extends string> = Readonly<Record<ServerKind, readonly Sample<Figure>[]>>;
 
 /** Implements --alone. A run then takes half the time, but targets that are ratios to Apache Kafka are not checked. */
 export function leaveApacheKafkaOut(): void {
@@ -102,62 +92,9 @@ export async function alternate<Figure extends string>(
   measure: (kind: ServerKind) => Promise<Sample<Figure>>,
   kinds: readonly ServerKind[] = SERVER_KINDS,
 ): Promise<Samples<Figure>> {
-  return take(rounds, kinds, (kind) => measure(kind));
-}
-
-export function together<Figure extends string>(parts: readonly Samples<Figure>[]): Samples<Figure> {
-  const of = (kind: ContenderKind) => parts.flatMap((part) => part[kind]);
-  return { apache: of('apache'), ottla: of('ottla'), floor: of('floor') };
-}
-
-/** Runs `measure` against each of the running servers alternately, `rounds` times. */
-export type InTurn = <Figure extends string>(
-  rounds: number,
-  measure: (server: Contender) => Promise<Sample<Figure>>,
-  kinds?: readonly ContenderKind[],
-) => Promise<Samples<Figure>>;
-
-/**
- * Keeps both servers and the bare Node program running during `use`, so that their short runs can follow each other closely. This matters
- * because the speed of a shared machine drifts by a third within a minute. A server's event-loop probe is paused while another server is
- * measured.
- */
-export async function withContenders<Result>(
-  properties: Readonly<Record<string, string>>,
-  use: (inTurn: InTurn) => Promise<Result>,
-): Promise<Result> {
-  const servers = new Map<ContenderKind, Contender>();
-  const inTurn: InTurn = (rounds, measure, kinds = CONTENDER_KINDS) =>
-    take(rounds, kinds, async (kind) => {
-      const server = servers.get(kind)!;
-      await restProbe(server.pid, false);
-      const sample = await measure(server);
-      await restProbe(server.pid, true);
-      await untilIdle(server.pid);
-      return sample;
-    });
-  try {
-    for (const kind of CONTENDER_KINDS.filter(takesPart)) {
-      const server = await startContender(kind, properties);
-      servers.set(kind, server);
-      await restProbe(server.pid, true);
-    }
-    return await use(inTurn);
-  } finally {
-    for (const server of servers.values()) await server.remove();
-  }
-}
-
-const takesPart = (kind: ContenderKind): boolean => !isAlone || kind === 'ottla';
-
-async function take<Figure extends string, Kind extends ContenderKind>(
-  rounds: number,
-  kinds: readonly Kind[],
-  measure: (kind: Kind) => Promise<Sample<Figure>>,
-): Promise<Samples<Figure>> {
-  const samples: Record<ContenderKind, Sample<Figure>[]> = { apache: [], ottla: [], floor: [] };
+  const samples: Record<ServerKind, Sample<Figure>[]> = { apache: [], ottla: [] };
   for (let round = 0; round < rounds; round++) {
-    for (const kind of kinds.filter(takesPart)) {
+    for (const kind of kinds.filter((each) => !isAlone || each === 'ottla')) {
       const sample = await measure(kind).catch((cause: unknown) => {
         throw new Error(`round ${round + 1} against ${kind} failed`, { cause });
       });
@@ -170,45 +107,17 @@ async function take<Figure extends string, Kind extends ContenderKind>(
   return samples;
 }
 
+export function together<Figure extends string>(parts: readonly Samples<Figure>[]): Samples<Figure> {
+  return { apache: parts.flatMap(({ apache }) => apache), ottla: parts.flatMap(({ ottla }) => ottla) };
+}
+
 /** Builds a row from both servers' medians of a figure. If Ottla ran alone, the row has no target. */
 export function rowOf<Figure extends string>(
   samples: Samples<Figure>,
   figure: Figure,
   row: Pick<BenchRow, 'name' | 'unit' | 'target' | 'targetAtLeast'>,
 ): BenchRow {
-  const of = (kind: ServerKind): number => medianOf(samples, kind, figure);
+  const of = (kind: ServerKind): number => median(samples[kind].map((sample) => sample[figure]));
   if (samples.apache.length === 0) return { name: row.name, unit: row.unit, value: of('ottla') };
   return { ...row, value: of('ottla'), apache: of('apache') };
-}
-
-const FLOOR_TARGET = 1.5;
-
-export function medianOf<Figure extends string>(samples: Samples<Figure>, kind: ContenderKind, figure: Figure): number {
-  return median(samples[kind].map((sample) => sample[figure]));
-}
-
-/** Returns a row with the clients' rate against the bare Node program, if that was measured. */
-export function floorRateRows<Figure extends string>(
-  samples: Samples<Figure>,
-  figure: Figure,
-  name: string,
-): BenchRow[] {
-  if (samples.floor.length === 0) return [];
-  const [value, apache] = [medianOf(samples, 'floor', figure), medianOf(samples, 'apache', figure)];
-  return [{ name: `${name}, with a bare Node program in Ottla's place`, unit: 'records/s', value, apache }];
-}
-
-/** Returns rows with the bare Node program's figure and Ottla's ratio to it, if that program was measured. */
-export function floorRows<Figure extends string>(samples: Samples<Figure>, figure: Figure, name: string): BenchRow[] {
-  if (samples.floor.length === 0) return [];
-  const of = (kind: ContenderKind): number => medianOf(samples, kind, figure);
-  return [
-    { name: `${name} of a bare Node program`, value: of('floor'), unit: 's/GB' },
-    {
-      name: `${name}, relative to the bare Node program`,
-      value: of('ottla') / of('floor'),
-      unit: '×',
-      target: FLOOR_TARGET,
-    },
-  ];
 }

@@ -10,9 +10,6 @@ import { isProfiling, profileArguments } from './profile.ts';
 import { javaOfServer, type ServerKind } from './side-by-side.ts';
 import { newProbe, noteProcess, noteServing, type Probe } from './watch.ts';
 
-/** The timeout is long, because a node that is killed during its shutdown must recover its logs at the next start. */
-const STOP_TIMEOUT_MS = 180_000;
-
 export class ThreeNodes {
   readonly kind: ServerKind;
   readonly #cluster: BrokerCluster;
@@ -52,40 +49,16 @@ export class ThreeNodes {
     return this.#cluster.processId(nodeId);
   }
 
-  portOf(nodeId: number): number {
-    return this.#cluster.portOf(nodeId);
-  }
-
   /** The running nodes as `nodeId=pid,…`, from which the Java programs choose the one to kill. */
   get processList(): string {
     return this.#cluster.runningIds.map((nodeId) => `${nodeId}=${this.processId(nodeId)}`).join(',');
   }
 
-  /** Kills the node with SIGKILL. */
-  async kill(nodeId: number): Promise<void> {
-    await this.note();
-    await this.#cluster.stopNode(nodeId, 'SIGKILL');
-  }
-
-  /** Restarts a node that was killed, whether by `kill` or by a Java program. */
+  /** Restarts a node that a Java program has killed. */
   async startAgain(nodeId: number): Promise<void> {
     await this.#cluster.stopNode(nodeId, 'SIGKILL');
     await this.#cluster.startNode(nodeId);
     await this.#forgetStart([nodeId]);
-  }
-
-  /** Shuts down all nodes cleanly and concurrently. */
-  async stopAll(): Promise<void> {
-    await this.note();
-    await Promise.all(
-      this.#cluster.runningIds.map((nodeId) => this.#cluster.stopNode(nodeId, 'SIGTERM', STOP_TIMEOUT_MS)),
-    );
-  }
-
-  /** Starts all nodes concurrently, and resolves when all of them respond. */
-  async startAll(): Promise<void> {
-    await Promise.all(this.nodeIds.map((nodeId) => this.#cluster.startNode(nodeId)));
-    await this.#forgetStart(this.nodeIds);
   }
 
   /** Records the resource usage of the running nodes. Call it before they exit. */

@@ -68,8 +68,6 @@ interface LoopTimes {
 /** The latest figures of each broker, by process id. */
 let seen = new Map<number, Seen>();
 let probes = 0;
-/** The probe of each running broker that has one, by process id. */
-const probeOf = new Map<number, Probe>();
 
 /** Controls probe.ts in a broker process. Several processes can share a probe if they are queried one at a time. */
 export interface Probe {
@@ -78,8 +76,6 @@ export interface Probe {
   take(pid: number): Promise<LoopTimes | null>;
   /** Discards the samples so far, which cover the broker's startup. */
   forget(pid: number): Promise<void>;
-  /** Pauses or resumes the probe at the next `take`. Its 100 wake-ups per second cost 10 to 20 ms of CPU time. */
-  rest(isResting: boolean): void;
 }
 
 export function newProbe(): Probe {
@@ -106,35 +102,8 @@ export function newProbe(): Probe {
       await probe.take(pid);
       rmSync(`${path}.reset`);
     },
-    rest(isResting) {
-      if (isResting) writeFileSync(`${path}.paused`, '');
-      else rmSync(`${path}.paused`, { force: true });
-    },
   };
   return probe;
-}
-
-/**
- * Measures a server's CPU time during `work`, with its probe paused. The result is at least one clock tick (10 ms), because a smoke run may
- * use less and callers divide by it.
- */
-export async function cpuSecondsOf<Result>(
-  pid: number,
-  work: () => Promise<Result>,
-): Promise<{ readonly result: Result; readonly seconds: number }> {
-  await restProbe(pid, true);
-  const before = cpuSeconds(pid);
-  const result = await work();
-  const seconds = Math.max(cpuSeconds(pid) - before, 1 / CLOCK_TICKS_PER_SECOND);
-  await restProbe(pid, false);
-  return { result, seconds };
-}
-
-/** Pauses or resumes the probe of this process, if it has one. */
-export async function restProbe(pid: number, isResting: boolean): Promise<void> {
-  const probe = probeOf.get(pid);
-  probe?.rest(isResting);
-  await probe?.take(pid);
 }
 
 /** Waits a few seconds at most for the process to use no more than a tenth of a core. A JVM keeps compiling after its clients have left. */
@@ -167,11 +136,9 @@ export async function noteProcess(kind: Seen['kind'], pid: number, probe: Probe 
   });
 }
 
-/** Registers the probe of a broker that has begun to serve, and discards the samples from its startup. */
+/** Discards the samples from the startup of a broker that has begun to serve. */
 export async function noteServing(pid: number, probe: Probe | null): Promise<void> {
-  if (probe === null) return;
-  probeOf.set(pid, probe);
-  await probe.forget(pid);
+  await probe?.forget(pid);
 }
 
 /** Wraps a broker so that its resource usage is recorded before each stop. */

@@ -21,9 +21,6 @@ export interface Result {
 /** A figure is a regression only if it is worse by more than this factor, because shared machines are noisy. */
 const TOLERANCE = 1.25;
 
-/** The suffix of `Result.machine` for a run with --cold-clients. */
-export const COLD_CLIENTS_MARK = ', with --cold-clients';
-
 export const resultsPath = join(repositoryPath, 'bench', 'results');
 
 /** Describes the hardware, the software versions and the current load average. */
@@ -82,14 +79,10 @@ export function readResults(folder: string): Result[] {
 export function compare(baselineFolder: string, folder: string): boolean {
   const baselines = new Map(readResults(baselineFolder).map((result) => [result.bench, result]));
   let [compared, worse] = [0, 0];
-  for (const { bench, size, rows, machine } of readResults(folder)) {
+  for (const { bench, size, rows } of readResults(folder)) {
     const baseline = baselines.get(bench);
     if (baseline?.size !== size) {
       console.log(`  Skipped ${bench}: this run is ${size}, but the baseline is ${baseline?.size ?? 'missing'}`);
-      continue;
-    }
-    if (machine.endsWith(COLD_CLIENTS_MARK) !== baseline.machine.endsWith(COLD_CLIENTS_MARK)) {
-      console.log(`  Skipped ${bench}: only one of the two runs used --cold-clients`);
       continue;
     }
     const old = new Map(baseline.rows.map((row) => [row.name, row]));

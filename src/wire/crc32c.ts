@@ -7,7 +7,7 @@ import { requireFrom } from '../base/require.ts';
  * which is plain JavaScript, handles short inputs, all inputs until the library is loaded, and platforms without it.
  */
 
-/** The smallest input size for which the native library is faster, as measured by bench/cases/wire-records.ts. */
+/** The smallest input size for which the native library was measured to be faster. */
 export const NATIVE_SIZE_MIN = 160;
 /**
  * The native library is loaded once JavaScript has processed this many bytes in inputs of at least `NATIVE_SIZE_MIN`,

@@ -47,14 +47,8 @@ describe('the performance targets', () => {
     expect(line.row?.value).toBe(60);
   });
 
-  test('a benchmark with its own event-loop delay target does not count toward the general one', () => {
-    const row = (value: number): BenchRow => ({ name: 'x: event-loop delay p99.9', value, unit: 'ms', target: 50 });
-    const lines = judge([result('a', row(7)), result('cluster-partitions', row(60))]).filter(({ row }) => row !== null);
-    expect(lines.map((line) => wordsOf(line).verdict)).toEqual(['pass', 'falls short']);
-  });
-
   test('a target whose benchmark did not run is reported as not measured', () => {
-    expect(wordsOf(judged('CPU time when idle', result('produce'))).verdict).toBe('not measured');
+    expect(wordsOf(judged('Spring Boot test: CPU time', result('latency'))).verdict).toBe('not measured');
   });
 });
 

@@ -10,54 +10,24 @@ import { repositoryPath, runOrThrow, temporaryFolder } from '../../support/proce
 /** The benchmarks that compare two servers, each with the least number of rows that have the second server's figure. */
 export const COMPARED: readonly [string, number][] = [
   ['headline', 14],
-  ['produce', 4],
-  ['consume', 4],
-  ['share', 4],
   ['latency', 7],
-  ['small-producers', 2],
-  ['idle', 3],
   ['partitions', 4],
   ['recovery', 3],
-  ['compaction', 2],
-  ['kafka-commands', 1],
 ];
 
 /** Of those, these start Apache Kafka, and one restarts it on data that it wrote. The others get a second Ottla in its place. */
-export const WITH_APACHE_KAFKA: readonly string[] = ['headline', 'compaction'];
+export const WITH_APACHE_KAFKA: readonly string[] = ['headline', 'recovery'];
 
 /** These run without Apache Kafka, whose starts would take most of the time. */
 export const ALONE: readonly string[] = [
   'instructions',
   'stalls',
-  'cluster-partitions',
   'idle-partitions',
   'failover',
-  'security',
   'replicas',
-  'brokers',
-  'connections',
   'start',
-  'fsync',
-  'syncs',
-  'stop',
-  'wire',
-  'testkit',
-  'console',
-  'overview',
-  'schemas',
-  'filter',
-  'delivery',
   'headline',
-  'reads',
   'backlog',
-  'clients',
-  'cluster',
-  'groups',
-  'rejoin',
-  'transactions',
-  'log',
-  'workloads',
-  'offsets',
   'cost',
   'soak',
 ];
