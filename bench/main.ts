@@ -24,7 +24,7 @@ interface Bench {
 const benches: Record<string, Bench> = {
   headline: {
     title:
-      'headline: franz-go with every codec, against Apache Kafka and kfake, warm and cold; --runs <count> (run separately)',
+      'headline: franz-go with every codec, against Apache Kafka, kfake and a replay server, warm and cold; --runs <count> (run separately)',
     run: async (options) => (await import('./cases/headline.ts')).benchHeadline(options),
     isLong: true,
   },

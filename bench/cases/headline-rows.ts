@@ -13,7 +13,7 @@ export type Workload = (typeof WORKLOADS)[number];
 export const isOlder = (workload: Workload): workload is typeof CACHED | typeof EVICTED =>
   workload === CACHED || workload === EVICTED;
 
-export const NAMES = { ottla: 'Ottla', apache: 'Apache Kafka', kfake: 'kfake' } as const;
+export const NAMES = { ottla: 'Ottla', apache: 'Apache Kafka', kfake: 'kfake', replay: 'Replay server' } as const;
 export type Kind = keyof typeof NAMES;
 
 export interface Sample {
@@ -48,9 +48,9 @@ const workloadsOf = (runs: Runs): Workload[] => [...new Set(runs.flat().map(({ w
 export function headlineRows(runs: Runs, phase: 'warm' | 'cold'): BenchRow[] {
   const hasTargets = phase === 'warm' && runs.flat().some(({ kind }) => kind === 'apache');
   return workloadsOf(runs).flatMap((workload) => {
-    const figures = (figure: Figure): Pick<BenchRow, 'value' | 'apache' | 'kfake'> => {
+    const figures = (figure: Figure): Pick<BenchRow, 'value' | 'apache' | 'kfake' | 'replay'> => {
       const of = (kind: Kind): number[] => mediansOf(runs, workload, kind, figure);
-      const others = (['apache', 'kfake'] as const).filter((kind) => of(kind).length > 0);
+      const others = (['apache', 'kfake', 'replay'] as const).filter((kind) => of(kind).length > 0);
       return { value: median(of('ottla')), ...Object.fromEntries(others.map((kind) => [kind, median(of(kind))])) };
     };
     const name = `${phase}, ${workload}`;
@@ -77,9 +77,11 @@ const HEAD = [
   'Ottla, records/s',
   'Apache Kafka',
   'kfake',
+  'Replay server',
   'Ottla ÷ Apache Kafka',
   'CPU time ÷ Apache Kafka',
   'Ottla ÷ kfake',
+  'Ottla ÷ replay server',
 ];
 
 /** Each cell is the range over the runs. A ratio compares figures of the same run. */
@@ -97,9 +99,11 @@ export function headlineTable(runs: Runs): string {
       rates('ottla'),
       rates('apache'),
       rates('kfake'),
+      rates('replay'),
       ratios('apache', rateOf),
       ratios('apache', cpuOf),
       ratios('kfake', rateOf),
+      ratios('replay', rateOf),
     ];
   });
   return markdownTable(HEAD, lines);

@@ -3,7 +3,14 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runOrThrow } from '../../test/support/processes.ts';
-import { type Contender, type Measurement, runGoClient, startKfake } from '../harness/go-clients.ts';
+import {
+  type Contender,
+  type Measurement,
+  type ReplayServer,
+  runGoClient,
+  startKfake,
+  startReplayServer,
+} from '../harness/go-clients.ts';
 import { noteRaw } from '../harness/raw.ts';
 import { startServer } from '../harness/side-by-side.ts';
 import { startCpuClock, untilQuiet } from '../harness/thread-times.ts';
@@ -18,11 +25,10 @@ export interface Load {
   readonly smallFetches: number;
 }
 
-export interface Server extends Contender {
-  readonly kind: Kind;
-  /** kfake has no files. */
-  readonly dataPath?: string;
-}
+export type Server =
+  | (Contender & { readonly kind: 'ottla' | 'apache'; readonly dataPath: string })
+  | (Contender & { readonly kind: 'kfake' })
+  | (ReplayServer & { readonly kind: 'replay' });
 
 const PRODUCERS = 100;
 /** Deleted topics leave the disk quickly, so that the kernel does not write them back during a later run. */
@@ -34,13 +40,17 @@ const SMALL_BATCHES_TOPIC = 'small-batches';
 
 let topics = 0;
 
+const isReading = (workload: Workload): boolean => workload === CONSUME || isOlder(workload);
+
 export async function start(kind: Kind): Promise<Server> {
-  return kind === 'kfake' ? { ...(await startKfake()), kind } : startServer(kind, PROPERTIES, { isProbed: false });
+  if (kind === 'kfake') return { ...(await startKfake()), kind };
+  if (kind === 'replay') return { ...(await startReplayServer(PROPERTIES)), kind };
+  return startServer(kind, PROPERTIES, { isProbed: false });
 }
 
 /** Writes the topics that stay for the whole run. */
 export async function writeLastingTopics(server: Server, load: Load): Promise<void> {
-  await writeSmallBatches(server, load);
+  if (server.kind !== 'replay') await writeSmallBatches(server, load);
   for (const workload of [CACHED, EVICTED] as const) await writeOlderData(server, workload, load);
 }
 
@@ -52,12 +62,8 @@ export async function writeSmallBatches({ bootstrap }: Server, load: Load): Prom
 }
 
 /** Writes the topic that `workload` reads. */
-export async function writeOlderData(
-  { bootstrap }: Server,
-  workload: keyof typeof OLDER_TOPICS,
-  load: Load,
-): Promise<void> {
-  const older = { bootstrap, topic: OLDER_TOPICS[workload] };
+export async function writeOlderData(server: Server, workload: keyof typeof OLDER_TOPICS, load: Load): Promise<void> {
+  const older = { bootstrap: storeOf(server), topic: OLDER_TOPICS[workload] };
   await runGoClient('create', older);
   await runGoClient('batches', { ...older, records: load.older });
   // Dirty pages cannot be evicted.
@@ -82,30 +88,55 @@ export async function runWorkload(server: Server, workload: Workload, load: Load
     return client('batches', { records: load.compressed, codec: workload });
   };
   if (!isOlder(workload)) await client('create');
-  if (workload === CONSUME) await client('batches', { records: load.uncompressed });
+  if (workload === CONSUME) await client('batches', { bootstrap: storeOf(server), records: load.uncompressed });
+  // The replay server records the responses of this pass.
+  if (kind === 'replay' && isReading(workload)) await work();
   await untilQuiet(pid);
-  const cachedPercent = isOlder(workload) ? await preparePageCache(server, topic, workload === CACHED) : null;
+  const hasPageCache = isOlder(workload) && 'dataPath' in server;
+  const cachedPercent = hasPageCache ? await preparePageCache(server.dataPath, topic, workload === CACHED) : null;
   const cpuSeconds = startCpuClock(pid);
-  const sample = { kind, workload, ...(await work()), cpuSeconds: cpuSeconds(), cachedPercent };
+  const measured = server.kind === 'replay' ? await withoutOrigin(server, workload, work) : await work();
+  const sample = { kind, workload, ...measured, cpuSeconds: cpuSeconds(), cachedPercent };
   noteRaw(`${label}: ${JSON.stringify(sample)}`);
   if (!isOlder(workload)) await deleteTopic(server, topic);
   await untilQuiet(pid);
   return sample;
 }
 
+/** Returns the address at which a server keeps the records that it is sent. */
+function storeOf(server: Server): string {
+  return server.kind === 'replay' ? server.origin : server.bootstrap;
+}
+
+/** Runs `work`, and fails if timed records passed through Ottla. Each producer sends its first request before the clock starts. */
+async function withoutOrigin(
+  server: ReplayServer,
+  workload: Workload,
+  work: () => Promise<Measurement>,
+): Promise<Measurement> {
+  const before = server.forwarded();
+  const measured = await work();
+  const forwarded = server.forwarded() - before;
+  const producers = workload === SINGLES ? PRODUCERS : 1;
+  const expected = isReading(workload) ? 0 : producers;
+  if (forwarded > expected)
+    throw new Error(`${workload}: the replay server forwarded ${forwarded} requests to Ottla, instead of ${expected}.`);
+  return measured;
+}
+
 /** Loads or evicts the topic's only segment, and returns the percentage of it that is then in the page cache. */
-async function preparePageCache({ dataPath }: Server, topic: string, isCached: boolean): Promise<number> {
-  const segment = join(dataPath!, `${topic}-0`, '00000000000000000000.log');
+async function preparePageCache(dataPath: string, topic: string, isCached: boolean): Promise<number> {
+  const segment = join(dataPath, `${topic}-0`, '00000000000000000000.log');
   await runOrThrow('dd', [`if=${segment}`, 'of=/dev/null', ...(isCached ? ['bs=1M'] : ['iflag=nocache', 'count=0'])]);
   const report = await runOrThrow('fincore', ['--bytes', '--noheadings', '--raw', '--output=RES,SIZE', segment]);
   const [resident, size] = report.split(' ');
   return Math.min(100, (100 * Number(resident)) / Number(size));
 }
 
-async function deleteTopic({ bootstrap, dataPath }: Server, topic: string): Promise<void> {
-  await runGoClient('delete', { bootstrap, topic });
-  if (dataPath === undefined) return;
-  const isOnDisk = (): boolean => readdirSync(dataPath).some((name) => name.startsWith(`${topic}-`));
+async function deleteTopic(server: Server, topic: string): Promise<void> {
+  await runGoClient('delete', { bootstrap: server.bootstrap, topic });
+  if (!('dataPath' in server)) return;
+  const isOnDisk = (): boolean => readdirSync(server.dataPath).some((name) => name.startsWith(`${topic}-`));
   for (let poll = 0; poll < DELETION_POLLS_MAX && isOnDisk(); poll++) await sleep(DELETION_POLL_MS);
   await runOrThrow('sync', []);
 }

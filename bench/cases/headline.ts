@@ -1,6 +1,7 @@
 /**
  * The headline benchmark: franz-go against Apache Kafka, kfake and Ottla, warm and cold. franz-go needs little CPU time,
- * so the results depend on the server more than they do with a JVM client. bench/README.md describes the method.
+ * so the results depend on the server more than they do with a JVM client. The replay server shows the client's own limit.
+ * bench/README.md describes the method.
  */
 import { type BenchOptions, type BenchRow, type BenchSize, printRows } from '../harness/bench.ts';
 import { noteRaw } from '../harness/raw.ts';
@@ -130,18 +131,22 @@ async function runRound(
 }
 
 function measureWarm(plan: Plan): Promise<Omit<Run, 'cold'>> {
-  return withServers(['ottla', 'apache'], async (servers) => {
+  // Ottla runs between the two servers that it is compared with in each round.
+  return withServers(['replay', 'ottla', 'apache'], async (servers) => {
     for (const server of servers) await writeLastingTopics(server, plan.warm);
-    const warmUp = await warmUntilSettled(servers, plan);
+    // The Go servers are compiled ahead of time, so they get no warm-up.
+    const warmUp = await warmUntilSettled(
+      servers.filter(({ kind }) => kind !== 'replay'),
+      plan,
+    );
     noteRaw(warmUp);
     const warm: Sample[] = [];
     for (let round = 1; round <= plan.rounds; round++) {
       warm.push(...(await runRound(servers, WORKLOADS, plan.warm, `round ${round}`)));
       console.error(`Measured round ${round} of ${plan.rounds}`);
     }
-    // kfake is compiled ahead of time, so it gets no warm-up.
     warm.push(...(await withServers(['kfake'], (kfake) => runRound(kfake, FRESH_WORKLOADS, plan.warm, 'round 1'))));
-    return { warm, warmUp, peakMegabytes: peakResidentMegabytes(servers[0]!.pid) };
+    return { warm, warmUp, peakMegabytes: peakResidentMegabytes(servers.find(({ kind }) => kind === 'ottla')!.pid) };
   });
 }
 
@@ -177,7 +182,7 @@ async function measureCold({ cold, coldWorkloads }: Plan): Promise<Sample[]> {
   const samples: Sample[] = [];
   for (const workload of coldWorkloads) {
     console.error(`Cold servers: ${workload}`);
-    for (const kind of ['apache', 'kfake', 'ottla'] as const) {
+    for (const kind of ['apache', 'kfake', 'ottla', 'replay'] as const) {
       samples.push(...(await withServers([kind], (servers) => runRound(servers, [workload], cold, 'cold'))));
     }
   }

@@ -1,5 +1,5 @@
-// The Go side of the benchmarks: a franz-go load generator, and kfake as a process of its own.
-// Each subcommand prints one JSON object on standard output.
+// The Go side of the benchmarks: a franz-go load generator, kfake and the replay server.
+// Each subcommand prints JSON objects on standard output, one on each line.
 package main
 
 import (
@@ -33,6 +33,7 @@ var (
 func main() {
 	commands := map[string]func() any{
 		"kfake":   serveKfake,
+		"replay":  serveReplay,
 		"create":  createTopic,
 		"delete":  deleteTopic,
 		"batches": produceBatches,

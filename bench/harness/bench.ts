@@ -7,6 +7,8 @@ export interface BenchRow {
   readonly apache?: number;
   /** kfake's figure in the same run. */
   readonly kfake?: number;
+  /** The replay server's figure in the same run. */
+  readonly replay?: number;
   /** The upper bound, if the figure has one. */
   readonly target?: number;
   /** The lower bound, if the figure has one. */

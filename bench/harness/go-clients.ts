@@ -1,5 +1,6 @@
-/** Builds and runs the Go program in bench/go: the franz-go load generator and kfake. */
+/** Builds and runs the Go program in bench/go: the franz-go load generator, kfake and the replay server. */
 import { join } from 'node:path';
+import { startOttla } from '../../test/support/clusters/brokers.ts';
 import { repositoryPath, runOrThrow, startProcess } from '../../test/support/processes.ts';
 import { prepareGo, toolsOf } from '../../test/support/toolchain.ts';
 
@@ -34,16 +35,42 @@ export async function runGoClient(
 }
 
 /** Starts one kfake broker, which keeps its records in memory. */
-export async function startKfake(): Promise<Contender> {
+export function startKfake(): Promise<Contender> {
+  return startGoServer(['kfake']);
+}
+
+export interface ReplayServer extends Contender {
+  /** The address of the Ottla behind the replay server. Records that are to be read must be written there. */
+  readonly origin: string;
+  /** The number of Produce and Fetch requests whose records have passed through that Ottla. */
+  forwarded(): number;
+}
+
+/** Starts the server of bench/go/replay.go in front of a new Ottla. */
+export async function startReplayServer(properties: Readonly<Record<string, string>>): Promise<ReplayServer> {
+  const ottla = await startOttla({ properties, ownSession: true });
+  let forwarded = 0;
+  try {
+    const server = await startGoServer(['replay', `-bootstrap=${ottla.bootstrap}`], () => forwarded++);
+    const remove = (): Promise<void> => server.remove().finally(() => ottla.remove());
+    return { ...server, remove, origin: ottla.bootstrap, forwarded: () => forwarded };
+  } catch (error) {
+    await ottla.remove();
+    throw error;
+  }
+}
+
+async function startGoServer(args: readonly string[], onForwarded?: () => void): Promise<Contender> {
   const path = await program();
   return new Promise((resolve, reject) => {
-    const kfake = startProcess(path, ['kfake'], {
+    const server = startProcess(path, args, {
       ownSession: true,
       onStdoutLine: (line) => {
-        const { bootstrap } = JSON.parse(line) as { bootstrap: string }; // written by bench/go
-        resolve({ bootstrap, pid: kfake.pid, remove: async () => void (await kfake.stop()) });
+        const { bootstrap } = JSON.parse(line) as { bootstrap?: string }; // written by bench/go
+        if (bootstrap === undefined) onForwarded?.();
+        else resolve({ bootstrap, pid: server.pid, remove: async () => void (await server.stop()) });
       },
     });
-    void kfake.exited.then(() => reject(new Error(`kfake exited before it served: ${kfake.output()}`)));
+    void server.exited.then(() => reject(new Error(`${args[0]} exited before it served: ${server.output()}`)));
   });
 }

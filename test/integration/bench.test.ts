@@ -91,13 +91,19 @@ describe('the headline results', () => {
     cachedPercent: null,
   });
   const runs = [
-    [sample('ottla', 1, 4), sample('ottla', 2, 4), sample('ottla', 9, 4), sample('apache', 3, 5)],
-    [sample('ottla', 1, 8), sample('apache', 1, 10)],
+    [
+      sample('ottla', 1, 4),
+      sample('ottla', 2, 4),
+      sample('ottla', 9, 4),
+      sample('apache', 3, 5),
+      sample('replay', 1, 1),
+    ],
+    [sample('ottla', 1, 8), sample('apache', 1, 10), sample('replay', 0.8, 1)],
   ];
 
   test('show the ranges of the medians, and of the ratios within each run', () => {
     expect(headlineTable(runs).replace(/ +/g, ' ')).toContain(
-      '| uncompressed | 300,000–600,000 | 200,000–600,000 | n/a | 1.00–1.50 | 0.80 | n/a |',
+      '| uncompressed | 300,000–600,000 | 200,000–600,000 | n/a | 600,000–751,000 | 1.00–1.50 | 0.80 | n/a | 0.50–0.80 |',
     );
   });
 
