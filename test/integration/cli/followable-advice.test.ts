@@ -27,6 +27,8 @@ afterAll(async () => {
 });
 
 const LOGIN = 'security.protocol=SASL_PLAINTEXT\nsasl.username=bob\nsasl.password=bob-secret\n';
+const OFFSETS = join(folder.path, 'offsets.json');
+writeFileSync(OFFSETS, JSON.stringify({ partitions: [{ topic: 'a', partition: 0, offset: -1 }] }));
 /** The arguments without which a command does not connect. */
 const ARGUMENTS: Record<string, string> = {
   wait: '--json --timeout 60',
@@ -52,6 +54,7 @@ const CONNECTING = [
 ];
 
 function argumentsOf(name: string): string[] {
+  if (name === 'kafka-delete-records') return ['--offset-json-file', OFFSETS];
   if (!name.includes('-console-')) return ARGUMENTS[name]?.split(' ') ?? [];
   if (name.startsWith('kafka-console-')) return ['--topic', 'a'];
   const schema = { avro: '"string"', json: '{}', protobuf: 'message A {}' }[name.split('-')[1]!];

@@ -7,6 +7,7 @@ import { silentLogger } from '../../../src/base/logger.ts';
 import { readPemFile } from '../../../src/cli/client/pem-files.ts';
 import { readAssignments, readPartitions, readTopics } from '../../../src/cli/kafka-tools/partitions/json-files.ts';
 import { givenSchema } from '../../../src/cli/kafka-tools/schemas/schema-choice.ts';
+import { ToolOptions } from '../../../src/cli/kafka-tools/tool-options.ts';
 import { trustAuthority } from '../../../src/cli/run/added-trust.ts';
 import { readMember } from '../../../src/cli/zookeeper/membership.ts';
 import { standInSettings } from '../../../src/cli/zookeeper/stand-in-settings.ts';
@@ -18,6 +19,7 @@ import { readMetaProperties } from '../../../src/log/directory/directory-files.t
 import { schemaTextOf } from '../../../src/toolkit/client/schemas/subject-changes.ts';
 import { temporaryFolder } from '../../support/processes.ts';
 
+const options = new ToolOptions({}, []);
 const folder = temporaryFolder('encodings');
 afterAll(folder.remove);
 
@@ -39,9 +41,9 @@ describe.each<[string, (text: string) => Buffer]>([
   test("the JSON files of Kafka's tools", () => {
     const partitions = [{ topic: 't', partition: 0, replicas: [1], log_dirs: ['/größe'] }];
     const path = file('plan.json', `${JSON.stringify({ topics: [{ topic: 't' }], partitions })}\r\n`);
-    expect(readTopics(path)).toEqual(['t']);
-    expect(readPartitions(path)).toEqual([{ topic: 't', partition: 0 }]);
-    expect(readAssignments(path)).toEqual(partitions);
+    expect(readTopics(options, path)).toEqual(['t']);
+    expect(readPartitions(options, path)).toEqual([{ topic: 't', partition: 0 }]);
+    expect(readAssignments(options, path)).toEqual(partitions);
   });
 
   test("a console producer's schema file", async () => {
@@ -89,7 +91,7 @@ describe.each<[string, (text: string) => Buffer]>([
 });
 
 test('a JSON file in a legacy encoding is read if its names are ASCII', () => {
-  expect(readTopics(saved('old.json', Buffer.from('{"note":"Größe","topics":[{"topic":"t"}]}', 'latin1')))).toEqual([
-    't',
-  ]);
+  expect(
+    readTopics(options, saved('old.json', Buffer.from('{"note":"Größe","topics":[{"topic":"t"}]}', 'latin1'))),
+  ).toEqual(['t']);
 });
