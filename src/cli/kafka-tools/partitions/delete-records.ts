@@ -4,6 +4,7 @@ import { groupedBy } from '../../../base/grouped-by.ts';
 import type { PartitionOffset } from '../../../toolkit/client/admin/committed-offsets.ts';
 import { locate } from '../../../toolkit/client/admin/log-offsets.ts';
 import { partitionName } from '../../../toolkit/client/admin/phrases.ts';
+import { REPLICATION_TIMEOUT_MS } from '../../../toolkit/client/admin/trim.ts';
 import type { ClusterClient } from '../../../toolkit/client/cluster-client.ts';
 import { isRetriable, partitionError } from '../../../toolkit/client/request-errors.ts';
 import { TestkitError } from '../../../toolkit/public/errors.ts';
@@ -14,9 +15,6 @@ import type { Tool } from '../tool.ts';
 import { CONNECTION_OPTIONS } from '../tool-connection.ts';
 import { readOffsets } from './json-files.ts';
 import { sorted } from './partition-lists.ts';
-
-/** The leader waits this long for its followers to delete the records too. */
-const REPLICATION_TIMEOUT_MS = 5000;
 
 const REASONS: Readonly<Record<string, string>> = {
   OFFSET_OUT_OF_RANGE: 'The offset must be -1, or from 0 to the high watermark.',

@@ -17,7 +17,7 @@ import { assertUnprotected, isOnlyCompacted } from './protected-topics.ts';
 import { outsideLog, targetOffsets } from './target-offsets.ts';
 
 /** The leader waits this long for its followers to delete the records too. */
-const REPLICATION_TIMEOUT_MS = 5000;
+export const REPLICATION_TIMEOUT_MS = 5000;
 
 export interface TrimPlan {
   readonly topic: TopicMetadata;
