@@ -78,9 +78,9 @@ function prefixCorrection(name: string, listeners: readonly string[]): Correctio
   if (dotted !== undefined) {
     const name = `listener.name.${dotted}${scoped.slice(dotted.length)}`;
     const isMeaningful = isListenerSetting(name) || securityCorrection(name) !== null;
+    if (isMeaningful) return { name, isClose: true };
     // With a listener such as INTERNAL_SSL, `internal.ssl.` may also be another listener's name and the start of a key.
     // Only ignoring `ssl.client.auth` would leave that listener open.
-    if (isMeaningful) return { name, isClose: true };
     return { name: `listener.name.${dotted}.${rest}`, isClose: rest === 'ssl.client.auth' };
   }
   const likely = correctionAmong(listener.toLowerCase(), listeners);
