@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { segmentFileName } from '../../src/log/log-files.ts';
+import { LEADER_EPOCH_CHECKPOINT, segmentFileName } from '../../src/log/log-files.ts';
 import { buildBatch } from '../../src/wire/records/records.ts';
 import {
   type Body,
@@ -128,6 +128,8 @@ export async function manySegments(broker: RunningBroker, count: number): Promis
   timeIndex.writeBigInt64BE(BigInt(nowMs));
   const records = [{ key: null, value: Buffer.from('old') }];
   for (const topic of Object.keys(triggers)) {
+    // Without an entry for epoch 0 at offset 0, the start would scan every segment to rebuild the epochs.
+    writeFileSync(join(broker.dataPath, `${topic}-0`, LEADER_EPOCH_CHECKPOINT), '0\n1\n0 0\n');
     for (const baseOffset of range(count + 1)) {
       writeFileSync(
         pathOf(topic, baseOffset, '.log'),
