@@ -75,6 +75,8 @@ const DONE: Promise<void> = Promise.resolve();
 const NO_SEGMENTS: Set<LogSegment> = new Set();
 const NO_PATHS: Set<string> = new Set();
 const HELD_RETRY_MS = 500;
+/** The most files that one sync keeps open. After a recovery, a log may have more unsynced files than descriptors. */
+const SYNCED_TOGETHER_MAX = 16;
 /**
  * A log counts as lagging when more than this many bytes are queued for writing. The value is high enough that a log
  * rarely reaches it during one write to the page cache, and low enough that hundreds of logs can each buffer this much.
@@ -427,7 +429,8 @@ export class LogWriter {
 
       const isBackground = waiters.every((waiter) => waiter.isBackground);
       try {
-        await this.#syncFiles(segments, paths, isBackground);
+        if (segments.size + paths.size > SYNCED_TOGETHER_MAX) await this.#syncOneByOne(segments, paths);
+        if (this.#failure === null) await this.#syncFiles(segments, paths, isBackground);
       } catch (error) {
         if (!(error instanceof PostponedSync)) this.fail(error);
         else if (this.#failure === null) {
@@ -458,6 +461,42 @@ export class LogWriter {
     this.#syncing = false;
   }
 
+  /** Syncs each file and removes it from its set, so that only the directories remain. */
+  async #syncOneByOne(segments: Set<LogSegment>, paths: Set<string>): Promise<void> {
+    const { fileSystem, files } = this.#environment;
+    // While a segment waits, a synchronous sync must still find it, and `forgetSegment` may drop it.
+    this.#syncingSegments = new Set([...this.#syncingSegments, ...segments]);
+    try {
+      for (const segment of segments) {
+        if (files.pending.isFull) await files.pending.turn();
+        if (this.#failure !== null) return;
+        if (this.#syncingSegments.has(segment)) await this.#syncSegment(segment);
+        this.#syncingSegments.delete(segment);
+        segments.delete(segment);
+      }
+      for (const path of paths) {
+        if (files.pending.isFull) await files.pending.turn();
+        if (this.#failure !== null) return;
+        if (fileSystem.exists(path)) {
+          if (fileSystem.stat(path).isDirectory) continue;
+          const handle = this.#openOrSync(path);
+          if (handle !== null) await this.#syncOpen(handle, () => handle.close());
+        }
+        paths.delete(path);
+      }
+    } catch (error) {
+      throw orPostponed(error);
+    }
+  }
+
+  /** A small file may be replaced at any time. Windows refuses that while it is open, so there it is synced at once. */
+  #openOrSync(path: string): FileHandle | null {
+    const { fileSystem, files } = this.#environment;
+    if (fileSystem.protectsOpenFiles !== true) return files.open(path);
+    files.sync(path);
+    return null;
+  }
+
   async #syncFiles(
     segments: ReadonlySet<LogSegment>,
     paths: ReadonlySet<string>,
@@ -478,10 +517,10 @@ export class LogWriter {
       for (const path of paths) {
         // The file was deleted in the meantime.
         if (!fileSystem.exists(path)) continue;
-        if (fileSystem.stat(path).isDirectory) hasDirectories = true;
-        // These small files may be replaced at any time, which Windows refuses while they are open.
-        else if (fileSystem.protectsOpenFiles === true) files.sync(path);
-        else opened.push(files.open(path));
+        const { isDirectory } = fileSystem.stat(path);
+        hasDirectories ||= isDirectory;
+        const handle = isDirectory ? null : this.#openOrSync(path);
+        if (handle !== null) opened.push(handle);
       }
       for (const segment of segments) syncs.push(this.#syncSegment(segment));
     } catch (error) {
@@ -542,7 +581,7 @@ export class LogWriter {
     }
     const syncs: Promise<void>[] = [];
     try {
-      for (const segment of written) {
+      for (const segment of written.slice(0, SYNCED_TOGETHER_MAX)) {
         syncs.push(this.#syncSegment(segment));
         this.#unsyncedSegments.delete(segment);
       }
