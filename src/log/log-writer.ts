@@ -58,7 +58,7 @@ interface WriteGroup {
   readonly reject: (error: Error) => void;
 }
 
-/** Thrown if a sync cannot open a file for lack of file descriptors. No data is lost, and the whole sync is retried. */
+/** Thrown if a sync cannot open a file for lack of file descriptors. No data is lost, and the sync is retried. */
 class PostponedSync extends Error {}
 
 const orPostponed = (error: unknown): unknown =>
