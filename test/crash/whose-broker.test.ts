@@ -1,5 +1,5 @@
 // Several projects share a machine. A command must not act on another project's broker without saying so.
-import { copyFileSync, cpSync, mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { ottlaMainPath } from '../support/clusters/brokers.ts';
@@ -93,11 +93,13 @@ test.each([
   ['pause', 'heal', 'ottla'],
 ])('a cluster under any executable is found after "broker %s 1"', async (failure, repair, script) => {
   const { cwd, ottla, start } = project();
-  copyFileSync(process.execPath, join(cwd, 'electron'));
+  cpSync(process.execPath, join(cwd, 'bin/electron'));
+  // Some builds of Node.js, such as conda-forge's, load libnode from ../lib.
+  symlinkSync(join(process.execPath, '../../lib'), join(cwd, 'lib'));
   symlinkSync(ottlaMainPath(), join(cwd, script));
   const port = await freePortRow(3);
   // The first command line has no word that names Ottla.
-  const command = ['sh', '-c', 'exec ./electron "$@"', 'sh', script];
+  const command = ['sh', '-c', 'exec bin/electron "$@"', 'sh', script];
   await start(`--brokers 3 --ephemeral --port ${port}`, command);
   for (const action of [failure, repair]) {
     expect(await ottla(`broker ${action} 1 --port ${port}`)).toMatchObject({ exitCode: 0 });
