@@ -89,7 +89,9 @@ export function exists(pid: number): boolean {
 
 function statusOf(pid: number): { state: string; threads: number; startTicks: string } | null {
   return attempt(() => {
-    const stat = fs.readFileSync(`/proc/${pid}/stat`, 'latin1');
+    // QEMU's user emulation replaces a process's own /proc/PID/stat, with another start time than other processes see.
+    // It leaves the main thread's file alone, which has the same values in these fields.
+    const stat = fs.readFileSync(`/proc/${pid}/task/${pid}/stat`, 'latin1');
     // The command name is enclosed in parentheses and may itself contain spaces and parentheses. The fields are
     // therefore counted from the last closing parenthesis.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

@@ -222,10 +222,11 @@ function readRecord(path: string): FoundRecord | null {
       const stat = fs.statSync(path);
       if (!stat.isFile() || stat.size > RECORD_BYTES_MAX) return null;
       const [line = ''] = fs.readFileSync(path, 'utf8').split('\n', 1);
-      const { pid, startTime, pidNamespace: namespace, pipe, content } = JSON.parse(line) as Record<string, unknown>;
+      const { pid, pidNamespace: namespace, pipe, content } = JSON.parse(line) as Record<string, unknown>;
       if (typeof pid !== 'number' || !Number.isInteger(pid) || pid <= 0 || namespace !== pidNamespace()) return null;
-      const record = { pid, startTime: startTimeOf(pid), pipe: pipe as StopPipe | undefined, content };
-      return startTime === record.startTime ? record : null;
+      // The descriptor or the socket proves whose record it is. Only earlier releases compare the recorded start time,
+      // which can differ under emulation or in another time namespace.
+      return { pid, startTime: startTimeOf(pid), pipe: pipe as StopPipe | undefined, content };
     } catch {
       // The record is being written, or its process has just ended.
     }

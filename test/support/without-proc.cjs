@@ -4,7 +4,7 @@ const { ChildProcess } = require('node:child_process');
 const fs = require('node:fs');
 const { syncBuiltinESMExports } = require('node:module');
 
-const HIDDEN = /^\/proc\/(self\/ns\/|\d+\/stat$|sys\/kernel\/random\/boot_id|locks)/;
+const HIDDEN = /^\/proc\/(self\/ns\/|\d+\/(task\/\d+\/)?stat$|sys\/kernel\/random\/boot_id|locks)/;
 
 for (const name of ['readlinkSync', 'readFileSync']) {
   const original = fs[name];

@@ -140,6 +140,15 @@ test.runIf(places.length > 1)('a process cannot publish a record for another one
   }
 });
 
+test.runIf(places.length > 1)('a process that sees another start time for itself is found (needs /proc)', async () => {
+  const path = join(shared.path, `ottla-${process.pid}-0.process`);
+  writeFileSync(path, JSON.stringify({ ...JSON.parse(recordOf(process.pid)), startTime: 'emulated' }));
+  const file = openSync(path, 'r');
+  onTestFinished(() => closeSync(file));
+  rmSync(path);
+  expect(await found({ kind: 'proc' })).toMatchObject([{ pid: process.pid, startTime: startTimeOf(process.pid) }]);
+});
+
 test.skipIf(isWindows)('only the records that matter are probed (needs Unix sockets)', async () => {
   const path = join(shared.path, `ottla-${process.pid}-0.process`);
   writeFileSync(path, recordOf(process.pid));
