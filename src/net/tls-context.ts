@@ -2,7 +2,8 @@
  * The TLS contexts and options for the server side and the client side of a connection. node:tls is loaded on first
  * use.
  */
-import type { ConnectionOptions, SecureContext } from 'node:tls';
+import { isIPv6 } from 'node:net';
+import type { ConnectionOptions, PeerCertificate, SecureContext } from 'node:tls';
 import { errorMessage } from '../base/error-text.ts';
 import { quotedSubject, weakness } from '../security/tls/certificate-faults.ts';
 import type { KeyMaterial } from '../security/tls/key-material.ts';
@@ -99,8 +100,16 @@ export function verificationOptions({ context, verifiesHostName, trustsAnyCertif
     secureContext: context,
     // This is explicit so that NODE_TLS_REJECT_UNAUTHORIZED has no effect.
     rejectUnauthorized: trustsAnyCertificate !== true,
-    ...(verifiesHostName ? {} : { checkServerIdentity: () => undefined }),
+    checkServerIdentity: verifiesHostName ? checkHost : () => undefined,
   };
+}
+
+/** Several releases of Node.js match no IPv6 address (nodejs/node#64144), so OpenSSL checks one that Node.js refuses. */
+function checkHost(host: string, certificate: PeerCertificate): Error | undefined {
+  const error = process.getBuiltinModule('node:tls').checkServerIdentity(host, certificate);
+  if (error === undefined || !isIPv6(host) || host.includes('%')) return error;
+  const { X509Certificate } = process.getBuiltinModule('node:crypto');
+  return new X509Certificate(certificate.raw).checkIP(host) === undefined ? error : undefined;
 }
 
 /** Returns the cause of a TLS error without OpenSSL's source locations. */

@@ -14,6 +14,7 @@ import { httpPoster } from '../../../../src/net/http-post.ts';
 import { openNodeSocket } from '../../../../src/net/node-socket.ts';
 import { securedSockets } from '../../../../src/net/secured-sockets.ts';
 import { httpsClientTls } from '../../../../src/net/tls-context.ts';
+import { explainRefusal } from '../../../../src/net/tls-refusals.ts';
 import { trialHandshake } from '../../../../src/net/trial-handshake.ts';
 import { temporaryFolder } from '../../../support/processes.ts';
 import { certify, type Issued } from './odd-certificates.ts';
@@ -150,6 +151,7 @@ describe('a broker', () => {
     const log = (message: string, fields?: object) => void lines.push(`${message} ${Object.values(fields ?? {})}`);
     const broker = await Broker.start({
       ephemeral: true,
+      host: 'localhost',
       port: 0,
       logger: { warn: log, error: log },
       config: {
@@ -220,6 +222,21 @@ describe('a broker', () => {
     const { port } = await start([sha1], { [SETTING]: 'true', 'ssl.client.auth': 'none' });
     await expect(connect(`localhost:${port}`, { ca: root.pem })).rejects.toThrow(/SHA-1, which is too weak\.$/);
   });
+});
+
+test('a refusal is explained if the first address of the host refused the connection', async () => {
+  const server = createServer({ key: good.keyPem, cert: good.pem });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const addresses = [
+    { address: '::1', family: 6 },
+    { address: '127.0.0.1', family: 4 },
+  ];
+  const lookup = (_host, _options, done) => setImmediate(done, null, addresses);
+  const { context } = httpsClientTls(storesOf([], [certify('other', { isCa: true })]), false);
+  const socket = connectTls({ host: 'localhost', port: server.address().port, lookup, secureContext: context });
+  explainRefusal(socket, context);
+  await expect(once(socket, 'secureConnect')).rejects.toThrow('its CA "CN=root" is not in the trust store');
 });
 
 test('the properties of a client command take the setting', async () => {
